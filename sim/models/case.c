@@ -192,24 +192,31 @@ static int choose_samplers(struct whatif_case *c)
     return rc;
 }
 
+bool case_window_is_too_short(const struct whatif_case *c, const struct policy_metric *m)
+{
+    return c->model.history && m->kind != POLICY_PASSES && !judge_gathers(&m->spec->judge) &&
+           m->window_ms < 2 * c->model.history->scrape_ms;
+}
+
+static bool sampler_waits_when_empty(const struct whatif_case *c, const struct policy_metric *m,
+                                     const struct sampler *s)
+{
+    const double seen = s->mean * (double)m->window_ms / (double)c->unit_ms;
+    const double of_primary =
+        (1 - run_share(c, s->weight)) * c->model.rps * (double)m->window_ms / 1000;
+    const bool is_counted = m->counts_primary && s->weight > 0 && s->weight < WEIGHT_TOTAL;
+
+    return !c->stationary || (seen < SURPRISE_LIMIT && s->loaded && (is_counted || of_primary < 0.5));
+}
+
 bool case_waits_when_empty(const struct whatif_case *c)
 {
     const struct policy *p = c->policy;
 
-    for (uint32_t i = 0; i < p->metric_count; i++) {
-        const struct policy_metric *m = &p->metrics[i];
-
-        for (uint32_t k = 0; m->counts_primary && m->kind != POLICY_PASSES && k < c->sampler_count;
-             k++) {
-            const struct sampler *s = &c->samplers[k];
-            const double seen = s->mean * (double)m->window_ms / (double)c->unit_ms;
-            const bool is_counted =
-                s->weight < WEIGHT_TOTAL || pace_gives_all_users(p->spec, s->weight, false);
-
-            if (s->weight > 0 && is_counted && (!c->stationary || seen < SURPRISE_LIMIT))
+    for (uint32_t i = 0; deviates(p->spec, UNKNOWN_CHECKS) && i < p->metric_count; i++)
+        for (uint32_t k = 0; p->metrics[i].kind != POLICY_PASSES && k < c->sampler_count; k++)
+            if (sampler_waits_when_empty(c, &p->metrics[i], &c->samplers[k]))
                 return true;
-        }
-    }
     return false;
 }
 

@@ -3,8 +3,7 @@
 #ifndef COALMINE_SIM_MODELS_INTERNAL_H
 #define COALMINE_SIM_MODELS_INTERNAL_H
 
-#include "engine/evidence.h"
-#include "engine/judge.h"
+#include "engine/metric_judge.h"
 #include "sim/models/run.h"
 #include "sim/stat.h"
 
@@ -80,6 +79,15 @@ struct run_waits {
     ms_t since_ms;               /* when gathering began */
     uint64_t before[2][COLUMNS]; /* the sums of canary and primary at that time */
     bool is_scarce;              /* in this check, some metric that gathers lacks plenty */
+    ms_t due_until_ms;           /* from since_ms to then, the whole service has got ... */
+    double due;                  /* ... so many requests */
+};
+
+/* What the primary has served in a window that grows. */
+struct primary_window {
+    ms_t from_ms, to_ms;
+    uint64_t n;
+    struct cell counts;
 };
 
 /* Sums since the start, of which the last `ring` cells are kept: a window is one difference. */
@@ -102,16 +110,21 @@ struct run {
         ms_t at_ms, window_ms;
         bool diluted;
         uint64_t n;
+        double whole; /* increase() extrapolates n by this factor */
         struct cell counts;
     } seen;                         /* the last window that was looked at: metrics often share it */
     uint32_t causes[FAILED_CAUSES]; /* of its failed checks, where `tells_causes` */
     bool tells_causes;
     bool is_disaster; /* this check is one */
+    uint8_t gaps;     /* enum check_gap, of this check */
     struct run_waits waits;
     struct judge_state judges[POLICY_METRICS_MAX];
+    struct primary_window primary[POLICY_METRICS_MAX];
     struct samples *samples; /* [POLICY_METRICS_MAX], where the policy compares */
 };
 
+/* A window that is too short for two scrapes is empty at any traffic. */
+bool case_window_is_too_short(const struct whatif_case *c, const struct policy_metric *m);
 /* May a window be empty while too few requests were due to fail the check? */
 bool case_waits_when_empty(const struct whatif_case *c);
 /* Requests per second to the service, without bursts, so long after the first tick. */
@@ -128,24 +141,32 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
 bool metric_is_latency(const struct policy_metric *m);
 double metric_bound_ms(const struct policy_metric *m);
 bool metric_out_of_bounds(const struct threshold_range *b, double value);
-/* What a metric answers for these counts, n > 0. */
-double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n, uint64_t failed,
-                        const uint64_t *buckets);
 /* `ppm` of the slots of time have `factor`; the others `otherwise`. */
 double run_slot(const struct run *r, uint32_t ppm, ms_t slot_ms, ms_t at_ms, uint32_t what,
                 double factor, double otherwise);
 /* n requests by bucket of latency; `shares` sum up to 1. */
 void run_spread(struct rng *rng, const struct whatif_case *c, const double *shares, uint64_t n,
                 uint64_t *ret_buckets);
-/* judge.c: what a judge says that compares the canary, n > 0, with the primary. */
-enum check_digit run_judge(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tick,
-                           int32_t weight, uint64_t n, uint64_t failed);
-/* What becomes of a failed check once the primary is known. r->seen has the canary's window. */
-enum check_digit run_weigh_failure(struct run *r, uint32_t metric, const struct policy_state *state,
-                                   ms_t at_ms, enum check_digit digit);
 /* What the primary serves in so long a time from `from_ms` on. Returns the failures. */
 uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
                           int32_t weight, uint64_t *ret_buckets);
+
+/* check.c: the symbol of the tick that follows this state. */
+uint32_t check_symbol(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick);
+
+/* reader.c: one metric in one check of a run. r->seen has the canary's window. */
+struct run_reading {
+    struct run *r;
+    uint32_t metric, tick;
+    int32_t weight;
+    ms_t at_ms;
+    uint64_t failed; /* of the requests in r->seen, as the metric's query counts them */
+    bool is_empty;
+};
+extern const struct metric_reader run_reader; /* its `self` is a struct run_reading */
+/* What a metric answers for these counts, n > 0. */
+double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n, uint64_t failed,
+                        const uint64_t *buckets);
 
 /* waits.c: the release is in this state after a tick. A verdict that moved it is used up. */
 void waits_follow(struct run *r, uint32_t state, ms_t at_ms);
@@ -154,12 +175,11 @@ uint64_t waits_add_side(const struct run *r, bool primary, ms_t at_ms, struct ce
 /* The requests that a metric has gathered. */
 uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t at_ms,
                         struct cell *ret_counts);
-enum check_digit waits_judge_empty(struct run *r, uint32_t metric, const struct policy_state *state,
-                                   ms_t at_ms);
-/* With min-samples in a long step: add the window in r->seen to those before it, n > 0. */
-enum check_digit waits_add_window(struct run *r, uint32_t metric, uint64_t n, uint64_t failed);
-/* The symbol of a check with these digits, which it changes. */
-uint32_t waits_symbol(struct run *r, uint32_t state, uint8_t *digits, bool gate_closed, ms_t at_ms);
+/* The requests that the whole service has got in this window: as recorded, or else on average. */
+double waits_due(struct run *r, ms_t at_ms, ms_t window_ms);
+/* The symbol of a check with these digits and r->gaps. */
+uint32_t waits_symbol(struct run *r, uint32_t state, const uint8_t *digits, bool gate_closed,
+                      ms_t at_ms);
 
 /* backtest.c: what differs with a history. Preparing returns 0, -ENOMEM or -ENODATA. */
 int backtest_prepare(struct whatif_case *c);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/evidence.h"
 #include "engine/fleet.h"
 #include "engine/hash.h"
 #include "engine/in_place.h"
@@ -350,6 +351,44 @@ static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
     return rc;
 }
 
+/* The check in which a canary with all users has been silent for too long. */
+static int explore_silence(struct builder *b, uint32_t from, ms_t at_ms)
+{
+    struct policy *p = b->policy;
+    const size_t entry = (size_t)from * p->symbol_count + p->silent_symbol;
+    const struct policy_state was = p->states[from];
+    struct policy_walker *w = &b->walker;
+    struct policy_state state;
+    uint32_t to = from;
+    int rc = 0;
+
+    if (was.checks && deviates(p->spec, UNKNOWN_CHECKS) &&
+        pace_gives_all_users(p->spec, was.weight, was.watching)) {
+        restore(w, &b->saved[from]);
+        w->rollout.release.unjudged = p->unjudged_checks > 1;
+        for (uint32_t i = 0; i < p->metric_count; i++)
+            w->metrics[i] = (struct answer){.outcome = OUTCOME_NO_VALUE,
+                                            .primary_is_quiet = true,
+                                            .primary_is_idle = true,
+                                            .traffic_per_hour = UINT32_MAX};
+        policy_walker_tick(w, p->spec, at_ms, false, &state);
+        for (uint32_t i = 0; i < p->metric_count; i++) /* runs keep the real traffic */
+            w->rollout.release.judges[i].traffic_per_hour = 0;
+        rc = intern(b, w, &state, &to);
+    }
+    p->next[entry] = to;
+    p->failing[entry] = p->states[to].failed_checks > was.failed_checks;
+    return rc;
+}
+
+static bool counts_traffic(const struct policy *p, const struct policy_state *state)
+{
+    for (uint32_t i = 0; i < p->metric_count; i++)
+        if (evidence_needs_traffic(p->spec, p->metrics[i].spec, state->weight, state->watching))
+            return true;
+    return false;
+}
+
 /* Every outcome of the tick that follows state `from`. */
 static int explore(struct builder *b, uint32_t from, ms_t at_ms)
 {
@@ -388,7 +427,10 @@ static int explore(struct builder *b, uint32_t from, ms_t at_ms)
         if (p->next[row + symbol] != p->next[row])
             p->states[from].checks = true;
     }
-    return rc == 0 ? explore_waits(b, from, at_ms) : rc;
+    p->states[from].counts_traffic = counts_traffic(p, &p->states[from]);
+    if (rc == 0)
+        rc = explore_waits(b, from, at_ms);
+    return rc == 0 ? explore_silence(b, from, at_ms) : rc;
 }
 
 bool policy_can_play(const struct spec *spec)
@@ -418,6 +460,9 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
 
         metric->spec = m;
         metric->kind = options->kinds[i];
+        metric->query = metric_is_duration(m) ? METRIC_DURATION
+                        : metric_is_success_rate(m) ? METRIC_RATE
+                                                    : METRIC_TEMPLATE;
         metric->quantile = options->quantiles[i];
         metric->diluted = options->diluted[i];
         metric->quirks = options->quirks[i];
@@ -458,6 +503,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
         p->symbol_count *= 2;
     p->stay_symbol = p->symbol_count++;
     p->give_up_symbol = p->symbol_count++;
+    p->silent_symbol = p->symbol_count++;
     p->unjudged_checks = spec_unjudged_checks(spec);
     p->gather_checks = spec_gather_checks(spec);
     return 0;

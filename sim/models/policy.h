@@ -3,7 +3,8 @@
  *
  * The engine is pure and its state flat. So each state that a rollout can reach is found once, by
  * running the engine on copies under every outcome that its checks can have; a Monte Carlo run then
- * walks the table. Nothing of the engine's rules is written down a second time.
+ * walks the table. A run gets its verdicts from engine/metric_check.h. It counts by itself only how
+ * long a check has waited (sim/models/waits.c).
  */
 #ifndef COALMINE_SIM_MODELS_POLICY_H
 #define COALMINE_SIM_MODELS_POLICY_H
@@ -18,10 +19,7 @@ enum check_digit {
     DIGIT_ERROR,   /* the query failed; only with outages */
     DIGIT_FEW,     /* fewer requests than the judge wants; only with min-samples */
     DIGIT_FEW_BAD, /* as few, but enough of them failed to break the bound for certain */
-    DIGIT_COUNT,
-    /* These two are in no symbol: the run counts how long they last (sim/models/waits.c). */
-    DIGIT_GATHERS, /* the judge is still gathering requests */
-    DIGIT_NOT_DUE, /* no values found, but few requests were due */
+    DIGIT_COUNT
 };
 
 enum policy_metric_kind {
@@ -73,6 +71,7 @@ enum policy_quirk {
 struct policy_metric {
     const struct metric_spec *spec;
     enum policy_metric_kind kind;
+    enum metric_ask query;
     double quantile;
     ms_t window_ms;
     struct threshold_range bounds; /* effective */
@@ -91,6 +90,7 @@ struct policy_state {
     uint8_t phase, end; /* enum phase, enum policy_end */
     bool loaded;        /* load generators are at work: a rollout is under way */
     bool checks;        /* its tick asks metrics */
+    bool counts_traffic; /* some metric notes how many requests the next step will bring */
     bool watching;      /* the canary has all users for the watch */
     bool passed;        /* it waits for its group */
     int32_t failed_checks, iterations;
@@ -103,9 +103,10 @@ struct policy {
     uint32_t metric_count;
     uint8_t digits[DIGIT_COUNT]; /* those in use: a symbol is a number to this base */
     uint32_t base;
-    uint32_t symbol_count;   /* base to the power of metric_count, times 2 for the gate, plus 2 */
+    uint32_t symbol_count;   /* base to the power of metric_count, times 2 for the gate, plus 3 */
     uint32_t stay_symbol;    /* the check waits, which changes nothing that the table knows */
     uint32_t give_up_symbol; /* it has waited too long, or has met a disaster */
+    uint32_t silent_symbol;  /* the canary has all users, and has had no values for too long */
     int32_t unjudged_checks, gather_checks; /* the limits of those waits */
     uint32_t gate_symbol;                   /* added while the promotion gate is closed */
     bool gate;                              /* there is a confirm-promotion webhook */

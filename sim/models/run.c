@@ -394,247 +394,6 @@ bool metric_out_of_bounds(const struct threshold_range *b, double value)
     return (b->has_min && value < b->min) || (b->has_max && value > b->max);
 }
 
-static double mean_latency(const struct whatif_case *c, uint64_t n, const uint64_t *buckets)
-{
-    double total = 0;
-
-    for (uint32_t b = 0; b < c->bucket_count; b++)
-        total += (double)buckets[b] * c->means[b];
-    return total / (double)n;
-}
-
-double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n, uint64_t failed,
-                        const uint64_t *buckets)
-{
-    const struct policy_metric *m = &c->policy->metrics[metric];
-    double value = 0;
-
-    switch (m->kind) {
-    case POLICY_PASSES:
-        break;
-    case POLICY_SUCCESS_RATE:
-    case POLICY_SUCCESS_SHARE:
-    case POLICY_ERROR_RATE:
-    case POLICY_ERROR_SHARE:
-        return metric_of_errors(m->kind, (double)n, (double)failed);
-    case POLICY_LATENCY:
-    case POLICY_LATENCY_S:
-        value = policy_is_mean(m->quantile)
-                    ? mean_latency(c, n, buckets)
-                    : model_histogram_quantile(m->quantile, buckets, c->bounds, c->bucket_count);
-        if (m->kind == POLICY_LATENCY_S)
-            value /= 1000;
-        else if (metric_is_duration(m->spec)) /* Flagger's built-in check: whole milliseconds */
-            value = (double)(int64_t)value;
-        break;
-    }
-    return value;
-}
-
-static bool is_too_slow(const struct whatif_case *c, uint32_t metric, double quantile, uint64_t n,
-                        const uint64_t *buckets)
-{
-    uint64_t slow = 0;
-
-    for (uint32_t b = c->slow_from[metric]; b < c->bucket_count; b++)
-        slow += buckets[b];
-    return (double)slow > (1 - quantile) * (double)n + 1e-9;
-}
-
-static enum check_digit digit_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n,
-                                        uint64_t failed, const uint64_t *buckets)
-{
-    const struct policy_metric *m = &c->policy->metrics[metric];
-    bool out;
-
-    if (metric_is_latency(m) && !c->model.latency)
-        return DIGIT_IN;
-    if (metric_is_latency(m) && c->model.latency_counts && !policy_is_mean(m->quantile)) {
-        out = is_too_slow(c, metric, m->quantile, n, buckets);
-    } else {
-        out = metric_out_of_bounds(&m->bounds, metric_of_counts(c, metric, n, failed, buckets));
-    }
-    return out ? DIGIT_OUT : DIGIT_IN;
-}
-
-/* Set r->seen to what a metric's query counts. */
-static void read_window(struct run *r, const struct policy_metric *m, ms_t at_ms, uint32_t tick)
-{
-    struct cell *seen = &r->seen.counts, old;
-    const ms_t span_ms = r->c->model.history ? backtest_span(r, tick, m->window_ms) : m->window_ms;
-
-    r->seen.at_ms = at_ms;
-    r->seen.window_ms = m->window_ms;
-    r->seen.diluted = m->diluted;
-    r->seen.n = run_look_back(r, r->sums, at_ms, span_ms, &seen->failed, seen->bucket);
-    if (m->diluted) {
-        r->seen.n += run_look_back(r, r->old_sums, at_ms, span_ms, &old.failed, old.bucket);
-        seen->failed += old.failed;
-        for (uint32_t b = 0; b < r->c->bucket_count; b++)
-            seen->bucket[b] += old.bucket[b];
-    }
-    if (r->c->model.history)
-        r->seen.n = backtest_scrape(r, tick, span_ms, seen);
-}
-
-/* Clients create the series of a status with its first request. The primary's has long existed. */
-static bool finds_no_series(const struct run *r, const struct policy_metric *m, ms_t at_ms)
-{
-    const struct whatif_case *c = r->c;
-
-    if ((m->quirks & QUIRK_NEEDS_FAILURE) && !m->diluted &&
-        r->sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * (c->bucket_count + 1)] == 0)
-        return true;
-    return (m->quirks & QUIRK_FINDS_NOTHING) != 0;
-}
-
-static enum check_digit check_unmodelled(const struct run *r, const struct policy_metric *m,
-                                         ms_t at_ms)
-{
-    if (m->quirks & QUIRK_ALWAYS_FAILS)
-        return DIGIT_OUT;
-    return finds_no_series(r, m, at_ms) ? DIGIT_NONE : DIGIT_IN;
-}
-
-/* Has a check that gathers seen more slow requests than all of its requests may hold? */
-static bool latency_is_certain(const struct run *r, uint32_t metric)
-{
-    const struct whatif_case *c = r->c;
-    const struct policy_metric *m = &c->policy->metrics[metric];
-    const double best = evidence_best_quantile(&m->spec->judge, m->quantile, r->seen.n);
-
-    if (!metric_is_latency(m) || !c->model.latency || !m->bounds.has_max || best <= 0)
-        return false;
-    if (c->model.latency_counts)
-        return is_too_slow(c, metric, best, r->seen.n, r->seen.counts.bucket);
-    return model_histogram_quantile(best, r->seen.counts.bucket, c->bounds, c->bucket_count) >
-           metric_bound_ms(m);
-}
-
-/* One metric in one check, by the canary's requests. */
-static enum check_digit check_canary(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
-                                     const struct policy_state *state)
-{
-    const struct whatif_case *c = r->c;
-    const struct policy_metric *m = &c->policy->metrics[i];
-    const struct judge_spec *judge = &m->spec->judge;
-    struct rng chance;
-    uint64_t failed;
-
-    if (m->kind == POLICY_PASSES)
-        return check_unmodelled(r, m, at_ms);
-    if (at_ms >= c->model.outage_from_ms && at_ms < c->model.outage_to_ms)
-        return DIGIT_ERROR;
-    if (c->model.outage_ppm > 0) {
-        chance = rng_init(r->seed, r->number, STREAM_CHANCE + 2 + i);
-        chance.next = (uint64_t)tick * 8;
-        if (rng_chance(&chance, c->model.outage_ppm))
-            return DIGIT_ERROR;
-    }
-    if (judge_gathers(judge) && c->policy->gather_checks > 0) {
-        r->seen.at_ms = -1; /* no other metric has this window */
-        r->seen.n = waits_gathered(r, m, at_ms, &r->seen.counts);
-        r->waits.is_scarce = r->waits.is_scarce || !judge_has_plenty(judge, r->seen.n);
-    } else if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
-               r->seen.diluted != m->diluted) {
-        read_window(r, m, at_ms, tick);
-    }
-    if (r->seen.n == 0 || finds_no_series(r, m, at_ms))
-        return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : waits_judge_empty(r, i, state, at_ms);
-    r->judges[i].surprise = 0;
-    failed = m->quirks & QUIRK_SEES_NO_FAILURES ? 0 : r->seen.counts.failed;
-    if (m->judged)
-        return run_judge(r, i, at_ms, tick, state->weight, r->seen.n, failed);
-    if (judge->min_samples > 0 && state->checks &&
-        pace_adds_windows_up(c->policy->spec, judge, state->weight, state->watching))
-        return waits_add_window(r, i, r->seen.n, failed);
-    if (r->seen.n < m->spec->judge.min_samples) {
-        uint64_t certain = judge_errors_certain(&m->spec->judge);
-
-        if (judge_gathers(judge))
-            return (certain > 0 && failed >= certain) || latency_is_certain(r, i) ? DIGIT_OUT
-                                                                                  : DIGIT_GATHERS;
-        return certain > 0 && failed >= certain ? DIGIT_FEW_BAD : DIGIT_FEW;
-    }
-    return digit_of_counts(c, i, r->seen.n, failed, r->seen.counts.bucket);
-}
-
-static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
-                                     const struct policy_state *state)
-{
-    const struct policy_metric *m = &r->c->policy->metrics[i];
-    const enum check_digit digit = check_canary(r, i, at_ms, tick, state);
-
-    if ((digit == DIGIT_OUT || digit == DIGIT_FEW_BAD) && judge_asks_primary(&m->spec->judge) &&
-        m->kind != POLICY_PASSES && !m->spec->observe_only)
-        return run_weigh_failure(r, i, state, at_ms, digit);
-    return digit;
-}
-
-/*
- * The engine asks the built-in metrics first and stops at the first that fails; a judge
- * that is not asked has not looked.
- */
-static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick,
-                           const struct policy_state *state, uint8_t *ret_digits)
-{
-    const struct policy *p = r->c->policy;
-    bool passes = true, asks_on = deviates(p->spec, JUDGED_OR_ENDED);
-
-    for (int builtin = 1; builtin >= 0; builtin--)
-        for (uint32_t i = 0; i < p->metric_count; i++) {
-            const struct metric_spec *m = p->metrics[i].spec;
-
-            if ((metric_is_success_rate(m) || metric_is_duration(m)) != builtin)
-                continue;
-            ret_digits[i] = DIGIT_IN;
-            if (passes)
-                ret_digits[i] = (uint8_t)check_metric(r, i, at_ms, tick, state);
-            passes = passes &&
-                     (ret_digits[i] == DIGIT_IN || m->observe_only ||
-                      (asks_on && (ret_digits[i] == DIGIT_FEW || ret_digits[i] == DIGIT_ERROR ||
-                                   ret_digits[i] > DIGIT_COUNT)));
-        }
-}
-
-static bool all_are_in(const uint8_t *digits, uint32_t count)
-{
-    while (count > 0 && digits[count - 1] == DIGIT_IN)
-        count--;
-    return count == 0;
-}
-
-static uint32_t check(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
-{
-    const struct whatif_case *c = r->c;
-    const struct policy *p = c->policy;
-    uint8_t digits[POLICY_METRICS_MAX];
-    const struct policy_state *now = &p->states[state];
-
-    if (r->waits.unjudged >= p->unjudged_checks && deviates(p->spec, JUDGED_OR_ENDED))
-        return p->give_up_symbol;
-    r->waits.is_scarce = false;
-    r->is_disaster = false;
-    if ((p->compares || p->asks_primary) && now->checks)
-        check_in_order(r, at_ms, tick, now, digits);
-    else
-        for (uint32_t i = 0; i < p->metric_count; i++)
-            digits[i] = p->compares ? DIGIT_IN : (uint8_t)check_metric(r, i, at_ms, tick, now);
-    for (uint32_t i = 0; r->tells_causes && p->states[state].checks && i < p->metric_count; i++)
-        if (digits[i] != DIGIT_IN && digits[i] < DIGIT_COUNT) {
-            r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
-            break;
-        }
-    if (r->is_disaster && now->checks && deviates(p->spec, JUDGED_OR_ENDED))
-        return p->give_up_symbol;
-    /* A short cut for most checks: nothing waits, and all in is the first symbol. */
-    if (p->gather_checks == 0 && now->checks && !p->gate && all_are_in(digits, p->metric_count)) {
-        r->waits.gathered = r->waits.unjudged = 0;
-        return 0;
-    }
-    return waits_symbol(r, state, digits, p->gate && at_ms < c->model.gate_ms, at_ms);
-}
-
 /* When the run begins: cells of a trace lie within its slots, so it begins with one of them. */
 static ms_t choose_start(const struct run *r)
 {
@@ -685,8 +444,11 @@ static void begin_run(struct run *r, uint32_t number)
     memset(r->judges, 0, r->c->policy->metric_count * sizeof *r->judges);
     r->waits.state = 0;
     r->waits.unjudged = r->waits.gathered = 0;
-    if (r->c->policy->gather_checks > 0)
+    if (r->c->policy->gather_checks > 0) {
         r->waits = (struct run_waits){0};
+        for (uint32_t i = 0; i < r->c->policy->metric_count; i++)
+            r->primary[i].from_ms = -1;
+    }
     for (int i = 0; r->samples && i < POLICY_METRICS_MAX; i++)
         r->samples[i].count = 0;
 }
@@ -703,7 +465,7 @@ static inline uint32_t symbol_of(struct run *r, uint32_t state, ms_t at_ms, uint
 {
     const struct policy *p = r->c->policy;
 
-    return p->states[state].checks || p->gate ? check(r, state, at_ms, tick) : 0;
+    return p->states[state].checks || p->gate ? check_symbol(r, state, at_ms, tick) : 0;
 }
 
 /* The release stays in this state until the next tick. */
@@ -786,6 +548,14 @@ static int run_init(struct run *r, const struct whatif_case *c, uint64_t seed)
     return r->sums && (r->samples || !c->policy->compares) ? 0 : -ENOMEM;
 }
 
+static bool has_short_window(const struct whatif_case *c)
+{
+    for (uint32_t i = 0; i < c->policy->metric_count; i++)
+        if (case_window_is_too_short(c, &c->policy->metrics[i]))
+            return true;
+    return false;
+}
+
 static struct whatif_end end_of(const struct run *r, enum policy_end end)
 {
     struct whatif_end e = {(uint32_t)(r->start_ms / r->c->model.history->step_ms),
@@ -796,7 +566,7 @@ static struct whatif_end end_of(const struct run *r, enum policy_end end)
             e.cause = (uint8_t)cause;
     if (r->waits.unjudged >= r->c->policy->unjudged_checks ||
         (r->waits.gathered > 0 && r->waits.gathered >= r->c->policy->gather_checks))
-        e.cause = e.cause == FAILED_SHORT_WINDOW ? e.cause : FAILED_WITHOUT_REQUESTS;
+        e.cause = has_short_window(r->c) ? FAILED_SHORT_WINDOW : FAILED_WITHOUT_REQUESTS;
     return e;
 }
 

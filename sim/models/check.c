@@ -1,0 +1,235 @@
+/* One check in a run of a what-if: from the requests that were drawn to a symbol of the table. */
+#include <string.h>
+
+#include "engine/pace.h"
+#include "sim/models/internal.h"
+
+/* ---- what a query sees ---- */
+
+/* The part of a window that lies between its first and its last scrape. */
+static ms_t span_of_scrapes(const struct run *r, ms_t at_ms, ms_t window_ms)
+{
+    const ms_t scrape_ms = r->c->model.scrape_ms;
+
+    if (scrape_ms <= 0)
+        return window_ms;
+    return (window_ms - (at_ms + r->scraped_ms) % scrape_ms) / scrape_ms * scrape_ms;
+}
+
+/* Set r->seen to what a metric's query counts. */
+static void read_window(struct run *r, const struct policy_metric *m, ms_t at_ms, uint32_t tick)
+{
+    struct cell *seen = &r->seen.counts, old;
+    const ms_t span_ms = r->c->model.history ? backtest_span(r, tick, m->window_ms) : m->window_ms;
+    const ms_t counted_ms = span_of_scrapes(r, at_ms, span_ms);
+
+    r->seen.at_ms = at_ms;
+    r->seen.window_ms = m->window_ms;
+    r->seen.diluted = m->diluted;
+    r->seen.whole = counted_ms > 0 ? (double)m->window_ms / (double)counted_ms : 1;
+    r->seen.n = run_look_back(r, r->sums, at_ms, span_ms, &seen->failed, seen->bucket);
+    if (m->diluted) {
+        r->seen.n += run_look_back(r, r->old_sums, at_ms, span_ms, &old.failed, old.bucket);
+        seen->failed += old.failed;
+        for (uint32_t b = 0; b < r->c->bucket_count; b++)
+            seen->bucket[b] += old.bucket[b];
+    }
+    if (r->c->model.history)
+        r->seen.n = backtest_scrape(r, tick, span_ms, seen);
+}
+
+/* Returns the length of the window. */
+static ms_t look(struct run *r, const struct policy_metric *m, ms_t at_ms, uint32_t tick)
+{
+    const struct judge_spec *judge = &m->spec->judge;
+
+    if (judge_gathers(judge) && r->c->policy->gather_checks > 0) {
+        r->seen.at_ms = -1; /* no other metric has this window */
+        r->seen.whole = 1;
+        r->seen.n = waits_gathered(r, m, at_ms, &r->seen.counts);
+        r->waits.is_scarce = r->waits.is_scarce || !judge_has_plenty(judge, r->seen.n);
+        return at_ms - r->waits.since_ms;
+    }
+    if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
+        r->seen.diluted != m->diluted)
+        read_window(r, m, at_ms, tick);
+    return m->window_ms;
+}
+
+/* Clients create the series of a status with its first request. The primary's has long existed. */
+static bool finds_no_series(const struct run *r, const struct policy_metric *m, ms_t at_ms)
+{
+    const struct whatif_case *c = r->c;
+
+    if ((m->quirks & QUIRK_NEEDS_FAILURE) && !m->diluted &&
+        r->sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * (c->bucket_count + 1)] == 0)
+        return true;
+    return (m->quirks & QUIRK_FINDS_NOTHING) != 0;
+}
+
+static enum check_digit check_unmodelled(const struct run *r, const struct policy_metric *m,
+                                         ms_t at_ms)
+{
+    if (m->quirks & QUIRK_ALWAYS_FAILS)
+        return DIGIT_OUT;
+    return finds_no_series(r, m, at_ms) ? DIGIT_NONE : DIGIT_IN;
+}
+
+static bool server_is_away(const struct run *r, uint32_t metric, ms_t at_ms, uint32_t tick)
+{
+    const struct whatif_model *model = &r->c->model;
+    struct rng chance;
+
+    if (at_ms >= model->outage_from_ms && at_ms < model->outage_to_ms)
+        return true;
+    if (model->outage_ppm == 0)
+        return false;
+    chance = rng_init(r->seed, r->number, STREAM_CHANCE + 2 + metric);
+    chance.next = (uint64_t)tick * 8;
+    return rng_chance(&chance, model->outage_ppm);
+}
+
+/* ---- one metric ---- */
+
+/* A check that waits leaves the table where it is, unless the table has a digit for that wait. */
+static enum check_digit digit_of(const struct policy_metric *m, const struct metric_check *check,
+                                 const struct answer *a, enum verdict verdict)
+{
+    const struct judge_spec *judge = &m->spec->judge;
+    const bool is_few = a->outcome == OUTCOME_OK && a->canary_requests < judge->min_samples;
+
+    if (verdict == VERDICT_WAIT && is_few && !judge_gathers(judge))
+        return DIGIT_FEW;
+    if (verdict != VERDICT_FAIL)
+        return DIGIT_IN;
+    if (a->outcome != OUTCOME_OK)
+        return DIGIT_NONE;
+    if (is_few && judge_remembers_checks(judge) &&
+        !pace_adds_windows_up(check->spec, judge, check->weight, check->audience.watching))
+        return DIGIT_FEW_BAD;
+    return DIGIT_OUT;
+}
+
+static enum check_digit ask_engine(struct run_reading *at, const struct policy_state *state,
+                                   ms_t window_ms, double value)
+{
+    struct run *r = at->r;
+    const struct policy_metric *m = &r->c->policy->metrics[at->metric];
+    struct metric_check check = {.spec = r->c->policy->spec,
+                                 .metric = m->spec,
+                                 .query = m->query,
+                                 .weight = state->weight,
+                                 .audience = {state->weight, state->watching, window_ms}};
+    struct answer a = {.outcome = at->is_empty ? OUTCOME_NO_VALUE : OUTCOME_OK, .value = value};
+    struct metric_spec plain;
+    struct metric_verdict v;
+
+    if (judge_remembers_checks(&m->spec->judge)) { /* the table has that memory */
+        plain = *m->spec;
+        plain.judge.kind = JUDGE_THRESHOLD;
+        check.metric = &plain;
+    }
+    metric_measure(&check, &run_reader, at, &a);
+    v = metric_judge(&check, &r->judges[at->metric], &a);
+    if (!m->spec->observe_only) {
+        r->gaps |= v.gaps;
+        r->is_disaster = r->is_disaster || v.is_disaster;
+    }
+    return digit_of(m, &check, &a, v.verdict);
+}
+
+static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint32_t tick,
+                                     const struct policy_state *state)
+{
+    const struct policy_metric *m = &r->c->policy->metrics[i];
+    struct run_reading at = {r, i, tick, state->weight, at_ms, 0, false};
+    ms_t window_ms;
+    double value;
+
+    if (m->kind == POLICY_PASSES)
+        return check_unmodelled(r, m, at_ms);
+    if (server_is_away(r, i, at_ms, tick)) {
+        r->gaps |= m->spec->observe_only ? 0 : GAP_UNREAD;
+        return DIGIT_ERROR;
+    }
+    window_ms = look(r, m, at_ms, tick);
+    at.is_empty = r->seen.n == 0 || finds_no_series(r, m, at_ms);
+    if (at.is_empty)
+        return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : ask_engine(&at, state, window_ms, 0);
+    at.failed = m->quirks & QUIRK_SEES_NO_FAILURES ? 0 : r->seen.counts.failed;
+    value = metric_of_counts(r->c, i, r->seen.n, at.failed, r->seen.counts.bucket);
+    if (!state->counts_traffic && !metric_out_of_bounds(&m->bounds, value) &&
+        metric_passes_at_once(&m->spec->judge, &r->judges[i], r->seen.n))
+        return DIGIT_IN;
+    return ask_engine(&at, state, window_ms, value);
+}
+
+/* ---- all metrics ---- */
+
+/*
+ * The engine asks the built-in metrics first and stops at the first that fails; a judge
+ * that is not asked has not looked.
+ */
+static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick,
+                           const struct policy_state *state, uint8_t *digits)
+{
+    const struct policy *p = r->c->policy;
+
+    for (int builtin = 1; builtin >= 0; builtin--)
+        for (uint32_t i = 0; i < p->metric_count; i++) {
+            const struct metric_spec *m = p->metrics[i].spec;
+
+            if ((p->metrics[i].query != METRIC_TEMPLATE) != builtin)
+                continue;
+            digits[i] = (uint8_t)check_metric(r, i, at_ms, tick, state);
+            if (m->observe_only || judge_remembers_checks(&m->judge))
+                continue;
+            if (digits[i] == DIGIT_OUT || digits[i] == DIGIT_NONE ||
+                (r->gaps != 0 && !deviates(p->spec, JUDGED_OR_ENDED)))
+                return;
+        }
+}
+
+static bool all_are_in(const uint8_t *digits, uint32_t count)
+{
+    while (count > 0 && digits[count - 1] == DIGIT_IN)
+        count--;
+    return count == 0;
+}
+
+static void note_cause(struct run *r, const uint8_t *digits, ms_t at_ms)
+{
+    for (uint32_t i = 0; i < r->c->policy->metric_count; i++)
+        if (digits[i] != DIGIT_IN) {
+            r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
+            return;
+        }
+}
+
+uint32_t check_symbol(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
+{
+    const struct policy *p = r->c->policy;
+    const struct policy_state *now = &p->states[state];
+    uint8_t digits[POLICY_METRICS_MAX] = {DIGIT_IN};
+
+    if (r->waits.unjudged >= p->unjudged_checks && deviates(p->spec, JUDGED_OR_ENDED))
+        return p->give_up_symbol;
+    r->waits.is_scarce = r->is_disaster = false;
+    r->gaps = 0;
+    if (now->checks && (p->compares || p->asks_primary))
+        check_in_order(r, at_ms, tick, now, digits);
+    else if (now->checks)
+        for (uint32_t i = 0; i < p->metric_count; i++)
+            digits[i] = (uint8_t)check_metric(r, i, at_ms, tick, now);
+    if (r->tells_causes)
+        note_cause(r, digits, at_ms);
+    if (r->is_disaster && deviates(p->spec, JUDGED_OR_ENDED))
+        return p->give_up_symbol;
+    /* A short cut for most checks: nothing waits, and all in is the first symbol. */
+    if (p->gather_checks == 0 && now->checks && !p->gate && r->gaps == 0 &&
+        all_are_in(digits, p->metric_count)) {
+        r->waits.gathered = r->waits.unjudged = 0;
+        return 0;
+    }
+    return waits_symbol(r, state, digits, p->gate && at_ms < r->c->model.gate_ms, at_ms);
+}
