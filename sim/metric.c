@@ -1,6 +1,7 @@
 #include "sim/metric.h"
 
 #include "engine/evidence.h"
+#include "engine/least.h"
 #include "engine/num.h"
 
 #include <string.h>
@@ -546,7 +547,7 @@ static bool model_latency(const struct traffic_metric *m, const struct metric_qu
     return true;
 }
 
-static uint64_t rounded(double count)
+uint64_t traffic_count(double count)
 {
     if (count < 0)
         return 0;
@@ -569,7 +570,7 @@ static void model_evaluate(const struct metric_source *self, const struct metric
     const ms_t now = q->now_ms - q->epoch_ms, first = span.from_ms, last = span.to_ms;
     struct traffic_sums sums;
     bool primary = m->primary || q->primary;
-    double requests, errors, value = 0;
+    double whole, requests, errors, value = 0;
 
     for (uint32_t i = 0; i < t->outage_count; i++)
         if (now >= t->outages[i].from_ms && now < t->outages[i].to_ms) {
@@ -584,10 +585,12 @@ static void model_evaluate(const struct metric_source *self, const struct metric
         return;
     }
     traffic_sum(t, q->exposure, q->epoch_ms, q->epoch_ms + first, q->epoch_ms + last, &sums);
-    out->canary_requests = rounded(sums.canary_requests);
-    out->canary_errors = rounded(sums.canary_errors);
-    out->primary_requests = rounded(sums.primary_requests);
-    out->primary_errors = rounded(sums.primary_errors);
+    /* increase() extrapolates from the first and the last scrape to the whole window. */
+    whole = m->counts_all ? 1 : (double)least(q->window_ms, now) / (double)(last - first);
+    out->canary_requests = traffic_count(sums.canary_requests * whole);
+    out->canary_errors = traffic_count(sums.canary_errors * whole);
+    out->primary_requests = traffic_count(sums.primary_requests * whole);
+    out->primary_errors = traffic_count(sums.primary_errors * whole);
     requests = primary ? sums.primary_requests : sums.canary_requests;
     errors = primary ? sums.primary_errors : sums.canary_errors;
     if (m->value == MODEL_REQUEST_RATE) {

@@ -225,6 +225,8 @@ struct traffic_sums {
 };
 void traffic_sum(const struct traffic_model *t, const struct exposure *x, ms_t epoch_ms,
                  ms_t from_ms, ms_t to_ms, struct traffic_sums *out);
+/* An expected number of requests as a whole one. */
+uint64_t traffic_count(double count);
 
 /* What one version served between two scrapes: the stuff of its series. */
 struct served {

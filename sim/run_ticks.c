@@ -67,7 +67,7 @@ static ms_t answer_ask(struct sim *s, struct actor *a)
     if (take_kept_answer(a))
         return 0;
     if (a->step.ask.kind != ASK_OTHERS)
-        return world_answer(&a->world, &a->step.ask, &a->answer);
+        return world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
     text_init(&why, a->world.text, sizeof a->world.text);
     a->answer = (struct answer){.id = a->step.ask.id, .text = why.data};
     a->answer.outcome = (uint8_t)fleet_answer(&s->members.fleet, &a->member, &a->step.ask, &why);

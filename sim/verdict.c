@@ -95,8 +95,8 @@ static void evaluate(const struct metric_source *self, const struct metric_query
 
     verdict_value(m, (enum metric_ask)q->kind, wanted, &out->value);
     verdict_feed(m, wanted, out);
-    if (q->primary) /* the answer about the canary has said all that the verdict needs */
-        out->outcome = OUTCOME_NO_VALUE;
+    if (q->primary)
+        verdict_value(m, (enum metric_ask)q->kind, WANTED_GOOD, &out->value);
 }
 
 const struct metric_source *verdict_source(enum wanted_verdict wanted)

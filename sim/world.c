@@ -453,8 +453,6 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
         }
         return world_answer_hook(w, ask, out);
     case ASK_METRIC:
-        world_answer_metric(w, ask, out);
-        break;
     case ASK_NONE:
     case ASK_DONE:
     case ASK_SERVICES:
@@ -482,7 +480,8 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
     return 0;
 }
 
-ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out)
+ms_t world_answer(struct world *w, const struct rollout *r, const struct ask *ask,
+                  struct answer *out)
 {
     const struct fault_plan *fault;
 
@@ -518,7 +517,10 @@ ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out)
         return LEAVING_LOOK_MS;
     if (w->spec->in_place && world_answer_in_place(w, ask, out))
         return 0;
-    return answer_fact(w, ask, out);
+    if (ask->kind != ASK_METRIC)
+        return answer_fact(w, ask, out);
+    world_answer_metric(w, r, ask, out);
+    return 0;
 }
 
 static void note_crashes(struct world *w, enum side_state next)

@@ -98,7 +98,8 @@ void world_advance(struct world *w, ms_t now_ms);
  * Answer an ask at w->now_ms. `out` borrows texts from the world and the plan until the next
  * answer. Returns how long the answer takes, in ms.
  */
-ms_t world_answer(struct world *w, const struct ask *ask, struct answer *out);
+ms_t world_answer(struct world *w, const struct rollout *r, const struct ask *ask,
+                  struct answer *out);
 /* Before the answer: how long the ask waits for pods (engine/enough_pods.h). */
 ms_t world_wait_for_pods(struct world *w, const struct ask *ask);
 /* In place, the answer waits until the rejected pods are gone. Ask again after LEAVING_LOOK_MS. */

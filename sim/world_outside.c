@@ -1,6 +1,5 @@
 /* Who answers from outside the cluster: webhooks and metric servers. */
-#include "engine/evidence.h"
-#include "engine/pace.h"
+#include "engine/metric_check.h"
 #include "sim/world_parts.h"
 
 /* ---- webhooks ---- */
@@ -131,79 +130,147 @@ void world_prefix_builtin(struct world *w, const struct ask *ask, struct answer 
     text_end(w, &t, out);
 }
 
-/*
- * What judges that compare are fed with: a value of each side for each window since the canary
- * began to serve. The operator asks its metric server for the same
- * (adapters/operator/ask/judge_samples.c).
- */
-static void add_samples(struct world *w, const struct metric_source *source,
-                        const struct metric_query *query, struct answer *out)
+/* ---- the reader for metric_measure() ---- */
+
+struct reading {
+    struct world *w;
+    const struct metric_check *check;
+    const struct metric_source *source; /* NULL = the metric is healthy */
+    const struct metric_query *query;
+    double healthy;
+    struct answer first; /* the source's answer about the canary, with the counts that it knows */
+    const char *failure;
+};
+
+/* A script speaks of the canary alone. Only a model of the users knows the primary's requests. */
+static bool knows_users(void *self)
 {
+    const struct reading *r = self;
+
+    return r->w->plan->users != NULL;
+}
+
+static struct traffic_sums users_served(const struct reading *r, ms_t window_ms)
+{
+    const struct world *w = r->w;
+    struct traffic_sums sums;
+
+    traffic_sum(w->plan->users, &w->exposure, w->epoch_ms, w->now_ms - window_ms, w->now_ms, &sums);
+    return sums;
+}
+
+static bool source_has_counted(const struct reading *r)
+{
+    return r->first.canary_requests > 0 || r->first.primary_requests > 0;
+}
+
+/* Before another try, a script's count holds for both sides. */
+static uint64_t scripted_traffic(const struct reading *r)
+{
+    const bool is_scarce = r->first.outcome == OUTCOME_OK &&
+                           r->first.canary_requests < r->check->metric->judge.min_samples;
+
+    return is_scarce ? 0 : UINT32_MAX;
+}
+
+static bool read_count(void *self, enum metric_side side, ms_t window_ms, bool with_errors,
+                       struct request_count *ret_count)
+{
+    const struct reading *r = self;
+    const struct answer *a = &r->first;
+
+    (void)with_errors;
+    *ret_count = side == OF_CANARY ? (struct request_count){a->canary_requests, a->canary_errors}
+                                   : (struct request_count){a->primary_requests, a->primary_errors};
+    if (!knows_users(self)) {
+        if (r->check->awaits_traffic)
+            ret_count->requests = scripted_traffic(r);
+    } else if (r->check->awaits_traffic || !r->source || !r->source->counts ||
+               !source_has_counted(r)) {
+        const struct traffic_sums sums = users_served(r, window_ms);
+
+        if (side == OF_PRIMARY)
+            ret_count->requests = traffic_count(sums.primary_requests);
+        else if (a->canary_requests == 0 && (!r->source || !r->source->counts))
+            ret_count->requests = traffic_count(sums.canary_requests);
+    }
+    return true;
+}
+
+/* A value of each side for each window since the canary began to serve. */
+static enum read_result read_samples(void *self, struct answer *a)
+{
+    const struct reading *r = self;
+    struct world *w = r->w;
     const struct exposure *x = &w->exposure;
-    ms_t since = x->count > 0 ? exposure_at(x, x->count - 1)->canary_since_ms : query->now_ms;
+    const ms_t since = x->count > 0 ? exposure_at(x, x->count - 1)->canary_since_ms : w->now_ms;
 
-    if (!source->sides || out->canary_samples)
-        return;
-    out->canary_sample_count =
-        metric_samples(source, query, false, since, w->samples[0], WORLD_SAMPLES_MAX);
-    out->primary_sample_count =
-        metric_samples(source, query, true, since, w->samples[1], WORLD_SAMPLES_MAX);
-    out->canary_samples = w->samples[0];
-    out->primary_samples = w->samples[1];
+    if (!r->source || !r->source->sides || a->canary_samples)
+        return READ_VALUE;
+    a->canary_sample_count =
+        metric_samples(r->source, r->query, false, since, w->samples[0], WORLD_SAMPLES_MAX);
+    a->primary_sample_count =
+        metric_samples(r->source, r->query, true, since, w->samples[1], WORLD_SAMPLES_MAX);
+    a->canary_samples = w->samples[0];
+    a->primary_samples = w->samples[1];
+    return READ_VALUE;
 }
 
-/* Only a model of the traffic knows the primary's requests. A script's count holds for both sides.
- */
-static bool primary_is_quiet(const struct world *w, const struct metric_query *query,
-                             const struct answer *a)
+static bool read_best_quantile(void *self, uint64_t requests, double *ret_value)
 {
-    const struct metric_spec *metric = &w->spec->analysis.metrics[query->index];
-    ms_t next_ms = MS_NEVER;
-    double requests;
-
-    if (!w->plan->users)
-        return a->outcome == OUTCOME_OK && a->canary_requests < metric->judge.min_samples;
-    requests = traffic_rate(w->plan->users, w->now_ms - w->epoch_ms - 1, &next_ms) *
-               (double)query->window_ms / 1000;
-    return requests < 1 || (!w->rolling && !pace_has_traffic(w->spec, metric, (uint64_t)requests));
-}
-
-static bool latency_is_certain(const struct metric_source *source, struct metric_query query,
-                               const struct judge_spec *judge)
-{
+    const struct reading *r = self;
+    struct metric_query query = *r->query;
     struct answer best = {.outcome = OUTCOME_OK};
 
+    (void)requests; /* the source counts them again */
     query.at_best = true;
-    source->evaluate(source, &query, &best);
-    return best.outcome == OUTCOME_OK && best.is_certain && best.value > judge->bound;
+    if (r->source)
+        r->source->evaluate(r->source, &query, &best);
+    *ret_value = best.value;
+    return best.outcome == OUTCOME_OK && best.is_certain;
 }
 
-/* The primary is healthy unless the source says more. */
-static void add_primary_value(const struct metric_source *source, struct metric_query query,
-                              double healthy, struct answer *out)
+/* The primary is healthy while it has users, unless the source says more. */
+static enum read_result read_primary_value(void *self, double *ret_value)
 {
-    struct answer primary = {.outcome = OUTCOME_OK, .value = healthy};
+    struct reading *r = self;
+    struct answer primary = {.outcome = OUTCOME_OK, .value = r->healthy};
+    struct metric_query query = *r->query;
 
     query.primary = true;
-    if (source->sides)
-        source->evaluate(source, &query, &primary);
-    if (primary.outcome == OUTCOME_OK) {
-        out->has_primary_value = true;
-        out->primary_value = primary.value;
-    } else if (primary.outcome == OUTCOME_FAILED &&
-               !evidence_suffices(&query.spec->analysis.metrics[query.index], out)) {
-        out->outcome = OUTCOME_FAILED;
-        answer_text(out, primary.text);
+    if (r->source && r->source->sides && (r->first.outcome == OUTCOME_OK || source_has_counted(r)))
+        r->source->evaluate(r->source, &query, &primary);
+    else if (knows_users(self) &&
+             traffic_count(users_served(r, query.window_ms).primary_requests) == 0)
+        return READ_NOTHING;
+    *ret_value = primary.value;
+    if (primary.outcome == OUTCOME_FAILED) {
+        r->failure = primary.text;
+        return READ_FAILED;
     }
+    return primary.outcome == OUTCOME_OK ? READ_VALUE : READ_NOTHING;
 }
 
-void world_answer_metric(struct world *w, const struct ask *ask, struct answer *out)
+static void complete_answer(struct reading *r, struct answer *out)
+{
+    static const struct metric_reader reader = {knows_users, knows_users,  read_primary_value,
+                                                read_count,  read_samples, read_best_quantile};
+
+    r->first = *out;
+    metric_measure(r->check, &reader, r, out);
+    if (out->outcome == OUTCOME_FAILED && r->failure)
+        answer_text(out, r->failure);
+}
+
+void world_answer_metric(struct world *w, const struct rollout *r, const struct ask *ask,
+                         struct answer *out)
 {
     const struct analysis_spec *an = &w->spec->analysis;
     const struct metric_source *source;
     const struct metric_spec *metric;
     uint32_t slot = ask->index % WORLD_METRICS_MAX;
     struct metric_query query;
+    struct metric_check check;
     struct rng rng;
     ms_t window;
 
@@ -239,18 +306,12 @@ void world_answer_metric(struct world *w, const struct ask *ask, struct answer *
         out->value = healthy_value(metric, ask);
     if (!source) /* a healthy version has the requests that its judge wants */
         out->canary_requests = metric->judge.min_samples;
-    if (source && out->outcome == OUTCOME_OK && (judge_inputs(&metric->judge) & INPUT_SAMPLES) != 0)
-        add_samples(w, source, &query, out);
-    if (source && evidence_may_be_certain(metric, out))
-        out->is_certain = latency_is_certain(source, query, &metric->judge);
-    if (source && evidence_needs_primary(metric, out))
-        add_primary_value(source, query, healthy_value(metric, ask), out);
-    if (w->plan->users && out->outcome == OUTCOME_OK &&
-        evidence_needs_traffic(w->spec, metric, w->canary_weight,
-                               pace_is_watching(w->spec, &w->stored)))
-        out->traffic_per_hour = evidence_traffic(
-            (double)out->canary_requests + (double)out->primary_requests, query.window_ms);
-    if (source && (ask->flag || out->outcome == OUTCOME_NO_VALUE))
-        out->primary_is_quiet = primary_is_quiet(w, &query, out);
+    check = metric_check_of(r, w->spec, ask, query.window_ms);
+    complete_answer(&(struct reading){.w = w,
+                                      .check = &check,
+                                      .source = source,
+                                      .query = &query,
+                                      .healthy = healthy_value(metric, ask)},
+                    out);
     world_prefix_builtin(w, ask, out);
 }

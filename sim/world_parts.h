@@ -70,7 +70,8 @@ void world_answer_capacity(struct world *w, const struct ask *ask, struct answer
 /* Call a webhook: the answer, and how long it takes. */
 ms_t world_answer_hook(struct world *w, const struct ask *ask, struct answer *out);
 /* Ask a metric server. */
-void world_answer_metric(struct world *w, const struct ask *ask, struct answer *out);
+void world_answer_metric(struct world *w, const struct rollout *r, const struct ask *ask,
+                         struct answer *out);
 /* The words before the error of a built-in check. */
 void world_prefix_builtin(struct world *w, const struct ask *ask, struct answer *out);
 

@@ -21,8 +21,9 @@ static uint32_t impossible_for(const struct spec *spec)
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
         if (hook_is_gate(&spec->analysis.hooks[i]))
             set &= ~EXCEPT(GATE);
+    /* An empty answer waits for requests, whatever the judge is. */
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
-        if (judge_inputs(&spec->analysis.metrics[i].judge) != 0)
+        if (judge_inputs(&spec->analysis.metrics[i].judge) != 0 || deviates(spec, UNKNOWN_CHECKS))
             set &= ~EXCEPT(FEW_REQUESTS);
     return set | (spec->quick_revert_ms > 0 ? 0 : EXCEPT(QUICK_REVERT)) |
            (!spec_has_routes(spec) || spec->in_place ? EXCEPT(ROUTES) : 0) |

@@ -245,7 +245,7 @@ START_TEST(a_claim_names_what_it_leaves_out)
     ck_assert_uint_eq(proof_claim(&proof, "max-weight")->exceptions, overruled | EXCEPT(PUSH));
     ck_assert_uint_eq(proof_claim(&proof, "gone-within")->exceptions,
                       overruled | EXCEPT(PUSH) | EXCEPT(COMMAND) | EXCEPT(CALLS) | EXCEPT(PODS) |
-                          EXCEPT(METRICS));
+                          EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS));
 }
 END_TEST
 
