@@ -650,6 +650,8 @@ void deeds_do(struct stage *s, const struct story_event *e)
     case DEED_QUOTA:
         set_quota(s, e->quota);
         break;
+    case DEED_TRAFFIC: /* traffic.c reads it from the past */
+        break;
     case DEED_LOAD:
         s->load = e->load;
         s->load_ms = stage_now(s);

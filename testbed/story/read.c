@@ -249,7 +249,8 @@ void story_read_options(struct story_reader *s, const struct node *n, struct sto
 
 static void read_world(struct story_reader *s, const struct node *n)
 {
-    static const char *const names[] = {"replicas", "startup", "load", "traffic", "broken", NULL};
+    static const char *const names[] = {"replicas", "startup", "load", "traffic",
+                                        "direct",   "broken",  NULL};
 
     if (n == NULL)
         return;
@@ -262,7 +263,10 @@ static void read_world(struct story_reader *s, const struct node *n)
         field_int(&s->r, node_get(n, "load"), 1, 50, &s->story->load);
         field_leave(&s->r);
         field_enter(&s->r, "traffic");
-        field_int(&s->r, node_get(n, "traffic"), 1, 600, &s->story->traffic);
+        field_int(&s->r, node_get(n, "traffic"), 1, STORY_TRAFFIC_MAX, &s->story->traffic);
+        field_leave(&s->r);
+        field_enter(&s->r, "direct");
+        field_int(&s->r, node_get(n, "direct"), 1, STORY_TRAFFIC_MAX, &s->story->direct);
         field_leave(&s->r);
         field_enter(&s->r, "broken");
         field_text(&s->r, node_get(n, "broken"), &s->story->broken);

@@ -284,6 +284,11 @@ static void read_deed(struct story_reader *s, const struct node *entry, const st
     case DEED_QUOTA:
         field_int(&s->r, n, 0, 1000, &e->quota);
         break;
+    case DEED_TRAFFIC:
+        field_int(&s->r, n, 0, STORY_TRAFFIC_MAX, &e->traffic);
+        if (s->story->traffic == 0)
+            field_error(&s->r, n, "add `world: {traffic: 600}`", "the life begins without traffic");
+        break;
     case DEED_LOAD:
         field_int(&s->r, n, 1, 50, &e->load);
         if (s->story->load == 0)

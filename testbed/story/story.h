@@ -40,6 +40,7 @@
     X(REPLACE, "replace")                                                                          \
     X(UNDO, "undo")                                                                                \
     X(QUOTA, "quota")                                                                              \
+    X(TRAFFIC, "traffic")                                                                          \
     X(LOAD, "load")                                                                                \
     X(RESTART, "restart")                                                                          \
     X(AWAY, "away")                                                                                \
@@ -131,6 +132,7 @@ struct story_event {
     bool flag;                 /* suspend */
     int64_t quota;             /* the most pods in namespace test */
     int64_t load;              /* as in struct story, from now on */
+    int64_t traffic;           /* likewise, and 0 is a lull */
     ms_t away_ms;              /* for so long no operator runs */
     /* Only plans say these. */
     const char *config; /* deploy: the ConfigMap that the pods read from now on; NULL = as before */
@@ -225,6 +227,7 @@ struct story_end {
 };
 enum { STORY_ENDS_MAX = 4, OPERATORS_MAX = 2 };
 
+enum { STORY_TRAFFIC_MAX = 6000 };
 struct story {
     const char *file, *title;
     ms_t until_ms;
@@ -234,6 +237,7 @@ struct story {
     int64_t seed, replicas;
     int64_t load; /* pods that all users keep fully busy; autoscalers follow it. 0 = unknown */
     int64_t traffic; /* requests of all users in a minute; 0 = each side has many at any share */
+    int64_t direct;  /* with traffic: requests in a minute that a load test sends to the canary */
     const char *broken; /* the version whose pods never get ready; NULL = none */
     ms_t startup_ms;           /* of a pod */
     /* The Deployment and the Canary podinfo are there: where nothing is said of them, unless there

@@ -83,6 +83,7 @@ static unsigned of_event(const struct story *story, const struct story_event *e)
     case DEED_GUARD:
     case DEED_SYNC:
     case DEED_QUOTA:
+    case DEED_TRAFFIC:
     case DEED_LOAD:
     case DEED_SUSPEND:
     case DEED_NOTE:

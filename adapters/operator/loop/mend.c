@@ -170,11 +170,26 @@ static void follow_moving_port(struct op_tick *t)
         m->due_ms = earlier(m->due_ms, op_now_ms(t->op) + FOLLOW_MS);
 }
 
+/*
+ * Users have left a silent canary, and its steps begin again. If the next tick stopped its spare
+ * pods, it would find the Deployment unready because of its own write, and lose an interval.
+ */
+static void stop_drained_pods(struct op_tick *t)
+{
+    const struct rollout *r = t->job->rollout;
+    struct mending *m = &t->job->loop->mend;
+
+    if (shifting_of(t)->sizes_sides && r->release.memory.fell_silent &&
+        r->stored.canary_weight == 0 && t->job->ask->drained_ms > op_now_ms(t->op))
+        m->due_ms = earlier(m->due_ms, t->job->ask->drained_ms);
+}
+
 void mend_what_was_skipped(struct op_tick *t, enum phase before)
 {
     struct job *j = t->job;
 
     follow_moving_port(t);
+    stop_drained_pods(t);
     if (t->kind == TICK_UNCHECKED || ticks_end_early(j))
         look_at_service(t, 0);
     /* A revert has ended the wait, and nobody has looked at the pods. */
