@@ -225,7 +225,8 @@ test_check_spells_a_word_that_does_not_do_what_it_seems() {
     is_respelt 'status=code' 'status=status' 'nginx_ingress_controller_requests duration=time_seconds'
 }
 test_real_values_may_look_like_expressions() {
-    for word in 'ignore.route=^healthz/$' 'ignore.service=grpc.health.*' 'ignore.path=/[id],/favicon.ico,/{id}' \
+    for word in 'ignore.route=^healthz/$' 'ignore.grpc_service=*grpc.health.*,grpc.reflection.*' \
+        'ignore.path=/[id],/favicon.ico,/{id}' \
         'ignore.path=(unmatched)' 'ignore.path=/*.css' 'good=2xx,3xx' 'only.zone=100-200' unit=s; do
         canary "$usual $word" /4xx/d
         exits 0 "$coalmine" check --fail-on warning canary.yaml

@@ -230,7 +230,8 @@ static void check_word(const struct words *w, const struct word *word)
     if (!dot)
         return;
     check_values(w, word,
-                 status_may_be_in(dot + 1) || is_same_text(dot + 1, value_of(w, "status", NULL)));
+                 ends_with(dot, "status") || ends_with(dot, "code") ||
+                     is_same_text(dot + 1, value_of(w, "status", NULL)));
     check_status_label(w, starts_with(word->name, "only.") ? "only." : "ignore.", dot + 1,
                        check_text(w->c, "=%s", word->value));
     if (starts_with(word->name, "only."))
