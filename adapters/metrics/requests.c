@@ -43,6 +43,7 @@ static const struct requests proxies[] = {
                        .good = LINKERD_SERVED,
                        .refused = REFUSED("status_code"),
                        .duration = LINKERD_DURATION,
+                       .probes_per_pod = SCRAPES_PER_SECOND,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
                                  "count as requests"},
     [PROXY_CONTOUR] = {.proxy = "contour",

@@ -5,6 +5,8 @@
 #include "adapters/base/arena.h"
 #include "adapters/metrics/exporters.h"
 
+#define SCRAPES_PER_SECOND (1.0 / 30) /* as the Prometheus Operator does by default */
+
 /* Matchers are templates, with {{ target }} and the like. */
 struct requests {
     const char *proxy;      /* its name in coalmine.dev/series; NULL = the application counts */
@@ -27,6 +29,8 @@ struct requests {
     /* For init: the labels and filters as words of that annotation; NULL = it cannot say them. */
     const char *words;
     const char *caveat; /* why probes or scrapes may count as requests; or NULL */
+    double probes_per_pod; /* how many of them may, each second */
+    bool lacks_path;       /* no label tells them from users */
 };
 
 enum proxy {

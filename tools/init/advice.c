@@ -112,7 +112,12 @@ static void advise_metrics(struct advice *a)
     const struct judging *j = &a->app->judging;
     const struct object *d = a->app->deployment;
 
-    if (j->metrics != METRICS_NONE && j->requests.caveat)
+    if (j->metrics != METRICS_NONE && traffic_may_lack_users(&j->traffic))
+        advise(a, FIRST, d, NULL,
+               "%s; they may be all that it counts, so add a label for the path, or send requests "
+               "and run init again",
+               j->requests.caveat);
+    else if (j->metrics != METRICS_NONE && j->requests.caveat)
         advise(a, LATER, d, NULL, "%s; a check may then pass although no user was served",
                j->requests.caveat);
     if (a->app->load_tester && !a->app->ns && !a->app->as_helm_template)

@@ -13,6 +13,7 @@ enum {
     BOUND_LEAST = 96,      /* a lower one would admit the errors that must be caught */
     DISASTER_PERCENT = 50, /* a cold start stays below this share of errors */
     DISASTER_FACTOR_LEAST = 10,
+    MEAN_BOUNDS_TRIED = 32, /* up to a hundred times the first */
     REFUSED_MARGIN = 20, /* percent, like the next two */
     REFUSED_STEP = 5,
     REFUSED_MOST = 90,
@@ -107,25 +108,60 @@ static int choose_disaster(int success_min)
 /* ---- latency ---- */
 
 struct latency {
-    int percentile;
+    int percentile; /* 0 = the mean */
     double max_ms;
     double stopped; /* good releases, beside those that errors stop */
     int slowdown;   /* the smallest that is stopped; 0 = none is known */
 };
 
+/* Probes are quick. What was measured has them too, but the new version may get more of them. */
+static double users_as_measured(const struct app *app)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const double users = traffic_users(t, t->usual);
+
+    if (t->probes <= 0 || app->analysis.gather == 0)
+        return 1;
+    return users > 0 ? forecast_users(app, &app->analysis, t->usual) * t->usual / users : 0;
+}
+
+static double stopped_by_mean(const struct app *app, double mean_ms, double max_ms)
+{
+    const double requests = (double)forecast_requests(app, &app->analysis);
+
+    return forecast_stopped(app, &app->analysis, means_exceed(mean_ms, requests, max_ms));
+}
+
+static double stopped_if_slower(const struct app *app, const struct latency *l, int slowdown)
+{
+    const struct judging *j = &app->judging;
+    struct version slower = {.percentile = l->percentile};
+
+    if (l->percentile == 0)
+        return stopped_by_mean(app, j->means.low_ms * users_as_measured(app) * slowdown, l->max_ms);
+    slower.slow = tail_slower_than(&j->tail, l->max_ms / slowdown) * users_as_measured(app);
+    return forecast_risk(app, &app->analysis, slower).least;
+}
+
 static int least_slowdown(const struct app *app, const struct latency *l)
 {
     static const int slowdowns[] = {CATCH_SLOWDOWN, 4, 5, 7, 10, 20, 50};
 
-    for (size_t i = 0; i < COUNT(slowdowns); i++) {
-        const struct version slower = {
-            .slow = tail_slower_than(&app->judging.tail, l->max_ms / slowdowns[i]),
-            .percentile = l->percentile};
-
-        if (forecast_risk(app, &app->analysis, slower).least >= CAUGHT_LEAST)
+    for (size_t i = 0; i < COUNT(slowdowns) && !traffic_may_lack_users(&app->judging.traffic); i++)
+        if (stopped_if_slower(app, l, slowdowns[i]) >= CAUGHT_LEAST)
             return slowdowns[i];
-    }
     return 0;
+}
+
+static struct latency mean_of(const struct app *app, double max_ms)
+{
+    const struct means *means = &app->judging.means;
+    struct latency l = {.max_ms = max_ms};
+
+    for (size_t i = 0; i < means->count; i++)
+        l.stopped += stopped_by_mean(app, means->slots_ms[i], max_ms) / (double)means->count;
+    l.slowdown = least_slowdown(app, &l);
+    return l;
 }
 
 static struct latency latency_of(const struct app *app, size_t percentile,
@@ -152,6 +188,37 @@ static bool is_better(const struct latency *l, const struct latency *best, doubl
     return best->slowdown == 0 || l->slowdown < best->slowdown;
 }
 
+/* Keep the better one. Returns whether a higher bound is worth a try. */
+static bool try_bound(struct latency l, struct latency *best, double allowance)
+{
+    if (best->max_ms <= 0 || is_better(&l, best, allowance))
+        *best = l;
+    return l.stopped > allowance || l.slowdown == CATCH_SLOWDOWN;
+}
+
+static struct latency best_percentile(const struct app *app, double by_errors, double allowance)
+{
+    const struct tail *tail = &app->judging.tail;
+    struct latency best = {0};
+
+    for (size_t p = 0; p < TAIL_PERCENTILES; p++)
+        for (size_t i = 0; i < tail->count; i++)
+            if (tail_has_room(tail, i, tail_percentiles[p]) &&
+                !try_bound(latency_of(app, p, &tail->bounds[i], by_errors), &best, allowance))
+                break;
+    return best;
+}
+
+static struct latency best_mean(const struct app *app, double allowance)
+{
+    double ms = means_bound_from(DURATION_ROOM * app->judging.means.high_ms);
+    struct latency best = {0};
+
+    for (int i = 0; i < MEAN_BOUNDS_TRIED && try_bound(mean_of(app, ms), &best, allowance); i++)
+        ms = means_bound_from(ms + 1);
+    return best;
+}
+
 /* Good releases come first, then the smallest slowdown, the highest percentile and the most room.
  */
 static void choose_latency(struct app *app)
@@ -160,20 +227,9 @@ static void choose_latency(struct app *app)
     const double by_errors = forecast_error_risk(app, &app->analysis, 0).most;
     const double left = STOPPED_MOST - by_errors;
     const double allowance = left > 0 && left < STOPPED_BY_LATENCY ? left : STOPPED_BY_LATENCY;
-    struct latency best = {0};
+    const struct latency best =
+        j->has_tail ? best_percentile(app, by_errors, allowance) : best_mean(app, allowance);
 
-    for (size_t p = 0; p < TAIL_PERCENTILES; p++)
-        for (size_t i = 0; i < j->tail.count; i++) {
-            struct latency l;
-
-            if (!tail_has_room(&j->tail, i, tail_percentiles[p]))
-                continue;
-            l = latency_of(app, p, &j->tail.bounds[i], by_errors);
-            if (best.percentile == 0 || is_better(&l, &best, allowance))
-                best = l;
-            if (l.stopped <= allowance && l.slowdown != CATCH_SLOWDOWN)
-                break;
-        }
     j->requests.percentile = best.percentile;
     j->duration_max_ms = best.max_ms;
     app->analysis.slowdown = best.slowdown;
@@ -225,7 +281,7 @@ void analysis_choose(struct app *app)
     if (j->traffic.is_known && app_has_steps(app))
         *a = choose_gathering(app);
     a->disaster = choose_disaster(a->success_min);
-    if (j->has_tail)
+    if (j->has_tail || j->means.count > 0)
         choose_latency(app);
     /* Without steps only tests reach the new version, and their 4xx are not those of users. */
     if (a->gather > 0)

@@ -13,31 +13,60 @@ static int decimals(double rps)
 
 static void add_traffic(const struct traffic *t, struct strbuf *out)
 {
-    strbuf_addf(out, "  traffic     %.*f requests a second ", decimals(t->usual), t->usual);
+    const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
+
+    strbuf_addf(out, "  traffic     %.*f requests a second ", decimals(usual), usual);
     if (t->has_nights)
-        strbuf_addf(out, "by day, and %.*f at night\n", decimals(t->night), t->night);
+        strbuf_addf(out, "by day, and %.*f at night\n", decimals(night), night);
     else
         strbuf_adds(out, t->has_days ? "are usual\n"
                                      : "today; Prometheus has less than a day of data\n");
+    if (t->probes > 0)
+        strbuf_addf(out, "              %.*f more may be probes and scrapes, which count too\n",
+                    decimals(t->probes), t->probes);
 }
 
-/* The smallest whole percentage of added errors that is stopped often enough. */
-static int least_caught(const struct app *app)
+/* The smallest whole percentage of added errors that is stopped often enough; 0 = none is. */
+static int least_caught(const struct app *app, double rps)
 {
-    int percent = 1;
+    const double users = forecast_users(app, &app->analysis, rps);
 
-    while (percent < 100 &&
-           forecast_error_risk(app, &app->analysis, percent / 100.0).least < CAUGHT_LEAST)
-        percent++;
-    return percent;
+    for (int percent = 1; percent <= 100; percent++) {
+        const struct version v = {.errors = forecast_errors(app, users * percent / 100)};
+
+        if (forecast_risk(app, &app->analysis, v).least >= CAUGHT_LEAST)
+            return percent;
+    }
+    return 0;
+}
+
+/* Probes go on while users sleep, and fill a verdict. */
+static void add_verdict_at_night(const struct app *app, int by_day, struct strbuf *out)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const int caught = t->probes > 0 && t->has_days ? least_caught(app, t->night) : by_day;
+
+    if (caught == 0)
+        strbuf_adds(out, "              in quiet hours, probes alone may promote any version\n");
+    else if (caught > by_day + 1)
+        strbuf_addf(out, "              in quiet hours, probes may hide errors below %d %%\n",
+                    caught);
 }
 
 static void add_verdict(const struct app *app, struct strbuf *out)
 {
     const struct analysis *a = &app->analysis;
     const double stopped = forecast_error_risk(app, a, 0).most + a->stopped_by_latency;
-    const int caught = least_caught(app);
+    const struct traffic *t = &app->judging.traffic;
+    const int caught = traffic_may_lack_users(t) ? 0 : least_caught(app, t->usual);
 
+    if (caught == 0) {
+        strbuf_addf(out,
+                    "  verdict     after %d request%s, which may all be probes; any version may "
+                    "get through\n",
+                    a->gather, a->gather == 1 ? "" : "s");
+        return;
+    }
     strbuf_addf(out,
                 "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
@@ -47,6 +76,7 @@ static void add_verdict(const struct app *app, struct strbuf *out)
         strbuf_addf(out,
                     "              errors below %d %% may get through; a load test would help\n",
                     caught);
+    add_verdict_at_night(app, caught, out);
     if (stopped > STOPPED_MOST)
         strbuf_addf(out,
                     "              up to %.0f %% of the good versions may be stopped; `coalmine "
@@ -54,13 +84,32 @@ static void add_verdict(const struct app *app, struct strbuf *out)
                     stopped < 1 ? 100 * stopped : 100);
 }
 
+static void add_way_to_buckets(const struct judging *j, struct strbuf *out)
+{
+    const char *name = j->requests.duration;
+
+    if (j->requests.proxy && !j->buckets_end_early)
+        return;
+    strbuf_adds(out, "              a mean hides a few slow requests; for a percentile, ");
+    if (j->buckets_end_early)
+        strbuf_addf(out, "give %s higher buckets\n", name);
+    else if (text_is(name, "http_server_requests_seconds"))
+        strbuf_adds(out, "set Spring Boot's\n              management.metrics.distribution."
+                         "percentiles-histogram.http.server.requests=true\n");
+    else
+        strbuf_addf(out, "export %s as a histogram\n", name);
+}
+
 static void add_latency(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
     const int slowdown = app->analysis.slowdown;
 
-    strbuf_addf(out, "  latency     %d %% must take at most %.0f ms",
-                requests_percentile(&j->requests), j->duration_max_ms);
+    if (j->requests.is_mean)
+        strbuf_addf(out, "  latency     the mean must be at most %.0f ms", j->duration_max_ms);
+    else
+        strbuf_addf(out, "  latency     %d %% must take at most %.0f ms",
+                    requests_percentile(&j->requests), j->duration_max_ms);
     if (slowdown == CATCH_SLOWDOWN)
         strbuf_addf(out, "; stops a version that is %d times as slow", slowdown);
     else if (slowdown > 0)
@@ -69,6 +118,15 @@ static void add_latency(const struct app *app, struct strbuf *out)
     else
         strbuf_adds(out, "; a version that is many times as slow may get through");
     strbuf_addc(out, '\n');
+    if (j->requests.is_mean)
+        add_way_to_buckets(j, out);
+}
+
+static bool speaks_grpc(const struct app *app)
+{
+    const char *counter = app->judging.requests.counter;
+
+    return app->grpc || (counter && (strstr(counter, "rpc_") || strstr(counter, "rpc.")));
 }
 
 static void add_refusals(const struct app *app, struct strbuf *out)
@@ -78,7 +136,10 @@ static void add_refusals(const struct app *app, struct strbuf *out)
     const char *when = t->has_days ? "on its worst ordinary day" : "today";
 
     strbuf_adds(out, "  4xx         ");
-    if (app->analysis.refused_max > 0)
+    if (speaks_grpc(app))
+        strbuf_adds(out, "not judged for gRPC: refusals such as Unauthenticated and NotFound count "
+                         "as successes\n");
+    else if (app->analysis.refused_max > 0)
         strbuf_addf(out, "at most %d %%; the service had %.1f %% %s\n", app->analysis.refused_max,
                     percent, when);
     else if (percent < 0)
@@ -93,10 +154,15 @@ static void add_refusals(const struct app *app, struct strbuf *out)
 
 static void add_blind_spots(const struct app *app, struct strbuf *out)
 {
-    strbuf_addf(
-        out,
-        "  cannot see  %srequests that hang and are never counted, wrong content, slow leaks\n",
-        app->analysis.refused_max == 0 && app_speaks_http(app) ? "4xx, " : "");
+    const struct analysis *a = &app->analysis;
+    const double most = 100 * forecast_users(app, a, app->judging.traffic.usual);
+
+    strbuf_adds(out, "  cannot see  ");
+    if (speaks_grpc(app))
+        strbuf_adds(out, "refusals, ");
+    else if (app_speaks_http(app) && (a->refused_max == 0 || most <= a->refused_max))
+        strbuf_adds(out, "4xx, ");
+    strbuf_adds(out, "requests that hang and are never counted, wrong content, slow leaks\n");
 }
 
 /* ---- how long it takes ---- */
@@ -167,7 +233,7 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
         add_traffic(&j->traffic, out);
         add_verdict(app, out);
     }
-    if (j->has_tail)
+    if (j->tried && j->duration_max_ms > 0)
         add_latency(app, out);
     if (j->tried && app->port)
         add_refusals(app, out);

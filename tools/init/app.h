@@ -9,6 +9,7 @@
 #include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
 #include "tools/init/analysis.h"
+#include "tools/init/means.h"
 #include "tools/init/obstacle.h"
 #include "tools/init/prometheus.h"
 #include "tools/init/routes.h"
@@ -50,6 +51,8 @@ struct judging {
     struct traffic traffic;
     bool has_tail; /* a percentile is judged, which follows from the next one */
     struct tail tail;
+    bool buckets_end_early; /* for any percentile */
+    struct means means;
     const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */

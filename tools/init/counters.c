@@ -477,6 +477,8 @@ void counters_find(struct search *s, struct counters *ret_counters)
         r.words = series_words_join(s->app->all->arena, r.words, name->words);
         r.words = series_words_join(s->app->all->arena, r.words, filter.word);
         r.caveat = filter.caveat;
+        r.probes_per_pod = filter.per_pod;
+        r.lacks_path = filter.lacks_path;
         if (r.is_native) {
             r.duration = name->text;
             r.duration_is_native = true;

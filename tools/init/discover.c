@@ -55,18 +55,7 @@ static int success_min(double success)
     return allowed >= 99 || allowed < 50 ? 99 : (int)allowed;
 }
 
-/* 100, 200, 500, 1000, and so on. */
-static double round_up_ms(double ms)
-{
-    static const double factors[] = {2, 2.5, 2};
-    double bound = DURATION_MIN_MS;
-
-    for (size_t i = 0; bound < ms; i++)
-        bound *= factors[i % 3];
-    return bound;
-}
-
-/* Where the buckets end too early for a percentile, the bound is at least twice the mean. */
+/* Where the buckets end too early for a percentile, the mean is judged. */
 static void try_duration(struct search *s, struct requests trial, struct judging *j)
 {
     struct arena *arena = s->app->all->arena;
@@ -88,12 +77,15 @@ static void try_duration(struct search *s, struct requests trial, struct judging
         tail_ask(s, &trial, &j->tail);
     if (j->has_tail)
         return;
+    j->buckets_end_early = !trial.is_mean;
     j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
-    if (search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
-        j->duration_max_ms = round_up_ms(2 * j->duration_ms);
-    else
+    if (!search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
         j->why_no_duration =
             arena_printf(arena, "%s has no value for these requests", trial.duration);
+    else if (trial.is_mean)
+        means_ask(s, &trial, j->duration_ms, &j->means);
+    else
+        j->duration_max_ms = means_bound_from(2 * j->duration_ms);
 }
 
 static struct requests trial_of(const struct requests *r)
@@ -159,10 +151,19 @@ static void add_proxy(struct candidates *c, enum proxy proxy)
         c->items[c->count++] = requests_of_proxy(proxy);
 }
 
-static void add_counters(struct candidates *c, const struct counters *own, bool with_caveat)
+enum probes { PROBES_LEFT_OUT, PROBES_MAY_COUNT, PROBES_COUNT };
+
+static enum probes probes_of(const struct requests *r)
+{
+    if (r->lacks_path)
+        return PROBES_COUNT;
+    return r->caveat ? PROBES_MAY_COUNT : PROBES_LEFT_OUT;
+}
+
+static void add_counters(struct candidates *c, const struct counters *own, enum probes probes)
 {
     for (size_t i = 0; i < own->count; i++)
-        if ((own->items[i].caveat != NULL) == with_caveat)
+        if (probes_of(&own->items[i]) == probes)
             c->items[c->count++] = &own->items[i];
 }
 
@@ -221,18 +222,20 @@ static struct candidates candidates_of(const struct app *app, const struct count
     add_sidecar(&c, app, PROXY_ISTIO_SIDECAR);
     add_proxy(&c, gateway_of(app));
     add_renamed_gateway(&c, app);
-    add_counters(&c, own, false);
+    add_counters(&c, own, PROBES_LEFT_OUT);
     add_proxy(&c, app->wishes->in_place ? PROXY_NONE : PROXY_ISTIO_CALLER);
     add_sidecar(&c, app, PROXY_LINKERD);
-    add_counters(&c, own, true);
+    add_counters(&c, own, PROBES_MAY_COUNT);
+    add_counters(&c, own, PROBES_COUNT);
     return c;
 }
 
 /* Is this a counter without a path, of an application whose other counter shows only probes? */
 static bool counts_only_probes(const struct requests *r, const struct counters *own)
 {
-    for (size_t i = 0; r->caveat && i < own->count; i++)
-        if (!own->items[i].caveat && strncmp(own->items[i].counter, r->counter, 4) == 0)
+    for (size_t i = 0; i < own->count; i++)
+        if (probes_of(&own->items[i]) < probes_of(r) &&
+            strncmp(own->items[i].counter, r->counter, 4) == 0)
             return true;
     return false;
 }

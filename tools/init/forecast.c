@@ -34,17 +34,44 @@ static size_t passes_of(const struct app *app, const struct analysis *a)
     return steps > 1 ? steps : 2;
 }
 
-/* The requests that the new version gets in one interval, at the n-th check that must pass. */
-static double per_check(const struct app *app, const struct analysis *a, size_t n, double rps)
+/* The percentage of the users that the new version has at the n-th check that must pass. */
+static int32_t share_at(const struct app *app, const struct analysis *a, size_t n)
 {
     const size_t step =
         a->first_step + n < app->step_count ? a->first_step + n : app->step_count - 1;
     const int32_t weight = app->steps[step];
-    const int32_t share = app->by_pods && app->pods > 0
-                              ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
-                              : weight;
 
-    return rps * share / 100 * (double)interval_ms(app) / 1000;
+    return app->by_pods && app->pods > 0
+               ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
+               : weight;
+}
+
+/* Behind a router the new version may have all its pods, and so all probes, from the start. */
+static double probes_at(const struct app *app, int32_t share, double rps)
+{
+    const double probes = rps - traffic_users(&app->judging.traffic, rps);
+
+    return app->by_pods ? probes * share / 100 : probes;
+}
+
+/* The requests that the new version gets in one interval, at the n-th check that must pass. */
+static double per_check(const struct app *app, const struct analysis *a, size_t n, double rps)
+{
+    const int32_t share = share_at(app, a, n);
+    const double users = traffic_users(&app->judging.traffic, rps) * share / 100;
+
+    return (users + probes_at(app, share, rps)) * (double)interval_ms(app) / 1000;
+}
+
+double forecast_users(const struct app *app, const struct analysis *a, double rps)
+{
+    const struct traffic *t = &app->judging.traffic;
+    double users;
+
+    if (t->probes <= 0 || a->gather == 0)
+        return 1;
+    users = traffic_users(t, rps) * share_at(app, a, 0) / 100;
+    return users > 0 ? users / (users + probes_at(app, share_at(app, a, 0), rps)) : 0;
 }
 
 /* On average, the last request comes in the middle of an interval. */
@@ -145,5 +172,7 @@ struct risk forecast_risk(const struct app *app, const struct analysis *a, struc
 
 struct risk forecast_error_risk(const struct app *app, const struct analysis *a, double more_errors)
 {
-    return forecast_risk(app, a, (struct version){.errors = forecast_errors(app, more_errors)});
+    const double counted = more_errors * forecast_users(app, a, app->judging.traffic.usual);
+
+    return forecast_risk(app, a, (struct version){.errors = forecast_errors(app, counted)});
 }

@@ -26,6 +26,8 @@ ms_t forecast_longest_ms(const struct app *app, const struct analysis *a);
 double forecast_stopped(const struct app *app, const struct analysis *a, double fails);
 /* The chance that at most `percent` of so many requests are bad, if each is with chance `bad`. */
 double forecast_within(uint64_t requests, int percent, double bad);
+/* The share of a first verdict's requests that come from users. The others may be probes. */
+double forecast_users(const struct app *app, const struct analysis *a, double rps);
 /* The fewest requests of a verdict. */
 uint64_t forecast_requests(const struct app *app, const struct analysis *a);
 
@@ -45,7 +47,7 @@ struct risk {
     double least, most;
 };
 struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
-/* The same for errors alone. */
+/* The same for errors alone, as a share of the requests of users at the usual traffic. */
 struct risk forecast_error_risk(const struct app *app, const struct analysis *a,
                                 double more_errors);
 

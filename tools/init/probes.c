@@ -1,27 +1,51 @@
 #include "tools/init/probes.h"
 
 #include "adapters/yaml/node.h"
+#include "engine/num.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
 #define GRPC_OWN_VALUES "*grpc.health.*,*grpc.reflection.*"
 
-enum { PATHS_MAX = 16, PATTERN_MAX = 1000 };
+enum { PATHS_MAX = 16, PATTERN_MAX = 1000, PERIOD_DEFAULT_S = 10 };
 
 /* The paths that the kubelet and Prometheus ask for. */
 struct paths {
     const char *items[PATHS_MAX];
+    double per_second[PATHS_MAX];
     size_t count, probe_count; /* the probes come first */
     bool probes_root;          /* a probe asks for /, as users do */
+    double of_root, of_all;    /* requests a second to one pod */
 };
 
-static void add_path(struct paths *paths, struct arena *arena, const char *path)
+static void add_path(struct paths *paths, struct arena *arena, const char *path, double per_second)
 {
+    size_t i = 0;
+
     path = arena_printf(arena, "%s%.*s", *path == '/' ? "" : "/", (int)strcspn(path, "?"), path);
-    if (text_is(path, "/"))
+    paths->of_all += per_second;
+    if (text_is(path, "/")) {
         paths->probes_root = true;
-    else if (path && paths->count < PATHS_MAX)
-        paths->items[paths->count++] = path;
+        paths->of_root += per_second;
+        return;
+    }
+    while (i < paths->count && !text_is(paths->items[i], path))
+        i++;
+    if (!path || i == PATHS_MAX)
+        return;
+    paths->items[i] = path;
+    paths->per_second[i] += per_second;
+    paths->count += i == paths->count;
+}
+
+static double rate_of(const struct node *probe)
+{
+    const struct node *period = node_get(probe, "periodSeconds");
+    int64_t seconds = 0;
+
+    if (!period || !period->text || !num_parse_int(period->text, strlen(period->text), &seconds))
+        seconds = 0;
+    return 1.0 / (double)(seconds > 0 ? seconds : PERIOD_DEFAULT_S);
 }
 
 /* A startup probe ends before the pod gets users, but its path is no user's either. */
@@ -36,14 +60,16 @@ static struct paths paths_of(const struct app *app)
 
     for (size_t i = 0; i < node_length(containers); i++)
         for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
-            const struct node *get = node_at(node_item(containers, i), kinds[k], "httpGet", NULL);
+            const struct node *probe = node_get(node_item(containers, i), kinds[k]);
+            const struct node *get = node_get(probe, "httpGet");
 
             if (get)
-                add_path(&paths, app->all->arena, text_of(get, "path") ? text_of(get, "path") : "");
+                add_path(&paths, app->all->arena, text_of(get, "path") ? text_of(get, "path") : "",
+                         text_is(kinds[k], "startupProbe") ? 0 : rate_of(probe));
         }
     paths.probe_count = paths.count;
     if (!text_is(scraped, "/"))
-        add_path(&paths, app->all->arena, scraped ? scraped : "/metrics");
+        add_path(&paths, app->all->arena, scraped ? scraped : "/metrics", SCRAPES_PER_SECOND);
     return paths;
 }
 
@@ -93,12 +119,12 @@ static bool is_usual_probe(const char *value)
     return false;
 }
 
-static bool is_probe(const struct paths *paths, const char *value)
+static bool names_one_of(const struct paths *paths, const char *value)
 {
     for (size_t i = 0; i < paths->count; i++)
         if (names_path(value, paths->items[i]))
             return true;
-    return is_usual_probe(value);
+    return false;
 }
 
 /* Spring counts /actuator/health/readiness under a pattern that ends in stars. */
@@ -112,6 +138,22 @@ static bool has_series_of(const cJSON *series, const char *label, const char *pa
 
         if (value && (names_path(value, path) ||
                       (is_usual_probe(value) && strncmp(value, path, strcspn(value, "*{")) == 0)))
+            return true;
+    }
+    return false;
+}
+
+/* Is there a value such as health_check, which is left out although no path has that name? */
+static bool has_unnamed_probe(const cJSON *series, const char *label, const struct paths *paths)
+{
+    const cJSON *one;
+
+    cJSON_ArrayForEach(one, series)
+    {
+        const char *value = prometheus_label(one, label);
+
+        if (value && *value != '/' && is_usual_probe(value) && !strstr(value, "metrics") &&
+            !names_one_of(paths, value))
             return true;
     }
     return false;
@@ -213,7 +255,7 @@ static struct probe_filter filter_of(struct arena *arena, const struct paths *pa
     {
         const char *value = prometheus_label(one, label);
 
-        if (value && is_probe(paths, value))
+        if (value && (names_one_of(paths, value) || is_usual_probe(value)))
             add_value(&values, value);
     }
     if (values.pattern.len >= 2 && values.list.len > 0) {
@@ -228,6 +270,30 @@ static struct probe_filter filter_of(struct arena *arena, const struct paths *pa
     return filter;
 }
 
+/* One probe without series is the one that has another name, if there is such a value. */
+static void find_missed_probes(struct arena *arena, const struct paths *paths, const char *label,
+                               const char *name, const cJSON *series, struct probe_filter *filter)
+{
+    size_t missed = 0;
+
+    for (size_t i = paths->probe_count; i-- > 0;) {
+        if (has_series_of(series, label, paths->items[i]))
+            continue;
+        missed++;
+        filter->per_pod += paths->per_second[i];
+        filter->caveat = arena_printf(
+            arena, "no `%s` of %s names the probe %s, so probes may count as requests", label, name,
+            paths->items[i]);
+    }
+    if (missed == 1 && has_unnamed_probe(series, label, paths)) {
+        filter->caveat = NULL;
+        filter->per_pod = 0;
+    }
+    filter->per_pod += paths->of_root;
+    if (paths->probes_root)
+        filter->caveat = "a probe asks for /, as users do, so probes count as requests";
+}
+
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series)
 {
     struct arena *arena = app->all->arena;
@@ -239,6 +305,8 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
         filter.caveat = arena_printf(
             arena, "%s has no label for the path, so probes and scrapes may count as requests",
             name);
+        filter.per_pod = paths.of_all;
+        filter.lacks_path = true;
         return filter;
     }
     if (strstr(name, "rpc_") || strstr(name, "rpc.")) {
@@ -248,12 +316,6 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
         return filter;
     }
     filter = filter_of(arena, &paths, label, series);
-    for (size_t i = 0; i < paths.probe_count && !filter.caveat; i++)
-        if (!has_series_of(series, label, paths.items[i]))
-            filter.caveat = arena_printf(
-                arena, "no `%s` of %s names the probe %s, so probes may count as requests", label,
-                name, paths.items[i]);
-    if (paths.probes_root)
-        filter.caveat = "a probe asks for /, as users do, so probes count as requests";
+    find_missed_probes(arena, &paths, label, name, series, &filter);
     return filter;
 }

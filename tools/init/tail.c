@@ -8,8 +8,6 @@
 #include "sim/stat.h"
 #include "tools/init/counters.h"
 
-#define ROOM 1.5 /* a version may be this much slower, and still pass */
-
 enum {
     SLOT_MS = 300000,
     SLOTS_AN_HOUR = 12,
@@ -196,7 +194,7 @@ static size_t bound_above(const struct tail *t, double ms)
 bool tail_has_room(const struct tail *t, size_t bound, int percentile)
 {
     static const struct tail_bound zero = {.slower = 1, .slower_lately = 1};
-    const double ms = t->bounds[bound].ms / ROOM, allowed = 1 - percentile / 100.0;
+    const double ms = t->bounds[bound].ms / DURATION_ROOM, allowed = 1 - percentile / 100.0;
     const size_t i = bound_above(t, ms);
     const struct tail_bound *high = &t->bounds[i], *low = i > 0 ? high - 1 : &zero;
     const double part = (ms - low->ms) / (high->ms - low->ms);

@@ -9,6 +9,7 @@ struct requests;
 struct search;
 
 #define DURATION_MIN_MS 100.0 /* a lower bound would fail on a pod that is still warming up */
+#define DURATION_ROOM 1.5     /* a version may be this much slower, and still pass */
 
 enum { TAIL_BOUNDS_MAX = 96, TAIL_PERCENTILES = 3 };
 

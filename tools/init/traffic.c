@@ -7,6 +7,8 @@
 #define HOUR_MS ((int64_t)3600000)
 #define SLOT_MS (HOUR_MS / 2)
 #define DAY_REQUESTS_LEAST 0.1 /* of the mean day's; a quieter day may have had only scanners */
+#define PROBES_SEEN_LEAST 0.6  /* of those that the Deployment asks for */
+#define USERS_SEEN_LEAST 0.1   /* of the requests; a smaller rest may be an error of the estimate */
 
 enum {
     /* From Saturday 08:00 to Sunday 12:00 UTC, it is weekend in nearly every time zone. */
@@ -34,7 +36,7 @@ static bool ask_week(struct search *s, const char *rate, const struct metric_ran
     return has_answered;
 }
 
-static int by_size(const void *a, const void *b)
+int traffic_by_size(const void *a, const void *b)
 {
     const double x = *(const double *)a, y = *(const double *)b;
 
@@ -65,7 +67,7 @@ static void find_days(struct traffic *t)
             sorted[count++] = t->all[i];
     if (count < HALF_HOURS_A_DAY)
         return;
-    qsort(sorted, count, sizeof *sorted, by_size);
+    qsort(sorted, count, sizeof *sorted, traffic_by_size);
     day = rate_by_day(sorted, count);
     t->is_known = t->has_days = true;
     t->quiet = sorted[count / 50];
@@ -92,6 +94,27 @@ static void find_weekend(struct traffic *t, int64_t first_ms)
     t->weekend = t->has_weekend ? sum / count : 0;
 }
 
+/*
+ * An application may leave its probes out by itself. That shows if even its quiet hours have fewer
+ * requests than the probes alone would bring.
+ */
+static void find_probes(struct search *s, const struct requests *r, struct traffic *t)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *query = arena_printf(
+        arena, "count(count by (instance, pod, " LIBRARY_POD ", k8s_pod_name, pod_name) (%s))",
+        prometheus_selector(arena, r->counter, "", r->matchers));
+    double pods = 1;
+
+    if (r->probes_per_pod <= 0 || !t->is_known)
+        return;
+    (void)search_value(s, query, "", &pods);
+    if ((t->has_days ? t->night : t->usual) < PROBES_SEEN_LEAST * pods * r->probes_per_pod)
+        return;
+    t->probes = r->probes_per_pod * (pods > s->app->pods ? pods : s->app->pods);
+    t->probes = t->probes < t->usual ? t->probes : t->usual;
+}
+
 void traffic_ask(struct search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic)
 {
@@ -109,13 +132,24 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
             &week, t->refused);
     find_days(t);
     find_weekend(t, week.start_ms);
-    if (t->has_days)
-        return;
-    t->is_known =
-        search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate), window,
-                     &t->usual) ||
-        search_value(s, rate, window, &t->usual);
-    t->quiet = t->usual / 5;
+    if (!t->has_days)
+        t->is_known =
+            search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate),
+                         window, &t->usual) ||
+            search_value(s, rate, window, &t->usual);
+    find_probes(s, trial, t);
+    if (!t->has_days)
+        t->quiet = t->probes + traffic_users(t, t->usual) / 5;
+}
+
+double traffic_users(const struct traffic *t, double rps)
+{
+    return rps > t->probes ? rps - t->probes : 0;
+}
+
+bool traffic_may_lack_users(const struct traffic *t)
+{
+    return t->probes > 0 && traffic_users(t, t->usual) < USERS_SEEN_LEAST * t->usual;
 }
 
 double traffic_ordinary_refusals(const struct traffic *t)
@@ -135,6 +169,6 @@ double traffic_ordinary_refusals(const struct traffic *t)
             shares[count++] = refused[day] / all[day];
     if (count == 0 || !t->has_refusals)
         return -1;
-    qsort(shares, count, sizeof *shares, by_size);
+    qsort(shares, count, sizeof *shares, traffic_by_size);
     return shares[count - (count >= DAYS_FOR_AN_EXCEPTION ? 2 : 1)];
 }

@@ -19,6 +19,7 @@ struct traffic {
     double usual;      /* by day, if it has nights */
     double night, weekend;
     double quiet; /* of the quietest hours */
+    double probes; /* so many of each of these may be probes and scrapes */
     /* By half hour, the newest last; negative = no data. */
     double all[TRAFFIC_SLOTS], refused[TRAFFIC_SLOTS];
 };
@@ -26,7 +27,13 @@ struct traffic {
 /* `trial` has matchers for the pods that serve today; `window` holds enough scrapes for a rate. */
 void traffic_ask(struct search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic);
+/* Of so many requests a second, those that surely come from users. */
+double traffic_users(const struct traffic *t, double rps);
+/* May nearly all of the usual requests be probes? */
+bool traffic_may_lack_users(const struct traffic *t);
 /* The share of 4xx on the worst ordinary day; negative if it is not known. */
 double traffic_ordinary_refusals(const struct traffic *t);
+/* Compares two doubles for qsort(). */
+int traffic_by_size(const void *a, const void *b);
 
 #endif

@@ -1,0 +1,27 @@
+/* tools/init/means.h — the latency of a service that exports only a sum and a count. */
+#ifndef COALMINE_INIT_MEANS_H
+#define COALMINE_INIT_MEANS_H
+
+#include <stddef.h>
+
+struct requests;
+struct search;
+
+enum { MEANS_SLOTS = 3 * 24 * 12 }; /* of five minutes; they reach across a weekend */
+
+struct means {
+    double low_ms, high_ms; /* the lower and the higher of today's mean and the usual one */
+    /* Of each slot with requests: `high_ms`, or its own mean less what chance may have added. */
+    double slots_ms[MEANS_SLOTS];
+    size_t count; /* 0 = the mean is not judged */
+};
+
+/* `today_ms` is the mean that has been measured already. */
+void means_ask(struct search *s, const struct requests *trial, double today_ms,
+               struct means *ret_means);
+/* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
+double means_exceed(double mean_ms, double requests, double bound_ms);
+/* The first round bound from `ms` on: 100, 120, 150, 180, 200, and so on. */
+double means_bound_from(double ms);
+
+#endif
