@@ -3,16 +3,18 @@
 #include <string.h>
 
 #include "adapters/metrics/exporters.h"
-#include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 
 #define USUAL_LATENCY "100ms"
+#define USUAL_RPS 100
 
+/* The first matcher whose label has this in its name, as kubernetes_namespace has "namespace". */
 static const char *value_of(const struct promql_tree *series, const char *label, const char *op)
 {
     const struct promql_matcher *m = series->matchers;
 
-    while (m && (strcmp(m->label, label) != 0 || strcmp(m->op, op) != 0))
+    while (m && (!strstr(m->label, label) || strcmp(m->op, op) != 0))
         m = m->next;
     return m ? m->value : NULL;
 }
@@ -68,8 +70,61 @@ static bool read_latency(const cJSON *annotations, double unit_ms, double *ret_v
     return true;
 }
 
+static const struct promql_tree *first_series(const struct promql_tree *t)
+{
+    while (t && t->kind != PROMQL_SERIES) {
+        t = t->first;
+        while (t && t->kind == PROMQL_NUMBER)
+            t = t->next;
+    }
+    return t;
+}
+
+/* The percentage of the requests that this selector counts. No request gets a 4xx. */
+static double percent_of(const struct promql_tree *series, double succeeded)
+{
+    for (const struct promql_matcher *m = series->matchers; m; m = m->next) {
+        const struct status_reading status = status_of_selector(series, m->label, NULL);
+
+        if (status.is_known && status.outcomes != QUERY_ALL_REQUESTS)
+            return (status.outcomes & QUERY_SUCCEEDED ? succeeded : 0) +
+                   (status.outcomes & QUERY_FAILED ? 100 - succeeded : 0);
+        if (status_needs_trouble(m))
+            return 0;
+    }
+    return 100;
+}
+
+static bool divides(const struct promql_tree *t)
+{
+    for (; t; t = t->next)
+        if (strcmp(t->name, "/") == 0 || divides(t->first))
+            return true;
+    return false;
+}
+
+/* A latency, a percentage of the requests, or their number. */
+static bool read_value(const struct promql_tree *query, const cJSON *annotations, double *ret_value)
+{
+    const struct query_meaning q = query_meaning(query);
+    const struct promql_tree *series = first_series(query);
+    double succeeded;
+
+    if (q.kind == QUERY_QUANTILE || q.kind == QUERY_MEAN)
+        return read_latency(annotations, q.unit_ms > 0 ? q.unit_ms : 1, ret_value);
+    if (!read_success_rate(annotations, &succeeded))
+        return false;
+    if (q.kind == QUERY_SUCCESS_RATE || q.kind == QUERY_ERROR_RATE)
+        *ret_value = (q.kind == QUERY_SUCCESS_RATE ? succeeded : 100 - succeeded) / 100 * q.full;
+    else if (divides(query))
+        *ret_value = percent_of(series, succeeded);
+    else
+        *ret_value = percent_of(series, succeeded) / 100 * USUAL_RPS * (double)series->range_ms / 1000;
+    return true;
+}
+
 static void answer_workload(const struct simkube *k, struct server_call *call,
-                            const struct query_meaning *q, const cJSON *deployment)
+                            const struct promql_tree *query, const cJSON *deployment)
 {
     const cJSON *annotations =
         json_at(deployment, "spec", "template", "metadata", "annotations", NULL);
@@ -77,8 +132,7 @@ static void answer_workload(const struct simkube *k, struct server_call *call,
 
     if (json_int(json_get(deployment, "status"), "readyReplicas", 0) == 0)
         answer(k, call, NULL);
-    else if (q->kind == QUERY_QUANTILE ? read_latency(annotations, q->unit_ms, &value)
-                                       : read_success_rate(annotations, &value))
+    else if (read_value(query, annotations, &value))
         answer(k, call, &value);
     else
         refuse(call, "write test/error-rate as a percentage such as 5%, and test/latency as a "
@@ -93,25 +147,23 @@ static const cJSON *workload_of(const struct simkube *k, const char *ns, const c
     return deployment ? deployment : simkube_get(k, "apps", "replicasets", ns, name);
 }
 
-/* Returns false unless the query is a built-in one that names a workload or its pods. */
+/* Returns false unless the query is about the requests of a workload or of its pods. */
 static bool answer_builtin(const struct simkube *k, struct server_call *call, struct arena *arena,
                            const char *query)
 {
-    const struct query_meaning q = query_meaning(promql_tree(arena, query, strlen(query)));
-    const bool is_percent = q.kind == QUERY_SUCCESS_RATE && q.full > 99 && q.full < 101;
-    const struct exporter *e = q.all ? exporter_of_series(q.all->name) : NULL;
-    const bool of_istio = e == exporter_of_family("istio");
+    const struct promql_tree *tree = promql_tree(arena, query, strlen(query));
+    const struct promql_tree *series = first_series(tree);
     const char *ns, *name, *pattern;
 
-    if (q.all == NULL || (!is_percent && q.kind != QUERY_QUANTILE) ||
-        (!of_istio && e != exporter_of_family("http")))
+    if (!series || query_name_is_about_resources(series->name))
         return false;
-    ns = value_of(q.all, of_istio ? ISTIO_NAMESPACE : LIBRARY_NAMESPACE, "=");
-    name = value_of(q.all, of_istio ? ISTIO_WORKLOAD : LIBRARY_POD, "=~");
+    ns = value_of(series, "namespace", "=");
+    name = value_of(series, "pod", "=~");
+    name = name ? name : value_of(series, ISTIO_WORKLOAD, "=~");
     if (name && (pattern = strstr(name, "-[")) != NULL)
         name = arena_strndup(arena, name, (size_t)(pattern - name));
     if (ns && name)
-        answer_workload(k, call, &q, workload_of(k, ns, name));
+        answer_workload(k, call, tree, workload_of(k, ns, name));
     return ns && name;
 }
 
@@ -128,8 +180,8 @@ bool prometheus_handle(const struct simkube *k, struct server_call *call)
     }
     arena = arena_new_small(0);
     if (!query || !arena || !answer_builtin(k, call, arena, query))
-        refuse(call, "the simulated Prometheus knows only request-success-rate and "
-                     "request-duration, for the providers istio, kubernetes and gatewayapi");
+        refuse(call, "the simulated Prometheus knows only queries about requests that select a "
+                     "namespace, and pods or an Istio workload");
     arena_free(arena);
     return true;
 }

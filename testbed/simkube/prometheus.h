@@ -1,8 +1,8 @@
 /*
  * testbed/simkube/prometheus.h — a stand-in for Prometheus below /prometheus, so that a release in
- * the simulated cluster can fail its metrics. It evaluates no PromQL. It recognises the two
- * built-in metrics of the providers istio, kubernetes and gatewayapi, and answers them from the
- * annotations test/error-rate and test/latency of the Deployment's pod template.
+ * the simulated cluster can fail its metrics. It evaluates no PromQL. It recognises queries about
+ * the requests of some pods or of an Istio workload, whatever their series is called, and answers
+ * them from the annotations test/error-rate and test/latency of the Deployment's pod template.
  */
 #ifndef COALMINE_SIMKUBE_PROMETHEUS_H
 #define COALMINE_SIMKUBE_PROMETHEUS_H

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# In a release in place, the Prometheus of `coalmine cluster` answers for the version that a query names.
+# In a release in place, the Prometheus of `coalmine cluster` answers for the version that a query names. It knows named series.
 set -eu
 coalmine=${BUILD:-build}/coalmine
 tools=$(tests/cluster/tools) || { echo "$tools"; exit 77; }
@@ -32,3 +32,24 @@ rate_of() { # SELECTOR of a ReplicaSet
 }
 rates="$(rate_of '!new') $(rate_of new)"
 [ "$rates" = "100 93" ] || { echo "FAILED - the old and the new version have the rates $rates, not 100 and 93"; exit 1; }
+
+# Series that an annotation names are answered too.
+cat >"$dir/named.yaml" <<'Y'
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: web, namespace: default, annotations: {coalmine.dev/series: shop_request_seconds_count status=code, coalmine.dev/weight-by: pods}}
+spec:
+  provider: kubernetes
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 2
+    stepWeights: [50]
+    metrics:
+      - {name: request-success-rate, thresholdRange: {min: 90}}
+      - {name: request-duration, thresholdRange: {max: 500}}
+      - {name: request-4xx-rate, thresholdRange: {max: 5}}
+Y
+values=$("$coalmine" metric --canary "$dir/named.yaml" --prometheus "$(kubectl config view -o 'jsonpath={..server}')/prometheus" -o json | jq -sc 'map(.value)')
+[ "$values" = "[93,100,0]" ] || { echo "FAILED - named series have the values $values, not 93 %, 100 ms and 0 %"; exit 1; }
