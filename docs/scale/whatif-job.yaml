@@ -23,7 +23,7 @@ spec:
             - >-
               coalmine sweep /canary/canary.yaml --set analysis.threshold=1..20
               --set analysis.stepWeight=1,2,5,10 --set analysis.interval=10s,30s,1m,2m
-              --rps 1,5,20,100 --error-rate 0.001,0.005,0.02,0.05 --runs 100000 --output json
+              --rps 1,5,20,100 --errors 0.001,0.005,0.02,0.05 --runs 100000 --output json
               --shard "$JOB_COMPLETION_INDEX/20" >"/out/part-$JOB_COMPLETION_INDEX" &&
               mv "/out/part-$JOB_COMPLETION_INDEX" "/out/shard-$JOB_COMPLETION_INDEX.json"
           resources:

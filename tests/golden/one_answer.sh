@@ -67,4 +67,71 @@ test_an_error_beside_the_policy_blocks_no_answer() {
     done
 }
 
+duration() { echo "{name: request-duration, thresholdRange: {max: $1}}"; }
+steps() { canary "stepWeights: [20, 50], metrics: [$1]" "${2-}"; }
+
+test_an_assumed_latency_lies_within_the_bound() {
+    local verb bound
+    for bound in 10 100 250; do
+        steps "$rate, $(duration $bound)" >c.yaml
+        for verb in simulate 'simulate --errors 0.1%' test {sweep,mutate,tune}' --runs 500' 'diff --runs 100 c.yaml'; do
+            # shellcheck disable=SC2086 # the verb has options
+            exits 0 "$coalmine" $verb c.yaml
+            says "and p99 $((bound * 4 / 10))ms (assumed, so it proves nothing about the bound)"
+            says 'requests a second (default)'
+            does_not_say 'Failed'
+        done
+    done
+}
+
+test_options_come_before_the_measurement() {
+    local verb
+    steps "$rate, $(duration 500)" >c.yaml
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 30, latency: {p50: 200ms, p99: 900ms}, series: []}}' >s.yaml
+    for verb in simulate {sweep,mutate,tune}' --runs 500'; do
+        # shellcheck disable=SC2086 # the verb has options
+        exits 0 "$coalmine" $verb c.yaml s.yaml --rps 40 --latency 60ms,150ms
+        says 'healthy service: 40 requests a second (--rps); latency p50 60ms and p99 150ms (--latency)'
+    done
+    exits 1 "$coalmine" test c.yaml s.yaml
+    says 'healthy service: 30 requests a second (s.yaml); latency p50 200ms and p99 900ms (s.yaml)'
+    exits 1 "$coalmine" mutate c.yaml s.yaml --runs 50
+    exits 0 "$coalmine" simulate c.yaml s.yaml
+    says 'shop.prod: Failed'
+}
+
+same_output() { # VERB OPTIONS OTHER-OPTIONS
+    # shellcheck disable=SC2086 # options are words
+    equals "$("$coalmine" $1 c.yaml $2 || echo "$2 fails")" "$("$coalmine" $1 c.yaml $3)"
+}
+test_old_option_names_keep_their_meanings() {
+    steps "$rate, $(duration 500)" >c.yaml
+    same_output simulate '--error-rate 0.05' '--errors 5%'
+    same_output 'sweep --runs 50' '--error-rate 0.001,0.02' '--errors 0.1%,2%'
+    same_output 'sweep --runs 50' '--scrape 30s' '--scrape-interval 30s'
+    same_output 'sweep --runs 50' '--latency 80,240' '--latency 80ms,0.24s'
+    same_output test '--scrape 5s' '--scrape-interval 5s'
+    equals "$("$coalmine" sweep c.yaml --runs 50 --rps 20 --errors 0 --latency 501ms -o json | jq '.cells[0].promote.p')" 0
+    equals "$("$coalmine" sweep c.yaml --runs 50 --rps 20 --errors 0 --latency 499ms -o json | jq '.cells[0].promote.p')" 1
+}
+
+first_line() { grep -v '^###\|^$' "$out" | head -n 1; }
+test_diff_leads_with_a_release_that_is_no_longer_stopped() {
+    local refusals='{name: request-4xx-rate, thresholdRange: {max: 30}}' series='coalmine.dev/series: http_requests_total'
+    mkdir old new
+    steps "$rate, $refusals" "$series" >old/c.yaml
+    sed 's/min: 99/min: 90/' old/c.yaml >new/c.yaml
+    exits 1 "$coalmine" diff --exit-code --runs 200 old new
+    equals "$(first_line)" '✗ **Worse:** a release in which 5 % of requests fail is no longer stopped.'
+    says '| 100.0 % → **0.0 %** |'
+    sed 's/max: 30/max: 100/' old/c.yaml >new/c.yaml
+    exits 1 "$coalmine" diff --exit-code --runs 200 old new -o text
+    equals "$(first_line)" '✗ Worse: a version that answers only 404 is no longer stopped.'
+    steps "$rate" "$series" >new/c.yaml
+    sed 's/name: shop/name: cart/' old/c.yaml >old/a.yaml
+    sed 's/20, 50/10, 20, 50/' old/a.yaml >new/a.yaml
+    exits 1 "$coalmine" diff --exit-code --runs 200 old new
+    equals "$(first_line)" "✗ **Worse:** \`prod/shop\`: a version that answers only 404 is no longer stopped."
+}
+
 run_cases

@@ -27,7 +27,7 @@ expect 0 '"healthy":"promoted","half-errors":"rolled-back"' test deploy -o json
 edit 's/{{ target }}-/{{ target }}-primary-/'
 expect 1 'promotes a release with 50% errors, although metric success' test edited.yaml
 expect 1 '<failure message="promotes a release' test edited.yaml -o junit
-expect 1 'Worse:.* metric success' diff deploy edited.yaml --exit-code --runs 50
+expect 1 '✗ .*Worse:.* fails half of its requests is no longer stopped' diff deploy edited.yaml --exit-code --runs 50
 edit 's/code!~"5.."/code=~"4.."/'
 expect 1 'rolls back a healthy release, because metric success' test edited.yaml
 # The wrong status: only a name can tell it from a metric for client errors.
@@ -62,9 +62,11 @@ expect 1 '^prod/cart' mutate deploy cart.yaml --runs 50
 edit 's/max: 500/max: 5000/'
 expect 1 'ten times the latency is no longer stopped' diff deploy edited.yaml --exit-code --runs 50
 edit 's/max: 500/max: 50/'
-expect 0 'left out: its value .* assumed latency' test edited.yaml
+expect 0 'promotes a healthy release; .* 10x the assumed latency' test edited.yaml
 expect 1 'good releases are stopped too' mutate edited.yaml --latency 50,200 --runs 50
-expect 3 'give --latency' mutate edited.yaml --runs 50
+edit 's/max: 500/max: 2/' # more likely seconds than a very fast service
+expect 0 'left out: its value .* assumed latency' test edited.yaml
+expect 1 'good releases are stopped too' mutate edited.yaml --runs 50
 edit '/request-duration/d; /^---/,$d'
 expect 0 '0 passed, .* 1 not tested' test edited.yaml
 expect 0 '<skipped' test edited.yaml -o junit

@@ -63,7 +63,7 @@ test_each_claim_has_its_own_doubt() {
     policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
     tested 0 'stops 10x latency; errors not judged, because metric errors'
     tested 1 '--require-expect needs' --require-expect
-    policy errors 'max: 1' "$(errors "$new")" latency 'max: 0.01' "$(latency "$new")"
+    policy errors 'max: 1' "$(errors "$new")" latency 'max: 0.001' "$(latency "$new")" # no latency is assumed to be so low
     tested 0 'stops 50% errors and 5% errors; latency not judged' --require-expect
 }
 test_a_failed_query_stops_nothing() {

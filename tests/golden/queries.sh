@@ -15,12 +15,11 @@ for name in istio nginx; do
     [ "$applied" = 10 ] || fail "$name: only $applied edits apply"
 done
 
-# A plain Canary is played. What nobody has stated is assumed, and gets no check mark.
+# A plain Canary is played. What nobody has stated is assumed, and the result says so.
 "$coalmine" simulate "$here/istio.yaml" >"$work/out" 2>&1
 grep -q '✓ success-rate 100' "$work/out" || fail "the success rate is not evaluated: $(cat "$work/out")"
-grep -q '? duration is assumed to pass' "$work/out" || fail "the latency is not marked: $(cat "$work/out")"
-! grep '✓ duration' "$work/out" || fail 'an assumed metric has a check mark'
-"$coalmine" simulate "$here/istio.yaml" -o json | jq -e '.. | .assumed? // empty | .[0].metric == "duration"' >/dev/null || fail 'the JSON names no assumed metric'
+grep -q '^healthy service: .*assumed, so it proves nothing' "$work/out" || fail "the latency is not marked: $(cat "$work/out")"
+"$coalmine" simulate "$here/istio.yaml" -o json | jq -e '.[0].healthyServices[0] | contains("assumed")' >/dev/null || fail 'the JSON names no assumed latency'
 "$coalmine" simulate "$here/istio.yaml" "$here/istio-series.yaml" 2>&1 | grep -q '✓ duration 0.2' || fail 'the latency of the series file is not used'
 sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" simulate - 2>&1 | grep -q '✗ duration no value' || fail 'a quantile without le has a value'
 sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" sweep - --error-rate 0 --rps 100 --runs 20 -o json | jq -e '.cells[0].rollback.p == 1' >/dev/null ||

@@ -108,7 +108,7 @@ post "$url/api/v1/play" >/dev/null
 [ "$(jq -r .run.canaries[0].phase "$dir/body")" = Succeeded ] && ok 'nobody wants a rollback' || fail "a rollback switch: $(jq -c .run.canaries "$dir/body")"
 
 # In blue/green no user reaches a release before its promotion: a load test does.
-sed 's|stepWeight: .*|iterations: 5|; /maxWeight/d; s|^  analysis:|&\n    webhooks: [{name: load, url: "http://loadtester.test/", metadata: {cmd: "hey -z 1m http://podinfo-canary.test/"}}]|' \
+sed 's|stepWeight: .*|iterations: 5|; /maxWeight/d; s|^  analysis:|&\n    webhooks: [{name: load, url: "http://loadtester.test/", metadata: {cmd: "hey -z 1m http://podinfo-canary.test:9898/"}}]|' \
     docs/whatif/istio.yaml >"$dir/load.yaml"
 question '{}' "$dir/load.yaml"
 post "$url/api/v1/play" >/dev/null

@@ -34,6 +34,9 @@ struct option_spec {
 #define NAME_OPTIONS \
     {.name = "name", .value = "NAME"}, \
     {.name = "namespace", .letter = 'n', .value = "NAME", .qualifies = "name", .also_alone = true}
+/* Another name of an option, which only the manual lists. */
+#define OLD_NAME(old, of, what, usual) \
+    {.name = (old), .value = (what), .fallback = (usual), .same_as = (of), .hidden = true}
 #define MESH_PROVIDER_OPTION \
     {.name = "provider", .value = "NAME", .fallback = "istio"}, \
     {.name = "mesh-provider", .value = "NAME", .fallback = "istio", .same_as = "provider", .hidden = true}

@@ -19,6 +19,7 @@
 /* clang-format off */
 #define PAST_OPTIONS \
     {.name = "prometheus", .value = "URL", .group = "The past"}, \
+    OLD_NAME("metrics-server", "prometheus", "URL", NULL), \
     LOGIN_OPTIONS("The past"), \
     {.name = "since", .value = "TIME", .fallback = "30d", .group = "The past"}, \
     {.name = "until", .value = "TIME", .fallback = "now", .group = "The past"}, \

@@ -14,11 +14,11 @@ static bool read_budget(const struct args *args, struct budget *b)
     const char *catch = args_get(args, "catch", "5%"), *at = strchr(catch, '@');
 
     *b = (struct budget){.catch_share = 0.95, .duration_s = ADVICE_SECONDS};
-    if (!whatif_share(stops, strlen(stops), &b->false_rollbacks))
+    if (!share_read(stops, strlen(stops), &b->false_rollbacks))
         return usage_error(args, "--max-false-rollbacks=%s: must be a share such as 2%%", stops),
                false;
-    if (!whatif_share(catch, strcspn(catch, "@"), &b->catch_errors) || b->catch_errors <= 0 ||
-        (at && !whatif_share(at + 1, strlen(at + 1), &b->catch_share)))
+    if (!share_read(catch, strcspn(catch, "@"), &b->catch_errors) || b->catch_errors <= 0 ||
+        (at && !share_read(at + 1, strlen(at + 1), &b->catch_share)))
         return usage_error(args, "--catch=%s: must be errors such as 5%%, or 5%%@99%%", catch),
                false;
     return true;

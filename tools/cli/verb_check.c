@@ -298,6 +298,7 @@ const struct verb verb_check = {
              .hidden = true,
              .group = "What is known"},
             {.name = "rps", .value = "N", .group = "What is known"},
+            OLD_NAME("scrape", "scrape-interval", "DURATION", NULL),
             {.name = "scrape-interval",
              .value = "DURATION",
              .fallback = "15s",

@@ -13,6 +13,7 @@
 enum {
     COMMENT_MAX = 59900,    /* characters, and a line of the poster's own: GitHub takes 65,536 */
     SUMMARY_MAX = 30000,    /* of them for the table of all Canaries */
+    WORST_MAX = 10000,      /* of those for the lines above it */
     ROOM_FOR_WORDS = 500,   /* what is said when something is left out */
     ROOM_FOR_FIGURES = 6000 /* tables of a Canary, beside its releases */
 };
@@ -76,7 +77,7 @@ static bool is_same(const struct diffing *d, const struct document *a, const str
 
 /* ---- playing ---- */
 
-static int play_side(struct side *s, const struct diffing *d, const struct manifests *files,
+static int read_side(struct side *s, const struct diffing *d, const struct manifests *files,
                      const struct document *doc)
 {
     const struct whatif_usual usual = {.rps = "1,20",
@@ -84,11 +85,30 @@ static int play_side(struct side *s, const struct diffing *d, const struct manif
                                        .provider = d->b.provider,
                                        .canary = doc,
                                        .files = files};
-    int rc = whatif_setup_read(&s->setup, d->args, NULL, 0, &usual);
 
     s->file = doc->file;
-    if (rc != 0)
-        return rc;
+    return whatif_setup_read(&s->setup, d->args, NULL, 0, &usual);
+}
+
+/* Both policies meet one service: the measured one, or else one within the bounds of both. */
+static void share_healthy(const struct diffing *d, struct diff_pair *p)
+{
+    const struct healthy_service *a = &p->a.setup.healthy, *b = &p->b.setup.healthy;
+    const bool a_is_faster =
+        !b->latency_from && healthy_latency_ms(a, 0.99) < healthy_latency_ms(b, 0.99);
+    struct healthy_service h = (a->is_measured && !b->is_measured) || a_is_faster ? *a : *b;
+
+    h.rps = (b->rps_from ? b : a)->rps;
+    h.rps_from = (b->rps_from ? b : a)->rps_from;
+    h.has_bound = a->has_bound || b->has_bound;
+    whatif_use_healthy(&p->a.setup, d->args, &h);
+    whatif_use_healthy(&p->b.setup, d->args, &h);
+}
+
+static int play_side(struct side *s, const struct diffing *d)
+{
+    int rc;
+
     whatif_tell_metrics(&s->setup, d->args);
     s->unknown = s->blind = whatif_is_blind(&s->setup, false);
     if (s->blind)
@@ -103,18 +123,26 @@ static int play_side(struct side *s, const struct diffing *d, const struct manif
     return rc == 0 ? 0 : whatif_failed("diff", rc);
 }
 
-static int play_corpus(struct diffing *d, struct diff_pair *p)
+static int compare_pair(struct diffing *d, struct diff_pair *p)
 {
+    const struct exposure_side a = {&p->a.setup.source, &d->a, p->a.setup.source.doc},
+                               b = {&p->b.setup.source, &d->b, p->b.setup.source.doc};
     struct corpus *c = &p->corpus;
-    struct scenario_options options;
+    struct scenario_options options, of_files;
     int rc = 0;
 
     if (!scenario_options_of(d->args, &options))
         return EXIT_USAGE;
+    of_files = options;
+    of_files.provider = d->b.provider;
+    if (!p->is_new) {
+        exposure_compare(a, b, &p->exposure);
+        rc = diff_find_losses(p, &of_files, &a, &b);
+    }
+    if (rc != 0)
+        return whatif_failed("diff", rc);
     for (size_t i = 0; rc == 0 && !p->is_new && args_nth(d->args, "scenarios", i); i++)
-        rc = corpus_add(c, args_nth(d->args, "scenarios", i), &options,
-                        (struct exposure_side){&p->a.setup.source, &d->a, p->a.setup.source.doc},
-                        (struct exposure_side){&p->b.setup.source, &d->b, p->b.setup.source.doc});
+        rc = corpus_add(c, args_nth(d->args, "scenarios", i), &options, a, b);
     corpus_finish(c);
     if (rc == 0 && d->single && args_has(d->args, "scenarios") && c->count == 0) {
         fprintf(stderr, "coalmine diff: %s: no scenarios there\n",
@@ -127,8 +155,13 @@ static int play_corpus(struct diffing *d, struct diff_pair *p)
 static int play_pair(struct diffing *d, const struct document *a, const struct document *b)
 {
     struct diff_pair *p = &d->pairs[d->count++];
-    int rc = a ? play_side(&p->a, d, &d->a, a) : 0;
+    int rc = a ? read_side(&p->a, d, &d->a, a) : 0;
+    const int new_rc = rc == 0 || (rc == EXIT_INPUT && !d->single) ? read_side(&p->b, d, &d->b, b) : 0;
 
+    if (a && rc == 0 && new_rc == 0) {
+        share_healthy(d, p);
+        rc = play_side(&p->a, d);
+    }
     p->name = full_name(d, b);
     p->is_new = a == NULL || rc == EXIT_INPUT;
     p->was_wrong = a != NULL && rc == EXIT_INPUT;
@@ -138,16 +171,9 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
     p->corpus.only = d->single ? NULL : document_name(b);
     p->corpus.own = d->single ? document_name(b) : NULL;
     if (rc == 0)
-        rc = play_side(&p->b, d, &d->b, b);
-    if (rc == 0 && !p->is_new)
-        exposure_compare((struct exposure_side){&p->a.setup.source, &d->a, a},
-                         (struct exposure_side){&p->b.setup.source, &d->b, b}, &p->exposure);
-    if (rc == 0 && !p->is_new) {
-        rc = losses_find(&p->losses, &p->a.setup, &p->b.setup, !p->a.unknown && !p->b.unknown);
-        rc = rc == 0 ? 0 : whatif_failed("diff", rc);
-    }
+        rc = new_rc != 0 ? new_rc : play_side(&p->b, d);
     if (rc == 0)
-        rc = play_corpus(d, p);
+        rc = compare_pair(d, p);
     if (rc == 0)
         rc = recorded_add(&p->record, d->args, document_namespace(b), document_name(b),
                           p->b.setup.source.object);
@@ -193,6 +219,15 @@ static size_t room_left(const struct strbuf *out)
     return taken < COMMENT_MAX ? COMMENT_MAX - taken : 0;
 }
 
+/* What is shown to be worse comes before any doubt. */
+static void add_worst(struct strbuf *out, const struct diffing *d, bool markdown)
+{
+    for (int shown = 1; shown >= 0; shown--)
+        for (size_t i = 0; i < d->count && (!markdown || out->len < WORST_MAX); i++)
+            if (!d->pairs[i].is_new && diff_is_shown_worse(&d->pairs[i]) == shown)
+                diff_write_worst(out, &d->pairs[i], markdown);
+}
+
 static void add_table(struct strbuf *out, const struct diffing *d)
 {
     size_t shown = 0;
@@ -206,7 +241,8 @@ static void add_table(struct strbuf *out, const struct diffing *d)
     if (d->count > 0)
         strbuf_adds(out,
                     "\nAt the highest rate of traffic: the median time until a healthy release "
-                    "is promoted, and how many failed requests a bad one costs on average.\n\n");
+                    "is promoted, and how many failed requests a bad one costs on average until "
+                    "it is rolled back or promoted.\n\n");
 }
 
 /* Figures that are those of no traffic, and not of the policy. */
@@ -255,6 +291,7 @@ static bool add_details(struct strbuf *out, const struct diffing *d, const struc
             strbuf_adds(&part, "<details><summary>");
             quote_markdown(&part, p->name);
             strbuf_adds(&part, "</summary>\n\n");
+            diff_write_marks(&part, p, true);
         }
         diff_write_markdown(&part, p,
                             releases && room > ROOM_FOR_FIGURES ? room - ROOM_FOR_FIGURES : 0);
@@ -276,6 +313,10 @@ static void write_markdown(struct strbuf *out, const struct diffing *d)
     strbuf_adds(out, " → ");
     quote_markdown_code(out, d->args->values[1]);
     strbuf_adds(out, " means for releases\n\n");
+    if (d->single)
+        diff_write_marks(out, &d->pairs[0], true);
+    else
+        add_worst(out, d, true);
     add_others(out, d);
     add_table(out, d);
     add_silent(out, d);
@@ -291,9 +332,11 @@ static void write_markdown(struct strbuf *out, const struct diffing *d)
 
 static void write_text(struct strbuf *out, const struct diffing *d)
 {
+    if (d->count > 1)
+        add_worst(out, d, false);
     for (size_t i = 0; i < d->count; i++) {
         if (!d->single) {
-            strbuf_adds(out, i > 0 ? "\n" : "");
+            strbuf_adds(out, out->len > 0 ? "\n" : "");
             quote_line(out, d->pairs[i].name);
             strbuf_adds(out, d->pairs[i].was_wrong ? " was not valid before\n"
                              : d->pairs[i].is_new  ? " is new\n"
@@ -411,7 +454,6 @@ static int run(const struct args *args)
     int rc = d.arena ? compare(&d) : whatif_failed("diff", -ENOMEM);
 
     for (size_t i = 0; i < d.count; i++) {
-        strbuf_release(&d.pairs[i].losses.lines);
         corpus_release(&d.pairs[i].corpus);
         recorded_forget(&d.pairs[i].record);
         release_side(&d.pairs[i].a);
@@ -440,7 +482,8 @@ const struct verb verb_diff = {
              .fallback = "markdown"},
             {.name = "exit-code"},
             {.name = "rps", .value = "LIST", .fallback = "1,20"},
-            {.name = "error-rate", .value = "LIST", .fallback = "0.001,0.05"},
+            {.name = "errors", .value = "LIST", .fallback = "0.001,0.05"},
+            OLD_NAME("error-rate", "errors", "LIST", "0.001,0.05"),
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,
             {.name = NULL},

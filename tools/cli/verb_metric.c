@@ -412,7 +412,7 @@ static const char *find_server(const struct metric_job *j)
 
     if (server && *server)
         return server;
-    return asking_address(j->args, "metrics-server", "http://prometheus:9090", j->arena);
+    return asking_address(j->args, "prometheus", "http://prometheus:9090", j->arena);
 }
 
 static int choose_version(struct metric_job *j)
@@ -504,7 +504,8 @@ const struct verb verb_metric = {
             {.name = "at", .value = "TIME"},
             {.name = "watch"},
             {.name = "checks", .value = "N"},
-            {.name = "metrics-server", .value = "URL", .fallback = "http://prometheus:9090"},
+            {.name = "prometheus", .value = "URL", .fallback = "http://prometheus:9090"},
+            OLD_NAME("metrics-server", "prometheus", "URL", "http://prometheus:9090"),
             LOGIN_OPTIONS(NULL),
             MESH_PROVIDER_OPTION,
             {.name = "allow-link-local"},

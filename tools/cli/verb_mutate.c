@@ -83,7 +83,6 @@ static void write_json(struct strbuf *out, const struct fault *f, const struct w
 struct tally {
     unsigned caught, missed, musts, unknown, unknown_musts;
     struct whatif_result healthy;
-    enum control control;
 };
 
 struct mutation {
@@ -127,7 +126,7 @@ static void report_json(struct strbuf *out, const struct whatif_setup *s, const 
     strbuf_addf(out,
                 ",\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"healthy\":{\"promoted\":%s,\"p\":",
                 t->caught, FAULTS, whatif_profile(&s->source),
-                t->control == CONTROL_PROMOTED ? "true" : "false");
+                control_is_promoted(&t->healthy) ? "true" : "false");
     whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
     strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(rows));
     whatif_write_notes_json(out, s->plan.notes);
@@ -142,7 +141,7 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     strbuf_addf(out, "%-33s promoted %8s\n", "", "failures");
     strbuf_addf(
         out, "%-8s %-4s %-19s %8s %8s  no fault: it must be promoted\n%s",
-        t->control == CONTROL_PROMOTED ? "ok" : "STOPPED", "", "healthy",
+        control_is_promoted(&t->healthy) ? "ok" : "STOPPED", "", "healthy",
         whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
         "-", strbuf_str(rows));
     whatif_write_notes(out, s->plan.notes, "", false);
@@ -155,10 +154,8 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
         strbuf_addf(out, "; %u unknown", t->unknown);
     if (flaw)
         strbuf_addf(out, "; but good releases are stopped too: %s", flaw->brief);
-    else if (t->control == CONTROL_STOPPED)
+    else if (!control_is_promoted(&t->healthy))
         strbuf_adds(out, "; but good releases are stopped too");
-    else if (t->control == CONTROL_TOO_SLOW)
-        strbuf_adds(out, "; but the assumed latency stops good releases too: give --latency");
     strbuf_addc(out, '\n');
 }
 
@@ -191,7 +188,7 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         }
         return EXIT_INPUT;
     }
-    rc = control_play(&s->plan, 0, &t.healthy, &t.control);
+    rc = control_play(&s->plan, 0, &t.healthy);
     if (rc == 0)
         rc = play_faults(m, s, miss[0], &rows, &t);
     if (rc == 0)
@@ -199,9 +196,9 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
     strbuf_release(&rows);
     if (rc != 0)
         return whatif_failed("mutate", rc);
-    if (t.missed > 0 || t.control == CONTROL_STOPPED || whatif_metric_flaw(&s->metrics, true))
+    if (t.missed > 0 || !control_is_promoted(&t.healthy) || whatif_metric_flaw(&s->metrics, true))
         return EXIT_NO;
-    return t.unknown_musts > 0 || t.control == CONTROL_TOO_SLOW ? EXIT_INPUT : EXIT_YES;
+    return t.unknown_musts > 0 ? EXIT_INPUT : EXIT_YES;
 }
 
 static int mutate_canary(struct mutation *m, const struct manifests *files,
@@ -291,7 +288,8 @@ const struct verb verb_mutate = {
             {.name = "must", .value = "FAULT", .repeats = true},
             {.name = "miss", .value = "SHARE", .fallback = "0.05"},
             {.name = "rps", .value = "R", .fallback = "20"},
-            {.name = "error-rate", .value = "E", .hidden = true, .group = "Faults"},
+            {.name = "errors", .value = "E", .hidden = true, .group = "Faults"},
+            OLD_NAME("error-rate", "errors", "E", NULL),
             OUTPUT_OPTION("text|json"),
             WHATIF_OPTIONS,
             PROFILE_OPTIONS,

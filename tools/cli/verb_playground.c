@@ -1,5 +1,5 @@
 /* coalmine playground: the product at work, with one command. */
-#include "tools/args/prove_args.h"
+#include "tools/args/release_args.h"
 #include "tools/cli/verbs.h"
 #include "tools/playground/playground.h"
 #include "tools/playground/shop.h"
@@ -8,6 +8,7 @@ static int push(const struct args *args, unsigned port)
 {
     struct shop_version version = {.image = args_get(args, "push", "")};
     struct shop shop = {.port = port};
+    struct latency_option latency;
     bool pushed;
 
     if (port == 0)
@@ -15,8 +16,11 @@ static int push(const struct args *args, unsigned port)
     if (*version.image == '\0')
         return usage_error(args, "--push needs the name of an image, such as shop:4");
     if (!args_int(args, "errors", 0, 100, 0, &version.errors_percent) ||
-        !duration_option(args, "latency", "100ms", &version.latency_ms))
+        !latency_option_read(args, &latency))
         return EXIT_USAGE;
+    version.latency_ms = latency.each_ms > 0 ? latency.each_ms : (int64_t)latency.p99_ms;
+    if (!args_has(args, "latency"))
+        version.latency_ms = 100;
     shop.http = http_client_curl_new();
     if (!shop.http)
         return EXIT_WORLD;

@@ -91,6 +91,7 @@ const struct verb verb_scenario = {
             {.name = "anonymous"},
             {.name = "out", .letter = 'o', .value = "FILE", .fallback = "-"},
             {.name = "prometheus", .value = "URL", .group = "Without a flight record"},
+            OLD_NAME("metrics-server", "prometheus", "URL", NULL),
             {.name = "canary", .value = "FILE", .group = "Without a flight record"},
             {.name = "name", .value = "NAME", .group = "Without a flight record"},
             {.name = "from", .value = "TIME", .group = "Without a flight record"},

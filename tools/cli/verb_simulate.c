@@ -13,6 +13,7 @@
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/timeline.h"
+#include "tools/whatif/odds.h"
 #include "adapters/store/store.h"
 #include "testbed/swarm/timeline.h"
 
@@ -26,6 +27,7 @@ struct simulation {
     struct described_release described;
     struct manifests objects; /* of the files that are no scenarios */
     struct scenario_checker checker;
+    const struct document *const *chosen; /* the Canaries of a described release, meanwhile */
     struct sim *sim;
     struct record record;
     struct strbuf out;
@@ -51,6 +53,43 @@ static void print_run(struct simulation *x)
     strbuf_release(&wrapped);
 }
 
+/* Nobody has asked about the luck of a healthy release at the default rate. */
+static bool wants_odds(const struct simulation *x, const struct healthy_service *h)
+{
+    return h && (x->described.is_given || h->rps_from) && h->rps <= WHATIF_RPS_MAX;
+}
+
+/* Below the verdicts, or as the last member of the JSON object. */
+static void add_odds(struct simulation *x, const struct scenario *s, const struct sim_plan *plan,
+                     const struct canary_result *results)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    for (uint32_t i = 0; i < s->canary_count && wants_odds(x, s->canaries[i].healthy); i++) {
+        const struct spec *spec = plan->canaries[i].specs[0];
+        const struct odds odds =
+            odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider);
+
+        if (!odds_matter(&odds, (enum phase)results[i].status.phase))
+            continue;
+        if (x->json) {
+            strbuf_adds(&text, text.len > 0 ? "," : "");
+            strbuf_add_json(&text, spec->name, strlen(spec->name));
+            strbuf_addc(&text, ':');
+            odds_write_json(&text, &odds);
+        } else {
+            strbuf_addf(&x->out, "? %s.%s: ", spec->name, spec->ns);
+            odds_say(&x->out, &odds);
+            strbuf_addc(&x->out, '\n');
+        }
+    }
+    if (text.len > 0 && x->out.len > 0) {
+        x->out.len--;
+        strbuf_addf(&x->out, ",\"odds\":{%s}}", strbuf_str(&text));
+    }
+    strbuf_release(&text);
+}
+
 static int simulate_run(struct simulation *x, const struct scenario *s,
                         const struct scenario_run *run)
 {
@@ -71,6 +110,7 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
             show_json(&x->out, s, run, &x->record, results);
         else
             show_timeline(&x->out, s, run, &x->record, results, x->color);
+        add_odds(x, s, &run->plan, results);
         print_run(x);
         if (x->store)
             store_put_record(x->store, &x->record);
@@ -153,9 +193,8 @@ static int pass_over_scenario(const struct simulation *x, const char *path)
     return SKIPPED;
 }
 
-static void tell_assumed(const struct simulation *x, const struct metric_readings *readings)
+static void tell_assumed(const struct metric_readings *readings)
 {
-    const bool knows_latency = readings->knows_latency || x->described.latency_ms > 0;
     bool lacks_template = false;
 
     for (size_t i = 0; i < readings->count; i++) {
@@ -163,9 +202,6 @@ static void tell_assumed(const struct simulation *x, const struct metric_reading
 
         if (m->how == READ_ASSUMED)
             fprintf(stderr, "coalmine: metric %s is assumed to pass: %s\n", m->name, m->why);
-        else if (m->sees_latency && !knows_latency)
-            fprintf(stderr, "coalmine: metric %s gets an assumed latency; --latency states one\n",
-                    m->name);
         lacks_template = lacks_template || m->lacks_template;
     }
     if (lacks_template)
@@ -179,34 +215,27 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
     struct scenario_file file;
     int rc;
 
-    described_release_write(&x->described, plain, &options, &text);
+    if (!x->described.is_given && !x->json)
+        fprintf(stderr,
+                "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n"
+                "hint: --errors 5%% or --latency 900ms simulates a bad release\n",
+                plain->file);
+    described_release_write(&x->described, &text);
+    x->chosen = options.chosen;
     options.assume = true;
+    options.healthy = &x->described.healthy;
     rc = scenario_file_parse(plain->file, strbuf_str(&text), text.len, &options, &file, &talk,
                              false);
     for (size_t i = 0; rc != 0 && i < file.diags.count; i++) /* their lines are not the file's */
         fprintf(stderr, "%s: error: %s\n", plain->file, file.diags.items[i].what);
     for (uint32_t i = 0; rc == 0 && i < file.scenario->canary_count; i++)
-        tell_assumed(x, &file.scenario->canaries[i].readings);
+        tell_assumed(&file.scenario->canaries[i].readings);
     if (rc == 0)
         rc = simulate_runs(x, file.scenario);
     scenario_file_close(&file);
     strbuf_release(&talk);
     strbuf_release(&text);
     return rc;
-}
-
-static int simulate_healthy(struct simulation *x, struct scenario *plain)
-{
-    if (!x->json)
-        plain->title = "v2 is healthy";
-    if (!x->json)
-        fprintf(stderr,
-                "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n"
-                "hint: --errors 5%% or --latency 900ms simulates a bad release\n",
-                plain->file);
-    for (uint32_t i = 0; !x->json && i < plain->canary_count; i++)
-        tell_assumed(x, &plain->canaries[i].readings);
-    return simulate_runs(x, plain);
 }
 
 /* The Canaries of one file are played together, with what all files say about them. */
@@ -233,8 +262,7 @@ static int simulate_canaries(struct simulation *x, const char *path)
                                  &talk, color_wanted(stderr));
     fwrite(strbuf_str(&talk), 1, talk.len, stderr);
     if (rc == 0)
-        rc = x->described.is_given ? simulate_described(x, file.scenario, options)
-                                   : simulate_healthy(x, file.scenario);
+        rc = simulate_described(x, file.scenario, options);
     scenario_file_close(&file);
     strbuf_release(&talk);
     free(chosen);
@@ -360,7 +388,8 @@ static int run_simulate(const struct args *a)
 
 static const struct option_spec options[] = {
     {.name = "errors", .value = "PERCENT"},
-    {.name = "latency", .value = "DURATION"},
+    {.name = "error-rate", .value = "SHARE", .hidden = true},
+    {.name = "latency", .value = "TIME", .repeats = true},
     {.name = "rps", .value = "N"},
     OUTPUT_OPTION("text|json"),
     {.name = "db", .value = "FILE"},

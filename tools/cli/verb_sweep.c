@@ -129,7 +129,8 @@ static int merge(const struct args *args)
 
 static int run(const struct args *args)
 {
-    const struct whatif_usual usual = {.rps = "1,5,20,100", .errors = "0.001,0.05"};
+    const struct whatif_usual usual = {
+        .rps = "1,5,20,100", .errors = "0.001,0.05", .latency_is_fault = true};
 
     return args_has(args, "merge") ? merge(args) : whatif_setup_run(args, &usual, sweep);
 }
@@ -141,7 +142,8 @@ const struct verb verb_sweep = {
         (const struct option_spec[]){
             {.name = "set", .value = "PATH=VALUES", .repeats = true},
             {.name = "rps", .value = "LIST", .fallback = "1,5,20,100"},
-            {.name = "error-rate", .value = "LIST", .fallback = "0.001,0.05"},
+            {.name = "errors", .value = "LIST", .fallback = "0.001,0.05"},
+            OLD_NAME("error-rate", "errors", "LIST", "0.001,0.05"),
             {.name = "error-status", .value = "CLASS", .choices = "5xx|4xx", .fallback = "5xx"},
             OUTPUT_OPTION("text|wide|json"),
             {.name = "db", .value = "FILE"},

@@ -118,6 +118,7 @@ static const struct option_spec options[] = {
     {.name = "run", .value = "REGEX"},
     {.name = "require-expect"},
     {.name = "scrape-interval", .value = "DURATION"},
+    OLD_NAME("scrape", "scrape-interval", "DURATION", NULL),
     {.name = "argo"},
     {.name = "coverage"},
     {.name = "threads", .value = "N"},

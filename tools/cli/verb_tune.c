@@ -25,22 +25,22 @@ static bool read_catch(const char *text, struct objective *o)
     o->catch_share = 0.95;
     if (!at)
         at = text + strlen(text);
-    else if (!whatif_share(at + 1, strlen(at + 1), &o->catch_share))
+    else if (!share_read(at + 1, strlen(at + 1), &o->catch_share))
         return false;
     if (strncmp(text, slower, len) != 0)
-        return whatif_share(text, (size_t)(at - text), &o->catch_errors);
+        return share_read(text, (size_t)(at - text), &o->catch_errors);
     return num_parse(text + len, (size_t)(at - text) - len, &o->catch_slowdown) &&
            o->catch_slowdown > 1 && o->catch_slowdown <= 1e6;
 }
 
-static bool read_objective(const struct args *args, struct objective *o)
+static bool read_objective(const struct args *args, bool knows_latency, struct objective *o)
 {
     const char *text = args_get(args, "max-false-rollbacks", "1%");
     const char *catch = args_get(args, "catch", "5%@95%");
     const char *duration = args_get(args, "max-duration", "30m");
     ms_t duration_ms;
 
-    if (!whatif_share(text, strlen(text), &o->false_rollback)) {
+    if (!share_read(text, strlen(text), &o->false_rollback)) {
         usage_error(args, "--max-false-rollbacks=%s: must be a share such as 1%%", text);
         return false;
     }
@@ -51,9 +51,8 @@ static bool read_objective(const struct args *args, struct objective *o)
                     catch);
         return false;
     }
-    if (o->catch_slowdown > 0 && !args_has(args, "latency") &&
-        !args_has(args, "latency-histogram")) {
-        usage_error(args, "--catch=%s: needs --latency, that of a healthy release", catch);
+    if (o->catch_slowdown > 0 && !knows_latency) {
+        usage_error(args, "--catch=%s: needs the latency of a healthy release: --latency, or a MetricSeries", catch);
         return false;
     }
     if (!spelling_length(duration, &duration_ms) || duration_ms == 0) {
@@ -66,7 +65,7 @@ static bool read_objective(const struct args *args, struct objective *o)
         usage_error(args, "--min-capacity: needs --pods and --pod-rps, the primary's autoscaler");
         return false;
     }
-    if (text && !whatif_share(text, strlen(text), &o->capacity)) {
+    if (text && !share_read(text, strlen(text), &o->capacity)) {
         usage_error(args, "--min-capacity=%s: must be a share such as 90%%", text);
         return false;
     }
@@ -126,7 +125,7 @@ static int tune_on_history(struct whatif_setup *s, const struct args *args, cons
     const struct objective *o = &t->objective;
     const struct budget budget = {o->false_rollback, o->catch_errors, o->catch_share, o->duration_s,
                                   t->given_up};
-    static const char *const refused[] = {"error-rate", "slowdown", "min-capacity"};
+    static const char *const refused[] = {"errors", "slowdown", "min-capacity"};
     int rc;
 
     for (size_t i = 0; i < sizeof refused / sizeof *refused; i++)
@@ -144,11 +143,12 @@ static int tune(struct whatif_setup *s, const struct args *args)
 {
     bool own_grid = !args_has(args, "set"), *invalid = NULL;
     struct tuning t = {.setup = s, .rps_max = RPS_MAX, .own_grid = own_grid, .variants = 1};
+    const bool knows_latency = s->healthy.latency_from && s->plan.model.latency;
     size_t refused, settings;
     int rc;
 
-    if (!read_objective(args, &t.objective) || !read_given_up(args, &t.given_up) ||
-        !whatif_read_axes(s, args))
+    if (!read_objective(args, knows_latency, &t.objective) ||
+        !read_given_up(args, &t.given_up) || !whatif_read_axes(s, args))
         return EXIT_USAGE;
     if (args_has(args, "prometheus") || args_has(args, "history"))
         return tune_on_history(s, args, &t);
@@ -207,7 +207,8 @@ const struct verb verb_tune = {
             {.name = "give-up", .value = "FAULT", .repeats = true},
             {.name = "set", .value = "PATH=VALUES", .repeats = true},
             {.name = "rps", .value = "LIST", .fallback = "5"},
-            {.name = "error-rate", .value = "E", .fallback = "0.001"},
+            {.name = "errors", .value = "E", .fallback = "0.001"},
+            OLD_NAME("error-rate", "errors", "E", "0.001"),
             OUTPUT_OPTION("text|json"),
             {.name = "write"},
             PAST_OPTIONS,

@@ -233,6 +233,32 @@ int corpus_add(struct corpus *c, const char *path, const struct scenario_options
     return rc;
 }
 
+bool corpus_play_version(const char *version, struct scenario_options options,
+                         const struct exposure_side *policy, struct corpus_end *ret_end)
+{
+    struct strbuf text = STRBUF_INIT, talk = STRBUF_INIT;
+    struct scenario_file file;
+    bool ok;
+
+    options.files = policy->files;
+    options.chosen = &policy->doc;
+    options.chosen_count = 1;
+    options.assume = true;
+    strbuf_addf(&text, "model: {load: %d, versions: {v2: %s}}", LOAD_ASSUMED_RPS, version);
+    ok = scenario_file_parse(policy->doc->file, strbuf_str(&text), text.len, &options, &file, &talk,
+                             false) == 0 &&
+         play(file.scenario, &file.scenario->runs[0], ret_end) == 0;
+    for (size_t i = 0; ok && i < file.scenario->canaries[0].readings.count; i++) {
+        const struct metric_reading *m = &file.scenario->canaries[0].readings.items[i];
+
+        ret_end->assumes = ret_end->assumes || (m->how == READ_ASSUMED && m->may_see_errors);
+    }
+    scenario_file_close(&file);
+    strbuf_release(&talk);
+    strbuf_release(&text);
+    return ok;
+}
+
 static int by_change(const void *a, const void *b)
 {
     const struct corpus_row *x = a, *y = b;

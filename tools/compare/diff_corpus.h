@@ -20,6 +20,7 @@ struct corpus_end {
     int64_t exposed; /* percent times ms */
     bool has_users;  /* the scenario has a model of traffic: the next counts */
     double bad;      /* failed requests of users, of the canary */
+    bool assumes;    /* corpus_play_version(): a metric that may see errors was not judged */
 };
 
 enum corpus_change {
@@ -53,6 +54,12 @@ struct corpus {
  */
 int corpus_add(struct corpus *c, const char *path, const struct scenario_options *options,
                struct exposure_side a, struct exposure_side b);
+/*
+ * Play one release whose new version is as this text of a scenario says, such as "{errors: 5%}".
+ * `options` has a healthy service. Returns false if it cannot be played.
+ */
+bool corpus_play_version(const char *version, struct scenario_options options,
+                         const struct exposure_side *policy, struct corpus_end *ret_end);
 /* When all are added: sort and count. */
 void corpus_finish(struct corpus *c);
 void corpus_release(struct corpus *c);

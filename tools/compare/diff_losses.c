@@ -5,14 +5,17 @@
 #include "adapters/base/quote.h"
 #include "tools/whatif/faults.h"
 
-#define CONTROL_RUNS 200
+#define FEW_RUNS 200
 
-static void add_loss(struct losses *l, const char *sentence)
+void losses_add(struct losses *l, bool is_shown, const char *sentence)
 {
-    if (!sentence)
+    size_t at = l->count;
+
+    if (!sentence || l->count == LOSSES_MAX)
         return;
-    quote_line(&l->lines, sentence);
-    strbuf_addc(&l->lines, '\n');
+    for (; is_shown && at > 0 && !l->items[at - 1].is_shown; at--)
+        l->items[at] = l->items[at - 1];
+    l->items[at] = (struct loss){sentence, is_shown};
     l->count++;
 }
 
@@ -35,99 +38,142 @@ static bool had_flaw(const struct whatif_setup *before, const char *brief)
     return false;
 }
 
-static void find_in_files(struct losses *l, const struct whatif_setup *before,
+void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
                           const struct whatif_setup *after)
 {
     for (const struct whatif_metric *m = after->metrics.first; m; m = m->next)
         if (m->why_not && was_modelled(before, m->name))
-            add_loss(l, arena_printf(after->arena, "metric %s can no longer be judged: %s", m->name,
-                                     m->why_not));
+            losses_add(l, false,
+                       arena_printf(after->arena, "metric %s can no longer be judged: %s", m->name,
+                                    m->why_not));
     for (const struct whatif_flaw *f = after->metrics.flaws; f; f = f->next)
         if (!had_flaw(before, f->brief))
-            add_loss(l, arena_printf(after->arena, "there is a new mistake: %s", f->brief));
+            losses_add(l, true, arena_printf(after->arena, "there is a new mistake: %s", f->brief));
     if (l->count == 0 && whatif_is_blind(after, false) && !whatif_is_blind(before, false))
-        add_loss(l, "no metric that can be judged sees errors any more");
+        losses_add(l, false, "no metric that can be judged sees errors any more");
 }
 
-static int play_control(const struct whatif_setup *s, size_t rate, enum control *ret_control)
+static struct whatif_plan with_few_runs(const struct whatif_setup *s)
 {
     struct whatif_plan plan = s->plan;
-    struct whatif_result result;
 
-    plan.runs = plan.runs < CONTROL_RUNS ? plan.runs : CONTROL_RUNS;
-    return control_play(&plan, rate, &result, ret_control);
+    plan.runs = plan.runs < FEW_RUNS ? plan.runs : FEW_RUNS;
+    return plan;
 }
 
-/* The rows of the table have errors, and no latency. */
-static unsigned slow_faults(void)
+static int play_control(const struct whatif_setup *s, size_t rate, bool *ret_promoted)
 {
-    unsigned set = 0;
+    const struct whatif_plan plan = with_few_runs(s);
+    struct whatif_result result;
+    const int rc = control_play(&plan, rate, &result);
+
+    *ret_promoted = rc == 0 && control_is_promoted(&result);
+    return rc;
+}
+
+/* Which of the faults `among` does only the old policy catch? */
+static int find_lost(const struct whatif_plan *before, const struct whatif_plan *after, size_t rate,
+                     unsigned among, unsigned *ret_lost)
+{
+    unsigned missed = 0, missed_before = 0;
+    int rc = faults_missed(after, 0, rate, among, false, &missed);
+
+    if (rc == 0)
+        rc = faults_missed(before, 0, rate, missed, false, &missed_before);
+    *ret_lost = missed & ~missed_before;
+    return rc;
+}
+
+/* The worst fault that was caught, and now mostly gets through. The rows show smaller changes. */
+static int find_failing(struct losses *l, const struct whatif_setup *before,
+                        const struct whatif_setup *after, size_t rate)
+{
+    const struct whatif_plan few = with_few_runs(after);
+    unsigned missed_before = 0;
+    int rc = 0;
+
+    for (unsigned i = 0; rc == 0 && i < FAULTS; i++) {
+        struct whatif_result r;
+
+        if (faults[i].slowdown > 1 || (rc = fault_play(&few, 0, rate, &faults[i], &r)) != 0 ||
+            2 * r.rolled_back >= r.runs)
+            continue;
+        rc = faults_missed(&before->plan, 0, rate, 1U << i, false, &missed_before);
+        if (rc != 0 || missed_before)
+            continue;
+        losses_add(l, true,
+                   arena_printf(after->arena, "a release in which %s is no longer stopped",
+                                faults[i].what));
+        break;
+    }
+    return rc;
+}
+
+static int find_slow(struct losses *l, const struct whatif_setup *before,
+                     const struct whatif_setup *after, size_t rate)
+{
+    struct whatif_plan was = before->plan, is = after->plan;
+    unsigned slow = 0, lost = 0;
+    int rc;
 
     for (unsigned i = 0; i < FAULTS; i++)
-        set |= (unsigned)(faults[i].slowdown > 1) << i;
-    return set;
+        slow |= (unsigned)(faults[i].slowdown > 1) << i;
+    rc = find_lost(&was, &is, rate, slow, &lost);
+    if (rc == 0 && !lost && healthy_is_fitted(&after->healthy)) { /* it may be slower than that */
+        was.model.median_ms = is.model.median_ms = HEALTHY_MEDIAN_MS;
+        was.model.p99_ms = is.model.p99_ms = HEALTHY_P99_MS;
+        rc = find_lost(&was, &is, rate, slow, &lost);
+    }
+    for (unsigned i = FAULTS; i-- > 0;)
+        if (lost >> i & 1U)
+            losses_add(l, true,
+                       arena_printf(after->arena, "a release with %s is no longer stopped%s",
+                                    faults[i].what,
+                                    after->healthy.latency_from ? "" : " (at an assumed latency)"));
+    return rc;
 }
 
-static int find_by_playing(struct losses *l, const struct whatif_setup *before,
+int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
                            const struct whatif_setup *after)
 {
-    enum control was = CONTROL_STOPPED, is = CONTROL_STOPPED;
-    unsigned missed = 0, missed_before = 0;
+    bool was = false, is = false;
     size_t rate = 0;
     int rc;
 
     for (size_t i = 1; i < before->grid.rps_count; i++)
         rate = before->grid.rps[i] > before->grid.rps[rate] ? i : rate;
     rc = play_control(before, rate, &was);
-    if (rc != 0 || was != CONTROL_PROMOTED) /* then it caught every fault for the wrong reason */
+    if (rc != 0 || !was) /* then it caught every fault for the wrong reason */
         return rc;
-    rc = play_control(after, rate, &is);
-    if (rc == 0 && is == CONTROL_STOPPED)
-        add_loss(l, "a healthy release is no longer promoted");
+    rc = find_failing(l, before, after, rate);
     if (rc == 0 && !whatif_is_blind(after, true))
-        rc = faults_missed(&after->plan, 0, rate, slow_faults(), false, &missed);
+        rc = find_slow(l, before, after, rate);
     if (rc == 0)
-        rc = faults_missed(&before->plan, 0, rate, missed, false, &missed_before);
-    for (unsigned i = 0; rc == 0 && i < FAULTS; i++)
-        if ((missed & ~missed_before) >> i & 1U)
-            add_loss(l, arena_printf(after->arena, "a release with %s is no longer stopped%s",
-                                     faults[i].what,
-                                     after->plan.model.latency ? "" : " (assuming --latency 50,200)"));
+        rc = play_control(after, rate, &is);
+    if (rc == 0 && !is)
+        losses_add(l, true, "a healthy release is no longer promoted");
     return rc;
 }
 
-int losses_find(struct losses *l, const struct whatif_setup *before,
-                const struct whatif_setup *after, bool has_figures)
+void loss_write(struct strbuf *out, const struct loss *loss, const char *whose, bool markdown)
 {
-    find_in_files(l, before, after);
-    return has_figures ? find_by_playing(l, before, after) : 0;
-}
+    const char *bold = markdown ? "**" : "";
 
-void losses_write(struct strbuf *out, const struct losses *l, bool markdown)
-{
-    struct strbuf line = STRBUF_INIT;
-
-    for (const char *at = strbuf_str(&l->lines); *at; at += line.len + 1) {
-        strbuf_clear(&line);
-        strbuf_add(&line, at, strcspn(at, "\n"));
-        strbuf_adds(out, markdown ? "**Worse:** " : "Worse: ");
-        if (markdown)
-            quote_markdown(out, strbuf_str(&line));
-        else
-            strbuf_adds(out, strbuf_str(&line));
-        strbuf_adds(out, markdown ? ".\n\n" : ".\n");
+    strbuf_addf(out, loss->is_shown ? "✗ %sWorse:%s " : "? %sMay be worse:%s ", bold, bold);
+    if (whose) {
+        (markdown ? quote_markdown_code : quote_line)(out, whose);
+        strbuf_adds(out, ": ");
     }
-    strbuf_release(&line);
+    (markdown ? quote_markdown : quote_line)(out, loss->sentence);
+    strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 
 void losses_write_json(struct strbuf *out, const struct losses *l)
 {
-    const char *all = strbuf_str(&l->lines);
-
     strbuf_adds(out, ",\"losses\":[");
-    for (const char *at = all; *at; at += strcspn(at, "\n") + 1) {
-        strbuf_adds(out, at > all ? "," : "");
-        strbuf_add_json(out, at, strcspn(at, "\n"));
+    for (size_t i = 0; i < l->count; i++) {
+        strbuf_adds(out, i > 0 ? "," : "");
+        strbuf_add_json(out, l->items[i].sentence, strlen(l->items[i].sentence));
     }
     strbuf_addc(out, ']');
 }

@@ -4,18 +4,27 @@
 
 #include "tools/whatif/args.h"
 
+#define LOSSES_MAX 32
+
+/* The worst comes first. */
 struct losses {
-    struct strbuf lines; /* a sentence each */
+    struct loss {
+        const char *sentence;
+        bool is_shown; /* else it is a doubt */
+    } items[LOSSES_MAX];
     size_t count;
 };
 
-/*
- * Find the metrics that went blind, the new mistakes, and the faults that only the old policy
- * catches. Without `has_figures`, nothing is played. Returns 0 or an error of whatif_run.
- */
-int losses_find(struct losses *l, const struct whatif_setup *before,
-                const struct whatif_setup *after, bool has_figures);
-void losses_write(struct strbuf *out, const struct losses *l, bool markdown);
+/* What is shown goes before all doubts. `sentence` must last, and may be NULL. */
+void losses_add(struct losses *l, bool is_shown, const char *sentence);
+/* The faults that only the old policy catches. Returns 0 or an error of whatif_run. */
+int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
+                           const struct whatif_setup *after);
+/* The metrics that went blind, and the new mistakes. */
+void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
+                          const struct whatif_setup *after);
+/* One line; `whose` is the Canary's name, or NULL. */
+void loss_write(struct strbuf *out, const struct loss *loss, const char *whose, bool markdown);
 /* `,"losses":[…]` */
 void losses_write_json(struct strbuf *out, const struct losses *l);
 

@@ -7,6 +7,8 @@
 #include "engine/duration.h"
 #include "engine/num.h"
 
+#define BUSY_RPS 1000 /* enough for any judge */
+
 static void add_percent(struct strbuf *out, uint64_t k, uint64_t n)
 {
     strbuf_addf(out, "%.1f %%", n ? 100 * (double)k / (double)n : 0.0);
@@ -122,6 +124,81 @@ static struct verdicts count_verdicts(const struct side *a, const struct side *b
     return v;
 }
 
+static bool has_shown_loss(const struct diff_pair *p)
+{
+    return p->losses.count > 0 && p->losses.items[0].is_shown;
+}
+
+static const char *rolled_back(char *out, size_t cap, const struct whatif_result *r)
+{
+    return whatif_percent(out, cap, (double)r->rolled_back / (double)r->runs);
+}
+
+/* The row whose verdicts have lost most, unless something else is shown already. */
+static void find_worse_row(struct diff_pair *p)
+{
+    const struct whatif_grid *g = &p->a.setup.grid;
+    size_t axes[WHATIF_AXES_MAX], rps, error, worst = 0;
+    char was[16], is[16];
+    double most = 0;
+
+    for (size_t i = 0; i < p->a.count && !has_shown_loss(p); i++) {
+        const struct whatif_result *x = &p->a.results[i], *y = &p->b.results[i];
+        const double lost = is_bad(&p->a, &p->b, i) ? x->rollback_low - y->rollback_high
+                                                    : y->rollback_low - x->rollback_high;
+
+        worst = lost > most ? i : worst;
+        most = lost > most ? lost : most;
+    }
+    if (most <= 0)
+        return;
+    whatif_cell_place(g, worst, axes, &rps, &error);
+    losses_add(&p->losses, true,
+               arena_printf(p->b.setup.arena,
+                            "at %g requests/s, a %s release with %g %% errors is rolled back in %s "
+                            "of the runs instead of %s",
+                            g->rps[rps], is_bad(&p->a, &p->b, worst) ? "bad" : "healthy",
+                            100 * g->errors[error], rolled_back(is, sizeof is, &p->b.results[worst]),
+                            rolled_back(was, sizeof was, &p->a.results[worst])));
+}
+
+/* What the sweeps cannot play, the simulator can. `version` is as for corpus_play_version(). */
+static void find_in_one_release(struct diff_pair *p, struct scenario_options options,
+                                const struct exposure_side *a, const struct exposure_side *b,
+                                const char *version, const char *does)
+{
+    struct healthy_service busy = p->b.setup.healthy;
+    struct corpus_end healthy, was, is;
+
+    busy.rps = BUSY_RPS;
+    busy.rps_from = "diff";
+    options.healthy = &busy;
+    if (!corpus_play_version(version, options, a, &was) || was.failed == 0 ||
+        !corpus_play_version(version, options, b, &is) || is.failed > 0 ||
+        !corpus_play_version("{}", options, a, &healthy) || healthy.failed > 0)
+        return;
+    losses_add(&p->losses, !is.assumes,
+               arena_printf(p->b.setup.arena, "a version that %s is no longer stopped%s", does,
+                            is.assumes ? " by a metric that can be judged" : ""));
+}
+
+int diff_find_losses(struct diff_pair *p, const struct scenario_options *options,
+                     const struct exposure_side *a, const struct exposure_side *b)
+{
+    int rc = 0;
+
+    if (!p->a.unknown && !p->b.unknown) {
+        rc = losses_find_by_playing(&p->losses, &p->a.setup, &p->b.setup);
+    } else {
+        find_in_one_release(p, *options, a, b, "{errors: 50%}", "fails half of its requests");
+    }
+    find_in_one_release(p, *options, a, b, "{refusals: 100%}", "answers only 404");
+    if (!p->a.unknown && !p->b.unknown)
+        find_worse_row(p);
+    losses_find_in_files(&p->losses, &p->a.setup, &p->b.setup);
+    return rc;
+}
+
 static bool is_looser(const struct metric_spec *was, const struct metric_spec *is)
 {
     struct threshold_range x, y = {0};
@@ -175,9 +252,12 @@ static void add_notes(struct strbuf *out, const struct side *a, const struct sid
     struct strbuf was = STRBUF_INIT, is = STRBUF_INIT;
     const char *end = markdown ? "\n\n" : "\n";
 
-    whatif_write_notes(&was, a->setup.plan.notes, "", markdown);
-    whatif_write_notes(&is, b->setup.plan.notes, "", markdown);
-    strbuf_adds(out, markdown && was.len + is.len > 0 ? "\n" : "");
+    whatif_write_notes(&was, whatif_write_service(&is, a->setup.plan.notes, "", markdown), "",
+                       markdown);
+    strbuf_clear(&is); /* both have the same service */
+    strbuf_adds(out, markdown ? "\n" : "");
+    whatif_write_notes(&is, whatif_write_service(out, b->setup.plan.notes, "", markdown), "",
+                       markdown);
     if (was.len > 0 && strcmp(strbuf_str(&was), strbuf_str(&is)) != 0)
         strbuf_addf(out, "Before the change:%s%s%s%s", end, strbuf_str(&was),
                     is.len > 0 ? "After it:" : "", is.len > 0 ? end : "");
@@ -188,13 +268,38 @@ static void add_notes(struct strbuf *out, const struct side *a, const struct sid
     strbuf_release(&is);
 }
 
+void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    size_t i = 0;
+
+    for (; i < p->losses.count && p->losses.items[i].is_shown; i++)
+        loss_write(out, &p->losses.items[i], NULL, markdown);
+    if (p->exposure.verdict == CLAIM_BROKEN)
+        exposure_write_line(out, &p->exposure, markdown);
+    for (; i < p->losses.count; i++)
+        loss_write(out, &p->losses.items[i], NULL, markdown);
+    if (p->exposure.verdict != CLAIM_BROKEN)
+        exposure_write_line(out, &p->exposure, markdown);
+}
+
+bool diff_is_shown_worse(const struct diff_pair *p)
+{
+    return has_shown_loss(p) || p->exposure.verdict == CLAIM_BROKEN;
+}
+
+void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    if (!has_shown_loss(p) && p->exposure.verdict == CLAIM_BROKEN)
+        loss_write(out, &(struct loss){p->exposure.text, true}, p->name, markdown);
+    else if (p->losses.count > 0)
+        loss_write(out, &p->losses.items[0], p->name, markdown);
+}
+
 void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t room)
 {
     const struct side *a = &p->a, *b = &p->b;
     struct verdicts v = count_verdicts(a, b);
 
-    losses_write(out, &p->losses, true);
-    exposure_write_line(out, &p->exposure, true);
     corpus_write_markdown(out, &p->corpus, room);
     recorded_write_markdown(out, &p->record);
     if (a->blind || b->blind) {
@@ -252,8 +357,7 @@ void diff_write_text(struct strbuf *out, const struct diff_pair *p)
     const struct side *a = &p->a, *b = &p->b;
     struct verdicts v = count_verdicts(a, b);
 
-    losses_write(out, &p->losses, false);
-    exposure_write_line(out, &p->exposure, false);
+    diff_write_marks(out, p, false);
     corpus_write_text(out, &p->corpus);
     recorded_write_text(out, &p->record);
     add_notes(out, a, b, false);
@@ -320,8 +424,10 @@ static void add_summary(struct strbuf *out, const struct side *s, int column)
     const struct whatif_result *healthy = &s->results[rps * g->error_count + low],
                                *bad = &s->results[rps * g->error_count + high];
     if (column == 0)
-        add_seconds(out, healthy->promotion.median_s);
+        add_percent(out, bad->rolled_back, bad->runs);
     else if (column == 1)
+        add_seconds(out, healthy->promotion.median_s);
+    else if (column == 2)
         strbuf_addf(out, "%.1f", bad->bad_mean);
     else
         add_percent(out, healthy->rolled_back, healthy->runs);
@@ -329,8 +435,8 @@ static void add_summary(struct strbuf *out, const struct side *s, int column)
 
 void diff_write_summary_head(struct strbuf *out)
 {
-    strbuf_adds(out, "| Canary | promoted after | failed requests | false rollbacks | recorded "
-                     "releases |\n| --- | ---: | ---: | ---: | --- |\n");
+    strbuf_adds(out, "| Canary | bad releases stopped | promoted after | failed requests | false "
+                     "rollbacks | recorded releases |\n| --- | ---: | ---: | ---: | ---: | --- |\n");
 }
 
 void diff_write_summary(struct strbuf *out, const struct diff_pair *p)
@@ -338,7 +444,7 @@ void diff_write_summary(struct strbuf *out, const struct diff_pair *p)
     strbuf_adds(out, "| ");
     quote_markdown_code(out, p->name);
     strbuf_adds(out, p->was_wrong ? " (was not valid) |" : p->is_new ? " (new) |" : " |");
-    for (int column = 0; column < 3; column++) {
+    for (int column = 0; column < 4; column++) {
         struct strbuf a = STRBUF_INIT, b = STRBUF_INIT;
 
         add_summary(&b, &p->b, column);
@@ -355,5 +461,5 @@ void diff_write_summary(struct strbuf *out, const struct diff_pair *p)
 bool diff_is_worse(const struct diff_pair *p)
 {
     return count_verdicts(&p->a, &p->b).worse > 0 || p->corpus.changes[CORPUS_ENDS] > 0 ||
-           p->record.flipped > 0 || p->losses.count > 0;
+           p->record.flipped > 0 || p->losses.count > 0 || p->exposure.verdict == CLAIM_BROKEN;
 }

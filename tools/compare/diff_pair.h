@@ -29,9 +29,17 @@ struct diff_pair {
     struct recorded_change record;
 };
 
-/* Did a release end differently, did verdicts become right less often, or was something lost? */
+/* After both sides are played. Returns 0 or an error of whatif_run. */
+int diff_find_losses(struct diff_pair *p, const struct scenario_options *options,
+                     const struct exposure_side *a, const struct exposure_side *b);
+/* Is there a ✗ or a loss, or did a release end differently? */
 bool diff_is_worse(const struct diff_pair *p);
+bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */
 
+/* The lines that begin with ✗, ? or ✓, in that order. */
+void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown);
+/* Only the worst of them, with the Canary's name; nothing unless it is a ✗ or a loss. */
+void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* A row for each pair: what most people want to know. */
 void diff_write_summary_head(struct strbuf *out);
 void diff_write_summary(struct strbuf *out, const struct diff_pair *p);

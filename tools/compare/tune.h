@@ -42,7 +42,7 @@ struct harm {
     unsigned faults; /* that get through, though they are caught today: bit n for faults[n] */
     bool scrapes;    /* it misses the objective with TUNE_SCRAPE_MS, and is worse than today */
 };
-#define TUNE_SCRAPE_MS 30000 /* without --scrape; the default of the Prometheus operator */
+#define TUNE_SCRAPE_MS 30000 /* without --scrape-interval; the default of the Prometheus operator */
 
 struct tuning {
     struct whatif_setup *setup;

@@ -97,7 +97,8 @@ void tune_say_harm(struct strbuf *out, const struct harm *h)
     }
     if (h->scrapes)
         strbuf_addf(out,
-                    "%sis wrong more often than today if Prometheus scrapes every %ds (--scrape "
+                    "%sis wrong more often than today if Prometheus scrapes every %ds "
+                    "(--scrape-interval "
                     "says how often it does)",
                     h->faults ? ", and " : "", TUNE_SCRAPE_MS / 1000);
 }

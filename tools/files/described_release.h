@@ -9,15 +9,14 @@
 
 struct described_release {
     bool is_given; /* one of the options is */
-    double errors_percent;
+    double errors; /* a share */
     ms_t latency_ms; /* 0 = as the old version */
-    double rps;      /* 0 = as a MetricSeries says, or a default */
+    struct healthy_service healthy;
 };
 
 /* Returns false after a usage error. */
 bool described_release_of(const struct args *a, struct described_release *ret_release);
-/* Write the scenario of that release. `plain` is what `options` give without a scenario. */
-void described_release_write(const struct described_release *r, const struct scenario *plain,
-                             const struct scenario_options *options, struct strbuf *out);
+/* Write the scenario of that release. Play it with `healthy` in its options. */
+void described_release_write(const struct described_release *r, struct strbuf *out);
 
 #endif

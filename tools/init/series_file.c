@@ -181,17 +181,18 @@ static double whole_ms(const struct requests *r, double value)
 static bool write_percentiles(const struct search *s, const struct requests *r, const char *suffix,
                               struct strbuf *out)
 {
-    static const int percents[] = {50, 90, 99};
+    static const int percents[] = {50, 90, 95, 99};
     struct arena *arena = s->app->all->arena;
     const char *rate = rate_of(arena, r->duration, suffix, duration_matchers_of(r));
-    double values[3];
+    double values[4];
 
-    for (size_t i = 0; i < 3; i++)
+    for (size_t i = 0; i < 4; i++)
         if (!ask(*s, arena_printf(arena, "histogram_quantile(0.%d, %s)", percents[i], rate),
                  &values[i]))
             return false;
-    strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p99: %.0fms}\n", whole_ms(r, values[0]),
-                whole_ms(r, values[1]), whole_ms(r, values[2]));
+    strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p95: %.0fms, p99: %.0fms}\n",
+                whole_ms(r, values[0]), whole_ms(r, values[1]), whole_ms(r, values[2]),
+                whole_ms(r, values[3]));
     return true;
 }
 

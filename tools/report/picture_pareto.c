@@ -55,7 +55,7 @@ static void choose_pair(struct pareto *p)
         drawing_fail(
             &p->d, -ENOENT,
             "a Pareto front needs figures of a healthy and of a bad release: coalmine sweep "
-            "--error-rate with one rate that the metrics allow and one that they do not");
+            "--errors with one rate that the metrics allow and one that they do not");
         return;
     }
     for (size_t i = 0; i < s->point_count; i++) {

@@ -43,6 +43,7 @@ struct canary_draft {
     struct grow faults;    /* struct fault_plan */
     struct traffic_model *model;
     struct load load;
+    const struct healthy_service *healthy; /* with options->healthy */
     uint64_t load_hooks;               /* as in its plan */
     const struct known_series *series; /* ask draft_series() */
     bool sought_series;
@@ -134,6 +135,8 @@ void read_faults(struct loader *l, struct canary_draft *c, const struct node *n)
 /* The fields that a fault has in the timeline as well as under `faults`. */
 bool read_fault(struct loader *l, const struct node *n, struct fault_plan *f);
 void add_fault(struct loader *l, struct canary_draft *c, const struct fault_plan *f);
+/* With options->healthy: what that means for this Canary. Call it before read_model(). */
+void assume_healthy(struct loader *l, struct canary_draft *c);
 void read_model(struct loader *l, struct canary_draft *c, const struct node *n);
 /* Leaves `out` alone unless `n` gives a distribution. */
 void read_latency(struct loader *l, struct latency *out, const struct node *n);

@@ -235,3 +235,11 @@ struct load load_of(struct callee to)
         return (struct load){LOAD_IS_KNOWN, 0};
     return may_arrive ? (struct load){LOAD_IS_ABSENT, 0} : load;
 }
+
+const char *load_remark(const struct load *load)
+{
+    _Static_assert(LOAD_ASSUMED_RPS == 100, "the text below names it");
+    if (load->reach == LOAD_HAS_NO_RATE)
+        return "; a load test adds 100 requests a second (assumed)";
+    return load->reach == LOAD_IS_KNOWN ? "" : "; no load test reaches the new version";
+}

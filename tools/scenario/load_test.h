@@ -41,5 +41,7 @@ struct load {
     uint32_t hook;
 };
 struct load load_of(struct callee to);
+/* What a single release has to say about it, beginning with "; ". It may be empty. */
+const char *load_remark(const struct load *load);
 
 #endif

@@ -177,14 +177,14 @@ static void read_version(struct loader *l, struct version_model *v, const struct
 }
 
 static void read_model_versions(struct loader *l, struct traffic_model *t, const struct node *n,
-                                const struct known_series *known)
+                                const struct latency *usual)
 {
     struct version_model base = {.onset_slowdown = 1, .warmup_slowdown = 1}, *versions;
     size_t count = n && n->kind == NODE_MAP ? n->u.map.count : 0;
 
     base.latency = (struct latency){.count = 3, .q = {0, 0.5, 1}, .ms = {0, 50, 200}};
-    if (known && known->latency.count > 0)
-        base.latency = known->latency;
+    if (usual && usual->count > 0)
+        base.latency = *usual;
     versions = arena_alloc(l->arena, (count + 1) * sizeof *versions);
     if (!versions || (n && !field_is_map(&l->r, n)))
         return;
@@ -240,6 +240,46 @@ static void read_outages(struct loader *l, struct traffic_model *t, const struct
     field_leave(&l->r);
 }
 
+void assume_healthy(struct loader *l, struct canary_draft *c)
+{
+    const struct analysis_spec *a = &c->spec->analysis;
+    struct healthy_service *h = l->options->healthy ? arena_alloc(l->arena, sizeof *h) : NULL;
+
+    if (!h)
+        return;
+    *h = *l->options->healthy;
+    healthy_complete(h, draft_series(l, c));
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+
+        healthy_fit(h, l->arena, c->spec, m,
+                    m->template_name ? draft_object(l, c, "MetricTemplate", m->template_namespace,
+                                                    m->template_name)
+                                     : NULL);
+    }
+    c->healthy = h;
+    /* Every webhook answers 200 unless it is named, and to a rollback webhook that means yes. */
+    for (uint32_t i = 0; i < a->hook_count; i++) {
+        struct hook_draft *hook =
+            a->hooks[i].type == HOOK_ROLLBACK ? draft_hook(l, c, a->hooks[i].name, c->object) : NULL;
+
+        if (hook)
+            hook_change_at(l, hook, 0, (struct hook_reply){.status = 403, .body = "Forbidden"});
+    }
+}
+
+/* What a model has unless it says otherwise: that of the verb, or of a MetricSeries, or NULL. */
+static const struct known_series *usual_traffic(struct loader *l, struct canary_draft *c)
+{
+    struct known_series *usual = c->healthy ? arena_alloc(l->arena, sizeof *usual) : NULL;
+
+    if (!usual)
+        return draft_series(l, c);
+    *usual = (struct known_series){
+        .has_requests = true, .requests = {0, c->healthy->rps}, .latency = c->healthy->latency};
+    return usual;
+}
+
 void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
 {
     static const char *const names[] = {"requests", "load", "versions", "outages", "scrape", NULL};
@@ -248,7 +288,7 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
 
     if (!n || !(t = arena_alloc(l->arena, sizeof *t)))
         return;
-    known = draft_series(l, c);
+    known = usual_traffic(l, c);
     t->rates = known && known->has_requests ? &known->requests : NULL;
     t->rate_count = t->rates != NULL;
     t->scrape_ms = 15000;
@@ -258,7 +298,7 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
         read_rates(l, t, node_get(n, "requests"));
         if (field_number(&l->r, node_get(n, "load"), &t->load_per_second) && t->load_per_second < 0)
             field_error(&l->r, node_get(n, "load"), NULL, "a load cannot be negative");
-        read_model_versions(l, t, node_get(n, "versions"), known);
+        read_model_versions(l, t, node_get(n, "versions"), known ? &known->latency : NULL);
         read_outages(l, t, node_get(n, "outages"));
         if (field_duration(&l->r, node_get(n, "scrape"), &t->scrape_ms) && t->scrape_ms < 1000) {
             field_error(&l->r, node_get(n, "scrape"), NULL, "the scrape interval is at least 1s");

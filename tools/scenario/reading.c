@@ -304,11 +304,11 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
 {
     const struct analysis_spec *an = &c->spec->analysis;
     struct metric_reading *items = arena_alloc(l->arena, (an->metric_count + 1) * sizeof *items);
-    const struct known_series *known = draft_series(l, c);
     bool evaluates = false, guesses_version = false;
 
     if (!items)
         return;
+    (void)draft_series(l, c); /* its mistakes are told even if no metric asks for it */
     for (uint32_t i = 0; i < an->metric_count; i++) {
         const struct metric_spec *m = &an->metrics[i];
         const bool is_builtin =
@@ -333,7 +333,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
     }
     c->readings = (struct metric_readings){items, an->metric_count,
                                            evaluates ? assumption_of(l, c, guesses_version) : NULL,
-                                           known && known->latency.count > 0};
+                                           c->healthy && c->healthy->latency_from};
 }
 
 struct grow metrics_of_run(struct loader *l, const struct canary_draft *c, const struct spec *spec)

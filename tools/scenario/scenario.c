@@ -412,7 +412,8 @@ static void keep_canaries(struct loader *l)
 
     for (size_t i = 0; kept && i < l->canaries.count; i++)
         kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object,
-                                           draft_at(l, i)->readings, draft_at(l, i)->load};
+                                           draft_at(l, i)->readings, draft_at(l, i)->load,
+                                           draft_at(l, i)->healthy};
     l->scenario->canaries = kept;
     l->scenario->canary_count = kept ? (uint32_t)l->canaries.count : 0;
 }
@@ -555,7 +556,7 @@ static void add_load_tests(struct loader *l, struct canary_draft *c)
     c->load = load_of(to);
     if (!c->model || node_get(own ? own : node_get(l->root, "model"), "load"))
         return;
-    if (l->options->assume && c->load.reach == LOAD_HAS_NO_RATE)
+    if (c->healthy && c->load.reach == LOAD_HAS_NO_RATE)
         c->model->load_per_second = LOAD_ASSUMED_RPS;
     for (uint32_t i = 0; i < an->hook_count && i < 64; i++) {
         struct load_test load = load_test_of(to, &an->hooks[i]);
@@ -625,6 +626,7 @@ static void read_scenario(struct loader *l, const struct documents *docs)
 
         draft_at(l, i)->world.first = draft_revision(l, draft_at(l, i), "v1");
         ask_for_pods(l, draft_at(l, i));
+        assume_healthy(l, draft_at(l, i));
         read_parts(l, draft_at(l, i), l->root);
         if (i == 0 && l->diags->errors > errors && l->canaries.count > 1)
             return; /* the same mistakes once for every Canary help nobody */

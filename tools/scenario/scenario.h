@@ -11,6 +11,7 @@
 #include "adapters/base/pattern.h"
 #include "adapters/manifest/lookup.h"
 #include "sim/run.h"
+#include "tools/scenario/healthy.h"
 #include "tools/scenario/load_test.h"
 #include "tools/scenario/reading.h"
 
@@ -38,6 +39,11 @@ struct scenario_options {
     size_t chosen_count;
     struct named_paths *paths; /* shared by the scenarios of a run, or NULL */
     bool assume; /* a metric that cannot be judged is assumed to pass, as for a plain Canary */
+    /*
+     * A verb has written the scenario, and begins with this. It is completed for each Canary, and
+     * is the default of its model. Nobody wants a rollback then. NULL = the user has written it.
+     */
+    const struct healthy_service *healthy;
 };
 
 /* A text that must be met: exactly, or as POSIX extended regular expression (`/…/`). */
@@ -148,6 +154,7 @@ struct scenario {
         const struct node *object;
         struct metric_readings readings;
         struct load load;
+        const struct healthy_service *healthy; /* with options.healthy */
     } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */

@@ -249,6 +249,24 @@ static void put_deviations(struct strbuf *out, struct deviations set)
     strbuf_addc(out, ']');
 }
 
+/* A line for each Canary, unless a scenario describes the traffic. */
+static void put_healthy(struct strbuf *out, const struct scenario *s)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    if (s->canary_count == 0 || !s->canaries[0].healthy)
+        return;
+    key(out, "healthyServices");
+    for (uint32_t i = 0; i < s->canary_count && s->canaries[i].healthy; i++) {
+        strbuf_clear(&line);
+        healthy_say(&line, s->canaries[i].healthy, NULL);
+        strbuf_addc(out, i > 0 ? ',' : '[');
+        strbuf_add_json(out, strbuf_str(&line), line.len);
+    }
+    strbuf_addc(out, ']');
+    strbuf_release(&line);
+}
+
 /* The key is there only if some metric passes without being judged. */
 static void put_assumed(struct strbuf *out, const struct scenario *s)
 {
@@ -291,6 +309,7 @@ void show_json(struct strbuf *out, const struct scenario *s, const struct scenar
     for (uint32_t i = 0; i < run->plan.canary_count; i++)
         put_result(out, run->plan.canaries[i].specs[0], &results[i]);
     strbuf_addc(out, ']');
+    put_healthy(out, s);
     put_assumed(out, s);
     key(out, "rows");
     strbuf_addc(out, '[');

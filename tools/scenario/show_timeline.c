@@ -397,6 +397,22 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
     strbuf_addc(out, '\n');
 }
 
+static void add_healthy(struct strbuf *out, const struct scenario *s, const struct scenario_run *run)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    for (uint32_t i = 0; i < s->canary_count && s->canaries[i].healthy; i++) {
+        strbuf_clear(&line);
+        if (s->canary_count > 1)
+            strbuf_addf(&line, "%s: ", run->plan.canaries[i].specs[0]->name);
+        healthy_say(&line, s->canaries[i].healthy, NULL);
+        strbuf_adds(&line, load_remark(&s->canaries[i].load));
+        quote_line(out, strbuf_str(&line));
+        strbuf_addc(out, '\n');
+    }
+    strbuf_release(&line);
+}
+
 static void add_title(struct canvas *c, const struct scenario *s, const struct scenario_run *run)
 {
     const char *profile = run->plan.info.profile;
@@ -424,6 +440,7 @@ void show_timeline(struct strbuf *out, const struct scenario *s, const struct sc
         out->failed = true;
         return;
     }
+    add_healthy(out, s, run);
     add_title(&c, s, run);
     for (size_t i = 0; i < record->count; i++) {
         const struct row *row = &record->rows[i];

@@ -12,7 +12,8 @@
 #include "tools/scenario/show.h"
 #include "tools/suite/rollouts.h"
 
-#define REQUESTS_PER_SECOND 1000 /* enough for a judge at a weight of 1 % */
+/* The rate is enough for a judge at a weight of 1 %. */
+static const struct healthy_service usual_service = {.rps = 1000};
 
 /* The time between scrapes that is assumed, and two other common ones. */
 enum { SCRAPE_MS = 15000, SHORT_SCRAPE_MS = 5000, LONG_SCRAPE_MS = 30000 };
@@ -46,28 +47,15 @@ static bool assumes_load(const struct trial *t)
     return t->canary && t->canary->load.reach == LOAD_IS_ABSENT;
 }
 
-/* Every webhook answers 200 unless it is named here, and to a rollback webhook that means yes. */
-static cJSON *hooks_of(const struct spec *spec)
-{
-    cJSON *hooks = build_object(NULL);
-
-    for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
-        if (spec->analysis.hooks[i].type == HOOK_ROLLBACK)
-            build_set(hooks, spec->analysis.hooks[i].name, build_str("closed"));
-    return hooks;
-}
-
 static void write_scenario(struct strbuf *out, const struct trial *t,
                            const struct release_kind *kind)
 {
     cJSON *version = build_object("errors", build_str(kind->errors), "onset",
                                   build_object("slowdown", build_int(kind->slowdown), NULL), NULL);
-    cJSON *model = build_object("requests", build_int(REQUESTS_PER_SECOND), "load",
-                                assumes_load(t) ? build_int(LOAD_ASSUMED_RPS) : NULL,
-                                "versions", build_object("v2", version, NULL), NULL);
-    cJSON *all =
-        build_object("title", build_str(kind->words), "model", model, "hooks",
-                     t->spec ? hooks_of(t->spec) : NULL, "metrics", build_copy(t->excused), NULL);
+    cJSON *model = build_object("versions", build_object("v2", version, NULL), "load",
+                                assumes_load(t) ? build_int(LOAD_ASSUMED_RPS) : NULL, NULL);
+    cJSON *all = build_object("title", build_str(kind->words), "model", model, "metrics",
+                              build_copy(t->excused), NULL);
     char scrape[32], *text;
 
     (void)snprintf(scrape, sizeof scrape, "%lldms", (long long)t->scrape_ms);
@@ -331,9 +319,10 @@ static enum release_end judge_release(struct trial *t, enum release release)
     return end;
 }
 
-static void add_releases(struct strbuf *line, const struct test_case *c, enum release_end end,
+static void add_releases(struct strbuf *line, const struct trial *t, enum release_end end,
                          const char *verb)
 {
+    const struct test_case *c = t->test;
     size_t said = 0, count = 0;
 
     for (int i = RELEASE_HALF; i < RELEASE_COUNT; i++)
@@ -345,7 +334,10 @@ static void add_releases(struct strbuf *line, const struct test_case *c, enum re
             strbuf_addf(line, "; %s ", verb);
         else
             strbuf_adds(line, said == count ? " and " : ", ");
-        strbuf_adds(line, release_kinds[i].words);
+        if (i == RELEASE_SLOW && healthy_is_fitted(t->canary->healthy))
+            strbuf_adds(line, "10x the assumed latency");
+        else
+            strbuf_adds(line, release_kinds[i].words);
     }
 }
 
@@ -408,9 +400,9 @@ static void summarize(struct trial *t)
         strbuf_adds(line, " if the metrics that were not judged pass");
     else if (assumes_load(t))
         strbuf_adds(line, " if something sends it requests");
-    add_releases(line, t->test, END_ROLLED_BACK, "stops");
-    add_releases(line, t->test, END_PROMOTED, "lets through");
-    add_releases(line, t->test, END_NEVER, "never ends with");
+    add_releases(line, t, END_ROLLED_BACK, "stops");
+    add_releases(line, t, END_PROMOTED, "lets through");
+    add_releases(line, t, END_NEVER, "never ends with");
     if (t->doubts[RELEASE_HALF].metric)
         add_doubt(line, "errors", t->doubts[RELEASE_HALF]);
     else
@@ -498,6 +490,15 @@ static void test_bad(struct trial *t)
 
 /* ---- a Canary ---- */
 
+static void note_healthy(struct trial *t)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    healthy_say(&line, t->canary->healthy, NULL);
+    suite_note(t->test, "%s%s", strbuf_str(&line), load_remark(&t->canary->load));
+    strbuf_release(&line);
+}
+
 /* Whatever its metrics measure, they measure a version that nobody calls. */
 static void fail_load(struct trial *t)
 {
@@ -518,6 +519,8 @@ static void test_releases(struct trial *t)
         fail_load(t);
         return;
     }
+    if (count_judged(t, true) > 0)
+        note_healthy(t);
     suite_note_readings(t->test, t->readings);
     if (count_judged(t, true) > 0 && assumes_load(t))
         suite_note(t->test, "a load on the canary was assumed, although no webhook makes one");
@@ -546,6 +549,7 @@ void suite_test_canary(struct player *p, struct test_case *c)
     t.options.chosen = &canary;
     t.options.chosen_count = 1;
     t.options.assume = true;
+    t.options.healthy = &usual_service;
     if (open_release(&t, &release_kinds[RELEASE_HEALTHY], &text, &first)) {
         t.spec = first.scenario->runs[0].plan.canaries[0].specs[0];
         t.canary = &first.scenario->canaries[0];

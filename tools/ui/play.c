@@ -41,11 +41,13 @@ static const char *read_question(struct playing *p, const cJSON *body)
                "characters";
     if (!profile_find(profile, &p->deviations))
         return "`profile` must be default or flagger-1.44";
-    if (!number_of(body, "requests", 1e6, 50, &p->requests))
+    if (!number_of(body, "requests", 1e6, PLAY_RPS, &p->healthy.rps))
         return "`requests` must be a number from 0 to 1000000, per second";
+    p->healthy.rps_from = cJSON_IsNumber(json_get(body, "requests")) ? "chosen" : NULL;
     if (!number_of(body, "errors", 1, PLAY_GOOD_ERRORS, &p->errors))
         return "`errors` must be a share from 0 to 1";
-    if (!number_of(body, "latencyMs", 600000, PLAY_GOOD_P99_MS, &p->p99_ms) || p->p99_ms < 1)
+    if (!number_of(body, "latencyMs", 600000, 0, &p->p99_ms) ||
+        (p->p99_ms < 1 && cJSON_IsNumber(json_get(body, "latencyMs"))))
         return "`latencyMs` must be a number from 1 to 600000";
     return NULL;
 }
@@ -54,7 +56,7 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
 static void add_findings(struct strbuf *out, const struct playing *p)
 {
-    struct check_options options = {.rps = p->requests, .objects_only = true};
+    struct check_options options = {.rps = p->healthy.rps, .objects_only = true};
     struct check *check = check_new(&options);
 
     if (!check)
@@ -106,6 +108,10 @@ static void read_model(struct playing *p, const struct manifests *all, const str
     p->files = *all;
     p->model = whatif_model_default();
     whatif_files_metrics(&files, &source);
+    whatif_files_healthy(&files, &source, &p->healthy);
+    whatif_note_healthy(&p->notes, p->arena, &p->healthy, NULL);
+    p->p99_ms = p->p99_ms > 0 ? p->p99_ms : healthy_latency_ms(&p->healthy, 0.99);
+    p->assumes_load = load_of(whatif_callee(&source)).reach == LOAD_HAS_NO_RATE;
     (void)whatif_files_load(&files, &source);
     whatif_files_pods(&files, &p->canary.spec);
     whatif_files_cookie(&files, &p->canary);
@@ -162,7 +168,12 @@ static void add_all(struct strbuf *out, struct playing *p)
 
     diags_init(&diags, p->arena);
     rc = read_canary(p, &diags);
+    add_findings(out, p);
     if (rc == 0) {
+        strbuf_adds(out, ",\n\"requests\":");
+        whatif_add_number(out, p->healthy.rps);
+        strbuf_adds(out, ",\"latencyMs\":");
+        whatif_add_number(out, p->p99_ms);
         add_forecast(out, p);
         play_release(out, p);
         play_patch(out, p);
@@ -192,7 +203,6 @@ int play_answer(struct strbuf *out, const char *body, size_t len)
     } else if (wrong) {
         status = answer_problem(out, 400, wrong);
     } else {
-        add_findings(out, &p);
         add_all(out, &p);
         strbuf_adds(out, "}\n");
     }

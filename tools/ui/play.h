@@ -9,12 +9,13 @@
 #define COALMINE_UI_PLAY_H
 
 #include "adapters/base/strbuf.h"
+#include "engine/engine.h"
 
 /* Answer the body of POST /api/v1/play. Returns the HTTP status; `out` gets the JSON. */
 int play_answer(struct strbuf *out, const char *body, size_t len);
 
 struct scenario;
 /* The first way to play a scenario, as one JSON object. 0 or -ENOMEM. */
-int play_scenario(struct strbuf *out, const struct scenario *s);
+int play_scenario(struct strbuf *out, const struct scenario *s, enum phase *ret_verdict);
 
 #endif

@@ -1,6 +1,7 @@
 /* How often the verdict of a policy is wrong: on a healthy release, and on a bad one. */
 #include "tools/ui/play_parts.h"
-#include "tools/whatif/whatif.h"
+#include "tools/whatif/files.h"
+#include "tools/whatif/odds.h"
 
 /* Enough to tell a good policy from a bad one; of long ladders fewer, as each run takes longer. */
 #define RUNS_MAX 1000u
@@ -28,7 +29,7 @@ static int play_many(const struct playing *p, const struct release *release,
                                    .object = p->object,
                                    .options = {.deviations = p->deviations, .pods = p->pods}};
     struct whatif_grid grid = {
-        .rps = &p->requests, .rps_count = 1, .errors = &release->errors, .error_count = 1};
+        .rps = &p->healthy.rps, .rps_count = 1, .errors = &release->errors, .error_count = 1};
     struct whatif_plan plan = {.source = &source,
                                .grid = &grid,
                                .metrics = &p->metrics,
@@ -44,9 +45,9 @@ static int play_many(const struct playing *p, const struct release *release,
     size_t count;
     int rc;
 
-    plan.model.latency = true;
-    plan.model.median_ms = release->p99_ms * PLAY_MEDIAN_SHARE;
-    plan.model.p99_ms = release->p99_ms;
+    plan.model.slowdown = play_slowdown(p, release->p99_ms);
+    plan.model.latency_counts = p->healthy.is_measured;
+    whatif_model_healthy(&plan.model, &p->healthy);
     plan.model.old_errors = PLAY_GOOD_ERRORS;
     rc = whatif_run(&plan, &results, &count);
     if (rc != 0)
@@ -75,9 +76,20 @@ static void add_chance(struct strbuf *out, const char *name, const struct releas
     strbuf_adds(out, "}");
 }
 
+static void add_odds(struct strbuf *out, const struct playing *p, const struct whatif_result *r)
+{
+    const struct odds odds = {r->runs, r->promoted, r->rolled_back};
+
+    if (!odds_matter(&odds, p->verdict))
+        return;
+    strbuf_adds(out, ",\n\"odds\":");
+    odds_write_json(out, &odds);
+}
+
 void play_chances(struct strbuf *out, struct playing *p)
 {
-    struct release played = {p->errors, p->p99_ms}, other = {PLAY_GOOD_ERRORS, PLAY_GOOD_P99_MS};
+    struct release played = {p->errors, p->p99_ms};
+    struct release other = {PLAY_GOOD_ERRORS, healthy_latency_ms(&p->healthy, 0.99)};
     struct whatif_result played_result, other_result;
     int rc;
 
@@ -99,6 +111,7 @@ void play_chances(struct strbuf *out, struct playing *p)
                        "coalmine sweep";
         return;
     }
+    add_odds(out, p, &played_result);
     strbuf_addf(out, ",\n\"chances\":{\"runs\":%u,\"allowedErrors\":", runs_of(p));
     whatif_add_number(out, played_result.allowed_errors);
     if (played_result.bad) {

@@ -8,15 +8,17 @@
 #define PLAY_FILE "canary.yaml" /* how findings name the text */
 #define PLAY_GOOD_ERRORS 0.001  /* of the old version, and of a release without a fault */
 #define PLAY_BAD_ERRORS 0.05    /* of a release that must not pass */
-#define PLAY_GOOD_P99_MS 250.0
-#define PLAY_MEDIAN_SHARE 0.4 /* of the 99th percentile */
+#define PLAY_RPS 50.0
 
 struct playing {
     struct arena *arena;
     const char *yaml, *profile;
     const char *base; /* the Canary before it was edited; NULL */
     struct deviations deviations;
-    double requests, errors, p99_ms; /* requests per second; of the new version */
+    struct healthy_service healthy;
+    double errors, p99_ms; /* of the new version; 0 = as fast as the healthy service */
+    bool assumes_load;
+    enum phase verdict; /* of the single release */
     struct whatif_model model;       /* with the load test and the cookie of the Canary */
     struct whatif_metrics metrics;   /* what their queries mean */
     struct whatif_note *notes;
@@ -27,6 +29,13 @@ struct playing {
     size_t ticks;    /* of a good release */
     const char *why; /* something is missing in the answer, and why; NULL = nothing is */
 };
+
+static inline double play_slowdown(const struct playing *p, double p99_ms)
+{
+    const double healthy_ms = healthy_latency_ms(&p->healthy, 0.99);
+
+    return healthy_ms > 0 ? p99_ms / healthy_ms : 1;
+}
 
 /* The first Canary of a text, whatever else is wrong with it, or NULL; nothing in it may take long.
  * Returns as node_parse_all. */

@@ -12,11 +12,18 @@
 
 /* ---- the scenario ---- */
 
-static cJSON *version_of(double errors, double p99_ms)
+static cJSON *version_of(const struct playing *p, double errors, double slowdown)
 {
-    cJSON *latency = build_object("p50", build_strf("%.0fms", p99_ms * PLAY_MEDIAN_SHARE), "p99",
-                                  build_strf("%.0fms", p99_ms), NULL);
+    static const struct {
+        const char *name;
+        double quantile;
+    } knots[] = {{"p50", 0.5}, {"p90", 0.9}, {"p95", 0.95}, {"p99", 0.99}};
+    cJSON *latency = build_object(NULL);
 
+    for (size_t i = 0; i < sizeof knots / sizeof *knots; i++)
+        build_set(
+            latency, knots[i].name,
+            build_strf("%.0fms", slowdown * healthy_latency_ms(&p->healthy, knots[i].quantile)));
     return build_object("errors", cJSON_CreateNumber(errors), "latency", latency, NULL);
 }
 
@@ -95,6 +102,18 @@ static void write_strategy(struct strbuf *out, const struct playing *p)
     json_free(target);
 }
 
+static void write_series(struct strbuf *out, const struct playing *p)
+{
+    const struct document *doc = known_series_find(&p->files, &p->canary.spec);
+    cJSON *series = doc && p->metrics.series ? node_to_json(doc->root) : NULL;
+
+    if (!series)
+        return;
+    strbuf_adds(out, "---\n");
+    yaml_write(out, series);
+    json_free(series);
+}
+
 /* A metric that the traffic says nothing about passes. */
 static cJSON *assumed_metrics(struct playing *p, const struct metric_readings *readings)
 {
@@ -133,12 +152,12 @@ static cJSON *rollback_hooks(const struct analysis_spec *a)
 /* Takes `metrics`, which may be NULL. */
 static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics)
 {
-    cJSON *versions = build_object("default", version_of(PLAY_GOOD_ERRORS, PLAY_GOOD_P99_MS), "v2",
-                                   version_of(p->errors, p->p99_ms), NULL);
+    cJSON *versions = build_object("default", version_of(p, PLAY_GOOD_ERRORS, 1), "v2",
+                                   version_of(p, p->errors, play_slowdown(p, p->p99_ms)), NULL);
     cJSON *scenario = build_object(
         "profile", build_str(p->profile), "canary", bare_canary(p->object), "model",
-        build_object("requests", cJSON_CreateNumber(p->requests), "load",
-                     p->model.load_rps > 0 ? cJSON_CreateNumber(p->model.load_rps) : NULL,
+        build_object("requests", cJSON_CreateNumber(p->healthy.rps), "load",
+                     p->assumes_load ? cJSON_CreateNumber(p->model.load_rps) : NULL,
                      "versions", versions, NULL),
         "world",
         spec_knows_pods(&p->canary.spec)
@@ -152,6 +171,7 @@ static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics
     json_free(scenario);
     write_templates(out, p);
     write_strategy(out, p);
+    write_series(out, p);
 }
 
 /* A first reading tells which metrics need a source of their own. */
@@ -173,7 +193,7 @@ static void write_whole_scenario(struct strbuf *out, struct playing *p)
 
 /* ---- playing it ---- */
 
-int play_scenario(struct strbuf *out, const struct scenario *s)
+int play_scenario(struct strbuf *out, const struct scenario *s, enum phase *ret_verdict)
 {
     const struct scenario_run *run = &s->runs[0];
     struct canary_result *results = calloc(run->plan.canary_count, sizeof *results);
@@ -191,6 +211,7 @@ int play_scenario(struct strbuf *out, const struct scenario *s)
     if (rc == 0 && !record.failed) {
         record.info.end_ms = record.info.epoch_ms + end_ms;
         show_json(out, s, run, &record, results);
+        *ret_verdict = (enum phase)results[0].status.phase;
     }
     record_release(&record);
     sim_free(sim);
@@ -210,7 +231,7 @@ void play_release(struct strbuf *out, struct playing *p)
     if (scenario_load(p->arena, &diags, "play.yaml", strbuf_str(&text), text.len, &options, &s) ==
         0) {
         strbuf_adds(out, ",\n\"run\":");
-        if (play_scenario(out, s) != 0)
+        if (play_scenario(out, s, &p->verdict) != 0)
             strbuf_adds(out, "null");
         strbuf_adds(out, ",\n\"scenario\":");
         strbuf_add_json(out, strbuf_str(&text), text.len);

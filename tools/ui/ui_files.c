@@ -55,7 +55,7 @@ static int read_scenario(struct arena *arena, const char *path,
     if (canary) {
         yaml_write(&yaml, canary);
         ret_file->yaml = arena_strdup(arena, strbuf_str(&yaml));
-        if (play_scenario(&run, file.scenario) == 0)
+        if (play_scenario(&run, file.scenario, &(enum phase){0}) == 0)
             ret_file->run = arena_strdup(arena, strbuf_str(&run));
         if (!ret_file->run || demo_add(demo, file.scenario) != 0)
             rc = EXIT_WORLD;
@@ -83,10 +83,9 @@ static int read_file(struct arena *arena, const char *path, const struct scenari
                : EXIT_YES;
 }
 
-static void add_elsewhere(struct strbuf *yaml, const struct manifests *all, const char *kind,
-                          const char *ns, const char *name)
+static void add_document(struct strbuf *yaml, const struct manifests *all,
+                         const struct document *doc)
 {
-    const struct document *doc = kind && name ? manifests_find(all, kind, ns, name) : NULL;
     cJSON *object = doc && strcmp(doc->file, all->from->file) != 0 ? node_to_json(doc->root) : NULL;
     struct strbuf text = STRBUF_INIT;
 
@@ -96,6 +95,12 @@ static void add_elsewhere(struct strbuf *yaml, const struct manifests *all, cons
         strbuf_addf(yaml, "\n---\n%s", strbuf_str(&text));
     json_free(object);
     strbuf_release(&text);
+}
+
+static void add_elsewhere(struct strbuf *yaml, const struct manifests *all, const char *kind,
+                          const char *ns, const char *name)
+{
+    add_document(yaml, all, kind && name ? manifests_find(all, kind, ns, name) : NULL);
 }
 
 static void add_templates(struct strbuf *yaml, const struct manifests *all)
@@ -111,12 +116,13 @@ static void add_templates(struct strbuf *yaml, const struct manifests *all)
     }
 }
 
-/* The objects that manifests_pods() reads. */
+/* The objects that manifests_pods() reads, and the MetricSeries. */
 static void add_workload(struct strbuf *yaml, const struct manifests *all)
 {
     static const char *const fields[] = {"targetRef", "autoscalerRef"};
     const char *ns = document_namespace(all->from);
     cJSON *canary = node_to_json(all->from->root);
+    const struct spec target = {.ns = ns, .target_name = canary_glance(canary).target_name};
 
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
         const cJSON *ref = json_at(canary, "spec", fields[i], NULL);
@@ -124,6 +130,8 @@ static void add_workload(struct strbuf *yaml, const struct manifests *all)
         add_elsewhere(yaml, all, json_str(ref, "kind"), ns, json_str(ref, "name"));
     }
     add_elsewhere(yaml, all, "Service", ns, canary_glance(canary).service);
+    if (target.target_name)
+        add_document(yaml, all, known_series_find(all, &target));
     json_free(canary);
 }
 

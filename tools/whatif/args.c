@@ -18,17 +18,9 @@
 
 static bool number_at(const char *s, size_t len, double min, double max, double *ret_value)
 {
-    const bool percent = max <= 1 && len > 0 && s[len - 1] == '%'; /* a share: 0.05 or 5% */
-    char shifted[64];
     double v;
 
-    if (percent) { /* dividing by 100 would not always give the same bits as the decimal */
-        len -= len > 1 && s[len - 2] == ' ' ? 2 : 1; /* results are printed as "5 %" too */
-        len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len, s);
-        s = shifted;
-    }
-    if ((percent && len >= sizeof shifted) || !num_parse(s, len, &v) || !num_is_finite(v) ||
-        v < min || v > max)
+    if (!(max <= 1 ? share_read(s, len, &v) : num_parse(s, len, &v)) || !(v >= min && v <= max))
         return false;
     *ret_value = v;
     return true;
@@ -43,11 +35,6 @@ static bool number(const struct args *a, const char *name, double min, double ma
         return true;
     usage_error(a, "--%s=%s: must be a number between %g and %g", name, text, min, max);
     return false;
-}
-
-bool whatif_share(const char *s, size_t len, double *ret_share)
-{
-    return number_at(s, len, 0, 1, ret_share);
 }
 
 static bool time_at(const char *s, size_t len, ms_t *ret_ms)
@@ -321,26 +308,19 @@ static bool read_model(struct whatif_setup *s, const struct args *args, struct w
     bool ok;
 
     *m = whatif_model_default();
-    m->latency = args_has(args, "latency");
-    m->latency_counts = strcmp(args_get(args, "latency-metric", "bucketed"), "count") == 0;
     m->sticky = sticky[0] == 'c' ? STICKY_CANARY : sticky[0] == 'b' ? STICKY_BOTH : STICKY_NONE;
-    ok = pair(args, "latency", 1e9, &m->median_ms, NULL, 1e9, &m->p99_ms) &&
-         number(args, "slowdown", 0.001, 1e6, &m->slowdown) &&
+    ok = number(args, "slowdown", 0.001, 1e6, &m->slowdown) &&
          number(args, "base-error-rate", 0, 1, &m->errors_before) &&
          number(args, "load-rps", 0, 1e7, &m->load_rps) && number(args, "user-rpm", 0, 1e6, &rpm) &&
          time_of(args, "onset", &m->onset_ms) && time_of(args, "ramp", &m->ramp_ms) &&
-         time_of(args, "scrape", &m->scrape_ms) && time_of(args, "gate-closed", &m->gate_ms) &&
+         time_of(args, "scrape-interval", &m->scrape_ms) &&
+         time_of(args, "gate-closed", &m->gate_ms) &&
          pair(args, "warm-up", 0, NULL, &m->warmup_ms, 1, &m->warmup_errors) &&
          read_chances(args, m) && read_start(args, m) && read_capacity(args, &m->capacity) &&
          args_int(args, "match-percent", 0, 100, 10, &match) &&
          args_int(args, "onset-weight", 0, 100, 0, &weight);
     if (!ok)
         return false;
-    if (m->latency && (m->median_ms <= 0 || m->p99_ms < m->median_ms)) {
-        usage_error(args, "--latency=%s: must be a median above 0 and a P99 at least as high",
-                    args_get(args, "latency", ""));
-        return false;
-    }
     m->user_rps = rpm / 60;
     m->old_errors = args_has(args, "base-error-rate") ? m->errors_before : -1;
     m->match_percent = (int32_t)match;
@@ -387,11 +367,11 @@ static int add_canary(struct whatif_setup *s, const struct args *args, const str
                  : whatif_source_make(&s->source, s->arena, &s->diags, doc, options);
 
     diags_sort(&s->diags);
-    for (size_t i = 0; i < s->diags.count; i++)
+    for (size_t i = 0; i < s->diags.count && !s->follows_release; i++)
         diag_print(stderr, &s->diags.items[i], doc->source, doc->source_len, color_wanted(stderr));
     diags_release(&s->diags);
     diags_init(&s->diags, s->arena);
-    if (rc == -E2BIG)
+    if (rc == -E2BIG && !s->follows_release)
         return whatif_failed(args->verb->name, rc);
     return rc == 0 ? 0 : rc == -ENOMEM ? EXIT_WORLD : EXIT_INPUT;
 }
@@ -423,25 +403,82 @@ static void read_other_traffic(struct whatif_files files, const struct args *arg
                                              model.sticky, !known};
 }
 
+void whatif_use_healthy(struct whatif_setup *s, const struct args *args,
+                        const struct healthy_service *h)
+{
+    struct whatif_model *m = &s->plan.model;
+    /* A measured latency has been through buckets, and one duration needs none. */
+    const char *reading = h->is_measured || s->each_ms > 0 ? "count" : "bucketed";
+    const bool has_measured_rate = h->rps_from && !args_has(args, "rps") && !m->trace;
+
+    if (args_has(args, "history") || args_has(args, "prometheus"))
+        return;
+    s->healthy = *h;
+    whatif_model_healthy(m, h);
+    m->latency_counts = strcmp(args_get(args, "latency-metric", reading), "count") == 0;
+    if (has_measured_rate) {
+        s->grid.rps = &s->healthy.rps;
+        s->grid.rps_count = 1;
+    }
+    whatif_note_healthy(&s->plan.notes, s->arena, h, has_measured_rate ? NULL : s->rates);
+}
+
+/* What the options say of the healthy service. Returns false after a usage error. */
+static bool read_healthy(struct whatif_setup *s, const struct args *args,
+                         const struct whatif_usual *usual)
+{
+    const char *trace = args_get(args, "trace", NULL), *rates = args_get(args, "rps", usual->rps);
+    struct healthy_service *h = &s->healthy;
+    struct latency_option l;
+
+    if (!latency_option_read(args, &l))
+        return false;
+    h->rps = s->grid.rps[0];
+    h->rps_from = args_has(args, "rps") ? "--rps" : NULL;
+    s->rates = s->grid.rps_count > 1 ? rates : NULL;
+    if (trace) {
+        h->rps_from = trace;
+        s->rates = args_has(args, "rps") && (h->rps > 0 || s->grid.rps_count > 1)
+                       ? arena_printf(s->arena, "%s times the recorded", rates)
+                       : "the recorded";
+    }
+    s->each_ms = l.each_ms;
+    h->latency_from = args_get(args, "latency-histogram", NULL);
+    if (l.median_ms > 0)
+        healthy_set_latency(h, l.median_ms, l.p99_ms, "--latency");
+    else if (l.each_ms > 0 && !usual->latency_is_fault)
+        healthy_set_latency(h, (double)l.each_ms, (double)l.each_ms, "--latency");
+    return true;
+}
+
+/* --latency DURATION: each request to the new version takes that long. */
+static void slow_down(struct whatif_setup *s)
+{
+    struct whatif_model *m = &s->plan.model;
+
+    m->latency = true;
+    m->p99_ms = m->median_ms = m->median_ms > 0 ? m->median_ms : HEALTHY_MEDIAN_MS;
+    m->slowdown *= (double)s->each_ms / m->median_ms;
+}
+
 /* What the options leave open, the files decide. */
 static int read_files(struct whatif_setup *s, const struct args *args, const struct manifests *all)
 {
     const struct whatif_model of_options = s->plan.model;
     const struct whatif_files files = {s->arena,       all, &s->metrics, &s->plan.model,
-                                       &s->plan.notes, NULL, false};
+                                       &s->plan.notes, NULL, s->follows_release};
 
     s->metrics.errors_are_4xx = strcmp(args_get(args, "error-status", "5xx"), "4xx") == 0;
     if (s->metrics.errors_are_4xx)
         whatif_note(&s->plan.notes, s->arena, "every error as an answer with a 4xx", NULL);
     whatif_files_metrics(&files, &s->source);
-    if (!args_has(args, "history") && !args_has(args, "prometheus"))
-        whatif_files_latency(&files);
+    whatif_files_healthy(&files, &s->source, &s->healthy);
+    whatif_use_healthy(s, args, &s->healthy);
+    if (s->each_ms > 0)
+        slow_down(s);
     s->load_unknown = !read_traffic(&files, args, &s->source);
     for (size_t i = 0; i < s->source.other_count; i++)
         read_other_traffic(files, args, of_options, &s->source.others[i]);
-    if (s->plan.model.trace && args_has(args, "rps") &&
-        (s->grid.rps[0] > 1 || s->grid.rps_count > 1))
-        whatif_note(&s->plan.notes, s->arena, "the trace, multiplied by each value of --rps", NULL);
     return arena_failed(s->arena) ? whatif_failed(args->verb->name, -ENOMEM) : 0;
 }
 
@@ -500,11 +537,13 @@ int whatif_setup_read(struct whatif_setup *s, const struct args *args, const cha
     if (!s->arena)
         return whatif_failed(args->verb->name, -ENOMEM);
     diags_init(&s->diags, s->arena);
+    s->follows_release = usual->follows_release;
     if (!profile_of(args, PROFILE_DEFAULT, &deviations, NULL) || !read_plan(s, args) ||
-        !whatif_numbers(s, args, "rps", args_has(args, "trace") ? "1" : usual->rps, 0, 1e7,
-                        &s->grid.rps, &s->grid.rps_count) ||
-        !whatif_numbers(s, args, "error-rate", args_has(args, "history") ? "0,0.05" : usual->errors,
-                        0, 1, &s->grid.errors, &s->grid.error_count))
+        !whatif_numbers(s, args, "rps", args_has(args, "trace") ? "1" : usual->rps, 0,
+                        WHATIF_RPS_MAX, &s->grid.rps, &s->grid.rps_count) ||
+        !whatif_numbers(s, args, "errors", args_has(args, "history") ? "0,0.05" : usual->errors,
+                        0, 1, &s->grid.errors, &s->grid.error_count) ||
+        !read_healthy(s, args, usual))
         return EXIT_USAGE;
     rc = read_trace(s, args, &s->plan.model);
     if (rc == 0)

@@ -4,8 +4,11 @@
 
 #include "tools/args/args.h"
 #include "tools/args/profile.h"
+#include "tools/args/release_args.h"
 #include "tools/files/manifests.h"
 #include "tools/whatif/whatif.h"
+
+#define WHATIF_RPS_MAX 1e7
 
 /* clang-format off */
 #define WHATIF_OPTIONS \
@@ -17,7 +20,7 @@
     NAME_OPTIONS, \
     MESH_PROVIDER_OPTION, \
     {.name = "metric", .value = "NAME=KIND", .repeats = true, .group = "Metrics and gates"}, \
-    {.name = "latency", .value = "MEDIAN,P99", .group = "Latency"}, \
+    {.name = "latency", .value = "TIME", .repeats = true, .group = "Latency"}, \
     {.name = "latency-metric", .value = "HOW", .choices = "bucketed|count", \
      .fallback = "bucketed", .group = "Latency"}, \
     {.name = "latency-histogram", .value = "FILE", .group = "Latency"}, \
@@ -41,7 +44,8 @@
     {.name = "pod-start", .value = "TIME", .fallback = "30s", .group = "Capacity"}, \
     {.name = "scale-down-after", .value = "TIME", .fallback = "5m", .group = "Capacity"}, \
     {.name = "match-percent", .value = "PERCENT", .fallback = "10", .group = "Traffic"}, \
-    {.name = "scrape", .value = "TIME", .group = "Metrics and gates"}, \
+    {.name = "scrape-interval", .value = "TIME", .group = "Metrics and gates"}, \
+    OLD_NAME("scrape", "scrape-interval", "TIME", NULL), \
     {.name = "outage", .value = "CHANCE", .group = "Metrics and gates"}, \
     {.name = "sticky", .value = "SIDE", .choices = "none|canary|both", .fallback = "none", \
      .group = "Traffic"}, \
@@ -59,6 +63,10 @@ struct whatif_setup {
     struct whatif_grid grid;
     struct whatif_metrics metrics;
     struct whatif_plan plan;
+    struct healthy_service healthy;
+    const char *rates; /* of the grid, as the line about the healthy service names them */
+    ms_t each_ms;      /* --latency DURATION, or 0 */
+    bool follows_release; /* as in struct whatif_usual */
     double other_errors;
     struct history history; /* the model's, if it was read for this setup */
     double mean_rps;
@@ -69,7 +77,9 @@ struct whatif_setup {
 };
 /* What differs between the verbs. */
 struct whatif_usual {
-    const char *rps, *errors;      /* when --rps and --error-rate do not say otherwise */
+    const char *rps, *errors;      /* when --rps and --errors do not say otherwise */
+    bool latency_is_fault;         /* --latency DURATION is not that of a healthy release */
+    bool follows_release;          /* of `simulate`: its load is assumed, and its warnings told */
     bool reads_history;            /* the verb gets the history by itself */
     const char *provider;          /* of Canaries that name none, unless --mesh-provider says it */
     const struct document *canary; /* this one, whatever the words say; NULL = read them */
@@ -81,6 +91,9 @@ struct whatif_usual {
  */
 int whatif_setup_read(struct whatif_setup *s, const struct args *args, const char *const *words,
                       size_t count, const struct whatif_usual *usual);
+/* Play with this healthy service, in place of the one that the files gave. */
+void whatif_use_healthy(struct whatif_setup *s, const struct args *args,
+                        const struct healthy_service *h);
 void whatif_setup_release(struct whatif_setup *s);
 /* Read the setup from all words of the command line, and `play` it. Returns an exit code. */
 int whatif_setup_run(const struct args *args, const struct whatif_usual *usual,
@@ -98,8 +111,6 @@ int whatif_read_history(struct whatif_setup *s, const struct args *args);
 
 /* ---- options ---- */
 
-/* "1%" or "0.01" */
-bool whatif_share(const char *s, size_t len, double *ret_share);
 /* Each --set becomes an axis of the grid; false after a usage error. */
 bool whatif_read_axes(struct whatif_setup *s, const struct args *args);
 /* A list of numbers "1,5,20"; false after a usage error. */

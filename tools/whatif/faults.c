@@ -80,7 +80,7 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     faulty.grid = &grid;
     faulty.runs_alone = true;
     faulty.catch_slowdown = faulty.best_s_max = 0;
-    faulty.model.latency = true; /* that of whatif_model_default, unless there is another */
+    faulty.model.latency = true; /* also an assumed one */
     faulty.model.slowdown *= f->slowdown;
     if (f->change)
         f->change(&faulty.model);
@@ -92,32 +92,14 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     return whatif_run_cell(&faulty, setting, ret_result);
 }
 
-static bool is_promoted(const struct whatif_result *r)
+int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result)
 {
-    return 2 * r->promoted > r->runs;
-}
-
-int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result,
-                 enum control *ret_control)
-{
-    struct fault none = {.errors = plan->model.old_errors > 0 ? plan->model.old_errors : 0,
-                         .slowdown = 1};
+    const struct fault none = {.errors = plan->model.old_errors > 0 ? plan->model.old_errors : 0,
+                               .slowdown = 1};
     struct whatif_plan healthy = *plan;
-    struct whatif_result quick;
-    int rc;
 
     healthy.model.slowdown = 1;
-    rc = fault_play(&healthy, 0, rate, &none, ret_result);
-    if (rc != 0)
-        return rc;
-    *ret_control = is_promoted(ret_result) ? CONTROL_PROMOTED : CONTROL_STOPPED;
-    if (is_promoted(ret_result) || plan->model.latency)
-        return 0;
-    none.slowdown = 0.01;
-    rc = fault_play(&healthy, 0, rate, &none, &quick);
-    if (rc == 0 && is_promoted(&quick))
-        *ret_control = CONTROL_TOO_SLOW;
-    return rc;
+    return fault_play(&healthy, 0, rate, &none, ret_result);
 }
 
 static int is_missed(const struct whatif_plan *plan, size_t setting, size_t rate,

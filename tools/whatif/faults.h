@@ -31,15 +31,13 @@ static inline bool fault_is_caught(const struct whatif_result *r, double miss)
 
 /*
  * The control: a release without a fault. A policy that stops it catches every fault for the wrong
- * reason. `ret_result` has its runs. As whatif_run_cell.
+ * reason. As whatif_run_cell.
  */
-enum control {
-    CONTROL_PROMOTED, /* in most runs */
-    CONTROL_STOPPED,
-    CONTROL_TOO_SLOW, /* stopped only because of a latency that nobody has stated */
-};
-int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result,
-                 enum control *ret_control);
+int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result);
+static inline bool control_is_promoted(const struct whatif_result *r)
+{
+    return 2 * r->promoted > r->runs;
+}
 
 /*
  * Which of the faults `among` (bit n for faults[n]) get through? Clear cases take few runs. With

@@ -10,17 +10,15 @@
 
 /* ---- metrics ---- */
 
-static struct metric_meaning meaning_of(const struct whatif_files *f, const struct whatif_source *s,
-                                        const struct metric_spec *m)
+static const struct document *template_of(const struct whatif_files *f,
+                                          const struct whatif_source *s, const struct metric_spec *m)
 {
     struct manifests files = *f->manifests;
-    const struct document *template = NULL;
 
     files.from = s->doc;
-    if (m->template_name)
-        template =
-            manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
-    return metric_meaning_of(f->arena, &s->canary.spec, m, template);
+    if (!m->template_name)
+        return NULL;
+    return manifests_find(&files, "MetricTemplate", m->template_namespace, m->template_name);
 }
 
 static bool is_about(double value, double wanted)
@@ -100,7 +98,7 @@ static void read_metrics(const struct whatif_files *f, const struct whatif_sourc
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         struct whatif_metric found = {.name = m->name, .canary = spec->name, .ns = spec->ns};
-        const struct metric_meaning meaning = meaning_of(f, s, m);
+        const struct metric_meaning meaning = metric_meaning_of(f->arena, spec, m, template_of(f, s, m));
         /* Some ingress controllers have no histogram, so their request-duration is a mean. */
         const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;
@@ -198,36 +196,36 @@ void whatif_files_metrics(const struct whatif_files *f, const struct whatif_sour
 
 /* ---- traffic ---- */
 
-/* 0 if the distribution does not name this quantile. */
-static double latency_at(const struct latency *l, double quantile)
+void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source,
+                          struct healthy_service *h)
 {
-    for (uint32_t i = 0; i < l->count; i++)
-        if (is_about(l->q[i], quantile))
-            return l->ms[i];
-    return 0;
+    healthy_complete(h, f->metrics->series);
+    for (size_t n = 0; n <= source->other_count; n++) {
+        const struct whatif_source *s = whatif_member(source, n);
+        const struct analysis_spec *a = &s->canary.spec.analysis;
+
+        for (uint32_t i = 0; i < a->metric_count; i++) {
+            const struct metric_spec *m = &a->metrics[i];
+            const struct whatif_metric *said =
+                whatif_find_metric(f->metrics, &s->canary.spec, m->name);
+
+            if (!said || said->canary)
+                healthy_fit(h, f->arena, &s->canary.spec, m, template_of(f, s, m));
+            else if (policy_sees_latency(said->kind)) /* by --metric */
+                healthy_fit_bound(h, m, policy_is_mean(said->quantile) ? 0 : said->quantile,
+                                  said->kind == POLICY_LATENCY_S ? 1000 : 1);
+        }
+    }
 }
 
-void whatif_files_latency(const struct whatif_files *f)
+void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h)
 {
-    const struct known_series *known = f->metrics->series;
-    double median_ms, p99_ms;
-
-    if (!known || known->latency.count == 0 || f->model->latency)
+    if (h->latency.count == 0)
         return;
-    median_ms = latency_at(&known->latency, 0.5);
-    p99_ms = latency_at(&known->latency, 0.99);
-    if (median_ms <= 0 || p99_ms <= 0) {
-        whatif_note(f->notes, f->arena, arena_printf(f->arena, "the latency of %s", known->file),
-                    "it lacks p50 or p99; give --latency");
-        return;
-    }
-    f->model->latency = true;
-    f->model->median_ms = median_ms;
-    f->model->p99_ms = p99_ms;
-    whatif_note(f->notes, f->arena,
-                arena_printf(f->arena, "the latency of %s (--latency %g,%g)", known->file,
-                             median_ms, p99_ms),
-                NULL);
+    m->median_ms = healthy_latency_ms(h, 0.5);
+    m->p99_ms = healthy_latency_ms(h, 0.99);
+    /* An assumed latency must not roll a healthy release back by chance. */
+    m->latency = m->median_ms > 0 && (h->latency_from || m->slowdown != 1);
 }
 
 static void note_unknown_load(const struct whatif_files *f, const char *name)

@@ -6,6 +6,7 @@
 #define COALMINE_COMPARE_WHATIF_FILES_H
 
 #include "tools/files/manifests.h"
+#include "tools/scenario/healthy.h"
 #include "tools/scenario/load_test.h"
 #include "tools/scenario/own_query.h"
 #include "tools/whatif/whatif.h"
@@ -35,8 +36,11 @@ void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source
 /* Then hold what the model takes a metric for to what its query answers (answers.c). */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
                           const struct own_query *q, const char *why_not_evaluated);
-/* The usual latency of a MetricSeries, unless the model has one. Call it after the metrics. */
-void whatif_files_latency(const struct whatif_files *f);
+/* Complete what the options say of the healthy service. Call it after the metrics. */
+void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source,
+                          struct healthy_service *h);
+/* Give the model its latency. Set the slowdown first. */
+void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h);
 /* Returns false if there is a load test whose rate is not known. */
 bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);

@@ -88,7 +88,7 @@ int whatif_check_history_options(const struct args *args)
                                            "diurnal",
                                            "start",
                                            "burst",
-                                           "scrape",
+                                           "scrape-interval",
                                            "latency-histogram",
                                            "latency",
                                            "base-error-rate",

@@ -26,6 +26,24 @@ struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, 
     return *list;
 }
 
+void whatif_note_healthy(struct whatif_note **list, struct arena *arena,
+                         const struct healthy_service *h, const char *rates)
+{
+    struct whatif_note *note = arena_alloc(arena, sizeof *note);
+    struct strbuf line = STRBUF_INIT;
+    const char *what;
+
+    healthy_say(&line, h, rates);
+    what = arena_strdup(arena, strbuf_str(&line));
+    strbuf_release(&line);
+    if (!note || !what)
+        return;
+    if (*list && (*list)->is_service)
+        *list = (*list)->next;
+    *note = (struct whatif_note){.what = what, .is_service = true, .next = *list};
+    *list = note;
+}
+
 void whatif_add_flaw(struct whatif_metrics *all, struct whatif_note **notes, struct arena *arena,
                      const struct whatif_flaw *flaw, const char *sentence)
 {
@@ -72,11 +90,23 @@ static void add_line(struct strbuf *out, const char *prefix, bool markdown, stru
     *text = (struct strbuf)STRBUF_INIT;
 }
 
+const struct whatif_note *whatif_write_service(struct strbuf *out, const struct whatif_note *notes,
+                                               const char *prefix, bool markdown)
+{
+    if (!notes || !notes->is_service)
+        return notes;
+    strbuf_adds(out, markdown ? "" : prefix);
+    (markdown ? quote_markdown : quote_line)(out, notes->what);
+    strbuf_adds(out, markdown ? "\n\n" : "\n");
+    return notes->next;
+}
+
 void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
                         bool markdown)
 {
     struct strbuf text = STRBUF_INIT;
 
+    notes = whatif_write_service(out, notes, prefix, markdown);
     for (const struct whatif_note *n = notes; n; n = n->next) {
         whatif_say_note(&text, n);
         add_line(out, prefix, markdown, &text);
@@ -115,6 +145,11 @@ static void add_list(struct strbuf *out, const struct whatif_note *notes, const 
 
 void whatif_write_notes_json(struct strbuf *out, const struct whatif_note *notes)
 {
+    if (notes && notes->is_service) {
+        strbuf_adds(out, ",\"healthyService\":");
+        strbuf_add_json(out, notes->what, strlen(notes->what));
+        notes = notes->next;
+    }
     add_list(out, notes, "modelled");
     add_list(out, notes, "notModelled");
     add_list(out, notes, "flaws");

@@ -334,6 +334,7 @@ static size_t rank_settings(const struct whatif_plan *plan, const struct whatif_
 void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *results, size_t count, bool wide)
 {
+    const struct whatif_note *notes;
     size_t group = plan->grid->rps_count * plan->grid->error_count, ranks;
     struct rank *rank = calloc(count ? count : 1, sizeof *rank);
     const struct whatif_result *shown;
@@ -345,6 +346,7 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
     ranks = rank_settings(plan, results, count, rank);
     shown = ranks > 0 ? first_bad(&results[rank[0].first], count - rank[0].first) : NULL;
     strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(plan->source));
+    notes = whatif_write_service(out, plan->notes, "", false);
     if (wide) {
         write_wide_head(out, count > 0 && results[0].capacity.known);
     } else {
@@ -377,8 +379,8 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
                  "while a step waits, so give it a length to see the false alarms of that time.\n");
     if (plan->source->canary.spec.group)
         write_group(out, plan->source, results, count);
-    if (plan->notes)
+    if (notes)
         strbuf_addc(out, '\n');
-    whatif_write_notes(out, plan->notes, "", false);
+    whatif_write_notes(out, notes, "", false);
     free(rank);
 }

@@ -12,6 +12,7 @@
 #include "adapters/manifest/canary.h"
 #include "sim/models/run.h"
 #include "sim/models/window.h"
+#include "tools/scenario/healthy.h"
 
 /* ---- where specs come from ---- */
 
@@ -130,10 +131,14 @@ struct whatif_note {
     const char *why;  /* it is not modelled; NULL = it is, as `what` says */
     struct whatif_note *next;
     bool is_flaw; /* then `what` is a sentence about a mistake */
+    bool is_service; /* then `what` is the line about the healthy service */
     bool is_simplified; /* the model has less than the query */
 };
 struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
                                 const char *why);
+/* The first note, in place of an earlier one of its kind. `rates` is as for healthy_say(). */
+void whatif_note_healthy(struct whatif_note **list, struct arena *arena,
+                         const struct healthy_service *h, const char *rates);
 /* Copy a flaw into the arena, and add a note with `sentence`. */
 void whatif_add_flaw(struct whatif_metrics *all, struct whatif_note **notes, struct arena *arena,
                      const struct whatif_flaw *flaw, const char *sentence);
@@ -142,10 +147,13 @@ void whatif_say_note(struct strbuf *out, const struct whatif_note *note);
 const char *whatif_profile(const struct whatif_source *s);
 /* Then advice must do without annotations, because Flagger ignores them. */
 bool whatif_is_for_flagger(const struct whatif_source *s);
+/* Only the line about the healthy service, if there is one. Returns the other notes. */
+const struct whatif_note *whatif_write_service(struct strbuf *out, const struct whatif_note *notes,
+                                               const char *prefix, bool markdown);
 /* A sentence for each; without Markdown, on lines that begin with `prefix`. */
 void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
                         bool markdown);
-/* `,"modelled":[…],"notModelled":[…],"flaws":[…]`; an empty list is left out. */
+/* `,"healthyService":"…","modelled":[…],"notModelled":[…],"flaws":[…]`; an empty list is left out. */
 void whatif_write_notes_json(struct strbuf *out, const struct whatif_note *notes);
 
 /* ---- the grid ---- */

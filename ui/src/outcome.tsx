@@ -32,6 +32,11 @@ interface Chance {
   high: number;
   medianSeconds: number | null;
 }
+interface Odds {
+  runs: number;
+  promoted: number;
+  rolledBack: number;
+}
 export interface Answer {
   findings: Finding[];
   summary: { documents: number; errors: number; warnings: number; infos: number };
@@ -44,6 +49,10 @@ export interface Answer {
   scenario?: string | null;
   patch?: string | null;
   chances?: { runs: number; falseRollback: Chance; missedFault: Chance } | null;
+  odds?: Odds;
+  requests?: number;
+  latencyMs?: number;
+  healthyService?: string;
   flaws?: string[];
   notModelled?: { what: string; why: string }[];
   why?: string | null;
@@ -59,11 +68,22 @@ function whyBack(run: Run): string {
   return (before?.type === "Warning" ? before.message : events[back]?.message) ?? "";
 }
 
-export function Verdict({ run, why }: { run?: Run | null; why?: string | null }) {
+export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | null; odds?: Odds }) {
   const end = run?.canaries[0];
   if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to simulate."}</p>;
   const after = end.settledMs == null ? "" : ` after ${duration(end.settledMs)}`;
   const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? shareOf(row) : 0)));
+  if (odds)
+    return (
+      <p class="verdict">
+        <Icon shape="wait" /> Luck decides: {share(odds.promoted / odds.runs)} are promoted, {share(odds.rolledBack / odds.runs)}{" "}
+        rolled back
+        <small>
+          The release below has average requests, and is {end.phase === "Succeeded" ? "promoted" : "rolled back"}
+          {after}. {end.phase === "Failed" && sentence(whyBack(run))}
+        </small>
+      </p>
+    );
   return end.phase === "Succeeded" ? (
     <p class="verdict good">
       <Icon shape="good" /> Promoted{after}

@@ -163,7 +163,7 @@ export function Play({ about }: { about: About | null }) {
           {answer && <Findings answer={answer} />}
         </section>
         <section class="outcome" aria-label="What happens">
-          <Release played={played} change={change} />
+          <Release played={played} answered={shown} change={change} />
           {problem && (
             <p class="problem" role="alert">
               {sentence(problem)}
@@ -173,7 +173,7 @@ export function Play({ about }: { about: About | null }) {
           {answer && shown && (
             <div class={shown === answer ? "" : "stale"}>
               <div aria-live="polite">
-                <Verdict run={run} why={shown.why} />
+                <Verdict run={run} why={shown.why} odds={scenario ? undefined : shown.odds} />
                 {shown !== answer && answer.why && <p>{sentence(answer.why)} This is what was simulated before.</p>}
                 {!scenario && run && shown.summary.documents > 1 && (
                   <p class="soft">Of this text, the first Canary is played: {run.canaries[0].name}.</p>
@@ -182,6 +182,7 @@ export function Play({ about }: { about: About | null }) {
               </div>
               {run && <Course run={run} />}
               {shown.chances && <Chances chances={shown.chances} />}
+              {shown.healthyService && <p class="soft">{sentence(shown.healthyService)}</p>}
               {shown.flaws?.map((flaw) => (
                 <p>Mistake: {flaw}.</p>
               ))}

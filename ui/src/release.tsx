@@ -29,25 +29,36 @@ const sliders: Slider[] = [
   },
 ];
 
-export function Release({ played, change }: { played: Played; change: (part: Partial<Played>) => void }) {
+interface Props {
+  played: Played;
+  /** What the server has played, for the sliders that nobody has moved. */
+  answered: Pick<Played, "requests" | "latencyMs"> | null;
+  change: (part: Partial<Played>) => void;
+}
+export function Release({ played, answered, change }: Props) {
+  const shown = {
+    requests: played.requests ?? answered?.requests,
+    errors: played.errors,
+    latencyMs: played.latencyMs ?? answered?.latencyMs,
+  };
   return (
     <fieldset class="release">
       <legend>The release</legend>
       {sliders.map(({ id, name, values, say }) => {
-        const nearest = values.reduce(
-          (best, v, i) => (Math.abs(v - played[id]) < Math.abs(values[best] - played[id]) ? i : best),
-          0,
-        );
+        const value = shown[id];
+        const said = value == null ? "…" : say(value);
+        const off = (v: number) => Math.abs(v - (value ?? 0));
+        const nearest = values.reduce((best, v, i) => (off(v) < off(values[best]) ? i : best), 0);
         return (
           <label key={id}>
             <span>{name}</span>
-            <b>{say(played[id])}</b>
+            <b>{said}</b>
             <input
               type="range"
               min={0}
               max={values.length - 1}
               value={nearest}
-              aria-valuetext={say(played[id])}
+              aria-valuetext={said}
               onInput={(event) => change({ [id]: values[event.currentTarget.valueAsNumber] })}
             />
           </label>

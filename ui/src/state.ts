@@ -5,17 +5,16 @@ export interface Played {
   /** The Canary before it was edited, for the patch. */
   base?: string;
   profile: string;
-  requests: number;
+  /** These two are absent until somebody chooses them. The server then takes those of the healthy service. */
+  requests?: number;
+  latencyMs?: number;
   errors: number;
-  latencyMs: number;
 }
 export const fresh = (yaml: string, base?: string): Played => ({
   yaml,
   base,
   profile: "default",
-  requests: 50,
   errors: 0.001,
-  latencyMs: 250,
 });
 
 const SIZE_MAX = 256 * 1024; // as the server has it
@@ -47,16 +46,15 @@ export async function fromLink(text: string): Promise<Played | null> {
       if (json.length > 3 * SIZE_MAX) return null;
     }
     const read = JSON.parse(json) as Record<string, unknown> | null;
-    const number = (value: unknown, otherwise: number) =>
-      typeof value === "number" && Number.isFinite(value) ? value : otherwise;
+    const number = (value: unknown) => (typeof value === "number" && Number.isFinite(value) ? value : undefined);
     if (typeof read?.yaml !== "string") return null;
     const played = fresh(read.yaml, typeof read.base === "string" ? read.base : undefined);
     return {
       ...played,
       profile: typeof read.profile === "string" ? read.profile : played.profile,
-      requests: number(read.requests, played.requests),
-      errors: number(read.errors, played.errors),
-      latencyMs: number(read.latencyMs, played.latencyMs),
+      requests: number(read.requests),
+      errors: number(read.errors) ?? played.errors,
+      latencyMs: number(read.latencyMs),
     };
   } catch {
     return null;

@@ -1,0 +1,66 @@
+#include "tools/args/release_args.h"
+
+#include <string.h>
+
+#include "adapters/manifest/spelling.h"
+#include "engine/num.h"
+
+#define LATENCY_MAX_MS 1e9
+
+/* "80" or "80ms"; 0 if it is neither. */
+static double milliseconds_in(const char *s, size_t len)
+{
+    int64_t ns;
+    double ms;
+
+    if (!num_parse(s, len, &ms))
+        ms = duration_parse(s, len, &ns, NULL, NULL) == DURATION_OK ? (double)ns / NS_PER_MS : 0;
+    return ms > 0 && ms <= LATENCY_MAX_MS ? ms : 0;
+}
+
+static bool read_form(const char *text, struct latency_option *l)
+{
+    const char *comma = strchr(text, ',');
+
+    if (!comma)
+        return spelling_length(text, &l->each_ms) && l->each_ms > 0;
+    l->median_ms = milliseconds_in(text, (size_t)(comma - text));
+    l->p99_ms = milliseconds_in(comma + 1, strlen(comma + 1));
+    return l->median_ms > 0 && l->p99_ms >= l->median_ms;
+}
+
+bool latency_option_read(const struct args *a, struct latency_option *ret_latency)
+{
+    struct latency_option l = {0};
+    const char *text;
+
+    for (size_t i = 0; (text = args_nth(a, "latency", i)) != NULL; i++)
+        if (!read_form(text, &l)) {
+            usage_error(a,
+                        "--latency takes a duration above 0, such as 900ms, or a median and a P99 "
+                        "at least as high, such as 80ms,240ms; not '%s'",
+                        text);
+            return false;
+        }
+    *ret_latency = l;
+    return true;
+}
+
+bool share_read(const char *s, size_t len, double *ret_share)
+{
+    char shifted[64];
+    double share;
+
+    /* Dividing by 100 would not always give the same bits as the decimal. */
+    if (len > 0 && s[len - 1] == '%') {
+        len -= len > 1 && s[len - 2] == ' ' ? 2 : 1; /* results are printed as "5 %" too */
+        len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len, s);
+        if (len >= sizeof shifted)
+            return false;
+        s = shifted;
+    }
+    if (!num_parse(s, len, &share) || !(share >= 0 && share <= 1))
+        return false;
+    *ret_share = share;
+    return true;
+}

@@ -1,0 +1,19 @@
+/* tools/args/release_args.h — options that describe a release, under one name in all verbs. */
+#ifndef COALMINE_ARGS_RELEASE_ARGS_H
+#define COALMINE_ARGS_RELEASE_ARGS_H
+
+#include "engine/duration.h"
+#include "tools/args/args.h"
+
+/* What --latency says. It may be given once in each form; 0 = that form is not given. */
+struct latency_option {
+    double median_ms, p99_ms; /* MEDIAN,P99: of the healthy service */
+    ms_t each_ms;             /* DURATION: of each request to the new version */
+};
+/* Returns false after a usage error. */
+bool latency_option_read(const struct args *a, struct latency_option *ret_latency);
+
+/* "1%" or "0.01" */
+bool share_read(const char *s, size_t len, double *ret_share);
+
+#endif

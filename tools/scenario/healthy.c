@@ -1,0 +1,113 @@
+#include "tools/scenario/healthy.h"
+
+#include "engine/real.h"
+
+/* Buckets are up to 2.5 times apart, so a histogram reads this share of a bound as within it. */
+#define SHARE_OF_BOUND 0.4
+/* A lower bound is more likely in the wrong unit than met, so no latency is assumed to meet it. */
+#define LOWEST_BOUND_MS 5.0
+#define MEAN_QUANTILE 0.57 /* where the mean of the assumed latency lies */
+
+void healthy_set_latency(struct healthy_service *h, double median_ms, double p99_ms,
+                         const char *from)
+{
+    /* The normal quantiles of 0.9 and 0.95, as shares of that of 0.99. */
+    const double z90 = 0.551, z95 = 0.707, spread = real_log(p99_ms / median_ms);
+
+    h->latency = (struct latency){.count = 6,
+                                  .q = {0, 0.5, 0.9, 0.95, 0.99, 1},
+                                  .ms = {0, median_ms, median_ms * real_exp(z90 * spread),
+                                         median_ms * real_exp(z95 * spread), p99_ms, p99_ms}};
+    h->latency_from = from;
+}
+
+void healthy_complete(struct healthy_service *h, const struct known_series *known)
+{
+    if (!h->rps_from && known && known->has_requests) {
+        h->rps = known->requests.per_second;
+        h->rps_from = known->file;
+    }
+    if (h->latency_from)
+        return;
+    healthy_set_latency(h, HEALTHY_MEDIAN_MS, HEALTHY_P99_MS, NULL);
+    if (known && known->latency.count > 0) {
+        h->latency = known->latency;
+        h->latency_from = known->file;
+        h->is_measured = true;
+    }
+}
+
+double healthy_latency_ms(const struct healthy_service *h, double quantile)
+{
+    const struct latency *l = &h->latency;
+    uint32_t i = 1;
+
+    while (i + 1 < l->count && l->q[i] < quantile)
+        i++;
+    if (l->q[i] <= quantile)
+        return l->ms[i];
+    return l->ms[i] - (l->ms[i] - l->ms[i - 1]) * (l->q[i] - quantile) / (l->q[i] - l->q[i - 1]);
+}
+
+void healthy_fit_bound(struct healthy_service *h, const struct metric_spec *m, double quantile,
+                       double unit_ms)
+{
+    struct threshold_range bounds;
+    double factor;
+
+    metric_bounds(m, &bounds);
+    if (h->latency_from || m->observe_only || !bounds.has_max)
+        return;
+    h->has_bound = true;
+    factor = SHARE_OF_BOUND * bounds.max * unit_ms /
+             healthy_latency_ms(h, quantile > 0 ? quantile : MEAN_QUANTILE);
+    if (bounds.max * unit_ms < LOWEST_BOUND_MS || !(factor > 0 && factor < 1))
+        return;
+    for (uint32_t i = 0; i < h->latency.count; i++)
+        h->latency.ms[i] *= factor;
+}
+
+void healthy_fit(struct healthy_service *h, struct arena *arena, const struct spec *spec,
+                 const struct metric_spec *m, const struct document *template)
+{
+    struct query_meaning q;
+
+    if (h->latency_from || m->is_refusal_rate || metric_is_success_rate(m))
+        return;
+    q = metric_meaning_of(arena, spec, m, template).measures;
+    if (q.kind == QUERY_QUANTILE || q.kind == QUERY_MEAN)
+        healthy_fit_bound(h, m, q.kind == QUERY_MEAN ? 0 : q.quantile,
+                          metric_is_duration(m) ? 1 : q.unit_ms);
+    else if (metric_is_duration(m))
+        healthy_fit_bound(h, m, 0.99, 1);
+}
+
+bool healthy_is_fitted(const struct healthy_service *h)
+{
+    return !h->latency_from && healthy_latency_ms(h, 0.99) < HEALTHY_P99_MS;
+}
+
+static void say_ms(struct strbuf *out, const char *name, double ms)
+{
+    strbuf_addf(out, ms < 10 ? " %s %.2gms" : " %s %.0fms", name, ms);
+}
+
+void healthy_say(struct strbuf *out, const struct healthy_service *h, const char *rates)
+{
+    strbuf_adds(out, "healthy service: ");
+    if (rates)
+        strbuf_adds(out, rates);
+    else
+        strbuf_addf(out, "%.10g", h->rps);
+    strbuf_addf(out, " request%s a second (%s); latency", !rates && h->rps == 1 ? "" : "s",
+                h->rps_from ? h->rps_from : "default");
+    if (h->latency.count > 0) {
+        say_ms(out, "p50", healthy_latency_ms(h, 0.5));
+        say_ms(out, "and p99", healthy_latency_ms(h, 0.99));
+    }
+    if (h->latency_from)
+        strbuf_addf(out, " (%s)", h->latency_from);
+    else
+        strbuf_adds(out, h->has_bound ? " (assumed, so it proves nothing about the bound)"
+                                      : " (assumed)");
+}

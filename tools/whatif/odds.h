@@ -1,0 +1,24 @@
+/*
+ * tools/whatif/odds.h — the odds beside the verdict of a single release. That release has the
+ * expected values of its traffic, and real requests are random.
+ */
+#ifndef COALMINE_WHATIF_ODDS_H
+#define COALMINE_WHATIF_ODDS_H
+
+#include "tools/whatif/args.h"
+
+struct odds {
+    uint64_t runs, promoted, rolled_back; /* runs 0 = not known */
+};
+
+/* Play the release that the options of `simulate` describe many times. */
+struct odds odds_of_options(const struct args *args, const struct manifests *files,
+                            const struct document *canary, const char *provider);
+/* Does more than one run in a hundred end differently than the single release did? */
+bool odds_matter(const struct odds *o, enum phase verdict);
+/* "luck decides: …", without the end of the line. */
+void odds_say(struct strbuf *out, const struct odds *o);
+/* An object. */
+void odds_write_json(struct strbuf *out, const struct odds *o);
+
+#endif
