@@ -258,12 +258,25 @@ static void compare_figures(struct claiming *c, struct race *r, struct policy_ve
     }
 }
 
+static void tell_replaced(struct policy_verdict *v, struct replaced replaced)
+{
+    char why[sizeof v->claim.text];
+    struct text t;
+
+    text_init(&t, why, sizeof why);
+    text_adds(&t, replaced.kind);
+    text_addc(&t, ' ');
+    text_adds(&t, replaced.name);
+    policy_verdict_beyond(v, why);
+}
+
 void prove_against(const struct spec *new_spec, const struct spec *old_spec,
                    const struct prove_options *options, struct policy_verdict *ret_verdict)
 {
     struct spec specs[2] = {*new_spec, *old_spec};
     struct race r = {.options = options, .moment.specs = {&specs[0], &specs[1]}};
     struct claiming c = {.spec = new_spec, .claim = &ret_verdict->claim};
+    const struct replaced replaced = moment_find_replaced(&r.moment);
     uint32_t lead;
 
     *ret_verdict = (struct policy_verdict){.claim = {.id = "against", .budgeted = true}};
@@ -287,6 +300,8 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
     c.claim->over_budget = c.text.len > 0;
     if (c.text.len == 0 && r.incomplete)
         policy_verdict_unknown(ret_verdict, r.incomplete);
+    else if (c.text.len == 0 && replaced.name)
+        tell_replaced(ret_verdict, replaced);
     else if (c.text.len == 0)
         claim_say(&c, "the new policy never exposes users more than the old one");
     /* Side by side, both policies have no mishaps, and pods that are always ready. */
@@ -306,6 +321,19 @@ void policy_verdict_unknown(struct policy_verdict *v, const char *why)
     text_adds(&t, "it is not known whether the new policy exposes users more: ");
     text_adds(&t, why);
     v->incomplete = why;
+}
+
+void policy_verdict_beyond(struct policy_verdict *v, const char *changed)
+{
+    char why[sizeof v->claim.text];
+    struct text t;
+
+    text_init(&t, why, sizeof why);
+    text_adds(&t, "the proof does not cover the change of ");
+    text_adds(&t, changed);
+    policy_verdict_unknown(v, why);
+    v->claim.beyond_model = true;
+    v->incomplete = NULL;
 }
 
 void policy_verdict_release(struct policy_verdict *v)

@@ -20,6 +20,8 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
                    const struct prove_options *options, struct policy_verdict *ret_verdict);
 /* There is no answer, for this reason. */
 void policy_verdict_unknown(struct policy_verdict *v, const char *why);
+/* The same, because something has changed that the prover cannot see into. */
+void policy_verdict_beyond(struct policy_verdict *v, const char *changed);
 void policy_verdict_release(struct policy_verdict *v);
 
 #endif

@@ -71,6 +71,53 @@ static uint32_t find_twin(const struct move *m, const struct analysis_spec *othe
     return index;
 }
 
+static const struct metric_spec *lone_metric(const struct analysis_spec *own,
+                                             const struct analysis_spec *other)
+{
+    for (uint32_t i = 0; i < own->metric_count; i++) {
+        bool is_lone = !own->metrics[i].observe_only;
+
+        for (uint32_t k = 0; k < other->metric_count; k++)
+            is_lone = is_lone && !same_metric(&own->metrics[i], &other->metrics[k]);
+        if (is_lone)
+            return &own->metrics[i];
+    }
+    return NULL;
+}
+
+static const struct hook_spec *lone_hook(const struct analysis_spec *own,
+                                         const struct analysis_spec *other, unsigned type)
+{
+    for (uint32_t i = 0; i < own->hook_count; i++) {
+        bool is_lone = own->hooks[i].type == type && type != HOOK_EVENT && type != HOOK_POST_ROLLOUT;
+
+        for (uint32_t k = 0; k < other->hook_count; k++)
+            is_lone = is_lone && !same_hook(&own->hooks[i], &other->hooks[k]);
+        if (is_lone)
+            return &own->hooks[i];
+    }
+    return NULL;
+}
+
+struct replaced moment_find_replaced(struct moment *now)
+{
+    const struct analysis_spec *is = &now->specs[POLICY_NEW]->analysis,
+                               *was = &now->specs[POLICY_OLD]->analysis;
+    const struct metric_spec *metric = lone_metric(is, was) ? lone_metric(was, is) : NULL;
+    struct replaced first = {"metric", metric ? metric->name : NULL};
+
+    now->has_replaced_metric = metric != NULL;
+    for (uint32_t i = 0; i < was->hook_count; i++) {
+        const unsigned type = was->hooks[i].type;
+        const struct hook_spec *hook = lone_hook(is, was, type) ? lone_hook(was, is, type) : NULL;
+
+        now->replaced_hooks |= (uint32_t)(hook != NULL) << type;
+        if (hook && !first.name)
+            first = (struct replaced){"webhook", hook->name};
+    }
+    return first;
+}
+
 /* `at`: the index in each policy. */
 static uint32_t decide(struct moment *now, uint32_t topic, const uint32_t at[2], uint32_t choices)
 {
@@ -97,10 +144,12 @@ bool moment_next(struct moment *now)
 /* A webhook that only the new policy has can only put its release off, so it lets it pass. */
 static enum reply_kind hook_reply(struct moment *now, const struct move *m, const uint32_t at[2])
 {
-    bool objects = at[POLICY_OLD] != NO_TWIN && decide(now, TOPIC_HOOK, at, 2) == 1;
+    const unsigned type = m->spec->analysis.hooks[m->ask.index].type;
+    const bool is_replaced = at[POLICY_NEW] == NO_TWIN && (now->replaced_hooks >> type & 1);
+    const bool objects =
+        at[POLICY_OLD] != NO_TWIN && !is_replaced && decide(now, TOPIC_HOOK, at, 2) == 1;
 
-    return objects == (m->spec->analysis.hooks[m->ask.index].type == HOOK_ROLLBACK) ? REPLY_YES
-                                                                                    : REPLY_NO;
+    return objects == (type == HOOK_ROLLBACK) ? REPLY_YES : REPLY_NO;
 }
 
 /* One value for each pair of verdicts that there can be; one that both allow comes first. */
@@ -188,6 +237,8 @@ struct prove_reply moment_reply(struct moment *now, int policy, const struct mov
     if (m->ask.kind != ASK_HOOK && m->ask.kind != ASK_METRIC)
         return move_reply_of(m, REPLY_YES);
     at[!policy] = find_twin(m, &now->specs[!policy]->analysis);
+    if (m->ask.kind == ASK_METRIC && at[!policy] == NO_TWIN && now->has_replaced_metric)
+        return move_reply_of(m, REPLY_YES);
     return m->ask.kind == ASK_HOOK ? move_reply_of(m, hook_reply(now, m, at))
                                    : metric_reply(now, policy, m, at);
 }

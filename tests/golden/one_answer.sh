@@ -134,4 +134,20 @@ test_diff_leads_with_a_release_that_is_no_longer_stopped() {
     equals "$(first_line)" "✗ **Worse:** \`prod/shop\`: a version that answers only 404 is no longer stopped."
 }
 
+test_diff_tells_doubt_from_harm() {
+    local edit
+    canary "stepWeights: [20, 50], metrics: [$rate], webhooks: [$(load 'hey -z 1m -q 5 -c 2 http://shop-canary.prod:8080/')]" \
+        'coalmine.dev/series: http_requests_total ignore.path=/healthz' >old.yaml
+    for edit in s/healthz/readyz/ 's/canary.prod/&.svc.cluster.local/' 's/name: load/name: traffic/'; do
+        sed "$edit" old.yaml >new.yaml
+        exits 0 "$coalmine" diff --exit-code --runs 200 old.yaml new.yaml
+        says '? It is not known whether the new policy exposes users more: the proof does not cover the change of'
+        does_not_say ✗
+        # A larger step is worse whatever the changed part answers.
+        sed -i 's/20, 50/30, 50/' new.yaml
+        exits 1 "$coalmine" diff --exit-code --runs 200 old.yaml new.yaml
+        says '✗ The new policy can expose users more'
+    done
+}
+
 run_cases

@@ -59,7 +59,7 @@ void canaries_compare(const struct proved_canary *new_canary,
                       const struct proved_canary *old_canary, const struct prove_options *options,
                       struct policy_verdict *ret_verdict)
 {
-    struct strbuf unseen = STRBUF_INIT, why = STRBUF_INIT;
+    struct strbuf unseen = STRBUF_INIT;
 
     memset(ret_verdict, 0, sizeof *ret_verdict);
     if (!json_equal(match_of(new_canary), match_of(old_canary))) {
@@ -68,14 +68,9 @@ void canaries_compare(const struct proved_canary *new_canary,
     }
     prove_against(new_canary->spec, old_canary->spec, options, ret_verdict);
     canaries_unseen_changes(new_canary, old_canary, &unseen);
-    if (ret_verdict->claim.verdict == CLAIM_HOLDS && unseen.len > 0) {
-        strbuf_addf(&why, "the proof does not cover the change of %s", strbuf_str(&unseen));
-        policy_verdict_unknown(ret_verdict, strbuf_str(&why));
-        ret_verdict->claim.beyond_model = true;
-        ret_verdict->incomplete = NULL;
-    }
+    if (ret_verdict->claim.verdict == CLAIM_HOLDS && unseen.len > 0)
+        policy_verdict_beyond(ret_verdict, strbuf_str(&unseen));
     strbuf_release(&unseen);
-    strbuf_release(&why);
 }
 
 static const char *news_of(const struct prove_scene *scene)
