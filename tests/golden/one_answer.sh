@@ -150,4 +150,16 @@ test_diff_tells_doubt_from_harm() {
     done
 }
 
+test_explain_advises_only_what_check_accepts() {
+    steps "$rate" >c.yaml
+    exits 0 "$coalmine" explain c.yaml
+    says 'add request-duration'
+    steps "$rate, $(duration 500)" >c.yaml
+    exits 0 "$coalmine" check --fail-on warning c.yaml
+    steps "$rate" 'coalmine.dev/series: http_requests_total' >c.yaml
+    exits 0 "$coalmine" explain c.yaml
+    says 'requests that hang pass'
+    does_not_say 'add request-duration'
+}
+
 run_cases

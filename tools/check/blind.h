@@ -25,9 +25,10 @@ bool canary_needs_approval(const struct spec *spec);
 /* `query` is a template of PromQL. */
 bool query_misses_wrong_answers(const char *query);
 
-/* A request whose caller has given up has no status from 500 to 599. */
-#define CANARY_HUNG_TEXT "requests that hang pass request-success-rate: add request-duration"
-/* Is the built-in success rate the only metric that decides? */
-bool canary_misses_hung_requests(const struct spec *spec);
+/*
+ * A request whose caller has given up has no status from 500 to 599. Returns a sentence about that
+ * if the built-in success rate is the only metric that decides, or else NULL.
+ */
+const char *canary_hung_requests(const struct spec *spec);
 
 #endif

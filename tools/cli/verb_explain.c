@@ -69,8 +69,8 @@ static void add_head(struct explaining *e, const struct spec *spec)
     explain_head(&head, spec);
     if (canary_is_blind(spec, e->templates))
         strbuf_adds(&head, CANARY_BLIND_TEXT "\n");
-    if (canary_misses_hung_requests(spec))
-        strbuf_adds(&head, CANARY_HUNG_TEXT "\n");
+    if (canary_hung_requests(spec))
+        strbuf_addf(&head, "%s\n", canary_hung_requests(spec));
     for (rest = strbuf_detach(&head), line = rest; line && *line;) {
         size_t len = strcspn(line, "\n");
         char *next = line + len + (line[len] != 0);

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/requests.h"
 #include "adapters/metrics/statuses.h"
 #include "adapters/metrics/types.h"
 #include "tools/check/internal.h"
@@ -142,16 +144,21 @@ bool canary_is_blind(const struct spec *spec, const cJSON *templates)
     return canary_is_blind_without_templates(spec);
 }
 
-bool canary_misses_hung_requests(const struct spec *spec)
+const char *canary_hung_requests(const struct spec *spec)
 {
+    const struct requests *named = builtin_named_series(spec);
     bool has_rate = false;
 
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
 
         if (!m->observe_only && !metric_is_success_rate(m))
-            return false;
+            return NULL;
         has_rate = has_rate || !m->observe_only;
     }
-    return has_rate && !spec->skip_analysis;
+    if (!has_rate || spec->skip_analysis)
+        return NULL;
+    if (named ? named->proxy && named->duration : !builtin_reads_application(builtin_of(spec)))
+        return "requests that hang pass request-success-rate: add request-duration";
+    return "requests that hang pass request-success-rate; only a proxy's series would count them";
 }
