@@ -162,4 +162,15 @@ test_explain_advises_only_what_check_accepts() {
     does_not_say 'add request-duration'
 }
 
+test_cm209_counts_the_requests_that_a_check_gathers() {
+    local judge=coalmine.dev/judge.request-success-rate
+    steps "$rate" "$judge: threshold gather=100" >c.yaml
+    exits 0 "$coalmine" check --rps 0.5 --fail-on warning c.yaml
+    exits 1 "$coalmine" check --rps 0.05 --fail-on warning c.yaml
+    says 'gathers about 36 requests' # a fifth of 0.05 a second, for an hour
+    steps "$rate" "$judge: threshold gather=50" >c.yaml
+    exits 1 "$coalmine" check --rps 0.5 --fail-on warning c.yaml
+    says 'write gather=100'
+}
+
 run_cases

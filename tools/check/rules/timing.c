@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/yaml/node.h"
+#include "engine/judge.h"
 #include "tools/check/internal.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
@@ -159,6 +160,23 @@ static int64_t requests_needed(const struct metric_spec *m)
     return (int64_t)(100.0 / (100.0 - bounds.min) + 0.999999);
 }
 
+/* The window grows until it holds the requests that the judge asks for, or until max-wait. */
+static void gathered(struct check *c, const struct node *metric, size_t i, double per_ms,
+                     int64_t needed, const struct judge_spec *judge)
+{
+    const double in_time = per_ms * (double)judge->max_wait_ms;
+    const bool is_late = in_time < (double)judge->min_samples;
+    const int64_t most = is_late ? (int64_t)in_time : (int64_t)judge->min_samples;
+
+    if (most < needed)
+        check_find(c, CM209, metric, check_text(c, ".spec.analysis.metrics[%zu]", i),
+                   is_late ? "use a larger first step, or a longer max-wait"
+                           : check_text(c, "write gather=%lld", (long long)needed),
+                   "at the first weight a check gathers about %lld requests, but the bound needs "
+                   "%lld",
+                   (long long)most, (long long)needed);
+}
+
 static void traffic(struct check *c, const struct canary_view *v, const struct node *metric,
                     size_t i)
 {
@@ -170,6 +188,10 @@ static void traffic(struct check *c, const struct canary_view *v, const struct n
         return;
     weight = v->ladder->count && !v->iterations ? v->ladder->weights[0] : 100;
     expected = rps * (double)weight / 100.0 * (double)ms / 1000.0;
+    if (judge_gathers(&said->judge) && expected < (double)said->judge.min_samples) {
+        gathered(c, metric, i, expected / (double)ms, needed, &said->judge);
+        return;
+    }
     if (expected >= (double)needed)
         return;
     check_find(c, CM209, metric, check_text(c, ".spec.analysis.metrics[%zu]", i),
