@@ -13,7 +13,8 @@
  * that it changes. In the Gateway API it has its `name`, and its ExtensionRefs as `filters`; `late`
  * marks one that follows another filter. A Canary has `headers` and `filters` once for all rules.
  * `mirrors` marks a Canary that copies requests.
- * `kept` marks a kind of route that no Canary replaces; it has only backends. `meshed` marks an
+ * `kept` marks a kind of route that no Canary replaces; it has only backends, and in `guarded` a
+ * reach for each host and path with middlewares of Traefik. `meshed` marks an
  * Ingress that is set up for a mesh. A Canary has `ref`, the route that it refers to, `nginx` with
  * that provider, and `portName` unless that is http.
  */
@@ -28,6 +29,8 @@
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/istio_ports.h"
 #include "engine/hash.h"
+
+#define MIDDLEWARE "traefik.io/Middleware/"
 
 static bool is(const char *a, const char *b)
 {
@@ -412,6 +415,45 @@ static bool is_set_up_for_mesh(const struct node *ingress)
     return false;
 }
 
+/* An Ingress names them in an annotation, as NAMESPACE-NAME@kubernetescrd. */
+static void note_middlewares(cJSON *like, const struct node *root, const struct route_rule *r,
+                             const char *ns)
+{
+    const char *rest = node_text(node_at(root, "metadata", "annotations",
+                                         "traefik.ingress.kubernetes.io/router.middlewares", NULL));
+    const struct node *item;
+
+    for (size_t i = 0; (item = node_item(node_get(r->node, "middlewares"), i)) != NULL; i++)
+        add_to(like, "filters", build_strf(MIDDLEWARE "%s", node_text(node_get(item, "name"))));
+    for (; *(rest += strspn(rest, ", \n")) != '\0'; rest += strcspn(rest, ",")) {
+        const size_t len = strlen(ns);
+        const char *name = strncmp(rest, ns, len) == 0 && rest[len] == '-' ? rest + len + 1 : rest;
+
+        add_to(like, "filters", build_strf(MIDDLEWARE "%.*s", (int)strcspn(name, "@, \n"), name));
+    }
+}
+
+/* Traefik ranks its Ingresses, IngressRoutes and HTTPRoutes in one table. */
+static void add_guarded(cJSON *reach, const struct node *root, const struct route_rule *r)
+{
+    const char *ns = json_text(reach, "ns");
+    cJSON *like = build_object(NULL);
+
+    note_middlewares(like, root, r, ns);
+    for (const struct route_backend *to = like->child ? r->backends : NULL; to; to = to->next)
+        add_to(like, "services", build_strf("%s.%s", to->name, *to->ns ? to->ns : ns));
+    for (const struct route_match *m = like->child ? r->matches : NULL; m != NULL; m = m->next) {
+        cJSON *part = reach_new(json_text(reach, "kind"), ns);
+
+        build_set(part, "name", build_str(json_text(reach, "name")));
+        build_set(part, "kept", build_bool(true));
+        add_to(part, "hosts", build_str(*m->host ? m->host : "*"));
+        add_rule(part, like, path_form_key(m->form), m->path, m->when);
+        add_to(reach, "guarded", part);
+    }
+    json_free(like);
+}
+
 cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char *ns)
 {
     struct arena *arena = arena_new_small(SIZE_MAX);
@@ -435,6 +477,8 @@ cJSON *reach_of_route(const struct node *root, enum route_kind kind, const char 
             add_rule(reach, like, "tcp", "", false);
         else if (!is_kept)
             add_matches(reach, like, r->matches, false);
+        else if (kind == ROUTE_TRAEFIK || kind == ROUTE_INGRESS)
+            add_guarded(reach, root, r);
         json_free(like);
     }
     end_reading(arena);
@@ -473,6 +517,8 @@ static void add_own_matches(cJSON *reach, const cJSON *list, bool when)
 
 static void add_own_filters(cJSON *reach, const struct spec *s)
 {
+    if (s->route_filters != NULL)
+        build_set(reach, "filters", build_list(NULL));
     for (uint32_t i = 0; i < s->route_filter_count; i++) {
         const struct route_filter *f = &s->route_filters[i];
 

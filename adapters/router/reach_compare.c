@@ -159,7 +159,8 @@ static bool loses_extension(const struct loss *l, const cJSON *rule)
     const cJSON *first = first_of(rule, "filters");
 
     if (first_dropped(l, rule, "filters") != NULL) {
-        strbuf_addf(l->what, "applies ExtensionRef to %s", path);
+        strbuf_addf(l->what, "applies %s to %s",
+                    json_bool(l->found, "kept", false) ? "a middleware" : "ExtensionRef", path);
         strbuf_adds(l->instead, NO_SUCH_FILTER ", or ");
     } else if (!keeps_order(l, rule)) {
         strbuf_addf(l->what, "applies its filters to %s in another order", path);
@@ -289,6 +290,16 @@ static bool is_istio(const cJSON *reach)
     return is(reach, "kind", "VirtualService");
 }
 
+static bool is_at_gateway(const cJSON *own)
+{
+    const cJSON *parent = is_istio(own) ? NULL : first_of(own, "parents");
+
+    while (parent != NULL && (strncmp(parent->valuestring, "Service ", strlen("Service ")) == 0 ||
+                              strcmp(parent->valuestring, "mesh") == 0))
+        parent = parent->next;
+    return parent != NULL;
+}
+
 static bool leads_to_app(const cJSON *rule, const cJSON *own)
 {
     const char *name = json_text(own, "name");
@@ -362,7 +373,9 @@ static bool rule_takes(const cJSON *own, const cJSON *other, bool istio, bool by
 static const cJSON *next_taken(const cJSON *other, const cJSON *own, const cJSON *rule)
 {
     const enum overlap hosts = overlap_of(other, own, "hosts", host_covers),
-                       parents = overlap_of(other, own, "parents", parent_covers);
+                       parents = json_bool(other, "kept", false)
+                                     ? OVERLAP_PART /* it names no Gateway */
+                                     : overlap_of(other, own, "parents", parent_covers);
     /* A sidecar follows one VirtualService for each host. */
     const bool in_mesh = json_list_holds(json_get(other, "parents"), "mesh") &&
                          json_list_holds(json_get(own, "parents"), "mesh");
@@ -389,8 +402,8 @@ bool reach_takes(const cJSON *other, const cJSON *own, const char *rule_name)
     return rule != NULL;
 }
 
-bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struct strbuf *what,
-                 struct strbuf *instead)
+static bool opens_rule(const cJSON *other, const cJSON *own, const char *canary,
+                       struct strbuf *what, struct strbuf *instead)
 {
     struct strbuf detail = STRBUF_INIT;
     const struct loss l = {other, own, &detail, instead};
@@ -406,6 +419,21 @@ bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struc
     return rule != NULL;
 }
 
+/* The Canary's Gateway may be another proxy. Then its owner says so with `none`. */
+bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struct strbuf *what,
+                 struct strbuf *instead)
+{
+    const bool says_none = json_get(own, "filters") && first_of(own, "filters") == NULL;
+    const cJSON *part = says_none || !is_at_gateway(own) ? NULL : first_of(other, "guarded");
+
+    while (part != NULL && !opens_rule(part, own, canary, what, instead))
+        part = part->next;
+    if (part == NULL)
+        return opens_rule(other, own, canary, what, instead);
+    strbuf_adds(instead, "; write none there if its Gateway is not this Traefik");
+    return true;
+}
+
 bool reach_is_protected(const cJSON *other, const cJSON *own)
 {
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
@@ -416,7 +444,7 @@ bool reach_is_protected(const cJSON *other, const cJSON *own)
         rule = rule->next;
     strbuf_release(&what);
     strbuf_release(&instead);
-    return rule != NULL;
+    return rule != NULL || json_get(other, "guarded") != NULL;
 }
 
 /* ---- two routes for one host ---- */

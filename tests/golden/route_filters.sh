@@ -38,6 +38,28 @@ test_a_filter_on_a_route_of_another_name_is_named_and_repeated() {
     says '    coalmine.dev/route-filters: traefik.io/Middleware/login'
 }
 
+test_the_middlewares_of_an_ingress_or_ingress_route_count_too() {
+    for kind in Ingress IngressRoute; do
+        application
+        if [ $kind = Ingress ]; then
+            echo '---
+{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: shop, annotations: {traefik.ingress.kubernetes.io/router.middlewares: shop-login@kubernetescrd}},
+  spec: {rules: [{host: shop.example.com, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}' >>app.yaml
+        else
+            object traefik.io/v1alpha1 IngressRoute web "routes: [{match: 'Host(\"shop.example.com\")', middlewares: [{name: login}], services: [{name: web, port: 80}]}]"
+        fi
+        exits 1 "$coalmine" init app.yaml --gateway public
+        says "$kind web.shop applies a middleware to /"
+        says 'route-filters: traefik.io/Middleware/login; write none there'
+        for value in none traefik.io/Middleware/login; do
+            canary "coalmine.dev/route-filters: $value"
+            exits 0 "$coalmine" check app.yaml canary.yaml
+            does_not_say CM722
+        done
+        exits 0 "$coalmine" init app.yaml
+    done
+}
+
 test_init_keeps_the_filters_when_only_the_former_canary_has_them() {
     application
     canary 'coalmine.dev/route-filters: traefik.io/Middleware/login'

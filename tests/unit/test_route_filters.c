@@ -125,6 +125,22 @@ START_TEST(a_grpc_route_is_compared_with_an_http_route)
 }
 END_TEST
 
+START_TEST(an_ingress_with_a_middleware_of_traefik_is_compared_too)
+{
+    w.options.watch_all_routes = true;
+    deploy(1, HTTP(80));
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: front, namespace: "
+          "test, annotations: {traefik.ingress.kubernetes.io/router.middlewares: "
+          "'test-login@kubernetescrd, test-limit@kubernetescrd'}}, spec: {rules: [{http: {paths: "
+          "[{path: /, pathType: Prefix, backend: {service: {name: podinfo, port: {number: "
+          "80}}}}]}}]}}");
+    gateway_canary(NULL, SHOP, STEPS);
+    expect_stop(SAYS_LOGIN ", " SAYS_LIMIT);
+    gateway_canary(SAYS_LOGIN ", " SAYS_LIMIT, SHOP, STEPS);
+    run_until("Initialized");
+}
+END_TEST
+
 START_TEST(a_virtual_service_of_another_name_is_compared_too)
 {
     deploy(1, HTTP(80));
@@ -277,6 +293,7 @@ static const struct test tests[] = {
     GROUP("filters", .setup = setup, .teardown = teardown),
     TEST_EACH(a_new_canary_stops_exactly_if_requests_would_lose_something, meetings),
     TEST(a_grpc_route_is_compared_with_an_http_route),
+    TEST(an_ingress_with_a_middleware_of_traefik_is_compared_too),
     TEST(a_virtual_service_of_another_name_is_compared_too),
     TEST(an_installed_canary_gets_a_warning_and_goes_on),
     TEST_TIMES(the_login_is_first_in_every_rule_from_the_takeover_to_the_hand_back,

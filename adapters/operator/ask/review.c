@@ -273,8 +273,11 @@ int refuse_opening(struct op_tick *t, struct object_plan *plan)
     reach_name(own, t->decoded->objects.apex);
     code = search_before_writing(&s, feed_find(t->op, kind, false, NULL), plan);
     s.except = "";
-    if (code == 0 && kind != &RESOURCE_ISTIO_VIRTUAL_SERVICE && t->op->o.watch_all_routes)
+    if (code == 0 && kind != &RESOURCE_ISTIO_VIRTUAL_SERVICE && t->op->o.watch_all_routes) {
         code = search_before_writing(&s, feed_find_optional(t->op, sibling), plan);
+        if (code == 0)
+            code = search_before_writing(&s, feed_find_optional(t->op, &RESOURCE_INGRESS), plan);
+    }
     json_free(own);
     return code;
 }
