@@ -11,6 +11,7 @@
 #include "engine/text.h"
 
 #define CHECKS_MAX 64u
+#define NOT_ASKED "could not be asked"
 #define VALUES_MAX 4096u
 #define WORDS_MAX 300 /* of somebody else's text in a sentence */
 
@@ -138,7 +139,8 @@ static struct why_check *entry_for(struct explaining *e, const struct why_check 
 
         if (c->is_hook == like->is_hook && strcmp(c->name, like->name) == 0 &&
             c->observed == like->observed && c->twin == like->twin && c->too_low == like->too_low &&
-            c->too_high == like->too_high && (like->wanted || c->wanted == NULL))
+            c->too_high == like->too_high && c->is_unread == like->is_unread &&
+            (like->wanted || c->wanted == NULL))
             return c; /* extra metrics come last: a check that counted stays one */
     }
     if (w->check_count == CHECKS_MAX)
@@ -159,6 +161,9 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
         return;
     if (c->count++ == 0)
         c->first_ms = at_ms;
+    if (!c->is_extra && !c->is_unread)
+        e->failed_last = c;
+    e->why->is_shared |= like.primary_was != NULL && !c->is_extra;
     c->last_ms = at_ms;
     c->weight = e->weight;
     c->was = like.was ? like.was : c->was;
@@ -261,6 +266,7 @@ static void add_other(struct explaining *e, const struct note *n, const char *wa
     c.was = text && strcmp(text, "no values found") != 0
                 ? arena_printf(e->arena, "%s: %s", was, text)
                 : was;
+    c.is_unread = strcmp(was, NOT_ASKED) == 0 && deviates(e->spec, HOLD_UNREADABLE);
     add_failure(e, c, at_ms);
 }
 
@@ -319,15 +325,15 @@ static const struct {
     [EVENT_M_DUR_NONE] = {TELLS_METRIC, 0, "had no value"},
     [EVENT_M_INL_NONE] = {TELLS_METRIC, 0, "had no value"},
     [EVENT_M_TPL_NONE] = {TELLS_METRIC, 0, "had no value"},
-    [EVENT_M_PROM_ERR] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_INL_ERR] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_TPL_ERR] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_CLIENT] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_TPL_GET] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_TPL_SECRET] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_TPL_PROV] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_TPL_RENDER] = {TELLS_METRIC, 0, "could not be asked"},
-    [EVENT_M_KNATIVE] = {TELLS_METRIC, 0, "could not be asked"},
+    [EVENT_M_PROM_ERR] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_INL_ERR] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_TPL_ERR] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_CLIENT] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_TPL_GET] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_TPL_SECRET] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_TPL_PROV] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_TPL_RENDER] = {TELLS_METRIC, 0, NOT_ASKED},
+    [EVENT_M_KNATIVE] = {TELLS_METRIC, 0, NOT_ASKED},
     [EVENT_M_NOTHING] = {TELLS_METRIC, 0, "checks nothing"},
     [EVENT_M_NOT_FINITE] = {TELLS_METRIC, 0, "was no finite number"},
     [EVENT_M_JUDGED] = {TELLS_METRIC, 0, "was judged worse than the primary's"},
@@ -542,7 +548,7 @@ static void say_check(const struct why_check *c, struct strbuf *out)
 static bool any_check_counted(const struct why *w)
 {
     for (size_t i = 0; i < w->check_count; i++)
-        if (!w->checks[i].observed)
+        if (!w->checks[i].observed && !w->checks[i].is_unread)
             return true;
     return false;
 }
@@ -569,23 +575,57 @@ static bool has_gap(const struct release *r)
     return any;
 }
 
+static bool counts(const struct why_check *c)
+{
+    return !c->is_extra && !c->is_unread;
+}
+
+/* The check that ended the release at once, or else the one that failed most. NULL = none counts. */
+static const struct why_check *deciding_check(const struct explaining *e)
+{
+    const struct why_check *most = NULL;
+
+    if (e->disaster || e->in_watch)
+        return e->failed_last;
+    for (size_t i = 0; i < e->why->check_count; i++) {
+        const struct why_check *c = &e->why->checks[i];
+
+        if (counts(c) && (most == NULL || c->count > most->count))
+            most = c;
+    }
+    return most;
+}
+
+static void say_crashes(const struct explaining *e, size_t said, struct strbuf *out)
+{
+    strbuf_addf(out, "%sits pods failed %s (%s)", said ? "; " : "", times(e->arena, e->crashes),
+                e->crash_cause ? e->crash_cause : "");
+}
+
 static void say_checks(struct explaining *e, struct strbuf *out)
 {
-    int32_t unseen = e->why->failed;
+    const struct why_check *first = deciding_check(e);
+    const bool crashes_decide = !e->disaster && e->crashes > (first ? first->count : 0);
+    int32_t unseen = e->why->failed - (int32_t)e->crashes;
     size_t said = 0;
 
+    if (crashes_decide)
+        say_crashes(e, said++, out);
+    if (first) {
+        strbuf_adds(out, said++ ? "; " : "");
+        say_check(first, out);
+    }
     for (size_t i = 0; i < e->why->check_count; i++) {
-        if (e->why->checks[i].is_extra)
+        const struct why_check *c = &e->why->checks[i];
+
+        unseen -= counts(c) ? (int32_t)c->count : 0;
+        if (c == first || !counts(c))
             continue;
         strbuf_adds(out, said++ ? "; " : "");
-        say_check(&e->why->checks[i], out);
-        unseen -= (int32_t)e->why->checks[i].count;
+        say_check(c, out);
     }
-    if (e->crashes > 0) {
-        strbuf_addf(out, "%sits pods failed %s (%s)", said++ ? "; " : "",
-                    times(e->arena, e->crashes), e->crash_cause ? e->crash_cause : "");
-        unseen -= (int32_t)e->crashes;
-    }
+    if (e->crashes > 0 && !crashes_decide)
+        say_crashes(e, said++, out);
     if (said == 0)
         strbuf_addf(out, "%d check%s failed", unseen, unseen == 1 ? "" : "s");
     else if (unseen > 0 &&
@@ -593,6 +633,25 @@ static void say_checks(struct explaining *e, struct strbuf *out)
         strbuf_addf(out, "; %d more had failed before", unseen);
     else if (unseen > 0 && has_gap(e->release))
         strbuf_addf(out, "; %d more %s not in the record", unseen, unseen == 1 ? "is" : "are");
+}
+
+static void say_unread(const struct why *w, struct strbuf *out)
+{
+    for (size_t i = 0; i < w->check_count; i++) {
+        if (!w->checks[i].is_unread || w->checks[i].is_extra)
+            continue;
+        strbuf_adds(out, "; ");
+        say_check(&w->checks[i], out);
+    }
+}
+
+/* The rollback is right, because the new version may have caused the trouble of both. */
+static void say_retry(const struct why *w, struct strbuf *out)
+{
+    if (w->is_shared && w->ending == ENDING_ROLLED_BACK)
+        strbuf_addf(out, "; if that was an incident of both versions, run coalmine retry %s/%s when "
+                         "it is over",
+                    w->ns, w->name);
 }
 
 /* The release has ended without a verdict, but some of its checks had one. */
@@ -674,6 +733,8 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
         say_checks(e, out);
         if (e->disaster)
             strbuf_adds(out, "; its judge calls that a disaster");
+        say_unread(w, out);
+        say_retry(w, out);
         if (!cause_only)
             say_change(e, out);
         break;
@@ -818,14 +879,14 @@ static void add_earlier(struct explaining *e, const struct why_about *about)
     uint32_t unseen = w->failed > 0 ? (uint32_t)w->failed : 0;
 
     for (size_t i = 0; i < w->check_count; i++)
-        unseen -= w->checks[i].is_extra || w->checks[i].count > unseen ? 0 : w->checks[i].count;
+        unseen -= !counts(&w->checks[i]) || w->checks[i].count > unseen ? 0 : w->checks[i].count;
     for (size_t k = 0; k < about->earlier_count; k++) {
         const struct why_failed *f = &about->earlier[k];
 
         for (size_t i = 0; i < w->check_count; i++) {
             struct why_check *c = &w->checks[i];
 
-            if (c->is_extra || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
+            if (!counts(c) || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
                 f->count > unseen)
                 continue;
             c->count += f->count;

@@ -43,6 +43,7 @@ struct why_check {
     uint32_t count;       /* failures */
     ms_t first_ms, last_ms;
     int32_t weight;         /* the canary's share when it failed last */
+    bool is_unread;         /* its source could not be asked, which failed no check */
     bool is_extra;          /* it was asked for information, and decided nothing */
     bool observed;          /* ... because the Canary says that it is only observed */
     const char *if_trusted; /* then: "would have rolled it back at 20%"; or NULL */
@@ -88,6 +89,7 @@ struct why {
     size_t check_count;
     const struct why_change *changes;
     size_t change_count;
+    bool is_shared; /* the old version has failed a check too */
     bool is_whole; /* its beginning is known */
     bool is_late;  /* it is in phase Failed only until the primary is ready with the new version */
 };

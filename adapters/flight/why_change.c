@@ -315,6 +315,8 @@ void why_find_changes(struct explaining *e)
                 arena_printf(e->arena, "spec.analysis.webhooks[%u]", e->rollback_hook));
         return;
     }
+    if (w->is_shared)
+        return; /* a policy that lets an incident pass would let a bad version pass too */
     for (size_t i = 0; i < w->check_count; i++) {
         if (w->checks[i].too_low || w->checks[i].too_high)
             by_bound = try_bound(e, i) || by_bound;

@@ -29,6 +29,7 @@ struct explaining {
     uint32_t rollback_hook;      /* WHY_HOOK: its index */
     bool in_watch, quick_revert; /* the watch has begun; the analysis was left out */
     bool disaster;
+    const struct why_check *failed_last; /* of those that count; NULL = none has */
     int32_t failed_checks; /* as the status last counted them */
     bool let_through;      /* in place, Kubernetes has rolled it out */
 };

@@ -177,12 +177,21 @@ static void print_check(struct page *p, const struct why_check *c)
     strbuf_release(&line);
 }
 
-static void print_checks(struct page *p, const struct why *w, bool extras, const char *title)
+enum part { PART_COUNTED, PART_UNREAD, PART_EXTRA };
+
+static enum part part_of(const struct why *w, const struct why_check *c)
+{
+    if (c->is_extra)
+        return PART_EXTRA;
+    return c->is_unread && w->cause != WHY_UNREAD ? PART_UNREAD : PART_COUNTED;
+}
+
+static void print_checks(struct page *p, const struct why *w, enum part part, const char *title)
 {
     bool any = false;
 
     for (size_t i = 0; i < w->check_count; i++) {
-        if (w->checks[i].is_extra != extras)
+        if (part_of(w, &w->checks[i]) != part)
             continue;
         if (!any)
             heading(p, title);
@@ -241,10 +250,11 @@ static void print_page(struct page *p, const struct why *w, const char *next)
         strbuf_addf(p->out, ": %s%s\n", why_ending_name(w), p->form == WHY_HTML ? "</h2>" : "");
     }
     print_head(p, w);
-    print_checks(p, w, false,
+    print_checks(p, w, PART_COUNTED,
                  w->ending == ENDING_ROLLED_BACK ? "The checks that decided"
                                                  : "Checks that failed");
-    print_checks(p, w, true, "Bad as well: asked for information, and not counted");
+    print_checks(p, w, PART_UNREAD, "Without an answer, and not counted");
+    print_checks(p, w, PART_EXTRA, "Bad as well: asked for information, and not counted");
     print_changes(p, w);
     if (next) {
         heading(p, "Make a test of it");
@@ -267,7 +277,7 @@ static cJSON *number_json(double value)
     return json_parse(data, strlen(data), NULL); /* NULL leaves out what is no number */
 }
 
-static cJSON *check_json(const struct why_check *c)
+static cJSON *check_json(const struct why *w, const struct why_check *c)
 {
     bool broken = c->too_low || c->too_high;
 
@@ -282,7 +292,8 @@ static cJSON *check_json(const struct why_check *c)
                         build_str(c->query), "metricTemplate", build_str(c->template), "failures",
                         build_int(c->count), "first", kube_time_json(c->first_ms), "last",
                         kube_time_json(c->last_ms), "canaryWeight", build_int(c->weight), "counted",
-                        build_bool(!c->is_extra), "ifTrusted", build_str(c->if_trusted), NULL);
+                        build_bool(part_of(w, c) == PART_COUNTED), "ifTrusted",
+                        build_str(c->if_trusted), NULL);
 }
 
 static void print_json(const struct why *w, struct strbuf *out)
@@ -295,7 +306,7 @@ static void print_json(const struct why *w, struct strbuf *out)
     cJSON *checks = build_list(NULL), *changes = build_list(NULL), *page;
 
     for (size_t i = 0; i < w->check_count; i++)
-        build_append(checks, check_json(&w->checks[i]));
+        build_append(checks, check_json(w, &w->checks[i]));
     for (size_t i = 0; i < w->change_count; i++) {
         const struct why_change *c = &w->changes[i];
         bool goes_on = c->would == ENDING_NONE;

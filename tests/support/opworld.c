@@ -312,7 +312,7 @@ static double answer_of(const struct opworld *w, const char *url)
     if (strstr(url, "query=vector"))
         return 1;
     if (!strstr(url, "increase"))
-        return w->metric;
+        return w->primary_metric > 0 && strstr(url, "-primary") ? w->primary_metric : w->metric;
     /* the good ones exclude 5xx, an error query counts them */
     if (strstr(url, "%21~"))
         return side[0] - side[1];

@@ -32,6 +32,7 @@ struct opworld {
     int64_t start_ms, now_ms; /* virtual: now_ms counts from 0 */
     uint64_t random;
     double metric; /* what every metric query answers */
+    double primary_metric; /* unless it is about the primary, and this is not 0 */
     /* what a range query answers: samples of 60 s, of the primary where its name stands in the
      * query */
     const double *canary_samples, *primary_samples;

@@ -103,6 +103,7 @@ void fly(const char *provider, const char *strategy, double metric)
     install(provider, strategy);
     opworld_run_for(&w, 60000);
     w.metric = metric;
+    w.primary_metric = 100;
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 200000);
     stop_recording();

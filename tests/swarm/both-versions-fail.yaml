@@ -6,4 +6,4 @@ timeline:
   - {at: 1m, metrics: {request-success-rate: 80}}
   - {at: 5m, deploy: v2}
 until: 30m
-expect: {phase: Failed, event: "(the old version failed too, with 80%)"}
+expect: {phase: Failed, event: "(the old version failed too, with 80%); if that was an incident of both versions, run coalmine retry test/podinfo"}

@@ -237,8 +237,8 @@ START_TEST(a_record_with_a_gap_is_explained)
     sql("DELETE FROM ticks WHERE tick = (SELECT min(tick) FROM events WHERE event = 'M_RATE_LOW')");
     ck_assert_ptr_nonnull(
         strstr(explain_record(arena),
-               "request-success-rate was 50% where at least 99% is required, in 1 check "
-               "(the old version failed too, with 50%); 1 more is not in the record"));
+               "request-success-rate was 50% where at least 99% is required, in 1 check"
+               "; 1 more is not in the record"));
     arena_free(arena);
 }
 END_TEST
@@ -256,6 +256,7 @@ static void fly_with_two_metrics(void)
     opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo", two_metrics);
     opworld_run_for(&w, 60000);
     w.metric = 50;
+    w.primary_metric = 100;
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 200000);
     stop_recording();

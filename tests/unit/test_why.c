@@ -21,6 +21,8 @@ struct world {
     int hook_fails_from;                         /* that check; 0 = never */
     const char *hook_text;                       /* what is heard of it; NULL = that tests failed */
     int unread_from;      /* the metric server is away from that check on; 0 = never */
+    int unread_until;     /* it is back at that check; 0 = never */
+    double primary_rate;  /* 0 = not known */
     int never_ready;      /* 1: the canary misses its deadline */
     bool primary_is_late; /* the primary misses its deadline with the new version */
     enum command command; /* at the third tick */
@@ -92,7 +94,10 @@ static void answer(const struct world *w, const struct ask *ask, int check, stru
     a->canary = routes->canary;
     if (ask->kind == ASK_METRIC)
         a->value = metric(w, ask->index, check);
-    if (ask->kind == ASK_METRIC && w->unread_from && check >= w->unread_from) {
+    a->has_primary_value = ask->kind == ASK_METRIC && ask->index == 0 && w->primary_rate > 0;
+    a->primary_value = w->primary_rate;
+    if (ask->kind == ASK_METRIC && w->unread_from && check >= w->unread_from &&
+        (!w->unread_until || check < w->unread_until)) {
         a->outcome = OUTCOME_FAILED;
         a->text = "connection refused";
     }
@@ -286,6 +291,18 @@ static const struct told {
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
      "least 99% is required, in 3 checks; a minimum of 97.4%, together with a maximum of 640ms for "
      "request-duration, would have let it go on to 30%, where nobody has measured it"},
+    /* What has decided comes first, and what has not counted comes last. */
+    {{.canary = CANARY(""),
+      .rate = {99.9, 99.9, 99.9, 80},
+      .duration = {120, 120, 640, 120},
+      .unread_from = 1,
+      .unread_until = 2,
+      .primary_rate = 81},
+     "shop.prod was rolled back at 20% of the traffic: request-success-rate was 80% where at least "
+     "99% is required, in 2 checks (the old version failed too, with 81%); request-duration was "
+     "640ms where at most 500ms is required, in 1 check; request-success-rate could not be asked: "
+     "connection refused, in 1 check; request-duration could not be asked: connection refused, in 1 "
+     "check; if that was an incident of both versions, run coalmine retry prod/shop when it is over"},
     /* It had recovered when the third failure was counted. */
     {{.canary = CANARY(""),
       .rate = {99.9, 97.4, 97.4, 97.4, 99.9},
@@ -302,6 +319,34 @@ START_TEST(a_release_is_explained_in_one_sentence)
     struct why *why = explain(&told[_i].world, 0, 0, 0);
 
     ck_assert_str_eq(why->sentence, told[_i].sentence);
+}
+END_TEST
+
+START_TEST(no_looser_policy_is_advised_after_a_shared_incident)
+{
+    const struct world w = {
+        .canary = CANARY(""), .rate = {99.9, 80}, .duration = {120}, .primary_rate = 81};
+
+    ck_assert_uint_eq(explain(&w, 0, 0, 0)->change_count, 0);
+}
+END_TEST
+
+START_TEST(a_check_without_an_answer_has_not_decided)
+{
+    const struct world w = {.canary = CANARY(""),
+                            .rate = {99.9, 99.9, 80},
+                            .duration = {120},
+                            .unread_from = 1,
+                            .unread_until = 2};
+    struct strbuf page = STRBUF_INIT;
+    const char *decided, *unread;
+
+    why_print(explain(&w, 0, 0, 0), WHY_TEXT, NULL, &page);
+    decided = strstr(strbuf_str(&page), "The checks that decided");
+    ck_assert_ptr_nonnull(decided);
+    unread = strstr(decided, "Without an answer, and not counted");
+    ck_assert(unread && strstr(decided, "could not be asked") > unread);
+    strbuf_release(&page);
 }
 END_TEST
 
@@ -569,6 +614,8 @@ static const struct test tests[] = {
     TEST_EACH(an_error_is_told_from_its_cause_on, roots),
     TEST(the_cause_of_an_error_is_within_it),
     TEST_EACH(a_release_is_explained_in_one_sentence, told),
+    TEST(no_looser_policy_is_advised_after_a_shared_incident),
+    TEST(a_check_without_an_answer_has_not_decided),
     TEST(a_late_promotion_has_its_own_ending_in_json),
     TEST_TIMES(the_bound_that_is_named_promotes_and_no_tighter_one_does, 3),
     TEST_TIMES(the_threshold_that_is_named_promotes_and_no_lower_one_does, 1),
