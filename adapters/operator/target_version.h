@@ -17,6 +17,10 @@ struct target_version {
 };
 /* This reads no configs, because few users may read Secrets. */
 struct target_version target_version_read(struct kube_client *kube, const cJSON *canary);
+/* The same of a target that is at hand. */
+struct target_version target_version_of(const cJSON *target, const cJSON *canary);
+/* Does the status show that no operator has seen this version? */
+bool target_version_is_unseen(const struct target_version *version, const cJSON *canary);
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary);
 

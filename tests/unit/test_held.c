@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/target_version.h"
 #include "testbed/simkube/controllers.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
@@ -313,6 +314,43 @@ START_TEST(a_push_to_an_invalid_canary_gets_an_event)
 }
 END_TEST
 
+/* ---- what only the target or the operator's options show ---- */
+
+static bool is_unseen(void)
+{
+    const struct target_version version =
+        target_version_of(simkube_get(w.k, "apps", "deployments", "test", "podinfo"), canary());
+
+    return target_version_is_unseen(&version, canary());
+}
+
+START_TEST(a_push_is_unseen_until_an_operator_runs)
+{
+    ck_assert(!is_unseen());
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    ck_assert(is_unseen());
+    opworld_run_for(&w, 25000);
+    ck_assert(!is_unseen());
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    ck_assert(is_unseen());
+}
+END_TEST
+
+START_TEST(status_knows_the_operators_default_provider)
+{
+    opworld_release(&w);
+    opworld_init(&w, 5);
+    w.options.mesh_provider = "kubernetes";
+    opworld_install(&w, "kubernetes", OPWORLD_STEPS);
+    opworld_patch(&w, CANARY, "{\"spec\":{\"provider\":null,\"analysis\":{\"metrics\":null}}}");
+    opworld_annotate(&w, "weight-by", "pods");
+    ck_assert_ptr_null(strstr(status(), "invalid"));
+    opworld_run_for(&w, MINUTE_MS);
+    ck_assert_str_eq(in_sync("reason"), "Promoted");
+    ck_assert_ptr_null(strstr(status(), "invalid"));
+}
+END_TEST
+
 /* ---- series ---- */
 
 #define LABELS "{name=\"podinfo\",namespace=\"test\","
@@ -379,6 +417,8 @@ static const struct test tests[] = {
     TEST(a_push_that_mends_the_template_is_never_invalid),
     TEST(a_missing_mesh_is_named),
     TEST(a_push_to_an_invalid_canary_gets_an_event),
+    TEST(a_push_is_unseen_until_an_operator_runs),
+    TEST(status_knows_the_operators_default_provider),
     TEST(the_series_follow_both_conditions),
     TEST(a_bound_has_the_unit_of_its_value),
     TEST(flaggers_profile_stores_no_cause),

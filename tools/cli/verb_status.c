@@ -16,6 +16,7 @@
 #include "tools/client/rollout_find.h"
 #include "tools/client/status_print.h"
 #include "tools/client/status_wait.h"
+#include "tools/client/unseen_pushes.h"
 #include "tools/ui/detail.h"
 #include "tools/ui/pods.h"
 #include "tools/ui/turns.h"
@@ -35,6 +36,7 @@ struct view {
     struct kube_cache *canaries, *events;
     struct open_gates *gates;
     bool gates_changed;
+    cJSON *unseen;               /* of a list that is not watched; see unseen_pushes.h */
     cJSON *pods;                 /* of the one rollout */
     int64_t pods_ms;             /* when they were listed; 0 = its Canary has changed since */
     struct rollout_name rollout; /* name NULL = all */
@@ -164,8 +166,14 @@ static cJSON *read_row(struct view *v, const struct kube_entry *entry, int64_t n
 {
     const cJSON *canary = kube_cache_look(v->canaries, entry);
     struct outlook o = {0};
-    cJSON *row = canary && read_outlook(&o, v, canary, now_ms) == 0 ? build_row(&o) : NULL;
+    const char *unseen = json_str(json_get(v->unseen, entry->ns), entry->name);
+    cJSON *row = NULL;
 
+    if (canary && read_outlook(&o, v, canary, now_ms) == 0) {
+        if (unseen)
+            obstacles_name_unseen_push(&o, unseen);
+        row = build_row(&o);
+    }
     outlook_release(&o);
     return row;
 }
@@ -184,6 +192,8 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
             v->pods = pods_build(&o, v->kube);
         }
         pods_name_holder(&o, v->pods);
+        if (!args_has(v->args, "watch")) /* a watch would ask each second */
+            obstacles_look_at_target(&o, v->kube);
         turns_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
         detail = detail_build(&o, NULL, NULL);
         detail_add_pods(detail, &o, v->pods);
@@ -296,8 +306,11 @@ static int print_names(const struct view *v)
 
 static int show_all(struct view *v, const struct status_form *form)
 {
-    cJSON *rows = read_with_gates(v, form->now_ms);
+    cJSON *rows;
 
+    if (!args_has(v->args, "watch"))
+        v->unseen = unseen_pushes_find(v->kube, v->canaries, v->ns);
+    rows = read_with_gates(v, form->now_ms);
     if (json_count(rows) == 0)
         fprintf(stderr, "there is no Canary in %s%s\n", v->ns ? "namespace " : "this cluster",
                 v->ns ? v->ns : "");
@@ -422,6 +435,7 @@ static int show_status(const struct args *args)
     if (rc == EXIT_YES)
         rc = look(&v);
     json_free(v.pods);
+    json_free(v.unseen);
     kube_cache_free(v.canaries);
     kube_cache_free(v.events);
     open_gates_free(v.gates);

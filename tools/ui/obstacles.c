@@ -6,6 +6,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/operator/target_version.h"
 #include "tools/ui/outlook.h"
 
 #define ANSWER_MS 5000 /* an operator answers within a second, and `at` has whole seconds */
@@ -110,4 +111,29 @@ void obstacles_find(struct outlook *o, int64_t now_ms)
                                      phase_moves(o->status.phase) ? "the release cannot go on"
                                                                   : "no release starts")};
     find_command(o, now_ms);
+}
+
+void obstacles_name_unseen_push(struct outlook *o, const char *images)
+{
+    if (o->holder.kind == HOLDER_COMMAND)
+        return; /* that says the same */
+    o->holder = (struct holder){
+        .kind = HOLDER_PERSON,
+        .needs_person = true,
+        .sentence = arena_printf(o->arena, "no operator has seen the push%s%s yet",
+                                 *images ? " of " : "", images),
+        .advice = "that takes a second if one runs, so check its pod and its log"};
+    o->in_sync &= o->canary.spec.in_place; /* in place, serving.c compares that with the pods */
+    o->next_ms = 0;
+}
+
+void obstacles_look_at_target(struct outlook *o, struct kube_client *kube)
+{
+    struct target_version version;
+
+    if (kube == NULL || !o->readable)
+        return;
+    version = target_version_read(kube, o->object);
+    if (target_version_is_unseen(&version, o->object))
+        obstacles_name_unseen_push(o, version.images);
 }

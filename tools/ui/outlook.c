@@ -239,6 +239,23 @@ static void hear_last_check(struct outlook *o)
 
 /* ---- all of it ---- */
 
+/*
+ * The provider of a Canary that names none comes from the operator's options. The state notes it.
+ * Before there is a state, steps by pods show that it must be kubernetes.
+ */
+static const char *default_provider(const struct outlook *o)
+{
+    const cJSON *annotations = json_at(o->object, "metadata", "annotations", NULL);
+    cJSON *state = state_parse(o->object);
+    const char *noted = json_str(state, "provider");
+    const char *provider = noted ? arena_strdup(o->arena, noted) : NULL;
+
+    json_free(state);
+    if (provider == NULL && json_get(annotations, "coalmine.dev/weight-by") && !o->is_invalid)
+        return "kubernetes";
+    return provider;
+}
+
 static int decode(struct outlook *o, const struct canary_options *options)
 {
     struct canary_options lenient = *options;
@@ -247,6 +264,8 @@ static int decode(struct outlook *o, const struct canary_options *options)
     int rc;
 
     lenient.lenient = true;
+    if (lenient.mesh_provider == NULL && !json_at(o->object, "spec", "provider", NULL))
+        lenient.mesh_provider = default_provider(o);
     diags_init(&diags, o->arena);
     rc = canary_read(o->arena, &diags, document_of_json(o->arena, "", o->object), &lenient,
                      &o->canary);
@@ -289,6 +308,7 @@ static void read_sync(struct outlook *o)
 
     o->in_sync = strcmp(json_text(condition, "status"), "True") == 0;
     o->is_pending = strcmp(json_text(condition, "reason"), "Pending") == 0;
+    o->is_invalid = strcmp(json_text(condition, "reason"), "Invalid") == 0;
     o->is_rejected = strcmp(json_text(condition, "reason"), "Rejected") == 0;
     o->has_diverged = strcmp(json_text(condition, "reason"), "Diverged") == 0;
 }

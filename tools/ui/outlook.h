@@ -61,6 +61,7 @@ struct outlook {
     bool cancelled;         /* the target of its newest release went back */
     bool in_sync;           /* target and primary agree, and nothing is pending */
     bool is_pending;        /* the target has changed, and its release has not begun */
+    bool is_invalid;        /* the operator says so */
     bool is_rejected;       /* the target is known to have the version that failed */
     bool has_diverged;      /* the primary was changed without a release */
     struct release_memory memory;
@@ -106,6 +107,10 @@ int64_t record_due_ms(const struct outlook *o);
 /* obstacles.c: put a changed primary, an invalid spec or an open command in the place of o->holder.
  */
 void obstacles_find(struct outlook *o, int64_t now_ms);
+/* Say that no operator has seen the push of these images ("" = not known). */
+void obstacles_name_unseen_push(struct outlook *o, const char *images);
+/* Read the target, and say so if that is the case. `kube` may be NULL. */
+void obstacles_look_at_target(struct outlook *o, struct kube_client *kube);
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
  * where the cluster refuses what the Canary needs, the spec is invalid, or an abort is unanswered.
  * 0 = all is well. */

@@ -182,6 +182,7 @@ static void run_detail(void *arg)
     open_gates_ask(a->ui->gates, 0);
     pods = pods_build(&a->outlook, a->user->kube);
     pods_name_holder(&a->outlook, pods);
+    obstacles_look_at_target(&a->outlook, a->user->kube);
     members = find_members(a);
     detail = detail_build(&a->outlook, a->user->kube, a->ui->o.read_only ? NULL : a->user->rights);
     detail_add_pods(detail, &a->outlook, pods);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
@@ -34,6 +35,7 @@ struct target_seen target_seen_read(const cJSON *state)
 
 struct reading {
     struct kube_client *kube;
+    const cJSON *target; /* if it is at hand, nothing is requested */
     struct strbuf images;
     bool has_failed; /* an object may exist, and cannot be read */
 };
@@ -44,8 +46,10 @@ static int get_object(void *self, const struct resource *resource, const char *n
     struct reading *r = self;
     struct kube_error unused;
     const cJSON *container;
-    const int code = kube_get(r->kube, resource, ns, name, ret_object, &unused);
+    const int code = r->target ? 0 : kube_get(r->kube, resource, ns, name, ret_object, &unused);
 
+    if (r->target)
+        *ret_object = build_copy(r->target);
     (void)reterr_text;
     r->has_failed |= code != 0 && code != -ENOENT;
     if (code != 0 || r->images.len > 0)
@@ -70,7 +74,7 @@ static void read_configs(const struct workload_request *q, struct target_version
     strbuf_release(&unused);
 }
 
-static struct target_version read_version(struct kube_client *kube, const cJSON *canary,
+static struct target_version read_version(struct reading reading, const cJSON *canary,
                                           bool with_configs)
 {
     const bool is_default = condition_find(json_get(canary, "status"), "InSync") != NULL ||
@@ -79,7 +83,6 @@ static struct target_version read_version(struct kube_client *kube, const cJSON 
     const struct canary_options lenient = {.lenient = true, .deviations = profile};
     const struct workload_options options = {.deviations = profile};
     struct arena *arena = arena_new(0);
-    struct reading reading = {kube, STRBUF_INIT, false};
     const struct object_reader world = {&reading, get_object};
     cJSON *state = state_parse(canary);
     struct target_seen seen = target_seen_read(state);
@@ -112,18 +115,40 @@ static struct target_version read_version(struct kube_client *kube, const cJSON 
     return version;
 }
 
+struct target_version target_version_of(const cJSON *target, const cJSON *canary)
+{
+    return read_version((struct reading){.target = target}, canary, false);
+}
+
 struct target_version target_version_read(struct kube_client *kube, const cJSON *canary)
 {
-    return read_version(kube, canary, false);
+    return read_version((struct reading){.kube = kube}, canary, false);
 }
 
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary)
 {
-    return read_version(kube, canary, true);
+    return read_version((struct reading){.kube = kube}, canary, true);
 }
 
 /* ---- comparing it with the status ---- */
+
+/* A running operator answers a push within a second: at rest in InSync, and else by a new start. */
+bool target_version_is_unseen(const struct target_version *version, const cJSON *canary)
+{
+    const cJSON *status = json_get(canary, "status"), *in_sync = condition_find(status, "InSync");
+    const char *reason = json_text(in_sync, "reason");
+    const bool is_applied = strcmp(version->revision, json_text(status, "lastAppliedSpec")) == 0;
+    const bool is_promoted = strcmp(version->revision, json_text(status, "lastPromotedSpec")) == 0;
+
+    if (*version->revision == '\0')
+        return false;
+    if (strcmp(json_text(in_sync, "status"), "True") == 0 || strcmp(reason, "Rejected") == 0)
+        return !is_applied && !is_promoted;
+    return strcmp(reason, "Releasing") == 0 && !is_applied &&
+           strcmp(json_text(status, "phase"), phase_name(PHASE_PROGRESSING)) == 0 &&
+           held_read(status).reason == FOR_NOTHING;
+}
 
 bool release_fits(const char *meant, const char *release)
 {
