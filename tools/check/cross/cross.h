@@ -107,6 +107,7 @@ struct selection {
     uint32_t line, col;
     uint32_t section; /* ROLE_ATTACHMENT: the name of a rule or a port; 0 = all of it */
     bool guards; /* ROLE_FOREIGN: it allows or refuses requests */
+    bool scrapes; /* ROLE_FOREIGN: it is a monitor of pods */
     bool plain;  /* ROLE_FOREIGN: it may not know matchExpressions */
     bool peer;   /* it selects those who are let in or out */
 };

@@ -21,8 +21,15 @@ static const struct known {
     {"cilium.io",             "CiliumNetworkPolicy",            true,  true},
     {"cilium.io",             "CiliumClusterwideNetworkPolicy", true,  true},
     {"monitoring.coreos.com", "PodMonitor",                     false, true},
+    {"azmonitoring.coreos.com", "PodMonitor",                   false, true},
+    {"monitoring.googleapis.com", "PodMonitoring",              false, true},
+    {"monitoring.googleapis.com", "ClusterPodMonitoring",       false, true},
+    {"operator.victoriametrics.com", "VMPodScrape",             false, true},
 };
 /* clang-format on */
+
+static const char *const pod_monitors[] = {"PodMonitor", "PodMonitoring", "ClusterPodMonitoring",
+                                           "VMPodScrape", NULL};
 
 static void read_selectors_below(struct cross *x, struct selection s, const struct node *n,
                                  uint32_t line_base, int depth)
@@ -91,6 +98,7 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
     }
     like.role = ROLE_FOREIGN;
     like.plain = true;
+    like.scrapes = is_one_of(kind, pod_monitors);
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         if (strcmp(kind, known[i].kind) != 0 || !resource_in_group(version, known[i].group))
             continue;

@@ -241,7 +241,8 @@ static void report_foreign(struct pass *p, const struct moved *m, const struct s
     const char *harm = s->guards ? "the policy stops applying" : "it misses the pods that serve";
 
     check_find_at(
-        p->c, check_rules[rule].severity, rule, s->seat.file, s->line, s->col, ".spec",
+        p->c, s->scrapes ? SEVERITY_WARNING : check_rules[rule].severity, rule, s->seat.file,
+        s->line, s->col, ".spec",
         s->plain
             ? check_text(p->c,
                          "select a label that both versions have, or add a copy for %s=%s-primary",
