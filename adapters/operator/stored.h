@@ -44,6 +44,10 @@ const char *steered_reason(const struct release_memory *memory);
 #define ROUTED_TYPE "Routed"
 /* The condition that says which bounds of the autoscaler wait for a promotion. */
 #define SCALED_TYPE "Scaled"
+/* Its reason, and that of its Events, if it names more than what the next promotion brings along. */
+#define NOT_ARRIVED_REASON "NotArrived"
+/* The condition, and the Event, that say that somebody has changed the primary. */
+#define PRIMARY_CHANGED_TYPE "PrimaryChanged"
 
 /* The condition that names the config of a rejected push; see ask/in_place_config.c. */
 #define REJECTED_CONFIG_TYPE "RejectedConfig"

@@ -74,7 +74,8 @@ cJSON *filter_prefix(const struct workload *p, const cJSON *map)
     cJSON *out = build_object(NULL);
 
     for (const cJSON *m = build_members(map); m; m = m->next) {
-        if (!is_flux_key(m->string) && has_included_prefix(p, m->string))
+        if (!is_flux_key(m->string) && has_included_prefix(p, m->string) &&
+            !(is_image_trigger(m->string) && deviates(p->o, OWN_ANNOTATIONS)))
             build_set(out, m->string, build_copy(m));
     }
     return out;
@@ -89,6 +90,22 @@ cJSON *filter_strip(const cJSON *map)
             build_set(out, m->string, build_copy(m));
     }
     return out;
+}
+
+/* OpenShift and Keel set new images on every workload that has one of these. */
+bool is_image_trigger(const char *key)
+{
+    return strcmp(key, "image.openshift.io/triggers") == 0 ||
+           strncmp(key, "keel.sh/", strlen("keel.sh/")) == 0;
+}
+
+void drop_image_triggers(cJSON *map)
+{
+    for (cJSON *m = map ? map->child : NULL, *next; m != NULL; m = next) {
+        next = m->next;
+        if (is_image_trigger(m->string))
+            json_remove(map, m->string);
+    }
 }
 
 static bool is_about_itself(const char *key)

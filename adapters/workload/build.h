@@ -53,6 +53,9 @@ cJSON *filter_prefix(const struct workload *p, const cJSON *map);
 cJSON *filter_strip(const cJSON *map);
 /* Like filter_strip, and without what programs write about the object itself. */
 cJSON *filter_own(const cJSON *map);
+/* Does this label or annotation tell another controller to change the images of its workload? */
+bool is_image_trigger(const char *key);
+void drop_image_triggers(cJSON *map);
 cJSON *primary_labels(const struct workload *p, const cJSON *map);
 
 /* ---- configs.c ---- */

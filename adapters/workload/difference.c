@@ -13,6 +13,7 @@
  */
 #define SETTINGS_ANNOTATION "coalmine.dev/settings"
 #define SCALER_FIELD "autoscalerRef"
+#define IMAGES_FIELD "images"
 /* On a primary that reads the originals of its configs: their checksums when tracking began. */
 #define ORIGINALS_ANNOTATION "coalmine.dev/originals"
 
@@ -146,14 +147,43 @@ static bool contains(const cJSON *whole, const cJSON *part)
     return true;
 }
 
+/* A copy without the `false` and `{}` that Go programs add and drop; NULL if nothing is left. */
+static cJSON *effect_of(const cJSON *setting)
+{
+    cJSON *effect;
+
+    if (cJSON_IsFalse(setting) || cJSON_IsNull(setting))
+        return NULL;
+    if (!cJSON_IsObject(setting) && !cJSON_IsArray(setting))
+        return build_copy(setting);
+    effect = cJSON_IsArray(setting) ? build_list(NULL) : build_object(NULL);
+    for (const cJSON *m = setting->child; m != NULL; m = m->next) {
+        if (cJSON_IsArray(setting))
+            build_append(effect, effect_of(m));
+        else
+            build_set(effect, m->string, effect_of(m));
+    }
+    if (effect->child != NULL)
+        return effect;
+    json_free(effect);
+    return NULL;
+}
+
 static bool setting_waits(const char *field, const cJSON *settings, const cJSON *copy,
                           const cJSON *note)
 {
-    const cJSON *wanted = json_get(settings, field), *has = json_at(copy, "spec", field, NULL);
+    const cJSON *setting = json_get(settings, field);
+    cJSON *wanted, *has;
+    bool waits;
 
-    if (note == NULL)
-        return !contains(has, wanted);
-    return hash_of(wanted) != json_int(note, field, 0) && !json_equal(has, wanted);
+    if (note != NULL && hash_of(setting) == json_int(note, field, 0))
+        return false;
+    wanted = effect_of(setting);
+    has = effect_of(json_at(copy, "spec", field, NULL));
+    waits = note ? !json_equal(has, wanted) : !contains(has, wanted);
+    json_free(wanted);
+    json_free(has);
+    return waits;
 }
 
 void difference_add(struct settings_difference *d, const char *field, const char *source)
@@ -171,7 +201,7 @@ void settings_compare(const cJSON *settings, const cJSON *copy, const char *sour
             difference_add(d, s->string, source);
     }
     for (const cJSON *s = build_members(note); s != NULL; s = s->next) {
-        if (!json_get(settings, s->string) && json_at(copy, "spec", s->string, NULL))
+        if (!json_get(settings, s->string) && setting_waits(s->string, settings, copy, note))
             difference_add(d, s->string, source);
     }
     json_free(note);
@@ -190,24 +220,115 @@ bool scaler_lacks_labels(const cJSON *source, const cJSON *copy)
 
 /* ---- the primary ---- */
 
-static cJSON *metadata_of_target(const struct workload *p, const cJSON *target)
+/* The labels and annotations that a promotion copies. */
+static cJSON *copied_metadata(const struct workload *p, const cJSON *workload)
 {
-    const cJSON *metadata = json_get(target, "metadata");
+    const cJSON *metadata = json_get(workload, "metadata");
+    cJSON *annotations = filter_own(json_get(metadata, "annotations"));
 
+    drop_image_triggers(annotations);
     return build_object("labels", filter_prefix(p, json_get(metadata, "labels")), "annotations",
-                        filter_own(json_get(metadata, "annotations")), NULL);
+                        annotations, NULL);
 }
 
-static void compare_metadata(const struct workload *p, const cJSON *target, const cJSON *note,
+/* The same of the primary, without its notes and with the target's value of the selector's label. */
+static cJSON *metadata_of_primary(const struct workload *p, const cJSON *primary, const cJSON *wanted)
+{
+    cJSON *metadata = copied_metadata(p, primary);
+    cJSON *labels = filter_own(json_get(metadata, "labels"));
+    const cJSON *selector = json_at(primary, "spec", "selector", "matchLabels", NULL);
+
+    for (const cJSON *l = build_members(selector); l != NULL; l = l->next) {
+        json_remove(labels, l->string);
+        build_set(labels, l->string, build_copy(json_at(wanted, "labels", l->string, NULL)));
+    }
+    build_set(metadata, "labels", labels);
+    return metadata;
+}
+
+/* Others may give both workloads the same annotation, and then the primary lacks nothing. */
+static void compare_metadata(const struct workload *p, const cJSON *target, const cJSON *primary,
                              const char *source, struct settings_difference *d)
 {
-    cJSON *metadata = metadata_of_target(p, target);
+    cJSON *wanted = copied_metadata(p, target), *has = metadata_of_primary(p, primary, wanted);
+    cJSON *note = note_of(primary);
 
-    for (const cJSON *map = metadata->child; map != NULL; map = map->next) {
-        if (json_get(note, map->string) && json_int(note, map->string, 0) != hash_of(map))
+    for (const cJSON *map = wanted->child; map != NULL; map = map->next) {
+        const cJSON *own = json_get(has, map->string);
+        const int64_t given = json_int(note, map->string, 0);
+
+        if (given != 0 && given != hash_of(map) && (given == hash_of(own) || !contains(own, map)))
             difference_add(d, map->string, source);
     }
-    json_free(metadata);
+    json_free(note);
+    json_free(has);
+    json_free(wanted);
+}
+
+/* {"CONTAINER": "IMAGE"}; the caller's. */
+static cJSON *images_of(const cJSON *workload)
+{
+    static const char *const lists[] = {"initContainers", "containers"};
+    cJSON *images = build_object(NULL);
+    const cJSON *c;
+
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        cJSON_ArrayForEach(c, json_at(workload, "spec", "template", "spec", lists[i], NULL))
+            build_set(images, json_text(c, "name"), build_str(json_text(c, "image")));
+    }
+    return images;
+}
+
+bool difference_in_images(const struct workload_request *q, struct strbuf *ret_images)
+{
+    cJSON *primary = primary_of(q), *note = note_of(primary), *images = images_of(primary);
+    const bool differ =
+        json_get(note, IMAGES_FIELD) && json_int(note, IMAGES_FIELD, 0) != hash_of(images);
+
+    for (const cJSON *image = ret_images ? images->child : NULL; image; image = image->next)
+        strbuf_addf(ret_images, "%s%s", image->valuestring, image->next ? ", " : "");
+    json_free(images);
+    json_free(note);
+    json_free(primary);
+    return differ;
+}
+
+/* The patch of `metadata` that removes the image triggers, or NULL if there are none. */
+static cJSON *triggers_removed(const struct workload *p, const cJSON *primary)
+{
+    static const char *const maps[] = {"labels", "annotations"};
+    cJSON *patch = NULL;
+
+    for (size_t i = 0; deviates(p->o, OWN_ANNOTATIONS) && i < sizeof maps / sizeof *maps; i++) {
+        const cJSON *m = build_members(json_at(primary, "metadata", maps[i], NULL));
+
+        for (; m != NULL; m = m->next) {
+            if (!is_image_trigger(m->string))
+                continue;
+            patch = patch ? patch : build_object(NULL);
+            build_set(build_child(patch, maps[i]), m->string, cJSON_CreateNull());
+        }
+    }
+    return patch;
+}
+
+int difference_drop_triggers(const struct workload_request *q, struct object_plan *ret_plan)
+{
+    cJSON *primary = primary_of(q), *metadata;
+    struct workload p;
+
+    workload_open(&p, q, ret_plan);
+    metadata = triggers_removed(&p, primary);
+    if (metadata != NULL) {
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, p.primary,
+                   patch_of(primary, "metadata", metadata),
+                   "updating %s %s.%s failed: ", p.traits->noun, p.primary, p.ns);
+        strbuf_addf(&p.plan->event,
+                    "Removed the image trigger of %s.%s: only a promotion may change its images",
+                    p.primary, p.ns);
+    }
+    json_free(primary);
+    return workload_close(&p);
 }
 
 /* Returns `settings`, with the fields of the spec that a promotion copies. */
@@ -224,7 +345,8 @@ void settings_note_primary(const struct workload *p, const cJSON *target, cJSON 
 
     if (!deviates(p->o, WHOLE_PROMOTION))
         return;
-    settings = with_copied_fields(p, target, metadata_of_target(p, target));
+    settings = with_copied_fields(p, target, copied_metadata(p, target));
+    build_set(settings, IMAGES_FIELD, images_of(primary));
     if (p->spec->scaler.given)
         build_set(settings, SCALER_FIELD, build_bool(true));
     settings_note(settings, primary);
@@ -252,10 +374,14 @@ static void compare_primary(const struct workload *p, const cJSON *target, const
 {
     char *source = build_text("%s %s", p->traits->resource->kind, p->target);
     cJSON *settings = with_copied_fields(p, target, build_object(NULL)), *note = note_of(primary);
+    cJSON *triggers = triggers_removed(p, primary);
 
     settings_compare(settings, primary, source, d);
-    compare_metadata(p, target, note, source, d);
+    compare_metadata(p, target, primary, source, d);
     d->lacks_note = lacks_originals(p->q, primary);
+    d->has_triggers = triggers != NULL;
+    if (p->traits->has_replicas && p->told->declares_replicas)
+        replicas_compare_declared(p, at_rest ? target : NULL, primary, d);
     if (at_rest && has_missed_configs(p, primary))
         difference_add(d, "the configs", source);
     if (json_get(note, SCALER_FIELD) && !p->spec->scaler.given)
@@ -266,7 +392,33 @@ static void compare_primary(const struct workload *p, const cJSON *target, const
         build_append(d->edits, build_strf("replicas %lld of %s", (long long)d->replicas, source));
     json_free(settings);
     json_free(note);
+    json_free(triggers);
     free(source);
+}
+
+cJSON *difference_in_secrets(const struct workload_request *q)
+{
+    static const char prefix[] = "secret/";
+    char unused_revision[WORKLOAD_HASH_SIZE];
+    struct strbuf unused = STRBUF_INIT;
+    cJSON *names = build_list(NULL), *has = NULL, *wanted = NULL;
+
+    (void)workload_made_of(q, unused_revision, &has);
+    for (const cJSON *c = build_members(has); c != NULL; c = c->next) {
+        const cJSON *now;
+
+        if (strncmp(c->string, prefix, strlen(prefix)) != 0)
+            continue;
+        if (wanted == NULL && workload_configs(q, &wanted, &unused) != 0)
+            break;
+        now = json_get(wanted, c->string);
+        if (now != NULL && !config_is_missing(now) && !json_equal(now, c))
+            build_append(names, build_str(c->string + strlen(prefix)));
+    }
+    json_free(wanted);
+    json_free(has);
+    strbuf_release(&unused);
+    return names;
 }
 
 struct settings_difference difference_in_settings(const struct workload_request *q, bool at_rest)

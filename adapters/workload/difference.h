@@ -28,7 +28,22 @@ bool difference_is_none(struct version_difference d);
  */
 int difference_note_originals(const struct workload_request *q, struct object_plan *ret_plan);
 
+/*
+ * Has somebody changed the primary's images since the promotion? Flagger's and older primaries do
+ * not say. `ret_images` gets the present ones in any case, and may be NULL.
+ */
+bool difference_in_images(const struct workload_request *q, struct strbuf *ret_images);
+/* The names of the primary's Secrets that have been rotated since; the caller's. */
+cJSON *difference_in_secrets(const struct workload_request *q);
+/* Remove the image triggers that an older operator, Flagger or an undo has given the primary. */
+int difference_drop_triggers(const struct workload_request *q, struct object_plan *ret_plan);
+
 struct settings_difference {
+    bool has_triggers;   /* difference_drop_triggers is due */
+    bool of_scaler;      /* one of the edits is in the autoscaler's spec */
+    const char *keda_pause; /* an annotation that pauses only the target's ScaledObject, or NULL */
+    int64_t ignored;     /* the target's replicas, if coalmine.dev/replicas overrules them; else 0 */
+    int declared_change; /* coalmine.dev/replicas was raised (1) or lowered (-1), and waits; or 0 */
     bool lacks_note;     /* difference_note_originals is due */
     cJSON *edits;        /* texts such as "metrics of HorizontalPodAutoscaler web"; the caller's */
     size_t lower_bounds; /* so many of them are lowered bounds of the autoscaler */
@@ -48,6 +63,9 @@ void settings_note(const cJSON *settings, cJSON *copy);
 /* Add the `settings` of the object `source` that its `copy` has not got yet. */
 void settings_compare(const cJSON *settings, const cJSON *copy, const char *source,
                       struct settings_difference *d);
+/* For a Canary with coalmine.dev/replicas. `target` is NULL while its number is the operator's. */
+void replicas_compare_declared(const struct workload *p, const cJSON *target, const cJSON *primary,
+                               struct settings_difference *d);
 bool scaler_lacks_labels(const cJSON *source, const cJSON *copy);
 void difference_add(struct settings_difference *d, const char *field, const char *source);
 /* Note on the `primary` what it gets from the `target` beside its version and replicas. */

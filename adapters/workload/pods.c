@@ -161,6 +161,7 @@ static void drop_own_annotations(const struct workload *p, cJSON *annotations)
     json_remove(annotations, "kubectl.kubernetes.io/last-applied-configuration");
     json_remove(annotations, "deployment.kubernetes.io/revision");
     json_remove(annotations, "deprecated.daemonset.template.generation");
+    drop_image_triggers(annotations);
 }
 
 /* A Canary is installed again when it gets another target. NULL once it is installed. */

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/workload/build.h"
+#include "adapters/workload/difference.h"
 #include "adapters/workload/notes.h"
 #include "adapters/workload/split.h"
 #include "adapters/workload/split_notes.h"
@@ -353,6 +354,18 @@ int64_t replicas_waiting(const struct workload *p, const cJSON *target, const cJ
     is_edited = asked != promoted_replicas_of(primary).given &&
                 asked != note_in_label(primary, NOT_COPIED_NOTE).at[0];
     return is_edited && asked != has && !is_default_number(p, asked, has) ? asked : 0;
+}
+
+void replicas_compare_declared(const struct workload *p, const cJSON *target, const cJSON *primary,
+                               struct settings_difference *d)
+{
+    const struct numbers last = note_in_label(primary, DECLARED_NOTE);
+    const int64_t declared = p->told->replicas, has = split_whole_replicas(p->q->object, primary);
+
+    if (replicas_of(target) > 1 && replicas_of(target) != declared)
+        d->ignored = replicas_of(target);
+    if ((last.count == 0 || last.at[0] != declared) && declared != has)
+        d->declared_change = declared > has ? 1 : -1;
 }
 
 /* Only a change counts, so that people and schedules can still scale the primary. */

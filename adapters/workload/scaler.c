@@ -424,11 +424,12 @@ static bool is_stuck_at_zero(const struct workload *p, const cJSON *live)
            strcmp(json_text(json_at(live, "metadata", "annotations", NULL), PAUSED_KEY), "0") == 0;
 }
 
+static const char *const pauses[] = {PAUSED_KEY, "autoscaling.keda.sh/paused",
+                                     "autoscaling.keda.sh/paused-scale-in",
+                                     "autoscaling.keda.sh/paused-scale-out"};
+
 static int reconcile_keda(struct workload *p, const cJSON *scaled, bool init)
 {
-    static const char *const pauses[] = {PAUSED_KEY, "autoscaling.keda.sh/paused",
-                                         "autoscaling.keda.sh/paused-scale-in",
-                                         "autoscaling.keda.sh/paused-scale-out"};
     char *name = build_join(p->spec->scaler.name, "-primary");
     cJSON *live = NULL, *spec = keda_spec(p, scaled, name), *annotations, *object;
     int code = plan_get(p->plan, &RESOURCE_SCALED_OBJECT, name, &live);
@@ -516,14 +517,32 @@ static bool lacks_annotations(const struct workload *p, const struct scaler_pair
     return lacks;
 }
 
+/* The operator pauses the target at 0 by itself. Any other pause is a person's. */
+static const char *pause_of_source_alone(const struct scaler_pair *s)
+{
+    const cJSON *given = json_at(s->source, "metadata", "annotations", NULL);
+
+    for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++) {
+        const char *value = json_text(given, pauses[i]);
+
+        if (*value != '\0' && strcmp(value, "0") != 0 && strcmp(value, "false") != 0 &&
+            !json_at(s->copy, "metadata", "annotations", pauses[i], NULL))
+            return pauses[i];
+    }
+    return NULL;
+}
+
 void scaler_compare(struct workload *p, struct settings_difference *d)
 {
     struct scaler_pair s = pair_read(p);
 
     if (s.spec != NULL) {
         char *source = build_text("%s %s", s.resource->kind, p->spec->scaler.name);
+        const size_t others = json_count(d->edits);
 
         scaler_compare_spec(p, s.spec, s.copy, source, d);
+        d->of_scaler = json_count(d->edits) > others;
+        d->keda_pause = pause_of_source_alone(&s);
         if (scaler_lacks_labels(s.source, s.copy))
             difference_add(d, "labels", source);
         if (lacks_annotations(p, &s))

@@ -52,6 +52,9 @@ static void judge_diverged(struct stage *s, const struct watched *w,
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 &&
         strcmp(reason_in(write->after), "Diverged") == 0 && !story_has(s, BY_HAND))
         rule_broken(s, RULE_IN_SYNC, w, "InSync says Diverged, and nobody has changed the primary");
+    if (write_is_status(write) && strcmp(write->name, w->name) == 0 && !story_has(s, BY_HAND) &&
+        condition_find(json_get(write->after, "status"), "PrimaryChanged"))
+        rule_broken(s, RULE_IN_SYNC, w, "the primary is said to be changed, and nobody has done so");
 }
 
 void sync_change(struct stage *s, struct watched *w, const struct seen *now,
@@ -102,7 +105,7 @@ void sync_at_rest(struct stage *s, const struct watched *w)
     struct deviations deviations = story_deviations(&s->options);
 
     if (strcmp(reason, "Diverged") == 0)
-        is_right = !alike;
+        is_right = !alike || failed; /* somebody may have given it the rejected image */
     else if (failed && strcmp(reason, "Reverted") == 0)
         is_right = alike;
     else if (failed)

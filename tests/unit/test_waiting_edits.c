@@ -217,7 +217,177 @@ START_TEST(a_raised_bound_waits_under_suspend)
 }
 END_TEST
 
+static void expect_named(const char *what)
+{
+    ck_assert_msg(strstr(condition("Scaled", "message"), what), "want %s, got %s", what,
+                  condition("Scaled", "message"));
+    ck_assert(opworld_events_hold(&w, what));
+}
+
+START_TEST(an_edit_whose_effect_production_has_does_not_wait)
+{
+    install(BY_KEDA);
+    opworld_patch(&w, KEDA "-primary", SPEC("\"advanced\":{\"scalingModifiers\":{}}"));
+    edit(KEDA, SPEC("\"advanced\":{\"restoreToOriginalReplicaCount\":false}"));
+    opworld_patch(&w, TARGET "-primary", METADATA("annotations", "warden"));
+    edit(TARGET, METADATA("annotations", "warden"));
+    edit(TARGET, METADATA("annotations", "image.openshift.io/triggers"));
+    ck_assert_int_eq(times_told(), 0);
+    edit(KEDA, SPEC("\"advanced\":{\"restoreToOriginalReplicaCount\":true}"));
+    expect_waiting("advanced of ScaledObject podinfo will");
+    expect_named("That release does not try the autoscaler's edit");
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_removed_annotation_waits)
+{
+    install("");
+    opworld_patch(&w, TARGET, METADATA("annotations", "a"));
+    release();
+    edit(TARGET, "{\"metadata\":{\"annotations\":{\"a\":null}}}");
+    expect_waiting("annotations of Deployment podinfo will");
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_pause_of_keda_is_said_not_to_arrive)
+{
+    install(BY_KEDA);
+    edit(KEDA, "{\"metadata\":{\"annotations\":{\"autoscaling.keda.sh/paused-replicas\":\"6\"}}}");
+    expect_named("paused-replicas of ScaledObject podinfo does not reach production");
+    opworld_release(&w);
+}
+END_TEST
+
+static const cJSON *primary(void)
+{
+    return simkube_get(w.k, "apps", "deployments", "test", "podinfo-primary");
+}
+
+START_TEST(in_a_pause_only_a_higher_declared_number_arrives)
+{
+    install("");
+    opworld_annotate(&w, "replicas", "4");
+    opworld_run_for(&w, 30000);
+    opworld_command(&w, "pause");
+    opworld_run_for(&w, 30000);
+    opworld_annotate(&w, "replicas", "12");
+    opworld_run_for(&w, 30000);
+    ck_assert_int_eq(json_int(json_get(primary(), "spec"), "replicas", 0), 12);
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    opworld_annotate(&w, "replicas", "2");
+    opworld_run_for(&w, 30000);
+    ck_assert_int_eq(json_int(json_get(primary(), "spec"), "replicas", 0), 12);
+    expect_named("coalmine.dev/replicas 2 reaches podinfo-primary.test when you run coalmine resume");
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(replicas_beside_the_annotation_are_named_with_and_without_a_push)
+{
+    install("");
+    opworld_annotate(&w, "replicas", "4");
+    opworld_run_for(&w, 30000);
+    opworld_patch(&w, TARGET, SPEC("\"replicas\":12"));
+    if (_i == 1)
+        release();
+    opworld_run_for(&w, 30000);
+    ck_assert(opworld_events_hold(&w, "replicas 12 of Deployment podinfo has no effect"));
+    ck_assert_str_eq(condition("Scaled", "reason"), _i == 1 ? "" : "NotArrived");
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_rotated_secret_is_named_until_it_arrives)
+{
+    install("");
+    opworld_apply(&w, "{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: test}}");
+    opworld_patch(&w, TARGET,
+                  SPEC("\"template\":{\"spec\":{\"volumes\":[{\"name\":\"v\",\"secret\":{"
+                       "\"secretName\":\"db\"}}]}}"));
+    release();
+    w.metric = 10;
+    opworld_patch(
+        &w, CANARY,
+        SPEC("\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\",\"threshold\":99}]}"));
+    opworld_set_image(&w, "podinfo", "podinfo:bad");
+    opworld_patch(&w, "/api/v1/namespaces/test/secrets/db", "{\"data\":{\"a\":\"bmV3\"}}");
+    opworld_run_for(&w, 15000);
+    expect_named("Secret db has changed");
+    expect_named("run coalmine promote");
+    opworld_run_for(&w, 120000);
+    expect_named("push a fix, or revert the target and keep the new value");
+    w.metric = 100;
+    release();
+    ck_assert_str_eq(condition("Scaled", "message"), "");
+    opworld_release(&w);
+}
+END_TEST
+
+/* ---- the primary's images ---- */
+
+#define TRIGGER "image.openshift.io/triggers"
+
+static bool primary_has_trigger(void)
+{
+    return json_at(primary(), "metadata", "annotations", TRIGGER, NULL) != NULL;
+}
+
+static void note_trigger(void *had_one, const struct simkube_write *write)
+{
+    if (strcmp(write->name, "podinfo-primary") == 0)
+        *(bool *)had_one |= json_at(write->after, "metadata", "annotations", TRIGGER, NULL) != NULL;
+}
+
+START_TEST(the_primary_inherits_no_trigger_and_loses_one_without_new_pods)
+{
+    bool had_one = false;
+    cJSON *template;
+
+    install("");
+    simkube_observe(w.k, note_trigger, &had_one);
+    opworld_patch(&w, TARGET, METADATA("annotations", TRIGGER));
+    release();
+    ck_assert(!had_one);
+    template = build_copy(json_at(primary(), "spec", "template", NULL));
+    edit(TARGET "-primary", METADATA("annotations", TRIGGER));
+    ck_assert(!primary_has_trigger());
+    ck_assert(json_equal(template, json_at(primary(), "spec", "template", NULL)));
+    json_free(template);
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_changed_primary_is_named_during_a_release_and_after_its_abort)
+{
+    install("");
+    opworld_patch(&w, CANARY, SPEC("\"analysis\":{\"stepWeights\":[10,20,30,40,50,60]}"));
+    opworld_set_image(&w, "podinfo", "podinfo:bad");
+    opworld_set_image(&w, "podinfo-primary", "podinfo:bad");
+    opworld_run_for(&w, 30000);
+    ck_assert_str_eq(condition("InSync", "reason"), "Releasing");
+    ck_assert_ptr_nonnull(strstr(condition("PrimaryChanged", "message"), "runs podinfo:bad"));
+    ck_assert(opworld_events_hold(&w, "was changed without a release"));
+    opworld_command(&w, "abort");
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(condition("InSync", "reason"), "Diverged");
+    ck_assert_ptr_nonnull(strstr(condition("PrimaryChanged", "message"), "runs podinfo:bad"));
+    release();
+    ck_assert_str_eq(condition("PrimaryChanged", "message"), "");
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
+    TEST(an_edit_whose_effect_production_has_does_not_wait),
+    TEST(a_removed_annotation_waits),
+    TEST(a_pause_of_keda_is_said_not_to_arrive),
+    TEST(in_a_pause_only_a_higher_declared_number_arrives),
+    TEST_TIMES(replicas_beside_the_annotation_are_named_with_and_without_a_push, 2),
+    TEST(a_rotated_secret_is_named_until_it_arrives),
+    TEST(the_primary_inherits_no_trigger_and_loses_one_without_new_pods),
+    TEST(a_changed_primary_is_named_during_a_release_and_after_its_abort),
     TEST_TIMES(it_is_named_once_and_arrives_with_the_next_promotion, COUNT(edits)),
     TEST(it_is_not_named_if_a_release_brings_it_along),
     TEST(a_rejected_config_is_not_said_to_wait),

@@ -7,6 +7,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/kube/events.h"
+#include "adapters/operator/stored.h"
 
 bool canary_events_keep(void *ctx, cJSON *event)
 {
@@ -26,7 +27,9 @@ bool canary_events_keep(void *ctx, cJSON *event)
 bool canary_event_is_aside(const struct canary_event *event)
 {
     return strcmp(event->reason, "Command") == 0 || strcmp(event->reason, "Alert") == 0 ||
-           strcmp(event->reason, "Revert") == 0 || strcmp(event->reason, HELD_TYPE) == 0;
+           strcmp(event->reason, "Revert") == 0 || strcmp(event->reason, HELD_TYPE) == 0 ||
+           strcmp(event->reason, NOT_ARRIVED_REASON) == 0 ||
+           strcmp(event->reason, PRIMARY_CHANGED_TYPE) == 0;
 }
 
 size_t canary_events_name_length(const char *event_name)

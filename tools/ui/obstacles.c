@@ -93,8 +93,21 @@ static void find_waiting_push(struct outlook *o)
                          o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume");
 }
 
+/* It holds nothing up, so it only follows what does. */
+static void find_changed_primary(struct outlook *o)
+{
+    const char *change =
+        json_str(condition_find(json_get(o->object, "status"), PRIMARY_CHANGED_TYPE), "message");
+
+    if (change != NULL && o->holder.sentence != NULL)
+        o->holder.sentence = arena_printf(o->arena, "%s; %s", o->holder.sentence, change);
+    else if (change != NULL)
+        o->holder.sentence = change;
+}
+
 void obstacles_find(struct outlook *o, int64_t now_ms)
 {
+    find_changed_primary(o);
     find_waiting_push(o);
     find_refusal(o);
     find_uncheckable(o);

@@ -166,6 +166,11 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
 
 static void say_diverged(cJSON *list, const struct versions *v)
 {
+    if (v->o->status.phase == PHASE_FAILED && *v->served && !v->differ) {
+        say_what_serves(list, v, "the version that was rolled back");
+        build_append(list, build_strf("deploy a fix, or give %s its old image again", v->primary));
+        return;
+    }
     say_what_serves(list, v, "another version");
     build_append(list, build_strf("%s still names %s, and a change of its configs would "
                                   "release that again",
@@ -247,6 +252,19 @@ static bool say_pods_differ(cJSON *list, const struct outlook *o, const cJSON *p
     return true;
 }
 
+/* These hold nothing up. At rest and in a pause, the holder names what has not arrived. */
+static void say_of_running_release(cJSON *list, const struct outlook *o)
+{
+    const cJSON *scaled = condition_find(json_get(o->object, "status"), SCALED_TYPE);
+
+    if (!phase_moves(o->status.phase))
+        return;
+    build_append(list, build_str(json_str(o->record, "notQuick")));
+    if (strcmp(json_text(scaled, "reason"), NOT_ARRIVED_REASON) == 0 && !o->memory.paused &&
+        !o->canary.spec.suspend)
+        build_append(list, build_str(json_text(scaled, "message")));
+}
+
 cJSON *serving_build(const struct outlook *o, const cJSON *pods)
 {
     cJSON *list = build_list(NULL);
@@ -254,6 +272,7 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
 
     if (*rejected_config(o))
         build_append(list, build_str(rejected_config(o)));
+    say_of_running_release(list, o);
     if (o->canary.spec.in_place && say_pods_differ(list, o, pods))
         return list;
     if (!o->readable || !phase_is_at_rest(o->status.phase))

@@ -111,6 +111,7 @@ struct ask_job {
     int64_t handed_back, handed_back_ms; /* the primary's ready pods in a trade, and since when */
     int64_t pods_due_ms;  /* returning users wait until then for the primary's pods; 0 = no wait */
     int64_t drained_ms;   /* by then, all proxies have followed the last move of users */
+    int32_t ignored_replicas; /* the target's number that an Event has named last */
     bool emptied;         /* this process has scaled its target to zero */
     bool users_must_move; /* a wait was ended for them, and no TICK_REACT has followed yet */
     uint8_t refills;      /* how often the finalizer has found its target emptied again */
@@ -207,6 +208,8 @@ void managed_objects_update(struct op_tick *t);
 void routes_review(struct op_tick *t);
 /* waiting_edits.c: Report edits that wait for a promotion. */
 void waiting_edits_review(struct op_tick *t);
+/* Somebody else has given the target this number, and the operator is about to replace it. */
+void waiting_edits_see_replicas(struct op_tick *t, int64_t replicas);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */
 void git_revert_request(struct op_tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */

@@ -252,6 +252,8 @@ void rewrite_begin(struct op_tick *t, const struct feed *f, const struct object_
         return;
     r->object = feed_object(f, w->ns, w->name);
     r->undone = is_undone(t, r, live);
+    if (r->field == FIELD_REPLICAS && (r->undone || !is_under_way(&t->status)))
+        waiting_edits_see_replicas(t, json_int(json_get(live, "spec"), "replicas", 0));
     r->tells = is_time_to_tell(t, r);
     r->blames = r->tells || (r->undone && r->field == FIELD_BOUNDS);
 }

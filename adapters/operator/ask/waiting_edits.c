@@ -1,12 +1,13 @@
 /*
- * Names the edits that start no release and that production has not got, in the condition Scaled
- * and in one Event (docs/reference/takeover.md#edits-that-wait).
+ * Names the edits and the Secrets that production has not got, in the condition Scaled and in one
+ * Event each (docs/reference/takeover.md#edits-that-wait).
  */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/workload/difference.h"
+#include "engine/least.h"
 
 static void describe(const struct op_tick *t, const struct settings_difference *d,
                      struct strbuf *out)
@@ -31,7 +32,76 @@ static void describe(const struct op_tick *t, const struct settings_difference *
                     ". To scale without a release, give the Canary the annotation "
                     "coalmine.dev/replicas: \"%lld\"",
                     (long long)d->replicas);
+    if (d->of_scaler && deviates(t->spec, CAPACITY_FIRST))
+        strbuf_adds(out, ". That release does not try the autoscaler's edit, because the canary "
+                         "gets its share of the primary's pods");
 }
+
+/* ---- what no running release brings along, or not soon enough ---- */
+
+static const char *way_out_for_secret(const struct op_tick *t)
+{
+    if (t->spec->suspend)
+        return "remove spec.suspend";
+    if (t->job->rollout->release.memory.paused)
+        return "run coalmine resume";
+    if (is_under_way(&t->job->rollout->stored))
+        return "run coalmine promote";
+    return "push a fix, or revert the target and keep the new value";
+}
+
+static void add_secrets(const struct op_tick *t, const cJSON *names, cJSON *lacks)
+{
+    for (const cJSON *name = names->child; name != NULL; name = name->next)
+        build_append(lacks,
+                     build_strf("Secret %s has changed, and %s-primary.%s has its old value until "
+                                "a promotion; to get there, %s. With the annotation "
+                                "flagger.app/config-tracking: disabled, its later changes need no "
+                                "release and restart none",
+                                name->valuestring, t->spec->target_name, t->job->ns,
+                                way_out_for_secret(t)));
+}
+
+static cJSON *replicas_are_ignored(const struct op_tick *t, int64_t replicas)
+{
+    return build_strf("replicas %lld of Deployment %s has no effect; to scale %s-primary.%s, change "
+                      "the Canary's annotation coalmine.dev/replicas, which says %lld",
+                      (long long)replicas, t->spec->target_name, t->spec->target_name, t->job->ns,
+                      (long long)t->spec->replicas);
+}
+
+static void add_numbers(const struct op_tick *t, const struct settings_difference *d, cJSON *lacks)
+{
+    const char *scaler = t->decoded->objects.scaler.name;
+
+    if (d->ignored > 0)
+        build_append(lacks, replicas_are_ignored(t, d->ignored));
+    if (d->declared_change != 0 && (t->spec->suspend || t->job->rollout->release.memory.paused))
+        build_append(lacks,
+                     build_strf("coalmine.dev/replicas %lld reaches %s-primary.%s when you %s",
+                                (long long)t->spec->replicas, t->spec->target_name, t->job->ns,
+                                t->spec->suspend ? "remove spec.suspend" : "run coalmine resume"));
+    if (d->keda_pause)
+        build_append(lacks, build_strf("%s of ScaledObject %s does not reach production; to pause "
+                                       "that, annotate ScaledObject %s-primary",
+                                       d->keda_pause, scaler, scaler));
+}
+
+void waiting_edits_see_replicas(struct op_tick *t, int64_t replicas)
+{
+    cJSON *sentence;
+
+    if (!t->spec->declares_replicas || t->spec->in_place || replicas <= 1 ||
+        replicas == t->spec->replicas || replicas == t->job->ask->ignored_replicas)
+        return;
+    t->job->ask->ignored_replicas = (int32_t)least(replicas, INT32_MAX);
+    sentence = replicas_are_ignored(t, replicas);
+    if (strstr(problem_message(t, SCALED_TYPE), sentence->valuestring) == NULL)
+        tell_event_for(t, "Replicas", LEVEL_WARNING, "", sentence->valuestring);
+    json_free(sentence);
+}
+
+/* ---- the condition and its Events ---- */
 
 static bool has_untold_edit(const struct settings_difference *d, const char *told)
 {
@@ -44,21 +114,47 @@ static bool has_untold_edit(const struct settings_difference *d, const char *tol
     return false;
 }
 
-static void report(struct op_tick *t, const struct settings_difference *d)
+static const char *reason_of(const struct settings_difference *d, const cJSON *lacks)
 {
-    const char *told = problem_message(t, SCALED_TYPE);
-    const char *reason = d->lower_bounds == json_count(d->edits) ? "LowerBoundWaits" : "EditWaits";
-    const bool is_news = has_untold_edit(d, told);
-    struct strbuf message = STRBUF_INIT;
+    if (!json_is_empty(lacks))
+        return NOT_ARRIVED_REASON;
+    return d->lower_bounds == json_count(d->edits) ? "LowerBoundWaits" : "EditWaits";
+}
 
-    describe(t, d, &message);
-    if (strcmp(strbuf_str(&message), told) != 0) {
-        if (problem_keep(t, SCALED_TYPE, reason, strbuf_str(&message)) != 0)
-            t->needs_tick = true;
-        else if (is_news)
-            tell_event_for(t, "Replicas", LEVEL_NORMAL, "", strbuf_str(&message));
+/* A release of nothing but configs is the usual way for a Secret to arrive. */
+static enum event_level level_of_lack(const struct op_tick *t)
+{
+    const struct rollout *r = t->job->rollout;
+    const bool is_usual = r->stored.phase == PHASE_PROGRESSING && !r->release.memory.paused &&
+                          !t->spec->suspend && r->stored.applied == r->stored.promoted;
+
+    return is_usual ? LEVEL_NORMAL : LEVEL_WARNING;
+}
+
+/* The message has the edits that wait in its first sentences, and then each of `lacks`. */
+static void report(struct op_tick *t, const struct settings_difference *d, const cJSON *lacks)
+{
+    const char *told = arena_strdup(t->arena, problem_message(t, SCALED_TYPE));
+    struct strbuf edits = STRBUF_INIT, message = STRBUF_INIT;
+
+    describe(t, d, &edits);
+    strbuf_adds(&message, strbuf_str(&edits));
+    for (const cJSON *lack = lacks->child; lack != NULL; lack = lack->next)
+        strbuf_addf(&message, "%s%s", message.len > 0 ? ". " : "", lack->valuestring);
+    if (told != NULL && strcmp(strbuf_str(&message), told) != 0) {
+        const bool is_stored =
+            problem_keep(t, SCALED_TYPE, reason_of(d, lacks), strbuf_str(&message)) == 0;
+
+        t->needs_tick = true;
+        if (is_stored && has_untold_edit(d, told))
+            tell_event_for(t, "Replicas", LEVEL_NORMAL, "", strbuf_str(&edits));
+        for (const cJSON *lack = lacks->child; is_stored && lack != NULL; lack = lack->next) {
+            if (strstr(told, lack->valuestring) == NULL)
+                tell_event_for(t, NOT_ARRIVED_REASON, level_of_lack(t), "", lack->valuestring);
+        }
     }
     strbuf_release(&message);
+    strbuf_release(&edits);
 }
 
 static void write_or_warn(struct op_tick *t,
@@ -73,31 +169,54 @@ static void write_or_warn(struct op_tick *t,
     strbuf_clear(&t->text);
 }
 
+static void compare_and_report(struct op_tick *t, const struct workload_request *q,
+                               struct settings_difference *d)
+{
+    const struct rollout *r = t->job->rollout;
+    cJSON *lacks = build_list(NULL), *secrets = difference_in_secrets(q);
+
+    if (is_under_way(&r->stored) && !r->release.memory.paused && !t->spec->suspend) {
+        json_free(d->edits); /* this release brings them along */
+        d->edits = build_list(NULL);
+    }
+    add_secrets(t, secrets, lacks);
+    add_numbers(t, d, lacks);
+    if (t->reads.failed.len == 0)
+        report(t, d, lacks);
+    else
+        t->needs_tick = true;
+    json_free(secrets);
+    json_free(lacks);
+}
+
 void waiting_edits_review(struct op_tick *t)
 {
     const struct status *stored = &t->job->rollout->stored;
-    const bool is_paused = t->job->rollout->release.memory.paused;
+    const bool may_write = !t->spec->suspend && !t->refused;
+    const bool may_raise = may_write && t->job->rollout->release.memory.paused;
     struct settings_difference d;
     struct requests r;
 
     if (!deviates(t->spec, WHOLE_PROMOTION) || t->op->o.dry_run || t->spec->in_place ||
         !canary_is_installed(newest(t)) || t->job->keep->end == END_REPEATED)
         return;
-    if (is_under_way(stored) && !is_paused && !t->spec->suspend)
-        return; /* this release brings them along */
     strbuf_clear(&t->reads.failed);
     /* A paused tick ends before its set-up. But in an incident, production needs more pods. */
-    if (is_paused && !t->spec->suspend && !t->refused)
+    if (may_raise)
         write_or_warn(t, scaler_raise_bounds);
     requests_init(t, &r);
     r.workload.object = newest(t); /* this tick may have ended a release */
     d = difference_in_settings(&r.workload, !is_under_way(stored) && stored->canary_weight == 0);
-    if (t->reads.failed.len == 0)
-        report(t, &d);
-    else
-        t->needs_tick = true;
-    if (d.lacks_note && !t->spec->suspend && !t->refused)
+    if (may_raise && d.declared_change > 0) {
+        write_or_warn(t, workload_follow_replicas);
+        d.declared_change = 0;
+    }
+    r.workload.object = newest(t);
+    compare_and_report(t, &r.workload, &d);
+    if (d.lacks_note && may_write && !is_under_way(stored))
         write_or_warn(t, difference_note_originals);
+    if (d.has_triggers && may_write)
+        write_or_warn(t, difference_drop_triggers);
     strbuf_clear(&t->reads.failed);
     json_free(d.edits);
 }

@@ -121,7 +121,8 @@ static enum sync_state state_at_rest(const struct comparison *c)
     /* After an abort, an edit of the configs starts no release. */
     if (has_new_configs && c->t->job->rollout->release.waiting.what != FOR_RETRY)
         return SYNC_PENDING;
-    return SYNC_REJECTED;
+    /* Then "rejected" would be a lie, because the primary may run this very image. */
+    return difference_in_images(&c->request, NULL) ? SYNC_DIVERGED : SYNC_REJECTED;
 }
 
 /* A read that fails here says nothing about the write that this is a part of. */

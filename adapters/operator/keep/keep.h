@@ -157,6 +157,11 @@ bool in_sync_is_true(const cJSON *canary);
 bool in_sync_says_invalid(const cJSON *canary);
 bool version_is_unseen(const cJSON *canary);
 
+/* ---- the condition PrimaryChanged: changed_primary.c ---- */
+
+/* After a regular tick: say once that somebody has changed the primary. Nothing changes it back. */
+void changed_primary_keep(struct op_tick *t);
+
 /* ---- conditions that exist only while something is wrong: problem.c ---- */
 
 /* Its message; "" = there is none. Borrowed until the next write of the Canary. */

@@ -113,6 +113,7 @@ static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase befo
         old_copies_drop(t);
         routes_review(t);
         waiting_edits_review(t);
+        changed_primary_keep(t);
     }
 
     /* 5. The Git host may be slow too. A command goes when all that answers it has been said. */
@@ -143,6 +144,7 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
             j->loop->looked = j->loop->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
             mend_what_was_skipped(t, (enum phase)before.phase);
             group_saw_target(t);
+            changed_primary_keep(t);
             return false;
         }
         t->kind = kind = TICK_UNCHECKED;
