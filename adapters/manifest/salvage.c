@@ -156,6 +156,29 @@ static bool is_too_large(const cJSON *object)
            BYTES_MAX;
 }
 
+static size_t size_of_node(const struct node *n)
+{
+    size_t size = VALUE_BYTES;
+
+    if (n == NULL)
+        return 0;
+    size += n->kind == NODE_STRING ? n->text_len : 0;
+    for (size_t i = 0; node_item(n, i) && size <= BYTES_MAX; i++)
+        size += size_of_node(node_item(n, i));
+    for (size_t i = 0; i < node_member_count(n) && size <= BYTES_MAX; i++)
+        size += n->u.map.members[i].key_len + size_of_node(n->u.map.members[i].value);
+    return size;
+}
+
+bool canary_document_is_too_large(const struct node *root)
+{
+    const struct node *metadata = node_get(root, "metadata");
+
+    return size_of_node(node_get(root, "spec")) + size_of_node(node_get(metadata, "labels")) +
+               size_of_node(node_get(metadata, "ownerReferences")) >
+           BYTES_MAX;
+}
+
 /* Remove the members that are large themselves, from the inside out. */
 static void drop_large(cJSON *map)
 {

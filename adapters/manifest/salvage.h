@@ -28,6 +28,8 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
  * This cuts one down, in place, to what is needed to end its release. Others stay as they are.
  */
 void canary_cut_down(cJSON *object);
+/* Would that happen to the Canary of a file? */
+bool canary_document_is_too_large(const struct node *root);
 /* Why a Canary that was cut down cannot be run, in the form above; NULL for all others. */
 const char *canary_too_large(const cJSON *object);
 

@@ -25,6 +25,14 @@ test_the_last_of_many_labels_is_selected() {
     equals "$(count CM716)" 1
 }
 
+test_a_canary_that_the_operator_refuses_for_its_size_is_reported() {
+    for size in 250000:0 270000:1; do
+        : >app.yaml
+        add flagger.app/v1beta1 Canary shop "analysis: {webhooks: [{name: a, url: 'http://a', metadata: {a: a$(printf "%${size%:*}s")a}}]}"
+        equals "$(count CM006)" "${size#*:}"
+    done
+}
+
 test_every_operator_of_a_selector_counts() {
     for term in 'DoesNotExist:1' 'Exists:0' 'NotIn, values: [a]:1' 'In, values: [a, b]:0'; do
         grep -v PodDisruptionBudget "$application" >app.yaml

@@ -8,6 +8,7 @@
 #include "adapters/base/resource.h"
 #include "tools/check/state.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/manifest/salvage.h"
 
 enum { LIST_DEPTH_MAX = 4 };
 
@@ -383,6 +384,10 @@ static void check_ours(struct check *c, struct node *root, enum object_kind k)
     size_t first = c->count;
 
     check_name(c, root);
+    if (k == KIND_CANARY && canary_document_is_too_large(root))
+        check_find(c, CM006, node_get(root, "spec"), ".spec",
+                   "move long texts into MetricTemplates, or into the load tester's image",
+                   "the Canary is larger than 256 KiB, so the operator refuses it");
     if (k == KIND_CANARY) {
         check_canary(c, root);
     } else if (k == KIND_METRIC_TEMPLATE) {
