@@ -229,3 +229,8 @@ size_t arena_used(const struct arena *a)
 {
     return a->used;
 }
+
+bool arena_is_half_full(const struct arena *a)
+{
+    return a->used > a->limit / 2;
+}

@@ -44,5 +44,7 @@ bool arena_adopt(struct arena *a, void *p, void (*release)(void *p));
 int arena_failed(const struct arena *a);
 /* Bytes handed out since arena_new or arena_clear. */
 size_t arena_used(const struct arena *a);
+/* Has it handed out more than half of its limit? */
+bool arena_is_half_full(const struct arena *a);
 
 #endif

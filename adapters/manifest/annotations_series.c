@@ -17,6 +17,8 @@
 
 /* Kubernetes keeps 58 characters of a pod's prefix, and "-p" of "-primary" must be among them. */
 enum { TARGET_NAME_MAX = 56 };
+/* Each metric gets its own copy of the queries, which repeat the annotation several times. */
+enum { METRICS_MAX = 12 };
 
 enum word {
     DURATION,
@@ -324,9 +326,14 @@ static void mark_metrics(struct spec *s)
 
 static void complete_metrics(const struct words *w, const struct requests *r, struct spec *s)
 {
-    for (uint32_t i = 0; i < s->analysis.metric_count; i++) {
+    for (uint32_t i = 0, count = 0; i < s->analysis.metric_count; i++) {
         struct metric_spec *m = annotation_metric(s, i);
 
+        if (m->series && ++count > METRICS_MAX) {
+            annotation_wrong(w->a, "remove the metrics that are named twice",
+                             "more than %d metrics read these series", METRICS_MAX);
+            return;
+        }
         if (m->is_refusal_rate)
             write_refusal_queries(w, r, m);
         else if (metric_is_success_rate(m))

@@ -305,10 +305,7 @@ static int render(const struct builtin *b, bool wrapped, const char *text,
                   const char **reterr)
 {
     struct metric_model m = *model;
-    struct strbuf out = STRBUF_INIT;
-    struct template_error e;
-    struct template *t = template_parse(arena, text, strlen(text), &e);
-    int rc;
+    const char *query, *why = "out of memory";
 
     if (b->words_only) {
         m.name = words_only(arena, m.name);
@@ -317,18 +314,14 @@ static int render(const struct builtin *b, bool wrapped, const char *text,
         m.service = words_only(arena, m.service);
         m.ingress = words_only(arena, m.ingress);
     }
-    rc = t ? template_render(t, &m, arena, &out, &e) : -EINVAL;
-    if (rc == 0) {
-        *ret_query = arena_strndup(arena, strbuf_str(&out), out.len);
-        rc = *ret_query ? 0 : -ENOMEM;
+    query = metric_render(arena, text, &m, &why);
+    if (!query) {
+        *reterr = wrapped ? arena_printf(arena, "rendering query failed: %s", why) : why;
+        *reterr = *reterr ? *reterr : "out of memory";
+        return -EINVAL;
     }
-    if (rc != 0) {
-        *reterr = arena_printf(arena, "%s%s", wrapped ? "rendering query failed: " : "", e.text);
-        if (!*reterr)
-            *reterr = "out of memory";
-    }
-    strbuf_release(&out);
-    return rc;
+    *ret_query = query;
+    return 0;
 }
 
 static int render_named(const struct builtin *b, enum builtin_part part, bool primary,

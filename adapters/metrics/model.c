@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/strbuf.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/template.h"
 
 struct metric_pods metric_pods_of(const struct spec *spec)
@@ -59,16 +60,20 @@ struct metric_model metric_model_of_side(struct arena *arena, const struct metri
 const char *metric_render(struct arena *arena, const char *text, const struct metric_model *model,
                           const char **reterr)
 {
+    struct arena *scratch = arena_new(0); /* a parsed template is far larger than its text */
     struct strbuf out = STRBUF_INIT;
-    struct template_error error = {.text = ""};
-    struct template *parsed = template_parse(arena, text, strlen(text), &error);
+    struct template_error error = {.text = "out of memory"};
+    struct template *parsed = scratch ? template_parse(scratch, text, strlen(text), &error) : NULL;
     const char *query = NULL;
 
-    if (parsed && template_render(parsed, model, arena, &out, &error) == 0)
+    if (arena_is_half_full(arena)) /* a tick needs the rest to go on */
+        *reterr = "the queries of this Canary are too large together";
+    else if (parsed && template_render(parsed, model, scratch, &out, &error) == 0)
         query = arena_strdup(arena, strbuf_str(&out));
     else
-        *reterr = error.text;
+        *reterr = or_default(arena_strdup(arena, error.text), "out of memory");
     strbuf_release(&out);
+    arena_free(scratch);
     return query;
 }
 

@@ -204,7 +204,7 @@ static enum query_versions of_words(struct arena *arena, const struct in_place_q
                                                                          : QUERY_OF_UNKNOWN;
 }
 
-enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q)
+static enum query_versions of_query(struct arena *arena, const struct in_place_query *q)
 {
     struct metric_model model = metric_model_of_side(arena, &q->model, false);
     const struct promql_tree *tree;
@@ -215,6 +215,16 @@ enum query_versions query_in_place(struct arena *arena, const struct in_place_qu
     query = q->is_promql ? metric_render(arena, q->text, &model, &unused) : NULL;
     tree = query ? promql_tree(arena, query, strlen(query)) : NULL;
     return tree ? of_tree(q, tree) : of_words(arena, q, model);
+}
+
+/* The tree of a long query has megabytes, and the operator asks this for every metric of a tick. */
+enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q)
+{
+    struct arena *scratch = arena_new(0);
+    const enum query_versions versions = of_query(scratch ? scratch : arena, q);
+
+    arena_free(scratch);
+    return versions;
 }
 
 bool query_in_place_is_refused(enum query_versions versions)

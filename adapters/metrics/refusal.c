@@ -22,8 +22,8 @@ static size_t fill_secret(const char *type, struct metric_secret *secret)
     return count;
 }
 
-const char *metric_refusal(const struct metric_provider_spec *spec, const char *query,
-                           struct arena *arena)
+static const char *try_request(const struct metric_provider_spec *spec, const char *query,
+                               struct arena *arena)
 {
     struct metric_secret secret[KEYS_MAX];
     struct metric_provider_spec whole = {.type = spec->type,
@@ -45,4 +45,15 @@ const char *metric_refusal(const struct metric_provider_spec *spec, const char *
     if (!p || !query)
         return why;
     return metric_provider_request(p, query, 0, arena, &req, &why) == -EINVAL ? why : NULL;
+}
+
+const char *metric_refusal(const struct metric_provider_spec *spec, const char *query,
+                           struct arena *arena)
+{
+    struct arena *scratch = arena_new(0); /* a request takes many times the size of its query */
+    const char *why = scratch ? try_request(spec, query, scratch) : NULL;
+
+    why = why ? provider_text(arena, "%s", why) : NULL;
+    arena_free(scratch);
+    return why;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #define STEPS_MAX 100000u /* nodes walked in one rendering */
+#define SCRATCH_BYTES_MAX (4U << 20) /* for the values of one rendering */
 #define ARGS_MAX 64u
 
 struct variable {
@@ -22,7 +23,7 @@ struct exec {
     size_t var_count, var_cap, var_base; /* a called template sees variables from var_base on */
     unsigned depth, steps;
     struct strbuf *out;
-    size_t out_from;
+    size_t out_from, scratch_from;
     bool failed;
     enum { RUN, BREAK, CONTINUE } jump;
     struct template_error *err;
@@ -79,7 +80,8 @@ static bool enter(struct exec *e)
 {
     if (e->failed)
         return false;
-    if (++e->steps > STEPS_MAX || e->out->len - e->out_from > TEMPLATE_OUTPUT_MAX) {
+    if (++e->steps > STEPS_MAX || e->out->len - e->out_from > TEMPLATE_OUTPUT_MAX ||
+        arena_used(e->call.arena) - e->scratch_from > SCRATCH_BYTES_MAX) {
         fail_as(e, true, "the template does too much");
         return false;
     }
@@ -592,9 +594,11 @@ int template_render(const struct template *t, const struct metric_model *model, 
     qsort(map, model->variable_count, sizeof *map, by_key);
     e.call = (struct function_call){
         .arena = arena, .model = model, .map = map, .map_count = model->variable_count};
+    e.scratch_from = arena_used(arena);
     e.node = tree->root;
     push_var(&e, (struct span){"$", 1}, none);
     walk_list(&e, &none, tree->root);
+    (void)enter(&e); /* the last action may have passed a limit */
     if (out->failed || arena_failed(arena))
         return -ENOMEM;
     return e.failed ? -EINVAL : 0;

@@ -52,6 +52,8 @@ const char *value_type_name(const struct value *v)
 void value_print(const struct function_call *c, const struct value *v, const char *none,
                  struct strbuf *out)
 {
+    if (out->len > TEMPLATE_OUTPUT_MAX) /* the rendering fails anyway */
+        return;
     switch (v->kind) {
     case VALUE_NONE:
         strbuf_adds(out, none);
@@ -80,6 +82,11 @@ void value_print(const struct function_call *c, const struct value *v, const cha
 
 static bool give_string(struct function_call *c, struct strbuf *b, struct value *ret_value)
 {
+    if (b->len > TEMPLATE_OUTPUT_MAX) {
+        c->error = (struct call_error){true, "the template does too much"};
+        strbuf_release(b);
+        return false;
+    }
     *ret_value = (struct value){.kind = VALUE_STRING,
                                 .string = {arena_strndup(c->arena, strbuf_str(b), b->len), b->len}};
     if (b->failed || !ret_value->string.s)
@@ -263,6 +270,8 @@ static void pad(const struct verb *v, const char *s, size_t len, struct strbuf *
     bool sign = len > 0 && (s[0] == '-' || s[0] == '+');
     bool zero = v->zero && !v->minus;
 
+    if (b->len > TEMPLATE_OUTPUT_MAX)
+        return;
     if (zero && fill && sign) {
         strbuf_addc(b, *s++);
         len--;

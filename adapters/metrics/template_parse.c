@@ -386,9 +386,11 @@ static struct tmpl_node *parse_operand(struct parser *p)
             return NULL;
         n->first = n->last = term;
     }
-    while (!p->failed && peek(p).type == TOKEN_FIELD) {
+    for (unsigned count = 0; !p->failed && peek(p).type == TOKEN_FIELD; count++) {
         struct token t = next(p);
 
+        if (count == TEMPLATE_DEPTH_MAX)
+            fail_at(p, t.pos, true, "nested too deeply");
         add_ident(p, n, (struct span){t.text.s + 1, t.text.len - 1});
     }
     if (term->type == TMPL_BOOL || term->type == TMPL_STRING || term->type == TMPL_NUMBER ||

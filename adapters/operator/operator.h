@@ -30,6 +30,8 @@
 
 enum log_level { LEVEL_DEBUG, LEVEL_INFO, LEVEL_WARN, LEVEL_FAULT };
 
+#define OPERATOR_STACK_BYTES (128U << 10) /* of each task, whatever a tenant writes */
+
 struct flight;
 /* Everything here is borrowed for the life of the operator. NULL and 0 mean the default. */
 struct operator_options {

@@ -13,6 +13,7 @@
 #include "adapters/manifest/templates.h"
 #include "engine/calendar.h"
 #include "engine/pace.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -98,7 +99,7 @@ static bool on_document(void *ctx, const struct document *doc)
     return true;
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     static const struct node_limits limits = {.nodes_max = 5000};
     struct arena *arena = arena_new(256u << 20);
@@ -111,4 +112,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     diags_release(&diags);
     arena_free(arena);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

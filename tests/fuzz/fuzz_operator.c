@@ -161,7 +161,8 @@ static void stop_later(void *arg)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct tasks_options options = {.mono_ms = mono, .idle = idle};
+    struct tasks_options options = {
+        .mono_ms = mono, .idle = idle, .stack_bytes = OPERATOR_STACK_BYTES};
     struct clock clock = {NULL, wall, mono, nap, draw};
     struct http_client api = {NULL, api_perform, api_stream}, web = {NULL, web_perform, NULL};
     struct kube_config *config = kube_config_plain("http://api", NULL);

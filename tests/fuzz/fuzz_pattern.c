@@ -6,10 +6,11 @@
 
 #include "adapters/base/pattern.h"
 #include "adapters/base/re2_syntax.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     char *re2 = strndup((const char *)data, size), *end = re2 + strcspn(re2, "\n");
     const char *text = *end ? end + 1 : "", *why = NULL;
@@ -23,4 +24,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     pattern_free(p);
     free(re2);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

@@ -4,6 +4,7 @@
 
 #include "adapters/metrics/promql_eval.h"
 #include "adapters/metrics/promql_lint.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -22,7 +23,7 @@ static void select_series(const void *ctx, struct arena *arena, const struct pro
     }
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     const struct promql_data series = {select_series, NULL};
     struct arena *a = arena_new(0);
@@ -35,4 +36,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(t->type != PROMQL_SCALAR || (v.first && v.first == v.last));
     arena_free(a);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

@@ -3,6 +3,7 @@
 #include <stdint.h>
 
 #include "adapters/metrics/promql_lint.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -18,7 +19,7 @@ static void on_finding(void *ctx, const struct promql_finding *f)
     seen->count++;
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     struct arena *a = arena_new(0);
     struct seen seen = {size, 0};
@@ -27,4 +28,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(ok == (seen.count == 0));
     arena_free(a);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

@@ -5,10 +5,11 @@
 #include <string.h>
 
 #include "adapters/metrics/query_window.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     char *text = malloc(size + 1);
 
@@ -21,4 +22,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(query_span_behind(text, "every:") >= 0);
     free(text);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

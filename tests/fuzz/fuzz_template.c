@@ -4,6 +4,7 @@
 #include <stdint.h>
 
 #include "adapters/metrics/template.h"
+#include "tests/support/operator_stack.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -15,7 +16,7 @@ static void on_word(void *ctx, enum template_word kind, const char *name, size_t
     assert(name && offset <= *size);
 }
 
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+static int try_input(const uint8_t *data, size_t size)
 {
     static const struct metric_variable variables[] = {{"zone", "eu"}, {"rack", "7"}};
     struct metric_model m = {"web", "prod", "podinfo", "frontend", "ing",
@@ -34,4 +35,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     strbuf_release(&out);
     arena_free(a);
     return 0;
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    return on_operator_stack(try_input, data, size);
 }

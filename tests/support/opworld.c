@@ -692,8 +692,11 @@ static void stop_later(void *arg)
 
 bool opworld_run(struct opworld *w, int64_t until_ms)
 {
-    struct tasks_options options = {
-        .self = w, .mono_ms = mono, .idle = idle, .live_max = 4096}; /* as the operator */
+    struct tasks_options options = {.self = w,
+                                    .mono_ms = mono,
+                                    .idle = idle,
+                                    .stack_bytes = w->stack_bytes,
+                                    .live_max = 4096}; /* as the operator */
     struct kube_client_options client = {.qps = w->qps > 0 ? w->qps : 100000,
                                          .burst = w->qps > 0 ? 0 : 100000,
                                          .dry_run = w->options.dry_run};

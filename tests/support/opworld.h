@@ -84,6 +84,7 @@ struct opworld {
     enum { PRINT_PLAIN, PRINT_OLD, PRINT_NEW } print;
     int64_t upgraded_ms; /* when it turns from PRINT_OLD to PRINT_NEW; 0 = never */
     double qps;          /* requests to the API a second, as by the option; 0 = any number */
+    size_t stack_bytes;  /* of each task; 0 = more than the operator has */
     uint64_t calls;      /* of the API since the start, but for watches */
     uint64_t act_at;     /* at this one of them ... */
     void (*act)(struct opworld *w); /* ... this is done before */

@@ -638,7 +638,7 @@ static int run(const struct args *args)
 {
     struct process p = {.args = args, .arena = arena_new(1u << 20)};
     struct loop_options lo = {.live_max = 4096,
-                              .stack_bytes = 128u << 10,
+                              .stack_bytes = OPERATOR_STACK_BYTES,
                               .connections_max = 96,
                               .on_lack = on_lack,
                               .lack_ctx = &p};
