@@ -100,6 +100,39 @@ static void check_variables(struct pass *p, const struct canary_record *cd, cons
     }
 }
 
+/* The primary gets the Deployment's own deadline too. In place, the operator holds that one off. */
+static void check_deadlines(struct pass *p, const struct canary_record *cd, const struct ref *r,
+                            const struct summary *o)
+{
+    const unsigned needed = cross_probe_seconds(o), of_canary = cd->deadline;
+    const int64_t own = check_int(node_at(o->root, "spec", "progressDeadlineSeconds", NULL), 600);
+    const bool has_own = o->kind == KIND_DEPLOYMENT && !cd->in_place;
+    const char *name = cross_text(p->x, r->name), *hint, *what;
+    enum severity severity = check_rules[CM211].severity;
+
+    if (of_canary < needed && of_canary > 0) {
+        hint = check_text(p->c, "set spec.progressDeadlineSeconds above %u%s", needed,
+                          has_own && own < needed ? ", in both the Canary and the Deployment" : "");
+        what = check_text(p->c,
+                          "its pods need at least %us to become ready, the progress deadline is %us",
+                          needed, of_canary);
+    } else if (has_own && own < of_canary && (own < needed || of_canary > 600)) {
+        severity = own < needed ? severity : SEVERITY_INFO;
+        hint = check_text(p->c, "set spec.progressDeadlineSeconds of Deployment %s to %u too", name,
+                          of_canary);
+        what = check_text(p->c,
+                          "Deployment %s has its own progress deadline of %llds, which also ends a "
+                          "release%s",
+                          name, (long long)own,
+                          own < needed ? check_text(p->c, ": its pods need at least %us", needed)
+                                       : " if its pods start slowly");
+    } else {
+        return;
+    }
+    check_find_at(p->c, severity, CM211, cd->seat.file, r->line, r->col, ".spec.targetRef.name",
+                  hint, what);
+}
+
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct summary *o = meant(p, cd, r, cd->target_kind);
@@ -152,15 +185,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                                  "to go while the primary restarts",
                                  cross_text(p->x, r->name)));
     check_split(p, cd, r, o);
-    if (cd->deadline < cross_probe_seconds(o) && cd->deadline > 0)
-        check_find_at(
-            p->c, check_rules[CM211].severity, CM211, cd->seat.file, r->line, r->col,
-            ".spec.targetRef.name",
-            check_text(p->c, "set spec.progressDeadlineSeconds above %u",
-                       (unsigned)cross_probe_seconds(o)),
-            check_text(p->c,
-                       "its pods need at least %us to become ready, the progress deadline is %us",
-                       (unsigned)cross_probe_seconds(o), (unsigned)cd->deadline));
+    check_deadlines(p, cd, r, o);
     if (*node_text(port) && !(cd->flags & CANARY_DISCOVERY) && !cross_has_port(o, port->text))
         check_find_at(p->c, check_rules[CM714].severity, CM714, cd->seat.file, port->line, 0,
                       ".spec.service.targetPort", NULL,

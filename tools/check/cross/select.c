@@ -270,6 +270,22 @@ static bool has_other_pods(struct pass *p, const struct moved *m, const struct s
     return false;
 }
 
+/* If the Canary has a Service already, spec.service.name would only move the finding to that one. */
+static const char *way_to_keep_pods(struct pass *p, const struct moved *m)
+{
+    const struct canary_record *cd = m->canary;
+    const bool has_service = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex) != NULL;
+    const char *other = has_service ? "" : "; or name the Service in spec.service.name";
+
+    if (node_member_count(cross_pod_labels(m->target)) > 1)
+        return check_text(p->c, "in place of %s, select another label that only these pods have%s",
+                          m->label.key, other);
+    return check_text(p->c,
+                      "add a label such as service=%s to the pod template, deploy that, and then "
+                      "select it in place of %s%s",
+                      m->label.value, m->label.key, other);
+}
+
 static void check_service(struct pass *p, const struct moved *m, const struct selection *s)
 {
     const char *name = cross_text(p->x, s->name), *apex = cross_text(p->x, m->canary->apex);
@@ -280,8 +296,7 @@ static void check_service(struct pass *p, const struct moved *m, const struct se
         has_other_pods(p, m, s))
         return;
     check_find_at(p->c, check_rules[CM721].severity, CM721, s->seat.file, s->line, s->col,
-                  ".spec.selector",
-                  "select a label that both versions have, or name it in spec.service.name",
+                  ".spec.selector", way_to_keep_pods(p, m),
                   check_text(p->c,
                              "Service %s selects %s, but the primary of Canary %s has %s: between "
                              "releases it has no pods",

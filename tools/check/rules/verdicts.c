@@ -1,6 +1,7 @@
-/* Bounds and judges that cannot decide what they seem to: CM213, CM214, CM314, CM315. */
+/* Bounds and judges that cannot decide what they seem to: CM213, CM214, CM304, CM314, CM315. */
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
@@ -99,6 +100,41 @@ static bool watch(struct check *c, const struct canary_view *v, const struct met
     return true;
 }
 
+/* While a release waits for a person, a gate or its group, checks go on. */
+static bool may_wait(const struct canary_view *v)
+{
+    const struct spec *s = &v->said.spec;
+    const struct node *hook;
+
+    for (size_t i = 0; (hook = node_item(v->webhooks, i)) != NULL; i++)
+        if (starts_with(check_hook_type(hook), "confirm-") &&
+            check_spends_failures(v, check_hook_type(hook)))
+            return true;
+    return spec_has_manual_steps(s) || s->group;
+}
+
+/* Until such a judge has seen k bad values, each check passes and takes a step. */
+static void patience(struct check *c, const struct canary_view *v, const struct metric_spec *m)
+{
+    const struct spec *s = &v->said.spec;
+    struct annotation_place at;
+    int64_t checks;
+
+    if ((m->judge.kind != JUDGE_CONSECUTIVE && m->judge.kind != JUDGE_K_OF_N) || m->observe_only ||
+        !v->ladder || v->ladder->end != LADDER_PROMOTED || v->skip_analysis || may_wait(v))
+        return;
+    checks = v->ladder->checks + pace_long_checks(s) - s->step_length_count;
+    if (m->judge.k <= checks || m->judge.k <= (int64_t)s->analysis.iterations)
+        return;
+    at = judge_place(c, v, m);
+    check_find(c, CM304, at.node, at.path,
+               check_text(c, "write k=%lld or less, or give the release more checks",
+                          (long long)checks),
+               "this judge can never fail: it needs %u bad checks, and a release is promoted after "
+               "%lld",
+               m->judge.k, (long long)checks);
+}
+
 static void tolerance(struct check *c, const struct canary_view *v, const struct metric_spec *m)
 {
     const struct judge_spec *j = &m->judge;
@@ -143,6 +179,7 @@ void rules_verdicts(struct check *c, const struct canary_view *v)
     for (size_t i = 0; i < v->said.spec.analysis.metric_count; i++) {
         told = told || watch(c, v, &v->said.spec.analysis.metrics[i]);
         samples(c, v, &v->said.spec.analysis.metrics[i]);
+        patience(c, v, &v->said.spec.analysis.metrics[i]);
         tolerance(c, v, &v->said.spec.analysis.metrics[i]);
         buckets(c, v, i);
     }

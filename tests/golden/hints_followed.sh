@@ -1,0 +1,103 @@
+#!/usr/bin/env bash
+# Findings whose hints change several objects, or name a number. Each test does what the hint says, and the trouble must be gone.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+canary() { # ANNOTATIONS ANALYSIS [SPEC]
+    cat >canary.yaml <<END
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop, annotations: {$1}}, spec: {provider: ${provider:-istio}, ${3-}
+  service: {port: 80}, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web},
+  analysis: {interval: 1m, threshold: 2, $2, metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}
+END
+}
+deployment() { # LABELS [SPEC [CONTAINER]]
+    cat >deployment.yaml <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}, spec: {selector: {matchLabels: {app: web}}, ${2-}
+  template: {metadata: {labels: {$1}}, spec: {containers: [{name: app, image: app, ${3-}}]}}}}
+END
+}
+service() { # NAME SELECTOR
+    echo "{apiVersion: v1, kind: Service, metadata: {name: $1, namespace: shop}, spec: {selector: {$2}, ports: [{port: 80}]}}" >"$1.yaml"
+}
+hint_of() { "$coalmine" check . -o json | jq -r --arg id "$1" '.findings[] | select(.id == $id) | .hint'; }
+is_clean() { exits 0 "$coalmine" check --fail-on warning .; }
+
+test_a_second_service_gets_a_label_of_both_versions() {
+    canary '' 'stepWeights: [10, 50]'
+    deployment 'app: web'
+    service web-public 'app: web'
+    [[ $(hint_of CM721) == *'or name the Service in spec.service.name' ]]
+    service web 'app: web'
+    equals "$(hint_of CM721)" 'add a label such as service=web to the pod template, deploy that, and then select it in place of app'
+    deployment 'app: web, service: web'
+    equals "$(hint_of CM721)" "in place of app, select another label that only these pods have"
+    service web-public 'service: web'
+    is_clean
+    # The primary's pods have that label, so the Service keeps its endpoints between releases.
+    "$coalmine" render . -o json >rendered
+    equals "$(jq -rs '[.. | objects | select(.kind == "Deployment" and .metadata.name == "web-primary") | .spec.template.metadata.labels.service] | first' rendered)" web
+}
+test_the_only_service_is_taken_over() {
+    canary '' 'stepWeights: [10, 50]'
+    deployment 'app: web'
+    service web-public 'app: web'
+    sed -i 's/service: {port/service: {name: web-public, port/' canary.yaml
+    is_clean
+}
+
+largest_k_stops() { # ANNOTATIONS ANALYSIS [JUDGE]: the k of the hint stops a bad release, and one more does not
+    local judge="coalmine.dev/judge.request-success-rate: ${3-consecutive}" k
+    canary "$judge k=60, $1" "$2"
+    k=$(hint_of CM304 | tr -dc 0-9)
+    canary "$judge k=$((k + 1)), $1" "$2"
+    exits 1 "$coalmine" check --fail-on warning .
+    says "this judge can never fail: it needs $((k + 1)) bad checks"
+    exits 1 "$coalmine" test .
+    says 'promotes a release with 50% errors'
+    canary "$judge k=$k, $1" "$2"
+    equals "$(hint_of CM304)" ''
+    exits 0 "$coalmine" test --require-expect .
+}
+test_a_judge_fails_within_the_checks_of_a_release() {
+    largest_k_stops '' 'stepWeights: [10, 25, 50]'
+    largest_k_stops '' 'stepWeight: 20, maxWeight: 50' 'k-of-n n=64'
+    largest_k_stops '' 'iterations: 4'
+    largest_k_stops '' 'iterations: 4, mirror: true'
+    largest_k_stops '' 'iterations: 4, match: [{headers: {x-canary: {exact: "yes"}}}]'
+    largest_k_stops 'coalmine.dev/step-lengths: 10=5m' 'stepWeights: [10, 50]'
+    largest_k_stops 'coalmine.dev/watch: 3m' 'stepWeights: [10, 50]'
+    provider=kubernetes largest_k_stops 'coalmine.dev/in-place: "true"' 'stepWeights: [25, 50]'
+}
+test_a_release_that_waits_may_give_any_judge_its_checks() {
+    canary 'coalmine.dev/judge.request-success-rate: consecutive k=9, coalmine.dev/step-lengths: 10=manual' 'stepWeights: [10, 50]'
+    equals "$(hint_of CM304)" ''
+}
+
+slow_release() { # CODE DEADLINE: of the Deployment
+    echo "{canary: canary.yaml, world: {startup: 11m, deployment: {progressDeadlineSeconds: $2}}, expect: {phase: Succeeded, never: {phase: Failed}}}" >release
+    exits "$1" "$coalmine" test release
+}
+test_slow_pods_need_both_deadlines() {
+    local probe='readinessProbe: {initialDelaySeconds: 660}'
+    canary '' 'stepWeights: [10, 50]'
+    deployment 'app: web' '' "$probe"
+    equals "$(hint_of CM211)" 'set spec.progressDeadlineSeconds above 660, in both the Canary and the Deployment'
+    canary '' 'stepWeights: [10, 50]' 'progressDeadlineSeconds: 1800,'
+    exits 1 "$coalmine" check --fail-on warning .
+    says 'Deployment web has its own progress deadline of 600s'
+    equals "$(hint_of CM211)" 'set spec.progressDeadlineSeconds of Deployment web to 1800 too'
+    slow_release 1 600
+    deployment 'app: web' 'progressDeadlineSeconds: 1800,' "$probe"
+    equals "$(hint_of CM211)" ''
+    slow_release 0 1800
+}
+test_a_raised_deadline_alone_is_only_noted() {
+    canary '' 'stepWeights: [10, 50]' 'progressDeadlineSeconds: 1800,'
+    deployment 'app: web'
+    is_clean
+    says 'its own progress deadline of 600s, which also ends a release if its pods start slowly'
+    provider=kubernetes canary 'coalmine.dev/in-place: "true"' 'stepWeights: [25, 50]' 'progressDeadlineSeconds: 1800,'
+    equals "$(hint_of CM211)" ''
+}
+
+run_cases
