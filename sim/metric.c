@@ -230,7 +230,7 @@ static bool same_exposure(const struct exposure_step *a, const struct exposure_s
     return a->primary_weight == b->primary_weight && a->canary_weight == b->canary_weight &&
            a->mirrored == b->mirrored && a->primary_up == b->primary_up &&
            a->canary_up == b->canary_up && a->rolling == b->rolling && a->loaded == b->loaded &&
-           a->primary == b->primary && a->canary == b->canary &&
+           a->primary == b->primary && a->canary == b->canary && a->canary_pods == b->canary_pods &&
            a->primary_since_ms == b->primary_since_ms && a->canary_since_ms == b->canary_since_ms;
 }
 
@@ -273,6 +273,7 @@ static const struct version_model *version_of(const struct traffic_model *t, rev
 struct behaviour {
     double errors, refusals, slowdown;
     const struct latency *latency;
+    const struct cold_pods *cold; /* NULL = all pods are warm; else see slice.mix */
 };
 
 static struct behaviour behaviour_at(const struct version_model *v, ms_t scenario_ms,
@@ -330,7 +331,19 @@ struct slice {
     double per_second;
     const struct exposure_step *step;
     struct behaviour primary, canary;
+    struct cold_mix mix;
 };
+
+/* A side's requests by the warmth of their pods: the share and the slowdown of the n-th part. */
+static bool part_of(const struct slice *s, const struct behaviour *b, int n, double *ret_share,
+                    double *ret_slowdown)
+{
+    if (n > (b->cold ? COLD_STAGES : 0))
+        return false;
+    *ret_share = b->cold ? s->mix.shares[n] : 1;
+    *ret_slowdown = b->cold ? b->slowdown * cold_slowdown(b->cold, n) : b->slowdown;
+    return true;
+}
 
 double traffic_rate(const struct traffic_model *t, ms_t at, ms_t *next)
 {
@@ -344,6 +357,42 @@ double traffic_rate(const struct traffic_model *t, ms_t at, ms_t *next)
         rate = t->rates[i].per_second;
     }
     return rate;
+}
+
+/* When the pods of this step get their first request, in scenario time. MS_NEVER = not before `to`. */
+static ms_t first_request(const struct traffic_model *t, const struct exposure_step *step, ms_t from,
+                          ms_t to)
+{
+    const bool is_routed = step->canary_weight > 0 || step->mirrored;
+
+    if (step->loaded && (t->load_per_second > 0 || (is_routed && t->routed_load_per_second > 0)))
+        return from;
+    for (ms_t next = to; is_routed && from < to; from = next, next = to)
+        if (traffic_rate(t, from, &next) > 0)
+            return from;
+    return MS_NEVER;
+}
+
+/* Make the canary of a slice cold. Its step is the last of the first `count` steps. */
+static void add_cold_pods(const struct traffic_model *t, const struct exposure *x, uint32_t count,
+                          ms_t epoch, const struct cold_pods *cold, struct slice *s)
+{
+    struct cohorts cohorts = {0};
+
+    for (uint32_t n = 0; n < count; n++) {
+        const struct exposure_step *step = exposure_at(x, n);
+        const ms_t until = n + 1 < count ? exposure_at(x, n + 1)->from_ms - epoch : s->to;
+        const ms_t first = first_request(t, step, step->from_ms - epoch, until);
+
+        if (step->canary != s->step->canary || !step->canary_up)
+            cohorts.count = 0;
+        else if (first != MS_NEVER)
+            cohorts_follow(&cohorts, step->canary_pods, first);
+    }
+    if (!cold_mix_of(cold, &cohorts, s->from, s->to, &s->mix))
+        return;
+    s->canary.cold = cold;
+    s->canary.errors = s->canary.errors + s->mix.errors < 1 ? s->canary.errors + s->mix.errors : 1;
 }
 
 /* The slice that begins at `from` and ends at `to` at the latest. False when nothing is known of
@@ -374,6 +423,8 @@ static bool slice_at(const struct traffic_model *t, const struct exposure *x, ms
     out->primary = behaviour_at(primary, from, from - (out->step->primary_since_ms - epoch), 0);
     out->canary =
         behaviour_at(canary, from, from - (out->step->canary_since_ms - epoch), canary_load);
+    if (canary && canary->cold.for_ms > 0)
+        add_cold_pods(t, x, n, epoch, &canary->cold, out);
     if (!out->step->primary_up)
         out->primary.errors = 1;
     if (!out->step->canary_up)
@@ -436,19 +487,20 @@ struct mixture {
     double total, longest;
 };
 
-static void mixture_add(struct mixture *m, double requests, const struct behaviour *b)
+static void mixture_add(struct mixture *m, double requests, const struct latency *latency,
+                        double slowdown)
 {
     double longest;
 
-    if (requests <= 0 || !b->latency || b->latency->count == 0)
+    if (requests <= 0 || !latency || latency->count == 0)
         return;
-    longest = b->latency->ms[b->latency->count - 1] * b->slowdown;
+    longest = latency->ms[latency->count - 1] * slowdown;
     m->total += requests;
     if (longest > m->longest)
         m->longest = longest;
     for (uint32_t i = 0; i < m->count; i++)
-        if (m->latency[i] == b->latency && m->slowdown[i] >= b->slowdown &&
-            m->slowdown[i] <= b->slowdown) {
+        if (m->latency[i] == latency && m->slowdown[i] >= slowdown &&
+            m->slowdown[i] <= slowdown) {
             m->requests[i] += requests;
             return;
         }
@@ -457,8 +509,8 @@ static void mixture_add(struct mixture *m, double requests, const struct behavio
         return;
     }
     m->requests[m->count] = requests;
-    m->slowdown[m->count] = b->slowdown;
-    m->latency[m->count] = b->latency;
+    m->slowdown[m->count] = slowdown;
+    m->latency[m->count] = latency;
     m->count++;
 }
 
@@ -502,7 +554,7 @@ struct served traffic_served(const struct traffic_model *t, const struct metric_
         ret_within[i] = 0;
     for (ms_t at = span.from_ms; at < span.to_ms; at = s.to) {
         const struct behaviour *b = primary ? &s.primary : &s.canary;
-        double requests;
+        double requests, share, slowdown;
 
         if (!slice_at(t, q->exposure, q->epoch_ms, at, span.to_ms, &s))
             continue;
@@ -512,9 +564,11 @@ struct served traffic_served(const struct traffic_model *t, const struct metric_
         all.refusals += requests * (1 - b->errors) * b->refusals;
         if (!b->latency)
             continue;
-        all.total_ms += requests * latency_mean(b->latency) * b->slowdown;
-        for (size_t i = 0; i < bound_count; i++)
-            ret_within[i] += requests * latency_share(b->latency, bounds_ms[i] / b->slowdown);
+        for (int n = 0; part_of(&s, b, n, &share, &slowdown); n++) {
+            all.total_ms += requests * share * latency_mean(b->latency) * slowdown;
+            for (size_t i = 0; share > 0 && i < bound_count; i++)
+                ret_within[i] += requests * share * latency_share(b->latency, bounds_ms[i] / slowdown);
+        }
     }
     return all;
 }
@@ -537,10 +591,16 @@ static bool model_latency(const struct traffic_metric *m, const struct metric_qu
 
     mixture.count = 0;
     mixture.total = mixture.longest = 0;
-    for (ms_t at = from; at < to; at = s.to)
-        if (slice_at(m->traffic, q->exposure, q->epoch_ms, at, to, &s))
-            mixture_add(&mixture, slice_requests(m->traffic, &s, primary),
-                        primary ? &s.primary : &s.canary);
+    for (ms_t at = from; at < to; at = s.to) {
+        const struct behaviour *b = primary ? &s.primary : &s.canary;
+        double share, slowdown;
+
+        if (!slice_at(m->traffic, q->exposure, q->epoch_ms, at, to, &s))
+            continue;
+        for (int n = 0; part_of(&s, b, n, &share, &slowdown); n++)
+            mixture_add(&mixture, slice_requests(m->traffic, &s, primary) * share, b->latency,
+                        slowdown);
+    }
     if (mixture.total <= 0)
         return false;
     *ret_ms = mixture_quantile(&mixture, quantile);

@@ -10,6 +10,7 @@
 #define COALMINE_SIM_METRIC_H
 
 #include "engine/engine.h"
+#include "sim/cold_pods.h"
 #include "sim/rng.h"
 
 /*
@@ -24,6 +25,7 @@ struct exposure_step {
     bool primary_up, canary_up;             /* at least one ready pod */
     bool rolling;                           /* a rollout is under way */
     bool loaded;                            /* load generators are at work */
+    int32_t canary_pods;                    /* that share its requests; 1 behind a router */
     revision_t primary, canary;             /* revisions on each side */
     ms_t primary_since_ms, canary_since_ms; /* since when that revision has been serving there */
 };
@@ -174,6 +176,7 @@ struct version_model {
     double onset_slowdown; /* the factor of the latency after the onset; 1 = no change */
     ms_t warmup_ms;        /* after its start; the excess fades in equal steps per second */
     double warmup_errors, warmup_slowdown;
+    struct cold_pods cold; /* while it is the canary */
 };
 struct rate_step {
     ms_t at_ms;        /* scenario time */

@@ -6,6 +6,7 @@
 #include "engine/hash.h"
 #include "engine/num.h"
 #include "engine/pace.h"
+#include "engine/least.h"
 #include "engine/pod_split.h"
 #include "sim/world_parts.h"
 
@@ -23,6 +24,13 @@ static int32_t unscaled_pods(const struct world *w)
     return w->spec->declares_replicas ? w->spec->replicas : w->plan->world.replicas;
 }
 
+static struct pod_split split_by_weight(const struct world *w)
+{
+    const int32_t pods = w->scaled ? w->scaler.ready : unscaled_pods(w);
+
+    return pod_split_of(pods, spec_split_mode(w->spec), w->canary_weight);
+}
+
 static void world_shares(const struct world *w, int32_t *primary, int32_t *canary)
 {
     *primary = WEIGHT_TOTAL;
@@ -34,9 +42,7 @@ static void world_shares(const struct world *w, int32_t *primary, int32_t *canar
         *primary = 0;
         *canary = WEIGHT_TOTAL;
     } else if (w->spec->weight_by_pods) {
-        int32_t pods = w->scaled ? w->scaler.ready : unscaled_pods(w);
-
-        *canary = pod_split_percent(pod_split_of(pods, spec_split_mode(w->spec), w->canary_weight));
+        *canary = pod_split_percent(split_by_weight(w));
         *primary = WEIGHT_TOTAL - *canary;
     } else if (spec_has_routes(w->spec)) {
         *primary = w->primary_weight;
@@ -111,6 +117,14 @@ void world_conclude(struct world *w, struct canary_result *r)
     r->capacity_short_ms = w->scaler.short_ms;
 }
 
+/* Behind a router, all pods of the canary get their first request together, so they count as one. */
+static int64_t canary_pods(const struct world *w)
+{
+    if (w->spec->in_place)
+        return most(world_serving_pods(w).canary, 1);
+    return w->spec->weight_by_pods ? most(split_by_weight(w).canary, 1) : 1;
+}
+
 static void world_observe(struct world *w)
 {
     struct exposure_step step = {.from_ms = w->now_ms};
@@ -122,6 +136,7 @@ static void world_observe(struct world *w)
     world_shares(w, &primary, &canary);
     step.primary_weight = (int16_t)primary;
     step.canary_weight = (int16_t)canary;
+    step.canary_pods = (int32_t)canary_pods(w);
     step.mirrored = w->mirrored;
     step.rolling = w->rolling;
     step.primary_up = side_up(w, &w->primary);

@@ -29,7 +29,7 @@ bool model_is_stationary(const struct whatif_model *m)
 {
     return m->diurnal_amplitude <= 0 && !m->trace && m->burst_ppm == 0 && m->onset_ms == 0 &&
            m->ramp_ms == 0 && m->warmup_ms == 0 && m->blip_ppm == 0 && m->sticky != STICKY_CANARY &&
-           m->load_ms == 0 && !m->history;
+           m->load_ms == 0 && m->cold.for_ms == 0 && !m->history;
 }
 
 /* sin(2 pi turns): Taylor series within a quarter turn. */

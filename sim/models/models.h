@@ -12,6 +12,7 @@
 
 #include "engine/engine.h"
 #include "sim/capacity.h"
+#include "sim/cold_pods.h"
 #include "sim/models/history.h"
 #include "sim/rng.h"
 
@@ -71,6 +72,7 @@ struct whatif_model {
     ms_t ramp_ms;         /* it grows in a straight line for so long */
     ms_t warmup_ms;       /* errors of a cold start fade in a straight line */
     double warmup_errors;
+    struct cold_pods cold; /* each pod of the new version; not with a history */
     uint32_t blip_ppm; /* chance per slot that errors of any version are at least blip_errors */
     ms_t blip_slot_ms;
     double blip_errors;

@@ -69,6 +69,8 @@ static void add_corners(struct arena *arena, struct buckets *b, const struct sel
             for (int part = 1; v->warmup_ms > 0 && part <= 4; part++)
                 add_around(arena, b, one,
                            v->latency.ms[i] * (1 + (v->warmup_slowdown - 1) * part / 4));
+            for (int stage = 0; v->cold.for_ms > 0 && stage < COLD_STAGES; stage += 4)
+                add_around(arena, b, one, v->latency.ms[i] * cold_slowdown(&v->cold, stage));
         }
 }
 

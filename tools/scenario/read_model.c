@@ -147,25 +147,29 @@ static void read_onset(struct loader *l, struct version_model *v, const struct n
     field_leave(&l->r);
 }
 
-static void read_warmup(struct loader *l, struct version_model *v, const struct node *n)
+/* An excess of errors and latency that fades. */
+static void read_fading(struct loader *l, const struct node *version, const char *key, ms_t *for_ms,
+                        double *errors, double *slowdown)
 {
     static const char *const names[] = {"for", "errors", "slowdown", NULL};
+    const struct node *n = node_get(version, key);
 
     if (!n)
         return;
-    field_enter(&l->r, "warmup");
+    field_enter(&l->r, key);
     if (field_map(&l->r, n, names)) {
-        v->warmup_slowdown = 1;
-        field_duration(&l->r, node_get(n, "for"), &v->warmup_ms);
-        field_share(&l->r, node_get(n, "errors"), &v->warmup_errors);
-        read_factor(l, node_get(n, "slowdown"), &v->warmup_slowdown);
+        *slowdown = 1;
+        field_duration(&l->r, node_get(n, "for"), for_ms);
+        field_share(&l->r, node_get(n, "errors"), errors);
+        read_factor(l, node_get(n, "slowdown"), slowdown);
     }
     field_leave(&l->r);
 }
 
 static void read_version(struct loader *l, struct version_model *v, const struct node *n)
 {
-    static const char *const names[] = {"errors", "refusals", "latency", "onset", "warmup", NULL};
+    static const char *const names[] = {"errors", "refusals", "latency", "onset",
+                                        "warmup", "coldPods", NULL};
 
     if (!field_map(&l->r, n, names))
         return;
@@ -173,7 +177,8 @@ static void read_version(struct loader *l, struct version_model *v, const struct
     field_share(&l->r, node_get(n, "refusals"), &v->refusals);
     read_latency(l, &v->latency, node_get(n, "latency"));
     read_onset(l, v, node_get(n, "onset"));
-    read_warmup(l, v, node_get(n, "warmup"));
+    read_fading(l, n, "warmup", &v->warmup_ms, &v->warmup_errors, &v->warmup_slowdown);
+    read_fading(l, n, "coldPods", &v->cold.for_ms, &v->cold.errors, &v->cold.slowdown);
 }
 
 static void read_model_versions(struct loader *l, struct traffic_model *t, const struct node *n,
