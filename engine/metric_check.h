@@ -17,6 +17,7 @@ struct metric_check {
     int32_t weight;           /* of the routes; 0 if no release is under way */
     struct audience audience; /* whom the answer covers */
     bool awaits_traffic; /* the release has ended for lack of requests, and may be tried again */
+    bool is_warming_up;  /* the check lies in the warm-up of new pods */
     bool explains_end;   /* a failure ends the release, and its reason tells of the primary */
 };
 

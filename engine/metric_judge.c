@@ -193,14 +193,38 @@ static void judge_answer(const struct metric_check *c, struct judge_state *state
         judge_value(c, state, a, v);
 }
 
+/* Cold pods explain a value out of bounds, but no disaster, and no answer without a value. */
+static bool cold_pods_explain(const struct metric_check *c, const struct answer *a,
+                              const struct metric_verdict *v)
+{
+    double bound;
+
+    return a->outcome == OUTCOME_OK && num_is_finite(a->value) && !v->is_disaster &&
+           !v->is_excused && !(v->gaps & (GAP_SILENT | GAP_SILENT_TOO_LONG)) &&
+           (v->verdict == VERDICT_FAIL
+                ? v->reason != no_value_event(c->query)
+                : judge_uses_bounds(&c->metric->judge) &&
+                      broken_bound(c->metric, c->query, v->value, &bound) != EVENT_COUNT);
+}
+
 struct metric_verdict metric_judge(const struct metric_check *c, struct judge_state *state,
                                    const struct answer *a)
 {
     struct metric_verdict v = {.verdict = VERDICT_PASS, .value = metric_judged_value(c->query, a->value)};
+    const bool may_be_cold = c->is_warming_up && c->metric->warms_up && !c->metric->observe_only;
+    struct judge_state before = {0};
 
+    if (may_be_cold && state)
+        before = *state;
     judge_answer(c, state, a, &v);
     if (v.verdict == VERDICT_WAIT)
         v.gaps |= judge_gathers(&c->metric->judge) ? GAP_GATHERING : GAP_FEW_REQUESTS;
     v.is_disaster = v.verdict == VERDICT_FAIL && evidence_is_disaster(c->metric, a);
+    if (may_be_cold && cold_pods_explain(c, a, &v)) {
+        decide(&v, VERDICT_WAIT, EVENT_M_WARMING_UP, v.value);
+        v.gaps = GAP_WARMING_UP;
+        if (state)
+            *state = before;
+    }
     return v;
 }

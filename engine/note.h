@@ -128,7 +128,8 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(PODS_START, N) \
     X(RB_DISASTER, W) \
     X(M_SHARED, N) \
-    X(M_UNCOMPARED, W)
+    X(M_UNCOMPARED, W) \
+    X(M_WARMING_UP, N)
 /* clang-format on */
 
 enum event_id {

@@ -2,6 +2,7 @@
 
 #include "engine/enough_pods.h"
 #include "engine/judge.h"
+#include "engine/least.h"
 #include "engine/pod_split.h"
 
 /* Provider kubernetes makes this many iterations where the Canary names none. */
@@ -126,6 +127,24 @@ bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, 
 {
     return judge->min_samples > 0 && deviates(s, UNKNOWN_CHECKS) && !judge_compares(judge) &&
            !judge_gathers(judge) && (watching || pace_step_checks(s, weight) > 1);
+}
+
+int32_t pace_warm_up_checks(const struct spec *s)
+{
+    ms_t longest_ms = 0;
+
+    for (uint32_t i = 0; s->warm_up_ms > 0 && i < s->analysis.metric_count; i++) {
+        const struct metric_spec *m = &s->analysis.metrics[i];
+        ms_t window_ms = metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
+
+        if (judge_gathers(&m->judge))
+            window_ms = s->analysis.interval_ms;
+        if (m->warms_up && !m->observe_only && window_ms > longest_ms)
+            longest_ms = window_ms;
+    }
+    if (longest_ms == 0)
+        return 0;
+    return checks_in(s, least(s->warm_up_ms + longest_ms, UNREAD_CHECKS_MAX * s->analysis.interval_ms));
 }
 
 ms_t pace_gather_ms(const struct spec *s)

@@ -57,6 +57,13 @@ bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
 /* Do windows with fewer requests than min-samples add up? They do in a long step and the watch. */
 bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, int32_t weight,
                           bool watching);
+/* For how many checks after a step the warm-up lasts: its time, and the window that has seen it. */
+int32_t pace_warm_up_checks(const struct spec *s);
+/* May a step after the first one bring new pods? Then each has a warm-up of its own. */
+static inline bool pace_warms_up_again(const struct spec *s)
+{
+    return s->weight_by_pods || s->has_autoscaler;
+}
 /* The longest time that a release with a verdict at each check can spend gathering requests. */
 ms_t pace_gather_ms(const struct spec *s);
 /*

@@ -48,7 +48,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
     X(OLD_ERRORS,  "old-errors", "the last version's requests to leave the window of its metrics", "coalmine promote skips the analysis") \
     X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again") \
-    X(UNPAUSE,     "unpause",    "its Deployment, which is paused", "run kubectl rollout resume, or coalmine abort")
+    X(UNPAUSE,     "unpause",    "its Deployment, which is paused", "run kubectl rollout resume, or coalmine abort") \
+    X(WARM_UP,     "warm-up",    "its new pods, which are warming up", "")
 /* clang-format on */
 
 enum release_wait {
@@ -99,6 +100,7 @@ struct judge_state {
 struct gathering {
     ms_t since_ms;  /* 0 = nobody knows */
     int32_t weight; /* of the canary since then */
+    ms_t excused_ms; /* the metrics that warm up count only from then on; 0 = like the others */
     /* What the last check found. This is not stored. */
     uint32_t scarce; /* metrics that had too few requests for two verdicts */
     ms_t asked_ms;
@@ -173,6 +175,8 @@ enum release_steps {
     X(uint8_t, kept_off,           "keptOff", 0) \
     /* For how many intervals the check has waited while it gathered requests. */ \
     X(uint16_t, gather_checks,     "gatherChecks", 0) \
+    /* Set at a step with new pods. Each check lowers it, and is excused if it stays above 0. */ \
+    X(uint16_t, warm_up,           "warmUp", 0) \
     /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
     X(bool, return_waits,          "returnWaits", 0)
 /* clang-format on */

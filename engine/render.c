@@ -110,6 +110,7 @@ static const char *const event_texts[EVENT_COUNT] = {
         "Rolling back %N at once: far too many requests fail, but not on the primary",
     [EVENT_M_SHARED] = "Not counting %m %x against %N: the primary is out of bounds too",
     [EVENT_M_UNCOMPARED] = "No verdict on %m %x of %N: the primary has no users to compare with",
+    [EVENT_M_WARMING_UP] = "Not counting %m %x against %N yet: its new pods are warming up",
     [EVENT_QUICK_REVERT] = "Promoting %N without analysis, its primary ran this version lately",
     [EVENT_M_OBSERVED] = "Observed metric %m of %N would have failed this check at %x",
     [EVENT_M_OBSERVED_NONE] = "Observed metric %m of %N has no value: %e",

@@ -132,6 +132,7 @@ enum check_gap {
     GAP_SILENT = 1 << 2, /* the canary has all users, and no values */
     GAP_GATHERING = 1 << 3,
     GAP_SILENT_TOO_LONG = 1 << 4, /* so long that the users must leave it */
+    GAP_WARMING_UP = 1 << 5,
 };
 
 /* Why routes are written. rollout_yields() and rollout_is_urgent() tell the driver what follows. */

@@ -95,6 +95,7 @@ struct metric_spec {
     const struct pair *variables; /* templateVariables, sorted by name */
     uint32_t variable_count;
     bool observe_only; /* the metric is queried and judged, but never fails a check */
+    bool warms_up;     /* a value out of bounds does not count while new pods warm up */
     struct judge_spec judge;
     /*
      * Queries for the judge: a side's requests and errors in the window, and the primary's value.
@@ -209,7 +210,7 @@ struct spec {
     const struct step_length *step_lengths;
     uint32_t step_length_count;
     uint64_t manual_steps[2]; /* a bit for each weight; see spec_step_is_manual() */
-    ms_t watch_ms, quick_revert_ms;
+    ms_t watch_ms, quick_revert_ms, warm_up_ms;
     const struct builtin *series;      /* what the built-in metrics read */
     const struct calendar *calendar;   /* when releases may run */
     const char *group, *group_key;     /* members of one group have the same key */

@@ -19,7 +19,7 @@ static const struct note *verdict_note(const struct step *step, uint16_t index)
             ((n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
              (n->id >= EVENT_M_OBSERVED && n->id <= EVENT_M_OBSERVED_FEW) ||
              n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT ||
-             n->id == EVENT_M_QUIET || n->id == EVENT_M_UNCOMPARED))
+             n->id == EVENT_M_QUIET || n->id == EVENT_M_UNCOMPARED || n->id == EVENT_M_WARMING_UP))
             return n;
     }
     return NULL;
@@ -55,7 +55,7 @@ static void check_verdict(struct check_row *c, const struct answer *answer, cons
     else if (note && note->id != EVENT_M_WAIT)
         c->verdict = VERDICT_FAIL;
     if (note && (note->id == EVENT_M_WAIT || note->id == EVENT_M_OBSERVED_FEW ||
-                 note->id == EVENT_M_UNCOMPARED))
+                 note->id == EVENT_M_UNCOMPARED || note->id == EVENT_M_WARMING_UP))
         c->verdict = VERDICT_WAIT;
     if (c->verdict == VERDICT_FAIL &&
         (note->id == EVENT_M_OBSERVED ? note->a : note->id) <= EVENT_M_VAL_LOW) {

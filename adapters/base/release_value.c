@@ -228,6 +228,7 @@ cJSON *release_state_json(const struct release_state *r, const struct analysis_s
     put_number(state, "unjudged", r->unjudged);
     put_number(state, "gatherSince", r->gathering.since_ms);
     put_number(state, "gatherWeight", r->gathering.weight);
+    put_number(state, "gatherExcused", r->gathering.excused_ms);
     build_set(state, "versions", versions_json(r->versions));
     build_set(state, "images", images_json(r->images));
     return state;
@@ -245,7 +246,9 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
     ret->unjudged = unjudged > 0 && unjudged <= UINT16_MAX ? (uint16_t)unjudged : 0;
     ret->waiting = release_record_waiting(record);
     if (since_ms > 0 && weight >= 0 && weight <= WEIGHT_TOTAL)
-        ret->gathering = (struct gathering){.since_ms = since_ms, .weight = (int32_t)weight};
+        ret->gathering = (struct gathering){.since_ms = since_ms,
+                                            .weight = (int32_t)weight,
+                                            .excused_ms = json_int(state, "gatherExcused", 0)};
     versions_read(state, ret->versions);
     images_read(json_text(state, "images"), ret->images);
     if (ret->versions[0].target == 0) /* 0.5 had only this copy after a replaced manifest */

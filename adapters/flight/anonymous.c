@@ -10,6 +10,10 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/manifest/judge_spec.h"
+#include "engine/duration.h"
+
+#define OBSERVE_ONLY ANNOTATION_PREFIX "observe-only"
+#define WARM_UP ANNOTATION_PREFIX "warm-up"
 
 #define SOME_QUERY "vector(1)"
 
@@ -86,12 +90,11 @@ static void keep_judge(cJSON *to, const cJSON *annotations, const char *name, co
     }
 }
 
-static void keep_observed(cJSON *to, const char *new_name)
+static void add_to_list(cJSON *annotations, const char *key, const char *entry)
 {
-    static const char key[] = ANNOTATION_PREFIX "observe-only";
-    const char *before = json_text(to, key);
+    const char *before = json_text(annotations, key);
 
-    build_set(to, key, build_strf("%s%s%s", before, *before ? ", " : "", new_name));
+    build_set(annotations, key, build_strf("%s%s%s", before, *before ? ", " : "", entry));
 }
 
 static cJSON *metrics(const cJSON *list, const struct analysis_spec *decoded,
@@ -113,7 +116,9 @@ static cJSON *metrics(const cJSON *list, const struct analysis_spec *decoded,
             build_set(metric, "query", build_str(SOME_QUERY));
         keep_judge(new_annotations, annotations, name, json_text(metric, "name"));
         if ((uint32_t)index < decoded->metric_count && decoded->metrics[index].observe_only)
-            keep_observed(new_annotations, json_text(metric, "name"));
+            add_to_list(new_annotations, OBSERVE_ONLY, json_text(metric, "name"));
+        if ((uint32_t)index < decoded->metric_count && decoded->metrics[index].warms_up)
+            add_to_list(new_annotations, WARM_UP, json_text(metric, "name"));
         build_append(out, metric);
         index++;
     }
@@ -162,6 +167,8 @@ cJSON *anonymous_canary(const cJSON *canary, const struct spec *decoded)
                               "service", build_object("port", build_int(80), NULL), NULL);
 
     keep_annotations(policy, annotations);
+    if (decoded->warm_up_ms > 0)
+        add_to_list(policy, WARM_UP, duration_text(decoded->warm_up_ms).text);
     keep(out, spec, kept_of_spec);
     if (scaler)
         build_set(out, "autoscalerRef",

@@ -171,6 +171,7 @@ static const struct field rollout_fields[] = {
     FIELD(struct rollout, unjudged_kept),
     STORED_AS("gathers_since_ms", struct rollout, release.gathering.since_ms),
     STORED_AS("gathers_weight", struct rollout, release.gathering.weight),
+    STORED_AS("gathers_excused_ms", struct rollout, release.gathering.excused_ms),
     STORED_AS("gathers_scarce", struct rollout, release.gathering.scarce),
     STORED_AS("gathers_asked_ms", struct rollout, release.gathering.asked_ms),
     STORED_AS("gathers_requests", struct rollout, release.gathering.requests),

@@ -150,4 +150,10 @@ void annotations_read(struct reader *r, const struct node *root, struct spec *sp
     }
     if (!is_flagger)
         judges_read(r, map, &annotations, spec);
+    if (spec->warm_up_ms > 0) {
+        const struct place at = {&annotations, ANNOTATION_PREFIX "warm-up", 0};
+        const struct annotation a = {.reader = r, .node = node_get(map, at.name), .at = &at};
+
+        annotation_limit_warm_up(&a, spec);
+    }
 }

@@ -39,6 +39,7 @@
     X("step-lengths"       , step_lengths    , true)  \
     X("testers"            , testers         , false) \
     X("watch"              , watch           , true)  \
+    X("warm-up"            , warm_up         , false) \
     X("quick-revert"       , quick_revert    , true)  \
     X("window"             , window          , true)
 /* clang-format on */
@@ -77,6 +78,8 @@ void annotation_unknown_metric(const struct annotation *a, const struct analysis
 
 /* Can coalmine.dev/testers have this header and value? */
 bool testers_can_send(const char *header, const char *value);
+/* After the judges have been read, refuse a warm-up that would outlast a limit of the release. */
+void annotation_limit_warm_up(const struct annotation *a, struct spec *s);
 
 /* The full keys of the table, then NULL. */
 extern const char *const annotation_keys[];

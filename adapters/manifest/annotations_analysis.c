@@ -4,6 +4,7 @@
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/spelling.h"
+#include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/pace.h"
 
@@ -217,4 +218,50 @@ void annotation_read_watch(const struct annotation *a, struct spec *s)
 void annotation_read_quick_revert(const struct annotation *a, struct spec *s)
 {
     read_length(a, plain_text(a), &s->quick_revert_ms);
+}
+
+/* Give the metrics of this name a warm-up. False if there is none. */
+static bool warm_metric_up(struct spec *s, const char *name)
+{
+    bool found = false;
+
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++)
+        if (strcmp(s->analysis.metrics[i].name, name) == 0)
+            found = annotation_metric(s, i)->warms_up = true;
+    return found;
+}
+
+void annotation_read_warm_up(const struct annotation *a, struct spec *s)
+{
+    const char *rest = a->text, *piece = annotation_next(a, &rest, ",\n");
+
+    if (!piece)
+        return;
+    if (!spelling_length(spelling_plain(a->reader->arena, piece), &s->warm_up_ms)) {
+        annotation_wrong(a, "write a time, and then any other metrics to excuse: \"1m, cpu\"",
+                         "'%.60s' is not a length of time", piece);
+        return;
+    }
+    if (s->warm_up_ms == 0)
+        return;
+    warm_metric_up(s, "request-duration");
+    while ((piece = annotation_next(a, &rest, ",\n")) != NULL)
+        if (!warm_metric_up(s, piece))
+            annotation_unknown_metric(a, &s->analysis, piece);
+}
+
+void annotation_limit_warm_up(const struct annotation *a, struct spec *s)
+{
+    const int32_t checks = pace_warm_up_checks(s), gathering = spec_gather_checks(s);
+    const bool outlasts_deadline = checks >= spec_unjudged_checks(s);
+
+    if (checks == 0 || (!outlasts_deadline && (gathering == 0 || checks < gathering)))
+        return;
+    annotation_wrong(a,
+                     outlasts_deadline ? "shorten it, or raise progressDeadlineSeconds"
+                                       : "shorten it, or raise max-wait",
+                     "with the metric's window, the warm-up can hold a step for %s, which uses up %s",
+                     duration_text(checks * s->analysis.interval_ms).text,
+                     outlasts_deadline ? "the progress deadline" : "the judge's max-wait");
+    s->warm_up_ms = 0;
 }

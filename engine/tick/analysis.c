@@ -167,6 +167,7 @@ static flow_t give_step_its_time(struct tick *t)
         if (has_weights(t) && r->status.phase == PHASE_PROGRESSING && r->canary > 0 &&
             r->canary == pace_next_weight(t->s, r->status.canary_weight)) {
             begin_gathering(t, r->canary);
+            begin_warm_up(t, r->status.canary_weight == 0);
             prepare_weight(t, r->canary);
             MUST(ASK_SAVE);
         }
@@ -204,6 +205,7 @@ flow_t run_check(struct tick *t)
             return NEXT;
         if (skips_steps(t) && t->r->status.iterations == 0 && may_advance(t))
             CALL(call_pre_rollout_hooks(t));
+        count_warm_up(t);
         CALL(call_rollout_hooks(t));
         CALL(check_metrics(t));
         if (t->r->gaps)

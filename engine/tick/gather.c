@@ -52,21 +52,30 @@ void prepare_gathering(struct tick *t)
         g->since_ms = t->r->now_ms - t->s->analysis.interval_ms;
     else if (memory(t)->gather_checks > 0)
         set_wait_by_clock(t);
-    *g = (struct gathering){.since_ms = g->since_ms, .weight = t->r->canary};
+    *g = (struct gathering){.since_ms = g->since_ms,
+                            .weight = t->r->canary,
+                            .excused_ms = g->excused_ms < t->r->now_ms ? g->excused_ms : 0};
 }
 
 /* After a long pause, a query of the whole time would be too much for the server. */
-ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge)
+ms_t gathered_since_ms(const struct tick *t, const struct metric_spec *m)
 {
-    const ms_t earliest_ms = t->r->now_ms - 2 * judge->max_wait_ms - t->s->analysis.interval_ms;
+    const ms_t earliest_ms = t->r->now_ms - 2 * m->judge.max_wait_ms - t->s->analysis.interval_ms;
+    const struct gathering *g = gathering(t);
 
-    return gathering(t)->since_ms > earliest_ms ? gathering(t)->since_ms : earliest_ms;
+    return most(most(g->since_ms, m->warms_up ? g->excused_ms : 0), earliest_ms);
+}
+
+void drop_cold_requests(struct tick *t)
+{
+    if (spec_gather_checks(t->s) > 0)
+        gathering(t)->excused_ms = most(gathering(t)->asked_ms, t->r->now_ms);
 }
 
 ms_t checked_window_ms(const struct tick *t, const struct metric_spec *m)
 {
     if (judge_gathers(&m->judge))
-        return t->r->now_ms - gathered_since_ms(t, &m->judge);
+        return t->r->now_ms - gathered_since_ms(t, m);
     return metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
 }
 

@@ -102,6 +102,7 @@ static struct metric_verdict judge_answer(struct tick *t)
         .metric = m,
         .query = query_at_cursor(t),
         .weight = t->r->canary,
+        .is_warming_up = memory(t)->warm_up > 0,
         .audience = {rollout_checked_weight(t->r, t->s), is_watching(t),
                      failed(t) || judge_gathers(&m->judge) ? checked_window_ms(t, m) : 0}};
     const struct metric_verdict v = metric_judge(&check, judge_at_cursor(t), t->a);
@@ -157,7 +158,7 @@ static flow_t check_metric(struct tick *t)
 
     RESUMABLE(t) {
         if (judge_gathers(judge) && spec_gather_checks(t->s) > 0)
-            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, judge);
+            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, metric_at_cursor(t));
         ASK(ASK_METRIC);
         if (metric_at_cursor(t)->observe_only) {
             observe_answer(t);
@@ -165,7 +166,7 @@ static flow_t check_metric(struct tick *t)
         }
         if (judge_gathers(judge) && drop_old_requests(t, metric_at_cursor(t))) {
             prepare_query_at_cursor(t);
-            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, judge);
+            prepare(t, ASK_METRIC)->since_ms = gathered_since_ms(t, metric_at_cursor(t));
             ASK(ASK_METRIC);
         }
         if (judge_gathers(judge))
@@ -176,10 +177,10 @@ static flow_t check_metric(struct tick *t)
         } else {
             const enum verdict verdict = weigh_answer(t);
 
-            if (verdict == VERDICT_PASS)
-                return NEXT;
             if (verdict == VERDICT_FAIL)
                 RETURN(fail_check(t));
+            if (verdict == VERDICT_PASS || t->r->gaps == GAP_WARMING_UP)
+                return NEXT;
         }
         /* This metric has no verdict. With judged-or-ended, another one may still fail. */
         if (!deviates(t->s, JUDGED_OR_ENDED))

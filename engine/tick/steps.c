@@ -69,6 +69,7 @@ static flow_t switch_to_canary(struct tick *t)
         if (has_routes(t)) {
             event(t, t->s->analysis.mirror ? EVENT_MIRROR_OFF : EVENT_TO_CANARY);
             CALL(move_users(t, USERS_STEP, WEIGHT_TOTAL));
+            begin_warm_up(t, false);
         }
         prepare_iterations(t, t->r->status.iterations + 1);
         if (deviates(t->s, CONFIRM_PROMOTION_ONCE) && !t->r->confirmed)
@@ -161,6 +162,7 @@ static flow_t raise_weight(struct tick *t)
         if (tells_first(t))
             event(t, EVENT_ADV_W)->a = r->next_canary;
         begin_gathering(t, r->next_canary);
+        begin_warm_up(t, r->canary == 0);
         prepare_weight(t, r->next_canary);
         MUST(ASK_SAVE);
         gauge_weights(t, r->next_primary, r->next_canary);
@@ -217,6 +219,8 @@ static flow_t advance_by_iteration(struct tick *t)
             tell_iteration(t);
         if (r->status.phase != PHASE_WAITING_PROMOTION)
             begin_gathering(t, r->match ? WEIGHT_TOTAL : r->canary);
+        if (r->status.iterations == 0 && r->status.phase != PHASE_WAITING_PROMOTION)
+            begin_warm_up(t, true);
         prepare_iterations(t, r->status.iterations + 1);
         MUST(ASK_SAVE);
         if (!tells_first(t))

@@ -195,13 +195,22 @@ bool lacks_requests(const struct tick *t);
 /* Must this tick store the count before it ends? */
 bool count_is_to_be_stored(const struct tick *t);
 
+/* ---- warm_up.c: checks of pods that are still cold ---- */
+
+/* Before the save of a step. The first step always has new pods. */
+void begin_warm_up(struct tick *t, bool is_first_step);
+/* At the beginning of a check. */
+void count_warm_up(struct tick *t);
+
 /* ---- gather.c: checks that gather requests ---- */
 
 /* A verdict has used the requests up. The next one counts from now on, at this weight. */
 void begin_gathering(struct tick *t, int32_t weight);
 /* Before the first query of a check. */
 void prepare_gathering(struct tick *t);
-ms_t gathered_since_ms(const struct tick *t, const struct judge_spec *judge);
+ms_t gathered_since_ms(const struct tick *t, const struct metric_spec *m);
+/* The metrics that warm up begin their window anew. The others keep their requests. */
+void drop_cold_requests(struct tick *t);
 ms_t checked_window_ms(const struct tick *t, const struct metric_spec *m);
 /* Shorten the window if the last answer may pass only for its old requests. Then ask again. */
 bool drop_old_requests(struct tick *t, const struct metric_spec *m);

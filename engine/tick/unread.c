@@ -55,7 +55,9 @@ static flow_t leave_silent_canary(struct tick *t)
 
 flow_t end_incomplete_check(struct tick *t)
 {
-    const bool unread = t->r->gaps & GAP_UNREAD, gathers = t->r->gaps == GAP_GATHERING;
+    const bool unread = t->r->gaps & GAP_UNREAD, is_cold = t->r->gaps & GAP_WARMING_UP;
+    const unsigned others = t->r->gaps & ~(unsigned)GAP_WARMING_UP;
+    const bool gathers = others == GAP_GATHERING;
 
     RESUMABLE(t) {
         /* Without a gap the check has passed, and ending the tick would hold a good release. */
@@ -63,6 +65,12 @@ flow_t end_incomplete_check(struct tick *t)
         if (has_fallen_silent(t))
             RETURN(leave_silent_canary(t));
         t->r->gaps = 0;
+        if (is_cold)
+            drop_cold_requests(t);
+        if (others == 0) {
+            note_wait(t, FOR_WARM_UP);
+            return END;
+        }
         note_wait(t, unread ? FOR_METRICS : FOR_REQUESTS);
         if (!unread && deviates(t->s, UNKNOWN_CHECKS))
             note_blocker(t, FOR_REQUESTS);

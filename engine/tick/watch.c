@@ -121,6 +121,7 @@ flow_t give_watch_its_users(struct tick *t)
             CALL(wait_for_others(t, ADVANCE_WATCH_USERS));
         CALL(move_all_to_canary(t, USERS_WATCH));
         begin_gathering(t, WEIGHT_TOTAL);
+        begin_warm_up(t, false);
         note_blocker(t, FOR_WATCH_USERS);
         note_wait(t, FOR_NOTHING);
         if (t->r->stored.stage == RELEASE_WATCH_DUE) {

@@ -87,6 +87,10 @@ static void choose_buckets(struct whatif_case *c)
     fill_shares(c, &c->model, c->shares);
     if (looked_at && c->model.latency)
         fill_means(c);
+    for (int stage = 0; c->model.cold.for_ms > 0 && stage <= COLD_STAGES; stage++) {
+        old.slowdown = c->model.slowdown * cold_slowdown(&c->model.cold, stage);
+        fill_shares(c, &old, c->cold_shares[stage]);
+    }
     old.slowdown = 1;
     fill_shares(c, &old, c->old_shares);
     for (uint32_t i = 0; i < p->metric_count; i++)
@@ -225,7 +229,7 @@ static bool may_wait(const struct whatif_case *c)
     const struct policy *p = c->policy;
 
     return memchr(p->digits, DIGIT_FEW, p->base) || p->gather_checks > 0 ||
-           case_waits_when_empty(c);
+           p->warm_up_checks > 0 || case_waits_when_empty(c);
 }
 
 static uint32_t choose_ticks(const struct whatif_case *c)

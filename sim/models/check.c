@@ -48,7 +48,7 @@ static ms_t look(struct run *r, const struct policy_metric *m, ms_t at_ms, uint3
         r->seen.whole = 1;
         r->seen.n = waits_gathered(r, m, at_ms, &r->seen.counts);
         r->waits.is_scarce = r->waits.is_scarce || !judge_has_plenty(judge, r->seen.n);
-        return at_ms - r->waits.since_ms;
+        return waits_window_ms(r, m, at_ms);
     }
     if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
         r->seen.diluted != m->diluted)
@@ -119,6 +119,7 @@ static enum check_digit ask_engine(struct run_reading *at, const struct policy_s
                                  .metric = m->spec,
                                  .query = m->query,
                                  .weight = state->weight,
+                                 .is_warming_up = r->waits.warm_up > 0,
                                  .audience = {state->weight, state->watching, window_ms}};
     struct answer a = {.outcome = at->is_empty ? OUTCOME_NO_VALUE : OUTCOME_OK, .value = value};
     struct metric_spec plain;
@@ -185,7 +186,7 @@ static void check_in_order(struct run *r, ms_t at_ms, uint32_t tick,
             if (m->observe_only || judge_remembers_checks(&m->judge))
                 continue;
             if (digits[i] == DIGIT_OUT || digits[i] == DIGIT_NONE ||
-                (r->gaps != 0 && !deviates(p->spec, JUDGED_OR_ENDED)))
+                ((r->gaps & ~GAP_WARMING_UP) && !deviates(p->spec, JUDGED_OR_ENDED)))
                 return;
         }
 }
@@ -216,6 +217,8 @@ uint32_t check_symbol(struct run *r, uint32_t state, ms_t at_ms, uint32_t tick)
         return p->give_up_symbol;
     r->waits.is_scarce = r->is_disaster = false;
     r->gaps = 0;
+    if (now->checks && r->waits.warm_up > 0)
+        r->waits.warm_up--;
     if (now->checks && (p->compares || p->asks_primary))
         check_in_order(r, at_ms, tick, now, digits);
     else if (now->checks)

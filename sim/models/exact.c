@@ -137,7 +137,8 @@ static enum exact_flaw find_flaw(const struct whatif_case *c, bool *ret_known)
         return EXACT_UNSTEADY;
     if (c->model.scrape_ms > 0)
         return EXACT_SCRAPES;
-    if (p->gather_checks > 0 || adds_windows_up(p) || case_waits_when_empty(c))
+    if (p->gather_checks > 0 || p->warm_up_checks > 0 || adds_windows_up(p) ||
+        case_waits_when_empty(c))
         return EXACT_WAITS;
     *ret_known = true;
     for (uint32_t i = 0; i < p->metric_count; i++) {

@@ -41,6 +41,7 @@ struct whatif_case {
     uint32_t bucket_count;
     double bounds[MODEL_BUCKETS];                            /* of the buckets; the last has none */
     double shares[MODEL_BUCKETS], old_shares[MODEL_BUCKETS]; /* of the new and the old version */
+    double cold_shares[COLD_STAGES + 1][MODEL_BUCKETS];      /* of its pods while they warm up */
     double means[MODEL_BUCKETS];                             /* of the requests in each bucket */
     uint32_t slow_from[POLICY_METRICS_MAX]; /* latency_counts: the first bucket over the bound */
     struct sampler *samplers;
@@ -72,14 +73,20 @@ struct serving {
     double errors; /* share that fails because of the new version */
 };
 
+/* The beginning of a window that gathers requests. */
+struct gathered {
+    ms_t since_ms;
+    uint64_t before[2][COLUMNS]; /* the sums of canary and primary at that time */
+};
+
 /* What a run keeps for its checks that wait. */
 struct run_waits {
     uint32_t state;              /* after the last tick */
     int32_t unjudged, gathered;  /* checks that have waited, as the engine counts them */
-    ms_t since_ms;               /* when gathering began */
-    uint64_t before[2][COLUMNS]; /* the sums of canary and primary at that time */
+    int32_t warm_up;             /* as in struct release_memory */
+    struct gathered windows[2];  /* [metric_spec.warms_up] */
     bool is_scarce;              /* in this check, some metric that gathers lacks plenty */
-    ms_t due_until_ms;           /* from since_ms to then, the whole service has got ... */
+    ms_t due_until_ms;           /* from windows[0] to then, the whole service has got ... */
     double due;                  /* ... so many requests */
 };
 
@@ -103,6 +110,7 @@ struct run {
     ms_t scraped_ms;     /* from the last scrape to the first tick */
     ms_t served_from_ms; /* when the canary first got traffic; MS_NEVER */
     double spared;       /* share of users who have not met the canary */
+    struct cohorts cohorts; /* of the canary, if its pods begin cold */
     struct scaler scaler;
     int32_t served_all; /* pods of the primary before the release */
     double share;       /* of the canary, as the autoscaler last saw it */
@@ -171,7 +179,13 @@ double metric_of_counts(const struct whatif_case *c, uint32_t metric, uint64_t n
 /* waits.c: the release is in this state after a tick. A verdict that moved it is used up. */
 void waits_follow(struct run *r, uint32_t state, ms_t at_ms);
 /* Add what one side has served since gathering began. Returns its requests. */
-uint64_t waits_add_side(const struct run *r, bool primary, ms_t at_ms, struct cell *counts);
+uint64_t waits_add_side(const struct run *r, const struct policy_metric *m, bool primary,
+                        ms_t at_ms, struct cell *counts);
+/* The length of the window that a metric has gathered. */
+static inline ms_t waits_window_ms(const struct run *r, const struct policy_metric *m, ms_t at_ms)
+{
+    return at_ms - r->waits.windows[m->spec->warms_up].since_ms;
+}
 /* The requests that a metric has gathered. */
 uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t at_ms,
                         struct cell *ret_counts);

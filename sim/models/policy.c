@@ -506,6 +506,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
     p->silent_symbol = p->symbol_count++;
     p->unjudged_checks = spec_unjudged_checks(spec);
     p->gather_checks = spec_gather_checks(spec);
+    p->warm_up_checks = pace_warm_up_checks(spec);
     return 0;
 }
 
@@ -555,6 +556,7 @@ int policy_make(struct policy *ret_policy, const struct spec *spec,
         return rc;
     if (p.compares)
         stand_in(&table, metrics, &p);
+    table.warm_up_ms = 0;
     table.calendar = NULL; /* a run begins when the release may */
     memset(table.manual_steps, 0, sizeof table.manual_steps); /* approved at once */
     p.spec = &table;

@@ -108,6 +108,7 @@ struct policy {
     uint32_t give_up_symbol; /* it has waited too long, or has met a disaster */
     uint32_t silent_symbol;  /* the canary has all users, and has had no values for too long */
     int32_t unjudged_checks, gather_checks; /* the limits of those waits */
+    int32_t warm_up_checks;                 /* runs count these too */
     uint32_t gate_symbol;                   /* added while the promotion gate is closed */
     bool gate;                              /* there is a confirm-promotion webhook */
     struct policy_state *states;            /* the first: before the tick that finds the revision */

@@ -196,8 +196,9 @@ static bool gathers(const struct run_reading *at)
 
 static ms_t window_of(const struct run_reading *at)
 {
-    return gathers(at) ? at->at_ms - at->r->waits.since_ms
-                       : at->r->c->policy->metrics[at->metric].window_ms;
+    const struct policy_metric *m = &at->r->c->policy->metrics[at->metric];
+
+    return gathers(at) ? waits_window_ms(at->r, m, at->at_ms) : m->window_ms;
 }
 
 /* Cell by cell, so that the primary meets the same incidents as the canary. */
@@ -214,7 +215,8 @@ static const struct primary_window *primary_in_window(const struct run_reading *
     if (!gathers(at) || c->model.history || w->from_ms != from_ms)
         *w = (struct primary_window){.from_ms = from_ms, .to_ms = from_ms};
     if (c->model.history) {
-        w->n = gathers(at) ? waits_add_side(r, true, at->at_ms, &w->counts)
+        w->n = gathers(at) ? waits_add_side(r, &c->policy->metrics[at->metric], true, at->at_ms,
+                                            &w->counts)
                            : run_look_back(r, r->old_sums, at->at_ms, window_ms, &w->counts.failed,
                                            w->counts.bucket);
         return w;

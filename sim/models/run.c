@@ -224,6 +224,26 @@ static struct serving serving_at(const struct run *r, const struct sampler *s, m
     return now;
 }
 
+/* The failures and the latency of `n` requests in one cell, of which some may meet cold pods. */
+static void draw_answers(const struct run *r, struct rng *rng, const struct serving *now, uint64_t n,
+                         struct cell *cell)
+{
+    const struct whatif_case *c = r->c;
+    double shares[MODEL_BUCKETS] = {0};
+    struct cold_mix mix;
+
+    if (!cold_mix_of(&c->model.cold, &r->cohorts, now->at_ms, now->at_ms + c->unit_ms, &mix)) {
+        cell->failed = stat_binomial(rng, n, now->errors);
+        run_spread(rng, c, c->shares, n, cell->bucket);
+        return;
+    }
+    for (int stage = 0; stage <= COLD_STAGES; stage++)
+        for (uint32_t b = 0; mix.shares[stage] > 0 && b < c->bucket_count; b++)
+            shares[b] += mix.shares[stage] * c->cold_shares[stage][b];
+    cell->failed = stat_binomial(rng, n, now->errors + mix.errors < 1 ? now->errors + mix.errors : 1);
+    run_spread(rng, c, shares, n, cell->bucket);
+}
+
 /* Rates that change with time: each number drawn by itself. Returns the requests of users. */
 static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, struct cell *cell,
                         struct cell *old)
@@ -247,8 +267,15 @@ static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, stru
     if (s->mirrored)
         n += stat_poisson(&rng, rate * seconds * (1 - now.share));
     n += stat_poisson(&rng, now.load);
-    cell->failed = stat_binomial(&rng, n, now.errors);
-    run_spread(&rng, r->c, r->c->shares, n, cell->bucket);
+    if (m->cold.for_ms > 0 && n > 0) {
+        const struct spec *spec = r->c->policy->spec;
+        const int64_t pods = spec_knows_pods(spec)  ? spec_pod_split(spec, s->weight).canary
+                             : spec->weight_by_pods ? s->weight
+                                                    : 1;
+
+        cohorts_follow(&r->cohorts, pods > 0 ? pods : 1, at_ms);
+    }
+    draw_answers(r, &rng, &now, n, cell);
     if (r->old_sums)
         old->failed = run_draw_primary(r, &rng, at_ms, r->c->unit_ms, s->weight, old->bucket);
     return live;
@@ -430,6 +457,7 @@ static void begin_run(struct run *r, uint32_t number)
     r->requests = r->bad = 0;
     r->served_from_ms = MS_NEVER;
     r->spared = 1;
+    r->cohorts.count = 0;
     r->seen.at_ms = -1;
     r->start_ms = choose_start(r);
     r->scraped_ms = choose_scrape(r);
@@ -443,7 +471,7 @@ static void begin_run(struct run *r, uint32_t number)
     memset(r->causes, 0, sizeof r->causes);
     memset(r->judges, 0, r->c->policy->metric_count * sizeof *r->judges);
     r->waits.state = 0;
-    r->waits.unjudged = r->waits.gathered = 0;
+    r->waits.unjudged = r->waits.gathered = r->waits.warm_up = 0;
     if (r->c->policy->gather_checks > 0) {
         r->waits = (struct run_waits){0};
         for (uint32_t i = 0; i < r->c->policy->metric_count; i++)
@@ -475,7 +503,7 @@ static inline void stay(struct run *r, uint32_t state, uint32_t tick, uint64_t *
 
     if (weights)
         weights[(size_t)tick * 101 + new_share(&r->c->policy->states[state])]++;
-    if (r->c->policy->gather_checks > 0)
+    if (r->c->policy->gather_checks > 0 || r->c->policy->warm_up_checks > 0)
         waits_follow(r, state, at_ms);
     serve(r, state, at_ms);
     if (r->c->model.capacity.pod_rps > 0)

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "engine/pace.h"
 #include "sim/models/internal.h"
 
 static void total_at(const struct run *r, const uint64_t *sums, ms_t at_ms, uint64_t *ret_columns)
@@ -15,29 +16,49 @@ static void total_at(const struct run *r, const uint64_t *sums, ms_t at_ms, uint
            columns * sizeof *sums);
 }
 
+static void begin_window(const struct run *r, struct gathered *window, ms_t at_ms)
+{
+    window->since_ms = at_ms;
+    total_at(r, r->sums, at_ms, window->before[0]);
+    if (r->old_sums)
+        total_at(r, r->old_sums, at_ms, window->before[1]);
+}
+
 static void begin_gathering(struct run *r, ms_t at_ms)
 {
-    r->waits.since_ms = r->waits.due_until_ms = at_ms;
+    r->waits.due_until_ms = at_ms;
     r->waits.due = 0;
-    total_at(r, r->sums, at_ms, r->waits.before[0]);
-    if (r->old_sums)
-        total_at(r, r->old_sums, at_ms, r->waits.before[1]);
+    begin_window(r, &r->waits.windows[0], at_ms);
+    if (r->c->policy->warm_up_checks > 0)
+        r->waits.windows[1] = r->waits.windows[0];
+}
+
+static bool brings_new_pods(const struct spec *spec, const struct policy_state *was,
+                            const struct policy_state *is)
+{
+    if (is->weight > was->weight || (is->mirrored && !was->mirrored))
+        return pace_warms_up_again(spec) ||
+               (was->weight == 0 && (pace_has_weights(spec) || was->iterations == 0));
+    return !pace_has_weights(spec) && was->iterations == 0 && is->iterations > 0;
 }
 
 void waits_follow(struct run *r, uint32_t state, ms_t at_ms)
 {
-    const struct policy_state *was = &r->c->policy->states[r->waits.state];
-    const struct policy_state *is = &r->c->policy->states[state];
+    const struct policy *p = r->c->policy;
+    const struct policy_state *was = &p->states[r->waits.state], *is = &p->states[state];
 
     if (is->weight != was->weight || is->mirrored != was->mirrored ||
         is->iterations != was->iterations || is->failed_checks != was->failed_checks)
         begin_gathering(r, at_ms);
+    if (p->warm_up_checks > 0 && brings_new_pods(p->spec, was, is))
+        r->waits.warm_up = p->warm_up_checks + 1;
     r->waits.state = state;
 }
 
-uint64_t waits_add_side(const struct run *r, bool primary, ms_t at_ms, struct cell *counts)
+uint64_t waits_add_side(const struct run *r, const struct policy_metric *m, bool primary,
+                        ms_t at_ms, struct cell *counts)
 {
-    const uint64_t *before = r->waits.before[primary];
+    const uint64_t *before = r->waits.windows[m->spec->warms_up].before[primary];
     uint64_t n = 0, now[COLUMNS];
 
     total_at(r, primary ? r->old_sums : r->sums, at_ms, now);
@@ -55,8 +76,8 @@ uint64_t waits_gathered(const struct run *r, const struct policy_metric *m, ms_t
     uint64_t n;
 
     *ret_counts = (struct cell){0};
-    n = waits_add_side(r, false, at_ms, ret_counts);
-    return m->diluted ? n + waits_add_side(r, true, at_ms, ret_counts) : n;
+    n = waits_add_side(r, m, false, at_ms, ret_counts);
+    return m->diluted ? n + waits_add_side(r, m, true, at_ms, ret_counts) : n;
 }
 
 static double requests_between(const struct run *r, ms_t from_ms, ms_t to_ms)
@@ -86,7 +107,7 @@ double waits_due(struct run *r, ms_t at_ms, ms_t window_ms)
 {
     struct run_waits *w = &r->waits;
 
-    if (r->c->policy->gather_checks == 0 || at_ms - window_ms != w->since_ms)
+    if (r->c->policy->gather_checks == 0 || at_ms - window_ms != w->windows[0].since_ms)
         return requests_between(r, at_ms - window_ms, at_ms);
     w->due += requests_between(r, w->due_until_ms, at_ms);
     w->due_until_ms = at_ms;
@@ -110,8 +131,10 @@ uint32_t waits_symbol(struct run *r, uint32_t state, const uint8_t *digits, bool
 
     if (!p->states[state].checks)
         return symbol;
+    if (r->gaps & GAP_WARMING_UP)
+        begin_window(r, &r->waits.windows[1], at_ms);
     if (r->gaps != 0 && !is_decided(p, state, symbol, r->gaps)) {
-        if (r->gaps == GAP_GATHERING)
+        if ((r->gaps & ~GAP_WARMING_UP) == GAP_GATHERING)
             return ++r->waits.gathered < p->gather_checks ? p->stay_symbol : p->give_up_symbol;
         if (!gaps_show_silence(r->gaps, ++r->waits.unjudged))
             return memchr(digits, DIGIT_FEW, p->metric_count) ? symbol : p->stay_symbol;

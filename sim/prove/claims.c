@@ -298,7 +298,7 @@ static void claim_gone_within(struct claiming *c)
 {
     const struct question q = {
         .without = MOVE_OVERRULED,
-        .move = {.need = MOVE_FAILED | MOVE_HAD_USERS, .never = MOVE_MISHAP},
+        .move = {.need = MOVE_SAW_FAULT | MOVE_HAD_USERS, .never = MOVE_MISHAP},
         .then = {.need = MOVE_TICK | MOVE_HAD_USERS, .never = MOVE_HINDERED | MOVE_PASSED}};
 
     if (c->claim->budgeted &&
@@ -311,6 +311,8 @@ static void claim_gone_within(struct claiming *c)
             "a version that keeps failing is gone %t after the first failed check at the latest",
             "a version that keeps failing can stay for %t after the first failed check",
             "a version that keeps failing can stay without limit"});
+    if (pace_warm_up_checks(c->spec) > 0)
+        claim_say(c, "; this counts from a check that the warm-up excuses, too");
 }
 
 /* ---- what must have said yes ---- */
@@ -525,7 +527,7 @@ static void claim_unread(struct claiming *c)
     const struct question q = {
         .move.need = MOVE_HAS_USERS,
         .then = {.need = USERS_WAIT,
-                 .never = (MOVE_HINDERED & ~MOVE_UNREAD) | MOVE_PASSED | MOVE_FAILED}};
+                 .never = (MOVE_HINDERED & ~MOVE_UNREAD) | MOVE_PASSED | MOVE_SAW_FAULT}};
     int64_t unread = spec_unread_checks(c->spec), failed = c->spec->analysis.threshold;
 
     if (c->spec->analysis.metric_count == 0 || c->spec->skip_analysis)

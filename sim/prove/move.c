@@ -437,6 +437,8 @@ static uint64_t fact_of_event(unsigned id)
     if ((id >= EVENT_M_RATE_LOW && id <= EVENT_M_TPL_NONE) || id == EVENT_M_JUDGED ||
         id == EVENT_M_NOTHING || id == EVENT_RO_FAIL || id == EVENT_PRE_FAIL || id == EVENT_CRASHED)
         return MOVE_FAILED;
+    if (id == EVENT_M_WARMING_UP)
+        return MOVE_WARMS_UP;
     if (id == EVENT_START || id == EVENT_NO_STEPS)
         return MOVE_STARTED;
     return id == EVENT_COMMAND_REFUSED ? MOVE_COMMAND_REFUSED : 0;
@@ -451,7 +453,9 @@ static void end_move(struct move *m, bool analysed)
     if (m->spec->in_place && m->before->world.canary_weight == 0) /* pods that wait are judged */
         only_starts = !m->now.rollout.release.memory.worker_waits;
     m->ask.kind = ASK_DONE;
-    if (checked && !only_starts && !(m->facts & (MOVE_FAILED | MOVE_UNREAD | MOVE_TOO_FEW)))
+    if (m->facts & (MOVE_FAILED | MOVE_WARMS_UP))
+        m->facts |= MOVE_SAW_FAULT;
+    if (checked && !only_starts && !(m->facts & (MOVE_SAW_FAULT | MOVE_UNREAD | MOVE_TOO_FEW)))
         m->facts |= MOVE_PASSED;
     if (prove_exposure(&m->now.world, m->spec) > 0)
         m->facts |= MOVE_HAS_USERS;

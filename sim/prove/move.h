@@ -135,6 +135,8 @@ struct prove_reply {
 #define MOVE_STARTED         MOVE_FACT(21) /* the first step, which needs no check */
 #define MOVE_PASSED          MOVE_FACT(22) /* a complete check */
 #define MOVE_FAILED          MOVE_FACT(23) /* a failed one */
+#define MOVE_WARMS_UP        MOVE_FACT(60) /* the warm-up excuses a bad value, and holds the step */
+#define MOVE_SAW_FAULT       MOVE_FACT(61) /* either of these two */
 #define MOVE_PROMOTED        MOVE_FACT(24) /* the primary gets another version */
 #define MOVE_COMMAND_REFUSED MOVE_FACT(25)
 #define MOVE_HAS_USERS       MOVE_FACT(26) /* afterwards */

@@ -137,14 +137,22 @@ static void draw_annotations(struct rng *rng, struct strbuf *out, unsigned metri
         strbuf_adds(out, "    coalmine.dev/window: Mon-Fri 00:03-17:00 UTC\n");
 }
 
+/* Two checks at most are excused, so it needs a deadline that is longer. */
+static void draw_warm_up(struct rng *rng, struct strbuf *out, unsigned metrics, unsigned deadline_s,
+                         unsigned interval_s)
+{
+    if (metrics > 0 && deadline_s > 2 * interval_s && one_in(rng, 6))
+        strbuf_adds(out, "    coalmine.dev/warm-up: 30s, request-success-rate\n");
+}
+
 /* It leaves out the watch, which a release in place cannot have. */
 static void draw_in_place(struct rng *rng, struct strbuf *out, unsigned metrics, bool skips)
 {
-    const unsigned first = from_to(rng, 1, 40);
+    const unsigned first = from_to(rng, 1, 40), deadline_s = 60 * from_to(rng, 1, 10);
 
     strbuf_adds(out, "canary:\n  provider: kubernetes\n");
     strbuf_adds(out, skips ? "  skipAnalysis: true\n" : "");
-    strbuf_addf(out, "  progressDeadlineSeconds: %u\n", 60 * from_to(rng, 1, 10));
+    strbuf_addf(out, "  progressDeadlineSeconds: %u\n", deadline_s);
     strbuf_addf(out, "  analysis:\n    interval: 1m\n    threshold: %u\n", from_to(rng, 1, 4));
     strbuf_addf(out, "    stepWeights: [%u, %u]\n", first, from_to(rng, 50, 90));
     draw_checks(rng, out, metrics);
@@ -154,6 +162,7 @@ static void draw_in_place(struct rng *rng, struct strbuf *out, unsigned metrics,
         strbuf_addf(out, "    coalmine.dev/step-lengths: %u=2m\n", first);
     if (!skips && one_in(rng, 6))
         strbuf_addf(out, "    coalmine.dev/manual-steps: \"%u\"\n", first);
+    draw_warm_up(rng, out, metrics, deadline_s, 60);
 }
 
 void policy_draw(uint64_t seed, struct strbuf *out)
@@ -161,7 +170,7 @@ void policy_draw(uint64_t seed, struct strbuf *out)
     static const unsigned metric_counts[] = {0, 1, 1, 1, 1, 2, 2, 3};
     struct rng rng = rng_init(seed, 0, 0);
     unsigned metrics = metric_counts[from_to(&rng, 0, 7)], target = from_to(&rng, 0, 9),
-             first_weight;
+             first_weight, deadline_s, interval_s;
     bool routed = !one_in(&rng, 10), skips = one_in(&rng, 20);
 
     if (seed >= POLICY_IN_PLACE_SEED && seed < 2 * POLICY_IN_PLACE_SEED) {
@@ -176,12 +185,15 @@ void policy_draw(uint64_t seed, struct strbuf *out)
         strbuf_adds(out, "  autoscalerRef: {apiVersion: autoscaling/v2, kind: "
                          "HorizontalPodAutoscaler, name: podinfo}\n");
     strbuf_adds(out, skips ? "  skipAnalysis: true\n" : "");
-    strbuf_addf(out, "  progressDeadlineSeconds: %u\n", 60 * from_to(&rng, 1, 10));
-    strbuf_addf(out, "  analysis:\n    interval: %us\n", 30 * from_to(&rng, 1, 4));
+    deadline_s = 60 * from_to(&rng, 1, 10);
+    interval_s = 30 * from_to(&rng, 1, 4);
+    strbuf_addf(out, "  progressDeadlineSeconds: %u\n", deadline_s);
+    strbuf_addf(out, "  analysis:\n    interval: %us\n", interval_s);
     strbuf_addf(out, "    threshold: %u\n", from_to(&rng, 1, 6));
     first_weight = draw_steps(&rng, out, routed);
     draw_checks(&rng, out, metrics);
     draw_annotations(&rng, out, metrics, skips ? 0 : first_weight);
+    draw_warm_up(&rng, out, metrics, deadline_s, interval_s);
 }
 
 void policy_open_drawn(struct test_policy *p, uint64_t seed, const char *profile)

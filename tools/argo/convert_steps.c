@@ -279,7 +279,8 @@ static void name_differences(struct converting *v, const struct ladder *l, const
                      convert_time_text(v, l->interval_ms));
     if (wait_before(v, c) > l->interval_ms)
         convert_tell(v, LOST,
-                     m->delay_ms > 0 ? argo_member(m->at, "initialDelay") : c->analysis->at, NULL,
+                     m->delay_ms > 0 ? argo_member(m->at, "initialDelay") : c->analysis->at,
+                     "if the delay is for a cold start, add the annotation coalmine.dev/warm-up",
                      "the first check comes %s after the first step, and Argo waits longer",
                      convert_time_text(v, l->interval_ms));
     if (c->analysis->when == WHEN_BACKGROUND && argo_measurements(m) > 0)

@@ -388,6 +388,25 @@ static void add_manual_steps(struct strbuf *out, const struct spec *spec)
     strbuf_adds(out, "checks go on meanwhile; the times here assume an approval at once\n");
 }
 
+static void add_warm_up(struct strbuf *out, const struct spec *spec)
+{
+    const ms_t held_ms = pace_warm_up_checks(spec) * spec->analysis.interval_ms;
+    const char *between = "";
+
+    if (held_ms == 0 || spec->skip_analysis)
+        return;
+    strbuf_addf(out, "for %s after %s, these metrics hold the step and fail no check: ",
+                duration_text(held_ms).text,
+                pace_warms_up_again(spec) ? "each step" : "the first step");
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        if (spec->analysis.metrics[i].warms_up) {
+            strbuf_addf(out, "%s%s", between, spec->analysis.metrics[i].name);
+            between = ", ";
+        }
+    strbuf_addf(out, "\n(a version that fails only these is rolled back up to %s later than below)\n",
+                duration_text(held_ms).text);
+}
+
 /* What annotations say, as far as the ladder does not show it. */
 static void add_annotated(struct strbuf *out, const struct spec *spec)
 {
@@ -399,6 +418,7 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
     add_manual_steps(out, spec);
     if (spec->watch_ms > 0 && !spec->skip_analysis)
         strbuf_adds(out, "during the watch the first failed check rolls back\n");
+    add_warm_up(out, spec);
     if (spec->quick_revert_ms > 0)
         strbuf_addf(out, "a revert within %s of the promotion needs no analysis\n",
                     duration_text(spec->quick_revert_ms).text);

@@ -130,7 +130,7 @@ static struct holder by_wait(const struct outlook *o)
             .sentence = arena_printf(o->arena, "it waits for %s", *name ? name : "its group")};
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)
         return with_details(o, HOLDER_METRIC);
-    if (wait == FOR_OLD_ERRORS)
+    if (wait == FOR_OLD_ERRORS || wait == FOR_WARM_UP)
         return in_plain_words(o, HOLDER_METRIC);
     if (wait == FOR_REPLICAS)
         return in_plain_words(o, HOLDER_PODS);

@@ -96,6 +96,10 @@ static void without_effect(struct check *c, const struct canary_view *v, const s
     else if (is(m, "git-path") && !node_get(all, ANNOTATION_PREFIX "git-secret"))
         idle(c, m, "add the annotation " ANNOTATION_PREFIX "git-secret",
              "a revert also needs the repository and a token");
+    else if (is(m, "warm-up") && v->said.spec.warm_up_ms > 0 &&
+             pace_warm_up_checks(&v->said.spec) == 0)
+        idle(c, m, "name your metric of latency after the time, as in \"1m, latency\"",
+             "it excuses only request-duration and the metrics that it names");
     else if (is(m, "route-kind"))
         idle_route_kind(c, v, m);
     else if (is(m, "command") && *text)
