@@ -546,7 +546,9 @@ START_TEST(a_higher_bound_is_copied_at_once_and_a_lower_one_waits_in_the_status)
     ck_assert_int_eq(primary_bound("maxReplicaCount"), 100); /* KEDA's default */
     ck_assert_str_eq(scaled_message(), "maxReplicaCount 8 will reach podinfo-primary.test with the "
                                        "next promotion; until then it has 3 to 100 pods. To start "
-                                       "a release, change the pod template");
+                                       "a release, change the pod template. That release does "
+                                       "not try the autoscaler's edit, because the canary gets "
+                                       "its share of the primary's pods");
     expect_no_writes();
     release_with(BY_KEDA);
     ck_assert_int_eq(primary_bound("maxReplicaCount"), 8);

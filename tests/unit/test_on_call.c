@@ -129,6 +129,7 @@ static void settle(bool by_pods)
 static void fail_a_release(void)
 {
     w.metric = 93;
+    w.primary_metric = 100;
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 3 * MINUTE_MS);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");

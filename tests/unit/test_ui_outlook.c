@@ -85,7 +85,9 @@ START_TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest)
     look(&w, &o);
     ck_assert_pstr_eq(o.holder.sentence, "maxReplicas 4 will reach podinfo-primary.test with the "
                                          "next promotion; until then it has 2 to 9 pods. To start "
-                                         "a release, change the pod template");
+                                         "a release, change the pod template. That release does "
+                                         "not try the autoscaler's edit, because the canary gets "
+                                         "its share of the primary's pods");
     ck_assert(!o.holder.needs_person);
     outlook_release(&o);
 }
