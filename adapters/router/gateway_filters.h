@@ -1,6 +1,6 @@
 /*
- * adapters/router/gateway_filters.h — the ExtensionRef filters that every rule of a Canary's route
- * begins with, such as a login. Private to adapters/router.
+ * adapters/router/gateway_filters.h — the ExtensionRef filters that every rule of a Canary's
+ * route begins with, such as a login. Private to adapters/router.
  */
 #ifndef COALMINE_ROUTER_GATEWAY_FILTERS_H
 #define COALMINE_ROUTER_GATEWAY_FILTERS_H

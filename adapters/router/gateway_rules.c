@@ -571,7 +571,7 @@ static int add_ab(struct call *c, cJSON *rules, const cJSON *matches)
     return 0;
 }
 
-/* The first of two rules with equally many headers wins, so this one goes before those of cookies. */
+/* The first of two rules with equally many headers wins, so this one precedes those of cookies. */
 static void add_testers(struct call *c, cJSON *rules, const cJSON *matches, int64_t weight)
 {
     cJSON *entries = testers_match(&c->request->canary->spec), *condition, *rule;

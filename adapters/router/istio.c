@@ -597,8 +597,8 @@ static void read_weights(const struct call *c, const cJSON *route, bool with_hea
 }
 
 /*
- * The weights that stand in a spec in normal form; false when it routes to neither version. They are
- * in the last route to the canary, so routes for testers do not count.
+ * The weights that stand in a spec in normal form; false when it routes to neither version. They
+ * are in the last route to the canary, so routes for testers do not count.
  */
 static bool read_spec(const struct call *c, const cJSON *spec, struct routing *ret_routing)
 {

@@ -517,8 +517,9 @@ static void add_own_matches(cJSON *reach, const cJSON *list, bool when)
 
 static void add_own_filters(cJSON *reach, const struct spec *s)
 {
-    if (s->route_filters != NULL)
-        build_set(reach, "filters", build_list(NULL));
+    if (s->route_filters == NULL)
+        return;
+    build_set(reach, "filters", build_list(NULL));
     for (uint32_t i = 0; i < s->route_filter_count; i++) {
         const struct route_filter *f = &s->route_filters[i];
 

@@ -54,7 +54,8 @@ bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struc
                  struct strbuf *instead);
 /* Has any of its rules for that Service such a filter or name? Then advice ends with REACH_KEEP. */
 bool reach_is_protected(const cJSON *other, const cJSON *own);
-#define REACH_KEEP ", but keep each rule with a name, or with a filter that the Canary's route lacks"
+#define REACH_KEEP                                                                                 \
+    ", but keep each rule with a name, or with a filter that the Canary's route lacks"
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
 

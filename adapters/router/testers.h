@@ -1,6 +1,6 @@
 /*
- * adapters/router/testers.h — the rule of coalmine.dev/testers, for Istio and the Gateway API. It is
- * always there, in first place, and follows the weight. Private to adapters/router.
+ * adapters/router/testers.h — the rule of coalmine.dev/testers, for Istio and the Gateway API. It
+ * is always there, in first place, and follows the weight. Private to adapters/router.
  */
 #ifndef COALMINE_ROUTER_TESTERS_H
 #define COALMINE_ROUTER_TESTERS_H

@@ -76,8 +76,9 @@ static void observe(void *ctx, const struct simkube_write *write)
     if (strcmp(write->resource, way->kind->plural) != 0 || write->verb == SIMKUBE_DELETED)
         return;
     expect_sound(rules);
-    len = (size_t)snprintf(now, sizeof now, " %d/%d", (int)canary_weight(rules->child),
-                           (int)canary_weight(cJSON_GetArrayItem(rules, (int)json_count(rules) - 1)));
+    len = (size_t)snprintf(
+        now, sizeof now, " %d/%d", (int)canary_weight(rules->child),
+        (int)canary_weight(cJSON_GetArrayItem(rules, (int)json_count(rules) - 1)));
     if (course.len < len || strcmp(strbuf_str(&course) + course.len - len, now) != 0)
         strbuf_adds(&course, now);
 }
@@ -86,10 +87,10 @@ static void apply_canary(const char *testers, const char *strategy)
 {
     apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, namespace: "
           "test, annotations: {coalmine.dev/testers: '%s'%s}}, spec: {provider: '%s', targetRef: "
-          "{apiVersion: apps/v1, kind: Deployment, name: podinfo}, service: {port: 80, %s, timeout: "
-          "5s, headers: {request: {set: {a: b}}}, match: [{uri: {prefix: /api}, headers: {x-team: "
-          "{exact: a}}}, {uri: {exact: /up}}]}, analysis: {interval: 10s, threshold: 2, %s, metrics: "
-          "[{name: request-success-rate, thresholdRange: {min: 99}}]}}}",
+          "{apiVersion: apps/v1, kind: Deployment, name: podinfo}, service: {port: 80, %s, "
+          "timeout: 5s, headers: {request: {set: {a: b}}}, match: [{uri: {prefix: /api}, headers: "
+          "{x-team: {exact: a}}}, {uri: {exact: /up}}]}, analysis: {interval: 10s, threshold: 2, "
+          "%s, metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}}}",
           testers, way->annotations, way->provider, way->service, strategy);
 }
 

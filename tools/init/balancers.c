@@ -28,7 +28,8 @@ static const char *cloud_of_service(const struct app *app)
 {
     const struct object *s = app->service;
     const char *neg = annotation(s, "cloud.google.com/neg");
-    const char *type = annotation(s, "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type");
+    const char *type =
+        annotation(s, "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type");
 
     if (neg != NULL && strstr(neg, "exposed_ports") != NULL)
         return GOOGLE;

@@ -62,7 +62,7 @@ done
 with_route() { SERVICE="hosts: [$1.example.com], gatewayRefs: [{name: public}]" canary "$1" gatewayapi:v1 "$2" 'revertOnDeletion: true'; }
 {
     with_route beside 'stepWeights: [30, 60]'
-    with_route own 'iterations: 30, match: [{headers: {x-user: {exact: insider}}}]'
+    with_route own 'iterations: 100, match: [{headers: {x-user: {exact: insider}}}]'
     with_route open 'stepWeights: [50]'
 } | apply
 says() { "$build/coalmine" status --kubeconfig "$config" -n "$ns" "$1" | tr -s ' \n' ' ' | grep -F "coalmine.dev/route-filters: $login"; }
@@ -75,6 +75,7 @@ ok "a Canary that would lose the login stops, whatever the route is called"
 
 # ---- with it, the login is in every rule
 kn annotate canary beside own open "coalmine.dev/route-filters=$login" >/dev/null
+kn annotate canary beside coalmine.dev/step-lengths=30=manual >/dev/null
 for name in beside own open; do phase_of 300 "$name" Initialized; done
 kn delete httproute beside-route >/dev/null
 for name in beside own; do
@@ -89,6 +90,7 @@ kn annotate canary beside coalmine.dev/route-filters- >/dev/null
 kn annotate --overwrite canary own coalmine.dev/route-filters=login >/dev/null
 "$build/coalmine" abort --kubeconfig "$config" -n "$ns" own >/dev/null || fail "no abort"
 phase_of 120 own Failed
+await 60 "beside takes an approval" "$build/coalmine" approve --kubeconfig "$config" -n "$ns" beside
 phase_of 300 beside Succeeded
 for name in beside own; do await 30 "$name still has its login" protected "$name"; done
 ok "the login stays through a promotion without the annotation, and through a rollback with a wrong one"

@@ -147,14 +147,16 @@ static bool is_carried_over(struct pass *p, const struct route_record *cd,
 static void report_policy(struct pass *p, const struct route_record *cd,
                           const struct route_record *route, const struct selection *s)
 {
-    const char *rule = s->section ? check_text(p->c, "rule %s of ", cross_text(p->x, s->section)) : "";
+    const char *rule =
+        s->section ? check_text(p->c, "rule %s of ", cross_text(p->x, s->section)) : "";
 
     check_find_at(p->c, check_rules[CM737].severity, CM737, s->seat.file, s->line, s->col, ".spec",
                   check_text(p->c,
                              "it must also name %s %s, without a sectionName, before the Canary "
                              "is applied",
                              json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
-                  check_text(p->c, "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
+                  check_text(p->c,
+                             "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
                              cross_text(p->x, s->kind), cross_text(p->x, s->name), rule,
                              json_text(route->reach, "kind"), cross_text(p->x, route->name),
                              cross_text(p->x, cd->canary),
@@ -162,8 +164,8 @@ static void report_policy(struct pass *p, const struct route_record *cd,
 }
 
 /*
- * The first policy of `route` that the Canary's route lacks, or NULL. With `reports`, each one whose
- * requests the Canary takes gets a finding.
+ * The first policy of `route` that the Canary's route lacks, or NULL. With `reports`, each one
+ * whose requests the Canary takes gets a finding.
  */
 static const struct selection *check_policies(struct pass *p, const struct route_record *cd,
                                               const struct route_record *route, bool reports)
@@ -178,7 +180,8 @@ static const struct selection *check_policies(struct pass *p, const struct route
         if (is_carried_over(p, cd, s))
             continue;
         first = first ? first : s;
-        if (reports && (route == cd || reach_takes(route->reach, cd->reach, cross_text(p->x, s->section))))
+        if (reports &&
+            (route == cd || reach_takes(route->reach, cd->reach, cross_text(p->x, s->section))))
             report_policy(p, cd, route, s);
     }
     return first;

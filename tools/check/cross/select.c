@@ -129,7 +129,8 @@ void cross_read_attachment(struct cross *x, const char *kind, const struct node 
                            struct selection s, uint32_t line_base)
 {
     const struct node *spec = node_get(root, "spec");
-    const bool is_for_host = strcmp(kind, "DestinationRule") == 0 && node_get(spec, "trafficPolicy");
+    const bool is_for_host =
+        strcmp(kind, "DestinationRule") == 0 && node_get(spec, "trafficPolicy");
     struct attachment to;
     size_t cursor = 0;
 
