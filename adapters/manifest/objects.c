@@ -115,6 +115,22 @@ static int compare_kinds(const void *left, const void *right)
     return compare_up_to(left, right, KEY_KIND);
 }
 
+static int compare_namespaces(const void *left, const void *right)
+{
+    const struct object *a = *(struct object *const *)left, *b = *(struct object *const *)right;
+
+    return strcmp(key_of(a, KEY_NAMESPACE), key_of(b, KEY_NAMESPACE));
+}
+
+/* The objects have one kind and name. Thousands of namespaces may each have such an object. */
+static void mark_namesakes(struct object **run, size_t count)
+{
+    qsort(run, count, sizeof(void *), compare_namespaces);
+    for (size_t i = 1; i < count; i++)
+        if (run[0]->ns == NULL || is_same_text(run[i]->ns, run[i - 1]->ns))
+            run[i]->has_namesake = run[i - 1]->has_namesake = true;
+}
+
 bool objects_index(struct objects *all)
 {
     struct object **sorted = arena_take(all->arena, (2 * all->count + 1) * sizeof(void *));
@@ -124,13 +140,17 @@ bool objects_index(struct objects *all)
     all->by_name = sorted;
     all->by_kind = sorted + all->count;
     for (size_t i = 0; i < all->count; i++)
-        all->by_name[i] = all->by_kind[i] = &all->items[i];
+        all->by_name[i] = &all->items[i];
     qsort(all->by_name, all->count, sizeof(void *), compare_names);
+    memcpy(all->by_kind, all->by_name, all->count * sizeof(void *));
+    for (size_t first = 0, i = 1; i <= all->count; i++) {
+        if (i < all->count && strcmp(sorted[i]->name, sorted[first]->name) == 0 &&
+            strcmp(sorted[i]->kind, sorted[first]->kind) == 0)
+            continue;
+        mark_namesakes(all->by_kind + first, i - first);
+        first = i;
+    }
     qsort(all->by_kind, all->count, sizeof(void *), compare_kinds);
-    for (size_t i = 1; i < all->count; i++)
-        if (strcmp(sorted[i]->name, sorted[i - 1]->name) == 0 &&
-            strcmp(sorted[i]->kind, sorted[i - 1]->kind) == 0)
-            sorted[i]->has_namesake = sorted[i - 1]->has_namesake = true;
     return true;
 }
 
@@ -323,6 +343,8 @@ bool objects_hide(const struct objects *all, const struct object *from, const st
     if (from == NULL || !o->has_namesake)
         return false;
     q.ns = o->ns ? o->ns : from->ns;
+    if (distance_to(&q, o) == 0)
+        return false;
     q.group = scalar_text(node_get(o->root, "apiVersion"));
     meant = objects_find(all, q).object;
     return meant && distance_to(&q, meant) < distance_to(&q, o);

@@ -27,7 +27,7 @@ struct object {
     const struct node *root, *spec; /* NULL if the reader keeps no trees */
     void *summary;                  /* what the reader keeps in place of the tree, or beside it */
     uint32_t file_number;           /* for readers that number their files */
-    bool has_namesake;              /* set by objects_index */
+    bool has_namesake;              /* in a namespace that fits; set by objects_index */
 };
 
 /* `like`, completed from a tree. An absent kind or name is "". A namespace in `like` counts first.
