@@ -141,6 +141,7 @@ enum drift {
     DRIFT_OTHER_CONFIGS, /* the target is reverted, but its configs are not those of the primary */
     DRIFT_SAME_VERSION,  /* the target and its configs are both back at those of the primary */
     DRIFT_LET_THROUGH,   /* during the analysis, the target has become stable without a promotion */
+    DRIFT_TURNED_BACK,   /* the target and its configs are back at what the copy has replaced */
 };
 
 /* Borrowed for the step. Fields that the ask does not name are ignored. */
@@ -159,13 +160,13 @@ struct answer {
     uint8_t ready_pods;
     uint8_t lack; /* enum pods_lack: ASK_CANARY_READY if not ready, ASK_CAPACITY if overdue */
     /*
-     * ASK_PRIMARY_READY, not ready: all of its pods have its present template, at least half of
+     * Either side, not ready: all of its pods have its present template, at least half of
      * them are ready, and its update is over or past its deadline.
      */
     bool can_serve;
     bool recreates;  /* ASK_CANARY_READY: a promotion stops all pods of the primary at once */
     bool old_errors; /* ASK_CANARY_READY: see pace_sees_old_errors() */
-    bool too_soon;   /* ASK_CANARY_READY: the step is too young to be judged, pace_is_too_soon() */
+    bool too_soon;   /* ASK_CANARY_READY: see pace_is_too_soon() and hurry_is_too_soon() */
     uint8_t crashes; /* ASK_CANARY_READY: enum crashes; `subject` names the cause */
     /*
      * ASK_METRIC with NO_VALUE: the primary has no values either. With ask.flag: the primary has
@@ -178,7 +179,7 @@ struct answer {
     /* ASK_SAVE, whatever its outcome: it records configs that the target's pods have not read. */
     bool stale_pods;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
-    uint8_t drift;  /* ASK_TARGET, ASK_CONFIGS: enum drift */
+    uint8_t drift;  /* ASK_TARGET, ASK_CONFIGS, ASK_PRIMARY_READY: enum drift */
     /* ASK_TARGET, ASK_CONFIGS in a promotion by pods: no pod that has users has got the change. */
     bool spares_users;
     /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
@@ -264,6 +265,9 @@ void rollout_refuse(struct rollout *r, struct step *out);
 #define UNSEEN_MS 5000
 /* Must the driver begin a TICK_REACT when the target is pushed or loses pods? */
 bool rollout_reacts(const struct status *status, const struct spec *spec);
+/* Did the primary run this version within the time of a quick revert? */
+bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revision_t target,
+                        revision_t configs);
 /* Is the release under way one that needs no analysis? */
 bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec);
 /* The weight that the checks see. Pods that work while the first step waits have that step's. */

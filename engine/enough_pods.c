@@ -117,7 +117,8 @@ int64_t pods_ahead(const struct spec *s, const struct pods_facts *f, int32_t wei
     struct split split;
 
     if (f->split == NULL)
-        return canary_needs(f, pods_next_share(s, weight));
+        return canary_needs(f, f->is_emergency && spec_has_routes(s) ? WEIGHT_TOTAL
+                                                                     : pods_next_share(s, weight));
     split = *f->split;
     split.weight = weight;
     split.prepared = pod_split_prepares(s, &split, weight, f->phase);

@@ -59,6 +59,7 @@ struct pods_facts {
     enum phase phase;
     enum user_move move;
     bool stands_in;            /* the canary stands in for a primary without pods */
+    bool is_emergency;         /* see rollout_is_emergency() */
     const struct split *split; /* with weight by pods (engine/pod_split.h), or NULL */
 };
 

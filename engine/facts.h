@@ -15,6 +15,10 @@ enum fact {
     F_FAILED = 1 << 6,
     F_WAITING = 1 << 7,
 
+    /* What the tick has heard of the primary. */
+    F_TURNED_BACK = 1 << 8,   /* DRIFT_TURNED_BACK */
+    F_PRIMARY_SHORT = 1 << 9, /* it is not fully ready */
+
     /* What people had asked for by then. */
     F_SUSPEND = 1 << 12,
     F_COMMAND = 1 << 13,       /* a person's command, a pause or an unfinished rollback */

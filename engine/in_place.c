@@ -1,5 +1,6 @@
 #include "engine/in_place.h"
 
+#include "engine/hurry.h"
 #include "engine/least.h"
 #include "engine/pace.h"
 
@@ -205,11 +206,6 @@ static enum in_place_news news_of_analysis(const struct spec *s, const struct ro
         return NEWS_NO_CANARY;
     return in_place_canary_is_ready(s, p) ? NEWS_FIRST_PODS : NEWS_NONE;
 }
-
-/* The pre-rollout hooks call the canary's Service, and proxies must know its endpoints by then. */
-#define FIRST_PODS_DELAY_MS 2000
-/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
-#define REVERT_DELAY_MS 30000
 
 ms_t in_place_first_pods_delay_ms(const struct spec *s, const struct rollout *r,
                                   const struct in_place_pods *p)

@@ -129,7 +129,9 @@ enum note_kind { NOTE_EVENT, NOTE_ALERT, NOTE_GAUGE, NOTE_LOG };
     X(RB_DISASTER, W) \
     X(M_SHARED, N) \
     X(M_UNCOMPARED, W) \
-    X(M_WARMING_UP, N)
+    X(M_WARMING_UP, N) \
+    X(TURN_BACK, N) \
+    X(SERVES_AT_ONCE, N)
 /* clang-format on */
 
 enum event_id {

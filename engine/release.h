@@ -178,7 +178,11 @@ enum release_steps {
     /* Set at a step with new pods. Each check lowers it, and is excused if it stays above 0. */ \
     X(uint16_t, warm_up,           "warmUp", 0) \
     /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
-    X(bool, return_waits,          "returnWaits", 0)
+    X(bool, return_waits,          "returnWaits", 0) \
+    /* The release undoes the promotion before it, so it needs no checks. */ \
+    X(bool, turns_back,            "turnsBack", 0) \
+    /* The promotion is urgent, so the canary takes the users while the primary is updated. */ \
+    X(bool, serves_at_once,        "servesAtOnce", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 

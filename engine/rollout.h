@@ -143,7 +143,7 @@ enum user_move {
     USERS_LEAVE,    /* the release ends or starts over */
     USERS_FLEE,     /* users are on a side without pods, or where no step has sent them */
     USERS_STAND_IN, /* the canary serves in place of a primary without pods */
-    USERS_MAKE_WAY, /* they leave a primary whose promotion will stop all of its pods */
+    USERS_MAKE_WAY, /* they leave a primary that will stop all of its pods, or is broken */
 };
 
 /* Where the procedures of a tick have stopped, innermost first (engine/tick/procedure.h). */

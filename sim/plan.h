@@ -42,7 +42,7 @@ struct world_plan {
     revision_t configs;              /* tracked configs at the start; 0 = none */
     bool initialized;                /* start with an initialised Canary that promoted `first` */
     const struct standing *standing; /* start in the middle of this rollout; NULL = with none */
-    bool regular_ticks;              /* in place: no tick comes early or waits for pods */
+    bool regular_ticks;              /* no tick comes early, or in place waits for pods */
     bool mirror_unreported;          /* the router accepts a mirror but does not report it */
     int32_t
         match_percent; /* A/B: share of the requests that match; the rest stays on the primary */

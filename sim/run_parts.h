@@ -67,6 +67,7 @@ struct actor {
     revision_t waits; /* the release that the last tick left waiting at a gate; 0 = none */
     ms_t unseen_until_ms;
     uint64_t news;          /* in place: what the last tick has seen, or was called for */
+    struct hurry hurry;
     struct routes_row told; /* in place: the last ROW_ROUTES */
     struct canary_result result;
 };

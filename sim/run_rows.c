@@ -60,7 +60,7 @@ static void follow_note(struct sim *s, struct actor *a, const struct note *note)
     a->eventful = true;
     if (note->id == EVENT_NEWREV && !a->open) {
         begin_rollout(s, a);
-    } else if (note->id == EVENT_RESTART) {
+    } else if (note->id == EVENT_RESTART || note->id == EVENT_TURN_BACK) {
         actor_end_rollout(s, a, ROLLOUT_SUPERSEDED);
         begin_rollout(s, a);
     } else if (note->id == EVENT_REVERTED) {

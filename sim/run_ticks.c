@@ -1,4 +1,5 @@
 /* The ticks of one Canary: when they come, and how their asks are answered. */
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "sim/run_parts.h"
 
@@ -60,6 +61,30 @@ static bool take_kept_answer(struct actor *a)
     return ask->index <= a->kept_index;
 }
 
+static void see_hurry(const struct sim *s, struct actor *a)
+{
+    struct world *w = &a->world;
+    struct hurry_facts facts;
+
+    if (w->plan->world.regular_ticks || w->spec->lacks_pods)
+        return;
+    w->is_emergency = rollout_is_emergency(&a->rollout, w->spec);
+    facts = world_hurry_facts(w);
+    hurry_see(&a->hurry, w->spec, &a->rollout, &facts, s->now_ms);
+}
+
+static ms_t ask_world(const struct sim *s, struct actor *a)
+{
+    const enum ask_kind kind = (enum ask_kind)a->step.ask.kind;
+    ms_t took_ms;
+
+    if (kind == ASK_CANARY_READY || kind == ASK_SCALE_UP)
+        see_hurry(s, a);
+    took_ms = world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
+    a->answer.too_soon = kind == ASK_CANARY_READY && hurry_is_too_soon(&a->hurry, s->now_ms);
+    return took_ms;
+}
+
 static ms_t answer_ask(struct sim *s, struct actor *a)
 {
     struct text why;
@@ -67,7 +92,7 @@ static ms_t answer_ask(struct sim *s, struct actor *a)
     if (take_kept_answer(a))
         return 0;
     if (a->step.ask.kind != ASK_OTHERS)
-        return world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
+        return ask_world(s, a);
     text_init(&why, a->world.text, sizeof a->world.text);
     a->answer = (struct answer){.id = a->step.ask.id, .text = why.data};
     a->answer.outcome = (uint8_t)fleet_answer(&s->members.fleet, &a->member, &a->step.ask, &why);
@@ -96,20 +121,29 @@ static enum in_place_news take_news(struct actor *a)
 }
 
 /* In place, a tick that judges nothing does not wait for its interval. */
-void actor_follow_news(struct sim *s, struct actor *a)
+static ms_t next_tick_in_place(const struct sim *s, struct actor *a)
 {
     const struct world *w = &a->world;
     enum in_place_news news;
+
+    if (!w->spec->in_place || w->spec->suspend || a->rollout.release.memory.paused)
+        return MS_NEVER;
+    news = take_news(a);
+    if (news == NEWS_FIRST_PODS)
+        return s->now_ms +
+               in_place_first_pods_delay_ms(w->spec, &a->rollout, &w->in_place.sets.pods);
+    return news == NEWS_NONE ? MS_NEVER : s->now_ms;
+}
+
+void actor_follow_news(struct sim *s, struct actor *a)
+{
     ms_t at_ms;
 
-    if (!w->spec->in_place || w->plan->world.regular_ticks || !a->born || a->ticking ||
-        a->deleting || w->spec->suspend || a->rollout.release.memory.paused)
+    if (a->world.plan->world.regular_ticks || !a->born || a->ticking || a->deleting)
         return;
-    news = take_news(a);
-    at_ms = s->now_ms;
-    if (news == NEWS_FIRST_PODS)
-        at_ms += in_place_first_pods_delay_ms(w->spec, &a->rollout, &w->in_place.sets.pods);
-    if (news != NEWS_NONE && at_ms < a->job_ms + a->armed_ms)
+    see_hurry(s, a);
+    at_ms = least(next_tick_in_place(s, a), most(hurry_next_ms(&a->hurry), s->now_ms));
+    if (at_ms < a->job_ms + a->armed_ms)
         actor_arm(s, a, at_ms);
 }
 
@@ -309,6 +343,8 @@ void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind)
         fleet_tick_begins(&a->member, kind);
     if (a->world.spec->in_place && kind == TICK_ANALYSIS)
         (void)take_news(a);
+    if (kind == TICK_ANALYSIS)
+        hurry_tick_begins(&a->hurry, s->now_ms);
     engine_begin(&a->rollout, a->world.spec, kind, s->now_ms, &a->step);
     actor_put_notes(s, a);
     actor_run_tick(s, a);

@@ -183,7 +183,7 @@ static void stand(struct world *w, const struct standing *now, int32_t replicas)
     w->stored = now->status;
     w->memory = now->memory;
     w->target = now->target;
-    w->configs = w->primary_configs = now->status.configs;
+    w->configs = w->primary_configs = w->configs_before = now->status.configs;
     w->canary_weight = now->canary_weight;
     w->primary_weight = WEIGHT_TOTAL - now->canary_weight;
     w->mirrored = now->mirrored;
@@ -207,6 +207,7 @@ void world_init(struct world *w, const struct canary_plan *plan, uint32_t canary
     w->epoch_ms = w->now_ms = epoch_ms;
     w->target = p->first;
     w->configs = w->primary_configs = w->spec->tracks_configs ? p->configs : 0;
+    w->configs_before = w->configs;
     w->target_replicas = p->replicas;
     w->primary_weight = WEIGHT_TOTAL;
     if (p->initialized) {
@@ -270,7 +271,9 @@ bool world_is_changed_by(enum ask_kind kind)
 
 static revision_t saved_configs(const struct world *w, const struct save *save)
 {
-    return save->revision == REVISION_REVERTED ? w->primary_configs : w->configs;
+    if (save->revision != REVISION_REVERTED)
+        return w->configs;
+    return save->memory.turns_back ? w->configs_before : w->primary_configs;
 }
 
 static void store_status(struct world *w, const struct save *save)
@@ -333,6 +336,8 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
         replace_pods(w);
         break;
     case ASK_PROMOTE:
+        if (w->primary.revision != w->target || w->primary_configs != w->configs)
+            w->configs_before = w->primary_configs;
         side_set(w, &w->primary, w->target, w->primary.desired);
         w->primary_configs = w->configs;
         break;
@@ -495,10 +500,38 @@ static ms_t answer_fact(struct world *w, const struct ask *ask, struct answer *o
     return 0;
 }
 
+/* Is the target back at what production had before the release under way? */
+static bool is_reverted(const struct world *w, bool is_copied)
+{
+    const struct status *st = &w->stored;
+
+    return !phase_is_at_rest(st->phase) && w->target == st->promoted &&
+           w->configs == (is_copied ? w->configs_before : w->primary_configs) &&
+           (w->target != st->applied || w->configs != st->configs);
+}
+
+struct hurry_facts world_hurry_facts(struct world *w)
+{
+    const uint8_t crashes = w->crashes;
+    struct answer canary = {0};
+
+    if (w->is_emergency && !w->spec->in_place)
+        world_answer_ready(w, false, &canary);
+    w->crashes = crashes; /* the engine has not heard of them */
+    return (struct hurry_facts){
+        .target = w->target,
+        .configs = w->spec->tracks_configs ? w->configs : w->stored.configs,
+        .is_revert = is_reverted(w, w->stored.phase >= PHASE_PROMOTING),
+        .pods = w->is_emergency && !w->spec->in_place ? (uint8_t)hurry_pods_of(w->spec, &canary)
+                                                      : HURRY_FEW_PODS,
+        .primary_serves = side_up(w, &w->primary)};
+}
+
 ms_t world_answer(struct world *w, const struct rollout *r, const struct ask *ask,
                   struct answer *out)
 {
     const struct fault_plan *fault;
+    ms_t took_ms = 0;
 
     memset(out, 0, sizeof *out);
     out->id = ask->id;
@@ -530,12 +563,13 @@ ms_t world_answer(struct world *w, const struct rollout *r, const struct ask *as
     }
     if (world_waits_for_leaving(w, ask))
         return LEAVING_LOOK_MS;
-    if (w->spec->in_place && world_answer_in_place(w, ask, out))
-        return 0;
-    if (ask->kind != ASK_METRIC)
-        return answer_fact(w, ask, out);
-    world_answer_metric(w, r, ask, out);
-    return 0;
+    if (ask->kind == ASK_METRIC)
+        world_answer_metric(w, r, ask, out);
+    else if (!w->spec->in_place || !world_answer_in_place(w, ask, out))
+        took_ms = answer_fact(w, ask, out);
+    if (out->promoted && !w->spec->lacks_pods && is_reverted(w, true))
+        out->drift = DRIFT_TURNED_BACK;
+    return took_ms;
 }
 
 static void note_crashes(struct world *w, enum side_state next)

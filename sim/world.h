@@ -5,6 +5,7 @@
 #ifndef COALMINE_SIM_WORLD_H
 #define COALMINE_SIM_WORLD_H
 
+#include "engine/hurry.h"
 #include "sim/run.h"
 #include "sim/sets.h"
 
@@ -54,6 +55,7 @@ struct world {
     struct status stored; /* the status as the API server holds it */
     struct release_memory memory;
     revision_t target, configs, primary_configs;
+    revision_t configs_before; /* those of the primary before its last promotion */
     struct side primary, canary;
     struct world_in_place in_place;
     int32_t primary_weight, canary_weight;
@@ -74,6 +76,7 @@ struct world {
     double canary_requests, canary_errors;
     struct scaler scaler; /* the primary's autoscaler, in use once `scaled` is true */
     bool scaled;
+    bool is_emergency; /* see rollout_is_emergency() */
     uint8_t crashes; /* enum crashes: of the canary, since the engine last asked */
     struct grown_pods grown;
     ms_t pods_due_ms; /* when the pods come for which users have waited a minute in vain */
@@ -113,6 +116,8 @@ void world_change(struct world *w, const struct change_plan *change);
 void world_collect(struct world *w);
 /* Percent of the live requests that meet no ready pod, and where they were sent. */
 struct outage_row world_outage(const struct world *w);
+/* For hurry_see(). */
+struct hurry_facts world_hurry_facts(struct world *w);
 /* The next time at which pods become ready by themselves, MS_NEVER = none are starting. */
 ms_t world_next_ready(const struct world *w);
 

@@ -40,6 +40,7 @@ static struct pods_facts facts_of(struct world *w, struct split *split)
                                           .canary = {canary_ready(w), w->canary.desired, most, 0}},
                                .served_all = w->served_all,
                                .phase = (enum phase)w->stored.phase,
+                               .is_emergency = w->is_emergency,
                                .stands_in = w->memory.stands_in,
                                .split = w->spec->weight_by_pods ? split : NULL};
 }

@@ -350,8 +350,7 @@ void world_answer_ready(struct world *w, bool primary, struct answer *out)
         primary && s->revision == w->stored.applied && w->primary_configs == w->stored.configs;
     if (s->state == SIDE_GROWING || (p.growing && w->now_ms - s->since_ms >= GROWTH_WAIT_MS))
         out->lack = LACK_GROWING;
-    out->can_serve =
-        primary && (s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired));
+    out->can_serve = s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired);
     out->recreates = !primary && w->spec->pods.recreates;
     /* Only the model of traffic has windows. Values that a scenario dictates have none. */
     out->old_errors =

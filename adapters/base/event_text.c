@@ -175,7 +175,7 @@ struct event_text event_text_read(const struct spec *spec, const char *message)
 
 bool event_text_is_start(const struct event_text *r)
 {
-    return r->id == EVENT_NEWREV || r->id == EVENT_RESTART;
+    return r->id == EVENT_NEWREV || r->id == EVENT_RESTART || r->id == EVENT_TURN_BACK;
 }
 
 int32_t event_text_weight(const struct spec *spec, const struct event_text *r)

@@ -172,6 +172,7 @@ static bool is_known(const struct release *r, const struct ask *ask, const struc
            was->crashes == answer->crashes && was->old_errors == answer->old_errors &&
            was->too_soon == answer->too_soon && was->spares_users == answer->spares_users &&
            was->primary == answer->primary && was->canary == answer->canary &&
+           was->drift == answer->drift && was->can_serve == answer->can_serve &&
            was->blocks_primary == answer->blocks_primary && was->images == answer->images;
 }
 

@@ -328,6 +328,8 @@ static cJSON *promoted_object(const struct workload *p, const cJSON *target, con
     annotations = promoted_annotations(p, json_get(from_metadata, "annotations"));
     if (deviates(p->o, MADE_OF))
         build_set(annotations, MADE_OF_ANNOTATION, made_of(p, target, refs));
+    if (deviates(p->o, MADE_OF) && deviates(p->o, QUICK_WAY_BACK))
+        note_configs_before(p->q, live, refs, annotations);
     build_set(annotations, OLD_COPIES_ANNOTATION,
               copies_note(p, live, json_at(spec, "template", "spec", NULL)));
     build_set_or_remove(metadata, "annotations", annotations);

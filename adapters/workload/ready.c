@@ -282,7 +282,7 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
     out->ready_pods = ready_pods_of(p, object, canary, f.available);
     out->recreates =
         strcmp(json_text(json_at(object, "spec", "strategy", NULL), "type"), "Recreate") == 0;
-    out->can_serve = !canary && f.state != WORKLOAD_READY && can_serve(p, object, &f);
+    out->can_serve = f.state != WORKLOAD_READY && can_serve(p, object, &f);
     if (canary && f.state != WORKLOAD_READY)
         out->lack = canary_lack_of(p, object, f.available);
     if (f.state == WORKLOAD_READY && p->q->served && (canary || !out->no_pods))

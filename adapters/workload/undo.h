@@ -16,10 +16,16 @@ bool workload_copies_differ(const struct workload_request *q, const cJSON *confi
 /* Does the primary need a promotion to be what its note says, with these `configs`? */
 bool workload_is_half_undone(const struct workload_request *q, const cJSON *configs);
 
+/* Did the primary have these `configs` before its last promotion? NULL stands for any. */
+bool workload_had_configs(const struct workload_request *q, const cJSON *configs);
+
 /* ---- private to adapters/workload ---- */
 
 /* NULL if there is none; the caller's. */
 cJSON *primary_of(const struct workload_request *q);
 bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs);
+/* A promotion gives the `live` primary these `annotations`. Note in them which configs it had. */
+void note_configs_before(const struct workload_request *q, const cJSON *live, const cJSON *configs,
+                         cJSON *annotations);
 
 #endif

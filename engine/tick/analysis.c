@@ -190,6 +190,11 @@ flow_t run_check(struct tick *t)
             note_wait(t, FOR_NOTHING);
             return END; /* an interval with a crash earns nothing */
         }
+        if (is_quick_revert(t) && t->r->too_soon && spec_hurries(t->s)) {
+            note_wait(t, FOR_CANARY); /* its pods have not had the time to crash */
+            tick_does_not_count(t);
+            return END;
+        }
         if (is_quick_revert(t)) {
             event(t, EVENT_QUICK_REVERT);
             RETURN(promote(t));

@@ -8,6 +8,13 @@ static void end_pause(struct tick *t)
         t->r->saving.memory.paused = false;
 }
 
+/* The open save begins phase Promoting. */
+static void begin_promotion(struct tick *t)
+{
+    t->r->saving.memory.serves_at_once = promotion_is_urgent(t);
+    end_pause(t);
+}
+
 /* ---- the copy ---- */
 
 /*
@@ -70,7 +77,7 @@ flow_t store_promotion(struct tick *t)
             memory(t)->rolling_back = memory(t)->failure_alerted = memory(t)->group_failed = false;
         note_blocker(t, FOR_NOTHING);
         prepare_phase_and_weight(t, PHASE_PROMOTING);
-        end_pause(t);
+        begin_promotion(t);
         MUST(ASK_SAVE);
         finish_command(t, COMMAND_PROMOTE);
     }
@@ -86,7 +93,8 @@ flow_t promote(struct tick *t)
         if (t->s->skip_analysis && must_store_promotion_due(t))
             RETURN(promote_unanalysed(t));
         CALL(copy_to_primary(t));
-        CALL(store_promotion(t));
+        TRY(store_promotion(t));
+        CALL(serve_at_once(t));
     }
     return END;
 }
@@ -239,8 +247,9 @@ static flow_t promote_unanalysed(struct tick *t)
         if (skips_blindly(t))
             RETURN(succeed_unanalysed(t));
         prepare_phase(t, PHASE_PROMOTING)->weight = t->r->recreates ? t->r->canary : 0;
-        end_pause(t);
+        begin_promotion(t);
         MUST(ASK_SAVE);
+        CALL(serve_at_once(t));
     }
     return END;
 }
@@ -276,6 +285,7 @@ flow_t finish_promotion(struct tick *t)
     RESUMABLE(t) {
         assert(has(t, F_PROMOTING | F_FINALISING));
         note_wait(t, FOR_NOTHING);
+        memory(t)->serves_at_once = false;
         if (t->s->in_place) /* no users have to return */
             RETURN(succeed(t));
         if (t->s->skip_analysis)

@@ -43,6 +43,11 @@ void note_primary(struct tick *t)
     if (!deviates(t->s, USERS_FOLLOW_PODS))
         return;
     r->primary_late = a->outcome == OUTCOME_FAILED;
+    r->facts &= ~(uint32_t)(F_TURNED_BACK | F_PRIMARY_SHORT);
+    if (a->drift == DRIFT_TURNED_BACK && spec_has_shortcuts(t->s))
+        r->facts |= F_TURNED_BACK;
+    if (failed(t) && spec_has_shortcuts(t->s))
+        r->facts |= F_PRIMARY_SHORT;
     r->primary_pods = failed(t) ? a->ready_pods : (uint8_t)PODS_SOME;
 }
 
@@ -114,10 +119,16 @@ static bool pods_may_still_come(const struct tick *t)
                                               t->r->release.unjudged <= spec_unjudged_checks(t->s));
 }
 
+static bool emergency_has_enough_pods(const struct tick *t)
+{
+    return rollout_is_emergency(t->r, t->s) && !t->r->too_soon &&
+           hurry_pods_of(t->s, t->a) == HURRY_ENOUGH_PODS;
+}
+
 flow_t canary_lacks_pods(struct tick *t)
 {
     struct rollout *r = t->r;
-    const bool used = r->canary > 0 || r->status.iterations > 0 ||
+    const bool used = r->canary > 0 || r->status.iterations > 0 || emergency_has_enough_pods(t) ||
                       (worker_awaits_first_step(t) && t->a->lack != LACK_ROLLING);
 
     RESUMABLE(t) {
@@ -192,6 +203,8 @@ flow_t wait_for_canary(struct tick *t)
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */
         if (t->r->reverted)
             return END;               /* a reverted release is not analysed */
+        if (turns_back_now(t))
+            RETURN(turn_back(t));
         CALL(start_over_if_stale(t)); /* it too asks nothing if it goes on */
         if (t->a->no_pods && t->r->canary == 0)
             reset_unjudged(t); /* the count starts when pods are requested */

@@ -89,8 +89,9 @@ flow_t restart_if_pushed(struct tick *t)
             if (target_changed(t))
                 RETURN(restart(t));
             r->reverted = deviates(t->s, REVERT_CANCELS) && r->target != r->status.applied;
-            /* The pods that replace the canary's get no label, so the primary needs its own. */
-            if (r->reverted && t->s->weight_by_pods && has(t, F_REACT))
+            /* By pods, those that replace the canary's get no label, so users have to leave. */
+            if (r->reverted && has(t, F_REACT) &&
+                (t->s->weight_by_pods || spec_has_shortcuts(t->s)))
                 RETURN(take_users_from_pushed_version(t));
         }
         if (t->s->tracks_configs) {

@@ -25,23 +25,25 @@ static uint32_t find_version(const struct rollout *r, revision_t target, revisio
     return VERSIONS_MAX;
 }
 
-static bool ran_lately(const struct rollout *r, const struct spec *s, revision_t target,
-                       revision_t configs)
+bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revision_t target,
+                        revision_t configs)
 {
-    uint32_t place = s->quick_revert_ms > 0 ? find_version(r, target, configs) : VERSIONS_MAX;
+    uint32_t place = spec->quick_revert_ms > 0 ? find_version(r, target, configs) : VERSIONS_MAX;
 
     return place > 0 && place < VERSIONS_MAX &&
-           r->release.versions[place].replaced_ms >= r->now_ms - s->quick_revert_ms;
+           r->release.versions[place].replaced_ms >= r->now_ms - spec->quick_revert_ms;
 }
 
 bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec)
 {
-    return ran_lately(r, spec, r->stored.applied, r->stored.configs);
+    return r->release.memory.turns_back ||
+           rollout_ran_lately(r, spec, r->stored.applied, r->stored.configs);
 }
 
 bool is_quick_revert(const struct tick *t)
 {
-    return ran_lately(t->r, t->s, t->r->status.applied, t->r->status.configs);
+    return memory(t)->turns_back ||
+           rollout_ran_lately(t->r, t->s, t->r->status.applied, t->r->status.configs);
 }
 
 bool starts_revert(const struct tick *t)
@@ -51,7 +53,8 @@ bool starts_revert(const struct tick *t)
 
     if ((memory(t)->primary_lost || memory(t)->primary_ahead) && revision == r->status.promoted)
         return true; /* it repairs a promotion that failed */
-    return has(t, F_STARTING) ? ran_lately(r, t->s, r->target, r->configs_now) : is_quick_revert(t);
+    return has(t, F_STARTING) ? rollout_ran_lately(r, t->s, r->target, r->configs_now)
+                              : is_quick_revert(t);
 }
 
 bool is_emergency(const struct tick *t)
@@ -73,7 +76,7 @@ void note_revert(struct tick *t)
     struct rollout *r = t->r;
     uint32_t place;
 
-    if (!ran_lately(r, t->s, r->target, r->configs_now))
+    if (!rollout_ran_lately(r, t->s, r->target, r->configs_now))
         return;
     place = find_version(r, r->target, r->configs_now);
     assert(place < VERSIONS_MAX); /* a version that ran lately is in the stack */

@@ -197,6 +197,36 @@ flow_t wait_for_pods_of_watch(struct tick *t)
     return NEXT;
 }
 
+flow_t ask_what_canary_carries(struct tick *t)
+{
+    RESUMABLE(t) {
+        prepare_routes(t, 0, WEIGHT_TOTAL, false);
+        if (!compares_capacity(t))
+            return NEXT;
+        t->r->move = USERS_MAKE_WAY;
+        prepare(t, ASK_CAPACITY)->index = PODS_LOOK;
+        ASK(ASK_CAPACITY);
+        t->r->move = 0;
+        if (failed(t))
+            prepare_routes(t, WEIGHT_TOTAL - weight_clamp(t->a->canary), weight_clamp(t->a->canary),
+                           false);
+    }
+    return NEXT;
+}
+
+flow_t make_way_for_canary(struct tick *t)
+{
+    RESUMABLE(t) {
+        t->r->move = USERS_MAKE_WAY;
+        CALL(write_routes(t));
+        t->r->move = 0;
+        if (failed(t))
+            return end_with_error(t);
+        gauge_weights(t, t->r->next_primary, t->r->next_canary);
+    }
+    return NEXT;
+}
+
 /* Move the users who fit at once, and give the pods for the others a minute. */
 static flow_t make_room(struct tick *t, int32_t primary, int32_t canary, bool mirror)
 {

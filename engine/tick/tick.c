@@ -60,7 +60,8 @@ flow_t run_tick(struct tick *t)
             RETURN(start_release(t)); /* G18 */
 
         gauge_status(t, (enum phase)t->r->status.phase);
-        if (has(t, F_ANALYSING)) { /* G19 */
+        CALL(turn_back_if_reverted(t)); /* G32 */
+        if (has(t, F_ANALYSING)) {      /* G19 */
             note_blocker(t, FOR_NOTHING);
             CALL(restart_if_pushed(t));
             CALL(t->r->reverted ? cancel_release(t) : restart_if_lowered(t));

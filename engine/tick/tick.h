@@ -7,6 +7,7 @@
 #ifndef COALMINE_ENGINE_TICK_TICK_H
 #define COALMINE_ENGINE_TICK_TICK_H
 
+#include "engine/hurry.h"
 #include "engine/tick/notes.h"
 #include "engine/tick/state.h"
 
@@ -135,6 +136,10 @@ void note_routes(struct tick *t);
 flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror);
 /* Goes on only if the canary has the pods for all users. */
 flow_t wait_for_pods_of_watch(struct tick *t);
+/* Set rollout.next_canary to the share that the canary has pods for, and request the others. */
+flow_t ask_what_canary_carries(struct tick *t);
+/* Give the canary that share. */
+flow_t make_way_for_canary(struct tick *t);
 /* Give the canary this share of the users, and the primary the rest. */
 flow_t move_users(struct tick *t, enum user_move why, int32_t canary);
 /* Give all users to the primary and store that, while the release goes on. Ends the tick. */
@@ -305,7 +310,27 @@ flow_t skip_analysis(struct tick *t);
 /* Prepare a save of this phase that keeps the weight of the routes. */
 struct save *prepare_phase_and_weight(struct tick *t, enum phase phase);
 
-/* ---- forward.c: once the primary has the version, there is no way back ---- */
+/* ---- serve_at_once.c: an urgent promotion ---- */
+
+bool promotion_is_urgent(const struct tick *t);
+/* Is the primary still being updated, and has the canary pods? t->a answers ASK_CANARY_READY. */
+bool canary_may_get_users(const struct tick *t);
+/* Goes on if the promotion is not urgent, the canary has all users, or the target has changed. */
+flow_t serve_at_once(struct tick *t);
+
+/* ---- turn_back.c: a revert during the promotion ---- */
+
+bool turn_is_due(const struct tick *t);
+/* Store the release that undoes the promotion. Goes on if there is none. */
+flow_t turn_back_if_reverted(struct tick *t);
+/* Is this that release, and may it be copied without a ready canary? */
+bool turns_back_now(const struct tick *t);
+/* Promote it, and take the users from the canary. Ends the tick. */
+flow_t turn_back(struct tick *t);
+/* Does the canary still have users on the version that is taken back? */
+bool turn_leaves_users_behind(const struct tick *t);
+
+/* ---- forward.c: once the primary has the version, only a revert leads back ---- */
 
 /* Does the status fail to show that the promotion is due? Then a save must say so first. */
 bool must_store_promotion_due(const struct tick *t);

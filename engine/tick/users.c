@@ -81,6 +81,7 @@ static void prepare_evacuated(struct tick *t, bool fails_check)
 
     memory(t)->stands_in = false;
     if (has(t, F_PROMOTING | F_FINALISING)) {
+        memory(t)->serves_at_once = false; /* its pods have had their chance */
         prepare_weight(t, 0);
         return;
     }
@@ -280,7 +281,8 @@ static flow_t follow_pods_in_analysis(struct tick *t)
             !reacts_to_crash(t)) /* the Event of a crash says more */
             report_error(t);
         CALL(leave_empty_side(t));
-        if (memory(t)->stands_in && r->primary_ready)
+        /* Pods that keep crashing are often ready for a moment, so all of them must be. */
+        if (memory(t)->stands_in && r->primary_ready && !has(t, F_PRIMARY_SHORT))
             RETURN(evacuate_canary(t)); /* the primary is back: begin at the first step */
         if (watch_has_lost_users(t) && r->primary_pods == PODS_SOME)
             RETURN(start_watch_over(t));
@@ -365,6 +367,12 @@ static flow_t follow_pods_forward(struct tick *t)
             RETURN(share_with_primary(t));
         if (r->primary_ready && !stands_still(t))
             RETURN(finish_promotion(t));
+        if (turn_leaves_users_behind(t) && !has(t, F_WRAPPING_UP))
+            RETURN(return_users_to_primary(t));
+        if (turn_is_due(t) && has(t, F_REACT))
+            return END; /* a tick follows at once, and a wait for pods must not delay it */
+        if (canary_may_get_users(t))
+            CALL(serve_at_once(t));
         if (primary_can_take(t) && has(t, F_MEND) && r->canary > r->status.canary_weight &&
             (has(t, F_FINALISING) || r->iterations <= 0))
             RETURN(correct_routes(t));

@@ -9,6 +9,7 @@ canary:
     maxWeight: 50
     stepWeight: 10
     metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]
+world: {regularTicks: true}
 metrics: {request-success-rate: 50}
 timeline:
   - {at: 0s, deploy: v2}

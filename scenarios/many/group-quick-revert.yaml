@@ -18,4 +18,4 @@ timeline:
 expect:
   canaries:
     web: {promoted: v3, weights: [10, 20, 30, 40, 50, 0, 10, 20, 30, 40, 50, 0]}
-    pay: {promoted: v1, weights: [10, 20, 30, 40, 50, 0]}
+    pay: {promoted: v1, weights: [10, 20, 30, 40, 50, 0, 100, 0]}

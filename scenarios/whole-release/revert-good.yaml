@@ -14,6 +14,6 @@ timeline:
   - {at: 20m, deploy: v2}
 expect:
   states: [{at: 13m30s, phase: Succeeded, promoted: v1}]
-  weights: [10, 50, 0, 10, 50, 0]
+  weights: [10, 50, 0, 100, 0, 10, 50, 0]
   events: [{text: /without analysis/, count: 1}]
   promoted: v2

@@ -16,5 +16,5 @@ timeline:
   - {at: 20m, config: c1}
 expect:
   succeeded: 3
-  weights: [10, 50, 0, 10, 50, 0]
-  events: [{text: /without analysis/, at: 21m}]
+  weights: [10, 50, 0, 10, 50, 0, 100, 0]
+  events: [{text: /without analysis/, at: 20m40s}]

@@ -16,7 +16,7 @@ timeline:
   - {at: 26m30s, deploy: v4} # takes the place of v3, and cannot finish by 16:00
   - {at: 50m, deploy: v1}
 expect:
-  weights: [10, 50, 0, 10, 50, 0]
+  weights: [10, 50, 0, 10, 50, 0, 100, 0]
   states: [{at: 49m, phase: Progressing, applied: v4, canaryWeight: 0}]
   promoted: v1
-  finished: 53m
+  finished: 52m40s

@@ -68,6 +68,20 @@ static bool primary_runs_target(const struct prove_world *w)
     return w->primary == w->target && w->primary_configs == w->configs;
 }
 
+/* Nobody changes a config back here, so a promotion of new configs cannot be turned back. */
+static bool is_turned_back(const struct prove_world *w)
+{
+    return prove_is_taken_over(w) && !phase_is_at_rest(w->stored.phase) && !w->copied_configs &&
+           w->target == w->stored.promoted && w->target != w->stored.applied &&
+           w->configs == w->primary_configs;
+}
+
+/* In place, only pods on trial are promoted, or the version that a promotion was replacing. */
+static bool has_candidate(const struct prove_world *w)
+{
+    return w->scaled_up || (w->memory.turns_back && w->target == w->stored.applied);
+}
+
 /* ---- what can be replied ---- */
 
 enum ask_role {
@@ -220,7 +234,7 @@ static bool must_refuse(const struct move *m)
     if (m->cause == BY_ROUTES_UNSEEN)
         return true;
     if (m->spec->in_place)
-        return m->ask.kind == ASK_PROMOTE && !w->scaled_up && !prove_is_taken_over(w);
+        return m->ask.kind == ASK_PROMOTE && !has_candidate(w) && !prove_is_taken_over(w);
     return m->ask.kind == ASK_PROMOTE &&
            (w->target != w->stored.applied || w->configs != w->stored.configs) &&
            deviates(m->spec, REVERT_CANCELS);
@@ -292,12 +306,14 @@ static void perform(struct move *m, struct answer *out)
         m->facts |= m->now.rollout.move == USERS_MAKE_WAY ? MOVE_MADE_WAY : 0;
     } else if (q->kind == ASK_SCALE_UP || q->kind == ASK_SCALE_ZERO) {
         w->scaled_up = q->kind == ASK_SCALE_UP;
-    } else if (q->kind == ASK_PROMOTE && (w->scaled_up || !m->spec->in_place)) {
+    } else if (q->kind == ASK_PROMOTE && (has_candidate(w) || !m->spec->in_place)) {
         m->facts |= primary_runs_target(w) ? 0 : MOVE_PROMOTED;
         if (m->spec->pods.recreates && !primary_runs_target(w) && w->canary_weight < WEIGHT_TOTAL)
             m->facts |= MOVE_STOPS_SERVING;
         w->copied |= !primary_runs_target(w) && w->target == w->stored.applied &&
                      w->configs == w->stored.configs;
+        if (!primary_runs_target(w))
+            w->copied_configs = w->primary_configs != w->configs;
         w->primary = w->target;
         w->primary_configs = w->configs;
     } else if (q->kind == ASK_SAVE) {
@@ -307,6 +323,7 @@ static void perform(struct move *m, struct answer *out)
         w->memory.stale_pods |= out->stale_pods;
         m->facts |= m->spec->git_secret && w->stored.failed_checks > 0 ? MOVE_HAS_FAILED : 0;
         w->copied &= prove_is_taken_over(w) && (phase_facts[w->stored.phase] & F_ANALYSING);
+        w->copied_configs &= prove_is_taken_over(w) && w->stored.phase != PHASE_SUCCEEDED;
         m->facts |= rollout_wants_git_revert(&m->now.rollout, m->spec) ? MOVE_ASKS_GIT : 0;
     }
     follow_status(m);
@@ -338,7 +355,7 @@ static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out
                 : kind == REPLY_EVICTED ? LACK_STANDING
                                         : LACK_ROLLING;
     out->recreates = side_asked(m) == ON_CANARY && m->spec->pods.recreates;
-    out->can_serve = side_asked(m) == ON_PRIMARY && kind == REPLY_GROWING;
+    out->can_serve = (side_asked(m) == ON_PRIMARY || !m->spec->in_place) && kind == REPLY_GROWING;
     if (side_asked(m) == ON_CANARY)
         out->crashes = out->no_pods || kind == REPLY_EVICTED ? CRASHES_NONE
                        : kind == REPLY_NONE                  ? CRASHES_MANY
@@ -347,6 +364,8 @@ static void answer_pods(struct move *m, enum reply_kind kind, struct answer *out
     out->promoted = side_asked(m) == ON_PRIMARY && prove_is_taken_over(&m->now.world);
     if (m->spec->in_place)
         answer_pods_in_place(m, kind, out);
+    if (out->promoted && !m->spec->lacks_pods && is_turned_back(&m->now.world))
+        out->drift = DRIFT_TURNED_BACK;
     if (!out->no_pods)
         m->pods[side_asked(m)] = 1u << kind;
     if (kind != REPLY_YES)
@@ -600,7 +619,8 @@ static bool is_forced(const struct prove_state *s)
         if (s->rollout.release.versions[i].target == s->world.target &&
             s->rollout.release.versions[i].configs == s->world.configs)
             return true;
-    return s->rollout.command == COMMAND_PROMOTE;
+    return s->rollout.command == COMMAND_PROMOTE || s->world.memory.turns_back ||
+           s->world.memory.serves_at_once;
 }
 
 static bool is_tick(enum move_cause cause)

@@ -29,6 +29,7 @@ struct prove_world {
     bool mirrored;
     bool scaled_up; /* the canary is meant to have pods */
     bool copied;    /* this analysis has given the primary its version, and is stored as going on */
+    bool copied_configs; /* the promotion under way has changed the primary's configs */
 };
 
 struct prove_state {

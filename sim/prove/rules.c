@@ -164,7 +164,8 @@ static bool moves_without_room(const struct move *m)
     bool in_danger = weight_after(m) > weight_before(m)
                          ? m->facts & MOVE_PRIMARY_DOWN
                          : !promoting || w->target != w->stored.applied ||
-                               w->configs != w->stored.configs || has_no_pods(m, ON_CANARY);
+                               w->configs != w->stored.configs || has_no_pods(m, ON_CANARY) ||
+                               w->memory.turns_back;
 
     if (weight_after(m) == weight_before(m) || m->spec->lacks_replicas)
         return false;

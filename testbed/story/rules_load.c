@@ -72,7 +72,8 @@ static bool is_recreated_without_steps(const struct stage *s, struct watched *w,
                                        const struct seen *now, const struct asked *a)
 {
     const uint64_t revision = now->revision[SIDE_CANARY];
-    const bool reverts = a->quick_revert_ms > 0 && revision == w->progress.ran_before;
+    const bool reverts =
+        is_turned_back(w) || (a->quick_revert_ms > 0 && revision == w->progress.ran_before);
 
     return recreates_pods(s, w) &&
            (a->skips || reverts || w->checked[checked_index(w, revision)].by_hand);

@@ -124,7 +124,9 @@ const char *group_of(const struct stage *s, const struct watched *w);
 bool is_partner(const struct stage *s, const struct watched *w, const struct watched *other);
 /* The place of this revision in w->checked; it gets one if it has none. */
 size_t checked_index(struct watched *w, uint64_t revision);
-/* Did the primary run the target's revision within the time of a quick revert? */
+/* Is the target back at the version that a promotion is replacing? */
+bool is_turned_back(const struct watched *w);
+/* That, or did the primary run the target's revision within the time of a quick revert? */
 bool may_be_quick_revert(const struct watched *w, const struct asked *a);
 /* The checks of the target, as it was seen last, count for this revision too. */
 void checks_carry_over(struct watched *w, uint64_t revision);

@@ -200,8 +200,15 @@ bool is_partner(const struct stage *s, const struct watched *w, const struct wat
     return other != w && *group_of(s, w) && strcmp(group_of(s, w), group_of(s, other)) == 0;
 }
 
+bool is_turned_back(const struct watched *w)
+{
+    return w->progress.is_promoted_to && w->seen.revision[SIDE_CANARY] == w->progress.settled;
+}
+
 bool may_be_quick_revert(const struct watched *w, const struct asked *a)
 {
+    if (is_turned_back(w))
+        return true;
     for (size_t i = 0; a->quick_revert_ms > 0 && i < w->checked_count; i++) {
         if (w->checked[i].revision == w->seen.revision[SIDE_CANARY] &&
             w->checked[i].replaced_ms > 0)

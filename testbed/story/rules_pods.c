@@ -58,7 +58,7 @@ static void judge_config(struct stage *s, struct watched *w, const struct seen *
     if (now->revision[SIDE_PRIMARY] == w->seen.revision[SIDE_PRIMARY] ||
         now->revision[SIDE_PRIMARY] != now->revision[SIDE_CANARY] || !is_analysing(&w->seen) ||
         !s->options.config_tracking || w->tracked_ms != LONG_AGO || w->pods.stood_in ||
-        w->checked[checked_index(w, now->revision[SIDE_CANARY])].by_hand)
+        is_turned_back(w) || w->checked[checked_index(w, now->revision[SIDE_CANARY])].by_hand)
         return;
     config = config_now(s, w);
     for (size_t i = 0; i < w->pods.count; i++) {

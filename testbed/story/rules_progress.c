@@ -158,12 +158,25 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
         p->seen_ready = true;
 }
 
+/* A slow webhook or a wait for pods may hold the tick up. */
+static void judge_turn(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+{
+    struct progress *p = &w->progress;
+    const bool is_due = is_turned_back(w) && is_promoting(&w->seen) && p->unsettled == 1 &&
+                        strcmp(w->seen.version[SIDE_PRIMARY], w->seen.version[SIDE_CANARY]) != 0;
+
+    count_time(&p->unturned_ms, is_due && is_plain(s) && is_prompt(s), false, ms);
+    if (p->unturned_ms > PATIENCE_MS + SLACK_MS && !asked_has_hook(a, "confirm-rollout"))
+        rule_broken(s, RULE_EMERGENCY, w, "a promotion goes on although it is reverted");
+}
+
 void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     note_readiness(s, w, a, ms);
     judge_standstill(s, w, a, ms);
     judge_repair(s, w, a, ms);
     judge_second_try(s, w, a, ms);
+    judge_turn(s, w, a, ms);
 }
 
 /* The version that the primary ran last needs no checks within the time of a quick revert. */
@@ -188,6 +201,19 @@ static void judge_approval(struct stage *s, struct watched *w, const struct seen
         strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
         !story_has(s, BY_HAND))
         rule_broken(s, RULE_WORD, w, "a version is promoted that nobody has approved");
+}
+
+static void follow_promotion(struct watched *w, const struct seen *now, bool promoted)
+{
+    struct progress *p = &w->progress;
+    const bool has_ended = is_rest(now->phase) && !is_rest(w->seen.phase);
+
+    p->is_promoted_to = !is_rest(now->phase) && (p->is_promoted_to || promoted);
+    p->unsettled += strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0;
+    if (has_ended && !is_in(now, "Failed")) {
+        p->settled = now->revision[SIDE_PRIMARY];
+        p->unsettled = 0;
+    }
 }
 
 void progress_change(struct stage *s, struct watched *w, const struct seen *now)
@@ -224,6 +250,7 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
         rule_broken(s, RULE_EVIDENCE, w, "a version is promoted that keeps crashing");
     if (promoted && a.manual_weight > 0 && !primary_is_unused(w))
         judge_approval(s, w, now, &a);
+    follow_promotion(w, now, promoted);
     if (promoted) {
         p->ran_before = w->seen.revision[SIDE_PRIMARY];
         p->replaced_ms = w->checked[checked_index(w, p->ran_before)].replaced_ms = stage_now(s);

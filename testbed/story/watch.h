@@ -95,6 +95,10 @@ struct progress {
     uint64_t ran_before; /* its last revision, until ... */
     ms_t replaced_ms, succeeded_ms;
     unsigned promotions;
+    uint64_t settled;    /* its revision when a release last succeeded */
+    unsigned unsettled;  /* how often it has got another image since */
+    bool is_promoted_to; /* it has got another revision, and that release has not ended */
+    ms_t unturned_ms;    /* for so long its promotion has gone on despite a revert */
 };
 
 /* What a deploy tool has undone, and for how long (rules_sync.c). */

@@ -248,6 +248,18 @@ static cJSON *canary_for(const struct proved_canary *canary, const struct prove_
     return object;
 }
 
+/* The prover counts a tick that such a release brings early as a whole interval. */
+static bool has_emergency(const struct prove_story *story)
+{
+    for (size_t i = 0; i < story->scene_count; i++) {
+        const enum move_cause cause = (enum move_cause)story->scenes[i].cause;
+
+        if (cause == BY_PROMOTE || cause == BY_REVERT || cause == BY_QUICK_REVERT)
+            return true;
+    }
+    return false;
+}
+
 void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, const char *title,
                        const struct prove_story *story)
 {
@@ -261,7 +273,7 @@ void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, c
     strbuf_addc(out, '\n');
     add_profile(&w);
     strbuf_addf(out, "world: {replicas: 4, startup: 0s%s%s}\n",
-                w.spec->in_place ? ", regularTicks: true" : "",
+                w.spec->in_place || has_emergency(story) ? ", regularTicks: true" : "",
                 w.spec->pods.recreates ? ", deployment: {strategy: Recreate}" : "");
     add_timeline(&w);
     w.heading = "metrics:\n";

@@ -15,6 +15,7 @@
 #include "adapters/router/service_pods.h"
 #include "adapters/workload/pod_crashes.h"
 #include "engine/fleet.h"
+#include "engine/hurry.h"
 
 /* ---- parts of the operator, a Canary, a tick ---- */
 
@@ -84,6 +85,9 @@ bool target_has_news(struct op_tick *t);
 /* Have changes of the target wake the Canary, and those of what belongs to it (follow.c). */
 void target_follow(struct op_tick *t, const struct status *status);
 
+/* hurry.c: After a run of any kind, update ask_job.hurry. */
+void hurry_follow(struct op_tick *t);
+
 /* When a release in place needs a run that no watch would bring; 0 = it does not. */
 struct alarms {
     int64_t tick_ms; /* the next TICK_ANALYSIS, before its interval is over */
@@ -96,6 +100,7 @@ struct ask_job {
     struct pods_seen pods;
     struct labels_seen labels;
     struct step_time step;
+    struct hurry hurry;
     struct claim *claims;
     struct written *written; /* see undone.c */
     uint64_t left_call;      /* the task of a webhook whose tick has ended (hook_task.c), or 0 */
@@ -112,6 +117,7 @@ struct ask_job {
     int64_t pods_due_ms;  /* returning users wait until then for the primary's pods; 0 = no wait */
     int64_t drained_ms;   /* by then, all proxies have followed the last move of users */
     int32_t ignored_replicas; /* the target's number that an Event has named last */
+    bool configs_may_revert; /* the target has the promoted template, see hurry.c */
     bool emptied;         /* this process has scaled its target to zero */
     bool users_must_move; /* a wait was ended for them, and no TICK_REACT has followed yet */
     uint8_t refills;      /* how often the finalizer has found its target emptied again */

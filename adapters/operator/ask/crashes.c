@@ -66,14 +66,14 @@ static void note_available(struct op_tick *t, int64_t available)
 
 /* ---- between two ticks ---- */
 
-/* A quick revert has no checks, so its crashes must count from the moment that its pods are ready.
- */
+/* A quick revert has no checks, so its crashes must count from the moment that a pod is ready. */
 static void note_ready_revert(struct op_tick *t, const struct workload_readiness *now)
 {
     const struct clock *clock = t->op->o.clock;
     struct pod_history *history = &seen_of(t)->history;
+    const bool is_new = now->state == WORKLOAD_READY || now->lack != LACK_ROLLING;
 
-    if (now->state == WORKLOAD_READY && now->available > 0 && history->ready_before_ms == 0 &&
+    if (is_new && now->available > 0 && history->ready_before_ms == 0 &&
         rollout_is_quick_revert(t->job->rollout, t->spec))
         history->ready_before_ms = history->judged_ms = clock->wall_ms(clock->self) / 1000 * 1000;
 }
@@ -95,6 +95,7 @@ bool target_has_news(struct op_tick *t)
     note_available(t, now.available);
     return t->job->ask->users_must_move ||
            (target.outcome == OUTCOME_OK && target.target != status->applied) ||
+           (now.available > before && t->job->rollout->release.memory.serves_at_once) ||
            now.available < before || (now.ready_pods == PODS_NONE && status->canary_weight > 0);
 }
 

@@ -66,6 +66,7 @@ struct pods_facts pods_facts_of(const struct op_tick *t)
     return (struct pods_facts){.served_all = t->job->keep->served_all,
                                .phase = (enum phase)t->status.phase,
                                .move = (enum user_move)r->move,
+                               .is_emergency = rollout_is_emergency(r, t->spec),
                                .stands_in = r->release.memory.stands_in};
 }
 

@@ -41,7 +41,7 @@ void target_follow(struct op_tick *t, const struct status *status)
     if (!reacts)
         pods_seen_forget(t->job);
     workload_changes_follow(t->job, watches ? pods_kind(t) : NULL, t->spec->target_name);
-    if (expects_push)
+    if (expects_push || (reacts && t->job->ask->configs_may_revert))
         follow_configs(t, json_at(newest(t), "status", "trackedConfigs", NULL));
     if (shifting_of(t)->holds_pushes)
         follow_stable_configs(t);

@@ -239,12 +239,21 @@ static void perform_stop(struct op_tick *t, const struct ask *ask, struct answer
     answer_with(answer, in_place_stop_trial(t));
 }
 
+/* A promotion is turned back without a trial, so the old pods that are left keep serving. */
+static bool has_candidate(const struct op_tick *t, const struct replica_sets *s)
+{
+    const struct rollout *r = t->job->rollout;
+
+    return s->canary || (r->release.memory.turns_back && s->target == r->stored.applied &&
+                         s->newest && s->newest != s->stable);
+}
+
 static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
-    if (s->canary && s->pods.is_paused)
+    if (has_candidate(t, s) && s->pods.is_paused)
         plan_fail(plan, -ECANCELED, "%s.%s is paused, and is not promoted before it is resumed",
                   t->spec->target_name, t->job->ns);
-    else if (s->canary)
+    else if (has_candidate(t, s))
         sets_plan_stable(s, s->newest, plan);
     else if (text_revision(s->stable_revision) != t->job->rollout->stored.applied)
         plan_fail(plan, -ECANCELED, "%s.%s has changed since it was analysed, and is not promoted",
@@ -254,7 +263,7 @@ static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct
 static void perform_promote(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     const struct replica_sets *s = in_place_look(t);
-    const bool is_noted = s && (s->canary == NULL || in_place_note_next(t, s));
+    const bool is_noted = s && (!has_candidate(t, s) || in_place_note_next(t, s));
 
     (void)ask;
     in_place_job(t)->let_through = 0;

@@ -232,6 +232,10 @@ void perform(struct op_tick *t, const struct ask *ask, struct answer *answer)
         t->job->ask->configs_due_ms = 0; /* that deadline begins again after a pause */
     if (ask->kind == ASK_PRIMARY_READY && t->spec->quick_revert_ms > 0)
         answer->images = release_primary_images(t);
+    if (ask->kind == ASK_PRIMARY_READY)
+        answer_turn_back(t, answer);
+    if (ask->kind == ASK_CANARY_READY)
+        answer_hurry(t, answer);
     if (has_moved_users(t, ask))
         t->job->ask->drained_ms = op_now_ms(t->op) + PODS_DRAIN_MS;
     if (read_has_failed(t)) {

@@ -324,6 +324,10 @@ void extra_metrics_note(struct op_tick *t, const struct step *step);
  */
 void answer_crashes(struct op_tick *t, const struct workload_readiness *readiness,
                     struct answer *answer);
+/* hurry.c: Add to an answer about the primary whether its promotion is reverted. */
+void answer_turn_back(struct op_tick *t, struct answer *answer);
+/* Add to one about the canary whether the pods of an emergency are still being observed. */
+void answer_hurry(struct op_tick *t, struct answer *answer);
 /* A webhook has said yes. May a pod have crashed meanwhile, with the promotion next? */
 bool check_must_be_repeated(struct op_tick *t);
 

@@ -83,7 +83,7 @@ void step_time_hear(struct op_tick *t, const struct ask *ask, struct answer *ans
         (answer->outcome == OUTCOME_OK || answer->outcome == OUTCOME_FAILED))
         hear_routes(t, answer);
     if (ask->kind == ASK_CANARY_READY)
-        answer->too_soon = is_too_soon(t);
+        answer->too_soon |= is_too_soon(t);
 }
 
 /* ---- for the next process: without the note, one that lives too briefly would never judge ---- */

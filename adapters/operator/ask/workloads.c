@@ -90,14 +90,16 @@ static enum pods_lack lack_by_now(struct op_tick *t, enum pods_lack lack, int64_
 
 /*
  * If maxUnavailable covers all of its pods, a primary without any stays Available, so its status
- * shows no missed deadline. The canary would then stand in for ever. A new process counts anew.
+ * shows no missed deadline. Nor does that of one whose pods are ready now and then. The canary would
+ * then stand in for ever. A new process counts anew.
  */
 static bool primary_stays_down(struct op_tick *t, const struct workload_readiness *primary)
 {
     const struct rollout *r = t->job->rollout;
     int64_t *due_ms = &t->job->ask->primary_due_ms;
 
-    if (primary->state == WORKLOAD_READY || primary->ready_pods != PODS_NONE ||
+    if (primary->state == WORKLOAD_READY ||
+        (primary->ready_pods != PODS_NONE && !spec_has_shortcuts(t->spec)) ||
         !r->release.memory.stands_in || r->stored.phase >= PHASE_PROMOTING) {
         *due_ms = 0;
         return false;

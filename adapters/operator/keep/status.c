@@ -7,6 +7,7 @@
 #include "adapters/base/time.h"
 #include "adapters/operator/keep/state.h"
 #include "adapters/workload/difference.h"
+#include "adapters/workload/undo.h"
 #include "engine/render.h"
 
 /* Replace the first condition, Promoted. The others stay. */
@@ -117,7 +118,7 @@ static void take_installed(struct op_tick *t, struct sync_facts *f)
 }
 
 /* A push since the tick's comparison must still start a release, so its configs are not stored. */
-static int check_reverted(struct op_tick *t, const struct sync_facts *f)
+static int check_reverted(struct op_tick *t, const struct save *save, const struct sync_facts *f)
 {
     struct workload_options options = t->op->workload;
     struct object_reader world;
@@ -125,7 +126,10 @@ static int check_reverted(struct op_tick *t, const struct sync_facts *f)
 
     options.config_self = t;
     q.options = &options;
-    if (difference_is_none(difference_in_version(&q, text_revision(f->applied), f->configs)))
+    if (save->memory.turns_back
+            ? text_revision(f->applied) == t->status.promoted &&
+                  workload_had_configs(&q, t->spec->tracks_configs ? f->configs : NULL)
+            : difference_is_none(difference_in_version(&q, text_revision(f->applied), f->configs)))
         return 0;
     strbuf_addf(&t->text, "%s.%s has changed since it was reverted", t->spec->target_name,
                 t->job->ns);
@@ -246,7 +250,7 @@ int status_save(struct op_tick *t, const struct save *save, struct answer *answe
     int code = records ? sync_facts_read(t, &f) : 0;
 
     if (code == 0 && records && save->revision == REVISION_REVERTED)
-        code = check_reverted(t, &f);
+        code = check_reverted(t, save, &f);
     if (code != 0) {
         json_free(f.configs);
         return code;

@@ -277,6 +277,7 @@ bool job_tick(struct job *j, enum tick_kind kind)
         rests &= !t->needs_tick;
         j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
         shifting_of(t)->hold(t);
+        hurry_follow(t);
         target_follow(t, &j->rollout->stored);
         j->loop->mend.reacts |= t->ask->pod_list.is_outdated || t->ask->wait_news != WAIT_GOES_ON;
         if (kind != TICK_REACT)

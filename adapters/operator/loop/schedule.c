@@ -160,6 +160,7 @@ static void run_due_tick(struct job *j, int64_t now)
 
     histogram_add(&j->op->tell->figures.tick_delay, late_ms > 0 ? (double)late_ms / 1000 : 0);
     keep_pace(j, now);
+    hurry_tick_begins(&j->ask->hurry, now);
     if (job_tick(j, TICK_ANALYSIS)) /* if not, it comes again, after any command */
         job_move_on(j, op_now_ms(j->op));
     mend_after_tick(j);
@@ -183,9 +184,12 @@ static void give_step_its_time(struct job *j)
 /* Move the next tick as the ticks of this run have asked. */
 static void follow_alarms(struct job *j)
 {
-    const struct alarms alarms = alarms_take(j);
+    const int64_t hurried_ms = hurry_next_ms(&j->ask->hurry);
+    struct alarms alarms = alarms_take(j);
 
     give_step_its_time(j);
+    if (hurried_ms != MS_NEVER && (alarms.tick_ms == 0 || hurried_ms < alarms.tick_ms))
+        alarms.tick_ms = hurried_ms;
     if (alarms.mend_ms != 0)
         j->loop->mend.due_ms = earlier(j->loop->mend.due_ms, alarms.mend_ms);
     if (alarms.tick_ms == 0 || j->loop->next_ms == INT64_MAX)

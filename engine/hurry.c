@@ -1,0 +1,108 @@
+#include "engine/hurry.h"
+
+#include "engine/facts.h"
+#include "engine/least.h"
+
+#define PUSH_DELAY_MS 1000 /* for the other objects of the same push */
+
+enum news { NO_NEWS, REVERT_IS_PUSHED, PRIMARY_MUST_TURN_BACK, PODS_ARE_OBSERVED, PODS_ARE_READY };
+
+static bool is_analysing(const struct rollout *r)
+{
+    return phase_facts[r->stored.phase] & F_ANALYSING;
+}
+
+bool rollout_is_emergency(const struct rollout *r, const struct spec *s)
+{
+    return spec_hurries(s) && is_analysing(r) && !r->release.memory.rolling_back &&
+           (r->command == COMMAND_PROMOTE || rollout_is_quick_revert(r, s));
+}
+
+enum hurry_pods hurry_pods_of(const struct spec *s, const struct answer *canary)
+{
+    if (canary->outcome == OUTCOME_OK)
+        return canary->no_pods ? HURRY_FEW_PODS : HURRY_ALL_PODS;
+    if (canary->outcome != OUTCOME_RETRY || canary->ready_pods != PODS_SOME || canary->recreates ||
+        !spec_has_router(s))
+        return HURRY_FEW_PODS;
+    return canary->can_serve || (s->has_autoscaler && canary->lack != LACK_ROLLING)
+               ? HURRY_ENOUGH_PODS
+               : HURRY_FEW_PODS;
+}
+
+static enum news news_of_pods(const struct rollout *r, const struct hurry_facts *f)
+{
+    /* After a crash, a revert must last a whole interval without another one. */
+    if (f->pods == HURRY_FEW_PODS || (r->stored.failed_checks > 0 && r->command != COMMAND_PROMOTE))
+        return NO_NEWS;
+    if (!f->primary_serves || (r->command == COMMAND_PROMOTE && f->pods == HURRY_ALL_PODS))
+        return PODS_ARE_READY;
+    return PODS_ARE_OBSERVED;
+}
+
+static enum news news_of_push(const struct spec *s, const struct rollout *r,
+                              const struct hurry_facts *f)
+{
+    /* Users leave a template that is reverted in the analysis by a TICK_REACT. */
+    const bool is_cancelled = is_analysing(r) && f->target != r->stored.applied;
+
+    if (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled)
+        return REVERT_IS_PUSHED;
+    return rollout_ran_lately(r, s, f->target, f->configs) ? REVERT_IS_PUSHED : NO_NEWS;
+}
+
+static enum news news_of(const struct spec *s, const struct rollout *r, const struct hurry_facts *f)
+{
+    const struct status *st = &r->stored;
+    const struct release_memory *m = &r->release.memory;
+
+    if (!spec_hurries(s) || s->suspend || m->paused || st->phase <= PHASE_INITIALIZING)
+        return NO_NEWS;
+    if (f->target != st->applied || f->configs != st->configs)
+        return news_of_push(s, r, f);
+    if (m->turns_back && is_analysing(r)) {
+        const bool has_waited = r->release.waiting.what == FOR_CANARY; /* with strategy Recreate */
+
+        return has_waited && f->pods == HURRY_ALL_PODS ? PODS_ARE_READY : PRIMARY_MUST_TURN_BACK;
+    }
+    /* In place, every release has a tick for its first pods (engine/in_place.h). */
+    return rollout_is_emergency(r, s) && !s->in_place ? news_of_pods(r, f) : NO_NEWS;
+}
+
+static ms_t delay_of(const struct spec *s, enum news news)
+{
+    if (news == PODS_ARE_OBSERVED)
+        return least(REVERT_DELAY_MS, s->analysis.interval_ms);
+    if (news == PODS_ARE_READY)
+        return FIRST_PODS_DELAY_MS;
+    return news == REVERT_IS_PUSHED ? PUSH_DELAY_MS : 0;
+}
+
+void hurry_see(struct hurry *h, const struct spec *s, const struct rollout *r,
+               const struct hurry_facts *f, ms_t now_ms)
+{
+    const enum news news = news_of(s, r, f);
+    const uint64_t hash = news == NO_NEWS ? 0 : (f->target * 31 + f->configs) * 31 + news;
+
+    if (hash == h->news)
+        return;
+    h->news = hash;
+    h->due_ms = now_ms + delay_of(s, news);
+    h->wants_tick = news != NO_NEWS;
+    h->waits_for_pods = news == PODS_ARE_OBSERVED;
+}
+
+void hurry_tick_begins(struct hurry *h, ms_t now_ms)
+{
+    h->wants_tick &= now_ms < h->due_ms;
+}
+
+ms_t hurry_next_ms(const struct hurry *h)
+{
+    return h->wants_tick ? h->due_ms : MS_NEVER;
+}
+
+bool hurry_is_too_soon(const struct hurry *h, ms_t now_ms)
+{
+    return h->waits_for_pods && now_ms < h->due_ms;
+}

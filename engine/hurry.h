@@ -1,0 +1,71 @@
+/*
+ * engine/hurry.h — a revert and a person's promote wait for no tick.
+ *
+ * Such a release judges no metric, so it needs only its pods. After each run, a driver tells
+ * hurry_see() how things stand, and begins a TICK_ANALYSIS at hurry_next_ms(). The interval starts
+ * anew with that tick. Other releases keep their ticks.
+ */
+#ifndef COALMINE_ENGINE_HURRY_H
+#define COALMINE_ENGINE_HURRY_H
+
+#include "engine/engine.h"
+
+/* Proxies must know the endpoints of new pods before a webhook or a user calls them. */
+#define FIRST_PODS_DELAY_MS 2000
+/* The next tick promotes a quick revert, so its first pods need time to show a crash. */
+#define REVERT_DELAY_MS 30000
+
+enum hurry_pods { HURRY_FEW_PODS, HURRY_ENOUGH_PODS, HURRY_ALL_PODS };
+
+struct hurry_facts {
+    revision_t target, configs; /* as they are now */
+    bool is_revert; /* to what production had before the release under way */
+    /* These two are read only if rollout_is_emergency(). */
+    uint8_t pods; /* enum hurry_pods: the ready ones of the canary */
+    bool primary_serves;
+};
+
+/* A driver keeps this for each rollout. All zero = no tick is hurried. */
+struct hurry {
+    uint64_t news; /* a hash of the reason */
+    ms_t due_ms;
+    bool wants_tick;
+    bool waits_for_pods;
+};
+
+static inline bool spec_hurries(const struct spec *s)
+{
+    return deviates(s, QUICK_WAY_BACK);
+}
+
+/* The rules that move users or turn a promotion back are safe only together with these others. */
+static inline bool spec_has_shortcuts(const struct spec *s)
+{
+    return spec_hurries(s) && deviates(s, USERS_FOLLOW_PODS) && deviates(s, CAPACITY_FIRST) &&
+           deviates(s, ONLY_FORWARD) && deviates(s, REVERT_AFTER_FAILED_PROMOTION);
+}
+
+/* Can the users be moved without starting more pods of the primary? */
+static inline bool spec_has_router(const struct spec *s)
+{
+    return spec_has_routes(s) && !s->weight_by_pods && !s->in_place;
+}
+
+/* Will the release under way be promoted as soon as it has its pods? */
+bool rollout_is_emergency(const struct rollout *r, const struct spec *s);
+/*
+ * Judge an answer to ASK_CANARY_READY. Behind a router, half of the pods are enough. With an
+ * autoscaler one is, because the others were requested only to carry more users.
+ */
+enum hurry_pods hurry_pods_of(const struct spec *s, const struct answer *canary);
+
+void hurry_see(struct hurry *h, const struct spec *s, const struct rollout *r,
+               const struct hurry_facts *f, ms_t now_ms);
+/* Call it before each TICK_ANALYSIS. */
+void hurry_tick_begins(struct hurry *h, ms_t now_ms);
+/* MS_NEVER = the next regular tick is soon enough. */
+ms_t hurry_next_ms(const struct hurry *h);
+/* For answer.too_soon: have the pods not been ready for long enough? */
+bool hurry_is_too_soon(const struct hurry *h, ms_t now_ms);
+
+#endif

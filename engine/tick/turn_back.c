@@ -1,0 +1,87 @@
+/*
+ * A revert during the promotion turns the primary back: gate G32.
+ *
+ * The revert becomes a release of its own, which needs neither checks nor pods of the canary. It is
+ * stored before the copy. So whatever comes between the two writes finds an ordinary release whose
+ * primary is ahead.
+ */
+#include "engine/tick/tick.h"
+
+/* A primary that was ahead before this promotion did not have the promoted version's configs. */
+bool turn_is_due(const struct tick *t)
+{
+    const bool was_ahead = memory(t)->primary_ahead || memory(t)->primary_lost;
+
+    return has(t, F_TURNED_BACK) && !(was_ahead && t->r->status.configs != 0) &&
+           !has(t, F_SUSPEND) && !is_paused(t) &&
+           (has(t, F_PROMOTING | F_FINALISING) || primary_has_taken_over(t));
+}
+
+static void prepare_turn(struct tick *t)
+{
+    struct rollout *r = t->r;
+    const int32_t weight = has_routes(t) ? r->canary : 0;
+    const bool stands_in = weight == WEIGHT_TOTAL && r->primary_pods == PODS_NONE;
+    struct save *save;
+
+    if (has(t, F_ANALYSING))
+        refuse_for_release(t, REFUSED_CHANGED);
+    enter_stage(t, RELEASE_STARTING);
+    reset_unjudged(t);
+    save = prepare_sync(t, PHASE_PROGRESSING, weight, 0, 0);
+    save->revision = REVISION_REVERTED;
+    save->begins = true;
+    save->memory =
+        (struct release_memory){.turns_back = true, .primary_ahead = true, .stands_in = stands_in};
+}
+
+flow_t turn_back_if_reverted(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (!turn_is_due(t))
+            return NEXT;
+        EACH_HOOK(HOOK_CONFIRM_ROLLOUT, t->r->status.phase) {
+            ASK(ASK_HOOK);
+            if (failed(t)) {
+                hook_event(t, EVENT_CR_HALT);
+                t->r->facts &= ~(uint32_t)F_TURNED_BACK;
+                return NEXT;
+            }
+            hook_event(t, EVENT_CR_OK);
+        }
+        note_wait(t, FOR_NOTHING);
+        event(t, EVENT_TURN_BACK);
+        lose_place_in_group(t);
+        prepare_turn(t);
+        MUST(ASK_SAVE);
+        t->r->pods_failed = false;
+        gauge_status(t, PHASE_PROGRESSING);
+    }
+    return END;
+}
+
+/* With strategy Recreate the copy stops all pods of the primary, so the canary needs its own. */
+bool turns_back_now(const struct tick *t)
+{
+    return memory(t)->turns_back && has(t, F_ANALYSING) && !(t->r->recreates && has_routes(t));
+}
+
+/* By pods, the primary is shrunk until its update is over, and the canary's pods are replaced. */
+bool turn_leaves_users_behind(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+
+    return memory(t)->turns_back && spec_has_router(t->s) && r->canary > 0 && !r->recreates &&
+           r->primary_pods == PODS_SOME && !memory(t)->stands_in;
+}
+
+/* Users may wait a minute for the primary's pods, so the copy comes first. */
+flow_t turn_back(struct tick *t)
+{
+    RESUMABLE(t) {
+        TRY(promote(t));
+        if (turn_leaves_users_behind(t))
+            CALL(return_users_to_primary(t));
+    }
+    return END;
+}
