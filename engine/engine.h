@@ -184,6 +184,11 @@ struct answer {
     bool spares_users;
     /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
     bool blocks_primary;
+    /*
+     * ASK_TARGET: the place of an earlier version in rollout.release.versions; 0 = none. The target
+     * with `configs` differs from it only by restarts, and by configs that were promoted alone.
+     */
+    uint8_t stands_for;
     bool target_paused; /* ASK_LOAD in place: the Deployment is paused */
     /* ASK_ROUTES_GET: the weights. ASK_CANARY_READY in place: the ready pods, for explanations. */
     int32_t primary, canary;

@@ -46,7 +46,7 @@ static enum news news_of_push(const struct spec *s, const struct rollout *r,
     /* Users leave a template that is reverted in the analysis by a TICK_REACT. */
     const bool is_cancelled = is_analysing(r) && f->target != r->stored.applied;
 
-    if (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled)
+    if (f->stands_for_earlier || (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled))
         return REVERT_IS_PUSHED;
     return rollout_ran_lately(r, s, f->target, f->configs) ? REVERT_IS_PUSHED : NO_NEWS;
 }

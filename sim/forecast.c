@@ -76,6 +76,7 @@ static void plan_world(struct world_parts *p, const struct spec *spec, ms_t bad_
                     : spec->weight_by_pods ? WEIGHT_TOTAL /* then weights stand for shares */
                                            : 1,
         .deployment_deadline_s = 600,
+        .regular_ticks = !spec->in_place, /* the caller knows when the first one comes */
         .revisions = p->revisions,
         .revision_count = 2,
         .first = revision_of("v1"),

@@ -61,6 +61,23 @@ static bool take_kept_answer(struct actor *a)
     return ask->index <= a->kept_index;
 }
 
+/* For answer.stands_for, as in adapters/operator/keep/earlier_version.c. */
+static uint8_t find_earlier_version(const struct actor *a)
+{
+    const struct world *w = &a->world;
+    const struct promoted_version *stack = a->rollout.release.versions;
+
+    if (!spec_hurries(w->spec) || w->target == w->stored.applied ||
+        w->target == w->stored.promoted || w->configs != w->primary_configs ||
+        rollout_ran_lately(&a->rollout, w->spec, w->target, w->configs) ||
+        !rollout_ran_lately(&a->rollout, w->spec, w->target, w->first_configs))
+        return 0;
+    for (uint8_t i = 1; i < VERSIONS_MAX; i++)
+        if (stack[i].target == w->target && stack[i].configs == w->first_configs)
+            return i;
+    return 0;
+}
+
 static void see_hurry(const struct sim *s, struct actor *a)
 {
     struct world *w = &a->world;
@@ -70,6 +87,7 @@ static void see_hurry(const struct sim *s, struct actor *a)
         return;
     w->is_emergency = rollout_is_emergency(&a->rollout, w->spec);
     facts = world_hurry_facts(w);
+    facts.stands_for_earlier = find_earlier_version(a) != 0;
     hurry_see(&a->hurry, w->spec, &a->rollout, &facts, s->now_ms);
 }
 
@@ -82,6 +100,8 @@ static ms_t ask_world(const struct sim *s, struct actor *a)
         see_hurry(s, a);
     took_ms = world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
     a->answer.too_soon = kind == ASK_CANARY_READY && hurry_is_too_soon(&a->hurry, s->now_ms);
+    if (kind == ASK_TARGET && (a->answer.stands_for = find_earlier_version(a)) != 0)
+        a->answer.configs = a->world.configs;
     return took_ms;
 }
 

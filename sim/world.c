@@ -184,6 +184,7 @@ static void stand(struct world *w, const struct standing *now, int32_t replicas)
     w->memory = now->memory;
     w->target = now->target;
     w->configs = w->primary_configs = w->configs_before = now->status.configs;
+    w->first_configs = w->configs;
     w->canary_weight = now->canary_weight;
     w->primary_weight = WEIGHT_TOTAL - now->canary_weight;
     w->mirrored = now->mirrored;
@@ -207,7 +208,7 @@ void world_init(struct world *w, const struct canary_plan *plan, uint32_t canary
     w->epoch_ms = w->now_ms = epoch_ms;
     w->target = p->first;
     w->configs = w->primary_configs = w->spec->tracks_configs ? p->configs : 0;
-    w->configs_before = w->configs;
+    w->configs_before = w->first_configs = w->configs;
     w->target_replicas = p->replicas;
     w->primary_weight = WEIGHT_TOTAL;
     if (p->initialized) {
@@ -338,6 +339,8 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
     case ASK_PROMOTE:
         if (w->primary.revision != w->target || w->primary_configs != w->configs)
             w->configs_before = w->primary_configs;
+        if (w->primary.revision != w->target)
+            w->first_configs = w->configs;
         side_set(w, &w->primary, w->target, w->primary.desired);
         w->primary_configs = w->configs;
         break;

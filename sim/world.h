@@ -56,6 +56,7 @@ struct world {
     struct release_memory memory;
     revision_t target, configs, primary_configs;
     revision_t configs_before; /* those of the primary before its last promotion */
+    revision_t first_configs;  /* those with which its pod template was promoted */
     struct side primary, canary;
     struct world_in_place in_place;
     int32_t primary_weight, canary_weight;

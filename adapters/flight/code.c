@@ -243,6 +243,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, drift),
     FIELD(struct answer, spares_users),
     FIELD(struct answer, blocks_primary),
+    FIELD(struct answer, stands_for),
     FIELD(struct answer, target_paused),
     FIELD(struct answer, ready_pods),
     FIELD(struct answer, lack),

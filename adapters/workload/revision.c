@@ -248,6 +248,28 @@ void revision_respelt(const struct workload *p, const cJSON *target, const cJSON
     *p->q->seen = seen_now(target, applied, hash);
 }
 
+revision_t workload_revision_with(const struct workload_request *q, const cJSON *annotations)
+{
+    char hash[WORKLOAD_HASH_SIZE] = "";
+    struct object_plan unused;
+    struct workload p;
+    cJSON *target = NULL;
+
+    workload_open(&p, q, &unused);
+    if (plan_get(p.plan, p.traits->resource, p.target, &target) == 0) {
+        cJSON *template = build_copy(json_at(target, "spec", "template", NULL));
+        cJSON *other = build_object("spec", build_object("template", template, NULL), NULL);
+
+        build_set(build_child(template, "metadata"), "annotations", build_copy(annotations));
+        revision_hash(&p, other, hash);
+        json_free(other);
+    }
+    json_free(target);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return text_revision(hash);
+}
+
 void workload_scaled(const struct workload_request *q, const cJSON *target)
 {
     const char *applied = json_text(json_get(q->object, "status"), "lastAppliedSpec");

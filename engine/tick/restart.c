@@ -79,6 +79,7 @@ flow_t restart_if_pushed(struct tick *t)
 
     RESUMABLE(t) {
         ASK(ASK_TARGET);
+        note_earlier_version(t);
         r->reverted = false;
         r->facts &= ~(uint32_t)F_CONFIGS_REVERTED;
         if (!failed(t)) {

@@ -71,6 +71,18 @@ bool returns_to_earlier_version(const struct tick *t)
     return starts_revert(t) || find_version(r, r->target, configs) < VERSIONS_MAX;
 }
 
+void note_earlier_version(struct tick *t)
+{
+    const struct answer *a = t->a;
+    struct promoted_version *stack = t->r->release.versions;
+
+    if (failed(t) || a->stands_for == 0 || a->stands_for >= VERSIONS_MAX ||
+        stack[a->stands_for].target == 0)
+        return;
+    stack[a->stands_for].target = a->target;
+    stack[a->stands_for].configs = a->configs;
+}
+
 void note_revert(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -174,6 +186,7 @@ flow_t read_version(struct tick *t)
             return NEXT;
         note_first_version(t);
         ASK(ASK_TARGET);
+        note_earlier_version(t);
         r->target = t->a->target;
         r->configs_now = r->status.configs;
         if (!failed(t) && t->s->tracks_configs) {

@@ -70,6 +70,8 @@ flow_t wait_for_window_to_step(struct tick *t);
 
 /* Read the version that is about to start, if the rollout keeps a list of versions. */
 flow_t read_version(struct tick *t);
+/* t->a answers ASK_TARGET. If the target stands for an earlier version, it takes its place. */
+void note_earlier_version(struct tick *t);
 /* Did the primary run the version under analysis until recently? */
 bool is_quick_revert(const struct tick *t);
 /* Is the starting release a revert? Then nothing should make it wait. */

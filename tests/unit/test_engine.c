@@ -113,7 +113,8 @@ START_TEST(a_retry_starts_the_failed_revision_again)
 }
 END_TEST
 
-#define PROMOTED_NOW "PROMOTED_NOW; save ; COPY; promote; save Promoting; "
+#define PROMOTED_NOW                                                                               \
+    "PROMOTED_NOW; save ; COPY; promote; save Promoting; SERVES_AT_ONCE; routes 0/100; save ; "
 
 START_TEST(a_person_may_promote_without_the_rest_of_the_analysis)
 {

@@ -225,7 +225,7 @@ START_TEST(a_quick_revert_is_foreseen)
     opworld_run_for(&w, 100000);
     live_through();
     ck_assert(opworld_said(&w, "without analysis"));
-    ck_assert_uint_gt(compare_with_what_came(PHASE_NONE), 20);
+    ck_assert_uint_gt(compare_with_what_came(PHASE_NONE), 15); /* from its promotion on */
 }
 END_TEST
 
@@ -429,8 +429,8 @@ START_TEST(a_source_that_cannot_be_read_is_trouble)
 }
 END_TEST
 
-/* Who promotes a blue/green release by hand does so before its traffic is switched. */
-START_TEST(traffic_that_was_not_switched_is_not_told)
+/* Who promotes a blue/green release by hand does so before its switch, and it gets all users. */
+START_TEST(the_users_of_a_promotion_by_hand_are_told)
 {
     struct outlook o;
 
@@ -442,7 +442,7 @@ START_TEST(traffic_that_was_not_switched_is_not_told)
     opworld_run_for(&w, 2000);
     look(&w, &o);
     ck_assert_int_eq(o.status.phase, PHASE_PROMOTING);
-    ck_assert_int_eq(o.weight, 0);
+    ck_assert_int_eq(o.weight, 100);
     outlook_release(&o);
 }
 END_TEST
@@ -837,7 +837,7 @@ static const struct test tests[] = {
     TEST(a_gate_still_holds_after_other_news),
     TEST(a_source_that_cannot_be_read_is_trouble),
     TEST(who_held_the_last_tick_holds_while_the_next_one_asks),
-    TEST(traffic_that_was_not_switched_is_not_told),
+    TEST(the_users_of_a_promotion_by_hand_are_told),
     TEST(an_old_event_holds_nobody),
     TEST_TIMES(a_failure_without_an_event_is_told, 2),
     TEST(flaggers_rollbacks_are_explained_too),

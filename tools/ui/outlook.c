@@ -164,6 +164,16 @@ static int foresee(struct outlook *o, int64_t now_ms)
     return forecast_continue(&o->forecast, &o->canary.spec, &now);
 }
 
+/* The tick of a quick revert comes when its pods are ready, and nobody knows when that is. */
+static bool waits_only_for_pods(const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+
+    return deviates(spec, QUICK_WAY_BACK) && !spec->skip_analysis && !spec->in_place &&
+           o->status.stage == RELEASE_STARTING && o->forecast.tick_count > 0 &&
+           o->forecast.ticks[0].phase_after == PHASE_PROMOTING;
+}
+
 bool outlook_only_checks(const struct outlook *o, size_t n)
 {
     const struct forecast_tick *tick = &o->forecast.ticks[n];
@@ -352,7 +362,10 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
         return 0;
     if (o->holder.kind != HOLDER_PERSON && o->holder.kind != HOLDER_COMMAND)
         o->next_ms = next_tick(o, options->now_ms);
-    return foresee(o, options->now_ms);
+    rc = foresee(o, options->now_ms);
+    if (rc == 0 && waits_only_for_pods(o))
+        o->next_ms = 0;
+    return rc;
 }
 
 void outlook_release(struct outlook *o)

@@ -82,6 +82,7 @@ static void look(struct op_tick *t)
 
     if (!read_version(t, &f, is_copied))
         return;
+    f.stands_for_earlier = earlier_version_find(t, f.target, &f.configs) != 0;
     t->job->ask->configs_may_revert = f.target == r->stored.promoted;
     if (rollout_is_emergency(r, t->spec) && !t->spec->in_place)
         read_pods(t, &f);

@@ -122,6 +122,14 @@ uint32_t release_primary_images(struct op_tick *t);
 /* Tell the group what the target is now, even if this Canary cannot release it yet. */
 void group_saw_target(struct op_tick *t);
 
+/* ---- reverts that do not restore every byte: earlier_version.c ---- */
+
+/* For answer.stands_for. It sets `ret_configs` only if that is not 0. */
+uint8_t earlier_version_find(struct op_tick *t, revision_t target, revision_t *ret_configs);
+/* Complete the `record` of a release that begins. `last` is the one before, and may be NULL. */
+void earlier_version_record(struct op_tick *t, cJSON *record, const cJSON *last,
+                            const struct status *now, const struct save *save);
+
 /* ---- the condition LastCheck: last_check.c ---- */
 
 /* Put this tick's check into a status that is about to be written. */

@@ -163,8 +163,9 @@ static const cJSON *unpromoted(const cJSON *last)
     return result == NULL || strcmp(result, phase_name(PHASE_FAILED)) == 0 ? last : NULL;
 }
 
-/* Takes over `last`. A release that has only waited so far keeps its beginning. */
-static cJSON *begin_record(struct op_tick *t, cJSON *last, const cJSON *before, const cJSON *status)
+/* A release that has only waited so far keeps its beginning. */
+static cJSON *begin_record(struct op_tick *t, const cJSON *last, const cJSON *before,
+                           const cJSON *status)
 {
     const struct clock *clock = t->op->o.clock;
     bool waited = phase_is(before, PHASE_WAITING) && json_get(last, "began");
@@ -183,7 +184,6 @@ static cJSON *begin_record(struct op_tick *t, cJSON *last, const cJSON *before, 
     build_set(record, "errorsUntil", build_copy(json_get(last, "errorsUntil")));
     build_set(record, "earlier",
               waited ? build_copy(json_get(last, "earlier")) : earlier_releases(last));
-    json_free(last);
     return record;
 }
 
@@ -482,8 +482,13 @@ static void put_record(struct op_tick *t, cJSON *status, const struct status *no
 
     if (now->phase == PHASE_PROMOTING && phase_is(before, PHASE_FAILED))
         json_remove(record, "result"); /* a late promotion goes on */
-    if (is_another_release(t, record, now, save))
-        record = begin_record(t, record, before, status);
+    if (is_another_release(t, record, now, save)) {
+        cJSON *last = record;
+
+        record = begin_record(t, last, before, status);
+        earlier_version_record(t, record, last, now, save);
+        json_free(last);
+    }
     record = record_follow(t, record, now, save ? &save->memory : &memory);
     if (record)
         put_condition(status, now, record, deviates(&t->op->o, STATE_ANNOTATION) ? state : NULL);
