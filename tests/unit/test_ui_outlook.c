@@ -229,6 +229,37 @@ START_TEST(a_quick_revert_is_foreseen)
 }
 END_TEST
 
+static const char *const slow_reverts[][2] = {
+    {NULL, "because the Canary has no coalmine.dev/quick-revert. To skip that, run coalmine "
+           "promote test/podinfo."},
+    {"1m", "because the version was replaced longer ago than coalmine.dev/quick-revert allows"},
+    {"1h", NULL},
+};
+
+START_TEST(a_revert_that_is_not_quick_says_why)
+{
+    struct outlook o;
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    if (slow_reverts[_i][0])
+        opworld_annotate(&w, "quick-revert", slow_reverts[_i][0]);
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 120000);
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 240000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 12000);
+    look(&w, &o);
+    ck_assert_int_ne(o.status.phase, PHASE_SUCCEEDED);
+    if (slow_reverts[_i][1])
+        ck_assert_ptr_nonnull(strstr(json_text(o.record, "notQuick"), slow_reverts[_i][1]));
+    else
+        ck_assert_ptr_null(json_get(o.record, "notQuick"));
+    outlook_release(&o);
+}
+END_TEST
+
 START_TEST(an_observed_metric_shows_its_verdict_and_holds_nobody)
 {
     struct outlook o;
@@ -829,6 +860,7 @@ static const struct test tests[] = {
     TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest),
     TEST_EACH(what_is_foreseen_happens, strategies),
     TEST(a_quick_revert_is_foreseen),
+    TEST_EACH(a_revert_that_is_not_quick_says_why, slow_reverts),
     TEST(an_observed_metric_shows_its_verdict_and_holds_nobody),
     TEST(a_rollback_that_is_due_happens),
     TEST_EACH(it_is_told_who_holds_it, held),
