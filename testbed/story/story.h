@@ -271,6 +271,7 @@ struct story {
     /* It has a DEED_HEAL, goes on until the Canary rests, and ends at the first broken rule. A deed
      * that the API server refuses is no mistake. */
     bool heals;
+    bool reports_writes; /* story_follow() gives a MOMENT_STATE even if only pods have changed */
 };
 
 struct resource;
@@ -341,6 +342,7 @@ struct story_moment {
     size_t ready[SIDES]; /* pods */
     const char *primary_version;
     const cJSON *object; /* the Canary; NULL = it is gone */
+    const struct simkube *cluster;
 };
 /* Like story_play, but it reports moments instead of the lines of a trace. */
 int story_follow(struct swarm *from, const struct story *story,

@@ -161,6 +161,7 @@ static void report(const struct stage *s, const struct watched *w, struct story_
     memcpy(m.ready, w->seen.users.ready, sizeof m.ready);
     m.primary_version = w->seen.version[SIDE_PRIMARY];
     m.object = stage_canary(s, w->name);
+    m.cluster = s->k;
     s->audience.on_moment(s->audience.ctx, &m);
 }
 
@@ -237,7 +238,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
             return;
     }
     tell_write(s, write);
-    if (!follows_users(s) && !may_be_release(write))
+    if (!follows_users(s) && !may_be_release(write) && !s->story->reports_writes)
         return;
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
@@ -254,7 +255,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
         }
         w->seen = now;
         traffic_note_share(s, w);
-        if (changed)
+        if (changed || s->story->reports_writes)
             report(s, w, (struct story_moment){.kind = MOMENT_STATE});
     }
     facts_look_at_nevers(s);

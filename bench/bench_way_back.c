@@ -1,0 +1,249 @@
+/*
+ * Production is broken: the simulated seconds from a person's action until half of the users, and
+ * all of them, are off the broken version for good. The real operator runs eight pods that start in
+ * 120 s. Each figure is the mean of three moments in the interval, and its ratio is to a plain
+ * Deployment in the same cluster.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/workload/split.h"
+#include "bench/figure.h"
+#include "testbed/simkube/api.h"
+#include "testbed/story/namespaces.h"
+#include "testbed/story/story.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define ROUTER_WANTED_S 155
+
+enum { MOMENTS = 3, V2_S = 599, LATER_S = 2400, POD_START_S = 120, UNTIL_S = 3900 };
+
+struct way {
+    const char *name, *provider, *annotations, *profile;
+};
+
+enum { WAY_DEPLOYMENT, WAY_ROUTER, WAY_BY_PODS, WAY_IN_PLACE };
+
+/* The first row has no Canary for the Deployment that is measured. */
+static const struct way ways[] = {
+    {"deployment", "istio", "", "default"},
+    {"router", "istio", "", "default"},
+    {"by-pods", "kubernetes", "coalmine.dev/weight-by: pods, ", "default"},
+    {"in-place", "kubernetes", "coalmine.dev/in-place: 'true', ", "default"},
+    {"flagger", "istio", "", "flagger-1.44"},
+};
+
+enum before { LONG_AGO, IN_MID_RELEASE, IN_THE_PROMOTION };
+
+/* v2 is the broken version. */
+static const struct situation {
+    const char *name, *deploy, *command, *quick_revert;
+    enum before v2_came;
+    bool is_held_to_one_start;
+} situations[] = {
+    {"abort", NULL, "abort", "24h", IN_MID_RELEASE, false},
+    {"revert-in-mid-release", "v1", NULL, "24h", IN_MID_RELEASE, false},
+    {"revert-in-promotion", "v1", NULL, "24h", IN_THE_PROMOTION, true},
+    {"quick-revert", "v1", NULL, "24h", LONG_AGO, true},
+    {"analysed-revert", "v1", NULL, "0s", LONG_AGO, false},
+    {"promote", "v3", "promote", "24h", LONG_AGO, true},
+};
+
+struct recovery {
+    const struct way *way;
+    ms_t action_ms, half_ms, all_ms; /* until when more than half, or any, had v2 */
+    double share;
+    ms_t step_ms, promotion_ms; /* when v2 got a quarter of the users, and began its promotion */
+};
+
+struct pods {
+    const char *app;
+    bool need_label; /* by pods, only labelled ones have users */
+    int ready, broken;
+};
+
+static bool count_pod(void *ctx, const cJSON *pod)
+{
+    struct pods *p = ctx;
+    const cJSON *metadata = json_get(pod, "metadata"), *labels = json_get(metadata, "labels");
+    const cJSON *container = cJSON_GetArrayItem(json_at(pod, "spec", "containers", NULL), 0);
+    const cJSON *ready = condition_find(json_get(pod, "status"), "Ready");
+
+    if (strcmp(json_text(labels, "app"), p->app) == 0 && !json_get(metadata, "deletionTimestamp") &&
+        strcmp(json_text(ready, "status"), "True") == 0 &&
+        (!p->need_label || json_get(labels, SERVES_LABEL))) {
+        p->ready++;
+        p->broken += strstr(json_text(container, "image"), ":v2") != NULL;
+    }
+    return true;
+}
+
+/* The part of this application's users who get v2. */
+static double broken_part(const struct simkube *k, const char *app, bool need_label)
+{
+    struct pods p = {.app = app, .need_label = need_label};
+
+    simkube_each(k, "", "pods", STORY_NS, count_pod, &p);
+    return p.ready > 0 ? (double)p.broken / p.ready : 0;
+}
+
+static double broken_share(const struct way *way, const struct story_moment *m)
+{
+    const double canary = m->share / 100.0;
+
+    if (way == &ways[WAY_DEPLOYMENT] || way == &ways[WAY_IN_PLACE])
+        return broken_part(m->cluster, way == &ways[WAY_IN_PLACE] ? "podinfo" : "plain", false);
+    return canary * broken_part(m->cluster, "podinfo", way == &ways[WAY_BY_PODS] && canary < 1) +
+           (1 - canary) * broken_part(m->cluster, "podinfo-primary", false);
+}
+
+static void on_moment(void *ctx, const struct story_moment *m)
+{
+    struct recovery *r = ctx;
+
+    if (r->step_ms == 0 && r->share >= 0.25)
+        r->step_ms = m->at_ms;
+    if (r->promotion_ms == 0 && strcmp(m->phase, "Promoting") == 0)
+        r->promotion_ms = m->at_ms;
+    if (r->share > 0.5)
+        r->half_ms = m->at_ms;
+    if (r->share > 0)
+        r->all_ms = m->at_ms;
+    r->share = broken_share(r->way, m);
+}
+
+static void add_deploy(struct strbuf *life, const struct way *way, int at_s, const char *version)
+{
+    if (way != &ways[WAY_DEPLOYMENT])
+        strbuf_addf(life, "- {at: %ds, deploy: %s}\n", at_s, version);
+    else
+        strbuf_addf(life,
+                    "- {at: %ds, apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: "
+                    "plain}, spec: {replicas: 8, selector: {matchLabels: {app: plain}}, template: "
+                    "{metadata: {labels: {app: plain}}, spec: {containers: [{name: app, image: "
+                    "'plain:%s'}]}}}}}\n",
+                    at_s, version);
+}
+
+static void write_life(struct strbuf *life, const struct way *way, const struct situation *s,
+                       int action_s)
+{
+    strbuf_addf(life,
+                "life: v1\nrules: []\noperator: {profile: %s}\nuntil: %ds\n"
+                "canary: {provider: %s, analysis: {interval: 1m, stepWeights: [10, 25, 50]}}\n"
+                "world: {replicas: 8, startup: 2m}\ntimeline:\n",
+                way->profile, UNTIL_S, way->provider);
+    if (way == &ways[WAY_DEPLOYMENT])
+        add_deploy(life, way, 1, "v1");
+    add_deploy(life, way, V2_S, "v2");
+    if (s->deploy)
+        add_deploy(life, way, action_s, s->deploy);
+    if (s->command && way != &ways[WAY_DEPLOYMENT])
+        strbuf_addf(life, "- {at: %ds, command: %s}\n", action_s + (s->deploy ? 3 : 0), s->command);
+    strbuf_addf(life,
+                "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
+                "annotations: {%scoalmine.dev/quick-revert: %s}}}\n",
+                way->annotations, s->quick_revert);
+}
+
+static void give_up(const struct way *way, const struct situation *s, const char *why)
+{
+    (void)fprintf(stderr, "bench_way_back: %s, %s: %s\n", way->name, s->name, why);
+    exit(4);
+}
+
+static struct recovery play(struct swarm *from, const struct way *way, const struct situation *s,
+                            int action_s)
+{
+    struct recovery r = {.way = way, .action_ms = action_s * 1000LL};
+    struct strbuf life = STRBUF_INIT;
+    struct arena *arena = arena_new(0);
+    struct story_result result;
+    struct story story;
+    struct diags diags;
+
+    write_life(&life, way, s, action_s);
+    diags_init(&diags, arena);
+    if (story_read(arena, &diags, s->name, strbuf_str(&life), life.len, &story) != 0)
+        give_up(way, s, "the life cannot be read");
+    story.reports_writes = true;
+    if (story_follow(from, &story, on_moment, &r, &result) != 0 ||
+        (r.share > 0 && (s->deploy || s->command)))
+        give_up(way, s, "the broken version stays");
+    diags_release(&diags);
+    arena_free(arena);
+    strbuf_release(&life);
+    return r;
+}
+
+struct seconds {
+    int half, all;
+};
+
+/* A revert in the promotion comes when the first pods of the rolling update serve. */
+static int first_action_s(struct swarm *from, const struct way *way, enum before v2_came)
+{
+    static const struct situation left_alone = {.name = "left alone", .quick_revert = "0s"};
+    struct recovery r;
+
+    if (v2_came == LONG_AGO)
+        return LATER_S;
+    r = play(from, way, &left_alone, UNTIL_S);
+    if (v2_came == IN_MID_RELEASE)
+        return (int)(r.step_ms / 1000);
+    if (way == &ways[WAY_IN_PLACE]) /* it goes on from the pods of the last step */
+        return (int)(r.promotion_ms / 1000);
+    return POD_START_S + (way == &ways[WAY_DEPLOYMENT] ? V2_S : (int)(r.promotion_ms / 1000));
+}
+
+static struct seconds measure(struct swarm *from, const struct way *way, const struct situation *s)
+{
+    const int first_s = first_action_s(from, way, s->v2_came);
+    ms_t half_ms = 0, all_ms = 0;
+
+    for (int i = 0; i < MOMENTS; i++) {
+        const struct recovery r = play(from, way, s, first_s + 10 + 20 * i);
+
+        half_ms += r.half_ms > r.action_ms ? r.half_ms - r.action_ms : 0;
+        all_ms += r.all_ms > r.action_ms ? r.all_ms - r.action_ms : 0;
+    }
+    return (struct seconds){(int)((half_ms / MOMENTS + 500) / 1000),
+                            (int)((all_ms / MOMENTS + 500) / 1000)};
+}
+
+static void tell(const struct way *way, const struct situation *s, struct seconds took,
+                 struct seconds plain)
+{
+    char name[80];
+
+    (void)snprintf(name, sizeof name, "way-back-%s-%s-half", s->name, way->name);
+    figure(name, took.half, "s", plain.half);
+    (void)snprintf(name, sizeof name, "way-back-%s-%s-all", s->name, way->name);
+    if (way == &ways[WAY_ROUTER] && s->is_held_to_one_start)
+        figure_at_most(name, took.all, "s", plain.all, ROUTER_WANTED_S);
+    else
+        figure(name, took.all, "s", plain.all);
+}
+
+int main(void)
+{
+    struct swarm *from = swarm_new();
+
+    if (from == NULL)
+        return 4;
+    for (const struct situation *s = situations; s < situations + COUNT(situations); s++) {
+        struct seconds plain = {0};
+
+        /* A Deployment has no steps, so it has neither an abort nor the middle of a release. */
+        for (size_t i = s->v2_came == IN_MID_RELEASE; i < COUNT(ways); i++) {
+            const struct seconds took = measure(from, &ways[i], s);
+
+            if (i == WAY_DEPLOYMENT)
+                plain = took;
+            tell(&ways[i], s, took, plain);
+        }
+    }
+    swarm_free(from);
+    return 0;
+}
