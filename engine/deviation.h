@@ -308,7 +308,7 @@ enum deviation_place { IN_DECISIONS, IN_ROUTES, IN_CLUSTER };
           "the first revision is waited for") \
     X(SELECTOR_VALUE,     IN_CLUSTER, "selector-value",     "anti-affinity is rewritten where it names the Deployment", \
           "it is rewritten where it names the selector's value") \
-    X(OWN_ANNOTATIONS,    IN_CLUSTER, "own-annotations",    "the primary is created with the target's last-applied and revision annotations", \
+    X(OWN_ANNOTATIONS,    IN_CLUSTER, "own-annotations",    "the primary is created with the target's last-applied and revision annotations, and its image triggers", \
           "they are left out") \
     X(STABLE_ID,          IN_CLUSTER, "stable-id",          "flagger-id is random: each promotion rolls the primary's pods", \
           "it follows from the template and configs") \

@@ -268,6 +268,16 @@ START_TEST(a_faulty_template_fails_the_health_check_only_with_a_push)
 }
 END_TEST
 
+START_TEST(a_canary_that_cannot_be_checked_still_names_its_edits)
+{
+    break_template();
+    opworld_patch(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo",
+                  "{\"spec\":{\"replicas\":9}}");
+    opworld_run_for(&w, MINUTE_MS);
+    ck_assert(opworld_events_hold(&w, "replicas 9 of Deployment podinfo will reach"));
+}
+END_TEST
+
 static void mend_template_and_push(struct opworld *world)
 {
     opworld_patch(world, TEMPLATE,
@@ -414,6 +424,7 @@ static const struct test tests[] = {
     TEST_TIMES(who_aborted_is_in_the_reason, 2),
     TEST(a_cause_has_a_size_limit),
     TEST(a_faulty_template_fails_the_health_check_only_with_a_push),
+    TEST(a_canary_that_cannot_be_checked_still_names_its_edits),
     TEST(a_push_that_mends_the_template_is_never_invalid),
     TEST(a_missing_mesh_is_named),
     TEST(a_push_to_an_invalid_canary_gets_an_event),

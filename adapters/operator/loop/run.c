@@ -144,6 +144,7 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
             j->loop->looked = j->loop->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
             mend_what_was_skipped(t, (enum phase)before.phase);
             group_saw_target(t);
+            waiting_edits_review(t);
             changed_primary_keep(t);
             return false;
         }

@@ -56,7 +56,7 @@ bool operator_survey(const struct controller *o, operator_on_start *on_start, vo
             ret_survey->starts++;
             if (on_start)
                 on_start(ctx, j->ns, j->name, false);
-        } else if (j->loop->state == JOB_REFUSED) {
+        } else if (j->loop->state == JOB_REFUSED || j->loop->held) {
             ret_survey->refused++;
         } else if (begins_again(j)) {
             ret_survey->restarts++;
