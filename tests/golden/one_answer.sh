@@ -25,7 +25,7 @@ test_a_load_that_misses_the_new_version_fails_everywhere() {
         'hey -z 1m http://shop.prod.svc.cluster.local:8080/'; do
         blue_green "$(load "$command")" >c.yaml
         exits 1 "$coalmine" test c.yaml
-        says 'load test load misses it'
+        says 'webhook load sends its load elsewhere'
         exits 1 "$coalmine" check --fail-on warning c.yaml
         equals "$(grep -c 'CM5[12][189]' "$out")" 1
         exits 1 "$coalmine" mutate c.yaml --runs 20
@@ -98,6 +98,18 @@ test_options_come_before_the_measurement() {
     exits 1 "$coalmine" mutate c.yaml s.yaml --runs 50
     exits 0 "$coalmine" simulate c.yaml s.yaml
     says 'shop.prod: Failed'
+}
+
+test_a_query_in_doubt_earns_no_verdict() {
+    local pods='container_id=~"/k8s/prod/shop-[b-z2-9]+-[a-z0-9]+/.*"'
+    steps "{name: errors, thresholdRange: {max: 1}, query: '100 * (sum(rate(requests_total{$pods, code=~\"5..\"}[1m])) or vector(0)) / sum(rate(requests_total{$pods}[1m]))'}" >c.yaml
+    exits 0 "$coalmine" test c.yaml
+    says 'not tested'
+    exits 0 "$coalmine" simulate c.yaml --errors 50%
+    tail -n 1 "$out" | grep -q '^? shop.prod: not known'
+    exits 3 "$coalmine" mutate c.yaml --runs 50
+    does_not_say caught
+    exits 0 "$coalmine" mutate c.yaml --runs 50 --metric errors=error-rate --must half-errors
 }
 
 same_output() { # VERB OPTIONS OTHER-OPTIONS

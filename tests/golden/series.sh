@@ -180,7 +180,7 @@ test_a_file_of_series_tests_the_query_like_a_written_one() {
         canary "$usual ignore.path=/health*,/metrics" "$way"
         exits 0 "$coalmine" test --require-expect canary.yaml series.yaml
         says 'stops 50% errors, 5% errors and 10x latency'
-        does_not_say 'note:'
+        does_not_say 'assumed'
         for version in 'Failed refusals: 100%' 'Failed errors: 5%' 'Succeeded errors: 0.1%'; do
             echo "{canary: canary.yaml, manifests: [series.yaml], model: {requests: 10, versions: {v2: {${version#* }}}},
               expect: {phase: ${version%% *}}}" >release.yaml

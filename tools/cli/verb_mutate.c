@@ -204,8 +204,12 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
 static int mutate_canary(struct mutation *m, const struct manifests *files,
                          const struct document *canary)
 {
-    const struct whatif_usual usual = {
-        .rps = "20", .errors = "0", .provider = files->provider, .canary = canary, .files = files};
+    const struct whatif_usual usual = {.rps = "20",
+                                       .errors = "0",
+                                       .needs_certainty = true,
+                                       .provider = files->provider,
+                                       .canary = canary,
+                                       .files = files};
     struct whatif_setup s;
     int rc = whatif_setup_read(&s, m->args, NULL, 0, &usual);
 

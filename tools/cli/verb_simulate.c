@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "tools/args/profile.h"
+#include "adapters/base/quote.h"
 #include "adapters/base/terminal.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/described_release.h"
@@ -56,21 +57,40 @@ static void print_run(struct simulation *x)
 /* Nobody has asked about the luck of a healthy release at the default rate. */
 static bool wants_odds(const struct simulation *x, const struct healthy_service *h)
 {
-    return h && (x->described.is_given || h->rps_from) && h->rps <= WHATIF_RPS_MAX;
+    return (x->described.is_given || h->rps_from) && h->rps <= WHATIF_RPS_MAX;
 }
 
-/* Below the verdicts, or as the last member of the JSON object. */
-static void add_odds(struct simulation *x, const struct scenario *s, const struct sim_plan *plan,
-                     const struct canary_result *results)
+/* The first deciding metric that passed without being judged, or NULL. */
+static const char *assumed_metric(const struct scenario_canary *c, const struct spec *spec)
+{
+    for (size_t i = 0; i < c->readings.count; i++)
+        if (c->readings.items[i].how == READ_ASSUMED && !spec->analysis.metrics[i].observe_only)
+            return c->readings.items[i].name;
+    return NULL;
+}
+
+/* What may overturn a verdict: below it, or as the last member of the JSON object. */
+static void add_doubts(struct simulation *x, const struct scenario *s, const struct sim_plan *plan,
+                       const struct canary_result *results)
 {
     struct strbuf text = STRBUF_INIT;
 
-    for (uint32_t i = 0; i < s->canary_count && wants_odds(x, s->canaries[i].healthy); i++) {
+    for (uint32_t i = 0; i < s->canary_count && s->canaries[i].healthy; i++) {
         const struct spec *spec = plan->canaries[i].specs[0];
-        const struct odds odds =
-            odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider);
+        const enum phase verdict = (enum phase)results[i].status.phase;
+        const char *assumed =
+            verdict == PHASE_SUCCEEDED ? assumed_metric(&s->canaries[i], spec) : NULL;
+        struct odds odds = {0};
 
-        if (!odds_matter(&odds, (enum phase)results[i].status.phase))
+        if (assumed && !x->json) {
+            strbuf_addf(&x->out, "? %s.%s: not known: a cluster may roll it back, because metric ",
+                        spec->name, spec->ns);
+            quote_line(&x->out, assumed);
+            strbuf_adds(&x->out, " was not judged\n");
+        }
+        if (!assumed && wants_odds(x, s->canaries[i].healthy))
+            odds = odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider);
+        if (!odds_matter(&odds, verdict))
             continue;
         if (x->json) {
             strbuf_adds(&text, text.len > 0 ? "," : "");
@@ -110,7 +130,7 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
             show_json(&x->out, s, run, &x->record, results);
         else
             show_timeline(&x->out, s, run, &x->record, results, x->color);
-        add_odds(x, s, &run->plan, results);
+        add_doubts(x, s, &run->plan, results);
         print_run(x);
         if (x->store)
             store_put_record(x->store, &x->record);

@@ -53,7 +53,7 @@ void healthy_fit_bound(struct healthy_service *h, const struct metric_spec *m, d
                        double unit_ms)
 {
     struct threshold_range bounds;
-    double factor;
+    double factor, p99_ms;
 
     metric_bounds(m, &bounds);
     if (h->latency_from || m->observe_only || !bounds.has_max)
@@ -63,8 +63,8 @@ void healthy_fit_bound(struct healthy_service *h, const struct metric_spec *m, d
              healthy_latency_ms(h, quantile > 0 ? quantile : MEAN_QUANTILE);
     if (bounds.max * unit_ms < LOWEST_BOUND_MS || !(factor > 0 && factor < 1))
         return;
-    for (uint32_t i = 0; i < h->latency.count; i++)
-        h->latency.ms[i] *= factor;
+    p99_ms = (double)(int64_t)(factor * healthy_latency_ms(h, 0.99) + 0.5); /* people read it */
+    healthy_set_latency(h, p99_ms * HEALTHY_MEDIAN_MS / HEALTHY_P99_MS, p99_ms, NULL);
 }
 
 void healthy_fit(struct healthy_service *h, struct arena *arena, const struct spec *spec,

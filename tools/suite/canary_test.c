@@ -503,12 +503,15 @@ static void note_healthy(struct trial *t)
 static void fail_load(struct trial *t)
 {
     const struct hook_spec *hook = &t->spec->analysis.hooks[t->canary->load.hook];
+    const struct node *hooks = node_at(t->canary->object, "spec", "analysis", "webhooks", NULL);
+    const struct node *place = hooks ? hooks->u.list.items[t->canary->load.hook] : t->canary->object;
 
     strbuf_addf(&t->test->summary,
-                "the new version gets no requests, because load test %s misses it", hook->name);
+                "the new version gets no requests, because webhook %s sends its load elsewhere",
+                hook->name);
     strbuf_addf(&t->test->report,
                 "  %s:%u: send the load to %s-canary; 'coalmine check' says what is wrong\n",
-                t->canary->file, t->canary->object->line, t->spec->service_name);
+                t->canary->file, place->line, t->spec->service_name);
     t->test->outcome = CASE_FAILED;
     t->test->mismatches++;
 }

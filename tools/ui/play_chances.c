@@ -80,7 +80,8 @@ static void add_odds(struct strbuf *out, const struct playing *p, const struct w
 {
     const struct odds odds = {r->runs, r->promoted, r->rolled_back};
 
-    if (!odds_matter(&odds, p->verdict))
+    /* With an assumed metric, the single release may differ for another reason than luck. */
+    if ((p->assumes_metric && p->verdict == PHASE_SUCCEEDED) || !odds_matter(&odds, p->verdict))
         return;
     strbuf_adds(out, ",\n\"odds\":");
     odds_write_json(out, &odds);

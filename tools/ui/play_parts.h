@@ -18,6 +18,7 @@ struct playing {
     struct healthy_service healthy;
     double errors, p99_ms; /* of the new version; 0 = as fast as the healthy service */
     bool assumes_load;
+    bool assumes_metric; /* in the single release */
     enum phase verdict; /* of the single release */
     struct whatif_model model;       /* with the load test and the cookie of the Canary */
     struct whatif_metrics metrics;   /* what their queries mean */

@@ -126,6 +126,7 @@ static cJSON *assumed_metrics(struct playing *p, const struct metric_readings *r
 
         if (r->how != READ_ASSUMED)
             continue;
+        p->assumes_metric = true;
         metrics = metrics ? metrics : build_object(NULL);
         build_set(metrics, r->name, build_str("good"));
         if (known && !known->why_not)

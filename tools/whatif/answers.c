@@ -122,7 +122,9 @@ static void tell_difference(const struct asking *a, const char *why_not_evaluate
     if (!why && query_guard(q->meaning.tree))
         why = "its guard against few requests is not modelled";
     if (q->selections.is_elsewhere ||
-        (why_not_evaluated && q->meaning.versions == QUERY_OF_OTHERS)) {
+        (why_not_evaluated && q->meaning.versions == QUERY_OF_OTHERS) ||
+        (a->f->metrics->needs_certainty && !why_not_evaluated && q->selections.doubt &&
+         own_query_may_work(q, a->f->arena, a->m))) {
         leave_out(a, why);
     } else if (q->meaning.measures.has_floor) {
         leave_out(a, "clamp_min() changes its value");

@@ -538,6 +538,7 @@ int whatif_setup_read(struct whatif_setup *s, const struct args *args, const cha
         return whatif_failed(args->verb->name, -ENOMEM);
     diags_init(&s->diags, s->arena);
     s->follows_release = usual->follows_release;
+    s->metrics.needs_certainty = usual->needs_certainty;
     if (!profile_of(args, PROFILE_DEFAULT, &deviations, NULL) || !read_plan(s, args) ||
         !whatif_numbers(s, args, "rps", args_has(args, "trace") ? "1" : usual->rps, 0,
                         WHATIF_RPS_MAX, &s->grid.rps, &s->grid.rps_count) ||

@@ -76,8 +76,7 @@ export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | n
   if (odds)
     return (
       <p class="verdict">
-        <Icon shape="wait" /> Luck decides: {share(odds.promoted / odds.runs)} are promoted, {share(odds.rolledBack / odds.runs)}{" "}
-        rolled back
+        <Icon shape="wait" /> Luck decides: {share(odds.promoted / odds.runs)} of such releases are promoted
         <small>
           The release below has average requests, and is {end.phase === "Succeeded" ? "promoted" : "rolled back"}
           {after}. {end.phase === "Failed" && sentence(whyBack(run))}
