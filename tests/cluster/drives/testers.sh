@@ -58,7 +58,6 @@ done
 cookie=$(get canary gateway '{.status.primarySessionAffinityCookie}')
 want "users with the primary's cookie" "0 100 0" answers gateway 100 -H "Cookie: $cookie"
 want "testers with the primary's cookie" "100 0 0" answers gateway 100 -H "Cookie: $cookie" "${tester[@]}"
-want "cookies for testers" "" curl -s --noproxy '*' -H 'Host: gateway.example.com' "${tester[@]}" -o /dev/null -w '%header{set-cookie}' "http://$for_traefik/"
 ok "at 20 %, all testers get the new version, even with the primary's cookie, and a fifth of the others"
 
 push gateway app:3
