@@ -78,9 +78,6 @@ struct selector_versions query_selector_versions(const struct promql_tree *selec
 /* Whose requests does the query count? Its selector that comes closest to the new version tells. */
 struct selector_versions query_versions(const struct promql_tree *t,
                                         const struct query_target *target);
-/* The same for one matcher alone. */
-enum query_versions query_matcher_versions(const struct promql_matcher *m, const char *target,
-                                           const char *service);
 /* Does the text have this name as a whole? Proxies may write `_` for its dashes. */
 bool query_text_names(const char *text, const char *name);
 /* Does the value look like a regular expression, although = or != compares it as a text? */

@@ -262,12 +262,6 @@ struct selector_versions query_selector_versions(const struct promql_tree *selec
     return versions_of(best, by);
 }
 
-enum query_versions query_matcher_versions(const struct promql_matcher *m, const char *target,
-                                           const char *service)
-{
-    return versions_of(sign_of(m, &(struct query_target){target, service, NULL}), m).versions;
-}
-
 static bool find_closest(const struct promql_tree *t, const struct query_target *target, bool found,
                          struct selector_versions *closest)
 {

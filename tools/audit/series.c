@@ -6,70 +6,24 @@
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/query_side.h"
 
 /* ---- one selector ---- */
 
-/* The first of `ends` from `s` on that is not in a string, or the end of the text. */
-static const char *find_unquoted(const char *s, const char *ends)
-{
-    char quote = 0;
-
-    for (; *s && (quote || !strchr(ends, *s)); s++)
-        if (quote && *s == '\\' && quote != '`' && s[1])
-            s++;
-        else if (quote ? *s == quote : strchr("\"'`", *s) != NULL)
-            quote = (char)(quote ? 0 : *s);
-    return s;
-}
-
-static void add_replaced(struct strbuf *out, const char *text, const char *at, size_t len,
-                         const char *with)
-{
-    strbuf_addf(out, "%.*s%s%s", (int)(at - text), text, with, at + len);
-}
-
 /* In place, the past belongs to the pods of every hash. */
-static void add_any_hash(struct strbuf *out, const char *text, const char *op)
+static void add_any_hash(struct strbuf *out, const char *text)
 {
-    const char *value = op + strspn(op, "=!~"), *at = strstr(value, METRIC_SOME_HASH);
+    const char *op = query_find_unquoted(text, "=!"), *value = op + strspn(op, "=!~");
+    const char *at = strstr(value, METRIC_SOME_HASH);
 
-    if (at && *op == '=') {
-        strbuf_addf(out, "%.*s=~", (int)(op - text), text);
-        add_replaced(out, value, at, strlen(METRIC_SOME_HASH), METRIC_ANY_HASH);
-    } else {
-        strbuf_adds(out, text);
-    }
-}
-
-/* A matcher that singles out the new version is turned to the primary. The text keeps its escapes.
- */
-static void add_matcher(struct strbuf *out, struct arena *arena, const struct spec *spec,
-                        const char *text)
-{
-    const char *alone = arena_printf(arena, "x{%s}", text), *op = find_unquoted(text, "=!"), *at;
-    const struct promql_tree *t = alone ? promql_tree(arena, alone, strlen(alone)) : NULL;
-    const struct promql_matcher *m = t && spec ? t->matchers : NULL;
-
-    if (m && spec->in_place)
-        add_any_hash(out, text, op);
-    else if (!m ||
-             query_matcher_versions(m, spec->target_name, spec->service_name) > QUERY_OF_UNKNOWN)
-        strbuf_adds(out, text);
-    else if (strcmp(m->label, "canary") == 0)
-        strbuf_adds(out, "canary=\"\"");
-    else if (m->op[0] == '!')
-        add_replaced(out, text, op, 2, m->op[1] == '~' ? "=~" : "=");
-    else if ((at = strstr(op, "-canary")) != NULL)
-        add_replaced(out, text, at, strlen("-canary"), "-primary");
-    else if ((at = strstr(op, "canary")) != NULL)
-        add_replaced(out, text, at, strlen("canary"), "primary");
-    else if ((at = strstr(op, spec->target_name)) != NULL)
-        add_replaced(out, text, at + strlen(spec->target_name), 0, "-primary");
+    if (at && *op == '=')
+        strbuf_addf(out, "%.*s=~%.*s%s%s", (int)(op - text), text, (int)(at - value), value,
+                    METRIC_ANY_HASH, at + strlen(METRIC_SOME_HASH));
     else
         strbuf_adds(out, text);
 }
 
-/* The text of a series of `query`; with `spec`, turned to its primary. */
+/* The text of a series of `query`. */
 static const char *selector_of(struct arena *arena, const struct spec *spec, const char *query,
                                const struct promql_tree *series)
 {
@@ -79,18 +33,21 @@ static const char *selector_of(struct arena *arena, const struct spec *spec, con
     if (!series)
         return NULL;
     s = query + series->offset;
-    end = find_unquoted(s, "{[) \t\r\n");
+    end = query_find_unquoted(s, "{[) \t\r\n");
     strbuf_add(&out, s, (size_t)(end - s));
     s = end + strspn(end, " \t\r\n");
     for (char mark = '{'; *s == '{' || *s == ','; s = end) {
         s += 1 + strspn(s + 1, " \t\r\n");
-        end = find_unquoted(s, ",}");
+        end = query_find_unquoted(s, ",}");
         for (text = end; text > s && strchr(" \t\r\n", text[-1]);)
             text--;
         text = arena_strndup(arena, s, (size_t)(text - s));
         if (text && *text) {
             strbuf_addc(&out, mark);
-            add_matcher(&out, arena, spec, text);
+            if (spec->in_place)
+                add_any_hash(&out, text);
+            else
+                strbuf_adds(&out, text);
             mark = ',';
         }
         if (*end != ',' && mark == ',')
@@ -159,22 +116,25 @@ static const char *buckets_beside(struct arena *arena, const char *count)
 static const char *add_metric(struct primary_series *all, const struct whatif_setup *s,
                               const struct spec *spec, uint32_t index)
 {
-    const struct spec *turn = spec, *own = spec->in_place ? spec : NULL;
     const struct metric_spec *m = &spec->analysis.metrics[index];
     const struct whatif_metric *known = whatif_find_metric(&s->metrics, spec, m->name);
-    const char *query = known ? known->query : NULL, *why = "its query is not known";
+    const char *query = known ? known->primary_query : NULL, *why = "its query is not known";
+    const char *own = known ? known->query : NULL; /* about the new version */
     const char *requests, *succeeded, *failed;
-    struct query_meaning q;
+    struct query_meaning q, of_own;
 
     if (metric_is_success_rate(m) || metric_is_duration(m)) {
-        turn = NULL;
+        own = NULL;
         if (render_builtin(s->arena, spec, m, &query, &why) != 0)
             return why;
     }
     if (!query)
         return why;
     q = builtin_meaning(spec, m, promql_tree(s->arena, query, strlen(query)));
-    requests = selector_of(s->arena, turn, query, q.all);
+    of_own = own ? builtin_meaning(spec, m, promql_tree(s->arena, own, strlen(own))) : q;
+    if (q.kind != of_own.kind)
+        return "its query for the primary measures something else";
+    requests = selector_of(s->arena, spec, query, q.all);
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
         if (all->buckets && q.sum && !all->sum)
             return arena_printf(s->arena,
@@ -184,21 +144,21 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
         if (all->buckets && !is_same_text(all->buckets, requests))
             return arena_printf(s->arena, "the past has one latency, that of metric %s",
                                 all->of_latency->name);
-        all->sum = selector_of(s->arena, turn, query, q.sum);
+        all->sum = selector_of(s->arena, spec, query, q.sum);
         if (q.sum)
             all->spread = q.is_native ? requests : buckets_beside(s->arena, requests);
         all->buckets = requests;
         all->bucket_unit_ms = q.series_unit_ms;
         all->times_natively = q.is_native;
-        all->own_buckets = turn ? selector_of(s->arena, own, query, q.all) : all->own_buckets;
+        all->own_buckets = own ? selector_of(s->arena, spec, own, of_own.all) : all->own_buckets;
         all->of_latency = all->of_latency ? all->of_latency : m;
         all->reads_latency[index] = true;
         return NULL;
     }
     if (q.kind != QUERY_SUCCESS_RATE && q.kind != QUERY_ERROR_RATE)
         return "a summary does not tell how many requests were slow";
-    succeeded = q.all && q.failed ? NULL : selector_of(s->arena, turn, query, q.succeeded);
-    failed = selector_of(s->arena, turn, query, q.failed);
+    succeeded = q.all && q.failed ? NULL : selector_of(s->arena, spec, query, q.succeeded);
+    failed = selector_of(s->arena, spec, query, q.failed);
     if (all->of_errors &&
         !(is_same_text(all->all, requests) && is_same_text(all->succeeded, succeeded) &&
           is_same_text(all->failed, failed)))
@@ -207,8 +167,9 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     all->succeeded = succeeded;
     all->failed = failed;
     all->counts_natively = q.is_native;
-    if (turn)
-        all->own_requests = selector_of(s->arena, own, query, q.all ? q.all : q.succeeded);
+    if (own)
+        all->own_requests =
+            selector_of(s->arena, spec, own, of_own.all ? of_own.all : of_own.succeeded);
     find_outcomes(all, &q);
     all->of_errors = all->of_errors ? all->of_errors : m;
     all->reads_errors[index] = true;

@@ -8,6 +8,7 @@
 #include "adapters/metrics/promql_lint.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_in_place.h"
+#include "adapters/metrics/query_side.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/metrics/types.h"
 
@@ -50,6 +51,22 @@ static const char *fill_in(struct arena *arena, const struct spec *spec,
     return query;
 }
 
+static void turn_to_primary(struct arena *arena, const struct spec *spec,
+                            const struct metric_spec *m, const char *text,
+                            struct metric_meaning *out)
+{
+    struct metric_model model = metric_model_of(arena, spec, m);
+    const char *of_primary = query_primary_template(m, text), *unused, *own, *marked;
+
+    model.interval = m->interval && *m->interval ? m->interval : "1m";
+    out->primary_query = query_of_side(arena, of_primary, &model, true, &unused);
+    model.interval = INTERVAL_MARK;
+    own = query_of_side(arena, text, &model, false, &unused);
+    marked = query_of_side(arena, of_primary, &model, true, &unused);
+    if (own && marked && strcmp(own, marked) != 0)
+        out->primary_tree = promql_tree(arena, marked, strlen(marked));
+}
+
 static enum query_versions versions_of(struct arena *arena, const struct spec *spec,
                                        const struct metric_spec *m, const char *text,
                                        const struct promql_tree *tree)
@@ -90,6 +107,8 @@ struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *
     if (!out.tree)
         return out;
     out.query = query;
+    if (text)
+        turn_to_primary(arena, spec, m, text, &out);
     out.measures = builtin_meaning(spec, m, out.tree);
     out.versions = versions_of(arena, spec, m, text, out.tree);
     if (promql_window_ms(marked) != MEANING_INTERVAL_MS)

@@ -17,6 +17,8 @@ struct metric_meaning {
     bool is_cut;         /* it is sent with a comment that hides the rest */
     const char *why_not; /* there is no PromQL to read, and nothing below is set; or NULL */
     const char *query;   /* filled in */
+    const char *primary_query; /* the same question about the primary; NULL if it is built in */
+    const struct promql_tree *primary_tree; /* NULL if it does not differ from `tree` */
     const struct promql_tree *tree; /* with MEANING_INTERVAL_MS */
     struct query_meaning measures;
     enum query_versions versions;

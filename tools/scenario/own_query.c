@@ -168,7 +168,7 @@ static struct answer answer_of(const struct own_query *q, struct arena *arena, d
                                        .kind = METRIC_TEMPLATE,
                                        .exposure = &exposure};
     const struct metric_source *source =
-        query_source_new(arena, q->meaning.tree, &q->selections, &traffic);
+        query_source_new(arena, q->meaning.tree, &q->selections, &traffic, false);
     struct answer a = {0};
 
     if (source)

@@ -22,6 +22,7 @@ struct query_source {
     struct selections selections;
     struct buckets *buckets; /* of each selection */
     const struct traffic_model *traffic;
+    bool is_of_primary; /* its query is the one for the primary */
 };
 
 /* ---- buckets ---- */
@@ -230,8 +231,8 @@ static void add_version(const struct check *c, struct making *m, const struct pr
         return;
     m->within = within;
     m->version = primary ? SPLIT_VERSION : 0;
-    /* A judge asks the same query about the primary. */
-    primary = primary != c->query->primary;
+    /* Without a query for the primary, the sides change places. */
+    primary = primary != (c->query->primary && !c->source->is_of_primary);
     if (!call) {
         add_summary(c, m, primary);
         return;
@@ -337,7 +338,8 @@ static void evaluate(const struct metric_source *self, const struct metric_query
 
 const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
                                              const struct selections *selections,
-                                             const struct traffic_model *traffic)
+                                             const struct traffic_model *traffic,
+                                             bool is_of_primary)
 {
     struct query_source *s = arena_alloc(arena, sizeof *s);
     struct buckets *b;
@@ -348,7 +350,7 @@ const struct metric_source *query_source_new(struct arena *arena, const struct p
     b = arena_alloc(arena, count * sizeof *b);
     if (!s || !b)
         return NULL;
-    *s = (struct query_source){{evaluate, true, true}, tree, *selections, b, traffic};
+    *s = (struct query_source){{evaluate, true, true}, tree, *selections, b, traffic, is_of_primary};
     for (const struct selection *one = selections->first; one; one = one->next, b++)
         if (one->form == SERIES_BUCKETS || one->form == SERIES_NATIVE)
             choose_buckets(arena, b, one, traffic);

@@ -10,6 +10,7 @@
 /* Borrows the tree, the selections' parts and the model. NULL when memory is out. */
 const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
                                              const struct selections *selections,
-                                             const struct traffic_model *traffic);
+                                             const struct traffic_model *traffic,
+                                             bool is_of_primary);
 
 #endif

@@ -157,6 +157,29 @@ static const struct metric_source *refusal_of(struct reader *r, const char *faul
     return &refusal->source;
 }
 
+/*
+ * The primary's value comes from the query that the operator would send. In place, and where that
+ * query cannot be evaluated, the sides of the model change places.
+ */
+static const struct metric_source *source_of_sides(const struct reader *r)
+{
+    struct arena *arena = r->l->arena;
+    const struct metric_source *canary =
+        query_source_new(arena, r->q.meaning.tree, &r->q.selections, r->c->model, false);
+    struct metric_pair *pair = arena_alloc(arena, sizeof *pair);
+    const struct metric_source *primary;
+    struct own_query q = r->q;
+
+    q.meaning.tree = q.meaning.primary_tree;
+    if (!canary || !pair || !q.meaning.tree || own_query_select(&q, arena, r->m, r->c->object))
+        return canary;
+    primary = query_source_new(arena, q.meaning.tree, &q.selections, r->c->model, true);
+    if (!primary)
+        return NULL;
+    metric_pair_init(pair, canary, primary);
+    return &pair->source;
+}
+
 static const struct metric_source *source_of_query(struct reader *r)
 {
     if (!r->q.meaning.tree)
@@ -165,7 +188,7 @@ static const struct metric_source *source_of_query(struct reader *r)
         return refusal_of(r, query_in_place_fault(r->q.meaning.versions));
     if (!r->c->model)
         return healthy_source(r);
-    return query_source_new(r->l->arena, r->q.meaning.tree, &r->q.selections, r->c->model);
+    return source_of_sides(r);
 }
 
 static void ask_for_source(const struct reader *r, const struct document *template, const char *why)

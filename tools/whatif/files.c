@@ -48,6 +48,7 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
     const struct query_meaning *q = &meaning->measures;
 
     ret->query = meaning->query;
+    ret->primary_query = meaning->primary_query;
     if (meaning->why_not)
         return meaning->why_not;
     if (q->kind == QUERY_OTHER)

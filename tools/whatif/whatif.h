@@ -85,6 +85,7 @@ struct whatif_metric {
     bool counts_all;     /* its query sees every request of its window, whenever the scrapes are */
     ms_t window_ms;      /* 0 = the metric's interval */
     const char *query;   /* filled in; NULL = not known */
+    const char *primary_query; /* the same about the primary */
     const char *why_not; /* it cannot be modelled, and passes; or NULL */
     struct whatif_note *note; /* what the result says about it, or NULL */
     struct whatif_metric *next;

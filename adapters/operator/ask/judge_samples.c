@@ -2,7 +2,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "adapters/metrics/model.h"
+#include "adapters/metrics/query_side.h"
 #include "adapters/operator/ask/in_place.h"
 #include "engine/metric_check.h"
 #include "engine/num.h"
@@ -19,10 +19,8 @@ static const char *side_query(struct op_tick *t, const struct measure *m, const 
 
     if (primary && t->spec->in_place)
         model.pods.hash = in_place_hash(t, false);
-    if (text) {
-        model = metric_model_of_side(t->arena, &model, primary);
-        return metric_render(t->arena, text, &model, reterr);
-    }
+    if (text)
+        return query_of_side(t->arena, text, &model, primary, reterr);
     if (m->builtin)
         builtin_render_part(m->builtin, part, primary, &model, t->arena, &query, reterr);
     else /* cannot happen: the decoder refuses such a metric */
@@ -151,7 +149,7 @@ static bool read_count(void *self, enum metric_side side, ms_t window_ms, bool w
 static const char *value_query(struct op_tick *t, const struct measure *m, bool primary,
                                const char **reterr)
 {
-    const char *text = primary && m->spec->judge_primary ? m->spec->judge_primary : m->query;
+    const char *text = primary ? query_primary_template(m->spec, m->query) : m->query;
 
     return side_query(t, m, text, m->duration ? BUILTIN_DURATION : BUILTIN_RATE, primary, reterr);
 }
