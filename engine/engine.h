@@ -144,6 +144,13 @@ enum drift {
     DRIFT_TURNED_BACK,   /* the target and its configs are back at what the copy has replaced */
 };
 
+/* How a share of bad requests that is out of bounds compares with the primary's. */
+enum likeness {
+    LIKENESS_UNKNOWN, /* then only the bounds say whether the primary excuses it */
+    LIKENESS_ALIKE,
+    LIKENESS_WORSE,
+};
+
 /* Borrowed for the step. Fields that the ask does not name are ignored. */
 struct answer {
     uint32_t id;
@@ -175,6 +182,7 @@ struct answer {
     bool primary_is_quiet;
     bool primary_is_idle; /* with primary_is_quiet: it has no users, so its silence says nothing */
     bool has_primary_value; /* ASK_METRIC: see evidence_needs_primary() */
+    uint8_t likeness;       /* ASK_METRIC: enum likeness, see evidence_compare() */
     bool is_certain;        /* ASK_METRIC: see evidence_best_quantile() */
     /* ASK_SAVE, whatever its outcome: it records configs that the target's pods have not read. */
     bool stale_pods;

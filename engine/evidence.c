@@ -1,5 +1,7 @@
 #include "engine/evidence.h"
 
+#include <string.h>
+
 #include "engine/judge.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -55,6 +57,58 @@ bool evidence_needs_primary(const struct metric_spec *m, const struct answer *a)
 bool evidence_is_shared(const struct metric_spec *m, const struct answer *a)
 {
     return a->has_primary_value && evidence_is_outside(m, a->primary_value);
+}
+
+/* A share is clearly worse if it has so many times the odds, and chance does not explain it. */
+#define WORSE_ODDS 1.5
+#define WORSE_DEVIATIONS 3
+#define REQUESTS_ASSUMED 100
+
+/* `init` names its own query for the percentage of refusals 4xx-rate. */
+static bool is_percentage(const struct metric_spec *m)
+{
+    const struct judge_spec *judge = &m->judge;
+
+    return judge->is_error_rate || judge->is_success_rate ||
+           (strncmp(m->name, "4xx", strlen("4xx")) == 0 && !judge->low_is_bad && judge->bound > 1);
+}
+
+static double bad_share(const struct metric_spec *m, double percent)
+{
+    return (m->judge.is_success_rate ? 100 - percent : percent) / 100;
+}
+
+bool evidence_compares_shares(const struct metric_spec *m, const struct answer *a)
+{
+    return m->judge.excused_by_primary && a->has_primary_value && is_percentage(m) &&
+           evidence_is_outside(m, a->value) && a->value <= 100 && a->primary_value <= 100;
+}
+
+enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a)
+{
+    const bool is_counted = a->canary_requests > 0 && a->primary_requests > 0;
+    const double canary = bad_share(m, a->value), primary = bad_share(m, a->primary_value);
+    const double n = is_counted ? (double)a->canary_requests : REQUESTS_ASSUMED;
+    const double of_primary = is_counted ? (double)a->primary_requests : REQUESTS_ASSUMED;
+    const double both = (canary * n + primary * of_primary) / (n + of_primary);
+    const bool is_shared = evidence_is_shared(m, a);
+    /* A primary within the bounds excuses nothing by having had few requests. */
+    const double variance =
+        is_shared ? both * (1 - both) * (1 / n + 1 / of_primary) : primary * (1 - primary) / n;
+    const double excess = canary - primary;
+
+    if (!is_shared && (!is_counted || excess <= 0))
+        return LIKENESS_UNKNOWN;
+    if (canary * (1 - primary) > WORSE_ODDS * primary * (1 - canary) &&
+        excess * excess > WORSE_DEVIATIONS * WORSE_DEVIATIONS * variance)
+        return LIKENESS_WORSE;
+    return LIKENESS_ALIKE;
+}
+
+bool evidence_excuses(const struct metric_spec *m, const struct answer *a)
+{
+    return a->likeness == LIKENESS_UNKNOWN ? evidence_is_shared(m, a)
+                                           : a->likeness == LIKENESS_ALIKE;
 }
 
 bool evidence_is_disaster(const struct metric_spec *m, const struct answer *a)

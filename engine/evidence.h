@@ -17,6 +17,13 @@ bool evidence_needs_primary(const struct metric_spec *m, const struct answer *a)
 /* Was the primary measured, and out of bounds too? */
 bool evidence_is_shared(const struct metric_spec *m, const struct answer *a);
 
+/* Does the primary excuse this answer only with a like share of bad requests? */
+bool evidence_compares_shares(const struct metric_spec *m, const struct answer *a);
+/* Compare those shares. `a` has the requests of both sides, where they are known. */
+enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a);
+/* Does the primary's value excuse one that is out of bounds? */
+bool evidence_excuses(const struct metric_spec *m, const struct answer *a);
+
 #define DISASTER_ERRORS_MIN 5
 /* The percentage of failed requests at which a disaster begins. */
 double evidence_disaster_percent(const struct judge_spec *judge);

@@ -129,6 +129,19 @@ static bool latency_is_certain(const struct measuring *m)
            best > m->c->metric->judge.bound;
 }
 
+static void compare_shares(const struct measuring *m)
+{
+    struct answer *a = m->a;
+
+    if (metric_counts_primary(m->c->spec, m->c->metric) && m->reader->has_primary_count(m->self)) {
+        if (a->canary_requests == 0 && !count_canary(m, false))
+            return;
+        if (a->primary_requests == 0 && !count_primary(m, false))
+            return;
+    }
+    a->likeness = (uint8_t)evidence_compare(m->c->metric, a);
+}
+
 static bool explains_end(const struct measuring *m)
 {
     const struct metric_check *c = m->c;
@@ -159,6 +172,8 @@ static void complete_value(const struct measuring *m)
         count_due(m);
     if (evidence_needs_primary(metric, m->a) || explains_end(m))
         read_primary_value(m);
+    if (m->a->outcome == OUTCOME_OK && evidence_compares_shares(metric, m->a))
+        compare_shares(m);
 }
 
 static void complete_empty_answer(const struct measuring *m)

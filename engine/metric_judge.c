@@ -109,7 +109,7 @@ static void judge_value(const struct metric_check *c, struct judge_state *state,
             decide(v, VERDICT_WAIT, EVENT_M_UNCOMPARED, v->value);
             return;
         }
-        v->is_excused = evidence_is_shared(m, a);
+        v->is_excused = evidence_excuses(m, a);
         outside = !v->is_excused;
     }
     verdict = judge_look(state, &m->judge, outside, a);

@@ -108,6 +108,7 @@ static const char *const event_texts[EVENT_COUNT] = {
     [EVENT_RB_WATCH] = "Rolling back %N a check failed during the watch",
     [EVENT_RB_DISASTER] =
         "Rolling back %N at once: far too many requests fail, but not on the primary",
+    [EVENT_M_ALIKE] = "Not counting %m %x against %N: the primary has nearly the same share",
     [EVENT_M_SHARED] = "Not counting %m %x against %N: the primary is out of bounds too",
     [EVENT_M_UNCOMPARED] = "No verdict on %m %x of %N: the primary has no users to compare with",
     [EVENT_M_WARMING_UP] = "Not counting %m %x against %N yet: its new pods are warming up",

@@ -262,6 +262,7 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, has_primary_value),
     FIELD(struct answer, primary_value),
     FIELD(struct answer, is_certain),
+    FIELD(struct answer, likeness),
     FIELD(struct answer, measured_from_ms),
     FIELD(struct answer, measured_to_ms),
     FIELD(struct answer, asked_ms),

@@ -110,7 +110,7 @@ static struct metric_verdict judge_answer(struct tick *t)
     if (!failed(t) && (v.verdict == VERDICT_PASS || v.reason != EVENT_M_NOT_FINITE))
         note_value(t);
     if (v.is_excused)
-        metric_event(t, EVENT_M_SHARED)->x = v.value;
+        metric_event(t, evidence_is_shared(m, t->a) ? EVENT_M_SHARED : EVENT_M_ALIKE)->x = v.value;
     if (v.verdict != VERDICT_PASS) {
         struct note *n = metric_event(t, v.reason);
 

@@ -243,8 +243,10 @@ static bool is_excused(const struct stage *s, const struct watched *w,
     const struct story_reading old = answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]);
     const bool may_be = strcmp(r->metric, METRIC_REFUSAL_RATE) == 0 ||
                         (judge && strstr(judge, "if-primary-fails=pass"));
+    const bool is_near = strcmp(r->metric, METRIC_REFUSAL_RATE) == 0 &&
+                         old.kind == READING_VALUE && r->value <= 1.25 * old.value;
 
-    return may_be && reading_is_bad(&old, metric);
+    return may_be && (is_near || reading_is_bad(&old, metric));
 }
 
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)

@@ -103,7 +103,7 @@ static void draw_canary(struct rng *r, struct play *p)
     else if (between(r, 0, 1))
         strbuf_adds(&p->annotations, ", coalmine.dev/watch: 8m");
     if (strstr(word, "if-primary-fails") || strstr(word, "disaster"))
-        p->old_errors = between(r, 0, 2) == 0 ? p->errors : 0;
+        p->old_errors = between(r, 0, 1) ? (int)least(p->errors, between(r, 0, 1) ? 30 : 100) : 0;
 }
 
 static void draw_traffic(struct rng *r, struct play *p)
@@ -358,7 +358,7 @@ static struct ends play_audit(const struct play *p, const struct spec *spec)
     }
     model.history = &history;
     model.load_rps = p->direct / 60.0;
-    model.errors = (p->errors - p->old_errors) / 100.0;
+    model.errors = p->errors > p->old_errors ? (p->errors - p->old_errors) / (100.0 - p->old_errors) : 0;
     ends = play_table(spec, &model);
     history_release(&history);
     return ends;
