@@ -87,6 +87,10 @@ static void advise_pods(struct advice *a)
         advise(a, LATER, d, NULL,
                "gRPC clients keep their connections, so they may never reach the new pods; limit "
                "the age of connections in the server to less than a step");
+    else if (app->by_pods && app->port && !app->not_http)
+        advise(a, LATER, d, NULL,
+               "callers that keep their connections may send a new pod nothing, which fails its "
+               "release; if yours do, limit the age of connections or add a load test");
     if (app->by_pods && app->not_http)
         advise(a, LATER, d, NULL,
                "both versions will get its clients at once; make sure that the application allows "

@@ -309,6 +309,16 @@ static enum read_result read_primary_value(void *self, double *ret_value)
     return got.outcome == ANSWER_NONE ? READ_NOTHING : READ_VALUE;
 }
 
+/* A Service balances connections, so a new pod may get no request however many there are. */
+static void explain_silence(struct op_tick *t)
+{
+    if (shifting_of(t)->sizes_sides && shifting_of(t)->has_service)
+        strbuf_adds(&t->text,
+                    "; only the old pods have answered requests: either the new version hangs, or "
+                    "callers keep their connections (then limit the age of connections, add a "
+                    "load test, or use a router)");
+}
+
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
 {
     static const struct metric_reader reader = {has_primary_value, has_primary_count,
@@ -324,5 +334,8 @@ void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answe
     if (answer->outcome == OUTCOME_FAILED && r.what) {
         strbuf_clear(&t->text);
         strbuf_addf(&t->text, "%s: %s", r.what, r.why);
+    } else if (answer->outcome == OUTCOME_NO_VALUE && check.audience.weight > 0 &&
+               !check.awaits_traffic && measure_primary_has_series(answer)) {
+        explain_silence(t);
     }
 }

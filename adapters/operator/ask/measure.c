@@ -159,7 +159,8 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, cons
     if (got.outcome == ANSWER_VALUE && duration)
         answer->value = (double)builtin_duration_ms(b, got.value);
     judge_feed(t, &(struct measure){m, ask, p, b, duration, NULL, model}, answer);
-    if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES))
+    if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES) &&
+        !measure_primary_has_series(answer) && !answer->primary_is_idle)
         name_series(t, m, !duration && !answer->primary_is_quiet);
 }
 
