@@ -17,6 +17,7 @@ struct metric_check metric_check_of(const struct rollout *r, const struct spec *
         .audience = {rollout_checked_weight(r, spec), pace_is_watching(spec, &r->stored),
                      window_ms > 0 ? window_ms : METRIC_WINDOW_DEFAULT_MS},
         .awaits_traffic = ask->flag,
+        .was_unread = r->release.memory.unread_checks > 0,
     };
 }
 
@@ -188,10 +189,20 @@ static void complete_empty_answer(const struct measuring *m)
         m->a->primary_is_quiet = m->a->primary_requests == 0;
 }
 
+/* One request in a short window would look like a day of them, so a longer one must agree. */
 static bool traffic_has_returned(const struct measuring *m)
 {
-    return count_primary(m, false) &&
-           pace_has_traffic(m->c->spec, m->c->metric, m->a->primary_requests);
+    const struct metric_check *c = m->c;
+    const ms_t long_ms = pace_traffic_window_ms(c->spec, c->metric);
+    struct request_count count = {0};
+
+    if (!count_primary(m, false) || !pace_has_traffic(c->spec, c->metric, m->a->primary_requests))
+        return false;
+    if (long_ms <= c->audience.window_ms || m->a->primary_requests >= c->metric->judge.min_samples)
+        return true;
+    if (!m->reader->count(m->self, OF_PRIMARY, long_ms, false, &count))
+        return leave_unread(m);
+    return count.requests >= c->metric->judge.min_samples;
 }
 
 void metric_measure(const struct metric_check *c, const struct metric_reader *reader, void *self,
@@ -208,4 +219,5 @@ void metric_measure(const struct metric_check *c, const struct metric_reader *re
         complete_value(&m);
     else if (asks_more)
         complete_empty_answer(&m);
+    a->ends_outage = c->was_unread && a->outcome != OUTCOME_FAILED;
 }

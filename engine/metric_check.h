@@ -18,6 +18,7 @@ struct metric_check {
     struct audience audience; /* whom the answer covers */
     bool awaits_traffic; /* the release has ended for lack of requests, and may be tried again */
     bool is_warming_up;  /* the check lies in the warm-up of new pods */
+    bool was_unread;     /* the check before could not read its metrics */
     bool explains_end;   /* a failure ends the release, and its reason tells of the primary */
 };
 

@@ -173,6 +173,13 @@ bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_
     return (double)primary_requests * weight / WEIGHT_TOTAL * windows >= wanted;
 }
 
+ms_t pace_traffic_window_ms(const struct spec *s, const struct metric_spec *m)
+{
+    const int32_t weight = pace_has_weights(s) ? pace_next_weight(s, 0) : WEIGHT_TOTAL;
+
+    return m->judge.max_wait_ms / 1000 * spec_share(s, weight) / WEIGHT_TOTAL * 1000;
+}
+
 bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms)
 {
     /* A release that starts over keeps its failed checks, and the errors are its own. */

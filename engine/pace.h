@@ -72,6 +72,11 @@ ms_t pace_gather_ms(const struct spec *s);
  */
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
 /*
+ * With gather: at the least traffic that is enough for the first step, the whole service has the
+ * requests of one verdict in this time. Otherwise 0.
+ */
+ms_t pace_traffic_window_ms(const struct spec *s, const struct metric_spec *m);
+/*
  * An earlier version lost its traffic `ago_ms` ago. If this release took its first
  * step now, would the first check still see that traffic? A worker cannot wait: its pods work.
  */

@@ -288,6 +288,9 @@ static void add_pod(struct surveying *s, const cJSON *pod)
 
     add_containers(s, pod, true);
     add_containers(s, pod, false);
+    if (was_seen_ready(s->history, pod) &&
+        strcmp(json_text(condition_find(json_get(pod, "status"), "Ready"), "status"), "True") != 0)
+        s->result.has_relapse = true;
     if (trouble && *trouble)
         s->result.trouble = arena_printf(s->arena, "pod %s: %s", object_name(pod), trouble);
 }

@@ -31,6 +31,7 @@ struct pod_question {
 struct pod_survey {
     uint32_t crashes;    /* a container in CrashLoopBackOff counts twice */
     const char *cause;   /* "podinfo in pod podinfo-5d8f7-x2c4q: OOMKilled" */
+    bool has_relapse;    /* a pod that was seen ready is still there, and is not ready */
     const char *trouble; /* why the first pod that is not ready is not */
 };
 

@@ -143,6 +143,33 @@ static void fill_lack(const struct tick *t, struct note *n)
     n->text_len = (uint32_t)strlen(n->text);
 }
 
+/* These ticks no longer count against their own limit. They were a part of the wait, though. */
+static void add_to_wait(struct tick *t, int32_t ticks)
+{
+    const int64_t waited = memory(t)->gather_checks + ticks;
+
+    memory(t)->gather_checks = (uint16_t)least(waited, spec_gather_checks(t->s) - 1);
+}
+
+void forgive_healed_outage(struct tick *t)
+{
+    if (!t->a->ends_outage || !deviates(t->s, JUDGED_OR_ENDED))
+        return;
+    add_to_wait(t, memory(t)->unread_checks);
+    forget_unread_checks(t);
+}
+
+void forgive_replaced_pods(struct tick *t)
+{
+    const int64_t earlier_ticks = t->r->release.unjudged - has(t, F_COUNTED);
+    const int32_t ticks = (int32_t)least(t->a->healed_ticks, earlier_ticks);
+
+    if (ticks <= 0 || spec_gather_checks(t->s) == 0)
+        return;
+    add_to_wait(t, ticks);
+    t->r->release.unjudged = (uint16_t)(t->r->release.unjudged - ticks);
+}
+
 flow_t wait_for_requests(struct tick *t)
 {
     RESUMABLE(t) {

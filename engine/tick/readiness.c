@@ -198,6 +198,7 @@ flow_t wait_for_canary(struct tick *t)
         t->r->recreates = t->a->recreates;
         t->r->old_errors = t->a->old_errors;
         t->r->too_soon = t->a->too_soon;
+        forgive_replaced_pods(t);
         if (rollback_is_due(t))
             RETURN(roll_back(t));
         CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */

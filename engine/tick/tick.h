@@ -228,6 +228,9 @@ void gathering_has_passed(struct tick *t);
 bool has_gathered_too_long(const struct tick *t);
 /* Count a check that waits, and roll back at the limit. Ends the tick. */
 flow_t wait_for_requests(struct tick *t);
+/* While a check gathers, a limit begins again when its cause has gone. t->a says so. */
+void forgive_healed_outage(struct tick *t);
+void forgive_replaced_pods(struct tick *t);
 
 /* ---- analysis.c, metrics.c: one check ---- */
 

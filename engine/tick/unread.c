@@ -78,8 +78,10 @@ flow_t end_incomplete_check(struct tick *t)
             note_blocker(t, FOR_MISSING_PODS); /* their deadline goes on */
         else if (gathers)
             tick_does_not_count(t);
-        if (gathers)
+        if (gathers) {
+            forgive_healed_outage(t);
             RETURN(wait_for_requests(t));
+        }
         if (!unread)
             return END;
         if (memory(t)->unread_checks == 0)

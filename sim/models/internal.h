@@ -82,6 +82,7 @@ struct gathered {
 /* What a run keeps for its checks that wait. */
 struct run_waits {
     uint32_t state;              /* after the last tick */
+    int32_t unread;              /* checks in a row that could not read a metric */
     int32_t unjudged, gathered;  /* checks that have waited, as the engine counts them */
     int32_t warm_up;             /* as in struct release_memory */
     struct gathered windows[2];  /* [metric_spec.warms_up] */

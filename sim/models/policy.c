@@ -328,13 +328,13 @@ static int explore_move(struct builder *b, uint32_t from, ms_t at_ms)
     return rc;
 }
 
-/* The two symbols of a check that waits. At its limit, the engine rolls back. */
+/* The symbols of a check that waits. At its limit, the engine rolls back. */
 static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
 {
     struct policy *p = b->policy;
     const size_t row = (size_t)from * p->symbol_count;
     struct policy_state state;
-    uint32_t to = from;
+    uint32_t to = from, healed = from;
     int rc = 0;
 
     if (p->states[from].checks && deviates(p->spec, JUDGED_OR_ENDED)) {
@@ -345,6 +345,14 @@ static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
         if (state.end == END_ROLLED_BACK)
             rc = intern(b, &b->walker, &state, &to);
     }
+    if (rc == 0 && p->gather_checks > 0 && b->saved[from].rollout.release.memory.unread_checks > 0) {
+        restore(&b->walker, &b->saved[from]);
+        b->walker.rollout.release.memory.unread_checks = 0;
+        state = p->states[from];
+        rc = intern(b, &b->walker, &state, &healed);
+    }
+    p->next[row + p->gather_symbol] = healed;
+    p->failing[row + p->gather_symbol] = 0;
     p->next[row + p->stay_symbol] = from;
     p->next[row + p->give_up_symbol] = to;
     p->failing[row + p->stay_symbol] = p->failing[row + p->give_up_symbol] = 0;
@@ -502,6 +510,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
     if (p->gate)
         p->symbol_count *= 2;
     p->stay_symbol = p->symbol_count++;
+    p->gather_symbol = p->symbol_count++;
     p->give_up_symbol = p->symbol_count++;
     p->silent_symbol = p->symbol_count++;
     p->unjudged_checks = spec_unjudged_checks(spec);

@@ -103,8 +103,9 @@ struct policy {
     uint32_t metric_count;
     uint8_t digits[DIGIT_COUNT]; /* those in use: a symbol is a number to this base */
     uint32_t base;
-    uint32_t symbol_count;   /* base to the power of metric_count, times 2 for the gate, plus 3 */
+    uint32_t symbol_count;   /* base to the power of metric_count, times 2 for the gate, plus 4 */
     uint32_t stay_symbol;    /* the check waits, which changes nothing that the table knows */
+    uint32_t gather_symbol;  /* likewise while it gathers, which ends an outage */
     uint32_t give_up_symbol; /* it has waited too long, or has met a disaster */
     uint32_t silent_symbol;  /* the canary has all users, and has had no values for too long */
     int32_t unjudged_checks, gather_checks; /* the limits of those waits */

@@ -134,15 +134,20 @@ uint32_t waits_symbol(struct run *r, uint32_t state, const uint8_t *digits, bool
     if (r->gaps & GAP_WARMING_UP)
         begin_window(r, &r->waits.windows[1], at_ms);
     if (r->gaps != 0 && !is_decided(p, state, symbol, r->gaps)) {
-        if ((r->gaps & ~GAP_WARMING_UP) == GAP_GATHERING)
-            return ++r->waits.gathered < p->gather_checks ? p->stay_symbol : p->give_up_symbol;
+        if ((r->gaps & ~GAP_WARMING_UP) == GAP_GATHERING) {
+            r->waits.gathered += 1 + r->waits.unread;
+            r->waits.unread = 0;
+            return r->waits.gathered < p->gather_checks ? p->gather_symbol : p->give_up_symbol;
+        }
         if (!gaps_show_silence(r->gaps, ++r->waits.unjudged))
             return memchr(digits, DIGIT_FEW, p->metric_count) ? symbol : p->stay_symbol;
         symbol = p->silent_symbol;
     }
-    if (r->gaps & GAP_UNREAD)
+    if (r->gaps & GAP_UNREAD) {
+        r->waits.unread += p->gather_checks > 0;
         return symbol;
-    r->waits.gathered = r->waits.unjudged = 0;
+    }
+    r->waits.unread = r->waits.gathered = r->waits.unjudged = 0;
     if (p->gather_checks > 0 && !r->waits.is_scarce)
         begin_gathering(r, at_ms);
     return symbol;

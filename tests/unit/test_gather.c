@@ -123,8 +123,11 @@ START_TEST(at_the_limit_it_lacks_requests_and_is_tried_again_with_traffic)
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(status("phase"), "Failed");
     ck_assert(opworld_said(&w, "no check was completed in 5m0s: too few requests came"));
-    w.counts[1][0] = 40;
+    w.counts[1][0] = 40; /* in every window, so they were a single burst */
     w.counts[0][0] = 100;
+    opworld_run_for(&w, 200000);
+    ck_assert_str_eq(status("phase"), "Failed");
+    w.counts[1][0] = 100;
     opworld_run_for(&w, 200000);
     ck_assert_str_eq(status("phase"), "Succeeded");
 }

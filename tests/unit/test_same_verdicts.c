@@ -23,23 +23,26 @@
 enum { SEEDS = 140, RUNS = 100, MINUTES = 70, START_S = 600, REPLICAS = 10 };
 /* Ticks come a moment after the full minute, so a lull reaches a little beyond its minutes. */
 enum { EDGE_S = 8 };
+/* Together, the outages of the metric server are longer than the progress deadline. */
+enum { OUTAGES = 3, OUTAGE_MINUTES = 4 };
 
 /* ---- drawing ---- */
 
 enum shape { BY_ROUTES, BY_PODS, IN_PLACE, BLUE_GREEN, SHAPES };
 static const char *const words[] = {"",
                                     "min-samples=100",
-                                    "gather=200 max-wait=12m",
+                                    "gather=200 max-wait=18m",
                                     "disaster=50",
                                     "if-primary-fails=pass",
-                                    "gather=200 max-wait=12m disaster=50",
-                                    "gather=200 max-wait=12m if-primary-fails=pass"};
+                                    "gather=200 max-wait=18m disaster=50",
+                                    "gather=200 max-wait=18m if-primary-fails=pass"};
 
 struct play {
     uint64_t seed;
     enum shape shape;
     struct strbuf spec, annotations;
     int per_minute[MINUTES], usual; /* requests of all users, from the first tick on */
+    int outages[OUTAGES], outage_count; /* the minutes in which they begin */
     int direct;                     /* of a load test */
     int errors, old_errors;         /* percent */
     bool is_sparse;                 /* at some time, the requests are few or none */
@@ -126,6 +129,25 @@ static void draw_traffic(struct rng *r, struct play *p)
     }
 }
 
+/* They begin while a check waits in the longest lull, if there is one. */
+static void draw_outages(struct rng *r, struct play *p)
+{
+    int at = 2;
+
+    for (int i = 0; i + 15 < MINUTES && at == 2; i++)
+        if (p->per_minute[i] < 10 && p->per_minute[i + 15] < 10)
+            at = i + 1;
+    p->outage_count = between(r, 0, 2) == 0 ? (between(r, 0, 1) ? OUTAGES : 1) : 0;
+    for (int i = 0; i < p->outage_count; i++)
+        p->outages[i] = at + i * (OUTAGE_MINUTES + 1);
+}
+
+/* When outage `i` begins, or ends. */
+static int outage_s(const struct play *p, int i, bool end)
+{
+    return START_S + 60 * (p->outages[i] + (end ? OUTAGE_MINUTES : 0)) - 30;
+}
+
 static void draw(uint64_t seed, struct play *p)
 {
     static const int errors[] = {0, 0, 0, 30, 100};
@@ -135,6 +157,7 @@ static void draw(uint64_t seed, struct play *p)
     p->errors = errors[between(&r, 0, COUNT(errors) - 1)];
     draw_canary(&r, p);
     draw_traffic(&r, p);
+    draw_outages(&r, p);
 }
 
 /* ---- the same play as two files ---- */
@@ -167,7 +190,10 @@ static void write_scenario(const struct play *p, struct strbuf *out)
     for (int i = 0; i < MINUTES; i++)
         if (change_s(p, i) > 0)
             strbuf_addf(out, ", %ds: %f", change_s(p, i), p->per_minute[i] / 60.0);
-    strbuf_adds(out, "}}\n");
+    strbuf_adds(out, "}, outages: [");
+    for (int i = 0; i < p->outage_count; i++)
+        strbuf_addf(out, "{from: %ds, to: %ds}, ", outage_s(p, i, false), outage_s(p, i, true));
+    strbuf_adds(out, "]}\n");
 }
 
 static void write_life(const struct play *p, struct strbuf *out)
@@ -183,6 +209,12 @@ static void write_life(const struct play *p, struct strbuf *out)
     for (int i = 0; i < MINUTES; i++)
         if (change_s(p, i) > 0)
             strbuf_addf(out, ", {at: %ds, traffic: %d}", change_s(p, i), p->per_minute[i]);
+    for (int i = 0; i < p->outage_count; i++)
+        strbuf_addf(out,
+                    ", {at: %ds, metrics: {request-success-rate: {error: away}}}, {at: %ds, "
+                    "metrics: {request-success-rate: {versions: {v2: %d, default: %d}}}}",
+                    outage_s(p, i, false), outage_s(p, i, true), 100 - p->errors,
+                    100 - p->old_errors);
     strbuf_addf(out,
                 "]\n--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
                 "annotations: {%s}}}\n",
@@ -302,7 +334,8 @@ struct ends {
 
 static struct ends play_table(const struct spec *spec, const struct whatif_model *model)
 {
-    const struct policy_options options = {.kinds = {POLICY_SUCCESS_RATE}};
+    const struct policy_options options = {.kinds = {POLICY_SUCCESS_RATE},
+                                           .outages = model->outage_to_ms > 0};
     struct whatif_tally tally;
     struct whatif_case *c;
     struct ends ends = {0};
@@ -326,9 +359,21 @@ static struct ends play_table(const struct spec *spec, const struct whatif_model
     return ends;
 }
 
-static struct ends play_sweep(const struct play *p, const struct spec *spec)
+static struct whatif_model model_of(const struct play *p)
 {
     struct whatif_model model = whatif_model_default();
+
+    model.load_rps = p->direct / 60.0;
+    if (p->outage_count > 0) {
+        model.outage_from_ms = INT64_C(1000) * (outage_s(p, 0, false) - START_S);
+        model.outage_to_ms = INT64_C(1000) * (outage_s(p, 0, true) - START_S);
+    }
+    return model;
+}
+
+static struct ends play_sweep(const struct play *p, const struct spec *spec)
+{
+    struct whatif_model model = model_of(p);
     double trace[MINUTES];
 
     for (int i = 0; i < MINUTES; i++)
@@ -337,7 +382,6 @@ static struct ends play_sweep(const struct play *p, const struct spec *spec)
     model.trace = trace;
     model.trace_count = MINUTES;
     model.trace_slot_ms = 60000;
-    model.load_rps = p->direct / 60.0;
     model.errors = p->errors / 100.0;
     model.old_errors = p->old_errors / 100.0;
     return play_table(spec, &model);
@@ -347,7 +391,7 @@ static struct ends play_sweep(const struct play *p, const struct spec *spec)
 static struct ends play_audit(const struct play *p, const struct spec *spec)
 {
     struct history history = {.step_ms = 60000, .count = MINUTES};
-    struct whatif_model model = whatif_model_default();
+    struct whatif_model model = model_of(p);
     struct ends ends;
 
     ck_assert_int_eq(history_allocate(&history), 0);
@@ -357,7 +401,6 @@ static struct ends play_audit(const struct play *p, const struct spec *spec)
             (uint32_t)((p->per_minute[i] * p->old_errors + 50) / 100);
     }
     model.history = &history;
-    model.load_rps = p->direct / 60.0;
     model.errors = p->errors > p->old_errors ? (p->errors - p->old_errors) / (100.0 - p->old_errors) : 0;
     ends = play_table(spec, &model);
     history_release(&history);
@@ -448,10 +491,12 @@ static void compare(struct swarm *from, uint64_t seed, struct tally *tally)
     simulated = summarise(&of_scenario);
     swept = play_sweep(&p, policy.canary.spec);
     audited = play_audit(&p, policy.canary.spec);
-    wrongs += !table_agrees("sweep", &swept, &lived);
-    wrongs += !table_agrees("audit", &audited, &lived);
+    if (p.outage_count <= 1) { /* the table's model has one outage */
+        wrongs += !table_agrees("sweep", &swept, &lived);
+        wrongs += !table_agrees("audit", &audited, &lived);
+    }
     wrongs += is_certain(&swept) && !scenario_agrees(&simulated, &lived);
-    wrongs += !proof_agrees(&p, policy.canary.spec, &lived);
+    wrongs += p.outage_count == 0 && !proof_agrees(&p, policy.canary.spec, &lived);
     if (wrongs > 0)
         fprintf(stderr, "the operator:%s\n%s\n", strbuf_str(&lived.text), strbuf_str(&life));
     tally->plays++;

@@ -40,6 +40,7 @@ struct pods_seen {
     bool unreadable;   /* the operator may not list them, or the list lacks them */
     uint8_t losses;    /* how often it has lost all pods without a crash */
     uint8_t repeated;  /* the check that was last repeated, see check_must_be_repeated() */
+    uint16_t replacing_ticks; /* since it last had all pods: it lacked only replacements */
     struct pod_history history;
 };
 void pods_seen_forget(struct job *j);

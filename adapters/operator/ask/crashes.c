@@ -156,6 +156,9 @@ static void answer_from_pods(struct op_tick *t, const struct pod_list *list, boo
     if (survey.crashes > 1 || (survey.crashes > 0 && t->spec->ignores_restarts))
         answer->crashes = CRASHES_MANY;
     answer->subject = survey.cause;
+    if (t->kind == TICK_ANALYSIS && answer->outcome == OUTCOME_RETRY &&
+        answer->lack == LACK_STANDING && !survey.has_relapse && survey.crashes == 0)
+        seen->replacing_ticks++;
     if (survey.trouble && answer->outcome != OUTCOME_OK)
         strbuf_addf(&t->text, " (%s)", survey.trouble);
 }
@@ -245,6 +248,10 @@ void answer_crashes(struct op_tick *t, const struct workload_readiness *readines
             count_loss(t, answer);
         t->ask->crash_look = look_of(t, target);
         json_free(target);
+    }
+    if (t->kind == TICK_ANALYSIS && answer->outcome == OUTCOME_OK) {
+        answer->healed_ticks = seen_of(t)->replacing_ticks;
+        seen_of(t)->replacing_ticks = 0;
     }
     if (list->is_outdated && list->available > readiness->available)
         note_available(t, list->available); /* so the loss is still news to the TICK_REACT */
