@@ -159,9 +159,15 @@ static enum check_digit check_metric(struct run *r, uint32_t i, ms_t at_ms, uint
         return m->quirks & QUIRK_PASSES_EMPTY ? DIGIT_IN : ask_engine(&at, state, window_ms, 0);
     at.failed = m->quirks & QUIRK_SEES_NO_FAILURES ? 0 : r->seen.counts.failed;
     value = metric_of_counts(r->c, i, r->seen.n, at.failed, r->seen.counts.bucket);
-    if (!state->counts_traffic && !metric_out_of_bounds(&m->bounds, value) &&
-        metric_passes_at_once(&m->spec->judge, &r->judges[i], r->seen.n))
+    if (state->counts_traffic || metric_out_of_bounds(&m->bounds, value))
+        return ask_engine(&at, state, window_ms, value);
+    if (metric_passes_at_once(&m->spec->judge, &r->judges[i], r->seen.n))
         return DIGIT_IN;
+    /* No version hangs in a run, so a count that stands still only matters with all users. */
+    if (judge_gathers(&m->spec->judge) && state->weight < WEIGHT_TOTAL) {
+        r->gaps |= m->spec->observe_only ? 0 : GAP_GATHERING;
+        return DIGIT_IN;
+    }
     return ask_engine(&at, state, window_ms, value);
 }
 
