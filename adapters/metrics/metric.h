@@ -57,4 +57,7 @@ struct metric_answer {
     bool says_no;           /* the value stands for the source's own verdict: see metric_keep_no */
 };
 
+/* For an arena that lives while one query is read. Its trees are far larger than its text. */
+#define QUERY_SCRATCH_BYTES (32U << 20)
+
 #endif

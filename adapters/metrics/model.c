@@ -60,7 +60,7 @@ struct metric_model metric_model_of_side(struct arena *arena, const struct metri
 const char *metric_render(struct arena *arena, const char *text, const struct metric_model *model,
                           const char **reterr)
 {
-    struct arena *scratch = arena_new(0); /* a parsed template is far larger than its text */
+    struct arena *scratch = arena_new(QUERY_SCRATCH_BYTES);
     struct strbuf out = STRBUF_INIT;
     struct template_error error = {.text = "out of memory"};
     struct template *parsed = scratch ? template_parse(scratch, text, strlen(text), &error) : NULL;

@@ -115,10 +115,21 @@ bool scan_want(struct promql_scan *l, const char *sign, const char *shown)
     return false;
 }
 
+/* The most bytes that the string at this place can hold. */
+static size_t string_room(const struct promql_scan *l)
+{
+    const char quote = scan_at(l, 0);
+    size_t end = l->pos + 1;
+
+    while (end < l->len && l->text[end] != quote)
+        end += l->text[end] == '\\' && quote != '`' ? 2 : 1;
+    return end - l->pos;
+}
+
 const char *scan_string(struct promql_scan *l)
 {
     size_t from = l->pos, len = 0;
-    char quote = scan_at(l, 0), *out = arena_alloc(l->arena, l->len - l->pos + 1);
+    char quote = scan_at(l, 0), *out = arena_alloc(l->arena, string_room(l) + 1);
 
     if (out == NULL) {
         scan_stop(l, from, 0, NULL, NULL);
@@ -129,10 +140,9 @@ const char *scan_string(struct promql_scan *l)
 
         if (c == '\n' && quote != '`')
             break;
-        if (c == '\\' && quote != '`') {
+        if (c == '\\' && quote != '`' && l->pos + 1 < l->len) {
             l->pos++;
-            if (l->pos < l->len && l->text[l->pos] != quote &&
-                !strchr("abfnrtv\\xuU01234567", l->text[l->pos])) {
+            if (l->text[l->pos] != quote && !strchr("abfnrtv\\xuU01234567", l->text[l->pos])) {
                 scan_stop(l, l->pos - 1, 2, "unknown escape in a string",
                           "a backslash is written \\\\");
                 return NULL;

@@ -220,7 +220,7 @@ static enum query_versions of_query(struct arena *arena, const struct in_place_q
 /* The tree of a long query has megabytes, and the operator asks this for every metric of a tick. */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q)
 {
-    struct arena *scratch = arena_new(0);
+    struct arena *scratch = arena_new(QUERY_SCRATCH_BYTES);
     const enum query_versions versions = of_query(scratch ? scratch : arena, q);
 
     arena_free(scratch);

@@ -50,7 +50,7 @@ static const char *try_request(const struct metric_provider_spec *spec, const ch
 const char *metric_refusal(const struct metric_provider_spec *spec, const char *query,
                            struct arena *arena)
 {
-    struct arena *scratch = arena_new(0); /* a request takes many times the size of its query */
+    struct arena *scratch = arena_new(QUERY_SCRATCH_BYTES);
     const char *why = scratch ? try_request(spec, query, scratch) : NULL;
 
     why = why ? provider_text(arena, "%s", why) : NULL;

@@ -44,6 +44,7 @@ static const struct large_text {
     {IN_PLACE, OWN, "<60000~->" PODS, NULL},
     {IN_PLACE, OWN, "<30000~(>" PODS, NULL},
     {IN_PLACE, OWN, "f({{ range 9000 }}<12~a,>{{ end }}" PODS ")", NULL},
+    {IN_PLACE, OWN, "f({{ range 9000 }}<8~\"\",>{{ end }}" PODS ")", NULL},
     {"", OWN, "{{ <30000~(> }}", DEEP},
     {"", OWN, "{{ if 0 }}<4000~{{ else if 0 }}>{{ end }}1", DEEP},
     {"", OWN, "{{ 1<9000~|print> }}", NULL},
