@@ -89,7 +89,8 @@ static const struct hook_spec *lone_hook(const struct analysis_spec *own,
                                          const struct analysis_spec *other, unsigned type)
 {
     for (uint32_t i = 0; i < own->hook_count; i++) {
-        bool is_lone = own->hooks[i].type == type && type != HOOK_EVENT && type != HOOK_POST_ROLLOUT;
+        bool is_lone =
+            own->hooks[i].type == type && type != HOOK_EVENT && type != HOOK_POST_ROLLOUT;
 
         for (uint32_t k = 0; k < other->hook_count; k++)
             is_lone = is_lone && !same_hook(&own->hooks[i], &other->hooks[k]);

@@ -119,7 +119,8 @@ static bool read_value(const struct promql_tree *query, const cJSON *annotations
     else if (divides(query))
         *ret_value = percent_of(series, succeeded);
     else
-        *ret_value = percent_of(series, succeeded) / 100 * USUAL_RPS * (double)series->range_ms / 1000;
+        *ret_value =
+            percent_of(series, succeeded) / 100 * USUAL_RPS * (double)series->range_ms / 1000;
     return true;
 }
 

@@ -156,7 +156,8 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
 {
     struct diff_pair *p = &d->pairs[d->count++];
     int rc = a ? read_side(&p->a, d, &d->a, a) : 0;
-    const int new_rc = rc == 0 || (rc == EXIT_INPUT && !d->single) ? read_side(&p->b, d, &d->b, b) : 0;
+    const int new_rc =
+        rc == 0 || (rc == EXIT_INPUT && !d->single) ? read_side(&p->b, d, &d->b, b) : 0;
 
     if (a && rc == 0 && new_rc == 0) {
         share_healthy(d, p);

@@ -52,7 +52,8 @@ static bool read_objective(const struct args *args, bool knows_latency, struct o
         return false;
     }
     if (o->catch_slowdown > 0 && !knows_latency) {
-        usage_error(args, "--catch=%s: needs the latency of a healthy release: --latency, or a MetricSeries", catch);
+        usage_error(args, "--catch=%s: needs --latency or a MetricSeries, for a healthy release",
+                    catch);
         return false;
     }
     if (!spelling_length(duration, &duration_ms) || duration_ms == 0) {

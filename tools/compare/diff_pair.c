@@ -158,7 +158,8 @@ static void find_worse_row(struct diff_pair *p)
                             "at %g requests/s, a %s release with %g %% errors is rolled back in %s "
                             "of the runs instead of %s",
                             g->rps[rps], is_bad(&p->a, &p->b, worst) ? "bad" : "healthy",
-                            100 * g->errors[error], rolled_back(is, sizeof is, &p->b.results[worst]),
+                            100 * g->errors[error],
+                            rolled_back(is, sizeof is, &p->b.results[worst]),
                             rolled_back(was, sizeof was, &p->a.results[worst])));
 }
 
@@ -436,7 +437,8 @@ static void add_summary(struct strbuf *out, const struct side *s, int column)
 void diff_write_summary_head(struct strbuf *out)
 {
     strbuf_adds(out, "| Canary | bad releases stopped | promoted after | failed requests | false "
-                     "rollbacks | recorded releases |\n| --- | ---: | ---: | ---: | ---: | --- |\n");
+                     "rollbacks | recorded releases |\n"
+                     "| --- | ---: | ---: | ---: | ---: | --- |\n");
 }
 
 void diff_write_summary(struct strbuf *out, const struct diff_pair *p)

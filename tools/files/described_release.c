@@ -28,7 +28,8 @@ bool described_release_of(const struct args *a, struct described_release *ret_re
     const char *rps = args_get(a, "rps", NULL);
     struct described_release r = {.is_given = rps || args_has(a, "errors") ||
                                               args_has(a, "error-rate") || args_has(a, "latency"),
-                                  .healthy = {.rps = DEFAULT_RPS, .rps_from = rps ? "--rps" : NULL}};
+                                  .healthy.rps = DEFAULT_RPS,
+                                  .healthy.rps_from = rps ? "--rps" : NULL};
     struct latency_option latency;
 
     if (!read_errors(a, &r.errors) || !latency_option_read(a, &latency))

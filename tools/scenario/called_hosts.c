@@ -105,8 +105,8 @@ struct wrong_call wrong_call_in(struct callee to, const char *text, const char *
 {
     const struct object_spec *o = &to.canary->objects;
     struct wrong_call w = {.kind = CALL_IS_RIGHT};
-    const bool tester_is_elsewhere =
-        to.ns && host_next(tester_url, &w.tester) && w.tester.ns_len > 0 && !is_in(&w.tester, to.ns);
+    const bool tester_is_elsewhere = to.ns && host_next(tester_url, &w.tester) &&
+                                     w.tester.ns_len > 0 && !is_in(&w.tester, to.ns);
     /* The Services have the port of the Canary, and with portDiscovery those of the pods. */
     const bool has_one_port = o->service.port != 0 && !o->service.port_discovery;
     const char *at = text;

@@ -265,8 +265,8 @@ void assume_healthy(struct loader *l, struct canary_draft *c)
     c->healthy = h;
     /* Every webhook answers 200 unless it is named, and to a rollback webhook that means yes. */
     for (uint32_t i = 0; i < a->hook_count; i++) {
-        struct hook_draft *hook =
-            a->hooks[i].type == HOOK_ROLLBACK ? draft_hook(l, c, a->hooks[i].name, c->object) : NULL;
+        const bool is_rollback = a->hooks[i].type == HOOK_ROLLBACK;
+        struct hook_draft *hook = is_rollback ? draft_hook(l, c, a->hooks[i].name, l->root) : NULL;
 
         if (hook)
             hook_change_at(l, hook, 0, (struct hook_reply){.status = 403, .body = "Forbidden"});

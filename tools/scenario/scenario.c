@@ -550,7 +550,8 @@ static void add_load_tests(struct loader *l, struct canary_draft *c)
 {
     const struct analysis_spec *an = &c->spec->analysis;
     const struct node *own = node_at(l->root, "canaries", c->name, "model", NULL);
-    const bool has_ns = node_at(c->object, "metadata", "namespace", NULL) && !c->has_made_up_namespace;
+    const bool has_ns =
+        node_at(c->object, "metadata", "namespace", NULL) && !c->has_made_up_namespace;
     const struct callee to = {c->canary, has_ns ? c->spec->ns : NULL};
 
     c->load = load_of(to);

@@ -397,7 +397,8 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
     strbuf_addc(out, '\n');
 }
 
-static void add_healthy(struct strbuf *out, const struct scenario *s, const struct scenario_run *run)
+static void add_healthy(struct strbuf *out, const struct scenario *s,
+                        const struct scenario_run *run)
 {
     struct strbuf line = STRBUF_INIT;
 

@@ -504,7 +504,8 @@ static void fail_load(struct trial *t)
 {
     const struct hook_spec *hook = &t->spec->analysis.hooks[t->canary->load.hook];
     const struct node *hooks = node_at(t->canary->object, "spec", "analysis", "webhooks", NULL);
-    const struct node *place = hooks ? hooks->u.list.items[t->canary->load.hook] : t->canary->object;
+    const struct node *place =
+        hooks ? hooks->u.list.items[t->canary->load.hook] : t->canary->object;
 
     strbuf_addf(&t->test->summary,
                 "the new version gets no requests, because webhook %s sends its load elsewhere",

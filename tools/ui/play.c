@@ -102,7 +102,8 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
 /* As `coalmine sweep` reads its files. */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {
-    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes, NULL, true};
+    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes,
+                                       .assumes_load = true};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
     p->files = *all;

@@ -11,7 +11,8 @@
 /* ---- metrics ---- */
 
 static const struct document *template_of(const struct whatif_files *f,
-                                          const struct whatif_source *s, const struct metric_spec *m)
+                                          const struct whatif_source *s,
+                                          const struct metric_spec *m)
 {
     struct manifests files = *f->manifests;
 
@@ -99,7 +100,8 @@ static void read_metrics(const struct whatif_files *f, const struct whatif_sourc
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         struct whatif_metric found = {.name = m->name, .canary = spec->name, .ns = spec->ns};
-        const struct metric_meaning meaning = metric_meaning_of(f->arena, spec, m, template_of(f, s, m));
+        const struct metric_meaning meaning =
+            metric_meaning_of(f->arena, spec, m, template_of(f, s, m));
         /* Some ingress controllers have no histogram, so their request-duration is a mean. */
         const bool is_mean = meaning.measures.kind == QUERY_MEAN;
         const char *name;

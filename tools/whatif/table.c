@@ -1,6 +1,7 @@
 /*
  * What a sweep says on a terminal: settings by rank, a row for each release under them. The plain
- * form fits 80 columns, and begins with one row in words.
+ * form begins with one row in words. It fits 80 columns, except for the one line about the healthy
+ * service.
  */
 #include <stdio.h>
 #include <stdlib.h>

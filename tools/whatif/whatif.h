@@ -155,7 +155,7 @@ const struct whatif_note *whatif_write_service(struct strbuf *out, const struct 
 /* A sentence for each; without Markdown, on lines that begin with `prefix`. */
 void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
                         bool markdown);
-/* `,"healthyService":"…","modelled":[…],"notModelled":[…],"flaws":[…]`; an empty list is left out. */
+/* `,"healthyService":"…","modelled":[…],"notModelled":[…],"flaws":[…]`, without empty lists. */
 void whatif_write_notes_json(struct strbuf *out, const struct whatif_note *notes);
 
 /* ---- the grid ---- */
