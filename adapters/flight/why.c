@@ -581,7 +581,7 @@ static bool counts(const struct why_check *c)
     return !c->is_extra && !c->is_unread;
 }
 
-/* The check that ended the release at once, or else the one that failed most. NULL = none counts. */
+/* The check that ended the release at once, or else the one that failed most; or NULL. */
 static const struct why_check *deciding_check(const struct explaining *e)
 {
     const struct why_check *most = NULL;
@@ -650,8 +650,9 @@ static void say_unread(const struct why *w, struct strbuf *out)
 static void say_retry(const struct why *w, struct strbuf *out)
 {
     if (w->is_shared && w->ending == ENDING_ROLLED_BACK)
-        strbuf_addf(out, "; if that was an incident of both versions, run coalmine retry %s/%s when "
-                         "it is over",
+        strbuf_addf(out,
+                    "; if that was an incident of both versions, run coalmine retry %s/%s when it "
+                    "is over",
                     w->ns, w->name);
 }
 

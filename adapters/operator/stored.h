@@ -44,7 +44,7 @@ const char *steered_reason(const struct release_memory *memory);
 #define ROUTED_TYPE "Routed"
 /* The condition that says which bounds of the autoscaler wait for a promotion. */
 #define SCALED_TYPE "Scaled"
-/* Its reason, and that of its Events, if it names more than what the next promotion brings along. */
+/* Its reason, and that of its Events, if it names more than edits for the next promotion. */
 #define NOT_ARRIVED_REASON "NotArrived"
 /* The condition, and the Event, that say that somebody has changed the primary. */
 #define PRIMARY_CHANGED_TYPE "PrimaryChanged"

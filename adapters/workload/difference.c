@@ -231,8 +231,9 @@ static cJSON *copied_metadata(const struct workload *p, const cJSON *workload)
                         annotations, NULL);
 }
 
-/* The same of the primary, without its notes and with the target's value of the selector's label. */
-static cJSON *metadata_of_primary(const struct workload *p, const cJSON *primary, const cJSON *wanted)
+/* The same of the primary, without its notes and with the target's selector labels. */
+static cJSON *metadata_of_primary(const struct workload *p, const cJSON *primary,
+                                  const cJSON *wanted)
 {
     cJSON *metadata = copied_metadata(p, primary);
     cJSON *labels = filter_own(json_get(metadata, "labels"));

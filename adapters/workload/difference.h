@@ -42,7 +42,7 @@ struct settings_difference {
     bool has_triggers;   /* difference_drop_triggers is due */
     bool of_scaler;      /* one of the edits is in the autoscaler's spec */
     const char *keda_pause; /* an annotation that pauses only the target's ScaledObject, or NULL */
-    int64_t ignored;     /* the target's replicas, if coalmine.dev/replicas overrules them; else 0 */
+    int64_t ignored;     /* the target's replicas, if coalmine.dev/replicas overrules them */
     int declared_change; /* coalmine.dev/replicas was raised (1) or lowered (-1), and waits; or 0 */
     bool lacks_note;     /* difference_note_originals is due */
     cJSON *edits;        /* texts such as "metrics of HorizontalPodAutoscaler web"; the caller's */

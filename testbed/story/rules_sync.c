@@ -54,7 +54,7 @@ static void judge_diverged(struct stage *s, const struct watched *w,
         rule_broken(s, RULE_IN_SYNC, w, "InSync says Diverged, and nobody has changed the primary");
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 && !story_has(s, BY_HAND) &&
         condition_find(json_get(write->after, "status"), "PrimaryChanged"))
-        rule_broken(s, RULE_IN_SYNC, w, "the primary is said to be changed, and nobody has done so");
+        rule_broken(s, RULE_IN_SYNC, w, "PrimaryChanged is set, and nobody has changed it");
 }
 
 void sync_change(struct stage *s, struct watched *w, const struct seen *now,

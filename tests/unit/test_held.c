@@ -179,8 +179,9 @@ START_TEST(an_image_that_cannot_be_pulled_is_named)
     simkube_set_world(w.k, &nature);
     push(MINUTE_MS);
     opworld_patch(&w, strbuf_str(&text),
-                  "{\"status\":{\"containerStatuses\":[{\"name\":\"podinfo\",\"state\":{\"waiting\":"
-                  "{\"reason\":\"ImagePullBackOff\",\"message\":\"manifest unknown\"}}}]}}");
+                  "{\"status\":{\"containerStatuses\":[{\"name\":\"podinfo\",\"state\":{"
+                  "\"waiting\":{\"reason\":\"ImagePullBackOff\","
+                  "\"message\":\"manifest unknown\"}}}]}}");
     opworld_run_for(&w, 6 * MINUTE_MS);
     expect_in(held().message, "ImagePullBackOff: manifest unknown");
     expect_in(status(), "ImagePullBackOff: manifest unknown");
@@ -281,7 +282,8 @@ END_TEST
 static void mend_template_and_push(struct opworld *world)
 {
     opworld_patch(world, TEMPLATE,
-                  "{\"spec\":{\"provider\":{\"type\":\"prometheus\",\"address\":\"http://prom\"}}}");
+                  "{\"spec\":{\"provider\":{\"type\":\"prometheus\","
+                  "\"address\":\"http://prom\"}}}");
     opworld_set_image(world, "podinfo", "podinfo:2");
 }
 
@@ -371,8 +373,9 @@ START_TEST(the_series_follow_both_conditions)
     push(MINUTE_MS);
     expect_in(strbuf_str(&w.metrics),
               "coalmine_canary_in_sync" LABELS "canary=\"podinfo\",reason=\"Releasing\"} 1\n");
-    expect_in(strbuf_str(&w.metrics), "coalmine_canary_held" LABELS
-                                      "canary=\"podinfo\",reason=\"GateDown\",planned=\"false\"} 1\n");
+    expect_in(strbuf_str(&w.metrics),
+              "coalmine_canary_held" LABELS
+              "canary=\"podinfo\",reason=\"GateDown\",planned=\"false\"} 1\n");
     set_gate(gates[0], "http://hook/");
     opworld_run_for(&w, 3 * MINUTE_MS);
     ck_assert_ptr_null(strstr(strbuf_str(&w.metrics), "coalmine_canary_held{"));

@@ -279,7 +279,8 @@ START_TEST(in_a_pause_only_a_higher_declared_number_arrives)
     opworld_annotate(&w, "replicas", "2");
     opworld_run_for(&w, 30000);
     ck_assert_int_eq(json_int(json_get(primary(), "spec"), "replicas", 0), 12);
-    expect_named("coalmine.dev/replicas 2 reaches podinfo-primary.test when you run coalmine resume");
+    expect_named("coalmine.dev/replicas 2 reaches podinfo-primary.test when you run coalmine "
+                 "resume");
     opworld_release(&w);
 }
 END_TEST

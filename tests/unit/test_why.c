@@ -301,8 +301,9 @@ static const struct told {
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 80% where at least "
      "99% is required, in 2 checks (the old version failed too, with 81%); request-duration was "
      "640ms where at most 500ms is required, in 1 check; request-success-rate could not be asked: "
-     "connection refused, in 1 check; request-duration could not be asked: connection refused, in 1 "
-     "check; if that was an incident of both versions, run coalmine retry prod/shop when it is over"},
+     "connection refused, in 1 check; request-duration could not be asked: connection refused, in "
+     "1 check; if that was an incident of both versions, run coalmine retry prod/shop when it is "
+     "over"},
     /* It had recovered when the third failure was counted. */
     {{.canary = CANARY(""),
       .rate = {99.9, 97.4, 97.4, 97.4, 99.9},

@@ -28,9 +28,10 @@ static bool primary_is_slow(const struct op_tick *t, const struct answer *answer
 {
     const struct waiting *w = &t->job->rollout->release.waiting;
     const int64_t waited_ms = t->job->rollout->now_ms - w->since_ms;
+    const int64_t deadline_ms = (int64_t)t->spec->progress_deadline_s * 1000;
 
-    return w->what == FOR_PRIMARY && (answer->outcome == OUTCOME_FAILED ||
-                                      2 * waited_ms >= t->spec->progress_deadline_s * INT64_C(1000));
+    return w->what == FOR_PRIMARY &&
+           (answer->outcome == OUTCOME_FAILED || 2 * waited_ms >= deadline_ms);
 }
 
 static void add_trouble_of_primary(struct op_tick *t)

@@ -64,8 +64,8 @@ static void add_secrets(const struct op_tick *t, const cJSON *names, cJSON *lack
 
 static cJSON *replicas_are_ignored(const struct op_tick *t, int64_t replicas)
 {
-    return build_strf("replicas %lld of Deployment %s has no effect; to scale %s-primary.%s, change "
-                      "the Canary's annotation coalmine.dev/replicas, which says %lld",
+    return build_strf("replicas %lld of Deployment %s has no effect; to scale %s-primary.%s, "
+                      "change the Canary's annotation coalmine.dev/replicas, which says %lld",
                       (long long)replicas, t->spec->target_name, t->spec->target_name, t->job->ns,
                       (long long)t->spec->replicas);
 }

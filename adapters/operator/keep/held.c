@@ -13,7 +13,7 @@
 #include "adapters/flight/why.h"
 #include "adapters/operator/keep/state.h"
 
-/* An answer may differ each time, by a request's id. That alone is worth a write only this often. */
+/* An answer may have a new request id each time. That alone is worth a write only this often. */
 #define REWORDING_MS 300000
 
 /* ---- what the tick has heard ---- */
@@ -171,7 +171,8 @@ static bool is_worth_a_write(const struct held_by *now, const struct held_by *st
 
 void held_keep(struct op_tick *t)
 {
-    const struct held_by stored = held_read(json_get(newest(t), "status")), now = held_now(t, &stored);
+    const struct held_by stored = held_read(json_get(newest(t), "status"));
+    const struct held_by now = held_now(t, &stored);
 
     /* If this fails, the next tick writes it. */
     if (is_worth_a_write(&now, &stored) && !t->op->o.dry_run && t->job->keep->end == END_NONE &&

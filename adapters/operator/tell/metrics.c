@@ -36,7 +36,7 @@ static void write_api(const struct controller *o, struct strbuf *out)
     for (unsigned v = 0; v < KUBE_VERB_COUNT; v++)
         strbuf_addf(out, "coalmine_api_requests_total{verb=\"%s\"} %llu\n",
                     kube_verb_name((enum kube_verb)v), (unsigned long long)n->requests[v]);
-    strbuf_adds(out, "# HELP coalmine_api_failures_total Requests without an answer, or refused unexpectedly\n"
+    strbuf_adds(out, "# HELP coalmine_api_failures_total Unexpected refusals, and lost answers\n"
                      "# TYPE coalmine_api_failures_total counter\n");
     for (unsigned v = 0; v < KUBE_VERB_COUNT; v++)
         strbuf_addf(out, "coalmine_api_failures_total{verb=\"%s\"} %llu\n",

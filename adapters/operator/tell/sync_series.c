@@ -1,6 +1,6 @@
 /*
- * The series that repeat the conditions InSync and Held. Their labels change with every release, and
- * the registry is slow to forget a series. So each Canary keeps two bytes, from which they are written.
+ * The series that repeat the conditions InSync and Held. Their labels change with every release,
+ * and the registry is slow to forget a series. So they are written from two bytes for each Canary.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -9,8 +9,9 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/tell/queues.h"
 
-static const char *const sync_reasons[] = {"",         "Promoted", "Reverted", "Pending", "Releasing",
-                                           "Rejected", "Diverged", "Invalid",  "Refused"};
+static const char *const sync_reasons[] = {
+    "",         "Promoted", "Reverted", "Pending", "Releasing",
+    "Rejected", "Diverged", "Invalid",  "Refused"};
 
 static uint8_t sync_reason_of(const cJSON *status)
 {
