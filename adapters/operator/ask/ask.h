@@ -259,4 +259,21 @@ bool shared_target_has_heir(const struct job *j);
  * NULL. */
 const struct job *shared_target_owner(const struct op_tick *t);
 
+/* ---- which release a command means: command_meaning.c ---- */
+
+/* These commands hold only for the very revision that the person saw, with its configs. */
+bool command_lets_release_go_on(enum command command);
+/* Say who has asked for it, and note in `w` which release it means. This happens once. */
+void command_acknowledge(struct op_tick *t, struct queued_command *w);
+/* A rollback may wait minutes for pods. Tell of it now, and acknowledge the commands behind it. */
+void rollback_waits(struct op_tick *t);
+enum command_fit {
+    FIT_NOW,
+    FIT_LATER, /* it means a push whose release has not begun */
+    FIT_NEVER  /* it would hit another release than it means */
+};
+enum command_fit command_fit_of(struct op_tick *t, struct queued_command *w);
+/* Has an abort ended only the release before the push that it means? */
+bool command_leaves_push(struct op_tick *t, const struct queued_command *w);
+
 #endif

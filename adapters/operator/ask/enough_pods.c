@@ -142,7 +142,7 @@ static void sleep_in_tick(struct op_tick *t, int64_t ms)
     const struct clock *clock = t->op->o.clock;
 
     selector_guard_before_wait(t);
-    tell_before_wait(t);
+    rollback_waits(t);
     tick_waits(t);
     clock->sleep_ms(clock->self, ms);
     tick_goes_on(t);

@@ -22,7 +22,7 @@ bool in_place_wait(struct op_tick *t)
 {
     const struct clock *clock = t->op->o.clock;
 
-    tell_before_wait(t);
+    rollback_waits(t);
     tick_waits(t);
     clock->sleep_ms(clock->self, LOOK_AGAIN_MS);
     tick_goes_on(t);

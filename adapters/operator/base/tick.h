@@ -79,6 +79,8 @@ struct queued_command {
     enum command_state state;
     enum command command;
     bool was_watched;                /* this process saw it arrive */
+    bool is_acknowledged;            /* an Event has said who asked, and `release` is bound */
+    bool needs_revision;             /* a promote for a push that has just replaced a release */
     bool is_deferred;                /* it is taken, but the engine does not have it yet */
     bool lets_ticks_pass;            /* only its Events are left, and no process would repeat it */
     bool is_in_the_way;              /* in place, a tick that cannot wait is due behind it */

@@ -150,23 +150,6 @@ static void tell(struct op_tick *t, bool warning, const char *message)
                    json_text(json_get(t->canary, "status"), "phase"), message);
 }
 
-static void tell_asked(struct op_tick *t, enum command command, const cJSON *parsed)
-{
-    const char *who = json_text(parsed, "who"), *why = json_text(parsed, "why");
-    struct strbuf message = STRBUF_INIT;
-
-    if (command == COMMAND_NONE)
-        strbuf_addf(&message,
-                    "unknown command in annotation %s: use promote, abort, retry, pause, "
-                    "resume or approve",
-                    COMMAND_ANNOTATION);
-    else
-        strbuf_addf(&message, "%s asked for by %s%s%s", command_name(command),
-                    *who ? who : "somebody", *why ? ": " : "", why);
-    tell(t, command == COMMAND_NONE, strbuf_str(&message));
-    strbuf_release(&message);
-}
-
 static void tell_refused(struct op_tick *t, const struct queued_command *w, const char *why)
 {
     struct strbuf message = STRBUF_INIT;
@@ -287,16 +270,16 @@ static void take_new(struct op_tick *t, struct queued_command *w)
     if (counts_once(t, w) && steered_has_answered(t, w->text))
         refused = "this command was answered before; take it out of the manifest, or give it "
                   "another \"at\"";
-    tell_asked(t, command, parsed);
+    command_acknowledge(t, w);
     if (refused)
         tell_refused(t, w, refused);
     rollout_command(t->job->rollout, COMMAND_NONE);
     if (refused || command == COMMAND_NONE)
         w->state = QUEUED_DONE;
-    else if (command_bind(t, w, parsed))
-        hand_to_engine(t, w);
-    else
+    else if (w->needs_revision)
         refuse_replaced(t, w);
+    else
+        hand_to_engine(t, w);
     json_free(parsed);
 }
 

@@ -213,21 +213,6 @@ void others_leave(struct job *j);
 /* Free the member at the end of the process, without telling the others. */
 void others_release(struct job *j);
 
-/* ---- which release a command means: command_meaning.c ---- */
-
-/* These commands hold only for the very revision that the person saw, with its configs. */
-bool command_lets_release_go_on(enum command command);
-/* Note in `w` which release it means. False if a promote has to name that release. */
-bool command_bind(struct op_tick *t, struct queued_command *w, const cJSON *parsed);
-enum command_fit {
-    FIT_NOW,
-    FIT_LATER, /* it means a push whose release has not begun */
-    FIT_NEVER  /* it would hit another release than it means */
-};
-enum command_fit command_fit_of(struct op_tick *t, struct queued_command *w);
-/* Has an abort ended only the release before the push that it means? */
-bool command_leaves_push(struct op_tick *t, const struct queued_command *w);
-
 /* ---- people's commands: command.c ---- */
 
 /* Call this whenever the watch shows the Canary, because it may have a new command. */

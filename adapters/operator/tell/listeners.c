@@ -224,12 +224,6 @@ void tell_others(struct op_tick *t, const struct told *w)
     t->tell->last = later;
 }
 
-void tell_before_wait(struct op_tick *t)
-{
-    if (t->job->rollout->release.memory.rolling_back)
-        tell_rest(t);
-}
-
 void tell_rest(struct op_tick *t)
 {
     while (t->tell->later) {

@@ -102,8 +102,6 @@ bool tell_is_put_off(const struct controller *o);
 void tell_hurry(const struct job *j);
 /* Tell chats and event hooks what was kept for the end of the tick. */
 void tell_rest(struct op_tick *t);
-/* The same before a wait for pods, if the tick rolls back. Pods may need minutes to start. */
-void tell_before_wait(struct op_tick *t);
 /* Tell what the provider cannot do for this Canary. Call it after an edit. */
 void provider_limits_tell(struct op_tick *t);
 

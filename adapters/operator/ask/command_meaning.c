@@ -11,7 +11,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
-#include "adapters/operator/loop/loop.h"
+#include "adapters/operator/ask/perform.h"
 #include "adapters/operator/target_version.h"
 
 #define PROMPT_MS 5000         /* a command that is taken this soon finds the target as it was */
@@ -88,7 +88,8 @@ static void bind_to_target(struct op_tick *t, struct queued_command *w, const cJ
                  configs ? configs : (strchr(r->target, '.') ? ".none" : ""));
 }
 
-bool command_bind(struct op_tick *t, struct queued_command *w, const cJSON *parsed)
+/* False if a promote has to name its release. */
+static bool bind_release(struct op_tick *t, struct queued_command *w, const cJSON *parsed)
 {
     struct releases r = releases_shown(t);
 
@@ -102,6 +103,69 @@ bool command_bind(struct op_tick *t, struct queued_command *w, const cJSON *pars
     return w->command == COMMAND_ABORT || t->job->rollout->release.memory.rolling_back ||
            !release_fits(w->release, r.target) ||
            !release_was_just_replaced(newest(t), r.target, wall_ms(t));
+}
+
+static void tell_asked(struct op_tick *t, enum command command, const cJSON *parsed)
+{
+    const char *who = json_text(parsed, "who"), *why = json_text(parsed, "why");
+    struct strbuf message = STRBUF_INIT;
+
+    if (command == COMMAND_NONE)
+        strbuf_addf(&message,
+                    "unknown command in annotation %s: use promote, abort, retry, pause, "
+                    "resume or approve",
+                    COMMAND_ANNOTATION);
+    else
+        strbuf_addf(&message, "%s asked for by %s%s%s", command_name(command),
+                    *who ? who : "somebody", *why ? ": " : "", why);
+    tell_event_for(t, "Command", command == COMMAND_NONE ? LEVEL_WARNING : LEVEL_NORMAL,
+                   json_text(json_get(t->canary, "status"), "phase"), strbuf_str(&message));
+    strbuf_release(&message);
+}
+
+void command_acknowledge(struct op_tick *t, struct queued_command *w)
+{
+    cJSON *parsed;
+
+    if (w->is_acknowledged)
+        return;
+    w->is_acknowledged = true;
+    parsed = json_parse(w->text, strlen(w->text), NULL);
+    tell_asked(t, w->command, parsed);
+    w->needs_revision = !bind_release(t, w, parsed);
+    json_free(parsed);
+}
+
+/* The queue may change while the target is read, so this works on a copy of the newest command. */
+static void acknowledge_newest(struct op_tick *t)
+{
+    struct queued_command *w = t->job->commands, *copy;
+    size_t size;
+
+    while (w && w->next)
+        w = w->next;
+    if (w == NULL || w->state != QUEUED_WAITS || w->is_acknowledged || w->uid != t->uid)
+        return;
+    size = sizeof *w + strlen(w->text) + 1;
+    copy = arena_alloc(t->arena, size);
+    if (copy == NULL)
+        return;
+    memcpy(copy, w, size);
+    command_acknowledge(t, copy);
+    for (w = t->job->commands; w; w = w->next) {
+        if (w->state == QUEUED_WAITS && strcmp(w->text, copy->text) == 0) {
+            w->is_acknowledged = true;
+            memcpy(w->release, copy->release, sizeof w->release);
+        }
+    }
+}
+
+void rollback_waits(struct op_tick *t)
+{
+    if (!t->job->rollout->release.memory.rolling_back)
+        return;
+    acknowledge_newest(t);
+    tell_rest(t);
 }
 
 /* ---- may the engine have it? ---- */
