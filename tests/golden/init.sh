@@ -117,10 +117,26 @@ if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result t
         [ "$(grep -c 'init has guessed' "$work/noted")" = "$([ "$folder" = "$work" ] && echo 0 || echo 1)" ] || fail "in $folder: $(cat "$work/noted")"
         cp "$work/template" "$work/app/templates/canary.yaml"
         said=$(PATH=$helm:$PATH helm template my-app "$work/app" -n prod -s templates/canary.yaml)
-        [[ $said == *$'  name: my-app\n  namespace: prod\n'*$'    name: my-app\n'*//my-app-canary.prod/* && $said != *blue* && $said != *shop* ]] ||
+        [[ $said == *$'  name: \'my-app\'\n  namespace: \'prod\'\n'*$'    name: \'my-app\'\n'*//my-app-canary.prod/* && $said != *blue* && $said != *shop* ]] ||
             fail "a second release: $said"
+        # As an extra object, it is YAML before Helm renders it.
+        { echo 'extraObjects:'; echo '-'; sed 's/^/  /' "$work/template"; } >"$work/extra.yaml"
+        PATH=$helm:$PATH helm template my-app "$work/app" -f "$work/extra.yaml" >/dev/null || fail "no YAML: $(cat "$work/template")"
     done
 fi
+cat >"$work/habits.yaml" <<'Y'
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: desk, annotations: {reloader.stakater.com/auto: "true"}}, spec: {replicas: 4, selector: {matchLabels: {app: desk}},
+    template: {metadata: {labels: {app: desk}}, spec: {containers: [{name: app, image: "desk:1", ports: [{name: http, containerPort: 3000}]}]}}}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker}, spec: {selector: {matchLabels: {app: worker}},
+    template: {metadata: {labels: {app: worker}}, spec: {containers: [{name: app, image: "desk:1"}]}}}}
+--- {apiVersion: v1, kind: Service, metadata: {name: desk-manager}, spec: {type: NodePort, selector: {app: desk}, ports: [{port: 81, targetPort: http}]}}
+--- {apiVersion: v1, kind: Service, metadata: {name: desk-proxy}, spec: {type: LoadBalancer, selector: {app: desk}, ports: [{port: 80, targetPort: http}]}}
+--- {apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: "post-install,post-upgrade"}}, spec: {template: {spec: {containers: []}}}}
+Y
+said=$("$coalmine" init --in-place --name desk "$work/habits.yaml" 2>&1)
+for text in 'Job migrate only after the promotion' 'Deployment worker has the same image' 'restart by Reloader' 'name: desk-proxy'; do
+    [[ $said == *"$text"* ]] || fail "in place, init does not say '$text': $said"
+done
 cp "$work/pods.yaml" "$work/base/app.yaml"
 echo 'resources: [app.yaml]' >"$work/base/kustomization.yaml"
 echo '{namePrefix: prod-, resources: [../base]}' >"$work/prod/kustomization.yaml"

@@ -136,6 +136,8 @@ bool app_advise(const struct app *app, struct strbuf *out);
 bool app_advice_covers_bypass(const struct app *app, const char *finding);
 /* How to add the Canary with the user's tool, in an order that keeps every pod. */
 void app_install_steps(const struct app *app, struct strbuf *out);
+/* In place: the habits that change, as far as the files show them. */
+void app_changed_habits(const struct app *app, struct strbuf *out);
 /* The values of the chart with which the operator can ask the server that init has asked. */
 void app_chart_values(const struct app *app, struct strbuf *out);
 /* One line if the Canary cannot see a wrong answer; else nothing. */

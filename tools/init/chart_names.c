@@ -24,7 +24,7 @@ static const char *name_in_source(struct arena *arena, const char *path)
         return NULL;
     name += strlen("\n  name: ");
     name = arena_strndup(arena, name, strcspn(name, "\r\n"));
-    if (name == NULL || !text_starts(name, "{{") || strpbrk(name, "$#") || strstr(name, "quote"))
+    if (name == NULL || !text_starts(name, "{{") || strpbrk(name, "$#'") || strstr(name, "quote"))
         return NULL;
     return name;
 }
@@ -72,6 +72,27 @@ static void replace(struct strbuf *text, const char *before, const char *word, c
     *text = out;
 }
 
+/* A value that begins with {{ is no YAML, and as an extra object the Canary is part of the values. */
+static void quote_templates(struct strbuf *text)
+{
+    struct strbuf out = STRBUF_INIT;
+
+    for (const char *at = strbuf_str(text); *at;) {
+        const char *end = at + strcspn(at, "\n"), *comment = strstr(at, "  #");
+
+        if (!text_starts(at, "{{") || !(ends_with(strbuf_str(&out), "  name: ") ||
+                                        ends_with(strbuf_str(&out), "  namespace: "))) {
+            strbuf_addc(&out, *at++);
+            continue;
+        }
+        end = comment && comment < end ? comment : end;
+        strbuf_addf(&out, "'%.*s'", (int)(end - at), at);
+        at = end;
+    }
+    strbuf_release(text);
+    *text = out;
+}
+
 static void replace_namespace(const struct app *app, struct strbuf *canary)
 {
     const char *ns = app->deployment->ns;
@@ -97,6 +118,7 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
                     "%s: note: the Canary has the fixed name %s; for a second release, write it as "
                     "this template does\n",
                     deployment->template_file, deployment->name);
+        quote_templates(canary);
         return;
     }
     if (is_guessed)
@@ -107,4 +129,5 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
     /* The entries of a list, which are metrics and webhooks, have names of their own. */
     replace(canary, "  name: ", deployment->name, "-\n", name);
     replace(canary, "://", deployment->name, "-", name);
+    quote_templates(canary);
 }

@@ -52,8 +52,8 @@ static void find_route(const struct app *app, const struct object *service, cons
     }
 }
 
-/* Of several Services, prefer one with a route, then the Deployment's namesake, then one with an
- * address. */
+/* Of several Services, prefer one with a route, then the Deployment's namesake, then a load
+ * balancer, then one with an address. */
 static void find_service(struct app *app, const char *provider)
 {
     int best = -1;
@@ -66,7 +66,8 @@ static void find_service(struct app *app, const char *provider)
             !service_selects(node_get(o->spec, "selector"), pod_labels(app->deployment)))
             continue;
         find_route(app, o, provider, &route);
-        rank = 4 * route_rank(&route) + 2 * text_is(o->name, app->deployment->name) +
+        rank = 8 * route_rank(&route) + 4 * text_is(o->name, app->deployment->name) +
+               2 * text_is(text_of(o->spec, "type"), "LoadBalancer") +
                !text_is(text_of(o->spec, "clusterIP"), "None");
         if (rank > best) {
             best = rank;

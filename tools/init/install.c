@@ -131,6 +131,7 @@ static void add_steps_in_place(const struct app *app, struct strbuf *out)
                      "it now waits for the verdict (docs/guides/in-place.md).\n"
                      "Your other manifests stay where they are, and no pod restarts, unless your "
                      "chart changes the pods' annotations or labels at every upgrade.\n");
+    app_changed_habits(app, out);
 }
 
 void app_install_steps(const struct app *app, struct strbuf *out)
