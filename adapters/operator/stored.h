@@ -51,6 +51,8 @@ const char *steered_reason(const struct release_memory *memory);
 
 /* The condition that names the config of a rejected push; see ask/in_place_config.c. */
 #define REJECTED_CONFIG_TYPE "RejectedConfig"
+/* The same for a Service that selects no old pod; see ask/in_place_service.c. */
+#define REJECTED_SERVICE_TYPE "RejectedService"
 
 /* The condition of a Canary that began in place. Its message is the name of the Deployment. */
 #define IN_PLACE_TYPE "InPlace"

@@ -214,6 +214,16 @@ bool sets_hold_a_push(const struct replica_sets *s)
     return s->stable_hash && s->newest != s->stable;
 }
 
+bool sets_hold_rejected(const struct replica_sets *s, const struct status *status)
+{
+    return sets_hold_a_push(s) && status->phase == PHASE_FAILED && status->applied == s->target;
+}
+
+bool sets_await_verdict(const struct replica_sets *s, const struct status *status)
+{
+    return sets_hold_a_push(s) && !sets_hold_restored(s) && !sets_hold_rejected(s, status);
+}
+
 bool sets_are_rolled_out(const struct replica_sets *s)
 {
     const int64_t total = s->pods.total.replicas;

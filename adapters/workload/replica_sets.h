@@ -44,6 +44,10 @@ bool set_is_on_trial(const cJSON *set);
 bool sets_are_observed(const struct replica_sets *s);
 /* Does the Deployment name another version than the stable one? */
 bool sets_hold_a_push(const struct replica_sets *s);
+/* Is that version the one that has failed? The phase stays Failed until the next release begins. */
+bool sets_hold_rejected(const struct replica_sets *s, const struct status *status);
+/* Is it a version whose verdict is still to come? */
+bool sets_await_verdict(const struct replica_sets *s, const struct status *status);
 /* Has the Deployment's template all of its pods, of which some are ready? */
 bool sets_are_rolled_out(const struct replica_sets *s);
 /* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */

@@ -26,7 +26,8 @@ struct side {
     /* In place, the primary has the pods with the stable hash, and the canary has all others. */
     const char *stable_hash; /* NULL = the side has all pods of the workload */
     cJSON *first_pod;
-    bool is_mixed; /* its pods have different hashes */
+    bool is_mixed;      /* its pods have different hashes */
+    int64_t restart_ms; /* see restart_ms_of() */
 };
 
 /* ---- one pod ---- */
@@ -58,9 +59,9 @@ static bool has_users(const struct side *s, const cJSON *pod, bool ready)
 {
     if (s->o->canary.spec.is_worker)
         return strcmp(json_text(json_get(pod, "status"), "phase"), "Running") == 0;
-    if (!ready || s->o->canary.spec.in_place)
-        return ready;
-    return s->selector ? is_selected(s->selector, pod) : is_routed(s);
+    if (!ready)
+        return false;
+    return s->selector ? is_selected(s->selector, pod) : s->o->canary.spec.in_place || is_routed(s);
 }
 
 /* "OOMKilled in app": how the container ended before it was started again. NULL = not known. */
@@ -139,8 +140,16 @@ static bool is_on_side(const struct side *s, const cJSON *pod)
            (!s->stable_hash || (strcmp(hash_of(pod), s->stable_hash) == 0) == s->is_primary);
 }
 
+/* When `kubectl rollout restart` stamped this pod or template; 0 = never. */
+static int64_t restart_ms_of(const cJSON *pod)
+{
+    return json_time(json_at(pod, "metadata", "annotations", NULL),
+                     "kubectl.kubernetes.io/restartedAt");
+}
+
 static void note_version(struct side *s, const cJSON *pod)
 {
+    s->restart_ms = restart_ms_of(pod);
     if (s->first_pod == NULL)
         s->first_pod = build_copy(pod);
     s->is_mixed |= strcmp(hash_of(pod), hash_of(s->first_pod)) != 0;
@@ -306,6 +315,12 @@ static bool names_version_without_pods(const cJSON *deployment)
     return json_int(status, "replicas", 0) > 0 && json_int(status, "updatedReplicas", 0) == 0;
 }
 
+/* Has `kubectl rollout restart` stamped the Deployment since the stable pods were made? */
+static bool is_restart(const cJSON *deployment, const struct side *stable)
+{
+    return stable->count > 0 && restart_ms_of(pod_template_of(deployment)) > stable->restart_ms;
+}
+
 static void set_sides_in_place(cJSON *pods, struct side others, struct kube_client *kube,
                                const char **problem)
 {
@@ -324,6 +339,7 @@ static void set_sides_in_place(cJSON *pods, struct side others, struct kube_clie
     build_set(pods, "primary", build_side(&stable, kube, problem));
     if (is_held && *problem == NULL)
         build_set(pods, "canary", build_side(&others, kube, problem));
+    build_set(pods, "restarted", build_bool(is_restart(others.workload, &stable)));
     if (others.count == 0 && others.o->in_sync)
         build_set(pods, "canary", cJSON_CreateNull());
 }
@@ -333,9 +349,13 @@ static cJSON *build_in_place(const struct outlook *o, struct kube_client *kube)
     const char *problem = NULL;
     cJSON *deployment = read_workload(o, kube, "", &problem);
     cJSON *pods = build_object("canary", cJSON_CreateNull(), "primary", cJSON_CreateNull(), NULL);
+    cJSON *service = read_deciding_service(o, kube);
+    const struct side side = {
+        .o = o, .workload = deployment, .selector = json_at(service, "spec", "selector", NULL)};
 
     if (deployment)
-        set_sides_in_place(pods, (struct side){.o = o, .workload = deployment}, kube, &problem);
+        set_sides_in_place(pods, side, kube, &problem);
+    json_free(service);
     build_set(pods, "problem", build_text_or_null(problem));
     json_free(deployment);
     return pods;

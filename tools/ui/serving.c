@@ -12,6 +12,7 @@ struct versions {
     const char *named, *served;   /* their images; "" = not known */
     bool differ;                  /* they have different images, and only those are given */
     bool is_newer;                /* the target has other images than the release that failed */
+    bool is_restarted;            /* in place, by a `kubectl rollout restart` that no pod has had */
     const cJSON *losses;          /* of a deletion (deletion.h); NULL = not known */
 };
 
@@ -44,6 +45,7 @@ static struct versions versions_of(const struct outlook *o, const cJSON *pods)
     const cJSON *named = json_at(pods, "canary", "images", NULL);
     struct versions v = {.o = o, .primary = "the primary"};
 
+    v.is_restarted = json_bool(pods, "restarted", false);
     v.losses = json_get(pods, "deletedWithCanary");
     if (spec->in_place) { /* the images of pods do not compare, because webhooks change them */
         named = json_get(pods, "images");
@@ -144,6 +146,14 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
         return;
     }
     say_what_serves(list, v, "the old version");
+    if (!v->differ && o->is_rejected && v->is_restarted) {
+        build_append(list, build_strf("%s still has the restart that was rolled back, which your "
+                                      "manifests lack, so upgrades fail",
+                                      v->target));
+        build_append(list, build_str("revert it with 'kubectl rollout undo --to-revision' "
+                                     "(docs/guides/in-place.md#revert)"));
+        return;
+    }
     if (v->differ)
         build_append(list,
                      build_strf("%s still names %s, which was rolled back", v->target, v->named));
@@ -267,9 +277,12 @@ static void say_of_running_release(cJSON *list, const struct outlook *o)
 
 cJSON *serving_build(const struct outlook *o, const cJSON *pods)
 {
+    const cJSON *service = condition_find(json_get(o->object, "status"), REJECTED_SERVICE_TYPE);
     cJSON *list = build_list(NULL);
     struct versions v;
 
+    if (service)
+        build_append(list, build_str(json_text(service, "message")));
     if (*rejected_config(o))
         build_append(list, build_str(rejected_config(o)));
     say_of_running_release(list, o);

@@ -90,8 +90,7 @@ static void perform_service(struct op_tick *t, const struct ask *ask, struct ans
 static bool may_begin(const struct op_tick *t, const struct replica_sets *s)
 {
     const struct rollout *r = t->job->rollout;
-    const bool is_rejected = r->stored.phase == PHASE_FAILED && s->target == r->stored.applied &&
-                             r->command != COMMAND_RETRY;
+    const bool is_rejected = sets_hold_rejected(s, &r->stored) && r->command != COMMAND_RETRY;
 
     return !canary_is_installed(t->canary) || (sets_hold_a_push(s) && s->canary == NULL &&
                                                r->stored.phase != PHASE_PROMOTING && !is_rejected);

@@ -110,6 +110,11 @@ bool in_place_note_edits(struct op_tick *t);
 /* Name the config of a rejected push, and the pods that have read it. False = try it again. */
 bool in_place_follow_config(struct op_tick *t);
 
+/* ---- in_place_service.c ---- */
+
+/* Alert if a rejected push has left the Service without endpoints. False = try it again. */
+bool in_place_follow_service(struct op_tick *t);
+
 /* ---- in_place_leave.c ---- */
 
 /* What would keep a version off if the Canary were deleted with this status. */

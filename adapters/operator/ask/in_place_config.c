@@ -4,6 +4,7 @@
  *
  *     reason: Changed     the config is not back; lastTransitionTime is the time of the edit
  *     reason: Reverted    it is back since lastUpdateTime, and some of those pods still run
+ *     reason: OnTrial     a later version is being judged with it, so there is no advice
  *     reason: Undated     nobody knows whether it has changed with the push, so there is no advice
  */
 #include <errno.h>
@@ -98,8 +99,7 @@ bool in_place_note_edits(struct op_tick *t)
 
     if (s == NULL || s->stable == NULL || read_has_failed(t))
         return false;
-    m.awaits_verdict = sets_hold_a_push(s) && !sets_hold_restored(s) &&
-                       (status->phase != PHASE_FAILED || status->applied != s->target);
+    m.awaits_verdict = sets_await_verdict(s, status);
     if (m.awaits_verdict && s->newest && s->canary == NULL)
         m.started_ms = last_good_start_ms(t, s);
     change_begin(t, &c);
@@ -199,10 +199,22 @@ static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const 
         t, &(struct problem){REJECTED_CONFIG_TYPE, "True", "Undated", strbuf_str(text), 0, 0}, old);
 }
 
+/* The fix may need this config. The condition stays, because it knows when the config changed. */
+static bool note_trial(struct op_tick *t, const struct replica_sets *s, const cJSON *old,
+                       struct strbuf *text)
+{
+    strbuf_addf(text, ", and is on trial with the new version. Pods of %s that start read it too",
+                object_name(s->stable));
+    return strcmp(json_text(old, "message"), strbuf_str(text)) == 0 ||
+           problem_store(t, &(struct problem){REJECTED_CONFIG_TYPE, "True", "OnTrial",
+                                              strbuf_str(text), 0, 0}) == 0;
+}
+
 bool in_place_follow_config(struct op_tick *t)
 {
     const cJSON *old = condition_find(json_get(newest(t), "status"), REJECTED_CONFIG_TYPE);
     const struct replica_sets *s = in_place_look(t);
+    const struct status *status = &t->job->rollout->stored;
     struct strbuf text = STRBUF_INIT;
     struct requests r;
     int64_t edit_ms;
@@ -213,13 +225,15 @@ bool in_place_follow_config(struct op_tick *t)
     if (old &&
         !strstr(json_text(old, "message"), object_name(s->stable))) /* a version has passed */
         return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
-    if (!old && (t->job->rollout->stored.phase != PHASE_FAILED || !sets_hold_a_push(s)))
+    if (!old && !sets_hold_rejected(s, status))
         return true;
     requests_init(t, &r);
     if (stable_pushed_config(&r.workload, &text, &edit_ms) != 0 || (text.len == 0 && !old))
         is_done = true;
     else if (text.len > 0 ? edit_ms == 0 : strcmp(json_text(old, "reason"), "Undated") == 0)
         is_done = tell_undated(t, s, old, &text);
+    else if (text.len > 0 && sets_await_verdict(s, status))
+        is_done = note_trial(t, s, old, &text);
     else
         is_done = follow_config(t, s->stable, old, edit_ms, &text);
     strbuf_release(&text);

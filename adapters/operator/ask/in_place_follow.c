@@ -174,7 +174,7 @@ static void plan_progress(struct op_tick *t, const struct replica_sets *s, struc
     if (!sets_hold_a_push(s) || !sets_are_observed(s) || t->ask->in_place->guard == GUARD_GONE)
         return;
     status_read(newest(t), &status);
-    if (status.phase == PHASE_FAILED && status.applied == s->target)
+    if (sets_hold_rejected(s, &status))
         strbuf_addf(&why, "see coalmine why %s/%s", t->job->ns, t->job->name);
     else if (sets_hold_restored(s))
         strbuf_adds(&why, "it was not promoted when the backup was made");
@@ -302,6 +302,7 @@ void in_place_follow(struct op_tick *t)
         is_done &= correct_installed(t);
         if (in_place_note_edits(t))
             is_done &= in_place_follow_config(t);
+        is_done &= in_place_follow_service(t);
     }
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);
     strbuf_clear(&t->reads.failed);

@@ -123,7 +123,9 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
     strbuf_clear(&t->text);
     strbuf_adds(&t->text, strbuf_str(&r.text));
     answer->outcome = r.state == WORKLOAD_READY ? OUTCOME_OK : OUTCOME_RETRY;
-    answer->no_pods = r.no_pods;
+    /* At zero replicas a promote has no pods to wait for, and no old pod may start afterwards. */
+    answer->no_pods = r.no_pods && !(r.lack == LACK_HELD && t->ask->in_place->sets.canary &&
+                                     t->job->rollout->command == COMMAND_PROMOTE);
     answer->ready_pods = (uint8_t)r.ready_pods;
     answer->lack = (uint8_t)r.lack;
     if (r.available > 0) {
