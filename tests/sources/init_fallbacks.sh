@@ -99,7 +99,8 @@ test_probes_alone_get_a_warning_and_no_promise() {
     does_not_say 'stops '
 }
 test_a_promise_is_about_the_errors_of_users() {
-    init 0 half
+    init 0 half --save-series series.yaml
+    equals "$(awk '$1 == "requests:" { printf "%.1f", $2 }' series.yaml)" 0.9
     says '0.93 requests a second are usual'
     sweeps '. >= 0.95' --rps 1.866 --error-rate "$(jq -n "$(promised_errors) / 200")" # half of the requests are probes
     sweeps '. <= 0.02' --rps 1.866 --error-rate 0.001

@@ -160,15 +160,15 @@ static const char *rate_of(struct arena *arena, const char *name, const char *su
 static void write_requests(const struct search *s, const struct requests *r, struct strbuf *out)
 {
     struct arena *arena = s->app->all->arena;
+    const struct traffic *traffic = &s->app->judging.traffic;
     const char *rate = rate_of(arena, r->counter, "", matchers_of(r));
     double value;
 
-    if (ask(*s, r->is_native ? arena_printf(arena, "histogram_count(%s)", rate) : rate, &value))
-        strbuf_addf(out, "  requests: %.*f # a second\n",
-                    value < 0.1  ? 4
-                    : value < 10 ? 2
-                                 : 0,
-                    value);
+    if (traffic_may_lack_users(traffic) ||
+        !ask(*s, r->is_native ? arena_printf(arena, "histogram_count(%s)", rate) : rate, &value))
+        return;
+    value = traffic_users(traffic, value);
+    strbuf_addf(out, "  requests: %.*f # a second\n", value < 0.1 ? 4 : value < 10 ? 2 : 0, value);
 }
 
 static double whole_ms(const struct requests *r, double value)
