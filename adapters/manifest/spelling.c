@@ -160,13 +160,13 @@ bool spelling_length(const char *text, ms_t *ret_ms)
     }
     do {
         size_t digits = strspn(text, DIGITS ".");
-        const char *unit = text + digits + strspn(text + digits, " ");
+        const char *unit = text + digits + strspn(text + digits, " \n");
         size_t len = strspn(unit, LETTERS);
 
         if (!num_parse(text, digits, &count) || unit_ms(unit, len) == 0)
             return false;
         total_ms += count * (double)unit_ms(unit, len);
-        text = unit + len + strspn(unit + len, " ");
+        text = unit + len + strspn(unit + len, " \n");
     } while (*text);
     if (total_ms > LENGTH_MS_MAX)
         return false;

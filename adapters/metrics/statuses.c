@@ -165,8 +165,8 @@ static bool is_of_linkerd(const struct promql_tree *selector)
 const char *status_label_instead(const struct promql_tree *selector, const char *label)
 {
     static const char *const usual[] = {
-        "status",      "code",      "status_code",      "statusCode",      ISTIO_STATUS, ENVOY_STATUS,
-        "http_status", "http_code", "http_status_code", "response_status", NULL};
+        "status",      "code",      "status_code",      "statusCode",      ISTIO_STATUS,
+        "http_status", "http_code", "http_status_code", "response_status", ENVOY_STATUS, NULL};
     const struct exporter *e = is_one_of(label, usual) ? exporter_of_series(selector->name) : NULL;
 
     if (!e || !e->status || strcmp(label, e->status) == 0)

@@ -112,6 +112,7 @@ static const char *const spellings[][2] = {
     {"window: Sun 12am-12pm", "window: Sun 0-12"},
     {"watch: 10 min", "watch: 10m"},
     {"watch: \"1 Hour 30 minutes\\n\"", "watch: 90m"},
+    {"quick-revert: |\n      1 day\n      2 hours", "quick-revert: 26h"},
     {"quick-revert: 1d", "quick-revert: 24h"},
     {"quick-revert: 1w1.1d", "quick-revert: 194h24m"},
     {"step-lengths: 1 % = 1 day; 10=2 hrs", "step-lengths: 1=24h, 10=2h"},

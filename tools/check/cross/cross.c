@@ -113,9 +113,9 @@ static void check_deadlines(struct pass *p, const struct canary_record *cd, cons
     if (of_canary < needed && of_canary > 0) {
         hint = check_text(p->c, "set spec.progressDeadlineSeconds above %u%s", needed,
                           has_own && own < needed ? ", in both the Canary and the Deployment" : "");
-        what = check_text(p->c,
-                          "its pods need at least %us to become ready, the progress deadline is %us",
-                          needed, of_canary);
+        what = check_text(
+            p->c, "its pods need at least %us to become ready, the progress deadline is %us",
+            needed, of_canary);
     } else if (has_own && own < of_canary && (own < needed || of_canary > 600)) {
         severity = own < needed ? severity : SEVERITY_INFO;
         hint = check_text(p->c, "set spec.progressDeadlineSeconds of Deployment %s to %u too", name,

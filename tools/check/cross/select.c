@@ -271,7 +271,7 @@ static bool has_other_pods(struct pass *p, const struct moved *m, const struct s
     return false;
 }
 
-/* If the Canary has a Service already, spec.service.name would only move the finding to that one. */
+/* If the Canary has a Service already, spec.service.name only moves the finding to that one. */
 static const char *way_to_keep_pods(struct pass *p, const struct moved *m)
 {
     const struct canary_record *cd = m->canary;

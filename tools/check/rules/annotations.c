@@ -1,6 +1,7 @@
 /* The annotations coalmine.dev/... of a Canary: CM312 and CM22x. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/yaml/node.h"
 #include "engine/judge.h"
 #include "tools/check/internal.h"
@@ -130,6 +131,26 @@ static void overnight_window(struct check *c, const struct calendar *calendar,
     }
 }
 
+/* A line break ends a window, as a semicolon does. */
+static void broken_window(struct check *c, const struct member *m)
+{
+    const char *line = node_text(m->value);
+
+    for (const char *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+        const size_t len = (size_t)(end - line);
+
+        if (strcspn(line, "0123456789;/") < len || strspn(line, " \t\r") == len ||
+            spelling_day(line + strspn(line, " "), strlen("Mon")) < 0 ||
+            !is_digit(end[strspn(end, " \t\n")]))
+            continue;
+        check_find(c, CM222, m->value, path_of(c, m), "write the days and their hours on one line",
+                   "a line break ends a window: %.*s is open all day, and the hours below it count "
+                   "on every day",
+                   (int)(len < 40 ? len : 40), line);
+        return;
+    }
+}
+
 static void misleading_zone(struct check *c, const char *zone, const struct member *m)
 {
     if (strcmp(zone, "EST") == 0 || strcmp(zone, "MST") == 0)
@@ -168,6 +189,7 @@ void rules_annotations(struct check *c, const struct canary_view *v)
         if (s->calendar && is(m, "window")) {
             short_window(c, s, m);
             overnight_window(c, s->calendar, m);
+            broken_window(c, m);
             misleading_zone(c, s->calendar->zone.name, m);
         }
     }

@@ -216,7 +216,8 @@ static void check_status_label(const struct words *w, const char *word, const ch
 
     if (right)
         check_find(w->c, CM422, w->a.node, PATH,
-                   check_text(w->c, "write %s%s%s", word, right, values), "%.100s has no label %s", series, label);
+                   check_text(w->c, "write %s%s%s", word, right, values),
+                   "%.100s has no label %s", series, label);
 }
 
 /* ---- all words ---- */
