@@ -57,6 +57,7 @@ struct judging {
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
+    const char *runtime;         /* whose new pods are slow, as its series show; or NULL */
     const char *why_no_duration;  /* or NULL */
     struct why_not why_none;      /* why Prometheus was of no help */
 };

@@ -13,6 +13,7 @@
 #include "engine/duration.h"
 #include "tools/init/probes.h"
 #include "tools/init/series_words.h"
+#include "tools/init/runtimes.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define DIGITS "0123456789"
@@ -204,6 +205,7 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
     }
     s->ns = s->ns ? s->ns : ns;
     s->saw_pods = s->saw_pods || (name && !is_about_any_pod(name));
+    s->runtime = s->runtime ? s->runtime : runtime_of_series(name);
     s->saw_target_info = s->saw_target_info || text_is(name, "target_info");
     if (!undotted || !rank_of_name(s->app, undotted) || names->count == NAMES_MAX ||
         has_name(names, name))

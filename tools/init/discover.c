@@ -316,6 +316,7 @@ static void search(struct search *s, struct judging *j)
     struct counters own;
 
     counters_find(s, &own);
+    j->runtime = s->runtime;
     for (size_t i = 0; i < sizeof pasts / sizeof *pasts; i++)
         try_candidates(s, &own, &pasts[i], j);
     /* Some providers have built-in metrics that cannot be tried before the Canary exists. */

@@ -9,6 +9,9 @@
 #include "engine/duration.h"
 #include "tools/init/monitors.h"
 #include "tools/init/series_words.h"
+#include "tools/init/runtimes.h"
+
+#define WARM_UP_INTERVAL_MAX_MS 120000
 
 enum { QUERIES_MAX = 3, WORDS_WIDTH = 94 };
 
@@ -406,6 +409,17 @@ static void add_series(const char *words, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
+/* Where checks are minutes apart, a cold start is only a small part of each. */
+static void add_warm_up(const struct app *app, struct strbuf *out)
+{
+    const char *runtime = runtime_of_app(app);
+
+    if (runtime && app->judging.duration_max_ms > 0 &&
+        query_span_ms(app->judging.interval) <= WARM_UP_INTERVAL_MAX_MS)
+        strbuf_addf(out, "    coalmine.dev/warm-up: 1m%s  # new pods of %s may be slow for this long\n",
+                    writes_queries(app) ? ", duration" : "", runtime);
+}
+
 static void add_judging(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
@@ -415,6 +429,7 @@ static void add_judging(const struct app *app, struct strbuf *out)
     strbuf_adds(out,
                 "    coalmine.dev/quick-revert: 24h  # going back to a version of the last day "
                 "needs no analysis\n");
+    add_warm_up(app, out);
     if ((app->by_pods || app_has_weights(app)) && app->analysis.first_step + 1 == app->step_count)
         strbuf_addf(out, "    coalmine.dev/step-lengths: %d=%s  # two checks must pass\n",
                     (int)app->steps[app->step_count - 1],
