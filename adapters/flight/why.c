@@ -149,6 +149,16 @@ static struct why_check *entry_for(struct explaining *e, const struct why_check 
     return &w->checks[w->check_count++];
 }
 
+static void note_slow_start(struct explaining *e, const struct why_check *c)
+{
+    if (c->too_high && !e->step_was_checked &&
+        metric_is_duration(&e->spec->analysis.metrics[c->index]))
+        e->slow_starts++;
+    else
+        e->other_failures++;
+    e->step_was_checked = true;
+}
+
 static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
 {
     struct why_check *c = entry_for(e, &like);
@@ -161,8 +171,10 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
         return;
     if (c->count++ == 0)
         c->first_ms = at_ms;
-    if (!c->is_extra && !c->is_unread)
+    if (!c->is_extra && !c->is_unread) {
         e->failed_last = c;
+        note_slow_start(e, c);
+    }
     e->why->is_shared |= like.primary_was != NULL && !c->is_extra;
     c->last_ms = at_ms;
     c->weight = e->weight;
@@ -429,6 +441,8 @@ static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)
         e->crash_cause = arena_strdup(e->arena, n->subject ? n->subject : "");
     }
     e->quick_revert = e->quick_revert || n->id == EVENT_QUICK_REVERT;
+    if (n->id == EVENT_ADV_W || n->id == EVENT_STAY)
+        e->step_was_checked = n->id == EVENT_STAY;
     e->disaster = e->disaster || n->id == EVENT_RB_DISASTER;
     e->let_through = e->let_through || n->id == EVENT_LET_THROUGH;
     if (e->held_tick != e->tick)
@@ -656,6 +670,15 @@ static void say_retry(const struct why *w, struct strbuf *out)
                     w->ns, w->name);
 }
 
+/* The version recovered at each step, as pods do that begin cold. */
+static void say_warm_up(const struct explaining *e, struct strbuf *out)
+{
+    if (e->slow_starts >= 2 && e->other_failures == 0 && e->crashes == 0 && !e->why->is_shared &&
+        e->spec->warm_up_ms == 0 && deviates(e->spec, JUDGED_OR_ENDED))
+        strbuf_adds(out, "; only the first check of a step failed, so if new pods are slow at "
+                         "first, add the annotation coalmine.dev/warm-up: 1m");
+}
+
 /* The release has ended without a verdict, but some of its checks had one. */
 static void say_earlier_failures(struct explaining *e, struct strbuf *out)
 {
@@ -739,6 +762,7 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
         say_retry(w, out);
         if (!cause_only)
             say_change(e, out);
+        say_warm_up(e, out);
         break;
     case WHY_DEADLINE:
         strbuf_addf(out, "its pods did not become ready in time%s%s", *detail ? ": " : "", detail);

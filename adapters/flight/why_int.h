@@ -29,6 +29,8 @@ struct explaining {
     uint32_t rollback_hook;      /* WHY_HOOK: its index */
     bool in_watch, quick_revert; /* the watch has begun; the analysis was left out */
     bool disaster;
+    bool step_was_checked;           /* a check at this weight has passed or failed */
+    uint32_t slow_starts, other_failures; /* too slow in the first check of a step; all others */
     const struct why_check *failed_last; /* of those that count; NULL = none has */
     int32_t failed_checks; /* as the status last counted them */
     bool let_through;      /* in place, Kubernetes has rolled it out */

@@ -332,6 +332,17 @@ START_TEST(no_looser_policy_is_advised_after_a_shared_incident)
 }
 END_TEST
 
+START_TEST(a_warm_up_is_suggested_if_only_the_first_checks_of_steps_failed)
+{
+    const struct world cold = {
+        .canary = CANARY(""), .rate = {99.9}, .duration = {900, 120, 900, 120, 900}};
+    const struct world slow = {.canary = CANARY(""), .rate = {99.9}, .duration = {900, 120, 900}};
+
+    ck_assert_ptr_nonnull(strstr(explain(&cold, 0, 0, 0)->sentence, "coalmine.dev/warm-up"));
+    ck_assert_ptr_null(strstr(explain(&slow, 0, 0, 0)->sentence, "coalmine.dev/warm-up"));
+}
+END_TEST
+
 START_TEST(a_check_without_an_answer_has_not_decided)
 {
     const struct world w = {.canary = CANARY(""),
@@ -616,6 +627,7 @@ static const struct test tests[] = {
     TEST(the_cause_of_an_error_is_within_it),
     TEST_EACH(a_release_is_explained_in_one_sentence, told),
     TEST(no_looser_policy_is_advised_after_a_shared_incident),
+    TEST(a_warm_up_is_suggested_if_only_the_first_checks_of_steps_failed),
     TEST(a_check_without_an_answer_has_not_decided),
     TEST(a_late_promotion_has_its_own_ending_in_json),
     TEST_TIMES(the_bound_that_is_named_promotes_and_no_tighter_one_does, 3),
