@@ -6,6 +6,8 @@
 #include "engine/num.h"
 
 #define LATENCY_MAX_MS 1e9
+#define COLD_MAX_MS 86400000
+#define SLOWDOWN_MAX 1e6
 
 /* "80" or "80ms"; 0 if it is neither. */
 static double milliseconds_in(const char *s, size_t len)
@@ -62,5 +64,38 @@ bool share_read(const char *s, size_t len, double *ret_share)
     if (!num_parse(s, len, &share) || !(share >= 0 && share <= 1))
         return false;
     *ret_share = share;
+    return true;
+}
+
+static bool read_cold_pods(const char *text, struct cold_pods *cold)
+{
+    const char *slowdown = strchr(text, ','), *errors = slowdown ? strchr(slowdown + 1, ',') : NULL;
+    char time[32];
+
+    if (!slowdown || (size_t)(slowdown - text) >= sizeof time)
+        return false;
+    (void)snprintf(time, sizeof time, "%.*s", (int)(slowdown - text), text);
+    slowdown++;
+    return spelling_length(time, &cold->for_ms) && cold->for_ms > 0 &&
+           cold->for_ms <= COLD_MAX_MS &&
+           num_parse(slowdown, errors ? (size_t)(errors - slowdown) : strlen(slowdown),
+                     &cold->slowdown) &&
+           cold->slowdown >= 1 && cold->slowdown <= SLOWDOWN_MAX &&
+           (!errors || share_read(errors + 1, strlen(errors + 1), &cold->errors));
+}
+
+bool cold_pods_option_read(const struct args *a, struct cold_pods *ret_cold)
+{
+    const char *text = args_get(a, "cold-pods", NULL);
+    struct cold_pods cold = {0};
+
+    if (text && !read_cold_pods(text, &cold)) {
+        usage_error(a,
+                    "--cold-pods takes a time of at most 24h, a slowdown from 1 up, and perhaps a "
+                    "share of errors, such as 1m,10 or 1m,10,2%%; not '%s'",
+                    text);
+        return false;
+    }
+    *ret_cold = cold;
     return true;
 }

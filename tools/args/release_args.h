@@ -3,6 +3,7 @@
 #define COALMINE_ARGS_RELEASE_ARGS_H
 
 #include "engine/duration.h"
+#include "sim/cold_pods.h"
 #include "tools/args/args.h"
 
 /* What --latency says. It may be given once in each form; 0 = that form is not given. */
@@ -12,6 +13,9 @@ struct latency_option {
 };
 /* Returns false after a usage error. */
 bool latency_option_read(const struct args *a, struct latency_option *ret_latency);
+
+/* --cold-pods TIME,SLOWDOWN[,ERRORS]; all zero without it. Returns false after a usage error. */
+bool cold_pods_option_read(const struct args *a, struct cold_pods *ret_cold);
 
 /* "1%" or "0.01" */
 bool share_read(const char *s, size_t len, double *ret_share);

@@ -410,6 +410,7 @@ static const struct option_spec options[] = {
     {.name = "errors", .value = "PERCENT"},
     {.name = "error-rate", .value = "SHARE", .hidden = true},
     {.name = "latency", .value = "TIME", .repeats = true},
+    {.name = "cold-pods", .value = "TIME,F[,E]"},
     {.name = "rps", .value = "N"},
     OUTPUT_OPTION("text|json"),
     {.name = "db", .value = "FILE"},

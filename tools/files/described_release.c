@@ -32,8 +32,10 @@ bool described_release_of(const struct args *a, struct described_release *ret_re
                                   .healthy.rps_from = rps ? "--rps" : NULL};
     struct latency_option latency;
 
-    if (!read_errors(a, &r.errors) || !latency_option_read(a, &latency))
+    if (!read_errors(a, &r.errors) || !latency_option_read(a, &latency) ||
+        !cold_pods_option_read(a, &r.cold))
         return false;
+    r.is_given = r.is_given || r.cold.for_ms > 0;
     if (rps && !(num_parse(rps, strlen(rps), &r.healthy.rps) && r.healthy.rps > 0 &&
                  r.healthy.rps <= RPS_MAX)) {
         usage_error(a, "--rps takes a number above 0, up to a billion, not '%s'", rps);
@@ -53,6 +55,9 @@ static cJSON *title_of(const struct described_release *r)
                           duration_text(r->latency_ms).text);
     if (r->errors > 0)
         return build_strf("v2 fails %.10g%% of its requests", 100 * r->errors);
+    if (r->cold.for_ms > 0)
+        return build_strf("v2 is healthy, but its pods are cold for %s",
+                          duration_text(r->cold.for_ms).text);
     return build_str("v2 is healthy");
 }
 
@@ -65,6 +70,11 @@ void described_release_write(const struct described_release *r, struct strbuf *o
     if (r->latency_ms > 0) /* above its last percentile, a latency stays the same */
         build_set(version, "latency",
                   build_object("p0.001", build_str(duration_text(r->latency_ms).text), NULL));
+    if (r->cold.for_ms > 0)
+        build_set(version, "coldPods",
+                  build_object("for", build_str(duration_text(r->cold.for_ms).text), "slowdown",
+                               cJSON_CreateNumber(r->cold.slowdown), "errors",
+                               cJSON_CreateNumber(r->cold.errors), NULL));
     json_add_to(out, all);
     json_free(all);
 }

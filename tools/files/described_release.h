@@ -1,6 +1,6 @@
 /*
  * tools/files/described_release.h — a release that options describe in place of a scenario file:
- * --errors, --latency and --rps.
+ * --errors, --latency, --cold-pods and --rps.
  */
 #ifndef COALMINE_FILES_DESCRIBED_RELEASE_H
 #define COALMINE_FILES_DESCRIBED_RELEASE_H
@@ -11,6 +11,7 @@ struct described_release {
     bool is_given; /* one of the options is */
     double errors; /* a share */
     ms_t latency_ms; /* 0 = as the old version */
+    struct cold_pods cold;
     struct healthy_service healthy;
 };
 

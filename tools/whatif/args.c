@@ -316,6 +316,7 @@ static bool read_model(struct whatif_setup *s, const struct args *args, struct w
          time_of(args, "scrape-interval", &m->scrape_ms) &&
          time_of(args, "gate-closed", &m->gate_ms) &&
          pair(args, "warm-up", 0, NULL, &m->warmup_ms, 1, &m->warmup_errors) &&
+         cold_pods_option_read(args, &m->cold) &&
          read_chances(args, m) && read_start(args, m) && read_capacity(args, &m->capacity) &&
          args_int(args, "match-percent", 0, 100, 10, &match) &&
          args_int(args, "onset-weight", 0, 100, 0, &weight);

@@ -31,6 +31,7 @@
     {.name = "onset-weight", .value = "PERCENT", .group = "Faults"}, \
     {.name = "ramp", .value = "TIME", .group = "Faults"}, \
     {.name = "warm-up", .value = "TIME,E", .group = "Faults"}, \
+    {.name = "cold-pods", .value = "TIME,F[,E]", .group = "Faults"}, \
     {.name = "diurnal", .value = "A[,TIME]", .group = "Traffic"}, \
     {.name = "start", .value = "TIME", .group = "Traffic"}, \
     {.name = "burst", .value = "CHANCE,F", .group = "Traffic"}, \

@@ -87,6 +87,7 @@ int whatif_check_history_options(const struct args *args)
                                            "trace",
                                            "diurnal",
                                            "start",
+                                           "cold-pods",
                                            "burst",
                                            "scrape-interval",
                                            "latency-histogram",
