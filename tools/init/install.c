@@ -121,10 +121,8 @@ static void add_ignored_fields(const struct app *app, struct strbuf *out)
 
 static void add_steps_in_place(const struct app *app, struct strbuf *out)
 {
-    strbuf_adds(
-        out,
-        "Releases in place are experimental. They need Coalmine's chart with `inPlace.enabled: "
-        "true`, and Kubernetes 1.36 or the feature gate MutatingAdmissionPolicy.\n");
+    strbuf_adds(out, "Releases in place need Coalmine's chart with `inPlace.enabled: true`, and "
+                     "Kubernetes 1.36 or the feature gate MutatingAdmissionPolicy.\n");
     add_first_step(app, out);
     add_wait(app, out);
     strbuf_adds(out, "  3. Raise the timeout of each tool that waits for the Deployment, because "
@@ -153,6 +151,9 @@ void app_install_steps(const struct app *app, struct strbuf *out)
                     "before step 1:\n");
     }
     add_ignored_fields(app, out);
+    if (app->by_pods)
+        strbuf_adds(out, "With Kubernetes 1.36, --in-place needs no copy and no edit of your "
+                         "manifests (docs/start/choose.md).\n");
 }
 
 /* The values of headers may be secrets, so only their names are printed. */

@@ -561,7 +561,7 @@ static void add_annotations(const struct app *app, struct strbuf *out)
     if (app->wishes->in_place) {
         strbuf_adds(out, "  annotations:\n"
                          "    coalmine.dev/in-place: \"true\"  # the Deployment itself keeps "
-                         "serving; experimental\n");
+                         "serving\n");
         return;
     }
     strbuf_adds(out, "  annotations:\n"
