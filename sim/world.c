@@ -570,6 +570,8 @@ ms_t world_answer(struct world *w, const struct rollout *r, const struct ask *as
         world_answer_metric(w, r, ask, out);
     else if (!w->spec->in_place || !world_answer_in_place(w, ask, out))
         took_ms = answer_fact(w, ask, out);
+    if (w->spec->in_place && out->lack == LACK_HELD && r->command == COMMAND_PROMOTE)
+        out->no_pods = false; /* at zero replicas, a promote has no pods to wait for */
     if (out->promoted && !w->spec->lacks_pods && is_reverted(w, true))
         out->drift = DRIFT_TURNED_BACK;
     return took_ms;
