@@ -340,6 +340,8 @@ static struct story_reading read_side(struct stage *s, const cJSON *canary, cons
     struct story_reading r = answers_reading(s, name, version);
 
     follow_traffic(s, canary, query, side, &r);
+    if (strstr(query, "-primary-canary")) /* nothing has such a name */
+        r.kind = READING_NONE;
     if (r.kind == READING_VALUE && users_of(s->k, canary).is_cut_off)
         r.kind = READING_NONE;
     if (side == SIDE_CANARY && !is_count(query) &&
