@@ -309,14 +309,25 @@ static enum read_result read_primary_value(void *self, double *ret_value)
     return got.outcome == ANSWER_NONE ? READ_NOTHING : READ_VALUE;
 }
 
+/* A window that gathers keeps its value when the requests stop. Only its count tells. */
+static bool is_silent(const struct op_tick *t, const struct measure *m, const struct answer *answer)
+{
+    if (answer->outcome != OUTCOME_OK)
+        return answer->outcome == OUTCOME_NO_VALUE;
+    return m->ask->since_ms > 0 && m->ask->index < JUDGED_METRICS_MAX &&
+           answer->canary_requests < m->spec->judge.min_samples &&
+           answer->canary_requests == t->job->rollout->release.judges[m->ask->index].canary_requests;
+}
+
 /* A Service balances connections, so a new pod may get no request however many there are. */
 static void explain_silence(struct op_tick *t)
 {
     if (shifting_of(t)->sizes_sides && shifting_of(t)->has_service)
-        strbuf_adds(&t->text,
-                    "; only the old pods have answered requests: either the new version hangs, or "
+        strbuf_addf(&t->text,
+                    "%sonly the old pods have answered requests: either the new version hangs, or "
                     "callers keep their connections (then limit the age of connections, add a "
-                    "load test, or use a router)");
+                    "load test, or use a router)",
+                    t->text.len > 0 ? "; " : "");
 }
 
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer)
@@ -334,8 +345,8 @@ void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answe
     if (answer->outcome == OUTCOME_FAILED && r.what) {
         strbuf_clear(&t->text);
         strbuf_addf(&t->text, "%s: %s", r.what, r.why);
-    } else if (answer->outcome == OUTCOME_NO_VALUE && check.audience.weight > 0 &&
-               !check.awaits_traffic && measure_primary_has_series(answer)) {
+    } else if (is_silent(t, m, answer) && check.audience.weight > 0 && !check.awaits_traffic &&
+               measure_primary_has_series(answer)) {
         explain_silence(t);
     }
 }
