@@ -40,6 +40,12 @@ test_a_warm_up_saves_the_good_release_and_stops_the_slow_one() {
     rolled_back '. == 1' --slowdown 10 --set warm-up=1m
 }
 
+test_convert_names_the_warm_up_for_an_initial_delay() {
+    sed 's/^\( *\)successCondition:/\1initialDelay: 1h\n&/' "$root/docs/migrate/rollout.yaml" >rollout.yaml
+    exits 1 "$coalmine" convert rollout.yaml
+    says 'add the annotation coalmine.dev/warm-up'
+}
+
 test_a_wrong_value_is_explained() {
     canary 10
     exits 2 "$coalmine" simulate canary.yaml --cold-pods 1m

@@ -2,6 +2,8 @@
 #include "tools/argo/converting.h"
 #include "engine/pace.h"
 
+#define WARM_UP_HINT "if the delay is for a cold start, add the annotation coalmine.dev/warm-up"
+
 #define INTERVAL_MS_MIN 10000
 #define INTERVAL_MS_USUAL 60000
 /* A rate needs two scrapes of the new pods, and people scrape every 30 or 60 seconds. */
@@ -280,7 +282,7 @@ static void name_differences(struct converting *v, const struct ladder *l, const
     if (wait_before(v, c) > l->interval_ms)
         convert_tell(v, LOST,
                      m->delay_ms > 0 ? argo_member(m->at, "initialDelay") : c->analysis->at,
-                     "if the delay is for a cold start, add the annotation coalmine.dev/warm-up",
+                     m->delay_ms > 0 ? WARM_UP_HINT : NULL,
                      "the first check comes %s after the first step, and Argo waits longer",
                      convert_time_text(v, l->interval_ms));
     if (c->analysis->when == WHEN_BACKGROUND && argo_measurements(m) > 0)
