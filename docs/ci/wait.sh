@@ -19,7 +19,7 @@ wanted=$(images "$target")
 
 while :; do
     # Flagger writes no condition InSync, so there the phase decides.
-    state=$(get "canary/$canary" "$(condition InSync reason)/{.status.phase}")
+    state=$(get "canary/$canary" "$(condition InSync reason)/{.status.phase}") || state=unreadable
     case $state in
     Promoted/* | Reverted/* | /Succeeded | /Initialized) break ;;
     Rejected/* | /Failed) end 1 "$(get "canary/$canary" '{.status.conditions[0].message}')" ;;
@@ -30,7 +30,9 @@ while :; do
 done
 
 [ "$(images "$target")" = "$wanted" ] || end 1 "$wanted was replaced or reverted before its verdict"
-runs=$(images "$target-primary")
-[ -z "$runs" ] || [ "$runs" = "$wanted" ] || end 1 "no release of $wanted has begun; is the operator running?"
-[ $began = yes ] || end 0 "nothing changed, or its release had ended: production runs the target's version"
+if [ $began = no ]; then
+    runs=$(images "$target-primary")
+    [ -z "$runs" ] || [ "$runs" = "$wanted" ] || end 1 "no release of $wanted has begun; is the operator running?"
+    end 0 "nothing changed, or its release had ended: production runs the target's version"
+fi
 end 0 "promoted: production runs the target's version"

@@ -156,6 +156,8 @@ static void tell_refused(struct op_tick *t, const struct queued_command *w, cons
     cJSON *parsed = json_parse(w->text, strlen(w->text), NULL);
 
     strbuf_addf(&message, "cannot %s: %s", json_text(parsed, "command"), why);
+    if (why == t->refused)
+        strbuf_adds(&message, ". Correct the spec, and send the command again");
     tell(t, true, strbuf_str(&message));
     strbuf_release(&message);
     json_free(parsed);
@@ -421,7 +423,8 @@ void command_close(struct op_tick *t)
         return;
     if (is_overdue(j, w)) {
         rollout_command(j->rollout, COMMAND_NONE);
-        command_refuse(t, "the Canary could not go on for a minute, as Events before say");
+        command_refuse(t, "the Canary could not go on for a minute, as Events before say. Remove "
+                          "that cause, and send the command again");
         return;
     }
     if (PLANTED(FORGET_COMMAND))
