@@ -23,7 +23,7 @@ struct way {
     const char *name, *provider, *annotations, *profile;
 };
 
-enum { WAY_DEPLOYMENT, WAY_ROUTER, WAY_BY_PODS, WAY_IN_PLACE };
+enum { WAY_DEPLOYMENT, WAY_ROUTER, WAY_BY_PODS, WAY_IN_PLACE, WAY_FLAGGER };
 
 /* The first row has no Canary for the Deployment that is measured. */
 static const struct way ways[] = {
@@ -34,7 +34,7 @@ static const struct way ways[] = {
     {"flagger", "istio", "", "flagger-1.44"},
 };
 
-enum before { LONG_AGO, IN_MID_RELEASE, IN_THE_PROMOTION };
+enum before { LONG_AGO, IN_MID_RELEASE, IN_THE_PROMOTION, AND_ITS_PODS_FELL };
 
 /* v2 is the broken version. */
 static const struct situation {
@@ -48,6 +48,7 @@ static const struct situation {
     {"quick-revert", "v1", NULL, "24h", LONG_AGO, true},
     {"analysed-revert", "v1", NULL, "0s", LONG_AGO, false},
     {"promote", "v3", "promote", "24h", LONG_AGO, true},
+    {"fix-of-an-outage", "v3", NULL, "24h", AND_ITS_PODS_FELL, false},
 };
 
 struct recovery {
@@ -79,13 +80,13 @@ static bool count_pod(void *ctx, const cJSON *pod)
     return true;
 }
 
-/* The part of this application's users who get v2. */
+/* The part of this application's users who get v2, or no answer. */
 static double broken_part(const struct simkube *k, const char *app, bool need_label)
 {
     struct pods p = {.app = app, .need_label = need_label};
 
     simkube_each(k, "", "pods", STORY_NS, count_pod, &p);
-    return p.ready > 0 ? (double)p.broken / p.ready : 0;
+    return p.ready > 0 ? (double)p.broken / p.ready : 1;
 }
 
 static double broken_share(const struct way *way, const struct story_moment *m)
@@ -102,7 +103,7 @@ static void on_moment(void *ctx, const struct story_moment *m)
 {
     struct recovery *r = ctx;
 
-    if (r->step_ms == 0 && r->share >= 0.25)
+    if (r->step_ms == 0 && m->at_ms > V2_S * 1000LL && r->share >= 0.25)
         r->step_ms = m->at_ms;
     if (r->promotion_ms == 0 && strcmp(m->phase, "Promoting") == 0)
         r->promotion_ms = m->at_ms;
@@ -137,6 +138,8 @@ static void write_life(struct strbuf *life, const struct way *way, const struct 
     if (way == &ways[WAY_DEPLOYMENT])
         add_deploy(life, way, 1, "v1");
     add_deploy(life, way, V2_S, "v2");
+    if (s->v2_came == AND_ITS_PODS_FELL)
+        strbuf_addf(life, "- {at: %ds, pods: {primary: down}}\n", action_s - POD_START_S);
     if (s->deploy)
         add_deploy(life, way, action_s, s->deploy);
     if (s->command && way != &ways[WAY_DEPLOYMENT])
@@ -187,7 +190,7 @@ static int first_action_s(struct swarm *from, const struct way *way, enum before
     static const struct situation left_alone = {.name = "left alone", .quick_revert = "0s"};
     struct recovery r;
 
-    if (v2_came == LONG_AGO)
+    if (v2_came == LONG_AGO || v2_came == AND_ITS_PODS_FELL)
         return LATER_S;
     r = play(from, way, &left_alone, UNTIL_S);
     if (v2_came == IN_MID_RELEASE)
@@ -226,6 +229,14 @@ static void tell(const struct way *way, const struct situation *s, struct second
         figure(name, took.all, "s", plain.all);
 }
 
+/* A Deployment has no steps, and a life cannot fell its pods. Flagger never ends an outage. */
+static bool is_measured(size_t way, const struct situation *s)
+{
+    if (s->v2_came == AND_ITS_PODS_FELL)
+        return way != WAY_DEPLOYMENT && way != WAY_FLAGGER;
+    return way != WAY_DEPLOYMENT || s->v2_came != IN_MID_RELEASE;
+}
+
 int main(void)
 {
     struct swarm *from = swarm_new();
@@ -235,10 +246,12 @@ int main(void)
     for (const struct situation *s = situations; s < situations + COUNT(situations); s++) {
         struct seconds plain = {0};
 
-        /* A Deployment has no steps, so it has neither an abort nor the middle of a release. */
-        for (size_t i = s->v2_came == IN_MID_RELEASE; i < COUNT(ways); i++) {
-            const struct seconds took = measure(from, &ways[i], s);
+        for (size_t i = 0; i < COUNT(ways); i++) {
+            struct seconds took;
 
+            if (!is_measured(i, s))
+                continue;
+            took = measure(from, &ways[i], s);
             if (i == WAY_DEPLOYMENT)
                 plain = took;
             tell(&ways[i], s, took, plain);
