@@ -203,6 +203,38 @@ static void judge_approval(struct stage *s, struct watched *w, const struct seen
         rule_broken(s, RULE_WORD, w, "a version is promoted that nobody has approved");
 }
 
+static void note_settled(struct progress *p, const struct seen *now)
+{
+    if (strcmp(p->settled_image, now->version[SIDE_PRIMARY]) != 0) {
+        memcpy(p->earlier_image, p->settled_image, sizeof p->earlier_image);
+        memcpy(p->settled_image, now->version[SIDE_PRIMARY], sizeof p->settled_image);
+        p->earlier = p->settled;
+        p->has_new_configs = false;
+    } else if (p->settled != now->revision[SIDE_PRIMARY]) {
+        p->has_new_configs = true;
+    }
+    p->settled = now->revision[SIDE_PRIMARY];
+    p->unsettled = 0;
+}
+
+/* After configs that were promoted by themselves, the earlier image keeps what it has passed. */
+static void carry_checks_to_revert(struct watched *w, const struct seen *now, const struct asked *a)
+{
+    const struct progress *p = &w->progress;
+    size_t from, to;
+
+    if (!p->has_new_configs || strcmp(now->version[SIDE_CANARY], p->earlier_image) != 0)
+        return;
+    from = checked_index(w, p->earlier);
+    to = checked_index(w, now->revision[SIDE_CANARY]);
+    w->checked[to] = w->checked[from];
+    w->checked[to].revision = now->revision[SIDE_CANARY];
+    if (p->earlier == w->written.installed) { /* it has never needed a check */
+        w->checked[to].good = a->checks;
+        w->checked[to].confirmed = w->checked[to].vouched = true;
+    }
+}
+
 static void follow_promotion(struct watched *w, const struct seen *now, bool promoted)
 {
     struct progress *p = &w->progress;
@@ -210,10 +242,8 @@ static void follow_promotion(struct watched *w, const struct seen *now, bool pro
 
     p->is_promoted_to = !is_rest(now->phase) && (p->is_promoted_to || promoted);
     p->unsettled += strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0;
-    if (has_ended && !is_in(now, "Failed")) {
-        p->settled = now->revision[SIDE_PRIMARY];
-        p->unsettled = 0;
-    }
+    if (has_ended && !is_in(now, "Failed"))
+        note_settled(p, now);
 }
 
 void progress_change(struct stage *s, struct watched *w, const struct seen *now)
@@ -251,6 +281,8 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (promoted && a.manual_weight > 0 && !primary_is_unused(w))
         judge_approval(s, w, now, &a);
     follow_promotion(w, now, promoted);
+    if (pushed && a.quick_revert_ms > 0)
+        carry_checks_to_revert(w, now, &a);
     if (promoted) {
         p->ran_before = w->seen.revision[SIDE_PRIMARY];
         p->replaced_ms = w->checked[checked_index(w, p->ran_before)].replaced_ms = stage_now(s);

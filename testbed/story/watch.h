@@ -96,6 +96,9 @@ struct progress {
     ms_t replaced_ms, succeeded_ms;
     unsigned promotions;
     uint64_t settled;    /* its revision when a release last succeeded */
+    uint64_t earlier;    /* the last such revision with another image */
+    char settled_image[24], earlier_image[24];
+    bool has_new_configs; /* configs were promoted by themselves since that image was replaced */
     unsigned unsettled;  /* how often it has got another image since */
     bool is_promoted_to; /* it has got another revision, and that release has not ended */
     ms_t unturned_ms;    /* for so long its promotion has gone on despite a revert */
