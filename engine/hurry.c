@@ -46,9 +46,11 @@ static enum news news_of_push(const struct spec *s, const struct rollout *r,
     /* Users leave a template that is reverted in the analysis by a TICK_REACT. */
     const bool is_cancelled = is_analysing(r) && f->target != r->stored.applied;
 
-    if (f->stands_for_earlier || (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled))
+    if (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled)
         return REVERT_IS_PUSHED;
-    return rollout_ran_lately(r, s, f->target, f->configs) ? REVERT_IS_PUSHED : NO_NEWS;
+    if (f->stands_for_earlier || rollout_ran_lately(r, s, f->target, f->configs))
+        return REVERT_IS_PUSHED;
+    return NO_NEWS;
 }
 
 static enum news news_of(const struct spec *s, const struct rollout *r, const struct hurry_facts *f)

@@ -181,6 +181,8 @@ enum release_steps {
     X(bool, return_waits,          "returnWaits", 0) \
     /* The release undoes the promotion before it, so it needs no checks. */ \
     X(bool, turns_back,            "turnsBack", 0) \
+    /* That release is being promoted, and the canary's pods may run the version that it undoes. */ \
+    X(bool, leaves_canary,         "leavesCanary", 0) \
     /* The promotion is urgent, so the canary takes the users while the primary is updated. */ \
     X(bool, serves_at_once,        "servesAtOnce", 0)
 /* clang-format on */

@@ -11,7 +11,11 @@ static void end_pause(struct tick *t)
 /* The open save begins phase Promoting. */
 static void begin_promotion(struct tick *t)
 {
-    t->r->saving.memory.serves_at_once = promotion_is_urgent(t);
+    struct release_memory *saved = &t->r->saving.memory;
+
+    saved->serves_at_once = promotion_is_urgent(t);
+    saved->leaves_canary = saved->turns_back;
+    saved->turns_back = false;
     end_pause(t);
 }
 

@@ -1,6 +1,6 @@
 /*
  * Production is broken, so the version of a quick revert or of a person's promote does not wait for
- * the primary's update. Behind a router, its ready pods get the users that they can carry: gate G33.
+ * the primary's update. Behind a router, its ready pods get the users that they can carry (G33).
  */
 #include "engine/tick/tick.h"
 

@@ -10,7 +10,8 @@
 /* A primary that was ahead before this promotion did not have the promoted version's configs. */
 bool turn_is_due(const struct tick *t)
 {
-    const bool was_ahead = memory(t)->primary_ahead || memory(t)->primary_lost;
+    const struct release_memory *m = memory(t);
+    const bool was_ahead = (m->primary_ahead || m->primary_lost) && !m->turns_back;
 
     return has(t, F_TURNED_BACK) && !(was_ahead && t->r->status.configs != 0) &&
            !has(t, F_SUSPEND) && !is_paused(t) &&
@@ -33,6 +34,7 @@ static void prepare_turn(struct tick *t)
     save->begins = true;
     save->memory =
         (struct release_memory){.turns_back = true, .primary_ahead = true, .stands_in = stands_in};
+    memory(t)->turns_back = memory(t)->primary_ahead = true; /* its answer may be lost */
 }
 
 flow_t turn_back_if_reverted(struct tick *t)
@@ -53,8 +55,9 @@ flow_t turn_back_if_reverted(struct tick *t)
         event(t, EVENT_TURN_BACK);
         lose_place_in_group(t);
         prepare_turn(t);
+        t->r->pending &= (uint8_t)~PENDING_SWITCH; /* the turn is the rollback */
         MUST(ASK_SAVE);
-        t->r->pods_failed = false;
+        t->r->pods_failed = t->r->primary_is_new = false;
         gauge_status(t, PHASE_PROGRESSING);
     }
     return END;
@@ -71,7 +74,7 @@ bool turn_leaves_users_behind(const struct tick *t)
 {
     const struct rollout *r = t->r;
 
-    return memory(t)->turns_back && spec_has_router(t->s) && r->canary > 0 && !r->recreates &&
+    return memory(t)->leaves_canary && spec_has_router(t->s) && r->canary > 0 && !r->recreates &&
            r->primary_pods == PODS_SOME && !memory(t)->stands_in;
 }
 

@@ -74,7 +74,9 @@ flow_t stay_at_step(struct tick *t)
 /* A primary that cannot serve offers no way back, so the release that repairs it has no watch. */
 bool watch_is_due(const struct tick *t)
 {
-    return t->s->watch_ms > 0 && !is_watching(t) && t->r->primary_ready;
+    const bool stands_in = memory(t)->stands_in && has(t, F_PRIMARY_SHORT);
+
+    return t->s->watch_ms > 0 && !is_watching(t) && t->r->primary_ready && !stands_in;
 }
 
 /* Store the watch before moving users, so that one failed check rolls back even after a crash. */

@@ -620,7 +620,7 @@ static bool is_forced(const struct prove_state *s)
             s->rollout.release.versions[i].configs == s->world.configs)
             return true;
     return s->rollout.command == COMMAND_PROMOTE || s->world.memory.turns_back ||
-           s->world.memory.serves_at_once;
+           s->world.memory.leaves_canary || s->world.memory.serves_at_once;
 }
 
 static bool is_tick(enum move_cause cause)

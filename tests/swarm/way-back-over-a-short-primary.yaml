@@ -1,5 +1,5 @@
 life: v1
-title: a fix is promoted over a primary that never gets all of its pods back
+title: a fix is promoted without a watch over a primary that never gets all of its pods back
 canary: {analysis: {interval: 1m, threshold: 3, stepWeights: [10, 25, 50]}}
 world: {replicas: 8, startup: 30s}
 timeline:
@@ -9,3 +9,4 @@ timeline:
   - {at: 12m50s, pods: {primary: 7}}
 until: 28m
 expect: {promoted: v2, states: [{at: 14m5s, canaryWeight: 100}, {at: 21m, canaryWeight: 100}]}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/watch: 2m}}}

@@ -1,4 +1,4 @@
-/* The lives tests/swarm/way-back-*.yaml end as they expect, after whichever write the operator dies. */
+/* A revert ends as its life expects, after whichever write the operator dies. */
 #include <stdio.h>
 
 #include "testbed/story/story.h"

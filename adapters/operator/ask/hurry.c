@@ -1,4 +1,4 @@
-/* Finds out whether a tick must come early (engine/hurry.h), and whether a promotion is reverted. */
+/* Finds out if a tick must come early (engine/hurry.h), and if a promotion is reverted. */
 #include "adapters/operator/ask/perform.h"
 #include "adapters/workload/undo.h"
 #include "engine/facts.h"

@@ -90,8 +90,8 @@ static enum pods_lack lack_by_now(struct op_tick *t, enum pods_lack lack, int64_
 
 /*
  * If maxUnavailable covers all of its pods, a primary without any stays Available, so its status
- * shows no missed deadline. Nor does that of one whose pods are ready now and then. The canary would
- * then stand in for ever. A new process counts anew.
+ * shows no missed deadline. Nor does that of one whose pods are ready now and then. The canary
+ * would then stand in for ever. A new process counts anew.
  */
 static bool primary_stays_down(struct op_tick *t, const struct workload_readiness *primary)
 {
