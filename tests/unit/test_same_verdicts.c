@@ -158,6 +158,9 @@ static void draw(uint64_t seed, struct play *p)
     draw_canary(&r, p);
     draw_traffic(&r, p);
     draw_outages(&r, p);
+    if (between(&r, 0, 3) == 0)
+        strbuf_addf(&p->annotations, ", coalmine.dev/warm-up: '1m, %s'",
+                    p->is_named ? "success" : "request-success-rate");
 }
 
 /* ---- the same play as two files ---- */
