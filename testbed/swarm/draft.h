@@ -74,6 +74,8 @@ void draft_other(struct draft *d, const char *container, const char *spec);
 /* first_canary.c */
 void draw_first_canary(struct draft *d);
 void draw_first_releases(struct draft *d);
+/* troubles_everyday.c: the pods read a Secret, which changes then. */
+void draft_rotation(struct draft *d, int64_t at_ms);
 /* troubles_verdicts.c */
 void trouble_webhook_says_no(struct draft *d);
 /* troubles.c */

@@ -82,6 +82,59 @@ static void loses_its_operator(struct draft *d)
     draft_happen(d, draft_under_way(d), "restart: true");
 }
 
+/* ---- mishaps that must not cost a good version ---- */
+
+static void nodes_are_drained(struct draft *d)
+{
+    const int64_t at = draft_under_way(d);
+
+    draft_happen(d, at, "pods: {canary: preempt-one}");
+    draft_happen(d, at + draft_between(d, 120000, 300000), "pods: {canary: preempt-one}");
+}
+
+/* Together, the outages last longer than the deadline. */
+static void prometheus_is_away(struct draft *d)
+{
+    int64_t at = draft_under_way(d);
+
+    for (int i = 0; i < 3; i++, at += 360000) {
+        draft_happen(d, at, "metrics: {request-success-rate: {error: connection refused}}");
+        draft_happen(d, at + 240000, "metrics: {request-success-rate: 100}");
+    }
+}
+
+static void secret_is_rotated(struct draft *d)
+{
+    draft_rotation(d, draft_under_way(d));
+}
+
+static void pods_are_cold(struct draft *d)
+{
+    draft_item(&d->annotations, "coalmine.dev/warm-up: 1m");
+    draft_item(&d->metrics, "request-duration: {versions: {v2: 5000}}");
+    draft_happen(d, (d->release_s + 3 * d->interval_s) * 1000, "metrics: {request-duration: 100}");
+}
+
+static void night_falls(struct draft *d)
+{
+    const int64_t at = draft_under_way(d);
+
+    draft_happen(d, at, "traffic: 0");
+    draft_happen(d, at + draft_between(d, 120000, INT64_C(2000) * MAX_WAIT_S), "traffic: %d",
+                 (int)d->traffic);
+}
+
+static void draw_mishap(struct draft *d)
+{
+    static void (*const mishaps[])(struct draft *) = {nodes_are_drained, prometheus_is_away,
+                                                      secret_is_rotated, trouble_slow_pods,
+                                                      pods_are_cold,     night_falls};
+
+    d->calm = false;
+    d->ends_with = "promoted: v2";
+    mishaps[draft_between(d, 0, sizeof mishaps / sizeof *mishaps - 1)](d);
+}
+
 void draw_first_releases(struct draft *d)
 {
     static const char *const faults[] = {
@@ -105,5 +158,7 @@ void draw_first_releases(struct draft *d)
     if (draft_chance(d, 70)) {
         d->calm = false;
         events[draft_between(d, 0, sizeof events / sizeof *events - 1)](d);
+    } else if (d->good && draft_chance(d, 80)) {
+        draw_mishap(d);
     }
 }

@@ -84,10 +84,15 @@ static void read_secret(struct draft *d)
     d->secret = true;
 }
 
-static void secret_is_rotated(struct draft *d)
+void draft_rotation(struct draft *d, int64_t at_ms)
 {
     read_secret(d);
-    draft_happen(d, any_time(d), "apply: " SECRET("bmV3"));
+    draft_happen(d, at_ms, "apply: " SECRET("bmV3"));
+}
+
+static void secret_is_rotated(struct draft *d)
+{
+    draft_rotation(d, any_time(d));
     if (draft_chance(d, 50)) {
         make_v2_fail(d);
         draft_happen(d, LATE_MS, "deploy: v1");
