@@ -56,7 +56,7 @@ struct metric_reader {
 
 /*
  * Add all that the verdict needs to `a`, which has the canary's outcome and value. If something
- * cannot be read, the outcome becomes OUTCOME_FAILED, unless the canary's own value fails the check.
+ * cannot be read, the outcome becomes OUTCOME_FAILED, unless the canary's own value suffices.
  */
 void metric_measure(const struct metric_check *c, const struct metric_reader *reader, void *self,
                     struct answer *a);

@@ -210,7 +210,8 @@ static bool cold_pods_explain(const struct metric_check *c, const struct answer 
 struct metric_verdict metric_judge(const struct metric_check *c, struct judge_state *state,
                                    const struct answer *a)
 {
-    struct metric_verdict v = {.verdict = VERDICT_PASS, .value = metric_judged_value(c->query, a->value)};
+    struct metric_verdict v = {.verdict = VERDICT_PASS,
+                               .value = metric_judged_value(c->query, a->value)};
     const bool may_be_cold = c->is_warming_up && c->metric->warms_up && !c->metric->observe_only;
     struct judge_state before = {0};
 

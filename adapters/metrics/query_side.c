@@ -75,7 +75,7 @@ struct turning {
     struct strbuf out;
 };
 
-/* A matcher as the template renders it with the name of the target, and with that of the primary. */
+/* A matcher as it is rendered with the name of the target, and with that of the primary. */
 struct matcher_texts {
     const char *plain, *renamed;
 };
@@ -97,13 +97,15 @@ static void add_replaced(struct strbuf *out, const char *text, const char *at, s
 static bool has_canary_service(const char *text, const struct metric_model *model)
 {
     for (const char *at = text; *at; at++)
-        if (canary_service_at(text, at, model->service) || canary_service_at(text, at, model->target))
+        if (canary_service_at(text, at, model->service) ||
+            canary_service_at(text, at, model->target))
             return true;
     return false;
 }
 
 /* The matcher `m` selects the new version alone. Its text keeps its escapes. */
-static void add_turned(struct turning *t, const struct promql_matcher *m, struct matcher_texts texts)
+static void add_turned(struct turning *t, const struct promql_matcher *m,
+                       struct matcher_texts texts)
 {
     const char *text = texts.plain, *op = query_find_unquoted(text, "=!");
     const char *target = strstr(op, t->model->target), *word = strstr(op, CANARY);

@@ -210,7 +210,8 @@ static bool sampler_waits_when_empty(const struct whatif_case *c, const struct p
         (1 - run_share(c, s->weight)) * c->model.rps * (double)m->window_ms / 1000;
     const bool is_counted = m->counts_primary && s->weight > 0 && s->weight < WEIGHT_TOTAL;
 
-    return !c->stationary || (seen < SURPRISE_LIMIT && s->loaded && (is_counted || of_primary < 0.5));
+    return !c->stationary ||
+           (seen < SURPRISE_LIMIT && s->loaded && (is_counted || of_primary < 0.5));
 }
 
 bool case_waits_when_empty(const struct whatif_case *c)

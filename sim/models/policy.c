@@ -345,7 +345,8 @@ static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
         if (state.end == END_ROLLED_BACK)
             rc = intern(b, &b->walker, &state, &to);
     }
-    if (rc == 0 && p->gather_checks > 0 && b->saved[from].rollout.release.memory.unread_checks > 0) {
+    if (rc == 0 && p->gather_checks > 0 &&
+        b->saved[from].rollout.release.memory.unread_checks > 0) {
         restore(&b->walker, &b->saved[from]);
         b->walker.rollout.release.memory.unread_checks = 0;
         state = p->states[from];

@@ -1,6 +1,7 @@
 /*
  * The real operator judges the other drivers. Each seed draws a Canary and its traffic, with lulls
- * and quiet hours, and plays them as a life, as a scenario, and in the table of `sweep` and `audit`.
+ * and quiet hours, and plays them as a life, as a scenario, and in the table of
+ * `sweep` and `audit`.
  *
  * The table draws its requests, so it is played many times. Where all of its runs end alike, every
  * driver must end so, at the same tick. Where luck decides, the life must end as some run does.
@@ -404,7 +405,10 @@ static struct ends play_audit(const struct play *p, const struct spec *spec)
             (uint32_t)((p->per_minute[i] * p->old_errors + 50) / 100);
     }
     model.history = &history;
-    model.errors = p->errors > p->old_errors ? (p->errors - p->old_errors) / (100.0 - p->old_errors) : 0;
+    if (p->errors > p->old_errors)
+        model.errors = (p->errors - p->old_errors) / (100.0 - p->old_errors);
+    else
+        model.errors = 0;
     ends = play_table(spec, &model);
     history_release(&history);
     return ends;

@@ -165,8 +165,8 @@ static void choose_range(const struct op_tick *t, const struct measure *m, struc
 
     window = window > 0 ? window : METRIC_WINDOW_DEFAULT_MS;
     if (m->ask->index < JUDGED_METRICS_MAX)
-        back = t->job->rollout->release.judges[m->ask->index].looks * t->spec->analysis.interval_ms /
-               window;
+        back = t->job->rollout->release.judges[m->ask->index].looks *
+               t->spec->analysis.interval_ms / window;
     back = back < SAMPLES_MAX ? back : SAMPLES_MAX - 1;
     ret->end_ms = clock->wall_ms(clock->self);
     ret->start_ms = ret->end_ms - back * window;
@@ -316,7 +316,8 @@ static bool is_silent(const struct op_tick *t, const struct measure *m, const st
         return answer->outcome == OUTCOME_NO_VALUE;
     return m->ask->since_ms > 0 && m->ask->index < JUDGED_METRICS_MAX &&
            answer->canary_requests < m->spec->judge.min_samples &&
-           answer->canary_requests == t->job->rollout->release.judges[m->ask->index].canary_requests;
+           answer->canary_requests ==
+               t->job->rollout->release.judges[m->ask->index].canary_requests;
 }
 
 /* A Service balances connections, so a new pod may get no request however many there are. */
