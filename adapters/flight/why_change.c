@@ -126,6 +126,8 @@ static void tell_outcome(struct trial t, struct why_change *change)
         change->unmeasured = "";
     else if (played.unseen_share <= t.e->why->weight_max)
         change->unmeasured = arena_strdup(t.e->arena, played.unseen_name);
+    else if (strcmp(change->goes_on_words, why_share(t.e, t.e->why->weight_max)) == 0)
+        change->unmeasured = ""; /* with few pods, a higher weight can be the same share */
 }
 
 /* ---- the candidates ---- */

@@ -93,7 +93,7 @@ static void say_waits(struct claiming *c, const struct timing *t)
         before = " and ";
     }
     if (t->with_pods_ms > t->with_hooks_ms) {
-        claim_say(c, "%s%t for %s", before, t->with_pods_ms - t->with_hooks_ms,
+        claim_say(c, "%sa total of %t for %s", before, t->with_pods_ms - t->with_hooks_ms,
                   c->spec->weight_by_pods ? "pods to start" : "the primary to scale up");
         before = " and ";
     }

@@ -62,8 +62,8 @@ expect 4 'cannot ask Prometheus' plain.yaml --prometheus "http://127.0.0.1:$(../
 
 # A Canary that judges no answer says so in its last line.
 last() { "$coalmine" init "$@" 2>&1 | tail -n 1; }
-[[ $(last plain.yaml) == 'Nothing judges the answers'*'--prometheus URL'* ]] || fail "without a check: $(last plain.yaml)"
-[[ $(last plain.yaml --load-tester http://tester.ci/) != 'Nothing judges'* ]] || fail 'a smoke test judges answers'
+[[ $(last plain.yaml) == 'This Canary has no metric or test for errors'*'--prometheus URL'* ]] || fail "without a check: $(last plain.yaml)"
+[[ $(last plain.yaml --load-tester http://tester.ci/) != 'This Canary has no metric'* ]] || fail 'a smoke test judges answers'
 "$coalmine" check "$work/plain.yaml" | grep -q 'warning: .*CM317' || fail 'check does not say that nothing judges the answers'
 "$coalmine" explain "$work/plain.yaml" | grep -q 'no check can see a wrong answer' || fail 'explain does not say that nothing judges the answers'
 ! "$coalmine" explain "$work/gateway.yaml" | grep 'wrong answer' || fail 'a success rate sees wrong answers'
@@ -84,7 +84,7 @@ for pods in 1 2 3 4 5 7 10 40; do
     sed "s/replicas: 3/replicas: $pods/; /^kind: HorizontalPodAutoscaler/,\$d" plain.yaml >"$work/pods.yaml"
     "$coalmine" init "$work/pods.yaml" >"$work/steps.yaml" 2>/dev/null
     grep -qF "coalmine.dev/replicas: \"$pods\"" "$work/steps.yaml" || fail "$pods pods: the Canary does not hold their number"
-    steps=$("$coalmine" explain --profile default "$work/steps.yaml" "$work/pods.yaml" | grep -oE '[0-9]+ \+ [0-9]+')
+    steps=$("$coalmine" explain --profile default "$work/steps.yaml" "$work/pods.yaml" | grep -oE '[0-9]+ new \+ [0-9]+ old')
     [[ -n $steps && -z $(uniq -d <<<"$steps") ]] || fail "$pods pods: steps $steps"
 done
 

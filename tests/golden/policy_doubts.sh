@@ -127,13 +127,13 @@ test_scenarios_replace_the_four_releases_and_say_so_once() {
     policy errors 'max: 90' "$(errors "$new")"
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
     tested 0 '2 passed' a.yaml b.yaml
-    equals "$(grep -c 'did not get the four releases' "$out")" 1
+    equals "$(grep -c 'not with the standard releases' "$out")" 1
 }
 test_with_require_expect_a_scenario_hides_no_failure() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
     policy errors 'max: 90' "$(errors "$new")"
     tested 1 'promotes a release with 50% errors' a.yaml --require-expect
-    does_not_say 'did not get the four releases'
+    does_not_say 'not with the standard releases'
     exits 0 "$coalmine" test --require-expect a.yaml
     policy latency 'max: 0.5' "$(latency "$new")"
     tested 1 'lets through 50% errors' a.yaml --require-expect

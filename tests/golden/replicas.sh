@@ -62,7 +62,7 @@ sed '/^---/,$d' "$work/app.yaml" >"$work/canary.yaml"
 sed '1,/^---/d' "$work/app.yaml" | "$coalmine" simulate "$work/canary.yaml" - >"$work/piped" 2>&1
 shows piped 'at most one of five pods (20 %)'
 "$coalmine" simulate "$work/canary.yaml" >"$work/alone" 2>&1
-shows alone 'at most weight 10'
+shows alone 'at most 10% (few pods can make that more)'
 
 report() { # report WORLD: a bad release, as run.db and page.html
     printf '%s\n' 'canary: canary.yaml' "world: $1" 'metrics: {request-success-rate: 90}' \

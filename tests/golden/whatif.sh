@@ -17,7 +17,7 @@ two=tests/golden/whatif/two-metrics.yaml
 
 # a policy without a latency check promotes the slow release; with one it does not
 expect 1 'PROMOTED must slow-10x' mutate docs/whatif/istio.yaml --runs 1000
-expect 0 '6 of 6 that must be' mutate "$two" --runs 1000
+expect 0 '6 of 6 that must be caught' mutate "$two" --runs 1000
 "$coalmine" mutate "$two" --runs 1000 --output json |
     jq -e '(.faults | length) == 12 and (.faults[0] | .fault == "all-errors" and .caught and .promote.p == 0)' >/dev/null ||
     fail 'mutate: JSON'

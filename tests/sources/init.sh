@@ -119,7 +119,7 @@ judges_users_only() {
     measures success-rate 97.99 98.01
     measures duration 20 10000
     never_says 'count as requests'
-    never_says 'Nothing judges'
+    never_says 'This Canary has no metric'
     never_says '{{'
 }
 
@@ -188,7 +188,7 @@ init flask --queries --metrics-server http://thanos:9090 && says 'address: http:
 finds_nothing() {
     says "$1"
     says 'metrics: []'
-    [[ $(tail -n 1 "$dir/said") == 'Nothing judges the answers'* ]] || fail "$name: the last line is: $(tail -n 1 "$dir/said")"
+    [[ $(tail -n 1 "$dir/said") == 'This Canary has no metric or test for errors'* ]] || fail "$name: the last line is: $(tail -n 1 "$dir/said")"
 }
 init absent && finds_nothing 'no series of the pods absent-* in namespace shop'
 init podless && finds_nothing 'http_requests_total{service="podless"} has no label for the pod'

@@ -101,8 +101,8 @@ START_TEST(a_primary_that_was_just_made_is_told_in_plain_words)
     opworld_run_for(&w, 5000);
     look(&w, &o);
     ck_assert_pstr_eq(o.holder.sentence,
-                      "podinfo-primary.test not ready: it had only just changed when the operator "
-                      "looked, which it does once in each interval");
+                      "podinfo-primary.test not ready: it has just changed; the operator checks it "
+                      "again within one interval");
     outlook_release(&o);
 }
 END_TEST
@@ -344,7 +344,7 @@ static const struct held {
     const char *promote; /* what the button says; NULL = there is none */
 } held[] = {
     {nothing, 25000, HOLDER_NONE, NULL, false, "skips 1 check: 40 % → 100 %"},
-    {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the rollout yet", true,
+    {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the release yet", true,
      "skips 2 checks: 0 % → 100 %"},
     {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00 %, less than 99 %", false,
      "skips 2 checks: 20 % → 100 %"},

@@ -85,7 +85,7 @@ static void set_gate(const char *type)
 /* ---- waits ---- */
 
 static const char *const gates[][2] = {
-    {"confirm-rollout", "gate boss has not approved the rollout yet\nfor "},
+    {"confirm-rollout", "gate boss has not approved the release yet\nfor "},
     {"confirm-traffic-increase", "gate boss has not approved more traffic yet\nfor "},
     {"confirm-promotion", "gate boss has not approved the promotion yet\nfor "},
 };

@@ -155,7 +155,7 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
         if (path && f->gathers[i])
             add_field(&c, path, judge_with(f->setup, path, words));
     }
-    c.text = arena_printf(arena, "judges: threshold %s%s", words, c.text);
+    c.text = arena_printf(arena, "coalmine.dev/judge.METRIC: 'threshold %s'%s", words, c.text);
     offer_with_thresholds(f, &c);
 }
 

@@ -144,11 +144,12 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
         control_is_promoted(&t->healthy) ? "ok" : "STOPPED", "", "healthy",
         whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
         "-", strbuf_str(rows));
+    strbuf_adds(out, "(must: the exit code is 1 unless this fault is caught; see --must)\n");
     whatif_write_notes(out, s->plan.notes, "", false);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
     strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(&s->source));
-    strbuf_addf(out, "%u of %d faults caught; %u of %u that must be", t->caught, FAULTS,
+    strbuf_addf(out, "%u of %d faults caught; %u of %u that must be caught", t->caught, FAULTS,
                 t->musts - t->missed - t->unknown_musts, t->musts);
     if (t->unknown > 0)
         strbuf_addf(out, "; %u unknown", t->unknown);

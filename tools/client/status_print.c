@@ -312,6 +312,10 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
         }
         if (json_bool(c, "observeOnly", false))
             strbuf_adds(&line, "; only observed, it decides nothing");
+        if (strcmp(verdict, "error") == 0 && json_str(c, "error")) {
+            strbuf_adds(&line, ": ");
+            quote_line(&line, json_text(c, "error"));
+        }
         add_line(out, &line, form->color && *verdict && strcmp(verdict, "pass") != 0 ? red : "",
                  form);
         strbuf_release(&line);
@@ -505,7 +509,8 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
         strbuf_addf(&line, ", %d of %d checks failed", (int)failed,
                     (int)json_int(detail, "threshold", 0));
     if (json_int(detail, "unreadChecks", 0) > 0)
-        strbuf_addf(&line, ", %d of %d checks unread", (int)json_int(detail, "unreadChecks", 0),
+        strbuf_addf(&line, ", %d of %d checks got no answer",
+                    (int)json_int(detail, "unreadChecks", 0),
                     (int)json_int(detail, "unreadThreshold", 0));
     add_line(out, &line, color_of(detail, form), form);
     if (json_str(detail, "change")) {

@@ -159,18 +159,42 @@ static void add_rates(struct strbuf *out, const struct whatif_grid *g)
     }
 }
 
+static void add_axes(struct strbuf *out, const struct whatif_grid *g)
+{
+    for (size_t i = 0; i < g->axis_count; i++) {
+        const char *path = g->axes[i].path;
+        size_t common = strlen("analysis.");
+
+        strbuf_addf(out, "%s%s", i ? ", " : "",
+                    strncmp(path, "analysis.", common) == 0 ? path + common : path);
+    }
+}
+
+static void write_objective(struct strbuf *out, const struct objective *o)
+{
+    struct strbuf text = STRBUF_INIT;
+    char took[24];
+
+    strbuf_adds(&text, "A setting is good enough if it rolls back at most ");
+    add_share(&text, o->false_rollback);
+    strbuf_adds(&text, " of the healthy releases, catches at least ");
+    add_share(&text, o->catch_share);
+    strbuf_addf(&text, " of the bad ones, and promotes within %s.",
+                whatif_duration(took, sizeof took, o->duration_s));
+    if (o->capacity > 0) {
+        strbuf_adds(&text, " The primary must always be able to serve ");
+        add_share(&text, o->capacity);
+        strbuf_adds(&text, " of its load.");
+    }
+    whatif_paragraph(out, "", &text);
+}
+
 static void write_front(struct strbuf *out, const struct tuning *t)
 {
     struct strbuf text = STRBUF_INIT;
 
-    strbuf_addf(&text, "The best of %zu settings of ", t->count);
-    for (size_t i = 0; i < t->grid.axis_count; i++) {
-        const char *path = t->grid.axes[i].path;
-        size_t common = strlen("analysis.");
-
-        strbuf_addf(&text, "%s%s", i ? ", " : "",
-                    strncmp(path, "analysis.", common) == 0 ? path + common : path);
-    }
+    write_objective(out, &t->objective);
+    strbuf_addf(&text, "The best of %zu settings", t->count);
     if (t->grid.rps_count > 1) {
         strbuf_adds(&text, "; each figure is the worst of those at ");
         add_rates(&text, &t->grid);
@@ -180,8 +204,10 @@ static void write_front(struct strbuf *out, const struct tuning *t)
     whatif_paragraph(out, "", &text);
     strbuf_addf(out,
                 "\ngood       healthy      bad %9s  promoted\n"
-                "enough rolled back   caught  requests    within%s  setting\n",
+                "enough rolled back   caught  requests    within%s  ",
                 harm_name(t), t->present->capacity.known ? " capacity" : "");
+    add_axes(out, &t->grid);
+    strbuf_addc(out, '\n');
     for (size_t i = 0, shown = 0; i < t->count && shown < TUNE_SHOWN_MAX; i++)
         if (i == 0 || t->items[i].on_front) {
             add_candidate(out, t, &t->items[i]);

@@ -25,9 +25,14 @@ __attribute__((format(printf, 5, 6))) static void advise(struct advice *a, enum 
     va_list list;
 
     at = at ? at : o->root;
-    strbuf_adds(a->out, o->template_file ? o->template_file : o->file);
-    if (!a->app->all->from_cluster && !o->template_file)
-        strbuf_addf(a->out, ":%u:%u", at->line, at->col);
+    if (o->template_file)
+        strbuf_adds(a->out, o->template_file);
+    else if (a->app->all->from_cluster)
+        strbuf_adds(a->out, o->file);
+    else if (text_is(o->file, "-") && o->name) /* nobody can look up a line of a pipe */
+        strbuf_addf(a->out, "%s %s", o->kind, o->name);
+    else
+        strbuf_addf(a->out, "%s:%u:%u", o->file, at->line, at->col);
     strbuf_adds(a->out, when == FIRST ? ": warning: " : ": note: ");
     va_start(list, format);
     strbuf_addv(a->out, format, list);
@@ -486,8 +491,8 @@ void app_warn_if_blind(const struct app *app, struct strbuf *out)
 
     if (app->load_tester || (j->metrics != METRICS_NONE && !misses_grpc))
         return;
-    strbuf_adds(out, "Nothing judges the answers: a version that returns only errors would be "
-                     "promoted. ");
+    strbuf_adds(out, "This Canary has no metric or test for errors: a version that returns only "
+                     "errors would be promoted. ");
     if (!app->port || app->not_http)
         strbuf_adds(out, "Add a metric of its failures (docs/guides/metrics.md).\n");
     else if (app->wishes->prometheus)

@@ -83,8 +83,8 @@ static void add_later_steps(const struct app *app, struct strbuf *out)
             add_removal(app, out, "", app->service, NULL);
         if (route)
             add_removal(app, out, "", route, NULL);
-        strbuf_adds(out, "     The operator manages them now, so delete nothing in the cluster. "
-                         "Before step 2, this would take pods from your users.\n");
+        strbuf_adds(out, "     Removing them before step 2 would take pods from your users. "
+                         "Delete nothing in the cluster, where the operator now manages them.\n");
     }
     if (is_helm && app->autoscaler)
         strbuf_adds(out, "With Helm 4, add --force-conflicts to every helm upgrade and helm "

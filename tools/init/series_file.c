@@ -168,7 +168,8 @@ static void write_requests(const struct search *s, const struct requests *r, str
         !ask(*s, r->is_native ? arena_printf(arena, "histogram_count(%s)", rate) : rate, &value))
         return;
     value = traffic_users(traffic, value);
-    strbuf_addf(out, "  requests: %.*f # a second\n", value < 0.1 ? 4 : value < 10 ? 2 : 0, value);
+    strbuf_addf(out, "  requests: %.*f # a second, the mean of the whole %s\n",
+                value < 0.1 ? 4 : value < 10 ? 2 : 0, value, s->app->judging.past_name);
 }
 
 static double whole_ms(const struct requests *r, double value)

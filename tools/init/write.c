@@ -420,10 +420,22 @@ static void add_warm_up(const struct app *app, struct strbuf *out)
                     writes_queries(app) ? ", duration" : "", runtime);
 }
 
+static void explain_judges(const struct analysis *a, bool has_success_rate, struct strbuf *out)
+{
+    const int percent = a->disaster * (100 - a->success_min);
+
+    strbuf_adds(out, "    # A check waits for `gather` requests.");
+    if (has_success_rate && percent > 0 && percent <= 100)
+        strbuf_addf(out, " `disaster` rolls back at once if %d %% of them fail.", percent);
+    strbuf_addc(out, '\n');
+}
+
 static void add_judging(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
     const bool own = writes_queries(app);
+    const bool has_success_rate =
+        j->metrics == METRICS_QUERIES || app_has_built_in_success_rate(app);
     const char *words = series_words(app);
 
     strbuf_adds(out,
@@ -435,9 +447,8 @@ static void add_judging(const struct app *app, struct strbuf *out)
                     (int)app->steps[app->step_count - 1],
                     duration_text(2 * query_span_ms(j->interval)).text);
     if (app->analysis.gather > 0)
-        strbuf_adds(out, "    # A check waits for `gather` requests. `disaster` times the allowed "
-                         "errors roll back at once.\n");
-    if (j->metrics == METRICS_QUERIES || app_has_built_in_success_rate(app))
+        explain_judges(&app->analysis, has_success_rate, out);
+    if (has_success_rate)
         add_judge(app, "success-rate", success_words(app), out);
     if (j->duration_max_ms > 0)
         add_judge(app, "duration", "", out);

@@ -102,7 +102,7 @@ static void explain_peak(struct strbuf *out, const struct spec *spec)
 
 static void explain_pods(struct strbuf *out, const struct spec *spec)
 {
-    const char *before = spec->in_place ? ", new + old: " : ", the canary's + the primary's: ";
+    const char *before = "; the steps have ";
 
     if (spec->is_worker)
         strbuf_adds(out, "no Service: every pod works, from its start on");
@@ -128,7 +128,8 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
          w = pace_next_weight(spec, w)) {
         struct pod_split pods = spec_pod_split(spec, w);
 
-        strbuf_addf(out, "%s%lld + %lld", before, (long long)pods.canary, (long long)pods.primary);
+        strbuf_addf(out, "%s%lld new + %lld old", before, (long long)pods.canary,
+                    (long long)pods.primary);
         before = ", ";
     }
     strbuf_addc(out, '\n');
@@ -265,7 +266,7 @@ static void describe(struct text *t, const struct forecast *f, size_t n)
     add_hooks(t, f, tick, HOOK_PRE_ROLLOUT, "pre-rollout");
     add_hooks(t, f, tick, HOOK_ROLLOUT, "webhook");
     if (metrics > 0) {
-        add_item(t, "");
+        add_item(t, "check of ");
         text_add_uint(t, metrics);
         text_adds(t, metrics == 1 ? " metric" : " metrics");
     }
@@ -467,7 +468,9 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
         strbuf_addf(out, "up to %s after the deploy\n",
                     duration_text(spec->analysis.interval_ms).text);
     int64_t mean = mean_permille(f->exposed, f->took_ms);
-    strbuf_addf(out, "traffic on the canary meanwhile: %lld.%lld %%, as much as all of it for %s\n",
+    strbuf_addf(out,
+                "traffic on the canary meanwhile: %lld.%lld %% on average, "
+                "which equals %s of all traffic\n",
                 (long long)(mean / 10), (long long)(mean % 10), exposed_text(f->exposed).text);
     if (spec_strategy(spec) == STRATEGY_AB)
         strbuf_adds(out, "(of the requests that match; all others stay on the primary)\n");
@@ -510,10 +513,11 @@ static void add_bads(struct strbuf *out, const struct spec *spec, const struct f
         return;
     }
     strbuf_adds(out, "\na release that turns bad, every check failing from then on:\n\n"
-                     "      from  canary  first failed  rolled back    between     exposure\n");
+                     "      from  canary  first failed  rolled back      delay     exposure\n");
     for (size_t i = 0; i < f->bad_count; i++)
         add_bad(out, f, &f->bads[i]);
-    strbuf_adds(out, "(exposure: as if the bad version had met all traffic for that long)\n");
+    strbuf_adds(out, "(delay: from the first failed check to the rollback)\n"
+                     "(exposure: as if the bad version had met all traffic for that long)\n");
     if (spec->in_place && !spec->is_worker)
         strbuf_addf(out, "(its pods then serve until old ones are ready, for up to %s more)\n",
                     duration_text(PODS_WAIT_MS_MAX).text);
@@ -623,7 +627,7 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
 static void markdown_bads(struct strbuf *out, const struct forecast *f)
 {
     strbuf_adds(
-        out, "\n| Turns bad at | Canary | First failed check | Rolled back | After | Exposure |\n"
+        out, "\n| Turns bad at | Canary | First failed check | Rolled back | Delay | Exposure |\n"
              "| ---: | ---: | ---: | ---: | ---: | ---: |\n");
     for (size_t i = 0; i < f->bad_count; i++) {
         const struct forecast_bad *b = &f->bads[i];

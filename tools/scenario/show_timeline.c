@@ -253,7 +253,7 @@ static int share_of(const struct row *routes)
                                          : routes->u.routes.canary;
 }
 
-/* "30%". By pods "one of five pods (20 %)", or "weight 10" if their number is not known. */
+/* "30%". By pods "one of five pods (20 %)", or a warning if their number is not known. */
 static void add_share(struct strbuf *out, const struct row *routes)
 {
     const int weight = routes ? routes->u.routes.canary : 0;
@@ -264,7 +264,7 @@ static void add_share(struct strbuf *out, const struct row *routes)
     if (words)
         strbuf_adds(out, words);
     else
-        strbuf_addf(out, by_pods ? "weight %d" : "%d%%", weight);
+        strbuf_addf(out, "%d%%%s", weight, by_pods ? " (few pods can make that more)" : "");
     arena_free(arena);
 }
 
@@ -338,7 +338,18 @@ struct counts {
     uint32_t checks, failed;     /* a check is all metrics of one tick, as `threshold` counts */
     uint32_t checked, failed_in; /* the ticks that were counted last */
     const struct row *highest;   /* the routes with the greatest share; or NULL */
+    bool promoted, rolled_back;  /* how the last release ended */
 };
+
+static void note_ending(struct counts *own, const struct row *event)
+{
+    const bool promoted = event->u.note.id == EVENT_DONE || event->u.note.id == EVENT_DONE_SKIP;
+
+    if (promoted || event->u.note.id == EVENT_FAILED) {
+        own->promoted = promoted;
+        own->rolled_back = !promoted;
+    }
+}
 
 /* Of all Canaries, in one pass; NULL when memory is out. */
 static struct counts *count_checks(const struct canvas *c)
@@ -360,6 +371,8 @@ static struct counts *count_checks(const struct canvas *c)
                 own->failed_in = row->tick;
             }
         }
+        if (row->kind == ROW_EVENT)
+            note_ending(own, row);
         if (row->kind == ROW_ROUTES && row->u.routes.outcome == OUTCOME_OK &&
             (!own->highest || share_of(row) > share_of(own->highest)))
             own->highest = row;
@@ -378,6 +391,10 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
                                  .phase = part_phase(r->status.phase)};
 
     timeline_verdict(&c->timeline, &end, r->gone);
+    if (!r->gone && n->promoted && r->status.phase == PHASE_SUCCEEDED)
+        strbuf_adds(out, ", so the new version was promoted");
+    if (!r->gone && n->rolled_back && r->status.phase == PHASE_FAILED)
+        strbuf_adds(out, ", so the new version was stopped");
     strbuf_addf(out, "; %u %s, %u failed; the canary got at most ", n->checks,
                 n->checks == 1 ? "check" : "checks", n->failed);
     add_share(out, n->highest);

@@ -27,7 +27,7 @@ void timeline_begin(struct timeline *t, const struct timeline_title *title)
     timeline_ink(t, t->out, INK_NONE);
     strbuf_addc(t->out, '\n');
     timeline_ink(t, t->out, INK_DIM);
-    quote_line(t->out, title->file);
+    quote_line(t->out, strcmp(title->file, "-") == 0 ? "standard input" : title->file);
     strbuf_addf(t->out, ", profile %s", title->profile);
     if (title->label) {
         strbuf_adds(t->out, " (");

@@ -168,8 +168,10 @@ static bool excuse(struct trial *t, const struct check_row *check)
                             check->has_max && check->value > check->max))
         return false;
     build_set(t->excused, m->name, build_str("good"));
-    suite_note(t->test, "metric %s was left out: its value %.4g fails at the assumed %s", m->name,
-               check->value, m->sees_latency ? "latency" : "traffic");
+    suite_note(t->test,
+               "metric %s was left out: its value %.4g breaks its bound, but comes from an "
+               "assumed %s, not from your service",
+               m->name, check->value, m->sees_latency ? "latency" : "traffic");
     return true;
 }
 

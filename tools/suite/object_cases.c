@@ -46,7 +46,8 @@ static void note_played_once(struct search *x)
             if (!p || p->is_noted)
                 continue;
             p->is_noted = true;
-            suite_note(c, "its Canary did not get the four releases of a test without scenarios");
+            suite_note(c, "its Canary was tested only by scenarios, not with the standard releases "
+                          "(one healthy, three bad)");
         }
     }
 }

@@ -98,14 +98,15 @@ static void report_text(const struct suite *s, const struct totals *t)
             print_scenario(&s->cases[i]);
     }
     if (t->scenarios > 0 || t->canaries == 0)
-        printf("%zu scenarios, ", t->scenarios);
+        printf("%zu scenario%s, ", t->scenarios, t->scenarios == 1 ? "" : "s");
     if (canaries > 0)
         printf("%zu %s, ", canaries, canaries == 1 ? "Canary" : "Canaries");
     if (t->rollouts > 0)
         printf("%zu Rollout%s, ", t->rollouts, t->rollouts == 1 ? "" : "s");
     if (t->scenarios > 0 || t->canaries == 0)
-        printf("%llu runs, %llu expectations", (unsigned long long)t->runs,
-               (unsigned long long)t->expectations);
+        printf("%llu run%s, %llu expectation%s", (unsigned long long)t->runs,
+               t->runs == 1 ? "" : "s", (unsigned long long)t->expectations,
+               t->expectations == 1 ? "" : "s");
     else
         printf("%llu release%s", (unsigned long long)t->runs, t->runs == 1 ? "" : "s");
     printf(": %zu passed, %zu failed, %zu unreadable", t->passed - t->not_tested, t->failed,

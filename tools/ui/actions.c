@@ -157,9 +157,9 @@ const char *action_instead(const struct outlook *o, enum action a)
 static const char *pause_effect(const struct outlook *o)
 {
     if (!phase_moves(o->status.phase))
-        return "no new rollout begins until it is resumed";
+        return "no new release begins until it is resumed";
     if (o->canary.spec.in_place && outlook_promotes(o))
-        return "Kubernetes goes on replacing the old pods; no new rollout begins until it is "
+        return "Kubernetes goes on replacing the old pods; no new release begins until it is "
                "resumed";
     if (o->is_matched)
         return "traffic stays as it is, and nothing is judged until it is resumed";
@@ -182,11 +182,11 @@ static const char *gate_effect(const struct outlook *o, uint32_t gate, bool open
 {
     const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
     const char *what = hook->type == HOOK_CONFIRM_PROMOTION ? "the promotion"
-                       : hook->type == HOOK_CONFIRM_ROLLOUT ? "the rollout"
+                       : hook->type == HOOK_CONFIRM_ROLLOUT ? "the release"
                                                             : "more traffic";
 
     if (!phase_moves(o->status.phase) && hook->type == HOOK_CONFIRM_ROLLOUT)
-        what = "the next rollout";
+        what = "the next release";
     return arena_printf(o->arena, "%s %s", open ? "approves" : "holds back", what);
 }
 
@@ -203,7 +203,7 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
         return pause_effect(o);
     case ACTION_RESUME:
         if (!phase_moves(o->status.phase))
-            return "new rollouts begin again";
+            return "new releases begin again";
         return o->is_matched ? "goes on with the next check"
                              : arena_printf(o->arena, "goes on from %d %% with the next check",
                                             spec_share(&o->canary.spec, o->weight));

@@ -333,7 +333,7 @@ static void run_action(void *arg)
         answer_json(a, 202,
                     build_object("said",
                                  wish.action >= ACTION_OPEN
-                                     ? build_str("done; the rollout goes on with its next check")
+                                     ? build_str("done; the release goes on with its next check")
                                      : build_strf("%s asked for; the operator acts within a second",
                                                   action_name(wish.action)),
                                  NULL));

@@ -32,7 +32,7 @@ struct meaning {
 static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_RAW] = {HOLDER_PODS, "%e"},
     [EVENT_RAW_E] = {HOLDER_PODS, "%e"},
-    [EVENT_CR_HALT] = {HOLDER_GATE, "gate %h has not approved the rollout yet"},
+    [EVENT_CR_HALT] = {HOLDER_GATE, "gate %h has not approved the release yet"},
     [EVENT_CTI_HALT] = {HOLDER_GATE, "gate %h has not approved more traffic yet"},
     [EVENT_CP_HALT] = {HOLDER_GATE, "gate %h has not approved the promotion yet"},
     [EVENT_PRE_FAIL] = {HOLDER_HOOK, "webhook %h fails: %e"},
@@ -185,8 +185,7 @@ static void add_error(struct strbuf *out, const char *text, size_t len)
         text = at + strlen(waiting);
     }
     if (find(text, end, "observed deployment generation less") < end) {
-        strbuf_adds(out, "it had only just changed when the operator looked, which it does once in "
-                         "each interval");
+        strbuf_adds(out, "it has just changed; the operator checks it again within one interval");
         return;
     }
     strbuf_add(out, text, (size_t)(end - text));

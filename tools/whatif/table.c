@@ -186,9 +186,14 @@ static void write_row(struct strbuf *out, const struct whatif_plan *plan,
     whatif_add_number(&rate, plan->grid->rps[rps]);
     whatif_add_number(&errors, plan->grid->errors[error] * 100);
     strbuf_addc(&errors, '%');
-    snprintf(range, sizeof range, "%s to %s",
-             whatif_percent(share[1], sizeof share[1], r->rollback_low),
-             whatif_percent(share[2], sizeof share[2], r->rollback_high));
+    if (r->rollback_high < 0.001)
+        snprintf(range, sizeof range, "0%% to 0.1%%");
+    else if (r->rollback_low > 0.999)
+        snprintf(range, sizeof range, "99.9%% to 100%%");
+    else
+        snprintf(range, sizeof range, "%s to %s",
+                 whatif_percent(share[1], sizeof share[1], r->rollback_low),
+                 whatif_percent(share[2], sizeof share[2], r->rollback_high));
     whatif_duration(took[0], sizeof took[0], r->detection.median_s);
     whatif_duration(took[1], sizeof took[1], r->promotion.median_s);
     strbuf_addf(out, "  %7s %7s  %-8s %7s  %-15s %8s %8.1f %8s\n", strbuf_str(&rate),

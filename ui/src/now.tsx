@@ -129,7 +129,7 @@ function Failed({ row }: { row: Row }) {
   return (
     <td class="c-failed number">
       {row.failedChecks > 0 ? `${row.failedChecks} of ${row.threshold}` : <span class="soft">none</span>}
-      {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} unread</small>}
+      {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} without an answer</small>}
     </td>
   );
 }

@@ -117,7 +117,7 @@ export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }
   return (
     <dl class="facts chances">
       {one("A good release is rolled back", chances.falseRollback, (took) => `promoted after ${took}`)}
-      {one("A bad release is promoted", chances.missedFault, (took) => `rolled back ${took} after it meets users`)}
+      {one("A bad release is promoted", chances.missedFault, (took) => `rolled back after ${took}`)}
     </dl>
   );
 }

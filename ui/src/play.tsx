@@ -11,6 +11,8 @@ import { Release } from "./release";
 import { fresh, toLink, type Played } from "./state";
 import { begin, Take, type Taken } from "./take";
 
+const hasSeveralCanaries = (yaml: string) => (yaml.match(/\bkind"?:\s*["']?Canary\b/g) ?? []).length > 1;
+
 /** The answer to what is played, a moment after the last change; an older question is given up. */
 function usePlay(played: Played | null) {
   const [answer, setAnswer] = useState<Answer | null>(null);
@@ -175,8 +177,8 @@ export function Play({ about }: { about: About | null }) {
               <div aria-live="polite">
                 <Verdict run={run} why={shown.why} odds={scenario ? undefined : shown.odds} />
                 {shown !== answer && answer.why && <p>{sentence(answer.why)} This is what was simulated before.</p>}
-                {!scenario && run && shown.summary.documents > 1 && (
-                  <p class="soft">Of this text, the first Canary is played: {run.canaries[0].name}.</p>
+                {!scenario && run && hasSeveralCanaries(sound) && (
+                  <p class="soft">Only the first Canary, {run.canaries[0].name}, is simulated.</p>
                 )}
                 {scenario && <p class="soft">This is the release in the scenario. Move a slider to simulate another release.</p>}
               </div>
