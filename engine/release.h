@@ -99,8 +99,8 @@ struct judge_state {
 /* The requests that checks have gathered since the last verdict (engine/tick/gather.c). */
 struct gathering {
     ms_t since_ms;  /* 0 = nobody knows */
-    int32_t weight; /* of the canary since then */
     ms_t excused_ms; /* the metrics that warm up count only from then on; 0 = like the others */
+    int32_t weight;  /* of the canary since `since_ms` */
     /* What the last check found. This is not stored. */
     uint32_t scarce; /* metrics that had too few requests for two verdicts */
     ms_t asked_ms;
@@ -181,7 +181,7 @@ enum release_steps {
     X(bool, return_waits,          "returnWaits", 0) \
     /* The release undoes the promotion before it, so it needs no checks. */ \
     X(bool, turns_back,            "turnsBack", 0) \
-    /* That release is being promoted, and the canary's pods may run the version that it undoes. */ \
+    /* That release is being promoted. The canary's pods may run the version that it undoes. */ \
     X(bool, leaves_canary,         "leavesCanary", 0) \
     /* The promotion is urgent, so the canary takes the users while the primary is updated. */ \
     X(bool, serves_at_once,        "servesAtOnce", 0)
