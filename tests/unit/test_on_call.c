@@ -187,6 +187,21 @@ START_TEST(a_rollback_by_pods_names_the_share_and_not_the_weight)
 }
 END_TEST
 
+/* With one pod, the weights 10 and 25 are both one of two pods. */
+START_TEST(why_does_not_go_on_to_the_share_that_it_had)
+{
+    start_recording((struct flight_options){0});
+    settle(true);
+    opworld_annotate(&w, "replicas", "1");
+    opworld_run_for(&w, MINUTE_MS);
+    fail_a_release();
+    read_the_record();
+    expect_text("rolled back at one of two pods (50 %)");
+    expect_text("go on at one of two pods (50 %)");
+    refuse_text("go on to");
+}
+END_TEST
+
 /* The tick that ends the installation then also begins the release. */
 START_TEST(a_version_that_is_pushed_during_the_installation_is_explained_too)
 {
@@ -704,6 +719,7 @@ static const struct test tests[] = {
     GROUP("on call", .setup = recorded_setup, .teardown = teardown),
     TEST(the_record_tells_a_service_by_pods_from_a_worker),
     TEST(a_rollback_by_pods_names_the_share_and_not_the_weight),
+    TEST(why_does_not_go_on_to_the_share_that_it_had),
     TEST_TIMES(a_version_that_is_pushed_during_the_installation_is_explained_too, 4),
     TEST(a_long_step_tells_its_checks_from_the_next_step),
     TEST(a_rollback_that_is_due_is_not_called_well),

@@ -130,6 +130,20 @@ START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
 }
 END_TEST
 
+START_TEST(a_metric_that_cannot_be_read_shows_the_error)
+{
+    static const char json[] =
+        "{\"checks\":[{\"metric\":\"rate\",\"verdict\":\"error\",\"error\":\"bad gateway\"}]}";
+    cJSON *detail = json_parse(json, strlen(json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_print_one(&out, detail, &(struct status_form){.columns = 80});
+    ck_assert_pstr_eq(strstr(strbuf_str(&out), "Metrics"), "Metrics\n  error  rate: bad gateway\n");
+    strbuf_release(&out);
+    json_free(detail);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("terminal"),
     TEST_EACH(long_lines_break_between_words, wraps),
@@ -137,6 +151,7 @@ static const struct test tests[] = {
     TEST_EACH(the_table_fits_its_terminal, tables),
     TEST(the_table_shows_images_without_their_registry),
     TEST(a_metric_that_was_not_asked_again_has_no_verdict),
+    TEST(a_metric_that_cannot_be_read_shows_the_error),
     TEST(one_rollout_shows_its_past_and_folds_equal_steps),
 };
 
