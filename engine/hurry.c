@@ -62,7 +62,7 @@ static enum news news_of(const struct spec *s, const struct rollout *r, const st
         return NO_NEWS;
     if (f->target != st->applied || f->configs != st->configs)
         return news_of_push(s, r, f);
-    if (m->turns_back && is_analysing(r)) {
+    if (m->way_back == BACK_TURNS && is_analysing(r)) {
         const bool has_waited = r->release.waiting.what == FOR_CANARY; /* with strategy Recreate */
 
         return has_waited && f->pods == HURRY_ALL_PODS ? PODS_ARE_READY : PRIMARY_MUST_TURN_BACK;

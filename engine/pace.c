@@ -144,7 +144,8 @@ int32_t pace_warm_up_checks(const struct spec *s)
     }
     if (longest_ms == 0)
         return 0;
-    return checks_in(s, least(s->warm_up_ms + longest_ms, UNREAD_CHECKS_MAX * s->analysis.interval_ms));
+    return checks_in(
+        s, least(s->warm_up_ms + longest_ms, UNREAD_CHECKS_MAX * s->analysis.interval_ms));
 }
 
 ms_t pace_gather_ms(const struct spec *s)

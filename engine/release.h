@@ -104,7 +104,7 @@ struct gathering {
     /* What the last check found. This is not stored. */
     uint32_t scarce; /* metrics that had too few requests for two verdicts */
     ms_t asked_ms;
-    uint64_t requests, wanted; /* of the first metric that had too few; else 0 */
+    uint32_t requests, wanted; /* of the first metric that had too few; else 0 */
 };
 
 /* A version that the primary runs, or ran (engine/tick/revert.c). */
@@ -119,6 +119,14 @@ enum release_steps {
     STEPS_UNKNOWN, /* Flagger or an older version has stored the status */
     STEPS_LEFT,
     STEPS_TAKEN,
+};
+
+/* How far a release has come that ends an incident. The numbers are stored. */
+enum way_back {
+    BACK_NONE,
+    BACK_TURNS,         /* it undoes the promotion before it, so it needs no checks */
+    BACK_LEAVES_CANARY, /* that is being promoted; the canary may run the version that it undoes */
+    BACK_SERVES_AT_ONCE /* an urgent promotion: the canary has the users during the update */
 };
 
 /*
@@ -179,12 +187,8 @@ enum release_steps {
     X(uint16_t, warm_up,           "warmUp", 0) \
     /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
     X(bool, return_waits,          "returnWaits", 0) \
-    /* The release undoes the promotion before it, so it needs no checks. */ \
-    X(bool, turns_back,            "turnsBack", 0) \
-    /* That release is being promoted. The canary's pods may run the version that it undoes. */ \
-    X(bool, leaves_canary,         "leavesCanary", 0) \
-    /* The promotion is urgent, so the canary takes the users while the primary is updated. */ \
-    X(bool, serves_at_once,        "servesAtOnce", 0)
+    /* enum way_back */ \
+    X(uint8_t, way_back,           "wayBack", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 

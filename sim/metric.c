@@ -359,9 +359,10 @@ double traffic_rate(const struct traffic_model *t, ms_t at, ms_t *next)
     return rate;
 }
 
-/* When the pods of this step get their first request, in scenario time. MS_NEVER = not before `to`. */
-static ms_t first_request(const struct traffic_model *t, const struct exposure_step *step, ms_t from,
-                          ms_t to)
+/* When the pods of this step get their first request, in scenario time. MS_NEVER = not before `to`.
+ */
+static ms_t first_request(const struct traffic_model *t, const struct exposure_step *step,
+                          ms_t from, ms_t to)
 {
     const bool is_routed = step->canary_weight > 0 || step->mirrored;
 
@@ -567,7 +568,8 @@ struct served traffic_served(const struct traffic_model *t, const struct metric_
         for (int n = 0; part_of(&s, b, n, &share, &slowdown); n++) {
             all.total_ms += requests * share * latency_mean(b->latency) * slowdown;
             for (size_t i = 0; share > 0 && i < bound_count; i++)
-                ret_within[i] += requests * share * latency_share(b->latency, bounds_ms[i] / slowdown);
+                ret_within[i] +=
+                    requests * share * latency_share(b->latency, bounds_ms[i] / slowdown);
         }
     }
     return all;

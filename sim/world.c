@@ -117,7 +117,8 @@ void world_conclude(struct world *w, struct canary_result *r)
     r->capacity_short_ms = w->scaler.short_ms;
 }
 
-/* Behind a router, all pods of the canary get their first request together, so they count as one. */
+/* Behind a router, all pods of the canary get their first request together, so they count as one.
+ */
 static int64_t canary_pods(const struct world *w)
 {
     if (w->spec->in_place)
@@ -274,7 +275,7 @@ static revision_t saved_configs(const struct world *w, const struct save *save)
 {
     if (save->revision != REVISION_REVERTED)
         return w->configs;
-    return save->memory.turns_back ? w->configs_before : w->primary_configs;
+    return save->memory.way_back == BACK_TURNS ? w->configs_before : w->primary_configs;
 }
 
 static void store_status(struct world *w, const struct save *save)

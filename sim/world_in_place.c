@@ -128,7 +128,8 @@ void world_perform_in_place(struct world *w, const struct ask *ask, struct answe
         w->in_place.stopped_for = w->target;
     } else if (ask->kind == ASK_PROMOTE && s->canary) {
         make_stable(w, s->canary);
-    } else if (ask->kind == ASK_PROMOTE && w->memory.turns_back && w->target == w->stored.applied) {
+    } else if (ask->kind == ASK_PROMOTE && w->memory.way_back == BACK_TURNS &&
+               w->target == w->stored.applied) {
         make_stable(w, w->target);
     } else if (ask->kind == ASK_PROMOTE && s->stable != w->stored.applied) {
         out->outcome = OUTCOME_RETRY;

@@ -257,11 +257,12 @@ void annotation_limit_warm_up(const struct annotation *a, struct spec *s)
 
     if (checks == 0 || (!outlasts_deadline && (gathering == 0 || checks < gathering)))
         return;
-    annotation_wrong(a,
-                     outlasts_deadline ? "shorten it, or raise progressDeadlineSeconds"
-                                       : "shorten it, or raise max-wait",
-                     "with the metric's window, the warm-up can hold a step for %s, which uses up %s",
-                     duration_text(checks * s->analysis.interval_ms).text,
-                     outlasts_deadline ? "the progress deadline" : "the judge's max-wait");
+    annotation_wrong(
+        a,
+        outlasts_deadline ? "shorten it, or raise progressDeadlineSeconds"
+                          : "shorten it, or raise max-wait",
+        "with the metric's window, the warm-up can hold a step for %s, which uses up %s",
+        duration_text(checks * s->analysis.interval_ms).text,
+        outlasts_deadline ? "the progress deadline" : "the judge's max-wait");
     s->warm_up_ms = 0;
 }

@@ -96,7 +96,8 @@ const char *azure_find_token(struct oauth *o, const char *host)
     }
     if (!client || !tenant || (!password && !file))
         return "no credentials: the Secret has no clientSecret, and the environment has no "
-               "workload identity (AZURE_CLIENT_ID, AZURE_TENANT_ID and AZURE_FEDERATED_TOKEN_FILE)";
+               "workload identity (AZURE_CLIENT_ID, AZURE_TENANT_ID and "
+               "AZURE_FEDERATED_TOKEN_FILE)";
     url = login_address(o, cloud, tenant);
     url_query_add(o->arena, &form, "grant_type", "client_credentials");
     url_query_add(o->arena, &form, "client_id", client);

@@ -102,8 +102,8 @@ void note_gathered(struct tick *t, const struct judge_spec *judge)
     g->asked_ms = t->a->asked_ms;
     g->scarce += !judge_has_plenty(judge, requests);
     if (requests < judge->min_samples && g->wanted == 0) {
-        g->requests = requests;
-        g->wanted = judge->min_samples;
+        g->wanted = judge->min_samples < UINT32_MAX ? (uint32_t)judge->min_samples : UINT32_MAX;
+        g->requests = requests < g->wanted ? (uint32_t)requests : g->wanted;
     }
 }
 

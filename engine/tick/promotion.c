@@ -13,9 +13,10 @@ static void begin_promotion(struct tick *t)
 {
     struct release_memory *saved = &t->r->saving.memory;
 
-    saved->serves_at_once = promotion_is_urgent(t);
-    saved->leaves_canary = saved->turns_back;
-    saved->turns_back = false;
+    if (saved->way_back == BACK_TURNS)
+        saved->way_back = BACK_LEAVES_CANARY;
+    else
+        saved->way_back = promotion_is_urgent(t) ? BACK_SERVES_AT_ONCE : BACK_NONE;
     end_pause(t);
 }
 
@@ -289,7 +290,7 @@ flow_t finish_promotion(struct tick *t)
     RESUMABLE(t) {
         assert(has(t, F_PROMOTING | F_FINALISING));
         note_wait(t, FOR_NOTHING);
-        memory(t)->serves_at_once = false;
+        stop_serving_at_once(t);
         if (t->s->in_place) /* no users have to return */
             RETURN(succeed(t));
         if (t->s->skip_analysis)

@@ -171,7 +171,7 @@ static bool weight_was_lowered(const struct tick *t)
     bool stands_in = !r->primary_ready || (memory(t)->stands_in || memory(t)->primary_lost);
 
     return deviates(t->s, EDITS_RELEASE_NOTHING) && !PLANTED(PROMOTE_LOWERED) && by_steps &&
-           !has(t, F_COMMAND) && !stands_in && !memory(t)->turns_back && r->canary > 0 &&
+           !has(t, F_COMMAND) && !stands_in && memory(t)->way_back != BACK_TURNS && r->canary > 0 &&
            !is_reachable(t->s, r->canary) && !is_reachable(t->s, r->status.canary_weight);
 }
 

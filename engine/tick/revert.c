@@ -36,13 +36,13 @@ bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revisi
 
 bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec)
 {
-    return r->release.memory.turns_back ||
+    return r->release.memory.way_back == BACK_TURNS ||
            rollout_ran_lately(r, spec, r->stored.applied, r->stored.configs);
 }
 
 bool is_quick_revert(const struct tick *t)
 {
-    return memory(t)->turns_back ||
+    return memory(t)->way_back == BACK_TURNS ||
            rollout_ran_lately(t->r, t->s, t->r->status.applied, t->r->status.configs);
 }
 

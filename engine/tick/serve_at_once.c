@@ -10,7 +10,7 @@ bool promotion_is_urgent(const struct tick *t)
     const bool updates_pods = !t->s->lacks_pods && !t->s->keeps_revisions;
 
     return spec_has_shortcuts(t->s) && spec_has_router(t->s) && updates_pods &&
-           !memory(t)->turns_back && (person_promotes(t) || is_quick_revert(t));
+           memory(t)->way_back != BACK_TURNS && (person_promotes(t) || is_quick_revert(t));
 }
 
 /* In an A/B test, weight 100 means only the users who match. */
@@ -52,7 +52,7 @@ flow_t serve_at_once(struct tick *t)
     const struct status *st = &t->r->status;
 
     RESUMABLE(t) {
-        if (!memory(t)->serves_at_once || !primary_has_users(t))
+        if (memory(t)->way_back != BACK_SERVES_AT_ONCE || !primary_has_users(t))
             return NEXT;
         note_wait(t, FOR_PRIMARY);
         MUST(ASK_TARGET);
@@ -66,4 +66,10 @@ flow_t serve_at_once(struct tick *t)
         CALL(give_canary_its_share(t));
     }
     return END;
+}
+
+void stop_serving_at_once(struct tick *t)
+{
+    if (memory(t)->way_back == BACK_SERVES_AT_ONCE)
+        memory(t)->way_back = BACK_NONE;
 }

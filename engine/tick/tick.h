@@ -322,6 +322,7 @@ bool promotion_is_urgent(const struct tick *t);
 bool canary_may_get_users(const struct tick *t);
 /* Goes on if the promotion is not urgent, the canary has all users, or the target has changed. */
 flow_t serve_at_once(struct tick *t);
+void stop_serving_at_once(struct tick *t);
 
 /* ---- turn_back.c: a revert during the promotion ---- */
 

@@ -11,7 +11,7 @@
 bool turn_is_due(const struct tick *t)
 {
     const struct release_memory *m = memory(t);
-    const bool was_ahead = (m->primary_ahead || m->primary_lost) && !m->turns_back;
+    const bool was_ahead = (m->primary_ahead || m->primary_lost) && m->way_back != BACK_TURNS;
 
     return has(t, F_TURNED_BACK) && !(was_ahead && t->r->status.configs != 0) &&
            !has(t, F_SUSPEND) && !is_paused(t) &&
@@ -32,9 +32,10 @@ static void prepare_turn(struct tick *t)
     save = prepare_sync(t, PHASE_PROGRESSING, weight, 0, 0);
     save->revision = REVISION_REVERTED;
     save->begins = true;
-    save->memory =
-        (struct release_memory){.turns_back = true, .primary_ahead = true, .stands_in = stands_in};
-    memory(t)->turns_back = memory(t)->primary_ahead = true; /* its answer may be lost */
+    save->memory = (struct release_memory){
+        .way_back = BACK_TURNS, .primary_ahead = true, .stands_in = stands_in};
+    memory(t)->way_back = BACK_TURNS; /* its answer may be lost */
+    memory(t)->primary_ahead = true;
 }
 
 flow_t turn_back_if_reverted(struct tick *t)
@@ -66,7 +67,8 @@ flow_t turn_back_if_reverted(struct tick *t)
 /* With strategy Recreate the copy stops all pods of the primary, so the canary needs its own. */
 bool turns_back_now(const struct tick *t)
 {
-    return memory(t)->turns_back && has(t, F_ANALYSING) && !(t->r->recreates && has_routes(t));
+    return memory(t)->way_back == BACK_TURNS && has(t, F_ANALYSING) &&
+           !(t->r->recreates && has_routes(t));
 }
 
 /* By pods, the primary is shrunk until its update is over, and the canary's pods are replaced. */
@@ -74,8 +76,8 @@ bool turn_leaves_users_behind(const struct tick *t)
 {
     const struct rollout *r = t->r;
 
-    return memory(t)->leaves_canary && spec_has_router(t->s) && r->canary > 0 && !r->recreates &&
-           r->primary_pods == PODS_SOME && !memory(t)->stands_in;
+    return memory(t)->way_back == BACK_LEAVES_CANARY && spec_has_router(t->s) && r->canary > 0 &&
+           !r->recreates && r->primary_pods == PODS_SOME && !memory(t)->stands_in;
 }
 
 /* Users may wait a minute for the primary's pods, so the copy comes first. */

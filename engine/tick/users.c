@@ -81,7 +81,7 @@ static void prepare_evacuated(struct tick *t, bool fails_check)
 
     memory(t)->stands_in = false;
     if (has(t, F_PROMOTING | F_FINALISING)) {
-        memory(t)->serves_at_once = false; /* its pods have had their chance */
+        stop_serving_at_once(t); /* its pods have had their chance */
         prepare_weight(t, 0);
         return;
     }

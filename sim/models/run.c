@@ -225,8 +225,8 @@ static struct serving serving_at(const struct run *r, const struct sampler *s, m
 }
 
 /* The failures and the latency of `n` requests in one cell, of which some may meet cold pods. */
-static void draw_answers(const struct run *r, struct rng *rng, const struct serving *now, uint64_t n,
-                         struct cell *cell)
+static void draw_answers(const struct run *r, struct rng *rng, const struct serving *now,
+                         uint64_t n, struct cell *cell)
 {
     const struct whatif_case *c = r->c;
     double shares[MODEL_BUCKETS] = {0};
@@ -240,7 +240,8 @@ static void draw_answers(const struct run *r, struct rng *rng, const struct serv
     for (int stage = 0; stage <= COLD_STAGES; stage++)
         for (uint32_t b = 0; mix.shares[stage] > 0 && b < c->bucket_count; b++)
             shares[b] += mix.shares[stage] * c->cold_shares[stage][b];
-    cell->failed = stat_binomial(rng, n, now->errors + mix.errors < 1 ? now->errors + mix.errors : 1);
+    cell->failed =
+        stat_binomial(rng, n, now->errors + mix.errors < 1 ? now->errors + mix.errors : 1);
     run_spread(rng, c, shares, n, cell->bucket);
 }
 

@@ -79,7 +79,7 @@ static bool is_turned_back(const struct prove_world *w)
 /* In place, only pods on trial are promoted, or the version that a promotion was replacing. */
 static bool has_candidate(const struct prove_world *w)
 {
-    return w->scaled_up || (w->memory.turns_back && w->target == w->stored.applied);
+    return w->scaled_up || (w->memory.way_back == BACK_TURNS && w->target == w->stored.applied);
 }
 
 /* ---- what can be replied ---- */
@@ -619,8 +619,7 @@ static bool is_forced(const struct prove_state *s)
         if (s->rollout.release.versions[i].target == s->world.target &&
             s->rollout.release.versions[i].configs == s->world.configs)
             return true;
-    return s->rollout.command == COMMAND_PROMOTE || s->world.memory.turns_back ||
-           s->world.memory.leaves_canary || s->world.memory.serves_at_once;
+    return s->rollout.command == COMMAND_PROMOTE || s->world.memory.way_back != BACK_NONE;
 }
 
 static bool is_tick(enum move_cause cause)

@@ -165,7 +165,7 @@ static bool moves_without_room(const struct move *m)
                          ? m->facts & MOVE_PRIMARY_DOWN
                          : !promoting || w->target != w->stored.applied ||
                                w->configs != w->stored.configs || has_no_pods(m, ON_CANARY) ||
-                               w->memory.leaves_canary;
+                               w->memory.way_back == BACK_LEAVES_CANARY;
     /* Where pods lack, half of the users who move would fit (answer_too_few()). */
     bool fits = (m->facts & MOVE_MADE_WAY) && (m->facts & MOVE_LACKED_ROOM) &&
                 weight_after(m) == (weight_before(m) + WEIGHT_TOTAL) / 2;

@@ -66,7 +66,8 @@ static void setup(void)
     close(fd);
     for (int i = 0; i < COUNT(variables); i++)
         environment[i] = arena_strdup(arena, variables[i]);
-    environment[COUNT(variables)] = arena_printf(arena, "AZURE_FEDERATED_TOKEN_FILE=%s", token_file);
+    environment[COUNT(variables)] =
+        arena_printf(arena, "AZURE_FEDERATED_TOKEN_FILE=%s", token_file);
 }
 
 static void teardown(void)

@@ -88,7 +88,8 @@ static void add_manifests(struct strbuf *out, const struct large_text *t)
         " spec: {provider: {type: prometheus, address: 'http://prometheus:9090'}, query: '%s'}}\n"
         "---\n{apiVersion: flagger.app/v1beta1, kind: Canary,\n"
         " metadata: {name: bad, namespace: test, annotations: {%s}},\n"
-        " spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, kind: Deployment, name: bad},\n"
+        " spec: {provider: kubernetes, targetRef: {apiVersion: apps/v1, kind: Deployment, name: "
+        "bad},\n"
         "  service: {port: 80}, analysis: {interval: 10s, threshold: 1, %s, metrics: [%s]}}}\n",
         t->query, t->annotations,
         strstr(t->annotations, "in-place") ? "stepWeights: [25, 50]" : "iterations: 2", t->metrics);

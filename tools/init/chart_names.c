@@ -72,7 +72,8 @@ static void replace(struct strbuf *text, const char *before, const char *word, c
     *text = out;
 }
 
-/* A value that begins with {{ is no YAML, and as an extra object the Canary is part of the values. */
+/* A value that begins with {{ is no YAML, and as an extra object the Canary is part of the values.
+ */
 static void quote_templates(struct strbuf *text)
 {
     struct strbuf out = STRBUF_INIT;

@@ -65,7 +65,8 @@ void app_changed_habits(const struct app *app, struct strbuf *out)
                         o->name, own->name);
     }
     if (is_reloaded(own))
-        strbuf_adds(&list, "  - Each restart by Reloader is a whole release, and can be rejected.\n");
+        strbuf_adds(&list,
+                    "  - Each restart by Reloader is a whole release, and can be rejected.\n");
     if (app->tool == TOOL_HELM)
         strbuf_adds(&list, "  - A waiting Helm locks its release until the verdict, so abort "
                            "before you deploy a hotfix.\n");

@@ -416,7 +416,8 @@ static void add_warm_up(const struct app *app, struct strbuf *out)
 
     if (runtime && app->judging.duration_max_ms > 0 &&
         query_span_ms(app->judging.interval) <= WARM_UP_INTERVAL_MAX_MS)
-        strbuf_addf(out, "    coalmine.dev/warm-up: 1m%s  # new pods of %s may be slow for this long\n",
+        strbuf_addf(out,
+                    "    coalmine.dev/warm-up: 1m%s  # new pods of %s may be slow for this long\n",
                     writes_queries(app) ? ", duration" : "", runtime);
 }
 

@@ -404,7 +404,8 @@ static void add_warm_up(struct strbuf *out, const struct spec *spec)
             strbuf_addf(out, "%s%s", between, spec->analysis.metrics[i].name);
             between = ", ";
         }
-    strbuf_addf(out, "\n(a version that fails only these is rolled back up to %s later than below)\n",
+    strbuf_addf(out,
+                "\n(a version that fails only these is rolled back up to %s later than below)\n",
                 duration_text(held_ms).text);
 }
 

@@ -135,8 +135,9 @@ const char *action_why_not(const struct outlook *o)
 
 const char *action_instead(const struct outlook *o, enum action a)
 {
-    static const enum command commands[ACTION_COUNT] = {
-        COMMAND_PROMOTE, COMMAND_ABORT, COMMAND_RETRY, COMMAND_PAUSE, COMMAND_RESUME, COMMAND_APPROVE};
+    static const enum command commands[ACTION_COUNT] = {COMMAND_PROMOTE, COMMAND_ABORT,
+                                                        COMMAND_RETRY,   COMMAND_PAUSE,
+                                                        COMMAND_RESUME,  COMMAND_APPROVE};
     enum refusal why = REFUSED_IN_PHASE;
 
     if (o->canary.spec.suspend)

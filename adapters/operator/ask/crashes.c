@@ -95,7 +95,8 @@ bool target_has_news(struct op_tick *t)
     note_available(t, now.available);
     return t->job->ask->users_must_move ||
            (target.outcome == OUTCOME_OK && target.target != status->applied) ||
-           (now.available > before && t->job->rollout->release.memory.serves_at_once) ||
+           (now.available > before &&
+            t->job->rollout->release.memory.way_back == BACK_SERVES_AT_ONCE) ||
            now.available < before || (now.ready_pods == PODS_NONE && status->canary_weight > 0);
 }
 

@@ -243,8 +243,8 @@ static bool has_candidate(const struct op_tick *t, const struct replica_sets *s)
 {
     const struct rollout *r = t->job->rollout;
 
-    return s->canary || (r->release.memory.turns_back && s->target == r->stored.applied &&
-                         s->newest && s->newest != s->stable);
+    return s->canary || (r->release.memory.way_back == BACK_TURNS &&
+                         s->target == r->stored.applied && s->newest && s->newest != s->stable);
 }
 
 static void plan_promote(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)

@@ -20,7 +20,8 @@ static const char *metrics_server(const struct op_tick *t)
     return t->spec->metrics_server ? t->spec->metrics_server : t->op->o.metrics_server;
 }
 
-/* `login` is for the operator's own server, because anyone who writes a manifest can name theirs. */
+/* `login` is for the operator's own server, because anyone who writes a manifest can name theirs.
+ */
 static struct metric_provider *open_server(struct op_tick *t, const struct server_login *login,
                                            struct metric_provider_spec *spec, const char **reterr)
 {

@@ -275,7 +275,7 @@ void earlier_version_record(struct op_tick *t, cJSON *record, const cJSON *last,
         note_minor_release(t, record);
     }
     if (!deviates(t->spec, QUICK_WAY_BACK) || now->phase != PHASE_PROGRESSING ||
-        t->spec->skip_analysis || (save && save->memory.turns_back) ||
+        t->spec->skip_analysis || (save && save->memory.way_back == BACK_TURNS) ||
         t->job->rollout->command == COMMAND_PROMOTE ||
         rollout_ran_lately(t->job->rollout, t->spec, now->applied, now->configs))
         return;

@@ -126,7 +126,7 @@ static int check_reverted(struct op_tick *t, const struct save *save, const stru
 
     options.config_self = t;
     q.options = &options;
-    if (save->memory.turns_back
+    if (save->memory.way_back == BACK_TURNS
             ? text_revision(f->applied) == t->status.promoted &&
                   workload_had_configs(&q, t->spec->tracks_configs ? f->configs : NULL)
             : difference_is_none(difference_in_version(&q, text_revision(f->applied), f->configs)))

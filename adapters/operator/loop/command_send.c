@@ -108,7 +108,8 @@ int operator_command(struct kube_client *kube, const char *ns, const char *name,
     }
     replaces = wait_for_turn(kube, ns, name, shown);
     patch = command_patch(&whole, order->release ? order->release : shown, replaces);
-    code = kube_patch(kube, &RESOURCE_CANARY, ns, name, NULL, KUBE_PATCH_MERGE, patch, NULL, reterr);
+    code =
+        kube_patch(kube, &RESOURCE_CANARY, ns, name, NULL, KUBE_PATCH_MERGE, patch, NULL, reterr);
     json_free(patch);
     return code;
 }
