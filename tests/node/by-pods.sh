@@ -11,6 +11,14 @@ way_manual() {
     way_pods
     annotations+=', coalmine.dev/step-lengths: 25=manual' steps='stepWeights: [25, 50]'
 }
+way_warm-up() {
+    way_pods
+    annotations+=', coalmine.dev/warm-up: "30s, request-success-rate"' steps='stepWeights: [25, 50]'
+}
+step_cold() {
+    push cold && ends Succeeded && serving=cold && rests "$at_rest" cold || return
+    k get events --field-selector "involvedObject.name=$name" | grep -q 'warming up' || { wrong="no check was excused"; return 1; }
+}
 way_switch() {
     way_service
     annotations='coalmine.dev/weight-by: pods, coalmine.dev/watch: 1m'

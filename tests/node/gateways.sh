@@ -23,6 +23,22 @@ spec: {parentRefs: [{name: public, namespace: traefik}], hostnames: [$host], rul
 END
 }
 way_templates() { way_gateway && judge_by_templates traefik; }
+# The route has a filter, which marks each answer.
+way_testers() {
+    annotations="coalmine.dev/testers: x-tester=yes, coalmine.dev/step-lengths: 20=manual, coalmine.dev/route-filters: traefik.io/Middleware/$name"
+    way_gateway >"$out/plain.yaml"
+    sed "s|rules: \[{|&filters: [{type: ExtensionRef, extensionRef: {group: traefik.io, kind: Middleware, name: $name}}], |" "$out/plain.yaml"
+    echo "---
+{apiVersion: traefik.io/v1alpha1, kind: Middleware, metadata: {name: $name}, spec: {headers: {customResponseHeaders: {filtered: 'yes'}}}}"
+}
+testers_get() { # VERSION: thirty times in a row, and through the filter
+    [ "$(curl -s --noproxy '*' -m 10 -H "Host: $host" -H 'X-Tester: yes' -w '%header{filtered}\n' "$url?[1-30]" | paste - - | grep -c "^shop $1.yes\$")" = 30 ]
+}
+step_testers() {
+    until_seen "testers to get the old version" testers_get "$serving" && push tested && until_seen "testers to get the new version" testers_get tested &&
+        "$BUILD/coalmine" abort "$ns/$name" --reason test && ends Failed && until_seen "testers to be taken back" testers_get "$serving" &&
+        rests "$at_rest" "$serving"
+}
 way_traefik() {
     provider=traefik url=http://10.96.0.80/
     cat <<END

@@ -3,6 +3,7 @@
 //	shop serve                        set by VERSION, ERRORS (percent), START (delay) and CRASH (after); stops at once at SIGTERM
 //	                                  With SPARES, requests to a host with that text never fail. With QUEUE, it takes jobs from there.
 //	                                  With BROKEN=yes every request fails. With COUNT_PROBES, probes count as requests that succeed.
+//	                                  Version `cold` fails every second request for 20 seconds after its first one.
 //	                                  After a request for /fall, it is never ready again.
 //	shop tidy                         a job, which ends well after five seconds
 //	shop users URL HOST RATE [fresh]  one line for each request: when it left (ms), status, and who answered or what went wrong
@@ -32,13 +33,17 @@ func duration(name string) time.Duration {
 	return d
 }
 
-var all, good, refused, bad atomic.Int64
+var all, good, refused, bad, firstRequest atomic.Int64
 
 // Answers one request or job.
 func work(mayFail bool) (int, string) {
 	percent, _ := strconv.ParseInt(os.Getenv("ERRORS"), 10, 64)
 	if os.Getenv("BROKEN") == "yes" {
 		percent = 100
+	}
+	firstRequest.CompareAndSwap(0, time.Now().Unix())
+	if os.Getenv("VERSION") == "cold" && time.Now().Unix() < firstRequest.Load()+20 {
+		percent = 50
 	}
 	time.Sleep(5 * time.Millisecond)
 	if os.Getenv("VERSION") == "refusing" {
