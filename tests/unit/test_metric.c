@@ -68,9 +68,9 @@ START_TEST(a_rate_is_that_of_the_version_under_test)
     a = evaluate(120000, 60000);
     ck_assert_int_eq(a.outcome, OUTCOME_OK);
     ck_assert_double_eq(a.value, 90);
-    ck_assert_uint_eq(a.canary_requests, 450); /* samples at 75 s and 120 s: 45 s of 10 a second */
-    ck_assert_uint_eq(a.canary_errors, 45);
-    ck_assert_uint_eq(a.primary_requests, 4050);
+    ck_assert_uint_eq(a.canary_requests, 600); /* as increase() does: 60 s of 10 a second */
+    ck_assert_uint_eq(a.canary_errors, 60);
+    ck_assert_uint_eq(a.primary_requests, 5400);
     ck_assert_uint_eq(a.primary_errors, 0);
 }
 END_TEST
@@ -159,7 +159,7 @@ START_TEST(mirrored_requests_count_for_the_canary)
 
     setup();
     exposure_add(&exposure, &step);
-    ck_assert_uint_eq(evaluate(120000, 60000).canary_requests, 4500);
+    ck_assert_uint_eq(evaluate(120000, 60000).canary_requests, 6000);
     ck_assert_double_eq(evaluate(120000, 60000).value, 90);
 }
 END_TEST

@@ -41,6 +41,9 @@ static const struct workload {
 
 static const char *const bounds[] = {"0.05", "0.2", "0.5", "2", "+Inf"};
 
+/* The mean latency of the healthy service that all verbs assume (tools/scenario/healthy.c). */
+#define MEAN_S 0.0586
+
 /* The share of requests within this time: half take up to 50 ms, and the rest up to 200 ms. */
 static double share_within(double seconds)
 {
@@ -75,7 +78,7 @@ static void write_workload(FILE *f, int release, const struct workload *w)
 
         write_counter(f, release, "container_http_requests_total", labels, rate);
         write_counter(f, release, "http_request_seconds_count", labels, rate);
-        write_counter(f, release, "http_request_seconds_sum", labels, rate * 0.075 * r->slowdown);
+        write_counter(f, release, "http_request_seconds_sum", labels, rate * MEAN_S * r->slowdown);
         for (int k = 0; k < COUNT(bounds); k++)
             write_counter(f, release, "http_request_seconds_bucket",
                           arena_printf(arena, "%s,le=\"%s\"", labels, bounds[k]),
@@ -120,7 +123,7 @@ static const struct policy shapes[] = {
     {"PERCENT (" SUM(" BY LEFT ", "COUNTER", ", BAD") " FALLBACK)" OF_ALL,           .range = "MOST: 2"},
     {"1 - " SUM(" BY LEFT ", "COUNTER", ", GOOD") OF_ALL,                            .range = "MOST: 0.02"},
     {"UNIT histogram_quantile(QUANTILE, NOTE " SUM(" GROUPS ", BUCKETS, "") ")",     .range = "MOST: 0.7"},
-    {"UNIT " SUM(" BY LEFT ", "http_request_seconds_sum", "") OF_ALL,                .range = "MOST: 0.7"},
+    {"UNIT " SUM(" BY LEFT ", "http_request_seconds_sum", "") OF_ALL,                .range = "MOST: 0.5"},
     {SUM(" BY LEFT ", BUCKETS, ", le=\"0.5\"") OF_ALL,                               .range = "LEAST: 0.8"},
 };
 
