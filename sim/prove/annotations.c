@@ -55,6 +55,13 @@ static bool has_failed_a_check(const struct move *m)
            (m->facts & (MOVE_FAILED | MOVE_CALLED_BACK)) == MOVE_FAILED;
 }
 
+/* A primary that has lost all of its pods offers no way back until all of them are ready again. */
+static bool primary_is_still_down(const struct move *m)
+{
+    return m->before->rollout.release.memory.stands_in &&
+           (m->pods[ON_PRIMARY] & (REPLY(SOME) | REPLY(GROWING)));
+}
+
 uint64_t annotation_facts(const struct move *m)
 {
     const struct status *was = &m->before->world.stored;
@@ -62,7 +69,8 @@ uint64_t annotation_facts(const struct move *m)
 
     if (m->spec->rolls_back_at_once && was->failed_checks + 1 >= m->spec->analysis.threshold)
         facts |= MOVE_LAST_CHANCE;
-    if (pace_is_watching(m->spec, was) && m->before->world.canary_weight == WEIGHT_TOTAL)
+    if (pace_is_watching(m->spec, was) && m->before->world.canary_weight == WEIGHT_TOTAL &&
+        !primary_is_still_down(m))
         facts |= MOVE_WATCHED;
     if (m->now.world.stored.phase == PHASE_FAILED && was->phase != PHASE_FAILED)
         facts |= MOVE_ROLLED_BACK;
