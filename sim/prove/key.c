@@ -127,6 +127,11 @@ static bool can_come_back(const struct prove_state *s, revision_t revision)
     return revision == w->target || revision == w->stored.applied || revision == w->stored.promoted;
 }
 
+static bool is_known_to_be_ahead(const struct prove_world *w)
+{
+    return w->memory.primary_ahead || w->memory.primary_lost;
+}
+
 /* A primary whose workload or configs cannot come back differs from all that will be released. */
 static void forget_stale_primary(struct prove_state *s)
 {
@@ -137,7 +142,19 @@ static void forget_stale_primary(struct prove_state *s)
     if (fresh_configs && can_come_back(s, w->primary))
         return;
     w->primary = w->primary == w->stored.promoted ? w->primary : STALE_REVISION;
-    w->primary_configs = w->configs != 0 ? STALE_REVISION + 1 : 0;
+    if (w->primary_configs != w->configs || is_known_to_be_ahead(w)) /* see copied_configs */
+        w->primary_configs = w->configs != 0 ? STALE_REVISION + 1 : 0;
+}
+
+/*
+ * It only matters where a revert could turn the primary back. Configs never change back, and a
+ * primary that was ahead is not turned back if there are configs (turn_is_due()).
+ */
+static void forget_copied_configs(struct prove_world *w)
+{
+    if (w->configs != w->primary_configs || w->stored.applied == w->stored.promoted ||
+        is_known_to_be_ahead(w))
+        w->copied_configs = false;
 }
 
 /* Of k in n, only the newest k failures count, and the oldest check leaves before the next one. */
@@ -186,6 +203,7 @@ void key_forget(struct prove_state *s, const struct spec *spec)
     /* A window of any length may hold any number of requests. */
     memset(&s->rollout.release.gathering, 0, sizeof s->rollout.release.gathering);
     forget_stale_primary(s);
+    forget_copied_configs(&s->world);
     forget_what_groups_read(s);
     for (uint32_t i = 0; i < an->metric_count && i < JUDGED_METRICS_MAX; i++)
         key_forget_evidence(s, spec, i);

@@ -98,6 +98,14 @@ static void name_revisions(struct prove_state *s)
     }
 }
 
+static bool has_copied_configs(const struct prove_world *last, const struct prove_world *now)
+{
+    if (!prove_is_taken_over(now) || now->stored.phase == PHASE_SUCCEEDED || last->primary == 0)
+        return false;
+    return last->primary_configs != now->primary_configs ||
+           (last->primary == now->primary && last->copied_configs);
+}
+
 static void find_state(void *ctx, const struct rollout *r, const struct world *w)
 {
     struct following *f = ctx;
@@ -124,6 +132,7 @@ static void find_state(void *ctx, const struct rollout *r, const struct world *w
                      prove_is_taken_over(&s.world) &&
                      (f->last.copied || f->last.primary != s.world.primary ||
                       f->last.primary_configs != s.world.primary_configs);
+    s.world.copied_configs = has_copied_configs(&f->last, &s.world);
     f->last = s.world;
     node = graph_find(f->graph, &s);
     if (node == SET_NONE)
@@ -154,6 +163,7 @@ START_TEST(no_life_of_the_simulator_leaves_the_explored_states)
         draw_life(&rng, p.canary.spec, &text);
         f.has_mishap = seed % 4 > 0;
         f.tried_again = false;
+        f.last = (struct prove_world){0};
         if (f.has_mishap)
             draw_mishap(&rng, &text);
         f.life = strbuf_str(&text);
