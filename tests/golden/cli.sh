@@ -149,7 +149,7 @@ same "$status -A -n other -o name" "$status -o name"
 kill $cluster
 rm -f "$record"*
 expect 2 "coalmine check: --provider: there is no provider 'ngnix'; did you mean nginx?" check $demo --provider ngnix
-expect 2 "coalmine metric: --metrics-server: 'localhost:9090' is not an address such as http://localhost:9090" \
+expect 2 "coalmine metric: --prometheus: 'localhost:9090' is not an address such as http://localhost:9090" \
     metric --canary $demo --metrics-server localhost:9090 request-duration
 expect 2 "coalmine scenario: --prometheus: 'localhost:9090' is not an address such as http://localhost:9090" \
     scenario --prometheus localhost:9090 --canary $demo --from 2026-01-01T00:00:00Z --to 2026-01-01T00:10:00Z

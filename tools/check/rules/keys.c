@@ -12,11 +12,11 @@ enum { DEPTH_MAX = 8 };
 static const char *const settings[] = {POLICY_ANNOTATIONS(NAME) "command", "route-kind", "version", NULL};
 /* What the operator writes, and a dump of a cluster therefore holds. */
 static const char *const operators[] = {
-    "state",     "found",       "given",         "copied",        "copy-of",  "made-of",
-    "scaled-to", "raised-from", "split",         "next-replicas", "serves",   "old-copies",
-    "too-large", "values",      "waiting-ports", "protected",     "asked",    "side",
-    "stable",    "not-copied",  "earlier-ports", "held",          "kept-off", "restored",
-    "bounds",    "tried-with",  "settings",      "originals",     NULL};
+    "state",     "found",       "given",         "copied",        "copy-of",        "made-of",
+    "scaled-to", "raised-from", "split",         "next-replicas", "serves",         "old-copies",
+    "too-large", "values",      "waiting-ports", "protected",     "asked",          "side",
+    "stable",    "not-copied",  "earlier-ports", "held",          "kept-off",       "restored",
+    "bounds",    "tried-with",  "settings",      "originals",     "configs-before", NULL};
 
 static bool is_among(const char *key, const char *const *names)
 {
