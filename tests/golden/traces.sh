@@ -73,7 +73,7 @@ awk -F, 'NR == 1 { print "TimeStamp;Value"; next } { print $1 ";20,5" }' plain.c
 for rates in rates rates-german; do
     "$coalmine" sweep --runs 200 --rps 1 --trace "$rates.csv" "$sweep" >"$rates.out" 2>&1 || { fail "sweep --trace $rates.csv"; cat "$rates.out"; }
 done
-diff rates.out rates-german.out || fail 'a decimal comma changes the forecast'
+sed 's/rates-german/rates/' rates-german.out | diff rates.out - || fail 'a decimal comma changes the forecast'
 
 [ "$failures" -eq 0 ] && echo "all passed"
 [ "$failures" -eq 0 ]
