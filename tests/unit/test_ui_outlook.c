@@ -19,6 +19,7 @@
 
 #define SECONDS 200
 static struct opworld w;
+static cJSON *looked_at; /* the Canary of the last look, which its outlook borrows */
 
 static void setup(void)
 {
@@ -28,6 +29,8 @@ static void setup(void)
 static void teardown(void)
 {
     opworld_release(&w);
+    json_free(looked_at);
+    looked_at = NULL;
 }
 
 /* ---- looking ---- */
@@ -63,8 +66,8 @@ static void look(struct opworld *v, struct outlook *ret)
     kube_cache_free(cache);
     kube_client_free(kube);
     kube_config_free(config);
-    ret->object = NULL;
-    json_free(canary);
+    json_free(looked_at);
+    looked_at = canary;
 }
 
 START_TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest)

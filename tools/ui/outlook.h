@@ -83,7 +83,8 @@ struct outlook_options {
     struct open_gates *gates; /* NULL = none is known to be open */
 };
 
-/* `events` may be NULL: then nothing is heard. 0 or -ENOMEM. Release it in any case. */
+/* `o` borrows from `canary`, which must outlive it. `events` may be NULL: then nothing is heard.
+ * 0 or -ENOMEM. Release it in any case. */
 int outlook_read(struct outlook *o, const struct outlook_options *options, const cJSON *canary,
                  struct kube_cache *events);
 void outlook_release(struct outlook *o);
