@@ -15,7 +15,7 @@ set grid xtics ytics lt 1 lw 1 lc rgb "#e6e9ed"
 set xrange [x0:x1]
 set yrange [0:1.001]
 set ytics 0.2 nomirror scale 0.5 textcolor rgb "#57606a"
-set ytics ("0 %%" 0, "20 %%" 0.2, "40 %%" 0.4, "60 %%" 0.6, "80 %%" 0.8, "100 %%" 1)
+set ytics ("0%%" 0, "20%%" 0.2, "40%%" 0.4, "60%%" 0.6, "80%%" 0.8, "100%%" 1)
 set xtics nomirror scale 0.5 textcolor rgb "#57606a"
 if (logarithmic) set logscale x
 array color[7] = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#333333"]

@@ -15,7 +15,7 @@ set style fill solid 1.0 noborder
 set grid xtics ytics lt 1 lw 1 lc rgb "#e6e9ed"
 set xrange [0:x1]
 set yrange [0:104]
-set ytics 25 nomirror scale 0.5 format "%g %%" textcolor rgb "#57606a"
+set ytics 25 nomirror scale 0.5 format "%g%%" textcolor rgb "#57606a"
 set xtics nomirror scale 0.5 textcolor rgb "#57606a"
 eval "set xtics (".x_marks.")"
 unset mxtics

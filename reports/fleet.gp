@@ -11,7 +11,7 @@ set border 0
 set xrange [0:x1]
 set yrange [0:y1]
 set xtics x_step scale 0 format "" textcolor rgb "#57606a"
-set ytics y1 scale 0 format "%g %%" textcolor rgb "#57606a"
+set ytics y1 scale 0 format "%g%%" textcolor rgb "#57606a"
 set grid xtics ytics lt 1 lw 1 lc rgb "#e6e9ed"
 set lmargin at screen 110.0 / width
 set rmargin at screen 1.0 - 40.0 / width

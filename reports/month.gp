@@ -41,7 +41,7 @@ set label 2 "Failed requests, by the hour" at graph 0, screen at(top + 284)
 set tmargin at screen at(top + 306)
 set bmargin at screen at(top + 430)
 set yrange [0:4 * errors_step]
-set ytics errors_step format "%g %%"
+set ytics errors_step format "%g%%"
 dates = x_step < 86400 ? "%H:%M" : "%b %d"
 set xtics time format (latency_step > 0 ? "" : dates)
 plot "hours.dat" using 1:3 with impulses lw 1.5 lc rgb "#8c959f", \

@@ -52,7 +52,7 @@ plot "phases.dat" using 1:(0):1:2:(0):(1):3 with boxxyerror lc rgb variable, \
 set tmargin at screen at(top_traffic)
 set bmargin at screen at(bottom_traffic)
 set yrange [0:100]
-set ytics 25 nomirror scale 0 format "%g %%" textcolor rgb "#57606a"
+set ytics 25 nomirror scale 0 format "%g%%" textcolor rgb "#57606a"
 set label 10 "traffic" at screen margin / width, screen at(top_traffic - 14) font font_bold textcolor rgb "#1f2328"
 set label 11 "primary" at screen 1.0 - (right + 75) / width, screen at(top_traffic - 14) right textcolor rgb "#7b90a8"
 set label 12 "canary" at screen 1.0 - right / width, screen at(top_traffic - 14) right font font_bold textcolor rgb "#d19a00"

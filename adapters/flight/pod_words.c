@@ -11,9 +11,9 @@ const char *pod_split_words(struct arena *arena, struct pod_split split)
     const int64_t all = split.canary + split.primary;
 
     if (all < (int64_t)(sizeof numbers / sizeof *numbers))
-        return arena_printf(arena, "%s of %s pods (%d %%)", numbers[split.canary], numbers[all],
+        return arena_printf(arena, "%s of %s pods (%d%%)", numbers[split.canary], numbers[all],
                             (int)pod_split_percent(split));
-    return arena_printf(arena, "%lld of %lld pods (%d %%)", (long long)split.canary, (long long)all,
+    return arena_printf(arena, "%lld of %lld pods (%d%%)", (long long)split.canary, (long long)all,
                         (int)pod_split_percent(split));
 }
 

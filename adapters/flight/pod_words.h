@@ -7,7 +7,7 @@
 #include "adapters/base/json.h"
 #include "engine/pod_split.h"
 
-/* "one of five pods (20 %)". NULL unless spec_knows_pods() and both versions have users. */
+/* "one of five pods (20%)". NULL unless spec_knows_pods() and both versions have users. */
 const char *pod_words(struct arena *arena, const struct spec *spec, int32_t weight);
 /* The same for pods that have been counted. */
 const char *pod_split_words(struct arena *arena, struct pod_split split);

@@ -49,9 +49,8 @@ const char *why_amount(struct arena *arena, const struct metric_spec *m, double 
     return arena_strdup(arena, data);
 }
 
-/* NULL unless the weight stands for a share of pods. Older records do not say how many there were.
- */
-static const char *share_of_pods(const struct explaining *e, int32_t weight)
+/* Older records do not say how many pods there were. */
+const char *why_share_of_pods(const struct explaining *e, int32_t weight)
 {
     struct spec spec = *e->spec;
 
@@ -65,7 +64,7 @@ static const char *share_of_pods(const struct explaining *e, int32_t weight)
 
 const char *why_share(const struct explaining *e, int32_t weight)
 {
-    const char *text = share_of_pods(e, weight);
+    const char *text = why_share_of_pods(e, weight);
 
     if (text == NULL)
         text = arena_printf(e->arena, "%d%%", (int)weight);
@@ -541,26 +540,9 @@ static void say_values(struct explaining *e)
     }
 }
 
-/* ---- the sentence ---- */
+/* ---- all of it ---- */
 
-static const char *times(struct arena *arena, uint32_t count)
-{
-    return count == 1 ? "once" : count == 2 ? "twice" : arena_printf(arena, "%u times", count);
-}
-
-static void say_check(const struct why_check *c, struct strbuf *out)
-{
-    strbuf_addf(out, "%s%s %s", c->is_hook ? "webhook " : "", c->name,
-                c->too_low || c->too_high ? "was " : "");
-    strbuf_adds(out, c->was);
-    if (c->wanted)
-        strbuf_addf(out, " where %s is required", c->wanted);
-    strbuf_addf(out, ", in %u check%s", c->count, c->count == 1 ? "" : "s");
-    if (c->primary_was)
-        strbuf_addf(out, " (the old version failed too, with %s)", c->primary_was);
-}
-
-static bool any_check_counted(const struct why *w)
+bool why_any_check_counted(const struct why *w)
 {
     for (size_t i = 0; i < w->check_count; i++)
         if (!w->checks[i].observed && !w->checks[i].is_unread)
@@ -568,244 +550,9 @@ static bool any_check_counted(const struct why *w)
     return false;
 }
 
-/* Once for each metric, however many ways it has failed in. */
-static void say_observed(const struct why *w, struct strbuf *out)
-{
-    for (size_t i = 0; i < w->check_count; i++) {
-        const struct why_check *c = &w->checks[i], *first = w->checks;
-
-        while (first < c && !(first->observed && strcmp(first->name, c->name) == 0))
-            first++;
-        if (c->if_trusted && first == c)
-            strbuf_addf(out, "; %s is only observed, and %s", c->name, c->if_trusted);
-    }
-}
-
-static bool has_gap(const struct release *r)
-{
-    bool any = false;
-
-    for (uint32_t i = 0; i < r->tick_count; i++)
-        any = any || r->ticks[i].stood;
-    return any;
-}
-
-static bool counts(const struct why_check *c)
+bool why_counts(const struct why_check *c)
 {
     return !c->is_extra && !c->is_unread;
-}
-
-/* The check that ended the release at once, or else the one that failed most; or NULL. */
-static const struct why_check *deciding_check(const struct explaining *e)
-{
-    const struct why_check *most = NULL;
-
-    if (e->disaster || e->in_watch)
-        return e->failed_last;
-    for (size_t i = 0; i < e->why->check_count; i++) {
-        const struct why_check *c = &e->why->checks[i];
-
-        if (counts(c) && (most == NULL || c->count > most->count))
-            most = c;
-    }
-    return most;
-}
-
-static void say_crashes(const struct explaining *e, size_t said, struct strbuf *out)
-{
-    strbuf_addf(out, "%sits pods failed %s (%s)", said ? "; " : "", times(e->arena, e->crashes),
-                e->crash_cause ? e->crash_cause : "");
-}
-
-static void say_checks(struct explaining *e, struct strbuf *out)
-{
-    const struct why_check *first = deciding_check(e);
-    const bool crashes_decide = !e->disaster && e->crashes > (first ? first->count : 0);
-    int32_t unseen = e->why->failed - (int32_t)e->crashes;
-    size_t said = 0;
-
-    if (crashes_decide)
-        say_crashes(e, said++, out);
-    if (first) {
-        strbuf_adds(out, said++ ? "; " : "");
-        say_check(first, out);
-    }
-    for (size_t i = 0; i < e->why->check_count; i++) {
-        const struct why_check *c = &e->why->checks[i];
-
-        unseen -= counts(c) ? (int32_t)c->count : 0;
-        if (c == first || !counts(c))
-            continue;
-        strbuf_adds(out, said++ ? "; " : "");
-        say_check(c, out);
-    }
-    if (e->crashes > 0 && !crashes_decide)
-        say_crashes(e, said++, out);
-    if (said == 0)
-        strbuf_addf(out, "%d check%s failed", unseen, unseen == 1 ? "" : "s");
-    else if (unseen > 0 &&
-             !e->why->is_whole) /* the others failed before the record, or this process, began */
-        strbuf_addf(out, "; %d more had failed before", unseen);
-    else if (unseen > 0 && has_gap(e->release))
-        strbuf_addf(out, "; %d more %s not in the record", unseen, unseen == 1 ? "is" : "are");
-}
-
-static void say_unread(const struct why *w, struct strbuf *out)
-{
-    for (size_t i = 0; i < w->check_count; i++) {
-        if (!w->checks[i].is_unread || w->checks[i].is_extra)
-            continue;
-        strbuf_adds(out, "; ");
-        say_check(&w->checks[i], out);
-    }
-}
-
-/* The rollback is right, because the new version may have caused the trouble of both. */
-static void say_retry(const struct why *w, struct strbuf *out)
-{
-    if (w->is_shared && w->ending == ENDING_ROLLED_BACK)
-        strbuf_addf(out,
-                    "; if that was an incident of both versions, run coalmine retry %s/%s when it "
-                    "is over",
-                    w->ns, w->name);
-}
-
-/* The version recovered at each step, as pods do that begin cold. */
-static void say_warm_up(const struct explaining *e, struct strbuf *out)
-{
-    if (e->slow_starts >= 2 && e->other_failures == 0 && e->crashes == 0 && !e->why->is_shared &&
-        e->spec->warm_up_ms == 0 && deviates(e->spec, JUDGED_OR_ENDED))
-        strbuf_adds(out, "; only the first check of a step failed, so if new pods are slow at "
-                         "first, add the annotation coalmine.dev/warm-up: 1m");
-}
-
-/* The release has ended without a verdict, but some of its checks had one. */
-static void say_earlier_failures(struct explaining *e, struct strbuf *out)
-{
-    size_t said = 0;
-
-    for (size_t i = 0; i < e->why->check_count; i++) {
-        const struct why_check *c = &e->why->checks[i];
-
-        if (c->is_extra || !(c->wanted || c->is_hook))
-            continue;
-        strbuf_adds(out, said++ ? "; " : "; before that, ");
-        say_check(c, out);
-    }
-    if (said == 0 && e->failed_checks > 0)
-        strbuf_addf(out, "; before that, %d check%s failed", (int)e->failed_checks,
-                    e->failed_checks == 1 ? "" : "s");
-}
-
-void why_outcome(const struct why_change *c, struct strbuf *out)
-{
-    if (c->would == ENDING_PROMOTED)
-        strbuf_adds(out,
-                    c->group ? "would have let it pass its own checks" : "would have promoted it");
-    else if (c->goes_on_at == 0)
-        strbuf_adds(out, "would have let it go on, and nobody has measured what came next");
-    else if (c->unmeasured == NULL)
-        strbuf_addf(out, "would have let it go on to %s, where nobody has measured it",
-                    c->goes_on_words);
-    else if (*c->unmeasured)
-        strbuf_addf(out, "would have let it go on at %s, where nobody has measured %s",
-                    c->goes_on_words, c->unmeasured);
-    else
-        strbuf_addf(out, "would have let it go on at %s, and nobody has measured what came next",
-                    c->goes_on_words);
-    if (c->fewer_than > 1)
-        strbuf_addf(out, " (fewer than %d checks would have failed)", c->fewer_than);
-    if (c->group)
-        strbuf_addf(out, "; the other members of group %s were not replayed", c->group);
-}
-
-/* One that is known to promote the release comes before one that only goes further. */
-static const struct why_change *change_to_tell(const struct why *w)
-{
-    const struct why_change *found = NULL;
-
-    for (size_t i = 0; i < w->change_count; i++) {
-        const struct why_change *c = &w->changes[i];
-
-        if (c->to == NULL)
-            continue; /* it only leaves a check out: that is no news */
-        if (c->would == ENDING_PROMOTED)
-            return c;
-        if (found == NULL && c->would == ENDING_NONE)
-            found = c;
-    }
-    return found;
-}
-
-static void say_change(const struct explaining *e, struct strbuf *out)
-{
-    const struct why_change *c = change_to_tell(e->why);
-
-    if (c == NULL)
-        return;
-    strbuf_addf(out, "; %s%s%s%s ", c->to, c->also ? ", together with " : "",
-                c->also ? c->also : "", c->also ? "," : "");
-    why_outcome(c, out);
-}
-
-static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
-{
-    const struct why *w = e->why;
-    const char *detail = w->detail ? w->detail : "";
-
-    switch (w->cause) {
-    case WHY_CHECKS:
-        say_checks(e, out);
-        if (e->disaster)
-            strbuf_adds(out, "; its judge calls that a disaster");
-        say_unread(w, out);
-        say_retry(w, out);
-        if (!cause_only)
-            say_change(e, out);
-        say_warm_up(e, out);
-        break;
-    case WHY_DEADLINE:
-        strbuf_addf(out, "its pods did not become ready in time%s%s", *detail ? ": " : "", detail);
-        break;
-    case WHY_UNREAD:
-        strbuf_addf(out, "its metrics could not be read%s%s", *detail ? ": " : "", detail);
-        say_earlier_failures(e, out);
-        break;
-    case WHY_UNJUDGED:
-        strbuf_addf(out, "no check was completed for too long%s%s", *detail ? ": " : "", detail);
-        say_earlier_failures(e, out);
-        break;
-    case WHY_REFUSED:
-        strbuf_addf(out, "the gateway refused its route%s%s", *detail ? ": " : "", detail);
-        break;
-    case WHY_GROUP:
-        strbuf_addf(out, "%s failed", detail);
-        break;
-    case WHY_HOOK:
-        strbuf_addf(out, "webhook %s asked for it", detail);
-        break;
-    case WHY_PERSON:
-        strbuf_adds(out, "a person asked for it");
-        if (w->ending == ENDING_PROMOTED && any_check_counted(w)) {
-            strbuf_adds(out, ", though ");
-            say_checks(e, out);
-        }
-        break;
-    case WHY_PROMOTION:
-        strbuf_addf(out, "%s did not become ready with it%s%s",
-                    e->spec && e->spec->in_place ? "the remaining pods" : "the primary",
-                    *detail ? ": " : "", detail);
-        break;
-    case WHY_HELD:
-        strbuf_adds(out, detail);
-        break;
-    case WHY_NOTHING:
-        strbuf_adds(out, w->ending != ENDING_PROMOTED ? "the record does not say why"
-                         : e->let_through             ? "it rolled out without a verdict"
-                         : e->quick_revert            ? "it was a revert, which needs no analysis"
-                                                      : "no check failed");
-        break;
-    }
 }
 
 /* In place, the pods that last served. In an outage they differ from the step's. Zero = unknown. */
@@ -820,8 +567,7 @@ static struct pod_split counted_pods(const struct explaining *e)
     return (struct pod_split){0};
 }
 
-/* NULL unless it was rolled back, and its pods were counted. */
-static const char *counted_share(const struct explaining *e)
+const char *why_counted_share(const struct explaining *e)
 {
     const struct pod_split pods = counted_pods(e);
 
@@ -830,46 +576,6 @@ static const char *counted_share(const struct explaining *e)
         return NULL;
     return pod_split_words(e->arena, pods);
 }
-
-static const char *sentence(struct explaining *e, bool cause_only)
-{
-    static const char *const endings[] = {
-        [ENDING_NONE] = "is under way",
-        [ENDING_PROMOTED] = "was promoted",
-        [ENDING_ROLLED_BACK] = "was rolled back",
-        [ENDING_CANCELLED] = "was cancelled, because its target went back to the promoted version",
-        [ENDING_REPLACED] = "was replaced by a newer revision",
-        [ENDING_INITIALIZED] = "was installed",
-        [ENDING_UNKNOWN] = "has no known end",
-    };
-    const struct why *w = e->why;
-    struct strbuf out = STRBUF_INIT;
-    const char *counted = counted_share(e), *text;
-
-    strbuf_addf(&out, "%s.%s %s", w->name, w->ns,
-                w->is_late ? "missed the deadline of its promotion" : endings[w->ending]);
-    if (counted)
-        strbuf_addf(&out, " at %s", counted);
-    else if (e->weight > 0 && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE) &&
-             e->spec && spec_strategy(e->spec) == STRATEGY_CANARY && !w->is_late)
-        strbuf_addf(&out, " at %s%s", why_share(e, e->weight),
-                    share_of_pods(e, e->weight) ? "" : " of the traffic");
-    if (e->in_watch && (w->ending == ENDING_ROLLED_BACK || w->ending == ENDING_NONE))
-        strbuf_adds(&out, ", during its watch");
-    if (w->ending != ENDING_CANCELLED && w->ending != ENDING_REPLACED &&
-        w->ending != ENDING_INITIALIZED && !(w->ending == ENDING_NONE && w->cause == WHY_NOTHING)) {
-        strbuf_adds(&out,
-                    w->ending == ENDING_PROMOTED && w->cause == WHY_CHECKS ? ", though " : ": ");
-        say_cause(e, cause_only, &out);
-    }
-    if (w->ending != ENDING_ROLLED_BACK) /* that sentence is about what decided */
-        say_observed(w, &out);
-    text = arena_strdup(e->arena, strbuf_str(&out));
-    strbuf_release(&out);
-    return text;
-}
-
-/* ---- all of it ---- */
 
 static void settle_cause(struct explaining *e)
 {
@@ -880,12 +586,12 @@ static void settle_cause(struct explaining *e)
     if (w->ending == ENDING_PROMOTED && w->cause == WHY_PERSON)
         return;
     w->cause = WHY_NOTHING;
-    if (w->ending == ENDING_PROMOTED && any_check_counted(w))
+    if (w->ending == ENDING_PROMOTED && why_any_check_counted(w))
         w->cause = WHY_CHECKS;
     if (w->ending == ENDING_NONE && e->held) {
         w->cause = WHY_HELD;
         w->detail = e->held;
-    } else if (w->ending == ENDING_NONE && any_check_counted(w)) {
+    } else if (w->ending == ENDING_NONE && why_any_check_counted(w)) {
         w->cause = WHY_CHECKS;
     }
 }
@@ -905,14 +611,15 @@ static void add_earlier(struct explaining *e, const struct why_about *about)
     uint32_t unseen = w->failed > 0 ? (uint32_t)w->failed : 0;
 
     for (size_t i = 0; i < w->check_count; i++)
-        unseen -= !counts(&w->checks[i]) || w->checks[i].count > unseen ? 0 : w->checks[i].count;
+        if (why_counts(&w->checks[i]) && w->checks[i].count <= unseen)
+            unseen -= w->checks[i].count;
     for (size_t k = 0; k < about->earlier_count; k++) {
         const struct why_failed *f = &about->earlier[k];
 
         for (size_t i = 0; i < w->check_count; i++) {
             struct why_check *c = &w->checks[i];
 
-            if (!counts(c) || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
+            if (!why_counts(c) || how_of(c) != f->how || strcmp(c->name, f->name) != 0 ||
                 f->count > unseen)
                 continue;
             c->count += f->count;
@@ -1001,19 +708,19 @@ struct why *why_explain(const struct release *release, const struct why_about *a
         w->weight_max = played.weight_max;
     if (w->failed == 0)
         w->failed = played.status.failed_checks;
-    w->pods_max = share_of_pods(&e, w->weight_max);
+    w->pods_max = why_share_of_pods(&e, w->weight_max);
     if (e.spec->in_place && w->weight_max == 0 && w->failed > 0) { /* the first pods have run */
         e.weight = working_weight(e.spec, PHASE_PROGRESSING, e.weight);
-        w->pods_max = share_of_pods(&e, e.weight);
+        w->pods_max = why_share_of_pods(&e, e.weight);
     }
     w->is_late = w->ending == ENDING_ROLLED_BACK && played.status.stage == RELEASE_PROMOTION_LATE;
-    if (counted_share(&e) && pod_split_percent(counted_pods(&e)) > w->weight_max)
-        w->pods_max = counted_share(&e);
+    if (why_counted_share(&e) && pod_split_percent(counted_pods(&e)) > w->weight_max)
+        w->pods_max = why_counted_share(&e);
     add_earlier(&e, about);
     settle_cause(&e);
     say_values(&e);
     why_find_changes(&e);
     why_try_observed(&e);
-    w->sentence = sentence(&e, about->cause_only);
+    w->sentence = why_sentence(&e, about->cause_only);
     return arena_failed(arena) ? NULL : w;
 }

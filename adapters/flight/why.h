@@ -80,7 +80,7 @@ struct why {
     enum why_cause cause;
     ms_t began_ms, at_ms; /* since 1970 */
     int32_t weight_max;   /* the canary's largest weight */
-    const char *pods_max; /* by pods, the same in words: "one of five pods (20 %)"; or NULL */
+    const char *pods_max; /* by pods, the same in words: "one of five pods (20%)"; or NULL */
     int32_t failed, threshold;
     const char *detail;   /* a server's or webhook's own words, or NULL */
     const char *change;   /* "app:1 → app:2", or NULL */

@@ -40,7 +40,16 @@ struct explaining {
 void why_find_changes(struct explaining *e);
 /* why_observed.c: fill in why_check.if_trusted. */
 void why_try_observed(struct explaining *e);
-/* A weight as a sentence says it: "30%", or "one of five pods (20 %)". */
+/* why_sentence.c: with `cause_only`, it leaves out what would have had to be different. */
+const char *why_sentence(struct explaining *e, bool cause_only);
+/* Did this check count towards the threshold? */
+bool why_counts(const struct why_check *c);
+bool why_any_check_counted(const struct why *w);
+/* NULL unless the weight stands for a share of pods. */
+const char *why_share_of_pods(const struct explaining *e, int32_t weight);
+/* NULL unless a release in place was rolled back, and its pods were counted. */
+const char *why_counted_share(const struct explaining *e);
+/* A weight as a sentence says it: "30%", or "one of five pods (20%)". */
 const char *why_share(const struct explaining *e, int32_t weight);
 /* A value as people read it, never rounded past its bound: towards 0 digits down, or up. */
 double why_round(double value, bool down);

@@ -400,7 +400,7 @@ void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d)
         return;
     strbuf_addf(b, "No setting is good enough: at %s %s per second even the strictest promotes ",
                 rps, strcmp(rps, "1") == 0 ? "request" : "requests");
-    strbuf_addf(b, "%.0f %% of the bad releases", d->least_miss * 100);
+    strbuf_addf(b, "%.0f%% of the bad releases", d->least_miss * 100);
 }
 
 void sweep_add_traffic(struct strbuf *b, double rps)
@@ -424,5 +424,5 @@ void sweep_add_percent(struct strbuf *b, double share)
     text_init(&t, text, sizeof text);
     text_add_float(&t, share);
     strbuf_adds(b, text);
-    strbuf_adds(b, " %");
+    strbuf_adds(b, "%");
 }

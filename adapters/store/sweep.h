@@ -102,7 +102,7 @@ void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *
 void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d);
 /* "5 requests per second" */
 void sweep_add_traffic(struct strbuf *b, double rps);
-/* "0.5 %" */
+/* "0.5%" */
 void sweep_add_percent(struct strbuf *b, double share);
 
 #endif

@@ -1,6 +1,6 @@
 # A bad release: version 2 passes its acceptance test and is fine under little load. From 30 % of the traffic
 # on, its connection pool runs dry: requests wait, and 3.5 % of them fail.
-title: a release that breaks at 30 % of the traffic is caught
+title: a release that breaks at 30% of the traffic is caught
 canary:
   provider: istio
   analysis:

@@ -222,7 +222,7 @@ static void tell_lead(struct claiming *c, struct race *r, uint32_t lead, struct 
     if (b.states[POLICY_OLD].world.stored.phase == PHASE_FAILED)
         claim_say(c, " that the old one has rolled back");
     else
-        claim_say(c, " that the old one keeps at %n %%", old_share);
+        claim_say(c, " that the old one keeps at %n%%", old_share);
 }
 
 /* The figures of the old policy are the budget of the new one. */

@@ -163,8 +163,8 @@ void claim_step_lengths(struct claiming *c)
             return;
         claim_say(c,
                   c->text.len == 0
-                      ? "a version leaves its step at %n %% only after %t of passed checks"
-                      : ", the one at %n %% after %t",
+                      ? "a version leaves its step at %n%% only after %t of passed checks"
+                      : ", the one at %n%% after %t",
                   (int64_t)spec_share(s, w), least_ms);
         if (least_ms < wanted_ms) {
             claim_refute(c, &q, 0);

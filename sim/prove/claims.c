@@ -272,7 +272,7 @@ static void claim_max_weight(struct claiming *c)
     if (weight > c->most) {
         q.move.weight = (int32_t)(weight == heaviest ? c->most + 1 : heaviest);
         claim_refute(c, &q, 0);
-        claim_say(c, "a version that fails its checks can get %w, more than %n %%", weight,
+        claim_say(c, "a version that fails its checks can get %w, more than %n%%", weight,
                   c->most);
         return;
     }
@@ -286,7 +286,7 @@ static void claim_max_weight(struct claiming *c)
         claim_say(c, "a version has at most %w when a check fails", weight);
     }
     if (at_once >= 0 && at_once < weight)
-        claim_say(c, ", and %s%n %% if it is bad from the start",
+        claim_say(c, ", and %s%n%% if it is bad from the start",
                   weight == WEIGHT_TOTAL && at_once > 0 ? "at most " : "", at_once);
     if (c->spec->analysis.mirror && spec_has_routes(c->spec))
         claim_say(c, ", beside mirrored requests");

@@ -27,7 +27,7 @@ extern const struct claim_maker prove_claims[]; /* ends with a NULL id */
 
 /*
  * Add to a sentence. %s takes a text; the others take an int64_t: %n a number, %t a time in ms, %w
- * a weight ("30 % of the traffic").
+ * a weight ("30% of the traffic").
  */
 void claim_say(struct claiming *c, const char *format, ...);
 /* The claim is false, and paths_story() tells how. Without a story it stays undecided. */

@@ -11,8 +11,8 @@
 static void say_weight(struct claiming *c, int64_t weight)
 {
     text_add_int(&c->text, weight);
-    text_adds(&c->text, spec_strategy(c->spec) == STRATEGY_AB ? " % of the matching requests"
-                                                              : " % of the traffic");
+    text_adds(&c->text, spec_strategy(c->spec) == STRATEGY_AB ? "% of the matching requests"
+                                                              : "% of the traffic");
 }
 
 void claim_say(struct claiming *c, const char *format, ...)

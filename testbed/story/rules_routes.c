@@ -167,7 +167,7 @@ static void judge_testers(struct stage *s, const struct watched *w, const cJSON 
     only_first = build_object("spec", build_copy(cJSON_GetArrayItem(rules, 0)), NULL);
     share = users_in_object(only_first, w->service).weight;
     if (share != (weight > 0 ? 100 : 0))
-        rule_broken(s, RULE_TESTERS, w, "the first rule gives %d %% at weight %d", share, weight);
+        rule_broken(s, RULE_TESTERS, w, "the first rule gives %d%% at weight %d", share, weight);
     json_free(only_first);
 }
 

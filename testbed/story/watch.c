@@ -141,7 +141,7 @@ static void pass(struct stage *s, struct watched *w)
 
 static void tell_users(struct stage *s, const struct watched *w, const struct users *u)
 {
-    stage_tell(s, "%s: %d %% of the users at %zu pods of the primary, %d %% at %zu of the canary",
+    stage_tell(s, "%s: %d%% of the users at %zu pods of the primary, %d%% at %zu of the canary",
                w->name, u->share[SIDE_PRIMARY], u->ready[SIDE_PRIMARY], u->share[SIDE_CANARY],
                u->ready[SIDE_CANARY]);
 }
@@ -392,7 +392,7 @@ void watch_stop(struct stage *s)
         rules_describe(s, &s->watched[0], &end);
     else
         strbuf_addf(
-            &end, "phase %s, %d %% of the users on the canary, the primary runs %s, the target %s",
+            &end, "phase %s, %d%% of the users on the canary, the primary runs %s, the target %s",
             now.phase, now.users.share[SIDE_CANARY], now.version[SIDE_PRIMARY],
             now.version[SIDE_CANARY]);
     snprintf(s->result->end, sizeof(s->result->end), "%s", strbuf_str(&end));

@@ -29,11 +29,11 @@ test_a_plain_deployment_and_service_reach_the_operator() {
 
     step '1. Write a Canary'
     step '2. Simulate a bad release'
-    says 'web.shop: Succeeded'
+    says 'shop/web: Succeeded'
     add_the_metric deploy/canary.yaml
     step '3. Add a metric'
     says 'request-success-rate 95.00% < min 99%'
-    says 'web.shop: Failed'
+    says 'shop/web: Failed'
     step '4. Test and check it'
     says 'stops 50% errors and 5% errors'
     exits 0 coalmine check --fail-on warning deploy
@@ -48,11 +48,11 @@ test_a_plain_deployment_and_service_reach_the_operator() {
 test_a_new_helm_chart_is_tested_and_checked() {
     helm create chart
     exits 0 eval "$(block 'With a Helm chart' 1)"
-    says 'web-chart.shop: Succeeded'
+    says 'shop/web-chart: Succeeded'
     add_the_metric chart/templates/canary.yaml
     export -f render
     exits 0 bash -eo pipefail -c "$(block 'With a Helm chart' 2)"
-    says 'web-chart.shop: Failed'
+    says 'shop/web-chart: Failed'
     says 'stops 50% errors and 5% errors'
 }
 test_the_route_of_a_new_chart_is_in_the_namespace_of_its_release() {

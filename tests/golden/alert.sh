@@ -39,10 +39,10 @@ expect() {
     echo "$1: expected exit $2 and '$3', got $rc and '$got'"
     failed=1
 }
-provider slack /gate/approve | expect 'a message is taken' 0 "chat.shop has taken the message: slack http://127.0.0.1:$port/..."
+provider slack /gate/approve | expect 'a message is taken' 0 "shop/chat has taken the message: slack http://127.0.0.1:$port/..."
 provider msteams /gate/approve | expect 'with options' 0 'has taken' --severity error --message hello --ui-url https://coalmine.example
 provider gchat /gate/halt | expect 'a chat that refuses' 1 'bad response 403: Forbidden'
-provider slack /gate/approve | sed '/^---/,$d' | expect 'the Secret is missing' 3 'Secret chat.shop is not in the files'
+provider slack /gate/approve | sed '/^---/,$d' | expect 'the Secret is missing' 3 'Secret shop/chat is not in the files'
 provider slack /gate/approve | sed '1,/^---/d' | expect 'no provider' 3 'no AlertProvider in the files'
 port=$(tests/cluster/free_port)
 provider slack /nobody | expect 'nobody listens' 4 'connection refused'

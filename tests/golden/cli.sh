@@ -43,7 +43,7 @@ for time in 1d '90 min' 1h30m; do # options take a length of time as annotations
     "$coalmine" check --scrape-interval "$time" --fail-on error docs/whatif/gloo.yaml >/dev/null 2>&1
     [ $? -ne 2 ] || fail "--scrape-interval $time is wrong usage"
 done
-[ "$("$coalmine" explain docs/whatif/shop --name prod/cart | grep -o '^[a-z]*\.prod:')" = cart.prod: ] || fail "explain --name"
+[ "$("$coalmine" explain docs/whatif/shop --name prod/cart | grep -o '^prod/[a-z]*:')" = prod/cart: ] || fail "explain --name"
 [ "$(words coalmine schema m)" = metrictemplate ] || fail "bash does not complete the name of a schema"
 [ "$(words coalmine tune --max-f)" = --max-false-rollbacks ] || fail "bash offers the old name of an option"
 "$coalmine" help --completion zsh | grep -q ':provider:(.*gatewayapi\\:v1' || fail "zsh: a bare colon ends the list of providers"

@@ -27,22 +27,22 @@ test_the_verdict_turns_at_each_bound() {
     canary >c.yaml
     exits 0 "$coalmine" simulate c.yaml --errors 1.5%
     says 'request-success-rate 98.50%'
-    says 'shop.prod: Failed'
+    says 'prod/shop: Failed'
     exits 0 "$coalmine" simulate c.yaml --latency 501ms
     says 'request-duration 501ms > max 500ms'
     exits 0 "$coalmine" simulate c.yaml --errors 0.5% --latency 499ms --rps 20
-    says 'shop.prod: Succeeded'
+    says 'prod/shop: Succeeded'
     does_not_say luck
 }
 
 test_own_queries_see_the_release() {
     exits 0 "$coalmine" simulate "$root/docs/whatif/deploy" --errors 5%
-    says 'shop.prod: Failed'
+    says 'prod/shop: Failed'
     says 'p99 200ms (assumed'
     exits 0 "$coalmine" simulate "$root/docs/whatif/deploy" --latency 9s
-    says 'shop.prod: Failed'
+    says 'prod/shop: Failed'
     exits 0 "$coalmine" simulate "$root/docs/whatif/deploy" --rps 20
-    says 'shop.prod: Succeeded'
+    says 'prod/shop: Succeeded'
 }
 
 test_traffic_comes_from_the_option_or_a_metric_series() {
@@ -51,16 +51,16 @@ test_traffic_comes_from_the_option_or_a_metric_series() {
     says '100 requests a second (default)'
     echo '{apiVersion: coalmine.dev/v1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 0, series: []}}' >s.yaml
     exits 0 "$coalmine" simulate . --errors 0
-    says 'shop.prod: Failed'
+    says 'prod/shop: Failed'
     exits 0 "$coalmine" simulate . --rps 20
-    says 'shop.prod: Succeeded'
+    says 'prod/shop: Succeeded'
 }
 
 test_the_odds_stand_beside_a_verdict_that_luck_decides() {
     local promoted swept
     canary >c.yaml
     exits 0 "$coalmine" simulate c.yaml --errors 5% --rps 0.3
-    tail -n 1 "$out" | grep -q '^? shop.prod: luck decides'
+    tail -n 1 "$out" | grep -q '^? prod/shop: luck decides'
     promoted=$("$coalmine" simulate c.yaml --errors 5% --rps 0.3 -o json | jq '.[0].odds.shop | .promoted / .runs')
     swept=$("$coalmine" sweep c.yaml --errors 5% --rps 0.3 -o json | jq '.cells[0].promote.p')
     jq -en "$promoted > 0.5 and ($promoted - $swept | fabs) < 0.05"
@@ -71,7 +71,7 @@ test_the_odds_stand_beside_a_verdict_that_luck_decides() {
 test_a_rollback_webhook_does_not_decide() {
     canary '{name: abort, type: rollback, url: "http://tester.prod/rollback/check"}' >c.yaml
     exits 0 "$coalmine" simulate c.yaml --rps 20
-    says 'shop.prod: Succeeded'
+    says 'prod/shop: Succeeded'
 }
 
 test_options_do_not_change_a_scenario() {

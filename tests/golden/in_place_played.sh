@@ -23,7 +23,7 @@ run() {
 says() { tr '\n' ' ' <out | grep -q -- "$1" || fail "it does not say: $1"; }
 
 run 0 simulate "$scenarios/changed-config.yaml"
-says 'weight 50 is 3 of 13 pods (23 %)'
+says 'weight 50 is 3 of 13 pods (23%)'
 run 0 simulate "$scenarios/pre-rollout.yaml" --db run.db
 says 'the canary got at most one of ten pods'
 run 0 report run.db -o report.html
@@ -45,7 +45,7 @@ run 0 sweep --runs 20 --rps 100 --error-rate 0 app.yaml
 says 'healthy .* 3m .*Left out: the time that pods take to start'
 
 run 0 prove --rules app.yaml
-says 'at most 50 % of the traffic when a check fails, and 10 % if it is bad from the start'
+says 'at most 50% of the traffic when a check fails, and 10% if it is bad from the start'
 says 'Flagger has no releases in place'
 says 'Not covered: .*a changed ConfigMap or Secret'
 ! grep -qE '✗|\?|routes' out || fail 'a claim does not hold, or speaks of routes'
@@ -54,7 +54,7 @@ says 'Not covered: .*a changed ConfigMap or Secret'
 sed 's/^  replicas: 10/&\n  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 5}}/' \
     app.yaml >tight.yaml
 run 0 prove --mishaps 0 tight.yaml
-says 'and 20 % if it is bad from the start'
+says 'and 20% if it is bad from the start'
 
 sed 's/type: pre-rollout/type: rollout, timeout: 1m/' app.yaml >busy.yaml
 run 0 prove --mishaps 0 busy.yaml
@@ -71,5 +71,5 @@ run 0 test stories/shop.test.max-weight.yaml
 # Both take their first step at once, so only the time from there counts.
 sed 's/^    interval: 1m/    interval: 2m/' app.yaml >slow.yaml
 run 1 prove app.yaml --against slow.yaml
-says 'after 1m it gives 30 %'
+says 'after 1m it gives 30%'
 exit $failed

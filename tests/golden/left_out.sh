@@ -268,7 +268,7 @@ test_scenarios_that_share_a_folder_keep_their_namespaces() {
     scenario tests/b.yaml 'canary: {from: ../deploy, name: podinfo.two, namespace: two}'
     scenario tests/c.yaml 'canary: ../deploy'
     exits 0 "$coalmine" simulate tests
-    for ns in one two default; do says "podinfo.$ns: Succeeded"; done
+    for ns in one two default; do says "$ns/podinfo: Succeeded"; done
 }
 
 test_convert_reads_folders_globs_and_lists() {

@@ -12,12 +12,12 @@ shows() { # shows CODE PATTERN ARGUMENT...
 }
 
 shows 0 '1m20s  ████░░░░░░  40%   Progressing    Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
-shows 0 'pay.test: Initialized at 10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
+shows 0 'test/pay: Initialized at 10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
 shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
-shows 0 'podinfo.test: Initialized at 1m15s' tests/swarm/another-target.yaml
+shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/another-target.yaml
 # Flagger releases when its options change. The timeline shows that, and does not judge it.
-shows 0 'podinfo.test: Failed at 1m45s' - <tests/swarm/config-tracking-switched-on.yaml
-shows 0 'podinfo.test: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/config-tracking-switched-on.yaml
+shows 0 'test/podinfo: Failed at 1m45s' - <tests/swarm/config-tracking-switched-on.yaml
+shows 0 'test/podinfo: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/config-tracking-switched-on.yaml
 shows 0 '⚠ some requests meet no ready pod' tests/swarm/canary-crashes.yaml
 shows 2 'a run of the whole operator prints only a timeline; leave out --db' tests/swarm/peak.yaml --db "$work/run.db"
 shows 2 'leave out --output' tests/swarm/peak.yaml -o json

@@ -92,7 +92,7 @@ Y
 # A picture of the night is that of the same rollout, and a page says how it ended.
 if command -v gnuplot >/dev/null; then
     "$coalmine" report "$work/night.db" -o "$work/night.svg" || fail "picture: exit $?"
-    grep -q 'podinfo.test: ' "$work/night.svg" && grep -q 'rolled back after 40s' "$work/night.svg" || fail "the picture does not say what it shows"
+    grep -q 'test/podinfo: ' "$work/night.svg" && grep -q 'rolled back after 40s' "$work/night.svg" || fail "the picture does not say what it shows"
     "$coalmine" report "$work/stored.db" --at 2026-12-18T19:02:30Z -o "$work/night.html" || fail "page: exit $?"
     grep -q 'promoted' "$work/night.html" || fail "the page does not say how the release ended"
 fi

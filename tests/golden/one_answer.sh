@@ -30,7 +30,7 @@ test_a_load_that_misses_the_new_version_fails_everywhere() {
         equals "$(grep -c 'CM5[12][189]' "$out")" 1
         exits 1 "$coalmine" mutate c.yaml --runs 20
         exits 0 "$coalmine" simulate c.yaml --errors 0%
-        says 'shop.prod: Failed'
+        says 'prod/shop: Failed'
     done
 }
 
@@ -43,7 +43,7 @@ test_a_load_that_may_arrive_is_no_failure() {
         says 'promotes a healthy release; stops'
         exits 0 "$coalmine" check --fail-on warning c.yaml
         exits 0 "$coalmine" simulate c.yaml --errors 0%
-        says 'shop.prod: Succeeded'
+        says 'prod/shop: Succeeded'
     done
     for hooks in '' "$(load 'hey -z 1m -q 10 -c 2 https://preview.example.com/')" "$(load 'curl http://shop-canary.prod:8080/'), $astray"; do
         blue_green "$hooks" >c.yaml
@@ -97,7 +97,7 @@ test_options_come_before_the_measurement() {
     says 'healthy service: 30 requests a second (s.yaml); latency p50 200ms and p99 900ms (s.yaml)'
     exits 1 "$coalmine" mutate c.yaml s.yaml --runs 50
     exits 0 "$coalmine" simulate c.yaml s.yaml
-    says 'shop.prod: Failed'
+    says 'prod/shop: Failed'
 }
 
 test_a_query_in_doubt_earns_no_verdict() {
@@ -106,7 +106,7 @@ test_a_query_in_doubt_earns_no_verdict() {
     exits 0 "$coalmine" test c.yaml
     says 'not tested'
     exits 0 "$coalmine" simulate c.yaml --errors 50%
-    tail -n 1 "$out" | grep -q '^? shop.prod: not known'
+    tail -n 1 "$out" | grep -q '^? prod/shop: not known'
     exits 3 "$coalmine" mutate c.yaml --runs 50
     does_not_say caught
     exits 0 "$coalmine" mutate c.yaml --runs 50 --metric errors=error-rate --must half-errors
@@ -134,8 +134,8 @@ test_diff_leads_with_a_release_that_is_no_longer_stopped() {
     steps "$rate, $refusals" "$series" >old/c.yaml
     sed 's/min: 99/min: 90/' old/c.yaml >new/c.yaml
     exits 1 "$coalmine" diff --exit-code --runs 200 old new
-    equals "$(first_line)" '✗ **Worse:** a release in which 5 % of requests fail is no longer stopped.'
-    says '| 100.0 % → **0.0 %** |'
+    equals "$(first_line)" '✗ **Worse:** a release in which 5% of requests fail is no longer stopped.'
+    says '| 100.0% → **0.0%** |'
     sed 's/max: 30/max: 100/' old/c.yaml >new/c.yaml
     exits 1 "$coalmine" diff --exit-code --runs 200 old new -o text
     equals "$(first_line)" '✗ Worse: a version that answers only 404 is no longer stopped.'

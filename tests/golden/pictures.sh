@@ -37,7 +37,7 @@ for i in 1 2; do
     same "curve, line $i" "$(dat line$i.dat 4)" "$(rows "SELECT 100 * error_rate, 1.0 * rolled_back / runs, rollback_low, rollback_high
         FROM sweep_cells WHERE rps = $rps AND settings LIKE '%:5,%1m%' ORDER BY error_rate")"
 done
-grep -q "^subtitle = 'gloo; threshold 5, interval 1m; bands: intervals of 95 %'$" kept/picture.gp || fail "curve: $(grep subtitle kept/picture.gp)"
+grep -q "^subtitle = 'gloo; threshold 5, interval 1m; bands: intervals of 95%'$" kept/picture.gp || fail "curve: $(grep subtitle kept/picture.gp)"
 # at least 99 % must succeed: what was played nearest to 1 % of errors says where bad begins
 awk '/^healthy_to/ { h = $3 } /^bad_from/ { b = $3 } END { exit !(h > 0.8 && h <= 1 && b > 1 && b < 1.2) }' kept/picture.gp || fail 'curve: where bad begins'
 # between two points of a line lies no jump, and a point between two error rates is what a sweep of it says
@@ -59,7 +59,7 @@ same 'heat map' "$(dat cells1.dat 3)" "$(rows "SELECT CASE WHEN settings LIKE '%
 same 'heat map, misses' "$(dat cells2.dat 3 | cut -d' ' -f3)" "$(rows "SELECT 1.0 * promoted / runs FROM sweep_cells WHERE rps = 5 AND error_rate = 0.02
     ORDER BY settings LIKE '%1m%', settings LIKE '%:10,%', settings LIKE '%:5,%'")"
 same 'heat map, names' "$(sed -n 's/^name\[[0-9]\] = //p' kept/picture.gp)" \
-    "$(printf '%s\n' "'healthy, rolled back (0.5 % errors)'" "'bad, promoted (2 % errors)'" "'failed requests (2 % errors)'")"
+    "$(printf '%s\n' "'healthy, rolled back (0.5% errors)'" "'bad, promoted (2% errors)'" "'failed requests (2% errors)'")"
 keep heatmap --x rps --y error-rate
 same 'heat map of traffic and errors' "$(dat cells1.dat 3 | wc -l)" 8
 

@@ -33,7 +33,7 @@ proves 1 'takes 6m, longer than 5m' - --done-within 5m <old.yaml
 proves 1 'that the old one has rolled back' new.yaml --against old.yaml
 ! grep -q complete out || fail "a search that ends at its first story is called complete"
 proves 0 'never exposes users more' old.yaml --against new.yaml
-proves 1 'more than 20 %' old.yaml --against new.yaml --max-weight 20
+proves 1 'more than 20%' old.yaml --against new.yaml --max-weight 20
 proves 4 '20 states, not complete' old.yaml --max-states 20 --max-weight 30
 ! grep -q ✓ out || fail "something holds in a proof that is not complete"
 proves 4 'cannot write an example' old.yaml --stories old.yaml
@@ -93,7 +93,7 @@ cat >pods.yaml <<'END'
     analysis: {interval: 1m, threshold: 2, stepWeights: [10, 45], metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}}}
 END
 "$coalmine" prove --mishaps 0 pods.yaml --no-stories >out 2>&1
-for words in '50 % of the traffic, until a person' 'its step at 25 %' 'at most 50 % of the traffic when a check fails'; do
+for words in '50% of the traffic, until a person' 'its step at 25%' 'at most 50% of the traffic when a check fails'; do
     grep -qF "$words" out || fail "shares of pods: $(cat out)"
 done
 "$coalmine" diff old.yaml new.yaml --rps 1 >out 2>&1

@@ -110,7 +110,7 @@ run explain silent.yaml
 [ $rc = 0 ] || fail "explain silent.yaml: exit $rc: $(cat err)"
 { sed 's/stepWeight: 10/stepWeight: 110/; s/name: podinfo/name: other/' "$base"; echo ---; cat "$base"; } >one-bad.yaml
 run explain one-bad.yaml
-{ [ $rc = 3 ] && grep -q '^podinfo.test: ' out && ! grep -q '^other.test: ' out; } || fail "explain one-bad.yaml: one Canary silences another, exit $rc: $(cat out)"
+{ [ $rc = 3 ] && grep -q '^test/podinfo: ' out && ! grep -q '^test/other: ' out; } || fail "explain one-bad.yaml: one Canary silences another, exit $rc: $(cat out)"
 run sweep one-bad.yaml
 [ $rc = 3 ] || fail "sweep one-bad.yaml: exit $rc"
 run sweep --name podinfo one-bad.yaml

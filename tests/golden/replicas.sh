@@ -49,7 +49,7 @@ app '"4"' '' 'replicas: 100'
 says explain 'weights are shares of 4 pods'
 says explain 'at the peak, both sides together have 5 pods'
 says simulate 'at most one of five pods'
-says prove 'at most 20 %'
+says prove 'at most 20%'
 
 # Without the annotation, the Deployment says how many pods there are, in whichever file it is.
 shows() { grep -qF -- "$2" "$work/$1" || { echo "FAILED - no $2 in $1"; failed=1; }; }
@@ -57,10 +57,10 @@ lacks() { ! grep -qF -- "$2" "$work/$1" || { echo "FAILED - $2 in $1"; failed=1;
 app none '' 'replicas: 4'
 sed -i 's|, coalmine.dev/replicas: none||' "$work/app.yaml"
 says simulate '██░░░░░░░░ 20% Progressing'
-says simulate 'canary weight 10 weight 10 is one of five pods (20 %)'
+says simulate 'canary weight 10 weight 10 is one of five pods (20%)'
 sed '/^---/,$d' "$work/app.yaml" >"$work/canary.yaml"
 sed '1,/^---/d' "$work/app.yaml" | "$coalmine" simulate "$work/canary.yaml" - >"$work/piped" 2>&1
-shows piped 'at most one of five pods (20 %)'
+shows piped 'at most one of five pods (20%)'
 "$coalmine" simulate "$work/canary.yaml" >"$work/alone" 2>&1
 shows alone 'at most 10% (few pods can make that more)'
 
@@ -73,11 +73,11 @@ report() { # report WORLD: a bad release, as run.db and page.html
 report '{}'
 shows page.html ', at weight 10'
 report '{replicas: 4}'
-shows page.html ', at one of five pods (20 %)'
-shows page.html 'with one of five pods (20 %) on the new version'
-lacks page.html '10 % of the traffic'
+shows page.html ', at one of five pods (20%)'
+shows page.html 'with one of five pods (20%) on the new version'
+lacks page.html '10% of the traffic'
 "$coalmine" report "$work/run.db" -o "$work/run.svg" --keep "$work/kept"
-shows kept/steps.dat '"20 %"'
+shows kept/steps.dat '"20%"'
 sqlite3 "$work/run.db" 'SELECT max_weight FROM summary; DROP TABLE pod_shares' >"$work/stored"
 shows stored 10
 "$coalmine" report "$work/run.db" -o "$work/page.html" || failed=1 # as an older Coalmine wrote it

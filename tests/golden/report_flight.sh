@@ -23,20 +23,20 @@ says() { grep -qF -- "$1" "$work/words" || fail "$shown does not say: $1"; }
 # Each Canary has six pods, and the steps 10 and 50. Four of them get a version that fails 5 % of its requests.
 image=registry.example.com/billing/ledger
 page shares inplace
-says "$image:1.2.0 was caught and rolled back after 33s, at one of six pods (17 %)"
+says "$image:1.2.0 was caught and rolled back after 33s, at one of six pods (17%)"
 says "$image:1.1.0 → $image:1.2.0"
 says 'The release of 2026-12-28 at 01:31:30 UTC'
-says '13s request-success-rate 17 % 95 99 fail 23s request-success-rate 17 % 95 99 fail 33s'
+says '13s request-success-rate 17% 95 99 fail 23s request-success-rate 17% 95 99 fail 33s'
 says 'default/inplace --at 2026-12-28T01:31:30Z'
 page shares pods
-says 'after 50s, at one of seven pods (14 %)'
+says 'after 50s, at one of seven pods (14%)'
 page shares router
-says 'after 50s, at 10 % of the traffic'
+says 'after 50s, at 10% of the traffic'
 page shares bg # without routes, no user meets the new version
-says 'rolled back after 50s, at 0 % of the traffic'
+says 'rolled back after 50s, at 0% of the traffic'
 page shares good
 says "$image:1.2.0 was promoted after 25s"
-says 'highest share three of six pods (50 %)'
+says 'highest share three of six pods (50%)'
 
 for picture in timeline:traffic fleet:weights fan:fan1; do
     "$coalmine" report "$work/shares.db" --canary inplace --picture "${picture%:*}" --keep "$work/kept" -o "$work/picture.svg" ||

@@ -117,7 +117,7 @@ jq -ne "$day > 15 * $night and $any > 5 * $night and $any < 0.7 * $day" >/dev/nu
 expect 2 'needs --diurnal or --trace' sweep "$two" --start 6h
 
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --runs 2000 >"$work/diff.md" || fail "diff: exit $?"
-grep -q '^| 20 | 5 % | bad | 100.0 % | 0.0 % | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
+grep -q '^| 20 | 5% | bad | 100.0% | 0.0% | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/gloo.yaml --runs 500 | grep -q '→ \*\*' && fail 'diff of one with itself'
 
 # diff over a corpus: what the releases in it come to under either policy
@@ -208,7 +208,7 @@ expect 0 'bad (3 times the latency): rolled back 100.00%' tune "$two" "${some[@]
 expect 1 'none can promote a release within --max-duration' tune "$two" --max-duration 1s --runs 10
 expect 1 'lower the maximum' tune "$two" "${some[@]}" --latency 10,30 --catch 'latency x3@95%'
 expect 1 'no metric of this Canary sees latency' tune docs/whatif/istio.yaml "${some[@]}" --latency 100,300 --slowdown 3
-expect 1 'ask for at least 99.5 %' tune "$two" "${some[@]}" --catch 0.8%@95%
+expect 1 'ask for at least 99.5%' tune "$two" "${some[@]}" --catch 0.8%@95%
 sed 's/max: 500/max: 400/' "$two" >"$work/400.yaml"
 expect 1 '400 ms cannot be told from 250 to 500' tune "$work/400.yaml" "${some[@]}" --latency 100,390
 expect 0 '400 ms cannot be told from 250 to 500' sweep "$work/400.yaml" --runs 10 --latency 100,390
@@ -263,7 +263,7 @@ for verb in sweep tune mutate; do
     holds '.notModelled[0].what == "metric own" and (.cells // .faults // .patch | not)' $verb "$work/t.yaml" -o json
 done
 "$coalmine" diff "$work/t.yaml" "$work/t.yaml" 2>/dev/null >"$work/t.md"
-{ grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q ' % |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
+{ grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q '% |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
 expect 3 'unknown  must slow-10x' mutate "$work/queue.yaml" --runs 100
 # the load test, the cookie and a trace count as the files say
 loaded() { sed "s|^  analysis:|&\n    webhooks: [{name: load, url: 'http://tester/', metadata: {cmd: '$1 http://podinfo-canary.test:9898/'}}]|" "$work/green.yaml" >"$work/loaded.yaml"; }

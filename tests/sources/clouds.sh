@@ -65,7 +65,7 @@ spec:
   service: {port: 80}
   analysis: {interval: 10s, threshold: 1, iterations: 2, metrics: [{name: request-success-rate, interval: 2m, thresholdRange: {min: 99}}]}
 Y
-    asks "$cloud" '99.80 % succeeded' init "$dir/$cloud.yaml" --prometheus "$store"
+    asks "$cloud" '99.80% succeeded' init "$dir/$cloud.yaml" --prometheus "$store"
     asks "$cloud" 99.8 metric --canary "$dir/$cloud-canary.yaml" --metrics-server "$store" request-success-rate
     asks "$cloud" "default/$cloud" audit "$dir/$cloud-canary.yaml" --prometheus "$store" --since 2h --runs 100 --db "$dir/$cloud.db"
     : >"$dir/$cloud.log"

@@ -38,7 +38,7 @@ expect 'a mistake in the query is said' 4 'error parsing query'
 template 'type: influxdb' 'SELECT last(rate) FROM errors' 'username: admin, password: wrong, database: shop'
 expect 'a wrong password is said' 4 'authorization failed'
 template 'type: influxdb' 'SELECT last(rate) FROM errors' ''
-expect 'the Secret is missing' 3 'Secret source.shop is not in the files'
+expect 'the Secret is missing' 3 'Secret shop/source is not in the files'
 
 # An hour that is over, and the one under way, which must not end while it is asked about.
 [ $(($(date +%s) % 3600)) -lt 3570 ] || sleep 31

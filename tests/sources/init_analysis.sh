@@ -70,7 +70,7 @@ sweeps 0.2 0.05 '.stopped >= 0.95'
 init tiny
 says 'a load test would help' && says 'thresholdRange: {min: 99}'
 sweeps 0.05 0.001 '.stopped <= 0.02 and .minutes <= 31'
-sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\) % may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
+sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\)% may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
 
 init young
 says '0.50 requests a second today; Prometheus has less than a day of data'

@@ -55,9 +55,9 @@ ask_the_page() {
         fail "the page says $(jq -c '[.why, .run.canaries, .chances]' <<<"$answer")"
 }
 ask_all() {
-    asks "$name.shop: Succeeded" simulate
-    asks "$name.shop: Succeeded" simulate --errors 0.1%
-    asks "$name.shop: Failed" simulate --errors 50%
+    asks "shop/$name: Succeeded" simulate
+    asks "shop/$name: Succeeded" simulate --errors 0.1%
+    asks "shop/$name: Failed" simulate --errors 50%
     asks 'promotes a healthy release; stops 50% errors' test --require-expect
     asks '^ok  *healthy' mutate --runs 100 --must half-errors
     asks ' healthy  *[0-4][.0-9]*% ' sweep --runs 100

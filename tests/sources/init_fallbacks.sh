@@ -58,7 +58,7 @@ END
 sweeps() { # CONDITION OPTION...
     "$coalmine" sweep canary.yaml app.yaml --runs 400 -o json "${@:2}" | jq -e ".cells[0].rollback.p | debug | $1"
 }
-promised_errors() { sed -n 's/.*stops 95 % of the versions with \([0-9]*\) % errors/\1/p' summary; }
+promised_errors() { sed -n 's/.*stops 95% of the versions with \([0-9]*\)% errors/\1/p' summary; }
 duration_of() { # APP: the verdict of Prometheus on its pods
     sed "s/name: spring/name: $1/" canary.yaml >asked.yaml
     "$coalmine" metric --canary asked.yaml --metrics-server "$address" -o json request-duration | jq -r .verdict

@@ -61,7 +61,7 @@ keeps_the_budget() {
 
 test_a_slow_tail_costs_no_release_and_three_times_the_latency_is_stopped() {
     init reports
-    says '95 % must take at most 250 ms; stops a version that is 3 times as slow'
+    says '95% must take at most 250 ms; stops a version that is 3 times as slow'
     keeps_the_budget
     says 'request-4xx-rate is not modelled'
     sweeps '.rollback.p >= 0.95' --history history.db --error-rate 0 --slowdown 3
@@ -103,7 +103,7 @@ test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
 
 test_one_day_of_a_scanner_is_not_ordinary() {
     init scanned
-    says 'at most 25 %; the service had 2.0 %'
+    says 'at most 25%; the service had 2.0%'
     sweeps '.rollback.p == 1' --rps 5 --error-rate 1 --base-error-rate 0.02 --error-status 4xx
     sweeps '.rollback.p == 0' --rps 5 --error-rate 0.95 --base-error-rate 0.95 --error-status 4xx
 }
@@ -116,7 +116,7 @@ test_two_days_with_many_4xx_are_ordinary() {
 
 test_mostly_4xx_allow_no_bound() {
     init lost
-    says 'no bound is safely above the 80 %'
+    says 'no bound is safely above the 80%'
     says 'cannot see  4xx, requests that hang'
     does_not_say request-4xx-rate
 }

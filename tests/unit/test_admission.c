@@ -69,7 +69,7 @@ static const struct {
     const char *request, *verdict, *part;
 } requests[] = {
     {CREATE(MILD), "admitted", ""},
-    {CREATE(HARMFUL), "refused", "more than 30 % [max-weight]: 0s deploy; 1m 20 %; 2m 40 %; 3m a check fails at 40 %"},
+    {CREATE(HARMFUL), "refused", "more than 30% [max-weight]: 0s deploy; 1m 20%; 2m 40%; 3m a check fails at 40%"},
     {CREATE(CANARY("", "", 120)), "refused", ".spec.analysis.maxWeight: "},
     {CREATE(CANARY("", "'suspend':true,", 60)), "refused", "[max-weight]"},
     {CREATE("{'apiVersion':'flagger.app/v1beta1','kind':'Canary','spec':7}"), "refused", "[CM"},
@@ -79,9 +79,9 @@ static const struct {
     {UPDATE(RUNNING("InPlace", "shop"), IN_PLACE("true")), "warned", "few pods"},
     {UPDATE(MILD, HARMFUL), "refused", "[max-weight]"},
     {UPDATE(MILD, CANARY("", "'skipAnalysis':true,", 20)), "refused", "no check stops it"},
-    {UPDATE(MILD, CANARY(NOTE("watch", "5m"), "", 20)), "refused", "can get 100 %"},
+    {UPDATE(MILD, CANARY(NOTE("watch", "5m"), "", 20)), "refused", "can get 100%"},
     {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 20)), "admitted", ""},
-    {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 60)), "refused", "more than 30 %"},
+    {CREATE(CANARY(NOTE("quick-revert", "1h"), "", 60)), "refused", "more than 30%"},
     /* what was there before the budget can still be steered and removed */
     {UPDATE(HARMFUL, CANARY(NOTE("command", "abort"), "", 60)), "admitted", ""},
     {UPDATE(HARMFUL, CANARY(NOTE("state", "{}") "'finalizers':['finalizer.flagger.app'],", "", 60)), "admitted", ""},

@@ -188,7 +188,7 @@ END_TEST
 static const char *const claims[][3] = {
     {"rollback: at-once", "at-once", "in the same tick"},
     {"step-lengths: 10=3m, 50=90s", "step-lengths",
-     "after 3m of passed checks, the one at 50 % after 5m"},
+     "after 3m of passed checks, the one at 50% after 5m"},
     {"observe-only: request-duration", "observe-only", "neither delay"},
     {"watch: 2m", "watch", "stands by for 2m"},
     {"quick-revert: 1h", "quick-revert", "that the primary has run"},

@@ -180,7 +180,7 @@ START_TEST(a_rollback_by_pods_names_the_share_and_not_the_weight)
     strbuf_clear(&text);
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &text), 0);
     expect_text(said);
-    expect_text("go on to one of four pods (25 %)");
+    expect_text("go on to one of four pods (25%)");
     expect_text("\"canaryWeightMax\":10,");
     expect_all_the_same();
     strbuf_release(&list);
@@ -197,7 +197,7 @@ START_TEST(why_does_not_go_on_to_the_share_that_it_had)
     fail_a_release();
     read_the_record();
     expect_text("rolled back at one of two pods (50 %)");
-    expect_text("go on at one of two pods (50 %)");
+    expect_text("go on at one of two pods (50%)");
     refuse_text("go on to");
 }
 END_TEST
@@ -225,9 +225,9 @@ START_TEST(a_long_step_tells_its_checks_from_the_next_step)
     run_until("canaryWeight", 25);
     opworld_run_for(&w, 12000);
     ask(status);
-    expect_text("the new version gets one of four pods (25 %)\n");
+    expect_text("the new version gets one of four pods (25%)\n");
     expect_text("\nnext check in ");
-    expect_text("; next: two of four pods (50 %), in 29m\n");
+    expect_text("; next: two of four pods (50%), in 29m\n");
     expect_text("1 metric (178 checks)\n");
     refuse_text(" steps");
 }
@@ -462,16 +462,16 @@ START_TEST(in_place_the_first_pods_have_users_at_weight_0)
     hold_before_the_first_step();
     forbidden = "/replicasets";
     ask_in_place();
-    expect_text("the new version gets one of four pods (25 %)");
+    expect_text("the new version gets one of four pods (25%)");
     expect_text("\n  stable   podinfo-");
     expect_text(" (podinfo:1): 3 of 3 ready, 3 with users\n  new      podinfo-");
     expect_text(" (podinfo:2): 1 of 1 ready, 1 with users\n");
-    expect_text("Steps so far: 25 %\n");
+    expect_text("Steps so far: 25%\n");
     refuse_text("\nNow\n");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
     expect_text("rolled back at one of four pods (25 %): ");
-    expect_text("Steps so far: 25, 0 %\n");
+    expect_text("Steps so far: 25, 0%\n");
     read_the_record();
     expect_text("rolled back at one of four pods (25 %): ");
 }
@@ -515,7 +515,7 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
         opworld_run_for(&w, 100);
     ask_in_place();
     expect_text("Promoting, the new version gets all pods, by a rolling update\n");
-    expect_text("at the moment, the new version serves on two of three pods (67 %)\n");
+    expect_text("at the moment, the new version serves on two of three pods (67%)\n");
     expect_text(" (podinfo:2): 2 of 4 ready, 2 with users\n");
     expect_text("\n  old      podinfo-");
     opworld_run_for(&w, MINUTE_MS);

@@ -115,7 +115,7 @@ START_TEST(data_are_the_figures_of_the_run)
         file_of(&p, "traffic.dat"),
         "# seconds canary mirrored\n0 0 0\n60 0 0\n60 10 0\n300 10 0\n300 0 0\n360 0 0\n");
     ck_assert_str_eq(file_of(&p, "steps.dat"),
-                     "# seconds height label\n-1e+09 0 \"\"\n60 10 \"10 %\"\n");
+                     "# seconds height label\n-1e+09 0 \"\"\n60 10 \"10%\"\n");
     ck_assert_str_eq(
         file_of(&p, "metric1.dat"),
         "# seconds value verdict (0 pass, 1 fail, 2 no value or error, 3 wait) label\n-1e+09 0 9 "
@@ -280,10 +280,10 @@ START_TEST(a_page_tells_the_verdict_and_why)
     const char *html = strbuf_str(&page);
     ck_assert_int_eq(drawn.count, 2); /* wide, and for a phone */
     ck_assert_ptr_nonnull(strstr(
-        html, "<h1 class=\"bad\">v2 was caught and rolled back after 5m, at 10 % of the traffic"));
+        html, "<h1 class=\"bad\">v2 was caught and rolled back after 5m, at 10% of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, "<p>it&#39;s `touch x`\n fell to 97.12 where at least 99 is "
                                        "required: 3 of 4 checks failed, the first at 3m with "
-                                       "0 % of the traffic"));
+                                       "0% of the traffic"));
     ck_assert_ptr_nonnull(strstr(html, ">deploy &quot;v2&quot; `touch z`</span>"));
     ck_assert_ptr_nonnull(strstr(html, "<span>no values</span>"));
     /* <svg><text font-family="DejaVu Sans,Verdana,Helvetica,Arial,sans-serif"> */

@@ -294,9 +294,9 @@ START_TEST(a_budget_is_kept_up_to_its_number)
     ck_assert_int_eq(weight->over_budget, _i);
     ck_assert_int_eq(gone->over_budget, _i);
     ck_assert_uint_eq(weight->story.scene_count,
-                      _i ? 4 : 0); /* start, 10 %, 20 %, a failed check */
+                      _i ? 4 : 0); /* start, 10%, 20%, a failed check */
     ck_assert_uint_eq(gone->story.scene_count,
-                      _i ? 6 : 0); /* start, 10 %, three of them, rollback */
+                      _i ? 6 : 0); /* start, 10%, three of them, rollback */
 }
 END_TEST
 
@@ -340,19 +340,19 @@ static const struct {
     const char *laxer, *stricter, *how;
     bool both_ways;
 } changes[] = {
-    {CANARY(METRIC "threshold: 3, stepWeight: 15, maxWeight: 30", ""), USUAL, "after 1m it gives 15 % of the traffic", false},
+    {CANARY(METRIC "threshold: 3, stepWeight: 15, maxWeight: 30", ""), USUAL, "after 1m it gives 15% of the traffic", false},
     {CANARY(METRIC "threshold: 4, stepWeight: 10, maxWeight: 30", ""), USUAL, "that the old one has rolled back", false},
     {CANARY(STEPS "metrics: [" RATE(98.5) "]", ""), USUAL, "when request-success-rate is 98.5, after 2m", false},
     {USUAL, CANARY(STEPS "metrics: [" DURATION ", " RATE(99) "]", ""), "when request-duration is 501", false},
     {USUAL, GATED("confirm-promotion"), "says no, after 4m it has promoted", false},
-    {USUAL, GATED("confirm-rollout"), "says no, after 1m it gives 10 %", false},
+    {USUAL, GATED("confirm-rollout"), "says no, after 1m it gives 10%", false},
     {USUAL, GATED("rollback"), "says yes", false},
     {USUAL, ANNOTATED("rollback: at-once"), "after 4m", false},
     {USUAL, CANARY(STEPS METRIC, "annotations: {coalmine.dev/watch: 5m, coalmine.dev/quick-revert: 0s}"), "after 4m it has promoted", false},
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "after 2m it gives 20 %", false},
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "after 2m it gives 20%", false},
     {CANARY(STEPS METRIC, "progressDeadlineSeconds: 1200"), USUAL, "new version for 21m, longer than 11m", false},
-    {CANARY(METRIC "threshold: 3, stepWeight: 10, maxWeight: 50", ""), USUAL, "can get 50 % of the traffic, more than 30 %", true},
-    {CANARY(STEPS METRIC "interval: 45s", ""), USUAL, "after 45s it gives 10 %", true},
+    {CANARY(METRIC "threshold: 3, stepWeight: 10, maxWeight: 50", ""), USUAL, "can get 50% of the traffic, more than 30%", true},
+    {CANARY(STEPS METRIC "interval: 45s", ""), USUAL, "after 45s it gives 10%", true},
 };
 /* clang-format on */
 

@@ -51,12 +51,12 @@ START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
     struct strbuf out = STRBUF_INIT;
 
     status_print_one(&out, detail, &(struct status_form){.columns = 80});
-    ck_assert_str_eq(strbuf_str(&out), "prod/shop: Progressing, the new version gets 10 %\n"
+    ck_assert_str_eq(strbuf_str(&out), "prod/shop: Progressing, the new version gets 10%\n"
                                        "nothing holds it\n"
-                                       "\nSteps so far: 0, 5, 10 %\n"
+                                       "\nSteps so far: 0, 5, 10%\n"
                                        "\nNext, if all goes well\n"
-                                       "  in 5s            15 %  1 metric (3 steps, to 25 %)\n"
-                                       "  in 35s          100 %  done\n");
+                                       "  in 5s             15%  1 metric (3 steps, to 25%)\n"
+                                       "  in 35s           100%  done\n");
     strbuf_release(&out);
     json_free(detail);
 }
@@ -67,15 +67,15 @@ static const struct {
     const char *want;
 } tables[] = {
     {60, "RELEASE    PHASE               NEW  FAILED\n"
-         "prod/shop  Progressing       100 %  1 of 3\n"
-         "    next: 100 % of matches, in 5s; gates a, b are open for\n"
+         "prod/shop  Progressing        100%  1 of 3\n"
+         "    next: 100% of matches, in 5s; gates a, b are open for\n"
          "    every release\n"
-         "prod/cart  Initialized         0 %  -\n"},
+         "prod/cart  Initialized          0%  -\n"},
     {100, "RELEASE    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
-          "prod/shop  Progressing       100 %  1 of 3     next: 100 % of matches, in 5s; gates "
-          "a, b are open\n"
-          "                                               for every release\n"
-          "prod/cart  Initialized         0 %  -          \n"},
+          "prod/shop  Progressing        100%  1 of 3     next: 100% of matches, in 5s; gates "
+          "a, b are open for\n"
+          "                                               every release\n"
+          "prod/cart  Initialized          0%  -          \n"},
 };
 
 START_TEST(the_table_fits_its_terminal)

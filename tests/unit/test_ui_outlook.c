@@ -346,21 +346,21 @@ static const struct held {
     bool needs_person;
     const char *promote; /* what the button says; NULL = there is none */
 } held[] = {
-    {nothing, 25000, HOLDER_NONE, NULL, false, "skips 1 check: 40 % → 100 %"},
+    {nothing, 25000, HOLDER_NONE, NULL, false, "skips 1 check: 40% → 100%"},
     {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the release yet", true,
-     "skips 2 checks: 0 % → 100 %"},
-    {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00 %, less than 99 %", false,
-     "skips 2 checks: 20 % → 100 %"},
+     "skips 2 checks: 0% → 100%"},
+    {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00%, less than 99%", false,
+     "skips 2 checks: 20% → 100%"},
     {fail_checks, 60000, HOLDER_NONE,
      "podinfo.test was rolled back at 20% of the traffic: request-success-rate was 50%", true,
      NULL},
     {pause_after_failure, 0, HOLDER_NONE, "podinfo.test was rolled back at 20% of the traffic",
      true, NULL},
     {never_be_ready, 25000, HOLDER_PODS, "canary deployment podinfo.test not ready: 0 of 2 ", false,
-     "skips 2 checks: 0 % → 100 %"},
+     "skips 2 checks: 0% → 100%"},
     {suspend, 25000, HOLDER_PERSON,
      "its spec says suspend; a new version waits until you remove spec.suspend", true, NULL},
-    {pause_it, 15000, HOLDER_PERSON, "paused by ", true, "skips 2 checks: 20 % → 100 %"},
+    {pause_it, 15000, HOLDER_PERSON, "paused by ", true, "skips 2 checks: 20% → 100%"},
 };
 
 START_TEST(it_is_told_who_holds_it)
@@ -540,7 +540,7 @@ END_TEST
  * Flagger writes none, and then nobody may say that all is well. */
 START_TEST(a_failure_without_an_event_is_told)
 {
-    static const char *const sentences[] = {"request-success-rate is 50.00 %, less than 99 %",
+    static const char *const sentences[] = {"request-success-rate is 50.00%, less than 99%",
                                             "1 check has failed; why is not known here"};
     const struct opworld_act acts[] = {{306000, fail_now}, {0, NULL}};
     struct outlook o;
@@ -579,7 +579,7 @@ START_TEST(flaggers_rollbacks_are_explained_too)
     look(&w, &o);
     ck_assert_int_eq(o.status.phase, PHASE_FAILED);
     ck_assert_str_eq(o.holder.sentence,
-                     "rolled back: request-success-rate is 50.00 %, less than 99 %");
+                     "rolled back: request-success-rate is 50.00%, less than 99%");
     outlook_release(&o);
 }
 END_TEST

@@ -275,7 +275,7 @@ START_TEST(a_release_that_was_taken_back_is_not_called_promoted)
     release("podinfo:2", 25000);
     release("podinfo:1", MINUTE_MS);
     look();
-    expect_text("Succeeded, the new version gets 0 %\npodinfo:1 → podinfo:2 was cancelled");
+    expect_text("Succeeded, the new version gets 0%\npodinfo:1 → podinfo:2 was cancelled");
     release("podinfo:3", 25000);
     look();
     expect_text("podinfo:1 → podinfo:2: Cancelled\n");

@@ -62,7 +62,7 @@ static void name_rounded_weight(struct converting *v, const struct argo_step *s)
     const int64_t set = argo_int(node_get(s->at.node, "setWeight"), 0);
 
     if (set > 0 && set < full && set * 100 % full != 0)
-        convert_tell(v, LOST, s->at, NULL, "a Canary has whole percents: this step has %d %%",
+        convert_tell(v, LOST, s->at, NULL, "a Canary has whole percents: this step has %d%%",
                      (int)s->weight);
 }
 
@@ -77,7 +77,7 @@ static void read_canary(struct converting *v, struct ladder *l)
             *rung = (struct rung){.weight = s->weight, .first = s->at.node};
         } else if (s->weight < rung->weight && argo_get(s->at.node, "setWeight")) {
             convert_tell(v, LOST, s->at, NULL,
-                         "the weight of a Canary only grows: it stays at %d %%", (int)rung->weight);
+                         "the weight of a Canary only grows: it stays at %d%%", (int)rung->weight);
         }
         name_rounded_weight(v, s);
         add_analysis(rung, s->analysis);
@@ -290,7 +290,7 @@ static void name_differences(struct converting *v, const struct ladder *l, const
                      "a Canary measures until the release ends");
     if (weight > 0)
         convert_tell(v, LOST, c->analysis->at, NULL,
-                     "a Canary checks every metric at every step: %.60s now decides at %d %%, too",
+                     "a Canary checks every metric at every step: %.60s now decides at %d%%, too",
                      c->name, (int)weight);
     if (argo_get(m->at.node, "consecutiveSuccessLimit"))
         convert_tell(v, LOST, argo_member(m->at, "consecutiveSuccessLimit"), NULL,

@@ -55,7 +55,7 @@ bool share_read(const char *s, size_t len, double *ret_share)
 
     /* Dividing by 100 would not always give the same bits as the decimal. */
     if (len > 0 && s[len - 1] == '%') {
-        len -= len > 1 && s[len - 2] == ' ' ? 2 : 1; /* results are printed as "5 %" too */
+        len -= len > 1 && s[len - 2] == ' ' ? 2 : 1; /* people type "5 %" too */
         len = (size_t)snprintf(shifted, sizeof shifted, "%.*se-2", (int)len, s);
         if (len >= sizeof shifted)
             return false;

@@ -13,7 +13,8 @@ struct change {
         const char *value; /* JSON */
     } fields[POLICY_METRICS_MAX + 2];
     size_t field_count;
-    const char *text; /* "threshold: 2 → 3" */
+    const char *text;        /* "threshold: 2 → 3" */
+    const char *annotations; /* lines to paste, where `text` only describes them; or NULL */
 };
 
 struct advice {

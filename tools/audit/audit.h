@@ -74,7 +74,7 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
 /* What is wrong with the Canary that no number mends, in a few words; or NULL. */
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
                        const struct backtest *b);
-/* "stops 11.2 % of the good releases and 96.0 % of releases with 5 % more errors" */
+/* "stops 11.2% of the good releases and 96.0% of releases with 5% more errors" */
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f);
 void audit_add_title(struct strbuf *out, const struct audit *a);
 void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *c);

@@ -290,8 +290,8 @@ void backtest_add_misses(struct strbuf *out, const struct budget *budget, const 
         strbuf_adds(out, b->price.least_slowdown > 0 ? "all errors" : "everything");
     } else if (b->figures.caught < budget->catch_share && missed < 0.95) {
         backtest_add_share(out, missed);
-        strbuf_addf(out, " with %g %% errors", 100 * budget->catch_errors);
+        strbuf_addf(out, " with %g%% errors", 100 * budget->catch_errors);
     } else {
-        strbuf_addf(out, "errors below %g %%", 100 * b->price.least_errors);
+        strbuf_addf(out, "errors below %g%%", 100 * b->price.least_errors);
     }
 }

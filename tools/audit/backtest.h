@@ -61,7 +61,7 @@ void backtest_add_span(struct strbuf *out, ms_t ms);
 /* "1 in 9", and with the cause "1 in 9, at night" */
 void backtest_add_share(struct strbuf *out, double share);
 void backtest_add_stops(struct strbuf *out, const struct backtest *b);
-/* "errors below 4 %" */
+/* "errors below 4%" */
 void backtest_add_misses(struct strbuf *out, const struct budget *budget, const struct backtest *b);
 const char *backtest_cause_name(enum whatif_cause cause); /* for JSON */
 

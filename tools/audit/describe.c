@@ -144,6 +144,14 @@ static void add_history(struct strbuf *out, const struct history *h)
     strbuf_addc(out, '\n');
 }
 
+static void add_annotations(struct strbuf *out, const struct advice *a)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (a->changes[i].annotations)
+            strbuf_addf(out, "To gather requests, add these annotations to the Canary:\n%s",
+                        a->changes[i].annotations);
+}
+
 static void add_advice(struct strbuf *out, const struct subject *x, const struct advice *a)
 {
     if (!advice_is_given(a))
@@ -156,6 +164,7 @@ static void add_advice(struct strbuf *out, const struct subject *x, const struct
     advice_add_price(out, x->b, a);
     advice_add_losses(out, a);
     strbuf_addc(out, '\n');
+    add_annotations(out, a);
 }
 
 static void add_sentences(struct strbuf *out, const struct subject *x)
@@ -231,6 +240,7 @@ static void add_remarks(struct strbuf *out, const struct subject *x)
         strbuf_addc(out, '.');
     }
     strbuf_addc(out, '\n');
+    add_annotations(out, shown);
 }
 
 static void add_notes(struct strbuf *out, const struct whatif_note *notes)

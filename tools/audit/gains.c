@@ -47,7 +47,7 @@ void gains_describe(struct strbuf *texts, const struct history *h, const struct 
     add_count(&texts[RESULT_FAILED],
               b->price.rollback_s > 0 ? failed_with_canary(b) : failed_today(h));
     add_duration(&texts[RESULT_UNDONE], b->price.rollback_s);
-    strbuf_addf(&texts[RESULT_CAUGHT], "%d %%", (int)(100 * b->figures.caught));
+    strbuf_addf(&texts[RESULT_CAUGHT], "%d%%", (int)(100 * b->figures.caught));
     add_duration(&texts[RESULT_TAKES], b->figures.duration_s);
     backtest_add_share(&texts[RESULT_FALSE_ALARMS], b->figures.false_rollbacks);
 }
@@ -91,7 +91,7 @@ void gains_add_legend(struct strbuf *out, const struct audit *a)
     strbuf_addf(
         out,
         "A broken release starts, but fails every request. For today's figure, a person is "
-        "assumed to undo it after %d minutes. A faulty release fails %g %% of the requests. "
+        "assumed to undo it after %d minutes. A faulty release fails %g%% of the requests. "
         "The last two columns are the price: releases take longer, and some good ones are "
         "stopped and must be tried again.",
         PERSON_MINUTES, 100 * a->budget.catch_errors);

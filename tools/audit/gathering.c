@@ -149,13 +149,18 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
 
     if (requests == 0 || arena_failed(arena))
         return;
+    c.annotations = "";
     for (uint32_t i = 0; i < f->spec->analysis.metric_count; i++) {
         const char *path = arena_printf(arena, "judge.%s", f->spec->analysis.metrics[i].name);
+        const char *judge = path && f->gathers[i] ? judge_with(f->setup, path, words) : NULL;
 
-        if (path && f->gathers[i])
-            add_field(&c, path, judge_with(f->setup, path, words));
+        if (judge == NULL || c.annotations == NULL)
+            continue;
+        add_field(&c, path, judge);
+        c.annotations =
+            arena_printf(arena, "%s" ANNOTATION_PREFIX "%s: %s\n", c.annotations, path, judge);
     }
-    c.text = arena_printf(arena, "coalmine.dev/judge.METRIC: 'threshold %s'%s", words, c.text);
+    c.text = arena_printf(arena, "gather %d requests for a check%s", requests, c.text);
     offer_with_thresholds(f, &c);
 }
 

@@ -125,8 +125,8 @@ static int make_typical(struct past *p, struct arena *arena)
         return usage_error(p->args, "--rps=%s: must be a number above 0, up to 1000000", rps);
     p->typical_text = arena_printf(
         arena,
-        "%g requests a second, %g %% of the peak at night, %g %% errors, and about %g %% more in "
-        "%g %% of the minutes; a P99 of %g ms; a scrape every %ds",
+        "%g requests a second, %g%% of the peak at night, %g%% errors, and about %g%% more in "
+        "%g%% of the minutes; a P99 of %g ms; a scrape every %ds",
         t.rps, 100 * t.night, 100 * t.errors, 100 * t.stumble_errors, 100 * t.stumble_share,
         t.p99_ms, (int)(t.scrape_ms / 1000));
     if (!p->typical_text || service_history(&p->typical, &t, 1, days_of(p)) != 0)

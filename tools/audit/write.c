@@ -68,8 +68,8 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
     add_counts(out, &c);
     if (c.over + c.fine > c.mistaken)
         strbuf_addf(out,
-                    " The budget: stop at most %g %% of the good releases, and at least %g %% of "
-                    "the bad releases that have %g %% errors.",
+                    " The budget: stop at most %g%% of the good releases, and at least %g%% of "
+                    "the bad releases that have %g%% errors.",
                     100 * a->budget.false_rollbacks, 100 * a->budget.catch_share,
                     100 * a->budget.catch_errors);
     if (c.most_scrape_ms > 0 && a->past.kind != PAST_TYPICAL) {

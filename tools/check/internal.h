@@ -324,7 +324,7 @@ struct ladder_cache;
 struct ladder_cache *ladder_cache_new(void);
 void ladder_cache_free(struct ladder_cache *cache);
 struct ladder_cache *check_ladders(struct check *c);
-/* "10, 20, 30 % (31 m)": the weights of a ladder, at most `max` of them. */
+/* "10, 20, 30% (31 m)": the weights of a ladder, at most `max` of them. */
 const char *ladder_text(struct check *c, const struct ladder *l, size_t max);
 
 /* The text form of check_write. */

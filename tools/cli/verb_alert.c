@@ -45,7 +45,7 @@ static const char *find_target(struct alert_job *j, const struct document *d,
     if (!p.secret_name)
         return p.address && *p.address ? NULL : "it has neither an address nor a secretRef";
     if (!file_secret_read(j->arena, &j->files, p.ns, p.secret_name, &values, &count))
-        return arena_printf(j->arena, "Secret %s.%s is not in the files", p.secret_name, p.ns);
+        return arena_printf(j->arena, "Secret %s/%s is not in the files", p.ns, p.secret_name);
     ret->address = value_of(values, count, "address");
     ret->token = value_of(values, count, "token");
     return ret->address ? NULL : "secret does not contain an address";
@@ -75,13 +75,13 @@ static int send_one(struct alert_job *j, const struct document *d)
         code = why && strstr(why, "failed to send: ") ? EXIT_WORLD : EXIT_NO;
     }
     if (why) {
-        fprintf(stderr, "coalmine alert: %s.%s: %s\n", document_name(d), document_namespace(d),
+        fprintf(stderr, "coalmine alert: %s/%s: %s\n", document_namespace(d), document_name(d),
                 why);
         if (pause_ms > 0)
             fprintf(stderr, "hint: it may take the message in %s\n", duration_text(pause_ms).text);
         return code;
     }
-    printf("%s.%s has taken the message: %s %s\n", document_name(d), document_namespace(d),
+    printf("%s/%s has taken the message: %s %s\n", document_namespace(d), document_name(d),
            target.type, notify_redact(j->arena, target.address));
     return EXIT_YES;
 }

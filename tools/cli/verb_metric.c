@@ -308,7 +308,7 @@ static void print_text(const struct metric_job *j, struct arena *arena, const st
     kube_time_format(time, q->at_ms);
     printf("metric   %s\n", q->metric->name);
     if (q->metric->template_name)
-        printf("template %s.%s\n", q->metric->template_name, q->metric->template_namespace);
+        printf("template %s/%s\n", q->metric->template_namespace, q->metric->template_name);
     printf("source   %s%s%s\n", q->source, *q->address ? " " : "", q->address);
     printf("query    %s\n", q->query ? one_line(j, arena, q) : "-");
     if (q->verdict <= ASKED_FAILS) {

@@ -83,8 +83,8 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
         struct odds odds = {0};
 
         if (assumed && !x->json) {
-            strbuf_addf(&x->out, "? %s.%s: not known: a cluster may roll it back, because metric ",
-                        spec->name, spec->ns);
+            strbuf_addf(&x->out, "? %s/%s: not known: a cluster may roll it back, because metric ",
+                        spec->ns, spec->name);
             quote_line(&x->out, assumed);
             strbuf_adds(&x->out, " was not judged\n");
         }
@@ -98,7 +98,7 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
             strbuf_addc(&text, ':');
             odds_write_json(&text, &odds);
         } else {
-            strbuf_addf(&x->out, "? %s.%s: ", spec->name, spec->ns);
+            strbuf_addf(&x->out, "? %s/%s: ", spec->ns, spec->name);
             odds_say(&x->out, &odds);
             strbuf_addc(&x->out, '\n');
         }

@@ -135,8 +135,8 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
     if (!d) {
         ret->source = "-";
         ret->address = "";
-        *reterr = arena_printf(a->arena, "MetricTemplate %s.%s is not in the files",
-                               m->template_name, m->template_namespace);
+        *reterr = arena_printf(a->arena, "MetricTemplate %s/%s is not in the files",
+                               m->template_namespace, m->template_name);
         return NULL;
     }
     diags_init(&diags, a->arena);
@@ -155,7 +155,7 @@ static struct metric_provider *open_template(struct asking *a, const struct metr
         t.secret_name = NULL;
     }
     if (t.secret_name && !a->anonymous && !read_secret(a, &t, &spec)) {
-        *reterr = arena_printf(a->arena, "Secret %s.%s is not in the files", t.secret_name, t.ns);
+        *reterr = arena_printf(a->arena, "Secret %s/%s is not in the files", t.ns, t.secret_name);
         return NULL;
     }
     ret->verdict = ASKED_FAILED;

@@ -75,13 +75,13 @@ static void add_short_change(struct strbuf *out, const char *change)
     strbuf_release(&text);
 }
 
-/* "25 %", or "one of four pods (25 %)", of a row or of one of its steps. */
+/* "25%", or "one of four pods (25%)", of a row or of one of its steps. */
 static void add_share(struct strbuf *out, const cJSON *row, const cJSON *step)
 {
     if (json_str(step, "podShare"))
         quote_line(out, json_text(step, "podShare"));
     else
-        strbuf_addf(out, "%d %%%s", (int)json_int(step, "weight", 0), of_matches(row));
+        strbuf_addf(out, "%d%%%s", (int)json_int(step, "weight", 0), of_matches(row));
 }
 
 static void add_when(struct strbuf *out, const cJSON *step, int64_t now_ms)
@@ -98,7 +98,7 @@ static bool is_rollback(const cJSON *step)
     return strcmp(json_text(step, "phase"), "Failed") == 0;
 }
 
-/* "next check in 7s; next: 50 %, in 29m" */
+/* "next check in 7s; next: 50%, in 29m" */
 static void add_next(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
     const cJSON *step = json_get(row, "next");
@@ -221,7 +221,7 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size
     if (failed > 0)
         snprintf(checks, sizeof checks, "%d of %d", (int)failed,
                  (int)json_int(row, "threshold", 0));
-    strbuf_addf(&line, "%-*s  %-16s  %3d %%  %-*s", name_columns, strbuf_str(&name),
+    strbuf_addf(&line, "%-*s  %-16s  %4d%%  %-*s", name_columns, strbuf_str(&name),
                 *json_text(row, "phase") ? json_text(row, "phase") : "New",
                 (int)json_int(row, "weight", 0), state_column > 0 ? 9 : 0, checks);
     add_state(&state, row, form->now_ms);
@@ -336,7 +336,7 @@ static void add_course(struct strbuf *out, const cJSON *course, const struct sta
             strbuf_addf(&line, "%s %d", last < 0 ? "\nSteps so far:" : ",", (int)weight);
         last = weight;
     }
-    strbuf_adds(&line, " %");
+    strbuf_adds(&line, "%");
     add_line(out, &line, "", form);
     strbuf_release(&line);
 }
@@ -357,10 +357,10 @@ static const cJSON *add_step(struct strbuf *out, const cJSON *first, const struc
     for (; last->next && does_the_same(first, last->next); last = last->next)
         count++;
     add_when(&when, first, form->now_ms);
-    strbuf_addf(&line, "  %-14s  %3d %%  ", strbuf_str(&when), weight);
+    strbuf_addf(&line, "  %-14s  %4d%%  ", strbuf_str(&when), weight);
     quote_line(&line, json_text(first, "what"));
     if (json_int(last, "weight", 0) != weight)
-        strbuf_addf(&line, " (%d steps, to %d %%)", count, (int)json_int(last, "weight", 0));
+        strbuf_addf(&line, " (%d steps, to %d%%)", count, (int)json_int(last, "weight", 0));
     else if (count > 1)
         strbuf_addf(&line, " (%d %s)", count,
                     json_bool(first, "onlyChecks", false) ? "checks" : "times");

@@ -193,7 +193,7 @@ static const char *progress_of(const struct look *l)
         return arena_printf(o->arena, "its release has not begun; the one before is %s", phase);
     else if (o->weight > 0)
         phase =
-            arena_printf(o->arena, "%s at %d %%", phase, spec_share(&o->canary.spec, o->weight));
+            arena_printf(o->arena, "%s at %d%%", phase, spec_share(&o->canary.spec, o->weight));
     return holder ? arena_printf(o->arena, "%s: %s", phase, holder) : phase;
 }
 

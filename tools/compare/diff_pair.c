@@ -11,7 +11,7 @@
 
 static void add_percent(struct strbuf *out, uint64_t k, uint64_t n)
 {
-    strbuf_addf(out, "%.1f %%", n ? 100 * (double)k / (double)n : 0.0);
+    strbuf_addf(out, "%.1f%%", n ? 100 * (double)k / (double)n : 0.0);
 }
 
 static void add_seconds(struct strbuf *out, double seconds)
@@ -46,7 +46,7 @@ static void add_cell(struct strbuf *out, const struct whatif_result *r, int colu
     else if (column == 5)
         add_seconds(out, r->promotion.median_s);
     else
-        strbuf_addf(out, "%.0f %%", r->capacity.least * 100);
+        strbuf_addf(out, "%.0f%%", r->capacity.least * 100);
 }
 
 static bool changed(const struct whatif_result *a, const struct whatif_result *b)
@@ -89,7 +89,7 @@ static void add_row(struct strbuf *out, const struct side *a, const struct side 
     whatif_add_number(out, g->rps[rps]);
     strbuf_adds(out, " | ");
     whatif_add_number(out, g->errors[error] * 100);
-    strbuf_addf(out, " %% | %s |", is_bad(a, b, i) ? "bad" : "healthy");
+    strbuf_addf(out, "%% | %s |", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
         struct strbuf left = STRBUF_INIT, right = STRBUF_INIT;
         add_cell(&left, &a->results[i], column);
@@ -155,7 +155,7 @@ static void find_worse_row(struct diff_pair *p)
     whatif_cell_place(g, worst, axes, &rps, &error);
     losses_add(&p->losses, true,
                arena_printf(p->b.setup.arena,
-                            "at %g requests/s, a %s release with %g %% errors is rolled back in %s "
+                            "at %g requests/s, a %s release with %g%% errors is rolled back in %s "
                             "of the runs instead of %s",
                             g->rps[rps], is_bad(&p->a, &p->b, worst) ? "bad" : "healthy",
                             100 * g->errors[error],
@@ -338,7 +338,7 @@ static void text_cell(struct strbuf *out, const struct side *a, const struct sid
     whatif_add_number(out, g->rps[rps]);
     strbuf_adds(out, " requests/s, ");
     whatif_add_number(out, g->errors[error] * 100);
-    strbuf_addf(out, " %% errors, %s\n", is_bad(a, b, i) ? "bad" : "healthy");
+    strbuf_addf(out, "%% errors, %s\n", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
         struct strbuf left = STRBUF_INIT, right = STRBUF_INIT;
 

@@ -39,7 +39,7 @@ static double bound_between(double healthy, double bad)
 static void add_percent(struct strbuf *out, double share)
 {
     whatif_add_number(out, share * 100);
-    strbuf_adds(out, " %");
+    strbuf_adds(out, "%");
 }
 
 static bool say_allowed(struct strbuf *out, const struct tuning *t, double allowed)

@@ -85,7 +85,7 @@ static void advise_pods(struct advice *a)
                "coalmine.dev/replicas, or a fresh install has one pod");
     if (app->by_pods && app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse))
         advise(a, LATER, d, node_get(d->spec, "replicas"),
-               "with %d pod%s, the smallest step gives the new version %d %% of the %s",
+               "with %d pod%s, the smallest step gives the new version %d%% of the %s",
                (int)app->pods, app->pods == 1 ? "" : "s", (int)pod_split_percent(first),
                app->port ? "users" : "work");
     if (app->by_pods && app->grpc)
@@ -145,7 +145,7 @@ static void advise_metrics(struct advice *a)
                j->duration_max_ms / j->duration_ms);
     if (j->tried && j->success < j->success_min)
         advise(a, FIRST, d, NULL,
-               "only %.1f %% of its requests succeed today, so a version like it is rolled back",
+               "only %.1f%% of its requests succeed today, so a version like it is rolled back",
                j->success);
 }
 
@@ -433,9 +433,9 @@ static void add_checks(const struct app *app, struct strbuf *out)
                     j->metrics == METRICS_BUILT_IN ? "the provider's built-in ones"
                                                    : "the success rate of the mesh or gateway");
     if (j->tried)
-        strbuf_addf(out, "  %-11s %.2f %% succeeded", j->past_name, j->success);
+        strbuf_addf(out, "  %-11s %.2f%% succeeded", j->past_name, j->success);
     if (j->tried && j->duration_max_ms > 0)
-        strbuf_addf(out, "; %s %.0f ms", j->requests.is_mean ? "the mean was" : "99 % took up to",
+        strbuf_addf(out, "; %s %.0f ms", j->requests.is_mean ? "the mean was" : "99% took up to",
                     j->duration_ms);
     strbuf_adds(out, j->tried ? "\n" : "");
     if (j->tried && j->why_no_duration)

@@ -49,7 +49,7 @@ static void add_verdict_at_night(const struct app *app, int by_day, struct strbu
     if (caught == 0)
         strbuf_adds(out, "              in quiet hours, probes alone may promote any version\n");
     else if (caught > by_day + 1)
-        strbuf_addf(out, "              in quiet hours, probes may hide errors below %d %%\n",
+        strbuf_addf(out, "              in quiet hours, probes may hide errors below %d%%\n",
                     caught);
 }
 
@@ -68,18 +68,18 @@ static void add_verdict(const struct app *app, struct strbuf *out)
         return;
     }
     strbuf_addf(out,
-                "  verdict     after %d request%s; stops 95 %% of the versions with %d %% errors\n",
+                "  verdict     after %d request%s; stops 95%% of the versions with %d%% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
     strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series, as "
                      "Google's does\n");
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
         strbuf_addf(out,
-                    "              errors below %d %% may get through; a load test would help\n",
+                    "              errors below %d%% may get through; a load test would help\n",
                     caught);
     add_verdict_at_night(app, caught, out);
     if (stopped > STOPPED_MOST)
         strbuf_addf(out,
-                    "              up to %.0f %% of the good versions may be stopped; `coalmine "
+                    "              up to %.0f%% of the good versions may be stopped; `coalmine "
                     "audit` says why\n",
                     stopped < 1 ? 100 * stopped : 100);
 }
@@ -108,7 +108,7 @@ static void add_latency(const struct app *app, struct strbuf *out)
     if (j->requests.is_mean)
         strbuf_addf(out, "  latency     the mean must be at most %.0f ms", j->duration_max_ms);
     else
-        strbuf_addf(out, "  latency     %d %% must take at most %.0f ms",
+        strbuf_addf(out, "  latency     %d%% must take at most %.0f ms",
                     requests_percentile(&j->requests), j->duration_max_ms);
     if (slowdown == CATCH_SLOWDOWN)
         strbuf_addf(out, "; stops a version that is %d times as slow", slowdown);
@@ -140,7 +140,7 @@ static void add_refusals(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "not judged for gRPC: refusals such as Unauthenticated and NotFound count "
                          "as successes\n");
     else if (app->analysis.refused_max > 0)
-        strbuf_addf(out, "at most %d %%; the service had %.1f %% %s\n", app->analysis.refused_max,
+        strbuf_addf(out, "at most %d%%; the service had %.1f%% %s\n", app->analysis.refused_max,
                     percent, when);
     else if (percent < 0)
         strbuf_adds(out, "not judged: the series do not tell their share\n");
@@ -148,7 +148,7 @@ static void add_refusals(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "not judged: the checks do not wait for the requests of users\n");
     else
         strbuf_addf(out,
-                    "not judged: no bound is safely above the %.0f %% that the service had %s\n",
+                    "not judged: no bound is safely above the %.0f%% that the service had %s\n",
                     percent, when);
 }
 

@@ -157,19 +157,13 @@ static const char *rate_of(struct arena *arena, const char *name, const char *su
                         prometheus_selector(arena, name, suffix, matchers));
 }
 
-static void write_requests(const struct search *s, const struct requests *r, struct strbuf *out)
+static void write_requests(const struct traffic *t, struct strbuf *out)
 {
-    struct arena *arena = s->app->all->arena;
-    const struct traffic *traffic = &s->app->judging.traffic;
-    const char *rate = rate_of(arena, r->counter, "", matchers_of(r));
-    double value;
+    const double usual = traffic_users(t, t->usual);
 
-    if (traffic_may_lack_users(traffic) ||
-        !ask(*s, r->is_native ? arena_printf(arena, "histogram_count(%s)", rate) : rate, &value))
-        return;
-    value = traffic_users(traffic, value);
-    strbuf_addf(out, "  requests: %.*f # a second, the mean of the whole %s\n",
-                value < 0.1 ? 4 : value < 10 ? 2 : 0, value, s->app->judging.past_name);
+    if (t->is_known && !traffic_may_lack_users(t))
+        strbuf_addf(out, "  requests: %.*f # a second%s\n", usual < 0.1 ? 4 : usual < 10 ? 2 : 0,
+                    usual, t->has_nights ? ", by day" : "");
 }
 
 static double whole_ms(const struct requests *r, double value)
@@ -254,7 +248,7 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
         return s.error ? -EIO : -ENOENT;
     }
     write_head(app, out);
-    write_requests(&s, chosen, out);
+    write_requests(&app->judging.traffic, out);
     write_latency(&s, chosen, out);
     write_names(out, &names, chosen);
     return 0;

@@ -427,7 +427,7 @@ static void explain_judges(const struct analysis *a, bool has_success_rate, stru
 
     strbuf_adds(out, "    # A check waits for `gather` requests.");
     if (has_success_rate && percent > 0 && percent <= 100)
-        strbuf_addf(out, " `disaster` rolls back at once if %d %% of them fail.", percent);
+        strbuf_addf(out, " `disaster` rolls back at once if %d%% of them fail.", percent);
     strbuf_addc(out, '\n');
 }
 

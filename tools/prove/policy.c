@@ -114,6 +114,6 @@ void story_in_short(struct strbuf *out, const struct spec *spec, const struct pr
             continue;
         strbuf_adds(out, out->len > limit ? "; ...; " : "; ");
         strbuf_add_time(out, scene->at_ms);
-        strbuf_addf(out, " %s%s%d %%", news ? news : "", news ? " at " : "", weight);
+        strbuf_addf(out, " %s%s%d%%", news ? news : "", news ? " at " : "", weight);
     }
 }

@@ -27,7 +27,7 @@ void canaries_compare(const struct proved_canary *new_canary,
 /* A scenario that needs no other file, and expects the end that the story has. */
 void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, const char *title,
                        const struct prove_story *story);
-/* One line: "1m 10 %; 2m 20 %; 3m a check fails". */
+/* One line: "1m 10%; 2m 20%; 3m a check fails". */
 void story_in_short(struct strbuf *out, const struct spec *spec, const struct prove_story *story);
 /* The words of a set of exceptions, with commas between. */
 void strbuf_add_exceptions(struct strbuf *out, uint32_t exceptions);

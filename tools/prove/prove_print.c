@@ -27,9 +27,9 @@ static void add_mark(struct strbuf *out, enum claim_verdict verdict, bool color)
 
 static void add_head(struct strbuf *out, const struct proof_report *r)
 {
-    quote_line(out, r->spec->name);
-    strbuf_addc(out, '.');
     quote_line(out, r->spec->ns);
+    strbuf_addc(out, '/');
+    quote_line(out, r->spec->name);
     strbuf_adds(out, ": ");
     add_thousands(out, r->proof.states);
     if (r->proof.incomplete)

@@ -170,7 +170,7 @@ void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, d
         strbuf_add_float(b, from);
         strbuf_addc(b, ' ');
         strbuf_add_float(b, to);
-        strbuf_adds(b, to - from >= label_s ? " \"promoted: 100 %\"\n" : " \"\"\n");
+        strbuf_adds(b, to - from >= label_s ? " \"promoted: 100%\"\n" : " \"\"\n");
     }
     sqlite3_finalize(st);
 }

@@ -224,7 +224,7 @@ static void add_value(struct page *p, struct strbuf *b, sqlite3_stmt *st, int i,
         drawing_add_duration_text(b, value);
         break;
     case PAGE_PERCENT:
-        strbuf_addf(b, "%.2f %%", value * 100);
+        strbuf_addf(b, "%.2f%%", value * 100);
         break;
     case PAGE_NUMBER:
         drawing_add_rounded(b, value);

@@ -19,7 +19,7 @@
 
 static const char *unit_of(const char *kind)
 {
-    return strcmp(kind, "success-rate") == 0 ? " %" : strcmp(kind, "duration") == 0 ? " ms" : "";
+    return strcmp(kind, "success-rate") == 0 ? "%" : strcmp(kind, "duration") == 0 ? " ms" : "";
 }
 
 /* ---- headline ---- */
@@ -217,7 +217,7 @@ static void add_facts(struct page *p)
     struct strbuf *out = page_slot(p, "facts");
     const bool by_pods = share_is_by_pods(&p->d);
     sqlite3_stmt *st = drawing_query(
-        &p->d, "SELECT c.name || '.' || c.namespace, strategy || ' on ' || c.provider, "
+        &p->d, "SELECT c.namespace || '/' || c.name, strategy || ' on ' || c.provider, "
                "interval_ms / 1000.0, c.threshold, s.max_weight, detected_s, reacted_s, exposed_s, "
                "s.profile FROM canaries c LEFT JOIN summary s ON s.run = c.run AND s.canary_name = "
                "c.name AND s.namespace = c.namespace WHERE c.run = ?1 AND c.canary = ?2 "
@@ -230,7 +230,7 @@ static void add_facts(struct page *p)
         if (by_pods)
             add_pod_facts(p, out, sqlite3_column_int(st, 4));
         else
-            add_fact_number(out, "highest weight", st, 4, " %");
+            add_fact_number(out, "highest weight", st, 4, "%");
         add_fact_time(out, "first failed check after", st, 5);
         add_fact_time(out, "from there to the end", st, 6);
         if (!by_pods)
@@ -249,7 +249,7 @@ static void add_names(struct page *p)
     struct strbuf *title = page_slot(p, "title"), *kicker = page_slot(p, "kicker");
     struct strbuf words = STRBUF_INIT;
     sqlite3_stmt *st = drawing_query(
-        &p->d, "SELECT c.name || '.' || c.namespace, coalesce(title, runs.name), ifnull(file, '') "
+        &p->d, "SELECT c.namespace || '/' || c.name, coalesce(title, runs.name), ifnull(file, '') "
                "FROM canaries c JOIN runs USING (run) WHERE run = ?1 AND canary = ?2");
 
     if (drawing_next(&p->d, st)) {
@@ -276,9 +276,9 @@ static void add_names(struct page *p)
     "ELSE verdict END || ifnull(': ' || text, '') FROM failed_checks f WHERE run = ?1 AND "        \
     "canary = ?2 AND rollout = " LAST_ROLLOUT
 #define SHARE_OF_PODS                                                                              \
-    "ifnull((SELECT ifnull(share || ' %', 'weight ' || s.weight) FROM pod_shares s JOIN runs "     \
+    "ifnull((SELECT ifnull(share || '%', 'weight ' || s.weight) FROM pod_shares s JOIN runs "     \
     "USING (run) WHERE run = ?1 AND s.canary = ?2 AND s.weight = f.weight AND "                    \
-    "(at_ms - epoch_ms) / 1000.0 <= f.at_s ORDER BY seq DESC LIMIT 1), weight || ' %')"
+    "(at_ms - epoch_ms) / 1000.0 <= f.at_s ORDER BY seq DESC LIMIT 1), weight || '%')"
 
 static void add_failed_checks(struct page *p)
 {
@@ -286,7 +286,7 @@ static void add_failed_checks(struct page *p)
                                                  {"share", PAGE_TEXT},    {"value", PAGE_NUMBER},
                                                  {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
     const char *sql =
-        share_is_by_pods(&p->d) ? FAILED_CHECKS(SHARE_OF_PODS) : FAILED_CHECKS("weight || ' %'");
+        share_is_by_pods(&p->d) ? FAILED_CHECKS(SHARE_OF_PODS) : FAILED_CHECKS("weight || '%'");
 
     page_table(p, page_slot(p, "checks"), drawing_query(&p->d, sql), columns, 6,
                "Time since the run began; the share of the new version meanwhile", ROWS_MAX);
@@ -313,7 +313,7 @@ static void add_tables(struct page *p)
                    &p->d, "SELECT metric, ltrim(iif(min(min) IS NULL, '', 'at least ' || "
                           "printf('%.10g', min(min))) || iif(max(max) IS NULL, '', ' at most ' "
                           "|| printf('%.10g', max(max)))) || CASE kind WHEN 'success-rate' THEN "
-                          "' %' WHEN 'duration' THEN ' ms' ELSE '' END, count(*), "
+                          "'%' WHEN 'duration' THEN ' ms' ELSE '' END, count(*), "
                           "total(verdict IN ('fail', 'none', 'error')), min(value), max(value) "
                           "FROM checks WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
                           " GROUP BY metric, kind ORDER BY min(seq)"),
@@ -346,8 +346,8 @@ static void add_tables(struct page *p)
         events, 3, "Events, alerts, and what happened outside the operator, such as a deploy",
         ROWS_MAX);
     page_table(p, page_slot(p, "rollouts"),
-               drawing_query(&p->d, "SELECT run_name, canary_name || '.' || namespace, revision, "
-                                    "result, took_s, checks, failed_checks, max_weight || ' %' "
+               drawing_query(&p->d, "SELECT run_name, namespace || '/' || canary_name, revision, "
+                                    "result, took_s, checks, failed_checks, max_weight || '%' "
                                     "FROM summary WHERE (SELECT count(*) FROM rollouts) > 1"),
                rollouts, 8, "The view summary", ROWS_MAX);
 }

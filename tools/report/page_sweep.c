@@ -142,16 +142,16 @@ static void add_headline(struct sweep_page *s)
         if (sqlite3_column_type(st, 1) != SQLITE_NULL) {
             strbuf_adds(&why, "With ");
             sweep_add_traffic(&why, s->rps);
-            strbuf_addf(&why, " it rolls back %.2f %% of the releases in which ",
+            strbuf_addf(&why, " it rolls back %.2f%% of the releases in which ",
                         sqlite3_column_double(st, 1) * 100);
             sweep_add_percent(&why, s->healthy);
-            strbuf_addf(&why, " of the requests fail, and promotes %.2f %% of those in which ",
+            strbuf_addf(&why, " of the requests fail, and promotes %.2f%% of those in which ",
                         sqlite3_column_double(st, 2) * 100);
             sweep_add_percent(&why, s->bad);
             strbuf_adds(&why, " do.");
             if (rank > 1)
                 strbuf_adds(&why, " Those above it in the table err less over all rates, but let "
-                                  "more than 5 % of these bad releases through.");
+                                  "more than 5% of these bad releases through.");
         }
     }
     sqlite3_finalize(st);
@@ -257,7 +257,7 @@ static void add_names(struct sweep_page *s)
 /* ---- tables ---- */
 
 #define CHANCE(p)                                                                                  \
-    "iif(" p " IS NULL, NULL, printf('%.2f %% [%.2f, %.2f]', 100 * " p ", 100 * " p                \
+    "iif(" p " IS NULL, NULL, printf('%.2f%% [%.2f, %.2f]', 100 * " p ", 100 * " p                \
     "_low, 100 * " p "_high))"
 
 static const char sql_ranking[] = "SELECT rank, first_cell, " CHANCE("false_rollback") ", " CHANCE(
@@ -291,7 +291,7 @@ static void add_tables(struct sweep_page *s)
                                                {"promoted after", PAGE_DURATION}};
 
     page_table(&s->p, page_slot(&s->p, "ranking"), query_pair(s, sql_ranking), ranking, 7,
-               "In brackets: where the true share lies, 95 % sure. Times are medians; that of a "
+               "In brackets: where the true share lies, 95% sure. Times are medians; that of a "
                "rollback counts from when the fault first meets users",
                ROWS_MAX);
     page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front, 7,
@@ -334,7 +334,7 @@ static void add_pictures(struct sweep_page *s)
         add_picture(s, "curve", draw_curve,
                     "Operating curve: the chance of a rollback rises with the true error rate of "
                     "the release; one line for each rate of traffic.",
-                    "The true line lies within its band with 95 % certainty.", "Shown");
+                    "The true line lies within its band with 95% certainty.", "Shown");
     add_picture(
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "

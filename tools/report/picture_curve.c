@@ -100,7 +100,7 @@ static void add_line(struct curve *c, size_t value)
 
     snprintf(name, sizeof name, "line%d.dat", ++c->lines);
     struct strbuf *b = drawing_file(&c->d, name);
-    strbuf_adds(b, "# error rate in percent, P(rollback), its interval of 95 %\n");
+    strbuf_adds(b, "# error rate in percent, P(rollback), its interval of 95%\n");
     snprintf(name, sizeof name, "curve%d.dat", c->lines);
     struct strbuf *line = drawing_file(&c->d, name);
     strbuf_adds(line,
@@ -150,7 +150,7 @@ static void add_log_ticks(struct curve *c, int room)
                 continue;
             strbuf_adds(b, first ? "'" : ", '");
             drawing_add_rounded(b, at);
-            strbuf_adds(b, " %%' ");
+            strbuf_adds(b, "%%' ");
             drawing_add_rounded(b, at);
             first = false;
         }
@@ -174,7 +174,7 @@ static void add_axis(struct curve *c, int room)
     if (log)
         add_log_ticks(c, room);
     else
-        strbuf_adds(&c->d.script, "set xtics format '%g %%'\n");
+        strbuf_adds(&c->d.script, "set xtics format '%g%%'\n");
 }
 
 static void add_header(struct curve *c)
@@ -186,7 +186,7 @@ static void add_header(struct curve *c)
     drawing_add_text_variable(&c->d.script, "key_title", sweep_axis_label(&c->sweep->axes[c->by]));
     strbuf_adds(&text, c->sweep->canary);
     sweep_add_held(&text, c->sweep, c->place, c->by, c->sweep->error_axis);
-    strbuf_adds(&text, "; bands: intervals of 95 %");
+    strbuf_adds(&text, "; bands: intervals of 95%");
     if (c->sweep->axes[c->by].count > LINES_MAX && c->choice->only[c->by] == SWEEP_NONE)
         strbuf_addf(&text, "; the first %d of %zu", LINES_MAX, c->sweep->axes[c->by].count);
     drawing_add_text_variable(&c->d.script, "subtitle", strbuf_str(&text));

@@ -91,7 +91,7 @@ static void add_cell(struct fan *f, const struct sweep_data *s, const struct swe
     strbuf_adds(&name, bad ? "bad release: " : "healthy release: ");
     sweep_add_percent(&name, p->error_rate);
     strbuf_adds(&name, " errors");
-    strbuf_addf(&outcome, "%.1f %% rolled back, %.1f %% promoted", p->rollback * 100,
+    strbuf_addf(&outcome, "%.1f%% rolled back, %.1f%% promoted", p->rollback * 100,
                 p->promote * 100);
     add_panel_name(f, strbuf_str(&name), strbuf_str(&outcome));
     strbuf_addf(&f->d.script, "shade[%d] = %d\n", f->panels, bad);
@@ -161,9 +161,9 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
         "ON c.run = ?1 AND c.canary = ?2 AND c.name = canary_name AND c.namespace = "
         "rollout_fan.namespace ORDER BY at_s";
     static const char outcomes[] =
-        "SELECT count(*), total(result = 'succeeded'), total(result = 'failed'), c.name || '.' || "
-        "c.namespace FROM canaries c JOIN summary s ON s.canary_name = c.name AND s.namespace = "
-        "c.namespace WHERE c.run = ?1 AND c.canary = ?2";
+        "SELECT count(*), total(result = 'succeeded'), total(result = 'failed'), "
+        "c.namespace || '/' || c.name FROM canaries c JOIN summary s ON s.canary_name = c.name "
+        "AND s.namespace = c.namespace WHERE c.run = ?1 AND c.canary = ?2";
     struct strbuf text = STRBUF_INIT, outcome = STRBUF_INIT;
     struct fan f = {.panels = 1};
     sqlite3_stmt *st;

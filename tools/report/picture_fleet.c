@@ -37,7 +37,7 @@ static int add_rows(struct drawing *d, double end_s)
     struct strbuf *data = drawing_file(d, "weights.dat"),
                   *promoted = drawing_file(d, "promoted.dat");
     sqlite3_stmt *st =
-        drawing_query(d, "SELECT canary, name || '.' || namespace, (SELECT result FROM rollouts r "
+        drawing_query(d, "SELECT canary, namespace || '/' || name, (SELECT result FROM rollouts r "
                          "WHERE r.run = ?1 AND r.canary = c.canary ORDER BY rollout DESC LIMIT 1) "
                          "FROM canaries c WHERE run = ?1 ORDER BY canary");
     int rows = 0, highest = 1;

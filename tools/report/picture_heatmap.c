@@ -83,9 +83,9 @@ static void add_cell_text(struct strbuf *b, enum shown shown, double value)
     if (shown == SHOWN_BAD_REQUESTS)
         snprintf(text, sizeof text, value >= 100 ? "%.0f" : "%.1f", value);
     else if (value > 0 && value < 0.0005)
-        snprintf(text, sizeof text, "<.1 %%");
+        snprintf(text, sizeof text, "<.1%%");
     else
-        snprintf(text, sizeof text, value >= 0.9995 || value <= 0 ? "%.0f %%" : "%.1f %%",
+        snprintf(text, sizeof text, value >= 0.9995 || value <= 0 ? "%.0f%%" : "%.1f%%",
                  value * 100);
     drawing_add_data_string(b, text, sizeof text);
 }

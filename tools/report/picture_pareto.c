@@ -160,7 +160,7 @@ static void add_legend(struct pareto *p, struct strbuf *b, const struct policy_p
         strbuf_adds(&text, "as it stands");
     strbuf_addf(b, "%d ", p->numbered);
     drawing_add_data_string(b, strbuf_str(&text), text.len);
-    strbuf_addf(b, " \"%.2f %%\" \"%.2f %%\" \"%.1f%s\"\n", q->x, q->miss * 100, q->y,
+    strbuf_addf(b, " \"%.2f%%\" \"%.2f%%\" \"%.1f%s\"\n", q->x, q->miss * 100, q->y,
                 figures[p->choice->figure].unit);
     strbuf_release(&text);
 }
@@ -235,7 +235,7 @@ static void add_points(struct pareto *p)
 
     strbuf_adds(front, "# false rollbacks in percent, figure, number\n" NOWHERE " 0 \"\"\n\n");
     strbuf_adds(dominated, "# false rollbacks in percent, figure\n" NOWHERE " 0\n");
-    strbuf_adds(missing, "# those that let more than 5 % of bad releases through, or stop half of "
+    strbuf_adds(missing, "# those that let more than 5% of bad releases through, or stop half of "
                          "the healthy ones\n" NOWHERE " 0\n");
     strbuf_adds(legend, "# number, settings, false rollbacks, misses, figure\n" NOWHERE
                         " \"\" \"\" \"\" \"\"\n");
@@ -270,7 +270,7 @@ static void add_ticks(struct pareto *p, int room)
             continue;
         strbuf_adds(b, last < 0 ? "'" : ", '");
         strbuf_add_float(b, ticks[i]);
-        strbuf_adds(b, " %%' ");
+        strbuf_adds(b, "%%' ");
         drawing_add_rounded(b, sqrt(ticks[i]));
         last = at;
     }
@@ -293,7 +293,7 @@ static void add_header(struct pareto *p)
     strbuf_adds(&text, " errors, bad: ");
     sweep_add_percent(&text, p->bad);
     strbuf_adds(&text,
-                ". Wrong too often: promotes over 5 % of bad, or stops half of healthy releases");
+                ". Wrong too often: promotes over 5% of bad, or stops half of healthy releases");
     drawing_add_text_variable(b, "subtitle", strbuf_str(&text));
     drawing_add_text_variable(b, "y_title",
                               p->narrow ? figures[p->choice->figure].short_words

@@ -113,7 +113,7 @@ static void add_header(struct timeline *t)
 {
     sqlite3_stmt *st = drawing_query(
         &t->d,
-        "SELECT coalesce(runs.title, runs.name), c.name || '.' || c.namespace, strategy, provider, "
+        "SELECT coalesce(runs.title, runs.name), c.namespace || '/' || c.name, strategy, provider, "
         "interval_ms / 1000.0, threshold, profile FROM canaries c JOIN runs USING (run) "
         "WHERE run = ?1 AND canary = ?2");
     struct strbuf text = STRBUF_INIT;
@@ -254,7 +254,7 @@ static void add_step(struct timeline *t, struct strbuf *traffic, struct strbuf *
     if (mirror && weight == 0)
         strbuf_adds(labels, " 0 \"mirrored\"\n");
     else
-        strbuf_addf(labels, " %d \"%d %%%s\"\n", weight > 88 ? 88 : weight, weight,
+        strbuf_addf(labels, " %d \"%d%%%s\"\n", weight > 88 ? 88 : weight, weight,
                     mirror ? " mirrored" : "");
 }
 
@@ -298,7 +298,7 @@ static void add_traffic(struct timeline *t)
         strbuf_add_float(b, sqlite3_column_double(st, 0));
         strbuf_addc(b, ' ');
         strbuf_add_float(b, sqlite3_column_double(st, 1));
-        strbuf_addf(b, " \"%d %% lost\"\n", sqlite3_column_int(st, 2));
+        strbuf_addf(b, " \"%d%% lost\"\n", sqlite3_column_int(st, 2));
     }
     sqlite3_finalize(st);
 }
@@ -508,7 +508,7 @@ static void add_bound_text(struct strbuf *b, const struct range *r, const char *
 static void add_metric(struct timeline *t, const char *metric, const char *kind)
 {
     int n = ++t->metrics;
-    const char *unit = strcmp(kind, "success-rate") == 0 ? " %"
+    const char *unit = strcmp(kind, "success-rate") == 0 ? "%"
                        : strcmp(kind, "duration") == 0   ? " ms"
                                                          : "";
     struct range range = add_metric_data(t, metric, kind);
@@ -519,7 +519,7 @@ static void add_metric(struct timeline *t, const char *metric, const char *kind)
     strbuf_addf(&t->d.script, "\nbound_text[%d] = ", n);
     add_bound_text(&t->d.script, &range, unit);
     strbuf_addf(&t->d.script, "\nunit[%d] = ", n);
-    drawing_add_quoted(&t->d.script, strcmp(unit, " %") == 0 ? " %%" : unit); /* part of a format */
+    drawing_add_quoted(&t->d.script, strcmp(unit, "%") == 0 ? "%%" : unit); /* part of a format */
     strbuf_addf(&t->d.script, "\ny0[%d] = ", n);
     strbuf_add_float(&t->d.script, range.low);
     strbuf_addf(&t->d.script, "\ny1[%d] = ", n);

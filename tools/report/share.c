@@ -49,6 +49,6 @@ void share_add_words(struct drawing *d, struct strbuf *out, int weight, double u
     if (words)
         strbuf_adds(out, words);
     else
-        strbuf_addf(out, kind == SHARE_WEIGHT ? "%d %% of the traffic" : "weight %d", weight);
+        strbuf_addf(out, kind == SHARE_WEIGHT ? "%d%% of the traffic" : "weight %d", weight);
     arena_free(arena);
 }

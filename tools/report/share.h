@@ -8,7 +8,7 @@
 bool share_is_by_pods(struct drawing *d);
 /* In percent, as it last was up to that second of the run. The weight, if no pods are known. */
 int share_percent(struct drawing *d, int weight, double until_s);
-/* "30 % of the traffic", "one of five pods (20 %)", or "weight 10" if the pods are not known. */
+/* "30% of the traffic", "one of five pods (20%)", or "weight 10" if the pods are not known. */
 void share_add_words(struct drawing *d, struct strbuf *out, int weight, double until_s);
 
 #endif

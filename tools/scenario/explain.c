@@ -146,7 +146,7 @@ static void explain_judge(struct strbuf *out, const struct metric_spec *m)
         strbuf_addf(out, "metric %s fails only if the primary stays within its bounds\n", m->name);
     else if (m->judge.disaster > 0 && m->judge.has_bound)
         strbuf_addf(out,
-                    "metric %s rolls back at once if %.1f %% of the requests fail, at least %d, "
+                    "metric %s rolls back at once if %.1f%% of the requests fail, at least %d, "
                     "and the primary passes\n",
                     m->name, evidence_disaster_percent(&m->judge), DISASTER_ERRORS_MIN);
 }
@@ -156,7 +156,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
     const struct provider_features *features = provider_features_find(spec->provider);
     const struct analysis_spec *an = &spec->analysis;
 
-    strbuf_addf(out, "%s.%s: %s on %s, %s %s\n", spec->name, spec->ns, strategy_words(spec),
+    strbuf_addf(out, "%s/%s: %s on %s, %s %s\n", spec->ns, spec->name, strategy_words(spec),
                 spec->provider, spec->target_kind_name, spec->target_name);
     strbuf_addf(out,
                 "a tick every %s; rolled back after %d failed check%s; %u metric%s, %u webhook%s\n",
@@ -312,7 +312,7 @@ static void add_rung(struct strbuf *out, const struct forecast *f, size_t n, con
 {
     const struct forecast_tick *tick = &f->ticks[n];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", duration_text(tick->at_ms).text, tick->share);
+    strbuf_addf(out, "  %8s  %4d%%  ", duration_text(tick->at_ms).text, tick->share);
     add_bar(out, tick->share, color);
     strbuf_adds(out, *what ? "  " : "");
     quote_line(out, what);
@@ -384,7 +384,7 @@ static void add_manual_steps(struct strbuf *out, const struct spec *spec)
         strbuf_adds(out, "before the promotion, the release waits for coalmine approve\n");
     for (int32_t weight = 1; weight <= WEIGHT_TOTAL; weight++)
         if (spec_step_is_manual(spec, weight))
-            strbuf_addf(out, "at %d %%, the release waits for coalmine approve\n",
+            strbuf_addf(out, "at %d%%, the release waits for coalmine approve\n",
                         (int)spec_share(spec, weight));
     strbuf_adds(out, "checks go on meanwhile; the times here assume an approval at once\n");
 }
@@ -455,7 +455,7 @@ static void add_gathering(struct strbuf *out, const struct spec *spec)
 static void add_times(struct strbuf *out, const struct spec *spec, const struct forecast *f)
 {
     if (!f->ended) {
-        strbuf_addf(out, "\nnever promoted: stands still at %d %% in phase %s from %s on\n",
+        strbuf_addf(out, "\nnever promoted: stands still at %d%% in phase %s from %s on\n",
                     f->ticks[f->tick_count - 1].share,
                     phase_name((enum phase)f->ticks[f->tick_count - 1].phase_after),
                     duration_text(f->still_ms).text);
@@ -470,7 +470,7 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
                     duration_text(spec->analysis.interval_ms).text);
     int64_t mean = mean_permille(f->exposed, f->took_ms);
     strbuf_addf(out,
-                "traffic on the canary meanwhile: %lld.%lld %% on average, "
+                "traffic on the canary meanwhile: %lld.%lld%% on average, "
                 "which equals %s of all traffic\n",
                 (long long)(mean / 10), (long long)(mean % 10), exposed_text(f->exposed).text);
     if (spec_strategy(spec) == STRATEGY_AB)
@@ -491,7 +491,7 @@ static void add_bad(struct strbuf *out, const struct forecast *f, const struct f
 {
     const struct forecast_tick *tick = &f->ticks[bad->from_tick];
 
-    strbuf_addf(out, "  %8s  %3d %%  ", duration_text(tick->at_ms).text, tick->share);
+    strbuf_addf(out, "  %8s  %4d%%  ", duration_text(tick->at_ms).text, tick->share);
     if (!bad->caught) {
         strbuf_addf(out, "%12s  not caught: promoted\n",
                     bad->first_failed_ms == MS_NEVER ? "never"
@@ -612,7 +612,7 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
         rung_text(what, f, i);
         while (end < f->tick_count && same_rung(f, i, end, what, rung_text(next, f, end)))
             end++;
-        strbuf_addf(out, "| %s | %d %% | ", duration_text(f->ticks[i].at_ms).text,
+        strbuf_addf(out, "| %s | %d%% | ", duration_text(f->ticks[i].at_ms).text,
                     f->ticks[i].share);
         quote_markdown(out, what);
         if (end == f->tick_count && !f->ended)
@@ -632,7 +632,7 @@ static void markdown_bads(struct strbuf *out, const struct forecast *f)
              "| ---: | ---: | ---: | ---: | ---: | ---: |\n");
     for (size_t i = 0; i < f->bad_count; i++) {
         const struct forecast_bad *b = &f->bads[i];
-        strbuf_addf(out, "| %s | %d %% | ", duration_text(f->ticks[b->from_tick].at_ms).text,
+        strbuf_addf(out, "| %s | %d%% | ", duration_text(f->ticks[b->from_tick].at_ms).text,
                     f->ticks[b->from_tick].share);
         if (b->caught)
             strbuf_addf(out, "%s | %s | %s | %s |\n", duration_text(b->first_failed_ms).text,

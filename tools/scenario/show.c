@@ -92,7 +92,7 @@ bool show_row(struct strbuf *out, const struct record *record, const struct row 
     strbuf_addc(out, ' ');
     switch ((enum row_kind)row->kind) {
     case ROW_CANARY:
-        strbuf_addf(out, "canary %s.%s", row->spec->name, row->spec->ns);
+        strbuf_addf(out, "canary %s/%s", row->spec->ns, row->spec->name);
         break;
     case ROW_ROLLOUT:
         strbuf_addf(out, "rollout %u begins", row->rollout);

@@ -253,7 +253,7 @@ static int share_of(const struct row *routes)
                                          : routes->u.routes.canary;
 }
 
-/* "30%". By pods "one of five pods (20 %)", or a warning if their number is not known. */
+/* "30%". By pods "one of five pods (20%)", or a warning if their number is not known. */
 static void add_share(struct strbuf *out, const struct row *routes)
 {
     const int weight = routes ? routes->u.routes.canary : 0;

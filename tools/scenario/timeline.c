@@ -110,7 +110,7 @@ static void add_block(struct timeline *t, const struct timeline_block *b)
     add_repeats(t);
     if (b->name && t->canary != b->canary) {
         timeline_ink(t, t->out, INK_BOLD);
-        strbuf_addf(t->out, "%12s%s.%s\n", "", b->name, b->ns);
+        strbuf_addf(t->out, "%12s%s/%s\n", "", b->ns, b->name);
         timeline_ink(t, t->out, INK_NONE);
     }
     t->canary = b->canary;
@@ -148,11 +148,11 @@ void timeline_verdict(const struct timeline *t, const struct timeline_block *end
     bool bad = strcmp(end->phase, "Failed") == 0;
 
     timeline_ink(t, t->out, bad ? INK_RED : good ? INK_GREEN : INK_YELLOW);
-    strbuf_addf(t->out, "%s %s.%s: %s",
+    strbuf_addf(t->out, "%s %s/%s: %s",
                 bad    ? "✗"
                 : good ? "✓"
                        : "…",
-                end->name, end->ns, deleted ? "deleted" : end->phase);
+                end->ns, end->name, deleted ? "deleted" : end->phase);
     timeline_ink(t, t->out, INK_NONE);
     strbuf_adds(t->out, " at ");
     strbuf_adds(t->out, duration_text(end->at_ms).text);

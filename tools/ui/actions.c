@@ -82,7 +82,7 @@ static unsigned checks_left(const struct outlook *o)
 static const char *share_of(const struct outlook *o)
 {
     return o->is_matched ? "matching requests"
-                         : arena_printf(o->arena, "%d %%",
+                         : arena_printf(o->arena, "%d%%",
                                         spec_share(&o->canary.spec, outlook_working_weight(o)));
 }
 
@@ -101,10 +101,10 @@ static const char *promote_effect(const struct outlook *o)
     if (fails && o->weight == WEIGHT_TOTAL && !o->is_matched)
         return "replaces the old version although its checks fail";
     if (fails)
-        return arena_printf(o->arena, "promotes it although its checks fail: %s → 100 %%", share);
+        return arena_printf(o->arena, "promotes it although its checks fail: %s → 100%%", share);
     if (checks == 0)
-        return arena_printf(o->arena, "promotes the new version now: %s → 100 %%", share);
-    return arena_printf(o->arena, "skips %u check%s: %s → 100 %%", checks, checks == 1 ? "" : "s",
+        return arena_printf(o->arena, "promotes the new version now: %s → 100%%", share);
+    return arena_printf(o->arena, "skips %u check%s: %s → 100%%", checks, checks == 1 ? "" : "s",
                         share);
 }
 
@@ -113,7 +113,7 @@ static const char *abort_effect(const struct outlook *o)
     const char *own =
         outlook_working_weight(o) == 0
             ? "ends this release; the old version keeps all traffic"
-            : arena_printf(o->arena, "all traffic back to the old version: %s → 0 %%", share_of(o));
+            : arena_printf(o->arena, "all traffic back to the old version: %s → 0%%", share_of(o));
 
     if (!o->group || !own || (o->taken_back && !*o->taken_back))
         return own;
@@ -164,7 +164,7 @@ static const char *pause_effect(const struct outlook *o)
                "resumed";
     if (o->is_matched)
         return "traffic stays as it is, and nothing is judged until it is resumed";
-    return arena_printf(o->arena, "stays at %d %%, and nothing is judged until it is resumed",
+    return arena_printf(o->arena, "stays at %d%%, and nothing is judged until it is resumed",
                         spec_share(&o->canary.spec, outlook_working_weight(o)));
 }
 
@@ -175,7 +175,7 @@ static const char *approve_effect(const struct outlook *o)
 
     if (next == 0)
         return "goes on to the promotion after the next passed check";
-    return arena_printf(o->arena, "goes on to %d %% after the next passed check",
+    return arena_printf(o->arena, "goes on to %d%% after the next passed check",
                         spec_share(spec, next));
 }
 
@@ -199,14 +199,14 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
     case ACTION_ABORT:
         return abort_effect(o);
     case ACTION_RETRY:
-        return "starts the failed version again, from 0 %";
+        return "starts the failed version again, from 0%";
     case ACTION_PAUSE:
         return pause_effect(o);
     case ACTION_RESUME:
         if (!phase_moves(o->status.phase))
             return "new releases begin again";
         return o->is_matched ? "goes on with the next check"
-                             : arena_printf(o->arena, "goes on from %d %% with the next check",
+                             : arena_printf(o->arena, "goes on from %d%% with the next check",
                                             spec_share(&o->canary.spec, o->weight));
     case ACTION_APPROVE:
         return approve_effect(o);

@@ -28,7 +28,7 @@ bool action_fits(const struct outlook *o, enum action a, uint32_t gate);
 const char *action_why_not(const struct outlook *o);
 /* What works instead of a command that does not fit: a sentence without its full stop. */
 const char *action_instead(const struct outlook *o, enum action a);
-/* What it would do: "skips 3 checks: 30 % → 100 %". In the outlook's arena. */
+/* What it would do: "skips 3 checks: 30% → 100%". In the outlook's arena. */
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate);
 /* The right that it takes. */
 struct access action_access(const struct outlook *o, enum action a, uint32_t gate);

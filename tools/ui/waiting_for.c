@@ -93,7 +93,7 @@ static void add_value(struct strbuf *out, const struct event_text *h, double val
     else
         text_add_fixed2(&t, value);
     strbuf_adds(out, bytes);
-    strbuf_adds(out, percent ? " %" : "");
+    strbuf_adds(out, percent ? "%" : "");
 }
 
 /* Where these words are in a text that goes on behind its end; `end` = they are not. */

@@ -106,7 +106,7 @@ static void hold_to_kind(const struct asking *a)
     }
     leave_out(a, arena_printf(a->f->arena,
                               "its query is no share of the requests: it gives %.4g without "
-                              "errors, and %.4g with %g %%",
+                              "errors, and %.4g with %g%%",
                               a->healthy.value, a->failing.value, 100 * SOME_ERRORS));
 }
 

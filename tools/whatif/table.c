@@ -121,9 +121,8 @@ static void write_reasons(struct strbuf *out, const struct whatif_result *result
 
 static void write_wide_head(struct strbuf *out, bool has_capacity)
 {
-    strbuf_adds(out, "      rps   errors release P(rollback) [95 %]         exact  P(promote) [95 "
-                     "%]        detected "
-                     "   p90  bad reqs   users promoted    p90  budget");
+    strbuf_adds(out, "      rps   errors release P(rollback) [95%]          exact  P(promote) [95%]"
+                     "         detected    p90  bad reqs   users promoted    p90  budget");
     strbuf_adds(out, has_capacity ? " capacity  short    for      over\n" : "\n");
 }
 

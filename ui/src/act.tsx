@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { address, replaceAddress, useAddress } from "./address";
 import { post, rolloutPath, type Action, type Rollout } from "./api";
 import { idOf, useLive } from "./live";
-import { sentence, told } from "./parts";
+import { sentence } from "./parts";
 
 const verbs: Record<string, string> = {
   promote: "Promote now",
@@ -106,7 +106,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
       <b>{nameOf(action)}</b>
       <small>
         {action.state && `it is ${action.state}; this `}
-        {told(action.effect)}
+        {action.effect}
       </small>
     </button>
   );

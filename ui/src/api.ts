@@ -8,7 +8,7 @@ export interface Step {
   what: string;
   /** The release stays at its step, and is only checked. */
   onlyChecks: boolean;
-  /** By pods: "one of five pods (20 %)". */
+  /** By pods: "one of five pods (20%)". */
   podShare?: string;
 }
 export interface Row {

@@ -3,7 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/ho
 import { address, replaceAddress } from "./address";
 import { keyIsTold, type Row, type Step } from "./api";
 import { idOf, useClock, useLive } from "./live";
-import { hasRelease, Phase, sentence, Share, told, Unheard } from "./parts";
+import { hasRelease, Phase, sentence, Share, Unheard } from "./parts";
 import { withAhead } from "./turns";
 import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, shareOf, shortChange, until, when } from "./words";
 
@@ -97,7 +97,7 @@ function stepWords(row: Row, step: Step) {
   return `Next: ${shareOf(step)}${row.matched ? " of matches" : ""},`;
 }
 
-/** "Next check in 7s. Next: 50 %, in 29m" */
+/** "Next check in 7s. Next: 50%, in 29m" */
 function whatComes(row: Row, now: number) {
   const check = row.next?.onlyChecks && `Next check ${until(row.next.at, now)}`;
   const step = row.nextStep && `${stepWords(row, row.nextStep)} ${until(row.nextStep.at, now)}`;
@@ -111,7 +111,7 @@ function State({ row, now }: { row: Row; now: number }) {
     return (
       <span class="state" title={sentence(waits)}>
         {row.needsPerson && row.trouble === 0 && <b class="person">Needs you: </b>}
-        <bdi>{row.needsPerson && row.trouble === 0 ? told(waits) : sentence(waits)}</bdi>
+        <bdi>{row.needsPerson && row.trouble === 0 ? waits : sentence(waits)}</bdi>
       </span>
     );
   if (row.next)

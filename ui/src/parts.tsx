@@ -107,8 +107,6 @@ export const Gist = ({ text, children }: { text: string; children?: ComponentChi
     </details>
   );
 
-/** A percent sign stays with its number. */
-export const told = (text: string) => text.replaceAll(" %", "\u00a0%");
 /** Words of the server begin small, some of them with a name, and end without a full stop. */
 export const sentence = (text: string) =>
-  told(/^[a-z]+[ ,:]/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text) + (/[.!?…]$/.test(text) ? "" : ".");
+  (/^[a-z]+[ ,:]/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text) + (/[.!?…]$/.test(text) ? "" : ".");

@@ -48,7 +48,7 @@ export function when(at: string | number, now: number): string {
 
 export const number = (value: number) => String(Math.round(value * 100) / 100);
 /** The sign stays with its number. */
-export const percent = (value: number) => `${number(value)}\u00a0%`;
+export const percent = (value: number) => `${number(value)}%`;
 /** Two digits that count, of what is rare as of what is nearly always. */
 export const share = (p: number) =>
   percent(p > 0.9 ? 100 - Number(((1 - p) * 100).toPrecision(2)) : Number((p * 100).toPrecision(2)));
@@ -74,8 +74,8 @@ export const afterwards = (phase: string, what: string) =>
 
 /** A tick that ends in phase Failed. */
 export const isRollback = (step: { phase: string }) => step.phase === "Failed";
-/** "25 %", or "one of four pods (25 %)". */
-export const shareOf = (of: { weight: number; podShare?: string }) => of.podShare?.replace(" %", "\u00a0%") ?? percent(of.weight);
+/** "25%", or "one of four pods (25%)". */
+export const shareOf = (of: { weight: number; podShare?: string }) => of.podShare ?? percent(of.weight);
 
 const resting: Record<string, string> = {
   Initializing: "Is being set up",
@@ -98,9 +98,9 @@ export const openGates = (names: string[]) =>
   `${names.length > 1 ? "Gates" : "Gate"} ${nameList.format(names)} ${names.length > 1 ? "are" : "is"} open for every release.`;
 
 const metricUnits: Record<string, string> = {
-  "request-success-rate": "\u00a0%",
+  "request-success-rate": "%",
   "request-duration": "\u00a0ms",
-  "request-4xx-rate": "\u00a0%",
+  "request-4xx-rate": "%",
 };
 export const unitOf = (metric: string) => metricUnits[metric] ?? "";
 export function bounds(c: { metric: string; min?: number | null; max?: number | null }): string {

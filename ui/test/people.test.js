@@ -57,7 +57,7 @@ test("watch a release fail, and read why", async () => {
     .waitFor();
   await page.locator(".chart text.point.bad").getByText("96.5").waitFor();
   const metric = page.getByRole("row", { name: /^request-success-rate/ });
-  await eventually(async () => assert.match(await metric.innerText(), /96\.5\s%[^]*at least 99\s%[^]*beyond its bound/));
+  await eventually(async () => assert.match(await metric.innerText(), /96\.5%[^]*at least 99%[^]*beyond its bound/));
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -65,11 +65,11 @@ test("see the true share of a step by pods, and approve it", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
   await row(page, "search")
-    .getByText(/^9\s%$/)
+    .getByText(/^9%$/)
     .waitFor(); // one of eleven pods
   await page.getByRole("link", { name: "search", exact: true }).click();
-  await page.getByText(/goes on to 27\s%/).waitFor();
-  await page.getByText(/^one of eleven pods \(9\s%\)$/).waitFor();
+  await page.getByText(/goes on to 27%/).waitFor();
+  await page.getByText(/^one of eleven pods \(9%\)$/).waitFor();
   // The pods of the next step are ready, and get no users yet.
   const canary = page.getByRole("row", { name: /^canary search app:2 3 of 3 1 0/ });
   await canary.getByText("names", { exact: true }).click();
@@ -78,7 +78,7 @@ test("see the true share of a step by pods, and approve it", async () => {
     assert.equal(await canary.getByText(/, no users/).count(), 2);
   });
   await page.getByText("step 1 of 2").waitFor();
-  await page.getByText(/^to come: 27\s% \(manual\), the promotion$/).waitFor();
+  await page.getByText(/^to come: 27% \(manual\), the promotion$/).waitFor();
   const places = () =>
     page.locator(".act > button").evaluateAll((all) => all.map((b) => `${b.querySelector("b").textContent} ${b.offsetLeft}`));
   const before = await places();
@@ -94,7 +94,7 @@ test("tell the versions of a release in place apart", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
   await page.getByRole("link", { name: "stock", exact: true }).click();
-  await page.getByText(/^one of ten pods \(10\s%\)$/).waitFor();
+  await page.getByText(/^one of ten pods \(10%\)$/).waitFor();
   await page.getByRole("row", { name: /^stable stock-\w+ app:1 9 of 9 9 0/ }).waitFor();
   await page.getByRole("row", { name: /^new stock-\w+ app:2 1 of 1 1 0/ }).waitFor();
   const text = await page.locator("main").innerText();
@@ -136,7 +136,7 @@ test("abort another with the keyboard, and a reason that is kept", async () => {
   await page.getByRole("link", { name: "shop", exact: true }).click();
   const abort = page.getByRole("button", { name: /^Abort/ });
   await until("the button says its effect", async () =>
-    /traffic back to the old version: \d+\s% → 0\s%/.test(await abort.innerText()),
+    /traffic back to the old version: \d+% → 0%/.test(await abort.innerText()),
   );
   await abort.press("Enter");
   const dialog = page.getByRole("dialog", { name: /Abort: shop/ });
@@ -196,7 +196,7 @@ test("open the gate that holds a release", async () => {
 test("approve the next step on the command line", async () => {
   const status = async () => (await world.verb("status", "prod/search")).said;
   await until("the button has let it reach three of eleven pods", async () =>
-    /gets three of eleven pods \(27 %\)\n[^]*Steps so far: 0, 9, 27 %/.test(await status()),
+    /gets three of eleven pods \(27%\)\n[^]*Steps so far: 0, 9, 27%/.test(await status()),
   );
   assert.equal((await world.verb("approve", "prod/cart")).code, 1, "a release that has ended has nothing to approve");
   assert.equal((await world.verb("resume", "prod/search")).code, 1, "resume approves nothing");

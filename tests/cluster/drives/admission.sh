@@ -22,7 +22,7 @@ await 60 "it listens" grep -q listening "$dir/admission.log"
     echo "    caBundle: $(base64 -w0 "$dir/tls.crt")"
 } | apply
 
-await 60 "a Canary over the budget is refused" refused 'a check fails at 40 %' apply -f "$dir/harmful.yaml"
+await 60 "a Canary over the budget is refused" refused 'a check fails at 40%' apply -f "$dir/harmful.yaml"
 policy mild 30 | apply
 await 60 "an edit with an error is refused" refused '[CM' patch canary mild --type merge -p '{"spec": {"analysis": {"stepWeight": 0}}}'
 await 60 "an annotation over the budget is refused" refused '[max-weight]' annotate canary mild coalmine.dev/watch=5m

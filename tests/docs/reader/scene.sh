@@ -74,10 +74,10 @@ docs/ci/README.md)
     }
     ;;
 docs/guides/first-canary.md)
-    # The reader runs the page's `init`, and adds the lines of the marked block to the end of the Canary.
+    # The reader runs the page's `init`, and adds the marked block of providers.md to the end of the Canary.
     eval "$(sed -n 's/^\$ \(coalmine init .*>canary.yaml\)/\1/p' "$ROOT/$page")"
     mv canary.yaml first.yaml
-    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
+    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/docs/guides/providers.md"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
     coalmine check --fail-on warning canary.yaml
     ;;
 docs/guides/many-services.md)
@@ -103,5 +103,5 @@ docs/reference/load-tester.md)
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
     ;;
-docs/operations/ui.md) another podinfo default ;;
+docs/operations/ui.md | docs/reference/page.md) another podinfo default ;;
 esac

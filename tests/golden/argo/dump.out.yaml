@@ -106,8 +106,8 @@ spec:
 # hint: follow the steps of docs/migrate/from-argo.md, and do not apply all at once
 # in.yaml:19:15: note: .spec.strategy.canary.steps[2]: this step lasts 3m, and not 150s: a step is a number of checks
 # in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: the first check comes 1m after the first step, and Argo waits longer
-# in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5 %, too
-# in.yaml:24:15: lost: .spec.strategy.canary.steps[5]: the weight of a Canary only grows: it stays at 25 %
+# in.yaml:22:17: lost: .spec.strategy.canary.steps[4].analysis: a Canary checks every metric at every step: request-duration-2 now decides at 5%, too
+# in.yaml:24:15: lost: .spec.strategy.canary.steps[5]: the weight of a Canary only grows: it stays at 25%
 # in.yaml:33:11: note: .spec.metrics[0]: the interval is 1m, so that the first check has data: Argo waits for it
 # in.yaml:34:21: lost: .spec.metrics[0].interval: a Canary has one interval for all steps and metrics: it measures every 1m
 # in.yaml:38:29: lost: .spec.metrics[0].failureCondition: a value between the two conditions now fails its check, and waits for nobody

@@ -299,7 +299,7 @@ static void share(struct check *c, const struct argo_rollout *r, const struct ar
         argo_find_at(c, CM909, argo_member(first->at, "setWeight"),
                      check_text(c, "this weight needs %d replicas, or trafficRouting",
                                 (100 + first->weight - 1) / first->weight - 1),
-                     "with %lld replica%s, %d %% means %lld of %lld pods, which is %lld %%",
+                     "with %lld replica%s, %d%% means %lld of %lld pods, which is %lld%%",
                      (long long)replicas, replicas == 1 ? "" : "s", (int)first->weight,
                      (long long)pods.new, (long long)total,
                      (long long)((pods.new * 100 + total / 2) / total));

@@ -185,7 +185,7 @@ static void gate(struct check *c, const struct canary_view *v, const struct hook
                           (long long)check_patient_threshold(v, h->type)),
                "checks go on while the gate waits, and count: with one false alarm in 100 minutes "
                "a good version is "
-               "rolled back with %d %% probability within 8 hours",
+               "rolled back with %d%% probability within 8 hours",
                (int)(lost * 100 + 0.5));
 }
 

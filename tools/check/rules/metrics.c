@@ -193,8 +193,8 @@ static void share(struct check *c, const struct metric *m, const struct bounds *
     check_find_as(c, min < 1 ? SEVERITY_ERROR : SEVERITY_WARNING, CM308, n,
                   b->has_min ? RANGE_PATH
                              : check_text(c, ".spec.analysis.metrics[%zu].threshold", i),
-                  check_text(c, "min: 99 means 99 %%"),
-                  "a success rate is a percentage: %s allows more than 99 %% of errors", n->text);
+                  check_text(c, "min: 99 means 99%%"),
+                  "a success rate is a percentage: %s allows more than 99%% of errors", n->text);
 }
 
 static void wrong_units(struct check *c, const struct metric *m, const struct bounds *b, size_t i)

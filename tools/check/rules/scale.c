@@ -182,8 +182,8 @@ enum scale_problem scale_problem_of(enum query_scale scale, const struct thresho
 struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem problem)
 {
     bool share = scale == SCALE_SHARE;
-    struct scale_finding f = {.hint = share ? "write 0.99 for 99 %, or multiply the query by 100"
-                                            : "write 99 for 99 %"};
+    struct scale_finding f = {.hint = share ? "write 0.99 for 99%, or multiply the query by 100"
+                                            : "write 99 for 99%"};
 
     if (scale == SCALE_SECONDS) {
         f.rule = CM304;
@@ -199,12 +199,12 @@ struct scale_finding scale_finding_of(enum query_scale scale, enum scale_problem
                        : "the query returns a percentage: none reaches this minimum";
     } else if (problem == SCALE_NEVER_FAILS) {
         f.rule = CM304;
-        f.hint = share ? "write 0.01 for 1 %, or multiply the query by 100" : "write 1 for 1 %";
+        f.hint = share ? "write 0.01 for 1%, or multiply the query by 100" : "write 1 for 1%";
         f.what = share ? "the query returns a share from 0 to 1: none is above this maximum"
                        : "the query returns a percentage: none is above this maximum";
     } else {
         f.rule = CM308;
-        f.what = "the query returns a percentage: less than 1 % is enough for this minimum";
+        f.what = "the query returns a percentage: less than 1% is enough for this minimum";
     }
     return f;
 }

@@ -53,7 +53,7 @@ static const char *proof(struct check *c, const struct ladder *l)
 
     switch ((enum ladder_end)l->end) {
     case LADDER_PROMOTED:
-        return check_text(c, "the engine runs these weights: %s %%, then promotes", steps);
+        return check_text(c, "the engine runs these weights: %s%%, then promotes", steps);
     case LADDER_UNTESTED:
         return "remove it; run by the engine, the new version is promoted at once: no traffic, no "
                "check";
@@ -65,7 +65,7 @@ static const char *proof(struct check *c, const struct ladder *l)
                "never leaves weight 0";
     return check_text(c,
                       "the weights must grow and may not pass 100; run with every check passing, "
-                      "the engine goes %s %% and stays there for ever",
+                      "the engine goes %s%% and stays there for ever",
                       steps);
 }
 
@@ -180,7 +180,7 @@ static void ready_thresholds(struct check *c, const struct canary_view *v)
         if (value < 0 || value > 100)
             check_find(c, CM118, n, check_text(c, ".spec.analysis.%s", names[i]),
                        "use a percentage, 0 to 100",
-                       value > 100 ? "%lld %% of the pods can never be available"
+                       value > 100 ? "%lld%% of the pods can never be available"
                                    : "%lld is no percentage",
                        written(n));
         else if (value == 0)

@@ -196,7 +196,7 @@ static void traffic(struct check *c, const struct canary_view *v, const struct n
         return;
     check_find(c, CM209, metric, check_text(c, ".spec.analysis.metrics[%zu]", i),
                "use a larger first step, or a lower bound",
-               "at the first weight of %lld %% the window of %s sees about %lld requests, but the "
+               "at the first weight of %lld%% the window of %s sees about %lld requests, but the "
                "bound needs %lld: "
                "one bad request fails the check",
                (long long)weight, duration_text(ms).text, (long long)expected, (long long)needed);
