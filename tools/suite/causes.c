@@ -39,7 +39,7 @@ static void add_line(const struct causes *x, uint32_t index, bool is_about_query
 }
 
 static void add_metric(const struct causes *x, const struct findings *all, uint32_t index,
-                       bool is_culprit)
+                       bool is_suspect)
 {
     const struct metric_reading *m = &x->canary->readings.items[index];
     const size_t before = x->out->len;
@@ -56,12 +56,20 @@ static void add_metric(const struct causes *x, const struct findings *all, uint3
                  arena_printf(x->arena, "%s%s%s [%s]", f->what, f->hint ? "; " : "",
                               or_default(f->hint, ""), check_rules[f->rule].id));
     }
-    if (x->out->len > before || !(is_culprit || m->template))
+    if (x->out->len > before || !is_suspect)
         return;
     if (m->template)
         add_line(x, index, true, "its query is here");
     if (!x->is_converted)
         add_line(x, index, false, "its bounds and its window are here");
+}
+
+static bool has_evaluated_template(const struct metric_readings *all)
+{
+    for (size_t i = 0; i < all->count; i++)
+        if (all->items[i].how == READ_EVALUATED && all->items[i].template)
+            return true;
+    return false;
 }
 
 void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
@@ -71,6 +79,8 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
     const struct causes x = {arena_new_small(0), &c->report,        canary, spec,
                              c->report.len,      c->rollout != NULL};
     const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
+    /* To name only the metrics with a template would clear the others. */
+    const bool suspects_all = culprit == NULL && has_evaluated_template(all);
     cJSON *object = node_to_json(canary->object);
     struct check *check =
         x.arena ? policy_check_new(object, p->suite->options.provider, p->checker.schemas) : NULL;
@@ -79,9 +89,13 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
         for (uint32_t i = 0; i < count; i++)
             policy_check_add(check, x.arena, &spec->analysis, i, all->items[i].template);
         check_finish(check);
-        for (uint32_t i = 0; i < count; i++)
-            if (culprit ? culprit == &all->items[i] : all->items[i].how == READ_EVALUATED)
-                add_metric(&x, check_findings(check), i, culprit != NULL);
+        for (uint32_t i = 0; i < count; i++) {
+            const struct metric_reading *m = &all->items[i];
+            const bool is_suspect = m == culprit || (suspects_all && m->how != READ_ASSUMED);
+
+            if (is_suspect || (culprit == NULL && m->how == READ_EVALUATED))
+                add_metric(&x, check_findings(check), i, is_suspect);
+        }
     }
     check_free(check);
     json_free(object);
