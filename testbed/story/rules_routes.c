@@ -108,7 +108,8 @@ static void judge_steps(struct stage *s, const struct watched *w, int was, int n
     if (now == 100 && (a.watches || sides_run_alike(s, w) || story_has(s, PODS_FALL) ||
                        ready_on(s, w, SIDE_PRIMARY) == 0))
         return;
-    if (now > was && is_promoting(&w->seen) && (story_has(s, PROMOTES) || a.quick_revert_ms > 0) &&
+    if (now > was && is_promoting(&w->seen) &&
+        (story_has(s, PROMOTES) || may_be_quick_revert(w, &a)) &&
         (sides_run_alike(s, w) || stage_now(s) < w->pushed_ms + SAVE_MS))
         return; /* an urgent version gets the users that it can carry */
     if (now == 100 && recreates_pods(s, w))
