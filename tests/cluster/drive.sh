@@ -37,6 +37,22 @@ k() { kubectl --kubeconfig "$config" "$@"; }
 helm() { command helm "$@" 2> >(grep -v 'symbolic link' >&2); }
 kn() { kubectl --kubeconfig "$config" -n "$ns" "$@"; }
 apply() { kn apply -f - >/dev/null || fail "a manifest was refused"; }
+# Starts another drive in the background. It notes its failure in a file, because bash forgets a child whose pid is used again.
+playing=()
+start_drive() { # NAME PROGRAM
+    {
+        DRIVE_NAME=$1 "$2" "$config" >"$dir/$1.out" 2>&1 &
+        trap 'kill $!; wait' TERM
+        wait $! || : >"$dir/failed"
+    } &
+    playing+=($!) pids+=($!)
+}
+# Prints what they have said, and fails if one of them has.
+await_drives() {
+    [ ${#playing[@]} = 0 ] || wait "${playing[@]}" 2>/dev/null
+    cat "$dir"/*.out
+    [ ! -e "$dir/failed" ]
+}
 # await SECONDS WHAT COMMAND...: until the command succeeds
 await() {
     local until=$((SECONDS + $1)) what=$2
