@@ -32,12 +32,14 @@ helm_install() {
 }
 helm_push() { # VALUES
     states_before=$(wc -l <"$out/states")
-    helm_upgrade --set "$1" >"$out/helm" 2>&1 &
+    rm -f "$out/helm-succeeded"
+    { helm_upgrade --set "$1" && : >"$out/helm-succeeded"; } >"$out/helm" 2>&1 &
     helm=$!
     until_seen "the release to begin" has_begun
 }
 helm_agrees() { # PHASE
-    if wait "$helm"; then [ "$1" = Succeeded ]; else [ "$1" = Failed ] && grep -qi 'progress deadline exceeded\|status: Failed' "$out/helm"; fi ||
+    wait "$helm" 2>/dev/null # bash forgets the status of a child whose pid is used again
+    if [ -e "$out/helm-succeeded" ]; then [ "$1" = Succeeded ]; else [ "$1" = Failed ] && grep -qi 'progress deadline exceeded\|status: Failed' "$out/helm"; fi ||
         { wrong="the release ended as $1, and Helm said: $(tail -n 2 "$out/helm" | xargs -d '\n')"; return 1; }
 }
 
