@@ -15,7 +15,7 @@
 #include "testbed/swarm/swarm.h"
 #include "tests/support/suite.h"
 
-enum { CUT_STEP = 29, LONG_LIFE = 600 /* writes */, PARTS = 8 };
+enum { CUT_STEP = 29, PARTS = 8 };
 enum { CANARIES_MAX = 16, LIFE_SIZE_MAX = 1 << 16 };
 
 static struct swarm *from;
@@ -198,9 +198,6 @@ static unsigned cut_life(const char *path, uint64_t first, uint64_t step, struct
 
     if (read_life(arena, path, &story))
         play(&story, &whole);
-    /* Each cut plays the whole life, so one of several days gets a wider sample. */
-    if (step > 1)
-        step *= 1 + whole.result.changes / LONG_LIFE;
     story.cut.events = events;
     story.cut.count = events_of_cut(&whole, events);
     for (uint64_t n = first; n <= whole.result.changes; n += step, count++) {
