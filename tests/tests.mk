@@ -104,10 +104,10 @@ CHECK_SCRIPTS := \
 	tests/web/login.sh \
 	tests/web/page.sh \
 	tests/web/ui.sh
-SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,git git_revert failing_reads operator_groups old_copies prove_model)
+SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,replaced story_rules git git_revert failing_reads operator_groups old_copies prove_model same_verdicts)
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
-LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/web/login.sh tests/docs/shell.sh $(SLOW_SUITES)
+LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh $(SLOW_SUITES) tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/swarm/check.sh
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
@@ -126,7 +126,7 @@ check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
 # An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
 quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
-	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh tests/swarm/check.sh \
+	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run tests/swarm/check.sh $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
 
 # These goals use all cores unless -j says otherwise, and link their many programs with a faster linker where there is one.
@@ -153,9 +153,11 @@ lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/
 	@BUILD=$(BUILD) scripts/tidy $(LINT)
 
 # ---- the same tests under other eyes ------------------------------------------------------------------------
-SANITIZE = -O1 -g -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
+SANITIZE = -O1 -g1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 # Such code is several times slower, and a suite's time limit is only there to end a hang.
 sanitize sanitize-quick: export CK_TIMEOUT_MULTIPLIER = 5
+# Deep traces of every malloc take a third of the time. To see them, run the failed test by itself.
+sanitize sanitize-quick: export ASAN_OPTIONS ?= malloc_context_size=5
 sanitize:
 	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' check-all
 sanitize-quick:

@@ -216,7 +216,9 @@ static unsigned cut_life(const char *path, uint64_t first, uint64_t step, struct
 static unsigned cut_part(int part, struct strbuf *wrong)
 {
     const char *given = getenv("CUT_STEP"), *pattern = getenv("CUT_LIVES");
-    const uint64_t step = given ? strtoull(given, NULL, 10) : CUT_STEP * suite_step();
+    const uint64_t step = given ? strtoull(given, NULL, 10) : CUT_STEP;
+    /* Each life is first played whole, so a sample leaves out lives and not writes. */
+    const uint64_t life_step = given || pattern ? 1 : suite_step();
     unsigned count = 0;
     glob_t lives;
 
@@ -226,7 +228,8 @@ static unsigned cut_part(int part, struct strbuf *wrong)
         const char *path = lives.gl_pathv[i];
 
         /* By the name, so that a new life does not change where the others are cut. */
-        count += cut_life(path, 1 + command_hash(path) % step, step, wrong);
+        if (command_hash(path) % life_step == 0)
+            count += cut_life(path, 1 + command_hash(path) % step, step, wrong);
     }
     globfree(&lives);
     return count;
