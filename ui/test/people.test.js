@@ -64,9 +64,7 @@ test("watch a release fail, and read why", async () => {
 test("see the true share of a step by pods, and approve it", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
-  await row(page, "search")
-    .getByText(/^9%$/)
-    .waitFor(); // one of eleven pods
+  await row(page, "search").getByText(/^9%$/).waitFor(); // one of eleven pods
   await page.getByRole("link", { name: "search", exact: true }).click();
   await page.getByText(/goes on to 27%/).waitFor();
   await page.getByText(/^one of eleven pods \(9%\)$/).waitFor();
