@@ -226,8 +226,11 @@ static void other_service(struct check *c, const struct canary_view *v, const st
 
 static void missing_load(struct check *c, const struct canary_view *v, const struct call *call)
 {
-    const struct load load = load_of(callee_of(v));
+    struct load load;
 
+    if (!load_is_needed(&v->said.spec))
+        return;
+    load = load_of(callee_of(v));
     if (load.reach != LOAD_MISSES || load.hook != call->index ||
         load_test_of(callee_of(v), &v->said.spec.analysis.hooks[load.hook]).kind == LOAD_ASTRAY)
         return;
