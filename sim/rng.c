@@ -2,32 +2,39 @@
 
 #include <assert.h>
 
-#define ROUNDS 10
 #define MULTIPLIER_0 0xD2511F53u
 #define MULTIPLIER_1 0xCD9E8D57u
 #define KEY_STEP_0 0x9E3779B9u
 #define KEY_STEP_1 0xBB67AE85u
 
+struct philox {
+    uint32_t c0, c1, c2, c3, k0, k1;
+};
+
+static inline struct philox one_round(struct philox x)
+{
+    const uint64_t p0 = (uint64_t)MULTIPLIER_0 * x.c0;
+    const uint64_t p1 = (uint64_t)MULTIPLIER_1 * x.c2;
+
+    return (struct philox){.c0 = (uint32_t)(p1 >> 32) ^ x.c1 ^ x.k0,
+                           .c1 = (uint32_t)p1,
+                           .c2 = (uint32_t)(p0 >> 32) ^ x.c3 ^ x.k1,
+                           .c3 = (uint32_t)p0,
+                           .k0 = x.k0 + KEY_STEP_0,
+                           .k1 = x.k1 + KEY_STEP_1};
+}
+
 void rng_block(const uint32_t counter[4], const uint32_t key[2], uint32_t ret_block[4])
 {
-    uint32_t c0 = counter[0], c1 = counter[1], c2 = counter[2], c3 = counter[3];
-    uint32_t k0 = key[0], k1 = key[1];
+    struct philox x = {counter[0], counter[1], counter[2], counter[3], key[0], key[1]};
 
-    for (int round = 0; round < ROUNDS; round++) {
-        uint64_t p0 = (uint64_t)MULTIPLIER_0 * c0;
-        uint64_t p1 = (uint64_t)MULTIPLIER_1 * c2;
-
-        c0 = (uint32_t)(p1 >> 32) ^ c1 ^ k0;
-        c2 = (uint32_t)(p0 >> 32) ^ c3 ^ k1;
-        c1 = (uint32_t)p1;
-        c3 = (uint32_t)p0;
-        k0 += KEY_STEP_0;
-        k1 += KEY_STEP_1;
-    }
-    ret_block[0] = c0;
-    ret_block[1] = c1;
-    ret_block[2] = c2;
-    ret_block[3] = c3;
+    /* Ten rounds. As a loop they take half as long again, and a sweep spends its time here. */
+    x = one_round(one_round(one_round(one_round(one_round(x)))));
+    x = one_round(one_round(one_round(one_round(one_round(x)))));
+    ret_block[0] = x.c0;
+    ret_block[1] = x.c1;
+    ret_block[2] = x.c2;
+    ret_block[3] = x.c3;
 }
 
 struct rng rng_init(uint64_t seed, uint32_t rollout, uint32_t stream)

@@ -147,9 +147,25 @@ double run_share_now(const struct run *r, int32_t weight);
 /* Requests of a window that ends at a tick, their failures, and how many fell into each bucket. */
 uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms_t window_ms,
                        uint64_t *ret_failed, uint64_t *ret_buckets);
-bool metric_is_latency(const struct policy_metric *m);
-double metric_bound_ms(const struct policy_metric *m);
-bool metric_out_of_bounds(const struct threshold_range *b, double value);
+
+/* Inline, because a sweep asks these at every check. */
+static inline bool metric_is_latency(const struct policy_metric *m)
+{
+    return policy_sees_latency(m->kind);
+}
+
+static inline double metric_bound_ms(const struct policy_metric *m)
+{
+    double bound = m->bounds.has_max ? m->bounds.max : 0;
+
+    return m->kind == POLICY_LATENCY_S ? bound * 1000 : bound;
+}
+
+static inline bool metric_out_of_bounds(const struct threshold_range *b, double value)
+{
+    return (b->has_min && value < b->min) || (b->has_max && value > b->max);
+}
+
 /* `ppm` of the slots of time have `factor`; the others `otherwise`. */
 double run_slot(const struct run *r, uint32_t ppm, ms_t slot_ms, ms_t at_ms, uint32_t what,
                 double factor, double otherwise);

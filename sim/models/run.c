@@ -98,18 +98,6 @@ uint32_t whatif_quantile(const uint64_t *ticks, uint32_t ticks_max, double share
 
 /* ---- one run ---- */
 
-bool metric_is_latency(const struct policy_metric *m)
-{
-    return policy_sees_latency(m->kind);
-}
-
-double metric_bound_ms(const struct policy_metric *m)
-{
-    double bound = m->bounds.has_max ? m->bounds.max : 0;
-
-    return m->kind == POLICY_LATENCY_S ? bound * 1000 : bound;
-}
-
 double run_share(const struct whatif_case *c, int32_t weight)
 {
     double share = spec_share(c->policy->spec, weight) / 100.0;
@@ -415,11 +403,6 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
         n += ret_buckets[b];
     }
     return n;
-}
-
-bool metric_out_of_bounds(const struct threshold_range *b, double value)
-{
-    return (b->has_min && value < b->min) || (b->has_max && value > b->max);
 }
 
 /* When the run begins: cells of a trace lie within its slots, so it begins with one of them. */
