@@ -72,13 +72,10 @@ char *strbuf_extend(struct strbuf *b, size_t len)
 
 void strbuf_add(struct strbuf *b, const char *bytes, size_t len)
 {
-    if (!reserve(b, len))
-        return;
-    if (len)
-        memcpy(b->data + b->len, bytes, len);
-    b->len += len;
-    /* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): what has room has data */
-    b->data[b->len] = '\0';
+    char *place = strbuf_extend(b, len);
+
+    if (place != NULL && len > 0)
+        memcpy(place, bytes, len);
 }
 
 void strbuf_adds(struct strbuf *b, const char *s)
@@ -276,7 +273,7 @@ void strbuf_add_percent(struct strbuf *b, const char *s, size_t len, const char 
         unsigned char c = (unsigned char)s[i];
         char escaped[3] = {'%', hex[c >> 4], hex[c & 15]};
 
-        if (is_unreserved(s[i]) || (c != '\0' && strchr(keep, c)))
+        if (is_unreserved(s[i]) || (*keep != '\0' && c != '\0' && strchr(keep, c)))
             continue;
         strbuf_add(b, s + start, i - start);
         strbuf_add(b, escaped, sizeof(escaped));

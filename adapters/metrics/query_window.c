@@ -64,7 +64,8 @@ int64_t promql_window_ms(const char *query)
     const bool takes_last = strstr(s, "last_over_time") != NULL;
     int64_t longest = 0;
 
-    for (; *s; s = promql_piece_end(s)) {
+    /* Only a string or a comment can hide a bracket. */
+    for (; *(s += strcspn(s, "[\"'`#")); s = promql_piece_end(s)) {
         if (*s == '[' && !(takes_last && has_offset(s + 1) && longest > 0)) {
             int64_t span = query_span_ms(s + 1 + strspn(s + 1, " "));
 

@@ -20,16 +20,13 @@ void show_message(struct strbuf *out, const struct row *row)
 
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right)
 {
-    static const char blanks[] = "                                                            ";
-    size_t len = strlen(s), pad = len < width ? width - len : 0;
+    const size_t len = strlen(s), pad = len < width ? width - len : 0;
+    char *place = strbuf_extend(out, len + pad);
 
-    if (pad > sizeof blanks - 1)
-        pad = sizeof blanks - 1;
-    if (right)
-        strbuf_add(out, blanks, pad);
-    strbuf_add(out, s, len);
-    if (!right)
-        strbuf_add(out, blanks, pad);
+    if (place == NULL)
+        return;
+    memset(place + (right ? 0 : len), ' ', pad);
+    memcpy(place + (right ? pad : 0), s, len);
 }
 
 void part_int(struct strbuf *out, int64_t value, size_t width)
