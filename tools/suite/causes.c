@@ -79,7 +79,7 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
     const struct causes x = {arena_new_small(0), &c->report,        canary, spec,
                              c->report.len,      c->rollout != NULL};
     const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
-    /* To name only the metrics with a template would clear the others. */
+    /* The report names all judged metrics, or those without a template would seem innocent. */
     const bool suspects_all = culprit == NULL && has_evaluated_template(all);
     cJSON *object = node_to_json(canary->object);
     struct check *check =

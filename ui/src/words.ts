@@ -47,7 +47,6 @@ export function when(at: string | number, now: number): string {
 }
 
 export const number = (value: number) => String(Math.round(value * 100) / 100);
-/** The sign stays with its number. */
 export const percent = (value: number) => `${number(value)}%`;
 /** Two digits that count, of what is rare as of what is nearly always. */
 export const share = (p: number) =>
