@@ -103,5 +103,5 @@ docs/reference/load-tester.md)
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
     ;;
-docs/operations/ui.md | docs/reference/page.md) another podinfo default ;;
+docs/reference/page.md) another podinfo default ;;
 esac
