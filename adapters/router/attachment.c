@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "adapters/manifest/labels.h"
+
 static bool is_core(const char *group)
 {
     return *group == '\0' || strcmp(group, "core") == 0;
@@ -30,6 +32,20 @@ bool attachment_next(const struct node *spec, size_t *cursor, struct attachment 
                                                   node_text(node_get(ref, "sectionName"))};
             return true;
         }
+    }
+    return false;
+}
+
+bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels)
+{
+    const struct node *list = node_get(spec, "targetSelectors");
+
+    for (size_t i = 0; i < node_length(list); i++) {
+        const struct node *selector = node_item(list, i);
+
+        if (node_is(node_get(selector, "kind"), kind) &&
+            label_selector_matches(label_selector_of(selector), labels))
+            return true;
     }
     return false;
 }

@@ -1,6 +1,6 @@
 /*
  * adapters/router/attachment.h — what an object of any kind attaches to: the Services, routes and
- * rules that its target references name.
+ * rules that its target references name, and the routes that it selects by their labels.
  */
 #ifndef COALMINE_ROUTER_ATTACHMENT_H
 #define COALMINE_ROUTER_ATTACHMENT_H
@@ -16,5 +16,7 @@ struct attachment {
 
 /* The next one of the object with this spec. `*cursor` begins at 0. False after the last one. */
 bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
+/* Does the object with this spec select a route of this kind that has these labels? */
+bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels);
 
 #endif

@@ -97,6 +97,28 @@ test_a_policy_on_a_route_of_another_name_is_named_until_it_names_both() {
     exits 0 "$coalmine" init app.yaml
 }
 
+test_a_policy_that_selects_a_route_by_its_labels_is_named() {
+    application
+    route front "{$to_web}"
+    object gateway.envoyproxy.io/v1alpha1 SecurityPolicy login 'targetSelectors: [{kind: HTTPRoute, matchLabels: {login: sso}}]'
+    exits 0 "$coalmine" init app.yaml
+    does_not_say SecurityPolicy
+    sed -i 's/name: front,/& labels: {login: sso},/' app.yaml
+    exits 1 "$coalmine" init app.yaml
+    says 'SecurityPolicy login is for HTTPRoute front'
+    says 'and SecurityPolicy login names HTTPRoute web, delete HTTPRoute front'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'into spec.service.apex.labels'
+    sed -i 's/port: 80,/& apex: {labels: {login: sso}},/' canary.yaml
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    does_not_say SecurityPolicy.login
+    canary
+    sed -i 's/name: front,/name: web,/' app.yaml # a route that is taken over keeps its labels
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    does_not_say CM737
+}
+
 test_a_policy_on_a_named_rule_is_named() {
     application
     route web "{name: admin, $admin, $to_web}, {$to_web}"

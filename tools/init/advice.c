@@ -284,7 +284,10 @@ static void add_protections(const struct app *app, struct strbuf *out)
     }
     strbuf_adds(out, keeps_filters ? "" : " and has this route's filters");
     for (const struct object *o = NULL; (o = app_next(app, o));) {
-        bool names_it = false;
+        bool names_it =
+            namespaces_fit(o->ns, r->object->ns) &&
+            attachment_selects(o->spec, r->object->kind,
+                               node_at(r->object->root, "metadata", "labels", NULL));
 
         for (size_t cursor = 0; attachment_next(o->spec, &cursor, &to);)
             names_it |= text_is(to.kind, r->object->kind) && node_is(to.name, r->object->name) &&

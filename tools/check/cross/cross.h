@@ -66,6 +66,7 @@ struct canary_record {
     uint16_t ref_count;
     uint16_t col;
     uint32_t deadline;          /* seconds */
+    uint32_t inline_bytes;      /* with has_many_metrics: of its own queries, filled in */
     const struct node *service; /* spec.service */
     cJSON *reach; /* as in struct route_record; NULL = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
@@ -76,6 +77,7 @@ struct canary_record {
     bool names_protocol;    /* of mesh_port, so that what its Service says does not count */
     bool shares_service;    /* Service NAME leads to the new pods too */
     bool asks_only_proxies; /* no metric reads the series of its pods */
+    bool has_many_metrics;  /* so that their queries may be too large together */
     uint16_t mesh_port;     /* the port that Istio's sidecars call; 0 = none */
 };
 enum {
@@ -96,6 +98,9 @@ enum selector_role {
     ROLE_ATTACHMENT, /* a policy that names a Service or a route */
     ROLE_SIZER       /* a VerticalPodAutoscaler, which names a workload */
 };
+
+/* In the key of a policy that selects its objects by their labels. No object has this name. */
+#define ANY_NAME "*"
 
 /* A place in an object that selects pods, or names a Service or a workload. */
 struct selection {
@@ -155,6 +160,7 @@ struct route_record {
     bool told;
     const struct canary_record *of; /* with `canary` */
     const struct node *root;        /* of an object without a namespace; else NULL */
+    const struct node *labels;      /* or NULL */
     uint32_t bypassed;              /* name of the last Canary that it was said to bypass */
     uint32_t compared;              /* name of the last Canary that may take its requests */
 };
@@ -353,6 +359,11 @@ void cross_read_monitor(struct cross *x, const char *kind, const struct node *ro
                         struct monitor m, uint32_t line_base);
 void cross_read_scraped_canary(const struct canary_view *v, struct canary_record *cd);
 void cross_check_monitors(struct pass *p, const struct canary_record *cd);
+
+/* ---- queries.c ---- */
+
+void cross_read_queries(struct check *c, const struct canary_view *v, struct canary_record *cd);
+void cross_check_queries(struct pass *p, const struct canary_record *cd);
 
 /* ---- scalers.c ---- */
 

@@ -71,6 +71,7 @@ void cross_read_route(struct cross *x, const char *kind, const struct node *root
         return;
     }
     r.reach = keep_reach(x, reach_of_route(root, route, namespace_text(x, r.ns)));
+    r.labels = cross_keep(x, node_at(root, "metadata", "labels", NULL), line_base);
     r.root = r.ns ? NULL : cross_keep(x, root, line_base);
     cross_push(x, &x->routes, &r);
 }
@@ -123,11 +124,36 @@ static bool is_beside(const struct cross *x, const struct route_record *cd,
 
 /* ---- policies that attach to a route ---- */
 
+static size_t count_of(const void *const *list)
+{
+    size_t count = 0;
+
+    while (list[count])
+        count++;
+    return count;
+}
+
+/* The policies that name the route, and those that select it, with NULL at the end. */
 static const void *const *attached_to(struct pass *p, const struct route_record *cd,
                                       const struct route_record *route)
 {
-    return cross_around(p, &p->selections, cd->of,
-                        cross_key(json_text(route->reach, "kind"), cross_text(p->x, route->name)));
+    const char *kind = json_text(route->reach, "kind");
+    const void *const *naming =
+        cross_around(p, &p->selections, cd->of, cross_key(kind, cross_text(p->x, route->name)));
+    const void *const *selecting =
+        cross_around(p, &p->selections, cd->of, cross_key(kind, ANY_NAME));
+    size_t count = count_of(naming);
+    const void **all =
+        *selecting ? arena_alloc(check_scratch(p->c), (count + count_of(selecting) + 1) * sizeof *all)
+                   : NULL;
+
+    if (all == NULL)
+        return naming;
+    memcpy((void *)all, (const void *)naming, count * sizeof *all);
+    for (const struct selection *s; (s = *selecting++) != NULL;)
+        if (label_selector_matches(s->selector, route->labels))
+            all[count++] = s;
+    return all;
 }
 
 /* Does the policy also name the whole of the Canary's route, or does another one of its kind? */
@@ -151,10 +177,12 @@ static void report_policy(struct pass *p, const struct route_record *cd,
         s->section ? check_text(p->c, "rule %s of ", cross_text(p->x, s->section)) : "";
 
     check_find_at(p->c, check_rules[CM737].severity, CM737, s->seat.file, s->line, s->col, ".spec",
-                  check_text(p->c,
-                             "it must also name %s %s, without a sectionName, before the Canary "
-                             "is applied",
-                             json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
+                  label_term_count(s->selector) > 0
+                      ? "write the labels that it selects into spec.service.apex.labels"
+                      : check_text(p->c,
+                                   "it must also name %s %s, without a sectionName, before the "
+                                   "Canary is applied",
+                                   json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
                   check_text(p->c,
                              "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
                              cross_text(p->x, s->kind), cross_text(p->x, s->name), rule,
@@ -346,13 +374,21 @@ void cross_check_routes(struct pass *p)
     bool with_others = p->x->routes.count > 0;
 
     for (size_t i = 0; i < p->x->canaries.count; i++, cd++) {
-        struct route_record r = {cd->ns,  cd->apex, cd->name, cd->reach, cd->seat, cd->line,
-                                 cd->col, false,    cd,       NULL,      0,        0};
+        struct route_record r = {.ns = cd->ns,
+                                 .name = cd->apex,
+                                 .canary = cd->name,
+                                 .reach = cd->reach,
+                                 .seat = cd->seat,
+                                 .line = cd->line,
+                                 .col = cd->col,
+                                 .of = cd};
 
         if (cd->reach == NULL || cd->name == 0)
             continue;
-        if (p->x->selections.count > 0)
+        if (p->x->selections.count > 0) {
+            r.labels = node_at(cd->service, "apex", "labels", NULL);
             (void)check_policies(p, &r, &r, true);
+        }
         if (with_others || (p->x->paths_may_differ && reach_may_hide(cd->reach))) {
             reach_name(cd->reach, cross_text(p->x, cd->apex));
             cross_push(p->x, &p->x->routes, &r);

@@ -131,10 +131,11 @@ void cross_read_attachment(struct cross *x, const char *kind, const struct node 
     const struct node *spec = node_get(root, "spec");
     const bool is_for_host =
         strcmp(kind, "DestinationRule") == 0 && node_get(spec, "trafficPolicy");
+    const struct node *selectors = node_get(spec, "targetSelectors");
     struct attachment to;
     size_t cursor = 0;
 
-    if (!is_for_host && !attachment_next(spec, &(size_t){0}, &to))
+    if (!is_for_host && !selectors && !attachment_next(spec, &(size_t){0}, &to))
         return;
     s.role = ROLE_ATTACHMENT;
     s.kind = cross_name(x, kind);
@@ -150,6 +151,17 @@ void cross_read_attachment(struct cross *x, const char *kind, const struct node 
         one.line = to.name->line + line_base;
         one.col = to.name->col;
         cross_push(x, &x->selections, &one);
+    }
+    for (size_t i = 0; i < node_length(selectors); i++) {
+        const struct node *selector = cross_keep(x, node_item(selectors, i), line_base);
+
+        if (selector == NULL)
+            return;
+        s.key = cross_key(node_text(node_get(selector, "kind")), ANY_NAME);
+        s.selector = label_selector_of(selector);
+        s.line = selector->line;
+        s.col = selector->col;
+        cross_push(x, &x->selections, &s);
     }
 }
 
