@@ -54,7 +54,8 @@ static const struct large_text {
     {"", OWN, DOUBLED(17) "{{ range 9000 }}{{ $b := print $a }}{{ end }}1", TOO_MUCH},
     {"", "{name: m, templateRef: {name: m}, templateVariables: {a: '<20000~b>'}}", "{{ print<60~ variables> }}", TOO_MUCH},
     {"", "<3~" OWN ">", "<12000~{{1}}>", NULL},
-    {"", "<40~" OWN ">", "{{ range 200 }}<1000~1>{{ end }}", "too large together"},
+    {"", "<5~" OWN ">", "{{ range 200 }}<1000~1>{{ end }}", NULL},
+    {"", "<23~" OWN ">", "{{ range 200 }}<1000~1>{{ end }}", "too large together"},
 };
 /* clang-format on */
 

@@ -153,6 +153,12 @@ const char *check_template_variables(struct check *c, const struct node *query);
 struct metric_variable;
 const struct metric_variable *check_sample_variables(struct check *c, const char *words,
                                                      const char *value, size_t *ret_count);
+/*
+ * How long the query is with these templateVariables. It sets `reterr` if their values make it
+ * fail, and others would not.
+ */
+size_t check_filled_length(struct check *c, const char *query, const struct node *given,
+                           const char **reterr);
 /* Does the query say {{ interval }}? True as well when that cannot be told. */
 bool check_template_window(struct check *c, const struct node *query);
 /* A word of the query that such a Canary does not have, and why; or NULL. */

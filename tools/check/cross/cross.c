@@ -373,6 +373,7 @@ static void check_around(struct pass *p, const struct canary_record *cd)
     for (uint32_t i = cd->refs; i < cd->refs + cd->ref_count; i++)
         if (!ref_is_fine(p, cd, &refs[i]))
             check_ref(p, cd, &refs[i]);
+    cross_check_queries(p, cd);
     cross_check_scalers(p, cd);
     cross_check_fit(p, cd);
     cross_check_monitors(p, cd);

@@ -114,6 +114,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
         cross_read_deciding(x, c, v);
     cross_read_hosts(x, v, line_base);
     cd.reach = cross_read_reach(x, v, cd.ns);
+    cross_read_queries(c, v, &cd);
     cross_read_mesh_port(v, &cd);
     cross_read_scraped_canary(v, &cd);
     cross_read_group(x, v, cd.seat.home, line_base);

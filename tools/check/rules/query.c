@@ -170,25 +170,54 @@ const struct metric_variable *check_sample_variables(struct check *c, const char
     return out;
 }
 
-/* A sound template may still fail when it is filled in. Names are as long as they can be, so that
- * parts of them are there; which variables there are is the matter of CM407. */
-static bool fill_template(struct check *c, const struct node *query, const char *path,
-                          const struct template *t)
+/*
+ * Returns false if the template fails. Names are as long as they can be, so that parts of them are
+ * there. So is each variable that `given` lacks, which is the matter of CM407.
+ */
+static bool fill(struct check *c, const struct template *t, const struct node *given,
+                 size_t *ret_len, struct template_error *reterr)
 {
     static const char name[] = "podinfo-podinfo-podinfo-podinfo-podinfo-podinfo-podinfo-podinfo";
     struct metric_model m = {name, name, name, name, name,
                              name, "1m", NULL, 0,    {PODS_OF_HASH, name}};
-    struct template_error error = {.line = 1, .col = 1, .what = ""};
+    const size_t given_count = node_member_count(given);
+    size_t count;
+    const struct metric_variable *needed = check_sample_variables(c, words_of(c, t), name, &count);
+    struct metric_variable *all =
+        arena_alloc(check_scratch(c), (given_count + count + 1) * sizeof *all);
     struct strbuf out = STRBUF_INIT;
     bool failed;
 
-    m.variables = check_sample_variables(c, words_of(c, t), name, &m.variable_count);
-    failed = template_render(t, &m, check_scratch(c), &out, &error) == -EINVAL &&
-             strstr(error.what, "map has no entry") == NULL;
-    if (failed)
-        template_problem(c, query, path, &error);
+    for (size_t i = 0; all && i < given_count; i++) {
+        const struct member *v = &given->u.map.members[i];
+
+        all[m.variable_count++] = (struct metric_variable){
+            v->key, check_is_variable(v->value) ? name : node_text(v->value)};
+    }
+    for (size_t i = 0; all && i < count; i++)
+        if (!node_get(given, needed[i].key))
+            all[m.variable_count++] = needed[i];
+    m.variables = all;
+    *reterr = (struct template_error){.line = 1, .col = 1, .what = ""};
+    failed = template_render(t, &m, check_scratch(c), &out, reterr) == -EINVAL &&
+             strstr(reterr->what, "map has no entry") == NULL;
+    *ret_len = out.len;
     strbuf_release(&out);
     return !failed;
+}
+
+size_t check_filled_length(struct check *c, const char *query, const struct node *given,
+                           const char **reterr)
+{
+    struct template_error error, with_samples;
+    const struct template *t = template_parse(check_scratch(c), query, strlen(query), &error);
+    size_t len = 0;
+
+    if (t == NULL || fill(c, t, given, &len, &error))
+        return len;
+    if (fill(c, t, NULL, &len, &with_samples))
+        *reterr = error.what;
+    return 0;
 }
 
 /* ---- PromQL ---- */
@@ -356,8 +385,10 @@ void rules_query(struct check *c, const struct node *query, const char *path, co
         }
         if (strncmp(path, ".spec.analysis.", 15) == 0)
             inline_variables(c, query, path, words_of(c, t), variables);
-        if (!fill_template(c, query, path, t))
+        if (!fill(c, t, variables, &(size_t){0}, &error)) {
+            template_problem(c, query, path, &error);
             return; /* what PromQL would say of it follows from that */
+        }
     }
     if (!prometheus)
         return;
