@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # cases.sh sets $coalmine, $root and $work
 # A simulated cluster with an operator, for the cases of one script. Source it after cases.sh.
 #   playground_start NAME...   each name is a Deployment with the image shop:1, and an installed Canary
+# The operator has the profile $profile, if that is set, and the process id $operator.
 . "$root/tests/support/until.sh"
 export KUBECONFIG=$work/kubeconfig
 started=()
@@ -21,8 +22,9 @@ YAML
     started+=($!)
     until_true test -s "$work/url" || fail "no cluster: $(cat "$work/cluster.log")"
     api=$(grep -o 'http://[^ ]*' "$work/url" | head -n 1)
-    "$coalmine" operator --port 0 2>"$work/operator.log" &
-    started+=($!)
+    "$coalmine" operator --port 0 --profile "${profile:-default}" 2>"$work/operator.log" &
+    operator=$!
+    started+=("$operator")
     for name in "$@"; do
         until_true has_phase "$name" Initialized || fail "$name is not installed: $(tail "$work/operator.log")"
     done

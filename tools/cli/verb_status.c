@@ -11,6 +11,7 @@
 #include "tools/args/rollout_args.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/terminal.h"
+#include "adapters/operator/target_version.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/held_deployments.h"
 #include "tools/client/rollout_find.h"
@@ -39,6 +40,7 @@ struct view {
     cJSON *unseen;               /* of a list that is not watched; see unseen_pushes.h */
     cJSON *pods;                 /* of the one rollout */
     int64_t pods_ms;             /* when they were listed; 0 = its Canary has changed since */
+    struct target_version target; /* as read with the pods */
     struct rollout_name rollout; /* name NULL = all */
     const char *ns;              /* NULL = all */
     struct cond changed;
@@ -190,10 +192,11 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
             v->pods_ms = now_ms;
             json_free(v->pods);
             v->pods = pods_build(&o, v->kube);
+            v->target = target_version_read(v->kube, canary);
         }
         pods_name_holder(&o, v->pods);
-        if (!args_has(v->args, "watch")) /* a watch would ask each second */
-            obstacles_look_at_target(&o, v->kube);
+        if (o.readable && target_version_is_unseen(&v->target, canary))
+            obstacles_name_unseen_push(&o, v->target.images);
         turns_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
         detail = detail_build(&o, NULL, NULL);
         detail_add_pods(detail, &o, v->pods);
@@ -339,6 +342,23 @@ static int show(struct view *v)
     return v->rollout.name ? show_one(v, &form) : show_all(v, &form);
 }
 
+/* If no operator runs, a push changes no Canary, and so wakes no watch. */
+static void look_for_push(struct view *v)
+{
+    const int64_t now_ms = form_of(v).now_ms;
+    cJSON *canary = v->rollout.name && now_ms - v->pods_ms >= PODS_MS
+                        ? kube_cache_read(v->canaries, v->ns, v->rollout.name)
+                        : NULL;
+
+    if (canary) {
+        const struct target_version now = target_version_read(v->kube, canary);
+
+        v->has_news |= strcmp(now.revision, v->target.revision) != 0;
+        v->pods_ms = v->has_news ? 0 : now_ms;
+    }
+    json_free(canary);
+}
+
 static void run_view(void *arg)
 {
     struct view *v = arg;
@@ -359,8 +379,10 @@ static void run_view(void *arg)
         if (!watch)
             break;
         while (!v->has_news && (rc = cond_wait(tasks, &v->changed, DRAW_MS)) == -ETIMEDOUT &&
-               !terminal)
+               !terminal) {
             open_gates_ask(v->gates, 0);
+            look_for_push(v);
+        }
         if (rc == 0)
             (void)task_sleep(tasks, GATHER_MS);
         if (!v->stopping && !terminal)
