@@ -50,6 +50,7 @@ struct asked {
     const cJSON *step_weights;
     unsigned checks;      /* at least, before a promotion */
     unsigned more_checks; /* that a long first step and a watch add */
+    unsigned warm_up_checks; /* after a step, so many may excuse a slow version */
     bool watches, at_once;
     int64_t manual_weight; /* the step that waits for a person; 100 = the promotion, 0 = none */
     ms_t quick_revert_ms;
@@ -166,7 +167,8 @@ void declared_change(const struct stage *s, struct watched *w, const struct seen
 void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 /* These pods, or the lower maximum that the primary's autoscaler has got from Git. */
 size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods);
-void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, bool is_bad);
+void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, const char *metric,
+                    bool is_bad);
 void threshold_change(const struct stage *s, struct watched *w, const struct seen *now);
 bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);
 /* The primary has values and the canary has none. Was the canary due some requests? */

@@ -269,7 +269,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
             w->checks.has_disaster |= reading_is_disaster(judge, r, metric);
         }
     }
-    threshold_hear(s, w, &a, bad && !is_few);
+    threshold_hear(s, w, &a, r->metric, bad && !is_few);
     w->checks.gathers |= is_few || r->kind == READING_NONE;
     if (r->kind == READING_NONE)
         bad = hear_empty_answer(s, w, &a, r);

@@ -32,7 +32,8 @@ static void note_pod(const struct stage *s, struct watched *w, const struct simk
     struct target_pods *p = &w->pods;
     uint64_t name = fnv1a_64_text(FNV1A_64_INIT, write->name);
     bool ends = write->after == NULL || write->verb == SIMKUBE_DELETED ||
-                json_at(write->after, "metadata", "deletionTimestamp", NULL) != NULL;
+                json_at(write->after, "metadata", "deletionTimestamp", NULL) != NULL ||
+                strcmp(json_text(json_get(write->after, "status"), "phase"), "Failed") == 0;
 
     if (write->verb == SIMKUBE_CREATED && p->count < TARGET_PODS_MAX)
         p->started[p->count++] = (struct started_pod){.name = name, .waits = true};

@@ -35,8 +35,11 @@ static void add_annotations(const cJSON *annotations, struct asked *a)
     const char *judge = json_text(annotations, "coalmine.dev/judge.request-success-rate"),
                *wait = strstr(judge, "max-wait=");
     ms_t watch_ms = duration_of(json_text(annotations, "coalmine.dev/watch"), 0),
-         step_ms = duration_of(step ? step + 1 : "", a->interval_ms);
+         step_ms = duration_of(step ? step + 1 : "", a->interval_ms),
+         warm_up_ms = duration_of(json_text(annotations, "coalmine.dev/warm-up"), 0);
 
+    if (warm_up_ms > 0) /* in a life, each window is as long as the interval, or a minute */
+        a->warm_up_checks = checks_in(warm_up_ms + longer_ms(a->interval_ms, 60000), a);
     if (step && strcmp(step, "=manual") == 0)
         a->manual_weight = *lengths == 'p' ? 100 : strtol(lengths, NULL, 10);
     if (strstr(judge, "gather="))

@@ -1,4 +1,6 @@
 /* A release is rolled back with its `threshold`-th bad check, neither sooner nor later. */
+#include <string.h>
+
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
@@ -26,7 +28,8 @@ bool empty_answer_may_be_bad(const struct stage *s, const struct watched *w, con
                INT64_C(60000) * 100 * DUE_REQUESTS;
 }
 
-void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, bool is_bad)
+void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, const char *metric,
+                    bool is_bad)
 {
     struct check_facts *c = &w->checks;
 
@@ -36,7 +39,10 @@ void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, b
         rule_broken(s, RULE_THRESHOLD, w, "a version is checked again after %d bad checks",
                     (int)c->bad);
     if (is_bad && stage_now(s) > w->pushed_ms + TICK_MS) { /* or it was for the version before */
-        c->bad++;
+        if (strcmp(metric, "request-duration") == 0 && c->slow < a->warm_up_checks)
+            c->slow++;
+        else
+            c->bad++;
         c->bad_ms = stage_now(s);
     }
 }
@@ -45,6 +51,8 @@ void threshold_change(const struct stage *s, struct watched *w, const struct see
 {
     if (!is_analysing(now) || now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
         w->checks.bad = 0;
+    if (!is_analysing(now) || now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY])
+        w->checks.slow = 0;
     if (is_rest(w->seen.phase)) {
         w->checks.value_ms = stage_now(s);
         w->checks.has_disaster = w->checks.gathers = false;

@@ -46,7 +46,7 @@ static ms_t rollout_hooks_ms(const struct stage *s, const struct asked *a)
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
 {
     bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
-    int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
+    int64_t checks = (watching ? 1 : a->at_once ? a->threshold : a->threshold + 1) + w->checks.slow;
     const ms_t hooks_ms = rollout_hooks_ms(s, a);
     ms_t most = hooks_ms + (values_before_verdict(s, w, a) + checks + 1 + lost_ticks(s)) *
                                longer_ms(a->interval_ms, hooks_ms);

@@ -167,6 +167,7 @@ struct declared_facts {
 /* What the rules about the threshold remember (rules_threshold.c). */
 struct check_facts {
     int64_t bad;   /* checks of the target's revision that are certainly bad, in this analysis */
+    unsigned slow; /* checks since the last step that a warm-up may have excused */
     bool has_disaster; /* one of them may end the release alone */
     bool gathers;      /* a reading since the last whole check had too few requests */
     ms_t bad_ms;   /* when the last of them was */

@@ -110,7 +110,6 @@ static void secret_is_rotated(struct draft *d)
 
 static void pods_are_cold(struct draft *d)
 {
-    draft_item(&d->annotations, "coalmine.dev/warm-up: 1m");
     draft_item(&d->metrics, "request-duration: {versions: {v2: 5000}}");
     draft_happen(d, (d->release_s + 3 * d->interval_s) * 1000, "metrics: {request-duration: 100}");
 }
@@ -124,15 +123,18 @@ static void night_falls(struct draft *d)
                  (int)d->traffic);
 }
 
-static void draw_mishap(struct draft *d)
+/* Returns whether it needs a warm-up. */
+static bool draw_mishap(struct draft *d)
 {
     static void (*const mishaps[])(struct draft *) = {nodes_are_drained, prometheus_is_away,
                                                       secret_is_rotated, trouble_slow_pods,
                                                       pods_are_cold,     night_falls};
+    const int64_t drawn = draft_between(d, 0, sizeof mishaps / sizeof *mishaps - 1);
 
     d->calm = false;
     d->ends_with = "promoted: v2";
-    mishaps[draft_between(d, 0, sizeof mishaps / sizeof *mishaps - 1)](d);
+    mishaps[drawn](d);
+    return mishaps[drawn] == pods_are_cold;
 }
 
 void draw_first_releases(struct draft *d)
@@ -147,6 +149,7 @@ void draw_first_releases(struct draft *d)
                                                      trouble_webhook_says_no,
                                                      trouble_webhook_says_no,
                                                      trouble_before_its_window};
+    bool is_cold = false;
 
     draft_happen(d, d->release_s * 1000 + draft_between(d, 0, 999), "deploy: v2");
     d->good = draft_chance(d, 50);
@@ -159,6 +162,8 @@ void draw_first_releases(struct draft *d)
         d->calm = false;
         events[draft_between(d, 0, sizeof events / sizeof *events - 1)](d);
     } else if (d->good && draft_chance(d, 80)) {
-        draw_mishap(d);
+        is_cold = draw_mishap(d);
     }
+    if (is_cold || draft_chance(d, 30))
+        draft_item(&d->annotations, "coalmine.dev/warm-up: 1m");
 }
