@@ -10,7 +10,8 @@ fail() { echo "$*"; failed=1; }
 unset MAKEFLAGS MAKELEVEL MFLAGS DESTDIR
 prefix=$work/prefix
 
-make -s BUILD="$build" PREFIX="$prefix" install >"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
+# Other tests are using the program, so it must not be linked again with a page.
+make -s BUILD="$build" page_wanted= PREFIX="$prefix" install >"$work/log" 2>&1 || { cat "$work/log"; exit 1; }
 coalmine=$prefix/bin/coalmine
 "$coalmine" --help >"$work/texts"
 for verb in $("$coalmine" --help | sed -n 's/^  \([a-z][a-z]*\)  .*/\1/p'); do
@@ -64,7 +65,7 @@ done < <(find -L "$prefix/share/doc/coalmine" -name '*.md' -exec grep -oHE '\]\(
 [ $links -gt 100 ] || fail "only $links links in the installed pages"
 
 # what is installed names the prefix, not the folder it was staged in
-make -s BUILD="$build" DESTDIR="$work/stage" PREFIX=/usr install >"$work/log" 2>&1 || { cat "$work/log"; fail "DESTDIR"; }
+make -s BUILD="$build" page_wanted= DESTDIR="$work/stage" PREFIX=/usr install >"$work/log" 2>&1 || { cat "$work/log"; fail "DESTDIR"; }
 grep -rl "$work" "$work/stage" && fail "a staged file names the stage"
 grep -q /usr/share/doc/coalmine/docs/ "$work/stage/usr/share/man/man1/coalmine.1" || fail "the man page does not name /usr"
 
