@@ -8,14 +8,15 @@
 #include "adapters/workload/difference.h"
 
 /* Around a promotion the primary may have either version, so only another one is an undo. */
-static bool is_undone(const struct op_tick *t, const struct workload_request *q)
+static bool is_undone(struct op_tick *t, const struct workload_request *q)
 {
     const struct rollout *r = t->job->rollout;
 
     return r->stored.phase != PHASE_PROMOTING && r->stored.phase != PHASE_FINALISING &&
            !r->release.memory.primary_ahead && !r->release.memory.promotion_due &&
            difference_in_version(q, r->stored.promoted, NULL).revision &&
-           difference_in_version(q, r->stored.applied, NULL).revision;
+           difference_in_version(q, r->stored.applied, NULL).revision &&
+           !status_is_of_another_target(t);
 }
 
 void changed_primary_keep(struct op_tick *t)

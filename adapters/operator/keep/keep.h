@@ -198,6 +198,8 @@ bool waiting_is_unseen(struct op_tick *t);
 int status_follow_edits(struct op_tick *t);
 
 /* ---- the state: state.c, failures.c ---- */
+/* Has targetRef been edited, so that the status does not describe this primary yet? */
+bool status_is_of_another_target(struct op_tick *t);
 
 /* Load the rollout from t->canary, and all else that the last process has stored. */
 void state_recall(struct op_tick *t);

@@ -89,6 +89,11 @@ static bool target_is_another(struct op_tick *t, const struct status *s)
     return before.uid != 0 && !is_recorded(s, revision);
 }
 
+bool status_is_of_another_target(struct op_tick *t)
+{
+    return target_is_another(t, &t->job->rollout->stored);
+}
+
 static bool put_beginning(struct op_tick *t, cJSON *status, const void *ctx)
 {
     (void)ctx;
