@@ -142,6 +142,7 @@ enum drift {
     DRIFT_SAME_VERSION,  /* the target and its configs are both back at those of the primary */
     DRIFT_LET_THROUGH,   /* during the analysis, the target has become stable without a promotion */
     DRIFT_TURNED_BACK,   /* the target and its configs are back at what the copy has replaced */
+    DRIFT_URGENT_PUSH,   /* after the copy, a quick revert is pushed, or what a person promotes */
 };
 
 /* How a share of bad requests that is out of bounds compares with the primary's. */

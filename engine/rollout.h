@@ -65,6 +65,7 @@ enum save_op {
  * What SYNC records as lastAppliedSpec and trackedConfigs. REVISION_TARGET takes the target as it
  * is at the save. The others keep a known revision, so that a push during the tick is still
  * detected as a new release. REVISION_REVERTED is the promoted one with the primary's configs.
+ * In a turn it may have been restarted since, so the driver names it, as it does the configs.
  */
 enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED, REVISION_REVERTED };
 
@@ -83,6 +84,11 @@ struct save {
         memory;  /* all ops store it; rollout.release has it once the save is made */
     bool begins; /* with this save, another release begins or starts to wait */
 };
+
+static inline bool save_turns_back(const struct save *save)
+{
+    return save->revision == REVISION_REVERTED && save->memory.way_back == BACK_TURNS;
+}
 
 enum command {
     COMMAND_NONE,

@@ -130,7 +130,7 @@ void status_apply(struct status *status, const struct save *save, const struct s
         status->canary_weight = save->weight;
         status->failed_checks = save->failed_checks;
         status->iterations = save->iterations;
-        if (save->revision == REVISION_TARGET)
+        if (save->revision == REVISION_TARGET || save_turns_back(save))
             status->applied = target;
         else if (save->revision != REVISION_APPLIED)
             status->applied = status->promoted;

@@ -78,6 +78,18 @@ static uint8_t find_earlier_version(const struct actor *a)
     return 0;
 }
 
+/* As in adapters/operator/ask/hurry.c. A scenario's command means the release under way. */
+static bool is_urgent_push(const struct actor *a)
+{
+    const struct world *w = &a->world;
+
+    return (w->stored.phase == PHASE_PROMOTING || w->stored.phase == PHASE_FINALISING) &&
+           !w->spec->lacks_pods && w->target != w->stored.applied &&
+           w->target != w->stored.promoted &&
+           (rollout_ran_lately(&a->rollout, w->spec, w->target, w->configs) ||
+            find_earlier_version(a) != 0);
+}
+
 static void see_hurry(const struct sim *s, struct actor *a)
 {
     struct world *w = &a->world;
@@ -100,6 +112,8 @@ static ms_t ask_world(const struct sim *s, struct actor *a)
         see_hurry(s, a);
     took_ms = world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
     a->answer.too_soon = kind == ASK_CANARY_READY && hurry_is_too_soon(&a->hurry, s->now_ms);
+    if (kind == ASK_PRIMARY_READY && a->answer.promoted && is_urgent_push(a))
+        a->answer.drift = DRIFT_URGENT_PUSH;
     if (kind == ASK_TARGET && (a->answer.stands_for = find_earlier_version(a)) != 0)
         a->answer.configs = a->world.configs;
     return took_ms;

@@ -271,6 +271,11 @@ bool world_is_changed_by(enum ask_kind kind)
     return (unsigned)kind < ASK_KIND_COUNT && changes[kind];
 }
 
+static revision_t saved_target(const struct world *w, const struct save *save)
+{
+    return save_turns_back(save) ? w->stored.promoted : w->target;
+}
+
 static revision_t saved_configs(const struct world *w, const struct save *save)
 {
     if (save->revision != REVISION_REVERTED)
@@ -282,7 +287,8 @@ static void store_status(struct world *w, const struct save *save)
 {
     const struct status before = w->stored;
 
-    status_apply(&w->stored, save, w->spec, w->target, saved_configs(w, save), w->now_ms);
+    status_apply(&w->stored, save, w->spec, saved_target(w, save), saved_configs(w, save),
+                 w->now_ms);
     traffic_follow(&w->traffic, &before, &w->stored, &save->memory);
 }
 
@@ -346,7 +352,7 @@ static void perform(struct world *w, const struct ask *ask, struct answer *out)
         w->primary_configs = w->configs;
         break;
     case ASK_SAVE:
-        out->target = w->target;
+        out->target = saved_target(w, save);
         out->configs = saved_configs(w, save);
         out->stale_pods = save_outdates_pods(w, save);
         store_status(w, save);

@@ -286,8 +286,11 @@ bool difference_in_images(const struct workload_request *q, struct strbuf *ret_i
     const bool differ =
         json_get(note, IMAGES_FIELD) && json_int(note, IMAGES_FIELD, 0) != hash_of(images);
 
-    for (const cJSON *image = ret_images ? images->child : NULL; image; image = image->next)
-        strbuf_addf(ret_images, "%s%s", image->valuestring, image->next ? ", " : "");
+    for (const cJSON *image = ret_images ? images->child : NULL; image; image = image->next) {
+        strbuf_adds(ret_images, image->valuestring);
+        if (image->next)
+            strbuf_adds(ret_images, ", ");
+    }
     json_free(images);
     json_free(note);
     json_free(primary);

@@ -199,7 +199,7 @@ int64_t replicas_settle(const struct workload *p, const cJSON *live, int64_t has
 {
     struct numbers declared = note_in_label(live, DECLARED_NOTE);
     const struct promoted_replicas last = promoted_replicas_of(live);
-    bool repeated = is_repeated(&last, live, promoted);
+    bool repeated = is_repeated(&last, live, promoted) || (last.known && p->q->replaces_promotion);
     int64_t pods = asked;
 
     if (p->told->declares_replicas && declared.count > 0)

@@ -78,6 +78,7 @@ struct workload_request {
      * a maximum of 0 = unknown. scaler_follow_bounds keeps it; or NULL. */
     int32_t *first_bounds;
     bool primary_has_scaler; /* an autoscaler that the Canary does not name scales the primary */
+    bool replaces_promotion; /* the copy takes the place of one whose promotion has not ended */
 };
 
 /* How the target's pods are selected, and its pod spec (for port discovery). All the caller's. */

@@ -43,9 +43,11 @@ void note_primary(struct tick *t)
     if (!deviates(t->s, USERS_FOLLOW_PODS))
         return;
     r->primary_late = a->outcome == OUTCOME_FAILED;
-    r->facts &= ~(uint32_t)(F_TURNED_BACK | F_PRIMARY_SHORT);
+    r->facts &= ~(uint32_t)(F_TURNED_BACK | F_URGENT_PUSH | F_PRIMARY_SHORT);
     if (a->drift == DRIFT_TURNED_BACK && spec_has_shortcuts(t->s))
         r->facts |= F_TURNED_BACK;
+    if (a->drift == DRIFT_URGENT_PUSH && spec_has_shortcuts(t->s))
+        r->facts |= F_URGENT_PUSH;
     if (failed(t) && spec_has_shortcuts(t->s))
         r->facts |= F_PRIMARY_SHORT;
     r->primary_pods = failed(t) ? a->ready_pods : (uint8_t)PODS_SOME;

@@ -37,11 +37,10 @@ static flow_t take_users_from_pushed_version(struct tick *t)
     return END;
 }
 
-/* A rolling update takes several pod starts. The canary has no users, so it needs none. */
-static bool revert_starts_all_pods(const struct tick *t)
+bool canary_may_start_all_pods(const struct tick *t)
 {
     return spec_has_shortcuts(t->s) && spec_has_router(t->s) && !t->s->lacks_replicas &&
-           primary_may_serve(t) && !memory(t)->stale_pods && rollout_is_quick_revert(t->r, t->s);
+           primary_may_serve(t) && !memory(t)->stale_pods;
 }
 
 static flow_t restart(struct tick *t)
@@ -64,7 +63,8 @@ static flow_t restart(struct tick *t)
         t->r->primary_is_new = false;        /* the primary was compared with the old revision */
         if (t->r->primary_pods == PODS_NONE) /* its users cannot wait for the next tick */
             RETURN(stand_in_if_canary_serves(t));
-        if (revert_starts_all_pods(t))
+        if (canary_may_start_all_pods(t) &&
+            (has(t, F_URGENT_PUSH) || rollout_is_quick_revert(t->r, t->s)))
             MUST(ASK_REPLACE_PODS);
         CALL(replace_stale_pods(t));
     }
@@ -113,6 +113,18 @@ flow_t restart_if_pushed(struct tick *t)
             r->reverted = true;
             r->facts |= F_CONFIGS_REVERTED;
         }
+    }
+    return NEXT;
+}
+
+flow_t replace_promotion(struct tick *t)
+{
+    RESUMABLE(t) {
+        MUST(ASK_TARGET);
+        note_earlier_version(t);
+        t->r->target = t->a->target;
+        if (target_changed(t))
+            RETURN(restart(t));
     }
     return NEXT;
 }

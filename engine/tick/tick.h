@@ -91,6 +91,10 @@ void note_primary_images(struct tick *t);
 
 /* Start over if the target has a new revision. A revert only sets rollout.reverted. */
 flow_t restart_if_pushed(struct tick *t);
+/* Begin the release of a push without waiting for the promotion before it. */
+flow_t replace_promotion(struct tick *t);
+/* A rolling update takes several pod starts. Does a canary without users need none? */
+bool canary_may_start_all_pods(const struct tick *t);
 /* End the release, because the target is back at the promoted revision. */
 flow_t cancel_release(struct tick *t);
 /* Start over if the canary has more traffic than the edited steps could give it. */

@@ -318,7 +318,8 @@ static void perform(struct move *m, struct answer *out)
         w->primary_configs = w->configs;
     } else if (q->kind == ASK_SAVE) {
         out->stale_pods = save_outdates_pods(m);
-        status_apply(&w->stored, &q->save, m->spec, w->target, w->configs, PROVE_NOW_MS);
+        out->target = save_turns_back(&q->save) ? w->stored.promoted : w->target;
+        status_apply(&w->stored, &q->save, m->spec, out->target, w->configs, PROVE_NOW_MS);
         w->memory = q->save.memory;
         w->memory.stale_pods |= out->stale_pods;
         m->facts |= m->spec->git_secret && w->stored.failed_checks > 0 ? MOVE_HAS_FAILED : 0;

@@ -265,8 +265,8 @@ const struct job *shared_target_owner(const struct op_tick *t);
 bool command_lets_release_go_on(enum command command);
 /* Say who has asked for it, and note in `w` which release it means. This happens once. */
 void command_acknowledge(struct op_tick *t, struct queued_command *w);
-/* A rollback may wait minutes for pods. Tell of it now, and acknowledge the commands behind it. */
-void rollback_waits(struct op_tick *t);
+/* A tick may wait minutes for pods. Tell of its rollback now, and acknowledge commands behind it. */
+void answer_before_wait(struct op_tick *t);
 enum command_fit {
     FIT_NOW,
     FIT_LATER, /* it means a push whose release has not begun */

@@ -155,14 +155,15 @@ static void acknowledge_newest(struct op_tick *t)
     for (w = t->job->commands; w; w = w->next) {
         if (w->state == QUEUED_WAITS && strcmp(w->text, copy->text) == 0) {
             w->is_acknowledged = true;
+            w->needs_revision = copy->needs_revision;
             memcpy(w->release, copy->release, sizeof w->release);
         }
     }
 }
 
-void rollback_waits(struct op_tick *t)
+void answer_before_wait(struct op_tick *t)
 {
-    if (!t->job->rollout->release.memory.rolling_back)
+    if (!t->job->rollout->release.memory.rolling_back && !command_waiting(t->job))
         return;
     acknowledge_newest(t);
     tell_rest(t);

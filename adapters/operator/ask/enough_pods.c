@@ -142,16 +142,17 @@ static void sleep_in_tick(struct op_tick *t, int64_t ms)
     const struct clock *clock = t->op->o.clock;
 
     selector_guard_before_wait(t);
-    rollback_waits(t);
+    answer_before_wait(t);
     tick_waits(t);
     clock->sleep_ms(clock->self, ms);
     tick_goes_on(t);
 }
 
-/* False if a command has come, the side has lost its pods, or the process ends. */
+/* False if a command or a revert has come, the side has lost its pods, or the process ends. */
 static bool wait_for_pods(struct op_tick *t, struct pods_move *m, struct answer *grown)
 {
     const struct job *j = t->job;
+    const bool may_be_reverted = t->status.phase == PHASE_PROMOTING && !promotion_is_reverted(t);
     bool had_pods = m->ready > 0;
     struct pod_counts n;
 
@@ -165,7 +166,7 @@ static bool wait_for_pods(struct op_tick *t, struct pods_move *m, struct answer 
             break;
         if (task_is_cancelled(t->op->o.tasks) || (command_waiting(j) && rollout_yields(j->rollout)))
             return false;
-        if (had_pods && m->ready == 0)
+        if ((had_pods && m->ready == 0) || (may_be_reverted && promotion_is_reverted(t)))
             return false; /* the engine has to decide again */
         if (!asked && grown->outcome != OUTCOME_OK)
             break; /* no pods are coming */

@@ -8,6 +8,11 @@ static bool hurries(const struct op_tick *t)
     return spec_hurries(t->spec) && target_traits(t->spec->target_kind)->has_template;
 }
 
+static bool is_promoting(const struct rollout *r)
+{
+    return phase_facts[r->stored.phase] & (F_PROMOTING | F_FINALISING);
+}
+
 /* False if the target or its configs cannot be read. */
 static bool read_version(struct op_tick *t, struct hurry_facts *f, bool is_copied)
 {
@@ -26,20 +31,43 @@ static bool read_version(struct op_tick *t, struct hurry_facts *f, bool is_copie
         return false;
     f->target = text_revision(hash);
     f->configs = t->spec->tracks_configs ? configs_revision(configs) : stored->configs;
-    if (is_under_way(stored) && f->target == stored->promoted &&
-        (f->target != stored->applied || f->configs != stored->configs))
+    if (is_under_way(stored) && (f->target != stored->applied || f->configs != stored->configs) &&
+        (is_copied ? earlier_version_is_back(t, f->target) : f->target == stored->promoted))
         f->is_revert = is_copied ? workload_had_configs(&r.workload, configs)
                                  : !workload_copies_differ(&r.workload, configs);
     json_free(configs);
     return true;
 }
 
+bool promotion_is_reverted(struct op_tick *t)
+{
+    struct hurry_facts f = {0};
+
+    return hurries(t) && read_version(t, &f, true) && f.is_revert;
+}
+
+static bool push_is_urgent(struct op_tick *t, struct hurry_facts *f)
+{
+    const struct rollout *r = t->job->rollout;
+    const struct queued_command *w = t->job->commands;
+
+    if (f->target == r->stored.applied || f->target == r->stored.promoted)
+        return false;
+    return (w && w->is_deferred && w->command == COMMAND_PROMOTE) ||
+           rollout_ran_lately(r, t->spec, f->target, f->configs) ||
+           earlier_version_find(t, f->target, &f->configs) != 0;
+}
+
 void answer_turn_back(struct op_tick *t, struct answer *answer)
 {
     struct hurry_facts f = {0};
 
-    if (answer->promoted && hurries(t) && read_version(t, &f, true) && f.is_revert)
+    if (!answer->promoted || !hurries(t) || !read_version(t, &f, true))
+        return;
+    if (f.is_revert)
         answer->drift = DRIFT_TURNED_BACK;
+    else if (is_promoting(t->job->rollout) && push_is_urgent(t, &f))
+        answer->drift = DRIFT_URGENT_PUSH;
 }
 
 static void read_pods(struct op_tick *t, struct hurry_facts *f)
@@ -77,10 +105,9 @@ static bool may_be_urgent(const struct op_tick *t)
 static void look(struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
-    const bool is_copied = phase_facts[r->stored.phase] & (F_PROMOTING | F_FINALISING);
     struct hurry_facts f = {0};
 
-    if (!read_version(t, &f, is_copied))
+    if (!read_version(t, &f, is_promoting(r)))
         return;
     f.stands_for_earlier = earlier_version_find(t, f.target, &f.configs) != 0;
     t->job->ask->configs_may_revert = f.target == r->stored.promoted;

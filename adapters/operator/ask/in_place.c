@@ -22,7 +22,7 @@ bool in_place_wait(struct op_tick *t)
 {
     const struct clock *clock = t->op->o.clock;
 
-    rollback_waits(t);
+    answer_before_wait(t);
     tick_waits(t);
     clock->sleep_ms(clock->self, LOOK_AGAIN_MS);
     tick_goes_on(t);

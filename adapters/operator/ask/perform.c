@@ -79,6 +79,10 @@ static void perform_save(struct op_tick *t, const struct ask *ask, struct answer
         hook_forget_kept(t->job);
         t->job->ask->configs_due_ms = 0;
     }
+    if (save.begins && save.weight == 0) { /* its users may wait for pods again */
+        t->job->ask->pods_due_ms = 0;
+        t->job->keep->pods_late = false;
+    }
     if (records)
         perform_configs(t, ask, &now);
     answer->stale_pods = records && configs_outdate_pods(t, now.configs);

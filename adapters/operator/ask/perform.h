@@ -329,7 +329,9 @@ void extra_metrics_note(struct op_tick *t, const struct step *step);
  */
 void answer_crashes(struct op_tick *t, const struct workload_readiness *readiness,
                     struct answer *answer);
-/* hurry.c: Add to an answer about the primary whether its promotion is reverted. */
+/* hurry.c: Is the target back at what the last copy to the primary has replaced? */
+bool promotion_is_reverted(struct op_tick *t);
+/* Add that to an answer about the primary, or that another urgent push has come. */
 void answer_turn_back(struct op_tick *t, struct answer *answer);
 /* Add to one about the canary whether the pods of an emergency are still being observed. */
 void answer_hurry(struct op_tick *t, struct answer *answer);

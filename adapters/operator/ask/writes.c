@@ -16,6 +16,13 @@ static uint64_t draw(void *self)
     return clock->random(clock->self);
 }
 
+static bool replaces_promotion(const struct op_tick *t)
+{
+    const struct rollout *r = t->job->rollout;
+
+    return r && r->release.memory.primary_ahead && rollout_is_emergency(r, t->spec);
+}
+
 void requests_init(struct op_tick *t, struct requests *r)
 {
     const struct operator_options *o = &t->op->o;
@@ -55,7 +62,8 @@ void requests_init(struct op_tick *t, struct requests *r)
                                   .seen = &r->seen,
                                   .served = t->job->ask->served,
                                   .first_bounds = t->job->ask->first_bounds,
-                                  .primary_has_scaler = shifting_of(t)->primary_has_scaler(t)};
+                                  .primary_has_scaler = shifting_of(t)->primary_has_scaler(t),
+                                  .replaces_promotion = replaces_promotion(t)};
 }
 
 /* A switch must end on a primary that is meant to have no pods, or its next ones get no users. */

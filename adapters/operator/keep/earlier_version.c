@@ -11,6 +11,7 @@
 
 #define RESTARTED_AT "kubectl.kubernetes.io/restartedAt"
 #define NOTED_MAX 16        /* annotations, and configs */
+#define RESTARTS_MAX 4      /* times of restarts */
 #define NOTED_VALUE_MAX 128 /* bytes: a checksum or a time */
 
 /* All that a release can change without another image, command or volume. The caller's. */
@@ -24,6 +25,7 @@ struct versions {
     struct workload_options options;
     struct workload_request q;
     struct extras target, primary;
+    cJSON *record;       /* of the last release */
     revision_t revision; /* of the target */
     bool is_minor;       /* the target differs from the promoted version only in its extras */
 };
@@ -46,12 +48,20 @@ static cJSON *pod_annotations(struct op_tick *t, const char *suffix, const struc
     return annotations ? annotations : build_object(NULL);
 }
 
+static cJSON *primary_annotations(struct op_tick *t)
+{
+    return t->spec->in_place
+               ? pod_annotations(t, STABLE_SUFFIX, &RESOURCE_POD_TEMPLATE)
+               : pod_annotations(t, "-primary", target_traits(t->spec->target_kind)->resource);
+}
+
 static void versions_close(struct op_tick *t, struct versions *v)
 {
     json_free(v->target.annotations);
     json_free(v->target.configs);
     json_free(v->primary.annotations);
     json_free(v->primary.configs);
+    json_free(v->record);
     strbuf_clear(&t->reads.failed); /* then the release is an ordinary one */
 }
 
@@ -74,11 +84,10 @@ static bool versions_open(struct op_tick *t, struct versions *v)
     if (!is_read)
         return false;
     v->revision = text_revision(hash);
+    v->record = release_record_parse(json_get(newest(t), "status"));
     (void)workload_made_of(&v->q, made_of, &v->primary.configs);
     v->target.annotations = pod_annotations(t, "", kind);
-    v->primary.annotations = t->spec->in_place
-                                 ? pod_annotations(t, STABLE_SUFFIX, &RESOURCE_POD_TEMPLATE)
-                                 : pod_annotations(t, "-primary", kind);
+    v->primary.annotations = primary_annotations(t);
     json_remove(v->primary.annotations, "flagger-id");
     v->is_minor =
         v->revision == t->job->rollout->stored.promoted ||
@@ -86,10 +95,104 @@ static bool versions_open(struct op_tick *t, struct versions *v)
     return !read_has_failed(t);
 }
 
+static bool has_way_back(const struct op_tick *t)
+{
+    return deviates(t->spec, QUICK_WAY_BACK) && target_traits(t->spec->target_kind)->has_template &&
+           !read_has_failed(t);
+}
+
 static bool has_quick_reverts(const struct op_tick *t)
 {
-    return t->spec->quick_revert_ms > 0 && deviates(t->spec, QUICK_WAY_BACK) &&
-           target_traits(t->spec->target_kind)->has_template && !read_has_failed(t);
+    return t->spec->quick_revert_ms > 0 && has_way_back(t);
+}
+
+static void set_member(cJSON *map, const char *key, const cJSON *value)
+{
+    json_remove(map, key);
+    if (cJSON_IsString(value))
+        build_set(map, key, build_copy(value));
+}
+
+/* ---- a restart changes nothing, so its time may be any that production has had ---- */
+
+static void add_restart(cJSON *record, const cJSON *time)
+{
+    const char *text = cJSON_GetStringValue(time);
+    cJSON *times = json_get(record, "restarts");
+
+    if (text == NULL || strlen(text) > NOTED_VALUE_MAX || json_list_holds(times, text) ||
+        json_count(times) == RESTARTS_MAX)
+        return;
+    if (times == NULL)
+        build_set(record, "restarts", build_list(build_str(text), NULL));
+    else
+        build_append(times, build_str(text));
+}
+
+/* A quick revert lends its own time to the version that it stands for. */
+static void note_restarts(struct op_tick *t, cJSON *record, const cJSON *last, bool is_revert)
+{
+    cJSON *primary = primary_annotations(t);
+    cJSON *target =
+        is_revert ? pod_annotations(t, "", target_traits(t->spec->target_kind)->resource) : NULL;
+    const cJSON *older;
+
+    add_restart(record, json_get(target, RESTARTED_AT));
+    add_restart(record, json_get(primary, RESTARTED_AT));
+    cJSON_ArrayForEach(older, json_get(last, "restarts"))
+    {
+        add_restart(record, older);
+    }
+    json_free(target);
+    json_free(primary);
+    strbuf_clear(&t->reads.failed); /* then a revert may be an ordinary release */
+}
+
+/* The revisions that the target has with these annotations, but for the time of its restart. */
+struct restarts {
+    revision_t revisions[3 + RESTARTS_MAX];
+    size_t count;
+};
+
+static struct restarts restarts_of(const struct versions *v, const cJSON *annotations)
+{
+    const cJSON *times[3 + RESTARTS_MAX] = {NULL, json_get(annotations, RESTARTED_AT),
+                                            json_get(v->primary.annotations, RESTARTED_AT)};
+    cJSON *tried = build_copy(annotations);
+    struct restarts all = {0};
+
+    for (int i = 0; i < RESTARTS_MAX; i++)
+        times[3 + i] = cJSON_GetArrayItem(json_get(v->record, "restarts"), i);
+    for (size_t i = 0; i < sizeof times / sizeof times[0]; i++) {
+        if (i > 0 && times[i] == NULL)
+            continue;
+        set_member(tried, RESTARTED_AT, times[i]);
+        all.revisions[all.count++] = workload_revision_with(&v->q, tried);
+    }
+    json_free(tried);
+    return all;
+}
+
+static bool restarts_hold(const struct restarts *all, revision_t revision)
+{
+    for (size_t i = 0; i < all->count; i++)
+        if (all->revisions[i] == revision)
+            return true;
+    return false;
+}
+
+bool earlier_version_is_back(struct op_tick *t, revision_t target)
+{
+    const struct status *stored = &t->job->rollout->stored;
+    struct restarts all = {0};
+    struct versions v;
+
+    if (target == stored->promoted || target == stored->applied || !has_way_back(t))
+        return target == stored->promoted;
+    if (versions_open(t, &v) && v.revision == target)
+        all = restarts_of(&v, v.target.annotations);
+    versions_close(t, &v);
+    return restarts_hold(&all, stored->promoted) && !restarts_hold(&all, stored->applied);
 }
 
 /* ---- what minor releases have changed ---- */
@@ -132,13 +235,6 @@ static void note_minor_release(struct op_tick *t, cJSON *record)
 
 /* ---- the target without those changes ---- */
 
-static void set_member(cJSON *map, const char *key, const cJSON *value)
-{
-    json_remove(map, key);
-    if (cJSON_IsString(value))
-        build_set(map, key, build_copy(value));
-}
-
 /* Only a value that production has now is known to work. The caller's. */
 static cJSON *without_changes(const cJSON *target, const cJSON *primary, const cJSON *replaced)
 {
@@ -162,46 +258,32 @@ static uint8_t place_of(const struct op_tick *t, revision_t target, revision_t c
     return 0;
 }
 
-/* A restart changes nothing, so its time may be any that the template has had. */
 static uint8_t place_with(const struct op_tick *t, const struct versions *v,
-                          const cJSON *annotations, const revision_t configs[2],
-                          const cJSON *replaced)
+                          const cJSON *annotations, const revision_t configs[2])
 {
-    const cJSON *times[] = {json_get(annotations, RESTARTED_AT), NULL,
-                            json_get(v->primary.annotations, RESTARTED_AT),
-                            json_get(replaced, RESTARTED_AT)};
-    cJSON *tried = build_copy(annotations);
+    const struct restarts all = restarts_of(v, annotations);
     uint8_t place = 0;
 
-    for (size_t i = 0; i < sizeof times / sizeof times[0] && place == 0; i++) {
-        revision_t revision;
-
-        set_member(tried, RESTARTED_AT, times[i]);
-        revision = workload_revision_with(&v->q, tried);
+    for (size_t i = 0; i < all.count && place == 0; i++)
         for (size_t c = 0; c < 2 && place == 0; c++)
-            place = place_of(t, revision, configs[c]);
-    }
-    json_free(tried);
+            place = place_of(t, all.revisions[i], configs[c]);
     return place;
 }
 
 static uint8_t find_place(struct op_tick *t, const struct versions *v, revision_t configs_now)
 {
-    cJSON *record = release_record_parse(json_get(newest(t), "status"));
-    const cJSON *replaced = replaced_extras(record);
-    const cJSON *old_annotations = json_get(replaced, "annotations");
-    cJSON *annotations =
-        without_changes(v->target.annotations, v->primary.annotations, old_annotations);
+    const cJSON *replaced = replaced_extras(v->record);
+    cJSON *annotations = without_changes(v->target.annotations, v->primary.annotations,
+                                         json_get(replaced, "annotations"));
     cJSON *configs =
         without_changes(v->target.configs, v->primary.configs, json_get(replaced, "configs"));
     const revision_t tried[] = {configs_now, configs ? configs_revision(configs) : configs_now};
-    uint8_t place = place_with(t, v, v->target.annotations, tried, old_annotations);
+    uint8_t place = place_with(t, v, v->target.annotations, tried);
 
     if (place == 0 && !json_equal(annotations, v->target.annotations))
-        place = place_with(t, v, annotations, tried, old_annotations);
+        place = place_with(t, v, annotations, tried);
     json_free(configs);
     json_free(annotations);
-    json_free(record);
     return place;
 }
 
@@ -268,16 +350,18 @@ static const char *why_not_quick(const struct op_tick *t, const cJSON *record,
 void earlier_version_record(struct op_tick *t, cJSON *record, const cJSON *last,
                             const struct status *now, const struct save *save)
 {
+    const bool is_quick = rollout_ran_lately(t->job->rollout, t->spec, now->applied, now->configs);
     const char *why;
 
+    if (has_way_back(t))
+        note_restarts(t, record, last, is_quick);
     if (has_quick_reverts(t)) {
         build_set(record, "replaced", build_copy(replaced_extras(last)));
         note_minor_release(t, record);
     }
     if (!deviates(t->spec, QUICK_WAY_BACK) || now->phase != PHASE_PROGRESSING ||
         t->spec->skip_analysis || (save && save->memory.way_back == BACK_TURNS) ||
-        t->job->rollout->command == COMMAND_PROMOTE ||
-        rollout_ran_lately(t->job->rollout, t->spec, now->applied, now->configs))
+        t->job->rollout->command == COMMAND_PROMOTE || is_quick)
         return;
     why = why_not_quick(t, record, now);
     if (why)

@@ -126,6 +126,8 @@ void group_saw_target(struct op_tick *t);
 
 /* For answer.stands_for. It sets `ret_configs` only if that is not 0. */
 uint8_t earlier_version_find(struct op_tick *t, revision_t target, revision_t *ret_configs);
+/* Is the target, with this revision, the promoted version again? It may have been restarted. */
+bool earlier_version_is_back(struct op_tick *t, revision_t target);
 /* Complete the `record` of a release that begins. `last` is the one before, and may be NULL. */
 void earlier_version_record(struct op_tick *t, cJSON *record, const cJSON *last,
                             const struct status *now, const struct save *save);
@@ -196,10 +198,10 @@ bool waiting_is_unseen(struct op_tick *t);
 
 /* Update the status after a change of options or of the target. 0, or negative with t->text. */
 int status_follow_edits(struct op_tick *t);
-
-/* ---- the state: state.c, failures.c ---- */
 /* Has targetRef been edited, so that the status does not describe this primary yet? */
 bool status_is_of_another_target(struct op_tick *t);
+
+/* ---- the state: state.c, failures.c ---- */
 
 /* Load the rollout from t->canary, and all else that the last process has stored. */
 void state_recall(struct op_tick *t);

@@ -228,7 +228,9 @@ static void defer(struct op_tick *t, struct queued_command *w)
                 command_name(w->command), j->name, j->ns);
     tell(t, false, strbuf_str(&message));
     strbuf_release(&message);
-    if (j->loop->next_ms != INT64_MAX && j->rollout->stored.phase < PHASE_PROMOTING)
+    if (j->loop->next_ms != INT64_MAX &&
+        (j->rollout->stored.phase < PHASE_PROMOTING ||
+         (w->command == COMMAND_PROMOTE && spec_has_router(t->spec))))
         j->loop->next_ms = earlier(j->loop->next_ms, op_now_ms(t->op));
 }
 
