@@ -112,7 +112,7 @@ static flow_t start_canary_anew(struct tick *t)
     return END;
 }
 
-/* Users may wait a minute for the primary's pods, so the copy comes first unless it has them all. */
+/* Users may wait a minute for a primary that lacks pods, so then the copy comes first. */
 flow_t turn_back(struct tick *t)
 {
     struct rollout *r = t->r;

@@ -12,7 +12,7 @@ $1 ~ /^(ok|FAILED|seen)$/ && $6 == "of" {
 }
 function cell(operator, play, step) { return (operator, play, step) in lost ? lost[operator, play, step] : "–" }
 END {
-    count = split("install add good cold testers shares switch manual upgrade bad tenth relapse smoke config shared-config abort half promote revert turn-back crash uninstall delete remove update", order, " ")
+    count = split("install add good cold testers shares switch manual upgrade bad tenth relapse smoke config shared-config abort half promote revert turn-back second-fix crash uninstall delete remove update", order, " ")
     for (s = 1; s <= count; s++) if (order[s] in played) steps[++step_count] = order[s]
     beside = "flagger" in sent
     printf "\nLost requests%s, of %d%s:\n\n| play |", beside ? ", Coalmine / Flagger" : "", sent["coalmine"], beside ? " / " sent["flagger"] : ""

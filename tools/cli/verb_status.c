@@ -40,7 +40,8 @@ struct view {
     cJSON *unseen;               /* of a list that is not watched; see unseen_pushes.h */
     cJSON *pods;                 /* of the one rollout */
     int64_t pods_ms;             /* when they were listed; 0 = its Canary has changed since */
-    struct target_version target; /* as read with the pods */
+    /* As it was read with the pods. */
+    struct target_version target;
     struct rollout_name rollout; /* name NULL = all */
     const char *ns;              /* NULL = all */
     struct cond changed;

@@ -265,7 +265,7 @@ const struct job *shared_target_owner(const struct op_tick *t);
 bool command_lets_release_go_on(enum command command);
 /* Say who has asked for it, and note in `w` which release it means. This happens once. */
 void command_acknowledge(struct op_tick *t, struct queued_command *w);
-/* A tick may wait minutes for pods. Tell of its rollback now, and acknowledge commands behind it. */
+/* A tick may wait minutes for pods. Tell of its rollback now, and acknowledge new commands. */
 void answer_before_wait(struct op_tick *t);
 enum command_fit {
     FIT_NOW,

@@ -143,9 +143,8 @@ static const void *const *attached_to(struct pass *p, const struct route_record 
     const void *const *selecting =
         cross_around(p, &p->selections, cd->of, cross_key(kind, ANY_NAME));
     size_t count = count_of(naming);
-    const void **all =
-        *selecting ? arena_alloc(check_scratch(p->c), (count + count_of(selecting) + 1) * sizeof *all)
-                   : NULL;
+    const size_t room = count + count_of(selecting) + 1;
+    const void **all = *selecting ? arena_alloc(check_scratch(p->c), room * sizeof *all) : NULL;
 
     if (all == NULL)
         return naming;
