@@ -305,10 +305,14 @@ static enum release_end judge_release(struct trial *t, enum release release)
     cJSON *excused = build_copy(t->excused);
     struct doubt doubt = doubt_about(t, release);
     enum release_end end = play_release(t, release);
-    const char *how;
 
-    while (end == END_ROLLED_BACK && (how = proves_nothing(t, failing_check(t))) != NULL) {
-        doubt = (struct doubt){t->readings->items[failing_check(t)->index].name, how};
+    while (end == END_ROLLED_BACK) {
+        const struct check_row *check = failing_check(t);
+        const char *how = proves_nothing(t, check);
+
+        if (how == NULL)
+            break;
+        doubt = (struct doubt){t->readings->items[check->index].name, how};
         build_set(t->excused, doubt.metric, build_str("good"));
         end = play_release(t, release);
     }
