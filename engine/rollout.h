@@ -65,7 +65,7 @@ enum save_op {
  * What SYNC records as lastAppliedSpec and trackedConfigs. REVISION_TARGET takes the target as it
  * is at the save. The others keep a known revision, so that a push during the tick is still
  * detected as a new release. REVISION_REVERTED is the promoted one with the primary's configs.
- * In a turn it may have been restarted since, so the driver names it, as it does the configs.
+ * A turn back stores the revision that the driver gives, because a restart may have changed it.
  */
 enum saved_revision { REVISION_TARGET, REVISION_APPLIED, REVISION_PROMOTED, REVISION_REVERTED };
 

@@ -280,7 +280,7 @@ static revision_t saved_configs(const struct world *w, const struct save *save)
 {
     if (save->revision != REVISION_REVERTED)
         return w->configs;
-    return save->memory.way_back == BACK_TURNS ? w->configs_before : w->primary_configs;
+    return save_turns_back(save) ? w->configs_before : w->primary_configs;
 }
 
 static void store_status(struct world *w, const struct save *save)

@@ -93,7 +93,7 @@ void note_primary_images(struct tick *t);
 flow_t restart_if_pushed(struct tick *t);
 /* Begin the release of a push without waiting for the promotion before it. */
 flow_t replace_promotion(struct tick *t);
-/* A rolling update takes several pod starts. Does a canary without users need none? */
+/* May the canary replace all its pods at once? That is quicker than a rolling update. */
 bool canary_may_start_all_pods(const struct tick *t);
 /* End the release, because the target is back at the promoted revision. */
 flow_t cancel_release(struct tick *t);

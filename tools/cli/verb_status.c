@@ -196,8 +196,7 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
             v->target = target_version_read(v->kube, canary);
         }
         pods_name_holder(&o, v->pods);
-        if (o.readable && target_version_is_unseen(&v->target, canary))
-            obstacles_name_unseen_push(&o, v->target.images);
+        obstacles_compare_target(&o, &v->target);
         turns_name_ahead(&o, &(struct members_source){.canaries = v->canaries});
         detail = detail_build(&o, NULL, NULL);
         detail_add_pods(detail, &o, v->pods);

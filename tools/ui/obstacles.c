@@ -140,6 +140,12 @@ void obstacles_name_unseen_push(struct outlook *o, const char *images)
     o->next_ms = 0;
 }
 
+void obstacles_compare_target(struct outlook *o, const struct target_version *version)
+{
+    if (o->readable && target_version_is_unseen(version, o->object))
+        obstacles_name_unseen_push(o, version->images);
+}
+
 void obstacles_look_at_target(struct outlook *o, struct kube_client *kube)
 {
     struct target_version version;
@@ -147,6 +153,5 @@ void obstacles_look_at_target(struct outlook *o, struct kube_client *kube)
     if (kube == NULL || !o->readable)
         return;
     version = target_version_read(kube, o->object);
-    if (target_version_is_unseen(&version, o->object))
-        obstacles_name_unseen_push(o, version.images);
+    obstacles_compare_target(o, &version);
 }

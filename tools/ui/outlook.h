@@ -112,6 +112,9 @@ void obstacles_find(struct outlook *o, int64_t now_ms);
 void obstacles_name_unseen_push(struct outlook *o, const char *images);
 /* Read the target, and say so if that is the case. `kube` may be NULL. */
 void obstacles_look_at_target(struct outlook *o, struct kube_client *kube);
+/* The same, with a target that the caller has read. */
+struct target_version;
+void obstacles_compare_target(struct outlook *o, const struct target_version *version);
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
  * where the cluster refuses what the Canary needs, the spec is invalid, or an abort is unanswered.
  * 0 = all is well. */

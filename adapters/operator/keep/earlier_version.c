@@ -129,7 +129,7 @@ static void add_restart(cJSON *record, const cJSON *time)
         build_append(times, build_str(text));
 }
 
-/* A quick revert lends its own time to the version that it stands for. */
+/* A quick revert replaces the earlier version in the stack, so its restart time is kept too. */
 static void note_restarts(struct op_tick *t, cJSON *record, const cJSON *last, bool is_revert)
 {
     cJSON *primary = primary_annotations(t);
