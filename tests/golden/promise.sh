@@ -2,21 +2,43 @@
 # What was written against an earlier release works with today's program. Add each release to `releases`.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-releases=(15ab749 59688ae 912de1c)
+releases=(15ab749 59688ae 912de1c eacffca)
 for release in "${releases[@]}"; do
     git -C "$root" cat-file -e "$release^{commit}" 2>/dev/null || skip "this checkout lacks the history"
 done
 
+old_scenarios() { # RELEASE: into a folder of that name
+    mkdir "$1"
+    git -C "$root" archive "$1:scenarios" | tar -x -C "$1"
+}
+
+only_exceptions_fail() { # RELEASE SUFFIX: the names of the failed files are on standard input
+    sort >failed
+    sed -nE "/^[0-9a-f, ]*$1/s/^[0-9a-f, ]+ ([^ ]+\.$2): .+/\1/p" "$root/tests/golden/promise.exceptions" | sort >excepted
+    diff excepted failed || fail "at $1, these fail (>), or pass although promise.exceptions lists them (<)"$'\n'"$(grep -v '^note: ' "$out")"
+}
+
 test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
     local release
     for release in "${releases[@]}"; do
-        mkdir "$release"
-        git -C "$root" archive "$release:scenarios" | tar -x -C "$release"
+        old_scenarios "$release"
         (cd "$release" && "$coalmine" test . >"$out" 2>"$err") || true
         says ', 0 unreadable'
-        sed -n 's|^FAILED \(\./\)\{0,1\}||p' "$out" | sort >failed
-        sed -nE "/^[0-9a-f, ]*$release/s/^[0-9a-f, ]+ ([^ ]+): .+/\1/p" "$root/tests/golden/promise.exceptions" | sort >excepted
-        diff excepted failed || fail "at $release, these fail (>), or pass although promise.exceptions lists them (<)"
+        sed -n 's|^FAILED \(\./\)\{0,1\}||p' "$out" | only_exceptions_fail "$release" yaml
+    done
+}
+
+# stored/traces-RELEASE.tar.gz holds what `coalmine test --update` of that release wrote for some of its scenarios.
+test_old_traces_pass_unless_they_hold_a_wrong_result() {
+    local release traces
+    for release in 912de1c eacffca; do
+        old_scenarios "$release"
+        mapfile -t traces < <(tar -xvzf "$root/tests/golden/stored/traces-$release.tar.gz" -C "$release")
+        [ "${#traces[@]}" -ge 20 ] || fail "only ${#traces[@]} traces of $release"
+        (cd "$release" && "$coalmine" test "${traces[@]/%.trace/.yaml}" >"$out" 2>"$err") || true
+        says "${#traces[@]} scenarios"
+        says ', 0 unreadable'
+        sed -n 's/^  the timeline differs from \([^ ]*\) .*/\1/p' "$out" | only_exceptions_fail "$release" trace
     done
 }
 
@@ -64,6 +86,29 @@ test_a_golden_trace_may_have_an_earlier_wording() {
     exits 0 "$coalmine" test repair.yaml
     sed -i 's/that failed$/that was slow/' repair.trace
     exits 1 "$coalmine" test repair.yaml
+}
+
+test_a_golden_trace_may_be_saved_on_windows() {
+    repair 'trace: true' >repair.yaml
+    exits 0 "$coalmine" test --update repair.yaml
+    sed 's/$/\r/' repair.trace >crlf
+    cp crlf repair.trace
+    exits 0 "$coalmine" test repair.yaml
+    { printf '\377\376' && iconv -f UTF-8 -t UTF-16LE crlf; } >repair.trace
+    exits 0 "$coalmine" test repair.yaml
+}
+
+test_a_failure_shows_only_the_lines_that_differ() {
+    repair 'trace: true' >repair.yaml
+    exits 0 "$coalmine" test --update repair.yaml
+    cp repair.trace right
+    sed -e '5s/$/ changed/' -e 20d -e '$a\one more' right >repair.trace
+    exits 1 "$coalmine" test repair.yaml
+    says 'at line 5:'
+    equals "$(grep '^    [-+] ' "$out")" "$(printf '    %s\n' "- $(sed -n 5p right) changed" "+ $(sed -n 5p right)" "+ $(sed -n 20p right)" '- one more')"
+    : >repair.trace
+    exits 1 "$coalmine" test repair.yaml
+    says "+ ... and $(($(wc -l <right) - 10)) more"
 }
 
 run_cases

@@ -1,7 +1,95 @@
-/* A run as lines, one for each row: what golden traces hold. */
+/*
+ * The format of golden traces: one line for each row of a run. Users store these lines, so do not
+ * reword them. Text for people belongs in show_timeline.c.
+ */
 #include "adapters/base/quote.h"
 #include "tools/scenario/show_parts.h"
 #include "engine/text.h"
+
+void part_status(struct strbuf *out, const struct row *row)
+{
+    const struct save *save = &row->u.status.save;
+
+    switch ((enum save_op)save->op) {
+    case SAVE_SYNC:
+        strbuf_addf(out, "status sync %s weight=%d failedChecks=%d iterations=%d",
+                    part_phase(save->phase), save->weight, save->failed_checks, save->iterations);
+        break;
+    case SAVE_PHASE:
+        strbuf_addf(out, "status phase %s", part_phase(save->phase));
+        break;
+    case SAVE_FAILED_CHECKS:
+        strbuf_addf(out, "status failedChecks %d", save->failed_checks);
+        break;
+    case SAVE_WEIGHT:
+        strbuf_addf(out, "status weight %d", save->weight);
+        break;
+    case SAVE_ITERATIONS:
+        strbuf_addf(out, "status iterations %d", save->iterations);
+        break;
+    case SAVE_MEMORY:
+        strbuf_adds(out, "status memory");
+        break;
+    }
+    if (row->u.status.outcome != OUTCOME_OK)
+        part_text(out, " failed: ", row);
+}
+
+const char *part_effect(const struct workload_row *w)
+{
+    switch ((enum ask_kind)w->ask) {
+    case ASK_SCALE_UP:
+        return "scale up";
+    case ASK_SCALE_ZERO:
+        return "scale zero";
+    case ASK_PROMOTE:
+        return "promote";
+    case ASK_SCALER_PAUSE:
+        return "autoscaler pause";
+    case ASK_SCALER_RESUME:
+        return "autoscaler resume";
+    case ASK_REVERT_TARGET:
+        return "revert target";
+    case ASK_REVERT_ROUTER:
+        return "revert routes";
+    case ASK_FINALIZER_REMOVE:
+        return "remove finalizer";
+    case ASK_REPLACE_PODS:
+        return "replace canary pods";
+    case ASK_COOKIES:
+        return "store session cookies";
+    case ASK_NONE:
+    case ASK_DONE:
+    case ASK_LOAD:
+    case ASK_SERVICES:
+    case ASK_PROVIDERS:
+    case ASK_PRIMARY_INIT:
+    case ASK_SCALER_PRIMARY:
+    case ASK_APEX:
+    case ASK_ROUTES_RECONCILE:
+    case ASK_TARGET:
+    case ASK_CONFIGS:
+    case ASK_PRIMARY_READY:
+    case ASK_CANARY_READY:
+    case ASK_ROUTES_GET:
+    case ASK_HOOK:
+    case ASK_METRICS_OPEN:
+    case ASK_METRIC:
+    case ASK_ROUTES_SET:
+    case ASK_SAVE:
+    case ASK_OTHERS:
+    case ASK_CAPACITY:
+    case ASK_KIND_COUNT:
+        break;
+    }
+    return ask_kind_name((enum ask_kind)w->ask);
+}
+
+void part_failure(struct strbuf *out, const struct row *row, uint8_t outcome)
+{
+    if (outcome != OUTCOME_OK)
+        part_text(out, " failed: ", row);
+}
 
 static void add_check(struct strbuf *out, const struct row *row)
 {

@@ -18,17 +18,20 @@ void part_value(struct strbuf *out, const struct check_row *c, double value, boo
 void part_text(struct strbuf *out, const char *before, const struct row *row);
 /* The row's message as a piece of a line. */
 void part_message(struct strbuf *out, const struct row *row);
-/* What was written into the status, and whether that failed. */
-void part_status(struct strbuf *out, const struct row *row);
-/* " failed: TEXT", for any other outcome than OUTCOME_OK. */
-void part_failure(struct strbuf *out, const struct row *row, uint8_t outcome);
 
 /* Is it the check of a query of the user's own, for which the run has no source? */
 bool part_is_assumed(const struct scenario_run *run, const struct row *check);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
 const char *part_phase(uint8_t phase); /* "-" = none */
-const char *part_effect(const struct workload_row *w);
 const char *part_severity(const struct row *row);
+
+/* Defined in show.c. These words are part of the trace format, and timelines only quote them. */
+
+/* What was written into the status, and whether that failed. */
+void part_status(struct strbuf *out, const struct row *row);
+/* " failed: TEXT", for any other outcome than OUTCOME_OK. */
+void part_failure(struct strbuf *out, const struct row *row, uint8_t outcome);
+const char *part_effect(const struct workload_row *w);
 
 #endif

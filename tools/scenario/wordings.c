@@ -70,26 +70,44 @@ bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n)
     return false;
 }
 
+/* Adds today's line of the row, and the same line with `earlier` in place of its end, `today`. */
+static void add_pair(struct strbuf *out, const struct scenario_run *run,
+                     const struct record *record, const struct row *row, const struct strbuf *today,
+                     const struct strbuf *earlier)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    show_row(&line, record, row, run->plan.canary_count > 1);
+    if (line.len >= today->len) {
+        strbuf_addf(out, "%s\n", strbuf_str(&line));
+        strbuf_add(out, strbuf_str(&line), line.len - today->len);
+        quote_line(out, strbuf_str(earlier));
+        strbuf_addc(out, '\n');
+    }
+    strbuf_release(&line);
+}
+
 void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
                              const struct record *record)
 {
-    struct strbuf earlier = STRBUF_INIT, line = STRBUF_INIT, today = STRBUF_INIT;
+    struct strbuf earlier = STRBUF_INIT, today = STRBUF_INIT;
 
     for (size_t i = 0; i < record->count; i++) {
         const struct row *row = &record->rows[i];
 
-        for (uint32_t n = 0; wording_earlier(&earlier, row, n); n++) {
-            strbuf_clear(&line);
+        if (row->kind == ROW_CANARY) { /* up to 0.8.1: NAME.NAMESPACE */
             strbuf_clear(&today);
-            show_row(&line, record, row, run->plan.canary_count > 1);
+            strbuf_clear(&earlier);
+            strbuf_addf(&today, "%s/%s", row->spec->ns, row->spec->name);
+            strbuf_addf(&earlier, "%s.%s", row->spec->name, row->spec->ns);
+            add_pair(out, run, record, row, &today, &earlier);
+        }
+        for (uint32_t n = 0; wording_earlier(&earlier, row, n); n++) {
+            strbuf_clear(&today);
             part_message(&today, row);
-            strbuf_addf(out, "%s\n", strbuf_str(&line));
-            strbuf_add(out, strbuf_str(&line), line.len - today.len);
-            quote_line(out, strbuf_str(&earlier));
-            strbuf_addc(out, '\n');
+            add_pair(out, run, record, row, &today, &earlier);
         }
     }
     strbuf_release(&earlier);
-    strbuf_release(&line);
     strbuf_release(&today);
 }

@@ -12,7 +12,7 @@
 const char *wording_template(enum note_kind kind, uint32_t n);
 /* Replaces `out` by the n-th earlier message of this row. Returns false past the last one. */
 bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n);
-/* Adds two lines for each earlier message in a run: today's line of its trace, and the old one. */
+/* Adds two lines for each earlier wording in a run: today's line of its trace, and the old one. */
 void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
                              const struct record *record);
 

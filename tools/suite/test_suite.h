@@ -12,6 +12,7 @@
 #include "tools/files/scenario_file.h"
 #include "tools/paths/input.h"
 #include "tools/suite/test_coverage.h"
+#include "tools/suite/trace_diff.h"
 
 enum outcome_kind { CASE_PASSED, CASE_FAILED, CASE_UNREADABLE, CASE_BROKEN };
 
@@ -100,10 +101,6 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
 void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */
 bool suite_has_trace(const struct test_case *c, const struct scenario *scenario);
-struct trace {
-    struct strbuf lines;
-    struct strbuf reworded; /* see wording_add_trace_pairs */
-};
 /* Hold the runs of such a case to its trace, or write that anew. */
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
                        const struct trace *trace);

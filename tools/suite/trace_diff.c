@@ -1,0 +1,144 @@
+#include "tools/suite/trace_diff.h"
+
+#include <string.h>
+
+#include "adapters/base/decode.h"
+#include "adapters/base/quote.h"
+
+enum {
+    CONTEXT_LINES = 2,
+    SIDE_LINES_MAX = 10, /* printed of each side of one difference */
+    DIFFERENCES_MAX = 10,
+    SKIP_MAX = 200, /* how many lines one difference may span */
+    CLOCK_LEN = 9,  /* each line begins with its time */
+};
+
+struct lines {
+    struct text_line *items;
+    size_t count;
+};
+
+struct diff {
+    struct lines stored, actual, reworded;
+};
+
+/* A line number in each trace, from 0. */
+struct position {
+    size_t stored, actual;
+};
+
+static bool split(struct arena *arena, const char *text, size_t len, struct lines *out)
+{
+    struct text_line line = {0};
+    size_t at = 0, count = 0;
+
+    while (text_next_line(text, len, &at, &line))
+        count++;
+    *out = (struct lines){arena_alloc(arena, (count + 1) * sizeof line), 0};
+    line = (struct text_line){0};
+    for (at = 0; out->items && text_next_line(text, len, &at, &line);)
+        out->items[out->count++] = line;
+    return out->items != NULL;
+}
+
+static bool is_same(const struct text_line *a, const struct text_line *b)
+{
+    return a->len == b->len && memcmp(a->s, b->s, a->len) == 0;
+}
+
+static bool is_end(const struct diff *d, struct position p)
+{
+    return p.stored == d->stored.count && p.actual == d->actual.count;
+}
+
+static bool agrees(const struct diff *d, struct position p)
+{
+    if (p.stored >= d->stored.count || p.actual >= d->actual.count)
+        return false;
+
+    const struct text_line *stored = &d->stored.items[p.stored];
+    const struct text_line *actual = &d->actual.items[p.actual];
+
+    if (is_same(stored, actual))
+        return true;
+    if (stored->len < CLOCK_LEN || strncmp(stored->s, actual->s, CLOCK_LEN) != 0)
+        return false;
+    for (size_t i = 0; i + 1 < d->reworded.count; i += 2)
+        if (is_same(&d->reworded.items[i], actual) && is_same(&d->reworded.items[i + 1], stored))
+            return true;
+    return false;
+}
+
+/* The nearest position where the traces agree again, or else their ends. */
+static struct position end_of_difference(const struct diff *d, struct position from)
+{
+    for (size_t skipped = 1; skipped <= SKIP_MAX; skipped++) {
+        for (size_t stored = 0; stored <= skipped; stored++) {
+            const struct position p = {from.stored + stored, from.actual + skipped - stored};
+
+            if (agrees(d, p))
+                return p;
+        }
+    }
+    return (struct position){d->stored.count, d->actual.count};
+}
+
+static void add_lines(struct strbuf *out, char mark, const struct lines *lines, size_t from,
+                      size_t to)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    for (size_t i = from; i < to && i < from + SIDE_LINES_MAX; i++) {
+        strbuf_clear(&line);
+        strbuf_add(&line, lines->items[i].s, lines->items[i].len);
+        strbuf_addf(out, "    %c ", mark);
+        quote_line(out, strbuf_str(&line));
+        strbuf_addc(out, '\n');
+    }
+    if (to - from > SIDE_LINES_MAX)
+        strbuf_addf(out, "    %c ... and %zu more\n", mark, to - from - SIDE_LINES_MAX);
+    strbuf_release(&line);
+}
+
+static void add_differences(struct strbuf *out, const struct diff *d)
+{
+    struct position at = {0, 0};
+
+    for (int shown = 0;; shown++) {
+        const size_t printed = at.stored;
+
+        while (agrees(d, at))
+            at = (struct position){at.stored + 1, at.actual + 1};
+        if (is_end(d, at))
+            return;
+        if (shown == DIFFERENCES_MAX) {
+            strbuf_addf(out, "    more differences follow, from line %zu\n", at.stored + 1);
+            return;
+        }
+
+        const struct position end = end_of_difference(d, at);
+        const bool has_gap = at.stored - printed > CONTEXT_LINES;
+
+        if (shown == 0 || has_gap)
+            strbuf_addf(out, "    at line %zu:\n", at.stored + 1);
+        add_lines(out, ' ', &d->stored, has_gap ? at.stored - CONTEXT_LINES : printed, at.stored);
+        add_lines(out, '-', &d->stored, at.stored, end.stored);
+        add_lines(out, '+', &d->actual, at.actual, end.actual);
+        at = end;
+    }
+}
+
+bool trace_diff(struct strbuf *out, const char *stored, size_t len, const struct trace *actual)
+{
+    struct arena *arena = arena_new(SIZE_MAX);
+    struct diff d;
+    const bool ok = arena && text_decode(arena, &stored, &len) &&
+                    split(arena, stored, len, &d.stored) &&
+                    split(arena, strbuf_str(&actual->lines), actual->lines.len, &d.actual) &&
+                    split(arena, strbuf_str(&actual->reworded), actual->reworded.len, &d.reworded);
+
+    if (ok)
+        add_differences(out, &d);
+    arena_free(arena);
+    return ok;
+}
