@@ -10,7 +10,7 @@
 #include "engine/pod_split.h"
 #include "tests/claims/judge.h"
 
-#define STUCK_MS_MAX 600000 /* docs/operations/steering.md, "Limit rollouts under way" */
+#define STUCK_MS_MAX 600000 /* docs/operations/steering.md, "Limit concurrent releases" */
 
 static ms_t longest_tick(const struct judge *j)
 {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The commands of docs/start/playground.md, in real time: with Helm and with kubectl, each under our operator, and under Flagger
+# The commands of docs/design/playground.md, in real time: with Helm and with kubectl, each under our operator, and under Flagger
 # where tests/cluster/build has built it. .ci/run runs this with Helm 3 and 4.
 set -u
 tools=$(tests/cluster/tools) || { echo "$tools"; exit 77; }
@@ -12,7 +12,7 @@ ln -s "$PWD"/{charts,crds,docs} "$dir"
 ln -s "$(realpath "${BUILD:-build}")" "$dir/build"
 . tests/support/page.sh
 cd "$dir" || exit 1
-page=docs/start/playground.md
+page=docs/design/playground.md
 
 # shellcheck disable=SC2016 # this prints a script
 commands() { # OPERATOR HEADING APP TEXT: the text shows that the primary has the second version

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The steps of README.md work on files that are not its example. commands.sh compares what they print for the example.
+# The quick start of README.md and the tutorial work on files that are not their example. commands.sh compares what they print for the example.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/until.sh
@@ -8,7 +8,7 @@ tools=$("$root/tests/cluster/tools") || skip "$tools"
 export PATH=${coalmine%/*}:$tools:$PATH KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
 command -v helm >/dev/null || skip 'no helm'
 
-section() { sed -n "/^### $1/,/^##/p" "$root/README.md"; }
+section() { cat "$root/README.md" "$root/docs/guides/first-canary.md" | sed -n "/^###* $1/,/^##/p"; }
 step() { # HEADING: run the commands of its console block
     exits 0 bash -ec "$(section "$1" | sed -n 's/^\$ //p')"
 }
@@ -28,10 +28,10 @@ test_a_plain_deployment_and_service_reach_the_operator() {
     kubectl apply -f deploy
 
     step '1. Write a Canary'
-    step '2. Simulate a bad release'
+    exits 0 coalmine simulate deploy/ --errors 5%
     says 'shop/web: Succeeded'
     add_the_metric deploy/canary.yaml
-    step '3. Add a metric'
+    step '3. Simulate a bad release'
     says 'request-success-rate 95.00% < min 99%'
     says 'shop/web: Failed'
     step '4. Test and check it'
@@ -40,18 +40,19 @@ test_a_plain_deployment_and_service_reach_the_operator() {
 
     sed -i 's/^    interval: [0-9]*m/    interval: 10s/' deploy/canary.yaml # the takeover lasts one interval
     coalmine operator --address 127.0.0.1 --port 0 --metrics-server "$(kubectl config view -o 'jsonpath={..server}')/prometheus" &
-    exits 0 bash -ec "$(block '5. Release with the operator' 2)"
+    exits 0 bash -ec "$(block '5. Apply the Canary' 1)"
     says Initialized
     equals "$(kubectl -n shop get service web -o 'jsonpath={.spec.selector.app}')" web-primary
     equals "$(kubectl -n shop get deployment web-primary -o 'jsonpath={.status.readyReplicas}')" 3
 }
 test_a_new_helm_chart_is_tested_and_checked() {
     helm create chart
-    exits 0 eval "$(block 'With a Helm chart' 1)"
+    exits 0 eval "$(block 'From a Helm chart' 1)"
+    exits 0 eval 'render | coalmine simulate -n shop - --errors 5%'
     says 'shop/web-chart: Succeeded'
     add_the_metric chart/templates/canary.yaml
     export -f render
-    exits 0 bash -eo pipefail -c "$(block 'With a Helm chart' 2)"
+    exits 0 bash -eo pipefail -c "$(block 'From a Helm chart' 2)"
     says 'shop/web-chart: Failed'
     says 'stops 50% errors and 5% errors'
 }

@@ -57,4 +57,4 @@ table() {
 
 table >"$dir/table"
 [ "${1:-}" != --print ] || exec cat "$dir/table"
-sed -n '/^## Rights/,/^## [^R]/p' SECURITY.md | grep -E '^\| (always|`|provider )[^|]*\| `coalmine' | diff - "$dir/table"
+sed -n '/^## RBAC permissions/,/^## /p' SECURITY.md | grep -E '^\| (always|`|provider )[^|]*\| `coalmine' | diff - "$dir/table"

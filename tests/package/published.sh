@@ -62,7 +62,7 @@ follow() { # HEADING [COMMAND]: run the first block under it, and then the comma
     mkdir -p "$work/home"
     (cd "$work/home" && HOME=$PWD bash -ec "$commands"$'\n'"${2-}") >"$work/out" 2>&1 || fail "$1"
 }
-follow 'Get the program' 'command -v coalmine'
+follow 'Install the CLI' 'command -v coalmine'
 grep -qxF "$work/home/.local/bin/coalmine" out || fail 'the program is not in the PATH'
 sed 's/\\-/-/g' home/.local/share/man/man1/coalmine.1 | grep -oP 'PREFIX/\K[\w./-]*[\w/]' | (cd home/.local && xargs ls -d) >out 2>&1 ||
     fail 'the man page names a file that is not there'

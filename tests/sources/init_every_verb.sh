@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Step 5 of the README on a real Prometheus, for a fast, a slow and a quiet service. Every verb and the page then play the service that
+# The tutorial's `init --prometheus` on a real Prometheus, for a fast, a slow and a quiet service. Every verb and the page then play the service that
 # init has measured, promote a healthy release, and stop a bad one. Without the measurement they assume one latency.
 if ! command -v promtool >/dev/null || ! command -v prometheus >/dev/null; then
     echo "no prometheus"
@@ -67,10 +67,10 @@ ask_all() {
 
 for name in fast slow quiet; do
     mkdir -p "$dir/$name/deploy" && cd "$dir/$name" || exit 1
-    sed "s/\bweb\b/$name/g" "$root/docs/guides/shop/app.yaml" >deploy/app.yaml
+    sed "s/\bweb\b/$name/g; /^  replicas:/d" "$root/docs/guides/shop/app.yaml" >deploy/app.yaml # the history has one pod
     : >deploy/canary.yaml
-    PATH=${coalmine%/*}:$PATH bash -ec "$(sed -n '/^# needs a Prometheus that scrapes/,/^```/p' "$root/README.md" | sed "\$d; s|http://localhost:9090|$address|")" >said 2>&1 ||
-        fail "step 5: $(cat said)"
+    PATH=${coalmine%/*}:$PATH bash -ec "$(sed -n '/^# needs a Prometheus that scrapes/,/^```/p' "$root/docs/guides/first-canary.md" | sed "\$d; s|http://localhost:9090|$address|")" >said 2>&1 ||
+        fail "the tutorial's commands: $(cat said)"
     ! grep -rq MetricSeries deploy || fail 'the measurement would be applied'
     folders=(deploy tests)
     service=$(sed -n 's/^  requests: \([0-9.]*\).*/\1/p' tests/series.yaml | awk '{ print $1 + 0 }')

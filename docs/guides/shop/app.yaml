@@ -5,6 +5,7 @@ metadata:
   name: web
   namespace: shop
 spec:
+  replicas: 4
   selector:
     matchLabels: {app: web}
   template:

@@ -28,7 +28,7 @@ for other in loadtester demo; do
 done
 ok "$sets sets of values render to what the API server takes"
 # with the login of the manual, in a namespace as strict as they come
-awk '/^### With a login/ { on = 1 } /^```/ { yaml = on && /yaml/; next } yaml' "$root/docs/operations/ui.md" >"$dir/login.yaml"
+awk '/^### With authentication/ { on = 1 } /^```/ { yaml = on && /yaml/; next } yaml' "$root/docs/operations/ui.md" >"$dir/login.yaml"
 kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/null || fail "no label"
 h install coalmine "$chart" --set 'providers={istio}' -f "$dir/login.yaml" >/dev/null || fail "helm install"
 await 120 "the operator's pod is ready" is 1 get deployment coalmine '{.status.readyReplicas}'

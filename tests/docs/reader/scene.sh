@@ -75,19 +75,20 @@ docs/ci/README.md)
     ;;
 docs/guides/first-canary.md)
     # The reader runs the page's `init`, and adds the marked block of providers.md to the end of the Canary.
-    eval "$(sed -n 's/^\$ \(coalmine init .*>canary.yaml\)/\1/p' "$ROOT/$page")"
-    mv canary.yaml first.yaml
-    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/docs/guides/providers.md"; sed -n '/^---$/,$p' first.yaml; } >canary.yaml
-    coalmine check --fail-on warning canary.yaml
+    rm -r deploy
+    eval "$(sed -n 's/^\$ //p' "$ROOT/$page")"
+    mv deploy/canary.yaml first.yaml
+    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/docs/guides/providers.md"; sed -n '/^---$/,$p' first.yaml; } >deploy/canary.yaml
+    coalmine check --fail-on warning deploy/canary.yaml
     ;;
-docs/guides/many-services.md)
+docs/guides/deploy-tools.md)
     rm -rf deploy
     mkdir deploy policy
     cp "$ROOT/docs/guides/shop/app.yaml" deploy/web.yaml
     sed 's/\bweb\b/cart/g' deploy/web.yaml >deploy/cart.yaml
     sed '1,/^<!-- file: /d; /^```yaml$/d; /^```$/,$d' "$ROOT/$page" >policy/kustomization.yaml
     ;;
-docs/operations/revert.md) another shop ;;
+docs/operations/notifications.md) another shop ;;
 docs/start/install.md) # each way to install gets an empty cluster
     make_cluster
     kubectl() {
