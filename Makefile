@@ -6,6 +6,9 @@
 #   scripts/package.mk  make install, packages, images, a release
 
 .DEFAULT_GOAL := all
+# Searching make's built-in rules takes a second at each call. Unlike -r, this does not reach the makefiles that scripts run.
+.SUFFIXES:
+%.d: ;
 
 BUILD   ?= build
 CC      ?= cc

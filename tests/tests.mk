@@ -1,4 +1,4 @@
-# make check and make check-all: every suite in tests/unit, each a program of its own that links everything but main.c, and every script below.
+# make check and make check-all: every suite in tests/unit, and every script below.
 
 # what is compiled for a test may include headers of the group `check`
 $(BUILD)/obj/tests/%.o: tests/%.c | $(BUILD)/.deps-check
@@ -6,7 +6,7 @@ $(BUILD)/obj/tests/%.o: tests/%.c | $(BUILD)/.deps-check
 	$(CC) $(CFLAGS_ALL) -MMD -MP -c -o $@ $<
 
 # The suites spend their time in the program's code, so optimizing their own would only make the build longer.
-$(BUILD)/obj/tests/unit/%.o: CFLAGS_ALL += -O0
+$(BUILD)/obj/tests/unit/%.o $(BUILD)/obj/suites/%.o: CFLAGS_ALL += -O0
 
 # shared by suites: servers, certificates, stand-ins
 $(BUILD)/libtestsupport.a: $(call obj,$(wildcard tests/support/*.c tests/prop/*.c))
@@ -14,9 +14,25 @@ $(BUILD)/libtestsupport.a: $(call obj,$(wildcard tests/support/*.c tests/prop/*.
 
 # one suite: make build/tests/test_json && build/tests/test_json
 UNIT_BINS = $(patsubst tests/unit/%.c,$(BUILD)/tests/%,$(sort $(wildcard tests/unit/*.c)))
+SUITE_LIBS = $(BUILD)/libtestsupport.a $(LIBS) $(shell pkg-config --libs check) $(LDLIBS_ALL)
 $(BUILD)/tests/%: $(BUILD)/obj/tests/unit/%.o $(BUILD)/libtestsupport.a $(LIBS)
+	@mkdir -p $(@D); rm -f $@
+	$(LINK) $< $(SUITE_LIBS)
+
+# Goals that run many suites link them into one program, and build/tests/test_NAME is then a link to it.
+# A suite stays a program of its own if it takes arguments, or defines a symbol that is not static.
+JOINED_SUITES := $(filter-out test_cli test_flight test_help_text test_users_objects,$(notdir $(UNIT_BINS)))
+$(BUILD)/obj/suites/%.o: tests/unit/%.c | $(BUILD)/.deps-check
 	@mkdir -p $(@D)
-	$(LINK) $< $(BUILD)/libtestsupport.a $(LIBS) $(shell pkg-config --libs check) $(LDLIBS_ALL)
+	$(CC) $(CFLAGS_ALL) -Dmain=$*_main -Wno-missing-prototypes -MMD -MP -c -o $@ $<
+$(call obj,tests/suites/main.c): CFLAGS_ALL += '-DSUITES=$(foreach name,$(JOINED_SUITES),SUITE($(name)))'
+$(call obj,tests/suites/main.c): tests/unit
+$(BUILD)/suites: $(call obj,tests/suites/main.c) $(JOINED_SUITES:%=$(BUILD)/obj/suites/%.o) $(BUILD)/libtestsupport.a $(LIBS)
+	$(LINK) $(filter %.o,$^) $(SUITE_LIBS)
+ifneq ($(filter check check-all quick quick-programs,$(MAKECMDGOALS)),)
+$(JOINED_SUITES:%=$(BUILD)/tests/%): $(BUILD)/suites
+	@mkdir -p $(@D); ln -sf ../suites $@
+endif
 
 # ---- recorded answers of Flagger 1.44 ------------------------------------------------------------------
 # rollouts against the engine: build/conformance FILE.jsonl[.gz]...
@@ -112,7 +128,7 @@ LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh $(SLOW_SU
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
 	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring playground playground_poll ui ui_apart wait)
-.PHONY: check check-all crash-everywhere lint poison quick same sanitize sanitize-quick valgrind
+.PHONY: check check-all crash-everywhere coverage lint poison quick quick-programs same sanitize sanitize-programs sanitize-quick valgrind
 # TESTS="..." runs only those.
 TESTS = $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
 RUN_TESTS = BUILD=$(BUILD) tests/run $(filter $(TESTS),$(LONGEST)) $(TESTS) --waiting $(filter $(TESTS),$(WAITING))
@@ -124,20 +140,21 @@ check:
 	@SAMPLE_STEP=7 NO_DOWNLOADS=1 $(RUN_TESTS)
 check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
-# An answer in about a minute: the suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
-quick: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
+# The suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
+quick-programs: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
+quick: quick-programs
 	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run tests/swarm/check.sh $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
 
 # These goals use all cores unless -j says otherwise, and link their many programs with a faster linker where there is one.
-ifneq ($(filter check check-all quick same sanitize sanitize-quick,$(MAKECMDGOALS)),)
+ifneq ($(filter check check-all coverage quick quick-programs same sanitize sanitize-programs sanitize-quick,$(MAKECMDGOALS)),)
 ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS))$(filter clean,$(MAKECMDGOALS)),0)
 MAKEFLAGS += -j$(CORES)
 endif
 # Looked for at the first link, because a bare system has no compiler before that.
 find_linker = $(firstword $(foreach linker,mold lld gold,$(shell $(CC) -fuse-ld=$(linker) -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=$(linker))))
 FAST_LINKER = $(eval FAST_LINKER := $(find_linker))$(FAST_LINKER)
-$(sort $(UNIT_BINS) $(SCRIPT_BINS)): LINK += $(FAST_LINKER)
+$(sort $(UNIT_BINS) $(SCRIPT_BINS) $(BUILD)/suites): private LINK += $(FAST_LINKER)
 endif
 
 # Not every release of Debian has all of these metric servers. The test of one that it lacks is skipped.
@@ -162,6 +179,15 @@ sanitize:
 	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' check-all
 sanitize-quick:
 	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' quick
+sanitize-programs:
+	+$(MAKE) BUILD=$(BUILD)/sanitize CFLAGS='$(SANITIZE)' quick-programs
+
+# The lines of each folder that make quick reaches; make coverage COVERED=check for all that make check runs.
+COVERED = quick
+coverage:
+	@[ ! -d $(BUILD)/coverage ] || find $(BUILD)/coverage -name '*.gcda' -delete
+	+CK_TIMEOUT_MULTIPLIER=5 $(MAKE) BUILD=$(BUILD)/coverage CFLAGS='-O0 --coverage' $(COVERED)
+	@scripts/coverage $(BUILD)/coverage
 
 VALGRIND_ONLY ?= $(notdir $(UNIT_BINS))
 valgrind: $(BUILD)/.deps-fuzz $(UNIT_BINS)
