@@ -18,9 +18,20 @@ SELECT checks.run, runs.name AS run_name, canary, rollout, tick, (at_ms - epoch_
 FROM checks JOIN runs USING (run)
 ORDER BY checks.run, seq;
 
--- The checks that said no.
+-- What failed a check: a metric, a pre-rollout or rollout webhook, or a crashed pod.
 CREATE VIEW IF NOT EXISTS failed_checks AS
-SELECT * FROM check_history WHERE verdict IN ('fail', 'none', 'error');
+SELECT run, run_name, canary, rollout, tick, at_s, metric, weight, window_s, value, min, max, bound, verdict, cause, text,
+       NULL AS hook
+FROM check_history WHERE verdict IN ('fail', 'none', 'error')
+UNION ALL
+SELECT e.run, runs.name, canary, rollout, tick, (at_ms - epoch_ms) / 1000.0, NULL,
+       ifnull((SELECT canary_weight FROM routes r WHERE r.run = e.run AND r.seq < e.seq AND r.canary = e.canary
+               AND r.outcome = 'ok' ORDER BY r.seq DESC LIMIT 1), 0),
+       NULL, NULL, NULL, NULL, NULL, 'fail', NULL, message,
+       iif(event = 'CRASHED', NULL,
+           (SELECT hook FROM hooks h WHERE h.run = e.run AND h.seq < e.seq AND h.canary = e.canary ORDER BY h.seq DESC LIMIT 1))
+FROM events e JOIN runs USING (run) WHERE event IN ('PRE_FAIL', 'RO_FAIL', 'CRASHED')
+ORDER BY 1, 6;
 
 -- One line per rollout: how it ended, how long it took, and what it cost.
 --   exposed_s       seconds of whole traffic that met the new version (at 20 % for 60 s: 12)
@@ -30,10 +41,10 @@ CREATE VIEW IF NOT EXISTS summary AS
 WITH tick_counts AS (
     SELECT run, canary, rollout, count(*) AS ticks FROM ticks GROUP BY run, canary, rollout
 ), check_counts AS (
-    SELECT run, canary, rollout, count(*) AS checks,
-           count(DISTINCT tick) FILTER (WHERE verdict IN ('fail', 'none', 'error')) AS failed_checks,
-           min(at_ms) FILTER (WHERE verdict IN ('fail', 'none', 'error')) AS failed_ms
-    FROM checks GROUP BY run, canary, rollout
+    SELECT run, canary, rollout, count(*) AS checks FROM checks GROUP BY run, canary, rollout
+), failures AS (
+    SELECT run, canary, rollout, count(DISTINCT tick) AS failed_checks, round(1000 * min(at_s)) AS first_ms
+    FROM failed_checks GROUP BY run, canary, rollout
 ), shares AS (
     SELECT w.run, w.canary, w.rollout, max(canary_weight) AS max_weight,
            total(canary_weight * max(0, min(to_s, (coalesce(ended_ms, end_ms) - epoch_ms) / 1000.0) - from_s)) / 100.0
@@ -45,13 +56,14 @@ SELECT r.run, runs.name AS run_name, runs.profile, c.namespace, c.name AS canary
        coalesce(r.result, 'unfinished') AS result,
        (r.began_ms - epoch_ms) / 1000.0 AS began_s,
        (coalesce(r.ended_ms, end_ms) - r.began_ms) / 1000.0 AS took_s,
-       ifnull(t.ticks, 0) AS ticks, ifnull(k.checks, 0) AS checks, ifnull(k.failed_checks, 0) AS failed_checks,
+       ifnull(t.ticks, 0) AS ticks, ifnull(k.checks, 0) AS checks, ifnull(f.failed_checks, 0) AS failed_checks,
        w.max_weight, round(ifnull(w.exposed_s, 0.0), 3) AS exposed_s,
-       (k.failed_ms - r.began_ms) / 1000.0 AS detected_s,
-       (coalesce(r.ended_ms, end_ms) - k.failed_ms) / 1000.0 AS reacted_s
+       (epoch_ms + f.first_ms - r.began_ms) / 1000.0 AS detected_s,
+       (coalesce(r.ended_ms, end_ms) - epoch_ms - f.first_ms) / 1000.0 AS reacted_s
 FROM rollouts r JOIN runs USING (run) JOIN canaries c ON c.run = r.run AND c.canary = r.canary
 LEFT JOIN tick_counts t ON t.run = r.run AND t.canary = r.canary AND t.rollout = r.rollout
 LEFT JOIN check_counts k ON k.run = r.run AND k.canary = r.canary AND k.rollout = r.rollout
+LEFT JOIN failures f ON f.run = r.run AND f.canary = r.canary AND f.rollout = r.rollout
 LEFT JOIN shares w ON w.run = r.run AND w.canary = r.canary AND w.rollout = r.rollout
 ORDER BY r.run, r.canary, r.rollout;
 

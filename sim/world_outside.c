@@ -1,6 +1,9 @@
 /* Who answers from outside the cluster: webhooks and metric servers. */
 #include "engine/metric_check.h"
+#include "sim/hook_delay.h"
 #include "sim/world_parts.h"
+
+#define HOOK_SILENCE_MAX_MS (INT64_C(1) << 50) /* beyond the end of any run, and safe to add to */
 
 /* ---- webhooks ---- */
 
@@ -56,7 +59,11 @@ static void hook_error(struct world *w, const struct hook_spec *hook,
     text_adds(&t, " giving up after ");
     text_add_int(&t, 1 + (hook->retries > 0 ? hook->retries : 0));
     text_adds(&t, " attempt(s)");
-    if (reply->status == 0) {
+    if (reply->status == 0 && !reply->error) {
+        text_adds(&t, ": Post \"");
+        text_adds(&t, hook->url);
+        text_adds(&t, "\": context deadline exceeded");
+    } else if (reply->status == 0) {
         text_adds(&t, ": ");
         text_adds(&t, reply->error);
     } else if (deviates(w->spec, HOOK_ERROR_BODY)) {
@@ -84,12 +91,14 @@ ms_t world_answer_hook(struct world *w, const struct ask *ask, struct answer *ou
     hook = &an->hooks[ask->index];
     w->hook_call = ++w->hook_calls[slot];
     reply = hook_reply_of(w, hook_plan_of(w, hook->name), slot, w->hook_call);
+    if (reply.took_ms > delay_of_attempt(hook)) /* every attempt times out */
+        reply = (struct hook_reply){.body = "", .took_ms = delay_of_hook(hook)};
     w->hook_status = reply.status;
     if (reply.status < 200 || reply.status > 202 || reply.error) {
         out->outcome = OUTCOME_FAILED;
         hook_error(w, hook, &reply, out);
     }
-    return reply.took_ms;
+    return reply.took_ms < HOOK_SILENCE_MAX_MS ? reply.took_ms : HOOK_SILENCE_MAX_MS;
 }
 
 /* ---- metrics ---- */

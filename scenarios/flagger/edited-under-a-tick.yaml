@@ -9,7 +9,7 @@ canary:
     maxWeight: 20
     stepWeight: 10
     webhooks:
-      - {name: gate, type: confirm-traffic-increase, url: "http://gate/"}
+      - {name: gate, type: confirm-traffic-increase, url: "http://gate/", timeout: 30s}
 hooks:
   gate: {status: 403, body: closed, takes: 20s}
 timeline:

@@ -1,41 +1,13 @@
 #include "sim/prove/delays.h"
 
-#include <string.h>
-
 #include "engine/calendar.h"
 #include "engine/enough_pods.h"
-#include "engine/hook_time.h"
-#include "engine/num.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 
 #define YEAR_MS (53 * CALENDAR_WEEK_MS)
 #define STORY_SPARE_MS 1000
 #define STORY_ATTEMPT_MAX_MS CALENDAR_DAY_MS
-
-ms_t delay_of_attempt(const struct hook_spec *hook)
-{
-    const char *text =
-        hook->timeout && strlen(hook->timeout) > 1 ? hook->timeout : HOOK_TIMEOUT_DEFAULT;
-    int64_t ns;
-
-    if (duration_parse(text, strlen(text), &ns, NULL, NULL) != DURATION_OK)
-        return 0; /* the call fails at once */
-    return ns <= 0 ? PROVE_ENDLESS : (ns - 1) / NS_PER_MS + 1;
-}
-
-ms_t delay_of_hook(const struct hook_spec *hook)
-{
-    ms_t attempt_ms = delay_of_attempt(hook), sum_ms = attempt_ms, retry_ms;
-    int64_t left = attempt_ms > 0 ? hook->retries : 0;
-
-    for (unsigned i = 0; left > 0 && hook_backoff_ms(i) < HOOK_PAUSE_MAX_MS; i++, left--)
-        sum_ms = delay_sum(sum_ms, delay_sum(hook_backoff_ms(i), attempt_ms));
-    if (left <= 0)
-        return sum_ms;
-    retry_ms = delay_sum(HOOK_PAUSE_MAX_MS, attempt_ms);
-    return retry_ms >= PROVE_ENDLESS / left ? PROVE_ENDLESS : delay_sum(sum_ms, left * retry_ms);
-}
 
 /*
  * Pods that start near the end of an interval, or after it, are not ready at the next tick. That

@@ -2,6 +2,7 @@
 #ifndef COALMINE_SIM_PROVE_DELAYS_H
 #define COALMINE_SIM_PROVE_DELAYS_H
 
+#include "sim/hook_delay.h"
 #include "sim/prove/prove.h"
 
 /* The longest that one move can wait. Each time may be PROVE_ENDLESS. */
@@ -12,15 +13,6 @@ struct move_delay {
     int64_t repeats; /* more ticks like it, which find that pods are still missing */
 };
 
-static inline ms_t delay_sum(ms_t a_ms, ms_t b_ms)
-{
-    return a_ms >= PROVE_ENDLESS - b_ms ? PROVE_ENDLESS : a_ms + b_ms;
-}
-
-/* The limit of one attempt; PROVE_ENDLESS if it has none. */
-ms_t delay_of_attempt(const struct hook_spec *hook);
-/* All attempts, and the pauses between them. */
-ms_t delay_of_hook(const struct hook_spec *hook);
 /* `hooks_ms` has delay_of_hook() for each webhook of the Canary. */
 struct move_delay delay_of_move(const struct move *m, const ms_t *hooks_ms);
 /* How many checks of every analysis wait, because a judge has too few samples yet. */

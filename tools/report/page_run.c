@@ -157,7 +157,8 @@ static void add_why(struct page *p, const char *change)
                   "SELECT printf('Webhook %s (%s) did not agree in %d of %d calls.', hook, type, "
                   "total(outcome <> 'ok'), count(*)) FROM hooks WHERE run = ?1 AND canary = ?2 AND "
                   "rollout = " LAST_ROLLOUT " GROUP BY hook, type HAVING total(outcome <> 'ok') > "
-                  "0 ORDER BY total(outcome <> 'ok') DESC LIMIT 1",
+                  "0 ORDER BY type IN ('pre-rollout', 'rollout') DESC, total(outcome <> 'ok') DESC "
+                  "LIMIT 1",
                   "");
     add_paragraph(
         p, out,
@@ -272,9 +273,9 @@ static void add_names(struct page *p)
 /* ---- tables ---- */
 
 #define FAILED_CHECKS(share)                                                                       \
-    "SELECT at_s, metric, " share ", value, bound, CASE verdict WHEN 'none' THEN 'no values' "     \
-    "ELSE verdict END || ifnull(': ' || text, '') FROM failed_checks f WHERE run = ?1 AND "        \
-    "canary = ?2 AND rollout = " LAST_ROLLOUT
+    "SELECT at_s, coalesce(metric, 'webhook ' || hook, 'pods'), " share ", value, bound, "         \
+    "CASE verdict WHEN 'none' THEN 'no values' ELSE verdict END || ifnull(': ' || text, '') "      \
+    "FROM failed_checks f WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
 #define SHARE_OF_PODS                                                                              \
     "ifnull((SELECT ifnull(share || '%', 'weight ' || s.weight) FROM pod_shares s JOIN runs "     \
     "USING (run) WHERE run = ?1 AND s.canary = ?2 AND s.weight = f.weight AND "                    \
@@ -282,7 +283,7 @@ static void add_names(struct page *p)
 
 static void add_failed_checks(struct page *p)
 {
-    static const struct page_column columns[] = {{"time", PAGE_DURATION}, {"metric", PAGE_TEXT},
+    static const struct page_column columns[] = {{"time", PAGE_DURATION}, {"check", PAGE_TEXT},
                                                  {"share", PAGE_TEXT},    {"value", PAGE_NUMBER},
                                                  {"bound", PAGE_NUMBER},  {"verdict", PAGE_TEXT}};
     const char *sql =
@@ -303,10 +304,14 @@ static void add_tables(struct page *p)
                                                {"last answer", PAGE_TEXT}};
     static const struct page_column events[] = {
         {"time", PAGE_DURATION}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
-    static const struct page_column rollouts[] = {
-        {"run", PAGE_TEXT},      {"Canary", PAGE_TEXT},     {"release", PAGE_TEXT},
-        {"result", PAGE_TEXT},   {"took", PAGE_DURATION},   {"checks", PAGE_NUMBER},
-        {"failed", PAGE_NUMBER}, {"most weight", PAGE_TEXT}};
+    static const struct page_column rollouts[] = {{"run", PAGE_TEXT},
+                                                  {"Canary", PAGE_TEXT},
+                                                  {"release", PAGE_TEXT},
+                                                  {"result", PAGE_TEXT},
+                                                  {"took", PAGE_DURATION},
+                                                  {"metric queries", PAGE_NUMBER},
+                                                  {"failed checks", PAGE_NUMBER},
+                                                  {"most weight", PAGE_TEXT}};
 
     page_table(p, page_slot(p, "metrics"),
                drawing_query(

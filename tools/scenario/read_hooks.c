@@ -6,7 +6,7 @@
 bool read_reply(struct loader *l, const struct node *n, struct hook_reply *out)
 {
     static const char *const names[] = {"status", "body", "error", "takes", NULL};
-    static const char *const words[] = {"open", "closed", NULL};
+    static const char *const words[] = {"open", "closed", "timeout", NULL};
     int64_t status = 200;
     uint32_t word;
 
@@ -24,6 +24,8 @@ bool read_reply(struct loader *l, const struct node *n, struct hook_reply *out)
             return false;
         if (word == 1)
             *out = (struct hook_reply){.status = 403, .body = "Forbidden"};
+        if (word == 2)
+            *out = (struct hook_reply){.body = "", .took_ms = MS_NEVER};
         return true;
     }
     if (!field_map(&l->r, n, names))

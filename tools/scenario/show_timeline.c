@@ -335,7 +335,7 @@ static void add_outside(struct canvas *c, size_t at)
 
 /* What the last lines say of a Canary. */
 struct counts {
-    uint32_t checks, failed;     /* a check is all metrics of one tick, as `threshold` counts */
+    uint32_t checks, failed;     /* a tick is at most one check, as `threshold` counts */
     uint32_t checked, failed_in; /* the ticks that were counted last */
     const struct row *highest;   /* the routes with the greatest share; or NULL */
     bool promoted, rolled_back;  /* how the last release ended */
@@ -351,6 +351,24 @@ static void note_ending(struct counts *own, const struct row *event)
     }
 }
 
+static bool is_failure(const struct row *row)
+{
+    if (row->kind == ROW_CHECK)
+        return !is_observed(row) && row->u.check.verdict != VERDICT_PASS &&
+               row->u.check.verdict != VERDICT_WAIT;
+    /* The view failed_checks names the same Events. */
+    return row->kind == ROW_EVENT &&
+           (row->u.note.id == EVENT_PRE_FAIL || row->u.note.id == EVENT_RO_FAIL ||
+            row->u.note.id == EVENT_CRASHED);
+}
+
+static bool is_check(const struct row *row)
+{
+    if (row->kind == ROW_HOOK)
+        return row->spec->analysis.hooks[row->u.hook.index].type == HOOK_ROLLOUT;
+    return row->kind == ROW_CHECK ? !is_observed(row) : is_failure(row);
+}
+
 /* Of all Canaries, in one pass; NULL when memory is out. */
 static struct counts *count_checks(const struct canvas *c)
 {
@@ -360,16 +378,14 @@ static struct counts *count_checks(const struct canvas *c)
     for (size_t i = 0; counts && i < record->count; i++) {
         const struct row *row = &record->rows[i];
         struct counts *own = &counts[row->canary];
-        bool crashed = row->kind == ROW_EVENT && row->u.note.id == EVENT_CRASHED;
 
-        if (crashed || (row->kind == ROW_CHECK && !is_observed(row))) {
+        if (is_check(row)) {
             own->checks += own->checks == 0 || row->tick != own->checked;
             own->checked = row->tick;
-            if (crashed ||
-                (row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT)) {
-                own->failed += own->failed == 0 || row->tick != own->failed_in;
-                own->failed_in = row->tick;
-            }
+        }
+        if (is_failure(row)) {
+            own->failed += own->failed == 0 || row->tick != own->failed_in;
+            own->failed_in = row->tick;
         }
         if (row->kind == ROW_EVENT)
             note_ending(own, row);
