@@ -60,7 +60,13 @@
     X(IGNORE_RAISED_BOUND, "gives the primary a raised bound only with a promotion")               \
     X(HIDE_LOWERED_BOUND, "does not say that a lowered bound waits")                               \
     X(FORGET_TRIED_REPLICAS, "forgets the pushed replicas in a second try")                        \
-    X(IGNORE_GROWN_LOAD, "sends users back to the pods that served them before the load grew")
+    X(IGNORE_GROWN_LOAD, "sends users back to the pods that served them before the load grew")     \
+    X(STEP_FORGETS_FAILURES, "forgets the failed checks at each step")                             \
+    X(PAUSE_USES_DEADLINE, "counts a pause against the deadline")                                  \
+    X(INHERIT_HISTORY, "gives a release the history of the last one's judges")                     \
+    X(INHERIT_FAILURES, "gives a fix the failed checks of the version before")                     \
+    X(SECRET_NOT_COPIED, "does not copy a Secret for the primary")                                 \
+    X(DEPLOY_ENDS_PAUSE, "ends a pause when a new version is deployed")
 
 enum plant {
     PLANT_NONE,

@@ -1,6 +1,7 @@
 /* How each save changes the status. See docs/design/semantics.md §1.2 and §1.4. */
 #include "engine/engine.h"
 #include "engine/pace.h"
+#include "engine/plant.h"
 
 enum condition_status condition_of(enum phase phase)
 {
@@ -150,6 +151,8 @@ void status_apply(struct status *status, const struct save *save, const struct s
             status->canary_weight = save->weight;
         break;
     case SAVE_WEIGHT:
+        if (PLANTED(STEP_FORGETS_FAILURES) && save->weight > status->canary_weight)
+            status->failed_checks = 0;
         status->canary_weight = save->weight;
         break;
     case SAVE_ITERATIONS:

@@ -113,7 +113,8 @@ static void visit_containers(const cJSON *containers, on_config *f, void *ctx)
         for (const cJSON *e = env ? env->child : NULL; e; e = e->next)
             visit_either(f, ctx, json_get(e, "valueFrom"), "configMapKeyRef", "secretKeyRef");
         for (const cJSON *e = env_from ? env_from->child : NULL; e; e = e->next)
-            visit_either(f, ctx, e, "configMapRef", "secretRef");
+            visit_either(f, ctx, e, "configMapRef",
+                         PLANTED(SECRET_NOT_COPIED) ? "secretKeyRef" : "secretRef");
     }
 }
 

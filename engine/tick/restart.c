@@ -15,8 +15,9 @@ static void prepare_restart(struct tick *t)
     /* The new revision has not earned this share, so it starts over when the primary is back. */
     if (!primary_may_serve(t) && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
         memory(t)->stands_in = true;
-    prepare_sync(t, PHASE_PROGRESSING, primary_may_serve(t) ? 0 : t->r->canary, 0, 0)->begins =
-        true;
+    prepare_sync(t, PHASE_PROGRESSING, primary_may_serve(t) ? 0 : t->r->canary,
+                 PLANTED(INHERIT_FAILURES) ? t->r->status.failed_checks : 0, 0)
+        ->begins = true;
     keep_due_until_stored(t, was_due);
 }
 

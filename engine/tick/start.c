@@ -13,7 +13,7 @@ void forget_release(struct tick *t)
 
     note_primary_ahead(t);
     *m = (struct release_memory){
-        .paused = m->paused,
+        .paused = m->paused && !PLANTED(DEPLOY_ENDS_PAUSE),
         .primary_lost = m->primary_lost,
         .primary_ahead = m->primary_ahead,
         .retrying = m->retrying,
@@ -26,7 +26,8 @@ void forget_release(struct tick *t)
     enter_stage(t, RELEASE_STARTING);
     reset_unjudged(t);
     r->release.gathering = (struct gathering){0};
-    memset(r->release.judges, 0, sizeof r->release.judges);
+    if (!PLANTED(INHERIT_HISTORY))
+        memset(r->release.judges, 0, sizeof r->release.judges);
 }
 
 /* ---- confirm-rollout ---- */

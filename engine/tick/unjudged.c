@@ -15,7 +15,7 @@ static void count_tick(struct tick *t)
 {
     struct rollout *r = t->r;
 
-    if (is_paused(t) || has(t, F_COMMAND_ONLY))
+    if ((is_paused(t) && !PLANTED(PAUSE_USES_DEADLINE)) || has(t, F_COMMAND_ONLY))
         return;
     if (r->release.unjudged <= spec_unjudged_checks(t->s) && r->release.unjudged < UINT16_MAX)
         r->release.unjudged++;

@@ -4,13 +4,15 @@
  *   plants [SEEDS [FIRST]]   search seeds 1 to SEEDS (10000) for each bug, from bug FIRST on
  *   plants --known [FIRST]   look first where each is known to be found, as make check does
  *
- * A bug counts as found when its seed breaks a rule with it and breaks none without.
+ * A bug counts as found when a life goes wrong with it, and right without. Run this in the
+ * repository's root, because some of the lives are files of tests/swarm.
  */
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/yaml/node.h"
 #include "engine/plant.h"
 #include "engine/spec.h"
 #include "testbed/story/story.h"
@@ -36,6 +38,7 @@ static const struct known {
     const char *trouble;
     uint64_t seed;
     bool with_first_canary; /* it must be found with the Canary that `init` writes too */
+    const char *life;       /* a file of tests/swarm, where no rule but an expectation finds it */
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
     [PLANT_NO_FENCE] = {.seed = 120},
@@ -91,6 +94,12 @@ static const struct known {
     [PLANT_HIDE_LOWERED_BOUND] = {.trouble = "everyday"},
     [PLANT_FORGET_TRIED_REPLICAS] = {.trouble = "everyday"},
     [PLANT_IGNORE_GROWN_LOAD] = {.trouble = "everyday"},
+    [PLANT_STEP_FORGETS_FAILURES] = {.life = "failed-checks-add-up-over-steps"},
+    [PLANT_PAUSE_USES_DEADLINE] = {.life = "pause-is-longer-than-the-deadline"},
+    [PLANT_INHERIT_HISTORY] = {.life = "fix-inherits-no-history"},
+    [PLANT_INHERIT_FAILURES] = {.life = "fix-inherits-no-failed-checks"},
+    [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday"},
+    [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
 };
 
 /* test_story_rules.c plays as many seeds of `verdicts` and `everyday`, so those must be enough. */
@@ -202,12 +211,43 @@ static bool look_for(struct swarm *from, enum plant plant, const char *trouble, 
     return false;
 }
 
+static bool life_breaks(struct swarm *from, enum plant plant, const char *name, struct finding *f)
+{
+    struct arena *arena = arena_new(0);
+    const char *text;
+    char path[200];
+    size_t len;
+    bool wrong;
+
+    snprintf(path, sizeof(path), "tests/swarm/%s.yaml", name);
+    if (arena == NULL || file_read(arena, path, 1U << 20, &text, &len) != 0) {
+        fprintf(stderr, "plants: cannot read %s\n", path);
+        exit(3);
+    }
+    plant_now = plant;
+    wrong = goes_wrong(from, arena, text, len, f);
+    arena_free(arena);
+    return wrong;
+}
+
+static bool look_in_life(struct swarm *from, enum plant plant, const char *name)
+{
+    struct finding f, without;
+
+    if (!life_breaks(from, plant, name, &f) || life_breaks(from, PLANT_NONE, name, &without))
+        return false;
+    printf("%2d  %-62s %s: %s\n", plant, texts[plant], name, f.text);
+    return true;
+}
+
 static bool is_found(struct swarm *from, enum plant plant, bool by_known, uint64_t last)
 {
     const struct known *k = &known[plant];
     bool found;
 
-    if (by_known && k->trouble)
+    if (k->life)
+        found = look_in_life(from, plant, k->life);
+    else if (by_known && k->trouble)
         found = (k->seed > 0 && look_for(from, plant, k->trouble, k->seed, k->seed)) ||
                 look_for(from, plant, k->trouble, 1, seeds_of(k->trouble));
     else
