@@ -2,6 +2,7 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "testbed/story/rules_parts.h"
 
@@ -37,6 +38,8 @@ void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w,
     s->broken_rules |= RULE_BIT(rule);
     if (s->result->broken_rule == NULL)
         s->result->broken_rule = names[rule];
+    if (s->result->wrong_count == 0)
+        memcpy(s->result->cause.phase, w->seen.phase, sizeof(w->seen.phase));
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);

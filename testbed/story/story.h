@@ -305,6 +305,11 @@ struct story_result {
         uint32_t line;
         char text[400];
     } wrongs[STORY_WRONGS_MAX];
+    /* Up to the first of them: */
+    struct story_cause {
+        char phase[24];    /* of the Canary that broke a rule, or else of the first one */
+        uint64_t warnings; /* a bit for each kind of warning Event, by a hash of its first words */
+    } cause;
     char end[300];             /* how things stand at the end */
     char phase[24];            /* of the first Canary then */
     uint64_t requests, writes; /* of the operator */
@@ -318,6 +323,9 @@ struct story_result {
     } told[STORY_TOLD_MAX];
     size_t told_count;
 };
+/* Does a part of a life go wrong in the same phase as the whole, and with no new warning? */
+bool story_keeps_cause(const struct story_cause *whole, const struct story_cause *part);
+
 /* Where a life tells what happens. */
 typedef void story_tell(void *ctx, const char *line);
 /* Play it in a fork of the swarm's cluster. `tell` may be NULL. 0 or -ENOMEM. */

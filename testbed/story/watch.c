@@ -225,11 +225,38 @@ static void follow_pods(struct stage *s, struct watched *w, const struct simkube
     }
 }
 
+bool story_keeps_cause(const struct story_cause *whole, const struct story_cause *part)
+{
+    return strcmp(whole->phase, part->phase) == 0 && (part->warnings & ~whole->warnings) == 0;
+}
+
+/* Numbers are left out of a warning, because they change when a life is shrunk. */
+static void note_cause(struct stage *s, const struct simkube_write *write)
+{
+    struct story_cause *cause = &s->result->cause;
+    char letters[32] = "";
+    size_t len = 0;
+
+    if (s->result->wrong_count > 0)
+        return;
+    if (write_is_status(write) && strcmp(write->name, stage_canary_name(s, NULL)) == 0)
+        snprintf(cause->phase, sizeof(cause->phase), "%s",
+                 json_text(json_get(write->after, "status"), "phase"));
+    if (strcmp(json_text(write->after, "type"), "Warning") != 0)
+        return;
+    for (const char *at = json_text(write->after, "message"); *at && len + 1 < sizeof(letters); at++) {
+        if (*at < '0' || *at > '9')
+            letters[len++] = *at;
+    }
+    cause->warnings |= UINT64_C(1) << fnv1a_64_text(FNV1A_64_INIT, letters) % 61;
+}
+
 static void on_write(void *ctx, const struct simkube_write *write)
 {
     static const char *const others[] = {"events", "leases", "replicasets"};
     struct stage *s = ctx;
 
+    note_cause(s, write);
     rules_write(s, write);
     for (size_t i = 0; i < s->watched_count; i++)
         follow_pods(s, &s->watched[i], write);

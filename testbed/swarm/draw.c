@@ -210,8 +210,6 @@ static void write_line(const struct draft *d, const struct draft_line *l, struct
                 (long long)l->at_ms, (int)(deed - text), text, 8080 + version);
 }
 
-#define CANARY "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo"
-
 /* The Service and the route by which the app is reached before the Canary comes. */
 static void write_old_routes(const struct draft *d, struct strbuf *out)
 {
@@ -227,7 +225,7 @@ static void write_old_routes(const struct draft *d, struct strbuf *out)
         strbuf_adds(out,
                     "--- {apiVersion: networking.istio.io/v1beta1, kind: VirtualService, metadata: "
                     "{name: podinfo}, spec: {hosts: [a.example.com], gateways: [public], http: "
-                    "[{route: [{destination: {host: podinfo}}]}]}}\n" CANARY
+                    "[{route: [{destination: {host: podinfo}}]}]}}\n" DRAWN_CANARY
                     "}, spec: {service: {hosts: [a.example.com], gateways: [public]}}}\n");
 }
 
@@ -248,12 +246,12 @@ static void write_documents(const struct draft *d, struct strbuf *out)
         strbuf_adds(out, "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
                          "spec: {strategy: {type: Recreate, rollingUpdate: null}}}\n");
     if (d->port != PORT_NONE)
-        strbuf_adds(out, CANARY "}, spec: {service: {targetPort: 8081}}}\n");
+        strbuf_adds(out, DRAWN_CANARY "}, spec: {service: {targetPort: 8081}}}\n");
     if (d->taken_over)
         write_old_routes(d, out);
     strbuf_adds(out, strbuf_str(&d->documents));
     if (d->annotations.len > 0)
-        strbuf_addf(out, CANARY ", annotations: {%s}}}\n", strbuf_str(&d->annotations));
+        strbuf_addf(out, DRAWN_CANARY ", annotations: {%s}}}\n", strbuf_str(&d->annotations));
 }
 
 static void write_draft(struct draft *d, uint64_t seed, struct strbuf *out)

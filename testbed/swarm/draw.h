@@ -6,6 +6,9 @@
 
 #include "adapters/base/strbuf.h"
 
+/* How a document begins that adds to the life's own Canary. */
+#define DRAWN_CANARY "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo"
+
 struct swarm;
 
 /* The file of a life in which up to three of these troubles happen (a set: troubles.h). */

@@ -11,8 +11,8 @@ struct shrinking {
 };
 
 /*
- * Does a smaller plan, of those that a file can hold, break the same rule? Then it takes the place
- * of the one before.
+ * Does a smaller plan, of those that a file can hold, break the same rule for the same cause? Then
+ * it takes the place of the one before.
  */
 static bool still_fails(struct shrinking *s, const struct swarm_plan *smaller)
 {
@@ -26,7 +26,7 @@ static bool still_fails(struct shrinking *s, const struct swarm_plan *smaller)
         return false;
     s->lives++;
     if (swarm_live(s->from, smaller, NULL, NULL, &r) != 0 ||
-        r.broken_rule != s->result->broken_rule)
+        r.broken_rule != s->result->broken_rule || !story_keeps_cause(&s->result->cause, &r.cause))
         return false;
     *s->plan = *smaller;
     *s->result = r;

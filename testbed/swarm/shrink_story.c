@@ -1,24 +1,29 @@
-/* A story that goes wrong made smaller: line after line is left out while it still does. */
+/* A story that goes wrong made smaller: line after line is left out while its cause stays. */
 #include <string.h>
 
 #include "adapters/base/arena.h"
+#include "adapters/base/words.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/draw.h"
 
 enum { WRONG_MAX = 200 };
 
-/* What went wrong first, without the numbers that a smaller life has otherwise; "" = nothing, or
- * the file cannot be read. */
-static void play(struct swarm *from, const struct strbuf *text, char out[WRONG_MAX])
+struct failure {
+    /* What went wrong first, without numbers; "" = nothing, or the file cannot be read. */
+    char text[WRONG_MAX];
+    struct story_cause cause;
+};
+
+static struct failure play(struct swarm *from, const struct strbuf *text)
 {
+    struct failure failure = {0};
     struct arena *arena = arena_new(0);
     struct story_result r = {0};
     struct story story;
     struct diags diags;
 
-    out[0] = '\0';
     if (arena == NULL)
-        return;
+        return failure;
     diags_init(&diags, arena);
     if (story_read(arena, &diags, "-", strbuf_str(text), text->len, &story) == 0 &&
         story_play(from, &story, NULL, NULL, &r) == 0 && r.wrong_count > 0) {
@@ -27,53 +32,68 @@ static void play(struct swarm *from, const struct strbuf *text, char out[WRONG_M
         size_t len = r.wrongs[0].line > 0 ? strcspn(what, ",") : strlen(what);
 
         len = len < WRONG_MAX ? len : WRONG_MAX - 1;
-        memcpy(out, what, len);
-        out[len] = '\0';
+        memcpy(failure.text, what, len);
+        failure.cause = r.cause;
     }
     diags_release(&diags);
     arena_free(arena);
+    return failure;
 }
 
-/* Without the line that begins at `at`; the index of the next one. */
+static size_t next_line(const char *all, size_t at)
+{
+    at += strcspn(all + at, "\n");
+    return at + (all[at] == '\n');
+}
+
+/*
+ * Without the line that begins at `at`. Entries of the same time are one commit, such as a new port
+ * in the Deployment and in the Canary, and go together. Returns the index of the next line.
+ */
 static size_t cut(const struct strbuf *text, size_t at, struct strbuf *out)
 {
     const char *all = strbuf_str(text);
-    size_t end = at + strcspn(all + at, "\n");
+    const size_t time_len = starts_with(all + at, "- {at: ") ? strcspn(all + at, ",") + 1 : 0;
+    size_t end = next_line(all, at);
 
-    end += all[end] == '\n';
+    while (time_len > 0 && strncmp(all + at, all + end, time_len) == 0)
+        end = next_line(all, end);
     strbuf_clear(out);
     strbuf_add(out, all, at);
     strbuf_add(out, all + end, text->len - end);
     return end;
 }
 
-static bool is_release(const struct strbuf *text, size_t at)
+/* The other documents fit only the Canary as it is, and nothing can be expected without a deploy. */
+static bool must_stay(const char *line, size_t len, const struct failure *whole)
 {
-    const char *line = strbuf_str(text) + at, *deploy = strstr(line, "deploy: ");
+    const char *deploy = strstr(line, "deploy: ");
 
-    return deploy && deploy < line + strcspn(line, "\n");
+    return starts_with(line, "canary: ") || starts_with(line, DRAWN_CANARY) ||
+           (starts_with(whole->text, "expected ") && deploy && deploy < line + len);
 }
 
 unsigned story_shrink(struct swarm *from, struct strbuf *text, unsigned lives_max)
 {
     struct strbuf less = STRBUF_INIT;
-    char wrong[WRONG_MAX], still[WRONG_MAX];
+    const struct failure whole = play(from, text);
+    struct failure part;
     unsigned lives = 1;
     bool smaller = true;
 
-    play(from, text, wrong);
-    while (smaller && *wrong) {
+    while (smaller && *whole.text) {
         smaller = false;
         for (size_t at = 0; at < text->len && lives < lives_max;) {
             size_t next = cut(text, at, &less);
 
-            if (strncmp(wrong, "expected ", strlen("expected ")) == 0 && is_release(text, at)) {
-                at = next; /* without it nothing can be expected */
+            if (must_stay(strbuf_str(text) + at, next - at, &whole)) {
+                at = next;
                 continue;
             }
             lives++;
-            play(from, &less, still);
-            if (strcmp(still, wrong) != 0) {
+            part = play(from, &less);
+            if (strcmp(part.text, whole.text) != 0 ||
+                !story_keeps_cause(&whole.cause, &part.cause)) {
                 at = next;
                 continue;
             }

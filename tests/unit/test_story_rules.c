@@ -461,6 +461,23 @@ START_TEST(a_life_that_goes_wrong_is_made_small)
 }
 END_TEST
 
+/* Without the autoscaler that its Canary names, v2 is not promoted either, for another reason. */
+START_TEST(a_life_that_is_made_small_keeps_its_cause)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    strbuf_adds(&text, "life: v1\ncanary: {autoscalerRef: {apiVersion: autoscaling/v2, kind: "
+                       "HorizontalPodAutoscaler, name: podinfo}, analysis: {metrics: [{name: "
+                       "request-success-rate, thresholdRange: {max: 50}}]}}\n" DEPLOY
+                       "- {at: 55s, note: the same commit}\n"
+                       "expect: {promoted: v2}\n" SCALER("podinfo", "podinfo", "4"));
+    story_shrink(from, &text, 100);
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "maxReplicas"));
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&text), "the same commit"));
+    strbuf_release(&text);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("rules", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
     TEST_EACH(a_rule_that_is_broken_is_seen, breaches),
@@ -474,7 +491,9 @@ static const struct test tests[] = {
     TEST(no_rule_is_broken_with_the_canary_of_init),
     TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
     TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
+    GROUP("shrinking", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
     TEST(a_life_that_goes_wrong_is_made_small),
+    TEST(a_life_that_is_made_small_keeps_its_cause),
 };
 
 int main(void)
