@@ -19,6 +19,14 @@ void swarm_print_line(void *ctx, const char *line)
     fprintf(ctx, "%s\n", line);
 }
 
+void swarm_print_failure(const struct swarm_run *run, uint64_t seed, const char *what)
+{
+    printf("FAILED seed=%llu: %s\n  again: coalmine swarm --seeds 1 --seed %llu%s%s --trace\n",
+           (unsigned long long)seed, what, (unsigned long long)seed,
+           run->troubles_option ? " --troubles " : "",
+           run->troubles_option ? run->troubles_option : "");
+}
+
 int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t seed,
                      const struct strbuf *text)
 {
@@ -60,6 +68,7 @@ bool swarm_read_troubles(const char *list, struct swarm_run *run)
 {
     const char *name;
 
+    run->troubles_option = list;
     run->troubles = list ? 0 : troubles_all();
     for (const char *at = list ? list : ""; *at;) {
         size_t len = strcspn(at, ",");
@@ -158,7 +167,7 @@ int swarm_live_story(const struct swarm_run *run, uint64_t seed)
     if (arena && !text.failed)
         code = play(run, arena, &file, &story, &result);
     if (code == EXIT_NO) {
-        printf("FAILED seed=%llu: %s\n", (unsigned long long)seed, result.wrongs[0].text);
+        swarm_print_failure(run, seed, result.wrongs[0].text);
         if (!run->whole)
             printf("  shrunk in %u lives\n", story_shrink(run->from, &text, SHRINK_LIVES));
         code = swarm_print_file(run, name, seed, &text);

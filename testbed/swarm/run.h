@@ -15,10 +15,13 @@ struct swarm_run {
     const char *keep;  /* the folder for lives that fail, or NULL */
     bool trace, whole; /* do not shrink */
     uint64_t troubles; /* that stories may have: testbed/swarm/troubles.h */
-    bool only_stories, first_canary;
+    const char *troubles_option; /* as it was typed; NULL = plans and all kinds of stories */
+    bool first_canary;
 };
 
 void swarm_print_line(void *ctx, const char *line);
+/* That a seed has failed, and the command that repeats it. */
+void swarm_print_failure(const struct swarm_run *run, uint64_t seed, const char *what);
 void swarm_print_findings(const struct swarm_text *text, struct diags *diags);
 /* A life that failed: printed, and kept as NAME-SEED.yaml where a folder is given. An exit code. */
 int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t seed,

@@ -27,9 +27,7 @@ static int report(const struct swarm_run *run, uint64_t seed, const struct swarm
     struct strbuf text = STRBUF_INIT;
     int code;
 
-    printf("FAILED seed=%llu: %s\n  again: coalmine swarm --seeds 1 --seed %llu%s --trace\n",
-           (unsigned long long)seed, r.wrongs[0].text, (unsigned long long)seed,
-           plan->in_place ? " --troubles in-place" : "");
+    swarm_print_failure(run, seed, r.wrongs[0].text);
     if (run->whole) {
         fflush(stdout);
         return EXIT_NO;
@@ -70,7 +68,7 @@ static int live_plan(const struct swarm_run *run, uint64_t seed)
 static int live_seed(const struct swarm_run *run, uint64_t seed)
 {
     bool has_plan =
-        !run->first_canary && (!run->only_stories || run->troubles == TROUBLES_IN_PLACE);
+        !run->first_canary && (!run->troubles_option || run->troubles == TROUBLES_IN_PLACE);
     int plan = has_plan ? live_plan(run, seed) : EXIT_YES, story = swarm_live_story(run, seed);
 
     return plan > story ? plan : story;
@@ -84,13 +82,15 @@ static int live_all(const struct swarm_run *run, uint64_t first, uint64_t count,
     int code = EXIT_YES, one;
 
     in_place.troubles = TROUBLES_IN_PLACE;
+    in_place.troubles_option = "in-place";
     first_canary.first_canary = true;
+    first_canary.troubles_option = "first-canary";
     for (uint64_t i = offset; i < count && code != EXIT_WORLD; i += stride) {
         one = live_seed(run, first + i);
         code = one > code ? one : code;
-        if (!run->only_stories && (first + i) % IN_PLACE_EVERY == 0)
+        if (!run->troubles_option && (first + i) % IN_PLACE_EVERY == 0)
             one = live_seed(&in_place, first + i);
-        if (!run->only_stories && (first + i) % IN_PLACE_EVERY == 1)
+        if (!run->troubles_option && (first + i) % IN_PLACE_EVERY == 1)
             one = live_seed(&first_canary, first + i);
         code = one > code ? one : code;
     }
@@ -185,8 +185,7 @@ static int run(const struct args *args)
 {
     struct swarm_run run = {.keep = args_get(args, "keep", NULL),
                             .trace = args_has(args, "trace"),
-                            .whole = args_has(args, "whole"),
-                            .only_stories = args_has(args, "troubles")};
+                            .whole = args_has(args, "whole")};
     int64_t seeds, first, jobs;
     int code = EXIT_YES, one;
 
