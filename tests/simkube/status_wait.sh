@@ -2,7 +2,7 @@
 # coalmine status NAME --wait, as a pipeline runs it: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start bad config gitops good idle invalid replaced reverted
+playground_start bad config gitops good idle invalid kept replaced reverted slow turned
 
 begin_wait() { # NAME OPTION...: returns after its first line of progress
     : >"$err"
@@ -63,6 +63,36 @@ test_a_revert_is_no_success() {
     deploy reverted shop:1
     wait_ends_with 1
     says 'shop:2 was reverted'
+}
+
+set_mode() { merge "api/v1/namespaces/default/configmaps/$1" "{\"data\": {\"mode\": \"$2\"}}"; } # NAME VALUE
+
+test_a_config_that_is_reverted_during_its_promotion_is_no_success() {
+    edit_canary turned '{"spec": {"analysis": {"interval": "10m"}}}'
+    set_mode turned b
+    begin_wait turned
+    "$coalmine" promote turned
+    until_true grep -q Promoting "$err"
+    set_mode turned a
+    wait_ends_with 1
+}
+
+test_a_promoted_config_is_exit_0_even_after_the_next_edit() {
+    set_mode kept b
+    begin_wait kept
+    "$coalmine" promote kept
+    until_true grep -q Promoting "$err" || true # it may have ended already
+    set_mode kept c
+    wait_ends_with 0
+}
+
+test_a_promote_that_waits_for_pods_is_not_called_unanswered() {
+    deploy slow shop:2 never
+    "$coalmine" promote slow
+    begin_wait slow
+    until_true grep -q 'promote is' "$err"
+    kill "$waiting"
+    says 'promote is not carried out yet'
 }
 
 test_an_invalid_canary_cannot_release() {

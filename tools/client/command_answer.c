@@ -9,6 +9,7 @@
 #include "tools/args/prove_args.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
+#include "adapters/base/time.h"
 #include "adapters/manifest/group.h"
 #include "adapters/operator/stored.h"
 
@@ -85,6 +86,18 @@ cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const 
 
     json_free(events);
     return last;
+}
+
+bool command_was_taken(struct kube_client *kube, struct arena *arena, const char *ns,
+                       const char *name, const char *command, int64_t sent_ms)
+{
+    const char *words = arena_printf(arena, "%s asked for by ", command);
+    cJSON *events = list_answers(kube, arena, ns, name);
+    const cJSON *asked = events && words ? find_newest(events, words, NULL) : NULL;
+    const bool was_taken = asked && json_time(asked, "lastTimestamp") >= sent_ms - 1000;
+
+    json_free(events);
+    return was_taken;
 }
 
 static const cJSON *find_next(const cJSON *events, const cJSON *after)

@@ -27,6 +27,10 @@ bool command_is_open(const cJSON *canary, const struct command_order *order);
 cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const char *ns,
                            const char *name);
 
+/* Does an Event show that the operator has taken this command, which was sent at `sent_ms`? */
+bool command_was_taken(struct kube_client *kube, struct arena *arena, const char *ns,
+                       const char *name, const char *command, int64_t sent_ms);
+
 struct command_sent {
     struct kube_client *kube;
     struct arena *arena;

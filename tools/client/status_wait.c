@@ -7,6 +7,7 @@
 #include "adapters/base/quote.h"
 #include "tools/args/prove_args.h"
 #include "tools/client/cluster_reader.h"
+#include "tools/client/command_answer.h"
 #include "tools/client/rollout_find.h"
 #include "tools/client/verdict.h"
 
@@ -69,6 +70,16 @@ static bool can_tell_versions(const struct wait *w, const struct outlook *o,
     return true;
 }
 
+/* The record shows a command only after its first tick, which may wait a minute for pods. */
+static void ask_events_about_command(const struct wait *w, struct outlook *o)
+{
+    struct holder *h = &o->holder;
+
+    if (h->kind == HOLDER_COMMAND && h->needs_person && h->since_ms > 0 &&
+        command_was_taken(w->kube, o->arena, w->ns, w->name, h->name, h->since_ms))
+        h->sentence = arena_printf(o->arena, "%s is not carried out yet", h->name);
+}
+
 static int judge_canary(struct wait *w, const cJSON *canary)
 {
     const struct clock *clock = kube_client_clock(w->kube);
@@ -80,6 +91,7 @@ static int judge_canary(struct wait *w, const cJSON *canary)
     int rc = EXIT_WORLD;
 
     if (outlook_read(&o, &options, canary, NULL) == 0 && can_tell_versions(w, &o, &target)) {
+        ask_events_about_command(w, &o);
         w->verdict = verdict_look(&w->awaited, &o, &target, clock->mono_ms(clock->self), &sentence);
         note(w, sentence);
         rc = EXIT_YES;

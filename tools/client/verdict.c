@@ -120,16 +120,43 @@ static bool target_has_moved_on(const struct look *l)
             now->configs != ours->configs);
 }
 
+static bool has_succeeded(const cJSON *release)
+{
+    return strcmp(json_text(release, "result"), phase_name(PHASE_SUCCEEDED)) == 0;
+}
+
+/* A promotion can be turned back or replaced, except in the profile that writes no record. */
+static bool our_release_succeeded_last(const struct look *l)
+{
+    const cJSON *release = l->o->record, *earlier = json_get(release, "earlier");
+
+    if (release == NULL)
+        return l->a->is_being_promoted;
+    for (int i = 0; release && !has_succeeded(release); i++)
+        release = cJSON_GetArrayItem(earlier, i);
+    return release && json_time(release, "began") == l->a->began_ms;
+}
+
+/* lastPromotedSpec names no configs, and lags behind the primary until a promotion has ended. */
+static bool production_runs_ours(const struct look *l)
+{
+    if (!status_names(l, "lastPromotedSpec", l->a->version.revision))
+        return false;
+    if (outlook_promotes(l->o) || l->o->status.phase == PHASE_FINALISING ||
+        l->o->memory.primary_ahead)
+        return false; /* the primary has another version by now */
+    return !l->a->keeps_template || our_release_succeeded_last(l);
+}
+
 static enum verdict judge_after_push(struct look *l)
 {
     const struct awaited *a = l->a;
-    const bool is_promoted = status_names(l, "lastPromotedSpec", a->version.revision);
 
     if (promotes_ours(l))
         return say(l, VERDICT_NONE, "it is being promoted, and the target has changed again");
     if (release_is_ours(l) && l->o->status.phase == PHASE_FAILED)
         return rejected(l);
-    if (is_promoted && (!a->keeps_template || (a->is_being_promoted && !l->o->cancelled)))
+    if (production_runs_ours(l))
         return say(l, VERDICT_PROMOTED, "the target has changed again since");
     if (!a->keeps_template && status_names(l, "lastPromotedSpec", l->target->revision))
         return say(l, VERDICT_REVERTED, "the target is back at the version before");
@@ -226,6 +253,8 @@ enum verdict verdict_look(struct awaited *a, const struct outlook *o,
     if (!a->is_known)
         take_version(&l);
     a->is_being_promoted |= promotes_ours(&l);
+    if (release_is_ours(&l) && o->status.phase != PHASE_WAITING) /* then it names the one before */
+        a->began_ms = json_time(o->record, "began");
     if (target_has_moved_on(&l)) {
         verdict = judge_after_push(&l);
     } else {

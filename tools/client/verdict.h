@@ -28,6 +28,7 @@ struct awaited {
     int64_t in_sync_ms;   /* when the condition InSync was written then */
     bool keeps_template;  /* production had its template then, so at most its configs are new */
     bool is_being_promoted;
+    int64_t began_ms; /* when its release began, by the record; 0 = not seen */
 };
 
 /* Judge one look. `ret_sentence` gets the reason, or the progress; it lives as long as `o`. */

@@ -11,11 +11,16 @@
 
 #define ANSWER_MS 5000 /* an operator answers within a second, and `at` has whole seconds */
 
-/* Has the operator said that it took this command? A promotion may then still wait for pods. */
-static bool is_taken(const struct outlook *o, const char *command, int64_t at_ms)
+/*
+ * Has the operator said that it took this command? A promotion may then still wait for pods. An
+ * Event says so at once, and the record when the tick has ended.
+ */
+static bool is_taken(const struct outlook *o, const char *text, const char *command, int64_t at_ms)
 {
     const char *asked = arena_printf(o->arena, "%s asked for by ", command);
 
+    if (json_int(o->record, "command", -1) == command_hash(text))
+        return true;
     for (size_t i = 0; asked && at_ms > 0 && i < o->events.count; i++) {
         const struct canary_event *e = &o->events.items[i];
 
@@ -44,7 +49,7 @@ static void find_command(struct outlook *o, int64_t now_ms)
         o->changes_ms = at_ms + ANSWER_MS;
         return;
     }
-    taken = is_taken(o, command, at_ms);
+    taken = is_taken(o, text, command, at_ms);
     o->holder = (struct holder){
         .kind = HOLDER_COMMAND,
         .name = command,

@@ -269,6 +269,21 @@ static cJSON *wait_json(const struct op_tick *t, const cJSON *stored)
     return release_wait_json(&t->job->rollout->release.waiting, name_of_wait(t, stored));
 }
 
+/* A command stays in its annotation while it waits for pods or for its release. NULL = none. */
+static cJSON *taken_command(const struct op_tick *t, const cJSON *record)
+{
+    const struct queued_command *w = t->job->commands;
+    const struct rollout *r = t->job->rollout;
+
+    if (r->ask_kind == ASK_SAVE) /* most commands are done when their tick ends */
+        return build_copy(json_get(record, "command"));
+    while (w && w->next)
+        w = w->next;
+    if (w == NULL || w->state != QUEUED_TAKEN || (r->command == COMMAND_NONE && !w->is_deferred))
+        return NULL;
+    return build_int(command_hash(w->text));
+}
+
 /* ---- the group's release ---- */
 
 /* {"NAMESPACE/NAME": "FROM TO"}, with the revisions in hex. NULL = it belongs to no set. */
@@ -461,6 +476,7 @@ static cJSON *record_follow(struct op_tick *t, cJSON *record, const struct statu
     replace(record, "lastStep",
             now->steps == STEPS_UNKNOWN ? NULL : build_bool(now->steps == STEPS_TAKEN));
     replace(record, "waits", waits);
+    replace(record, "command", taken_command(t, record));
     replace(record, "group",
             now->phase == PHASE_SUCCEEDED && !waits ? NULL : set_json(t->job->keep->member));
     replace(record, "memory", bits ? build_int(bits) : NULL);
