@@ -5,7 +5,14 @@
 
 #define PUSH_DELAY_MS 1000 /* for the other objects of the same push */
 
-enum news { NO_NEWS, REVERT_IS_PUSHED, PRIMARY_MUST_TURN_BACK, PODS_ARE_OBSERVED, PODS_ARE_READY };
+enum news {
+    NO_NEWS,
+    REVERT_IS_PUSHED,
+    PRIMARY_MUST_TURN_BACK,
+    PODS_ARE_OBSERVED,
+    PODS_ARE_READY,
+    PODS_ARE_BACK /* after a crash: they are observed again, and a regular tick decides */
+};
 
 static bool is_analysing(const struct rollout *r)
 {
@@ -30,10 +37,16 @@ enum hurry_pods hurry_pods_of(const struct spec *s, const struct answer *canary)
                : HURRY_FEW_PODS;
 }
 
-static enum news news_of_pods(const struct rollout *r, const struct hurry_facts *f)
+static enum news news_of_pods(const struct spec *s, const struct rollout *r,
+                              const struct hurry_facts *f)
 {
-    /* After a crash, a revert must last a whole interval without another one. */
-    if (f->pods == HURRY_FEW_PODS || (r->stored.failed_checks > 0 && r->command != COMMAND_PROMOTE))
+    const bool revert_has_crashed = r->stored.failed_checks > 0 && r->command != COMMAND_PROMOTE;
+
+    if (f->pods == HURRY_FEW_PODS)
+        return NO_NEWS;
+    if (revert_has_crashed)
+        return PODS_ARE_BACK;
+    if (s->in_place) /* every release has a tick for its first pods (engine/in_place.h) */
         return NO_NEWS;
     if (!f->primary_serves || (r->command == COMMAND_PROMOTE && f->pods == HURRY_ALL_PODS))
         return PODS_ARE_READY;
@@ -67,13 +80,17 @@ static enum news news_of(const struct spec *s, const struct rollout *r, const st
 
         return has_waited && f->pods == HURRY_ALL_PODS ? PODS_ARE_READY : PRIMARY_MUST_TURN_BACK;
     }
-    /* In place, every release has a tick for its first pods (engine/in_place.h). */
-    return rollout_is_emergency(r, s) && !s->in_place ? news_of_pods(r, f) : NO_NEWS;
+    return rollout_is_emergency(r, s) ? news_of_pods(s, r, f) : NO_NEWS;
+}
+
+static bool observes_pods(enum news news)
+{
+    return news == PODS_ARE_OBSERVED || news == PODS_ARE_BACK;
 }
 
 static ms_t delay_of(const struct spec *s, enum news news)
 {
-    if (news == PODS_ARE_OBSERVED)
+    if (observes_pods(news))
         return least(REVERT_DELAY_MS, s->analysis.interval_ms);
     if (news == PODS_ARE_READY)
         return FIRST_PODS_DELAY_MS;
@@ -84,14 +101,17 @@ void hurry_see(struct hurry *h, const struct spec *s, const struct rollout *r,
                const struct hurry_facts *f, ms_t now_ms)
 {
     const enum news news = news_of(s, r, f);
-    const uint64_t hash = news == NO_NEWS ? 0 : (f->target * 31 + f->configs) * 31 + news;
+    /* A pod may restart so quickly that only the failed check shows it. */
+    const uint64_t crashes = news == PODS_ARE_BACK ? (uint64_t)r->stored.failed_checks : 0;
+    const uint64_t hash =
+        news == NO_NEWS ? 0 : ((f->target * 31 + f->configs) * 31 + crashes) * 31 + news;
 
     if (hash == h->news)
         return;
     h->news = hash;
     h->due_ms = now_ms + delay_of(s, news);
-    h->wants_tick = news != NO_NEWS;
-    h->waits_for_pods = news == PODS_ARE_OBSERVED;
+    h->wants_tick = news != NO_NEWS && news != PODS_ARE_BACK;
+    h->waits_for_pods = observes_pods(news);
 }
 
 void hurry_tick_begins(struct hurry *h, ms_t now_ms)

@@ -523,17 +523,20 @@ static bool is_reverted(const struct world *w, bool is_copied)
 struct hurry_facts world_hurry_facts(struct world *w)
 {
     const uint8_t crashes = w->crashes;
+    const int64_t most_ready = w->in_place.most_ready;
     struct answer canary = {0};
 
-    if (w->is_emergency && !w->spec->in_place)
+    if (w->is_emergency && w->spec->in_place)
+        (void)world_answer_in_place(w, &(struct ask){.kind = ASK_CANARY_READY}, &canary);
+    else if (w->is_emergency)
         world_answer_ready(w, false, &canary);
-    w->crashes = crashes; /* the engine has not heard of them */
+    w->crashes = crashes; /* the engine has not heard this answer */
+    w->in_place.most_ready = most_ready;
     return (struct hurry_facts){
         .target = w->target,
         .configs = w->spec->tracks_configs ? w->configs : w->stored.configs,
         .is_revert = is_reverted(w, w->stored.phase >= PHASE_PROMOTING),
-        .pods = w->is_emergency && !w->spec->in_place ? (uint8_t)hurry_pods_of(w->spec, &canary)
-                                                      : HURRY_FEW_PODS,
+        .pods = w->is_emergency ? (uint8_t)hurry_pods_of(w->spec, &canary) : HURRY_FEW_PODS,
         .primary_serves = side_up(w, &w->primary)};
 }
 

@@ -102,18 +102,30 @@ static void take_back_newer(struct promoted_version *stack, uint32_t place)
         stack[i].replaced_ms = TAKEN_BACK_MS;
 }
 
-/* The images may return by a promotion, or because somebody undoes the primary. */
+/*
+ * The images may return by a promotion, or because somebody undoes the primary. A revert of configs
+ * alone leaves the images as they are, so the copy of an earlier version counts too.
+ */
 void note_primary_images(struct tick *t)
 {
-    struct promoted_version *stack = t->r->release.versions;
+    struct rollout *r = t->r;
     uint32_t place = 0;
 
-    t->r->primary_images = t->a->images;
+    r->primary_images = t->a->images;
     if (t->a->images == 0)
         return;
-    while (place < VERSIONS_MAX && t->r->release.images[place] != t->a->images)
+    while (place < VERSIONS_MAX && r->release.images[place] != t->a->images)
         place++;
-    take_back_newer(stack, place);
+    take_back_newer(r->release.versions, place);
+    if (t->a->promoted)
+        take_back_newer(r->release.versions, find_version(r, r->status.applied, r->status.configs));
+}
+
+bool promoted_is_taken_back(const struct rollout *r)
+{
+    const struct promoted_version *top = &r->release.versions[0];
+
+    return top->target == r->stored.promoted && top->replaced_ms == TAKEN_BACK_MS;
 }
 
 /* Edits of a config must not push earlier images off the stack, or their return goes unnoticed. */

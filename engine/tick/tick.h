@@ -86,6 +86,8 @@ void note_revert(struct tick *t);
 void note_promoted_version(struct tick *t);
 /* t->a is about the primary. */
 void note_primary_images(struct tick *t);
+/* Has somebody reverted the last version that succeeded? Then it is no longer trusted. */
+bool promoted_is_taken_back(const struct rollout *r);
 
 /* ---- restart.c: the target or the Canary was edited under way ---- */
 

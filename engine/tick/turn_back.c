@@ -17,7 +17,7 @@ bool turn_is_due(const struct tick *t)
     const bool was_ahead = (m->primary_ahead || m->primary_lost) && m->way_back != BACK_TURNS;
 
     return has(t, F_TURNED_BACK) && !(was_ahead && t->r->status.configs != 0) &&
-           !has(t, F_SUSPEND) && !is_paused(t) &&
+           !promoted_is_taken_back(t->r) && !has(t, F_SUSPEND) && !is_paused(t) &&
            (has(t, F_PROMOTING | F_FINALISING) || primary_has_taken_over(t));
 }
 

@@ -73,12 +73,13 @@ void answer_turn_back(struct op_tick *t, struct answer *answer)
 static void read_pods(struct op_tick *t, struct hurry_facts *f)
 {
     static const uint8_t outcomes[] = {OUTCOME_OK, OUTCOME_RETRY, OUTCOME_FAILED};
-    struct workload_readiness canary, primary;
+    struct workload_readiness canary, primary = {0};
     struct requests r;
 
     requests_init(t, &r);
-    workload_ready(&r.workload, true, &canary);
-    workload_ready(&r.workload, false, &primary);
+    shifting_of(t)->canary_ready(t, &canary);
+    if (!t->spec->in_place)
+        workload_ready(&r.workload, false, &primary);
     f->pods = (uint8_t)hurry_pods_of(t->spec, &(struct answer){
                                                   .outcome = outcomes[canary.state],
                                                   .no_pods = canary.no_pods,
@@ -111,7 +112,7 @@ static void look(struct op_tick *t)
         return;
     f.stands_for_earlier = earlier_version_find(t, f.target, &f.configs) != 0;
     t->job->ask->configs_may_revert = f.target == r->stored.promoted;
-    if (rollout_is_emergency(r, t->spec) && !t->spec->in_place)
+    if (rollout_is_emergency(r, t->spec))
         read_pods(t, &f);
     hurry_see(&t->job->ask->hurry, t->spec, r, &f, op_now_ms(t->op));
 }
