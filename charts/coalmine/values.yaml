@@ -28,7 +28,7 @@ metricsServerAuth:
   tokenSecret: ""
   # Or a file in the pod, such as /var/run/secrets/kubernetes.io/serviceaccount/token.
   tokenFile: ""
-# Watch this namespace only, with rights in this namespace only; empty = all.
+# Watch this namespace only, with permissions in this namespace only; empty = all.
 namespace: ""
 # default or flagger-1.44
 profile: default
@@ -75,7 +75,7 @@ threadiness: ""
 # Any other option of `coalmine operator`.
 extraArgs: []
 
-# Releases in place (docs/guides/in-place.md): five mutating admission policies, and rights on ReplicaSets. Needs Kubernetes 1.36, or the
+# In-place mode (docs/guides/in-place.md): five mutating admission policies, and permissions on ReplicaSets. Needs Kubernetes 1.36, or the
 # feature gate MutatingAdmissionPolicy.
 inPlace:
   enabled: false
@@ -88,19 +88,19 @@ record:
   # An existing PersistentVolumeClaim; empty = kept for the life of the pod.
   claim: ""
 
-# The page of `coalmine ui`, served by the operator (docs/operations/ui.md). Without a login it shows every rollout to whoever reaches it,
+# The dashboard, served by the operator (docs/operations/ui.md). Without authentication it shows every rollout to whoever reaches it,
 # and changes nothing.
 ui:
   enabled: false
   # Names under which browsers reach it, besides localhost.
   hosts: []
   login:
-    # A container that lets people log in and hands their requests on to http://127.0.0.1:4871; its port must be named `ui`. Then each user
-    # sees and does what they have the right to.
+    # An authenticating proxy that forwards requests to http://127.0.0.1:4871; its port must be named `ui`. Then each user
+    # acts with their own RBAC permissions.
     container: {}
     userHeader: X-Forwarded-User
     groupsHeader: X-Forwarded-Groups
-    # The only users and groups in whose name the page may act. Empty = any, system:masters too.
+    # The only users and groups that the dashboard may impersonate. Empty = any, system:masters too.
     users: []
     groups: []
 
@@ -144,7 +144,7 @@ eventWebhook: ""
 envSecret: ""
 env: []
 
-# ---- rights ----------------------------------------------------------------------------------------------------------
+# ---- permissions -----------------------------------------------------------------------------------------------------
 
 serviceAccount:
   create: true
@@ -247,7 +247,7 @@ prometheus:
   image: docker.io/prom/prometheus:v3.5.0
   pullSecret: ""
   retention: 2h
-  # The containers' CPU and memory. That needs the right nodes/proxy, which GKE Autopilot denies.
+  # The containers' CPU and memory. That needs access to nodes/proxy, which GKE Autopilot denies.
   scrapeKubelets: true
   # On OpenShift, set this runAsUser to null too.
   securityContext:

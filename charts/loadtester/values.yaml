@@ -1,7 +1,7 @@
 # Every value of Flagger's chart for its load tester is understood here, under its name.
 #
 # The load tester runs the commands that it is sent, and asks nobody who he is. So only the operator reaches it (networkPolicy), and its
-# account has no rights (rbac), until you say otherwise.
+# account has no permissions (rbac), until you say otherwise.
 
 image:
   # If you build the image yourself, name your registry here (docs/start/install.md).
