@@ -68,6 +68,7 @@ struct step_time {
     int64_t began_ms;
     bool is_known;     /* otherwise the status tells */
     bool is_unplanned; /* the scheduler has not yet looked whether the next tick comes too soon */
+    bool is_hurried;   /* the primary has lost its pods, so the next tick must not be postponed */
     bool is_found;     /* it was found in the routes, and the state does not say so yet */
     bool knows_share;  /* this process has read the routes */
     uint8_t share;     /* as last read or written, see routed_share() */

@@ -59,6 +59,7 @@ static bool users_are_stranded(struct op_tick *t)
         return false;
     if (op_now_ms(t->op) >= next_tick_ms)
         return true;
+    t->job->ask->step.is_hurried = true;
     meanwhile_look_at(t, next_tick_ms); /* between ticks, too, the primary has until then */
     return false;
 }

@@ -175,10 +175,10 @@ static void give_step_its_time(struct job *j)
     const int64_t now = op_now_ms(j->op);
     const int64_t due_ms = j->loop->next_ms > now ? j->loop->next_ms : now;
 
-    if (step->is_unplanned && !PLANTED(JUDGE_AT_ONCE) &&
+    if (step->is_unplanned && !step->is_hurried && !PLANTED(JUDGE_AT_ONCE) &&
         pace_is_too_soon(j->loop->interval_ms, step->began_ms, due_ms))
         j->loop->next_ms = step->began_ms + j->loop->interval_ms;
-    step->is_unplanned = false;
+    step->is_unplanned = step->is_hurried = false;
 }
 
 /* Move the next tick as the ticks of this run have asked. */
