@@ -219,6 +219,12 @@ static struct labels_seen labels_now(struct op_tick *t, const cJSON *target, int
     return now;
 }
 
+/* If pods were starting and some are still not ready, a new ready pod may hide one that crashed. */
+static bool counts_may_hide_a_crash(const struct labels_seen *was, const struct labels_seen *now)
+{
+    return was->available < was->replicas && now->available < now->replicas;
+}
+
 /* Pods for the next step are starting. They need no label before the next regular tick. */
 static bool only_grows(const struct labels_seen *was, const struct labels_seen *now)
 {
@@ -246,6 +252,8 @@ static bool labels_still_fit(const struct op_tick *t, struct labels_seen *was,
         return false;
     if (was->target == now->target)
         return was->serving == was->wanted || was->serving >= was->available;
+    if (counts_may_hide_a_crash(was, now))
+        return false;
     if (only_shrinks(was, now)) {
         was->target = now->target;
         was->serving = now->available;
@@ -253,6 +261,7 @@ static bool labels_still_fit(const struct op_tick *t, struct labels_seen *was,
         return false;
     }
     was->available = now->available;
+    was->replicas = now->replicas;
     return true;
 }
 
