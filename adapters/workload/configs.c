@@ -161,6 +161,35 @@ static int facts_of(struct workload *p, bool secret, const char *name,
     return code;
 }
 
+/* Of a key such as "secret/cert". */
+static const char *name_in(const char *key)
+{
+    return strchr(key, '/') + 1;
+}
+
+/*
+ * A revert must not wait for a config that was deleted, if the primary's copy still has the values
+ * that the release has recorded. Returns that copy's member of p->read, or NULL.
+ */
+static const cJSON *copy_of_deleted(struct workload *p, bool secret, const char *name,
+                                    struct config_facts *ret_facts)
+{
+    const cJSON *recorded = json_at(p->q->object, "status", "trackedConfigs", NULL);
+    char *key = build_text("%s/%s", secret ? "secret" : "configmap", name);
+    const cJSON *copy = config_copy_in(p->read, key, p->primary);
+    const struct strbuf not_found = p->plan->api_error;
+    bool fits;
+
+    p->plan->api_error = (struct strbuf)STRBUF_INIT;
+    fits = copy != NULL && deviates(p->o, QUICK_WAY_BACK) &&
+           facts_of(p, secret, name_in(copy->string), ret_facts) == 0 &&
+           strcmp(ret_facts->checksum, json_text(recorded, key)) == 0;
+    strbuf_release(&p->plan->api_error);
+    p->plan->api_error = not_found;
+    free(key);
+    return fits ? copy : NULL;
+}
+
 static int find_kind(struct workload *p, bool secret, const cJSON *names, cJSON *refs)
 {
     const char *word = secret ? "secret" : "configmap";
@@ -172,6 +201,8 @@ static int find_kind(struct workload *p, bool secret, const cJSON *names, cJSON 
 
         if (cJSON_IsTrue(m) && (code == -ENOENT || (code != 0 && !deviates(p->o, ERRORS_END_TICK))))
             continue;
+        if (code == -ENOENT && copy_of_deleted(p, secret, m->string, &facts))
+            code = 0;
         if (code == -ENOENT && p->notes_missing) {
             facts = (struct config_facts){.tracked = true, .checksum = CONFIG_MISSING};
             code = 0;
@@ -422,12 +453,6 @@ static bool would_change_another(struct workload *p, const char *key, const cJSO
     return false;
 }
 
-/* Of a key such as "secret/cert". */
-static const char *name_in(const char *key)
-{
-    return strchr(key, '/') + 1;
-}
-
 const struct resource *configs_resource(const char *key)
 {
     return strncmp(key, "secret/", 7) == 0 ? &RESOURCE_SECRET : &RESOURCE_CONFIGMAP;
@@ -487,7 +512,13 @@ static int copy_one(struct workload *p, const char *key, const char *found)
     const char *word = secret ? "secret" : "configmap", *name = name_in(key);
     cJSON *source = NULL, *live = NULL;
     int code = plan_get(p->plan, r, name, &source);
+    struct config_facts unused;
+    const cJSON *kept = code == -ENOENT ? copy_of_deleted(p, secret, name, &unused) : NULL;
 
+    if (kept != NULL) {
+        build_set(p->copies, key, build_str(name_in(kept->string)));
+        return 0;
+    }
     if (code == 0 && !is_as_found(p, secret, source, found)) {
         json_free(source);
         return plan_fail(p->plan, -EAGAIN, "CreatePrimaryConfigs failed: %s %s.%s has changed",

@@ -353,13 +353,13 @@ static int copy_to_primary(struct workload *p, const cJSON *target, const cJSON 
     cJSON *refs = NULL;
     int code;
 
+    p->read = configs_named(json_get(pod_template_of(live), "spec"));
     strbuf_adds(&p->plan->prefix, "GetTargetConfigs failed: ");
     code = configs_find(p, json_get(pod_template_of(target), "spec"), &refs);
     if (code != 0)
         return code;
     strbuf_clear(&p->plan->prefix);
     prefix_update(p);
-    p->read = configs_named(json_get(pod_template_of(live), "spec"));
     code = configs_copy(p, refs);
     if (code == 0)
         plan_write(p->plan, WRITE_PUT, p->traits->resource, p->primary,
