@@ -28,7 +28,7 @@ flow_t replace_stale_pods(struct tick *t)
 flow_t start_over_if_stale(struct tick *t)
 {
     RESUMABLE(t) {
-        if (!replacement_is_due(t))
+        if (!replacement_is_due(t) || t->a->spares_users) /* t->a is the canary's readiness */
             return NEXT;
         if (t->r->canary == 0 && !t->r->mirrored && t->r->status.iterations == 0)
             RETURN(replace_stale_pods(t));

@@ -230,6 +230,8 @@ void pod_list_forget(struct op_tick *t);
 bool save_stores_configs(const struct op_tick *t, const struct save *save);
 /* Has the target pods that started with other configs than these? */
 bool configs_outdate_pods(struct op_tick *t, revision_t configs);
+/* Without routes: does the Service select only pods that are older than their configs? */
+bool stale_pods_must_serve(struct op_tick *t);
 perform_one perform_replace_pods;
 void by_routes_scale(struct op_tick *t, int64_t pods, struct answer *answer);
 

@@ -104,15 +104,46 @@ void by_routes_scale(struct op_tick *t, int64_t pods, struct answer *answer)
     } while (change_write(t, &c, answer));
 }
 
+/* The operator leaves such a selector alone while the primary has no pods. */
+static bool service_selects(struct op_tick *t, const cJSON *workload)
+{
+    const cJSON *labels = json_at(workload, "spec", "template", "metadata", "labels", NULL);
+    const cJSON *wanted;
+    cJSON *service = NULL;
+    bool selects;
+
+    (void)cluster_peek(t, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &service, NULL);
+    wanted = build_members(json_at(service, "spec", "selector", NULL));
+    selects = wanted != NULL;
+    for (; wanted != NULL; wanted = wanted->next)
+        selects &= json_equal(wanted, json_get(labels, wanted->string));
+    json_free(service);
+    return selects;
+}
+
 /* The primary may have lost its pods while the canary's drained. The next tick moves its users. */
 static bool only_target_serves(struct op_tick *t, const cJSON *target)
 {
     cJSON *primary = side_get(t, false);
-    bool only = spec_has_routes(t->spec) && primary && side_available(t, primary) == 0 &&
-                side_available(t, target) > 0;
+    bool only = primary && side_available(t, primary) == 0 && side_available(t, target) > 0 &&
+                (spec_has_routes(t->spec) || service_selects(t, target));
 
     json_free(primary);
     return only;
+}
+
+/* With routes, the engine knows from their weights that the canary stands in for the primary. */
+bool stale_pods_must_serve(struct op_tick *t)
+{
+    cJSON *target;
+    bool must;
+
+    if (!t->job->rollout->release.memory.stale_pods || spec_has_routes(t->spec))
+        return false;
+    target = side_get(t, true);
+    must = only_target_serves(t, target);
+    json_free(target);
+    return must;
 }
 
 void perform_replace_pods(struct op_tick *t, const struct ask *ask, struct answer *answer)

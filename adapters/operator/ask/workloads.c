@@ -136,6 +136,7 @@ static void answer_readiness(struct op_tick *t, bool canary, struct answer *answ
     answer->can_serve = readiness.can_serve;
     answer->recreates = canary && readiness.recreates && shifting_of(t)->has_service &&
                         deviates(t->spec, CAPACITY_FIRST);
+    answer->spares_users = canary && stale_pods_must_serve(t);
     answer->old_errors = canary && measure_sees_old_errors(t);
     if (canary)
         answer_crashes(t, &readiness, answer);
