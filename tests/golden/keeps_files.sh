@@ -61,4 +61,36 @@ test_a_picture_that_was_cut_short_replaces_none() {
     done
 }
 
+test_init_saves_series_only_over_series() {
+    local series='{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}}'
+    cp "$canary" canary.yaml
+    { echo "$series"; echo ---; cat "$canary"; } >both.yaml
+    sed 's/^/# /' "$canary" >comments.yaml
+    printf '%s\n---\n{ no YAML' "$series" >broken.yaml
+    ln -s canary.yaml link.yaml
+    for file in *.yaml; do
+        cp "$file" before
+        exits 4 "$coalmine" init "$root/docs/guides/shop/app.yaml" --save-series "$file"
+        says "$file holds something other than a MetricSeries"
+        cmp "$file" before
+    done
+    printf -- '---\n%s\n---\n' "$series" >series
+    touch empty
+    for file in series empty new /dev/null; do
+        exits 2 "$coalmine" init "$root/docs/guides/shop/app.yaml" --save-series "$file"
+        says 'needs a Prometheus'
+    done
+}
+
+test_prove_replaces_no_scenario_that_it_has_read() {
+    local example=stories/gloo.test.max-weight.yaml
+    exits 1 "$coalmine" prove "$canary" --mishaps 0 --max-weight 1
+    echo '# my note' >>$example
+    exits 1 "$coalmine" prove ./stories/ --mishaps 0 --max-weight 1
+    says gloo.test.max-weight.2.yaml
+    grep -q 'my note' $example
+    exits 1 "$coalmine" prove "$canary" --mishaps 0 --max-weight 1
+    equals "$(grep -c 'my note' $example)" 0
+}
+
 run_cases

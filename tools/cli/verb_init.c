@@ -626,6 +626,21 @@ static int read_options(struct init *in, bool from_cluster)
                                                                               : EXIT_USAGE;
 }
 
+/* Returns an exit code. */
+static int refuse_foreign_series_file(const struct args *args)
+{
+    const char *path = args_get(args, "save-series", NULL);
+
+    if (path == NULL || series_file_may_replace(path))
+        return EXIT_YES;
+    fprintf(stderr,
+            "coalmine init: --save-series: %s holds something other than a MetricSeries, so it is "
+            "not replaced\n"
+            "hint: name a file of its own, such as series.yaml\n",
+            path);
+    return EXIT_WORLD;
+}
+
 static int run(const struct args *args)
 {
     const bool from_cluster =
@@ -639,6 +654,8 @@ static int run(const struct args *args)
 
     if (rc == EXIT_YES)
         rc = read_options(&in, from_cluster);
+    if (rc == EXIT_YES)
+        rc = refuse_foreign_series_file(args);
     if (rc == EXIT_YES)
         rc = from_cluster ? read_cluster(&in) : read_files(&in);
     if (rc == EXIT_YES && !objects_index(&in.all))

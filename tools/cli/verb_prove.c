@@ -10,6 +10,7 @@
 #include "adapters/base/quote.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
+#include "tools/paths/input.h"
 #include "tools/prove/policy.h"
 #include "tools/prove/prove_print.h"
 
@@ -24,6 +25,7 @@ struct proving {
     struct deviations deviations;
     struct manifests manifests, old;
     cJSON *written; /* how often each name of a story was used */
+    cJSON *inputs;  /* the files that were read, by file_key() */
     bool json;
     size_t printed;
     bool no, unreadable, unknown; /* for the exit code */
@@ -52,7 +54,36 @@ static bool read_subject(struct proving *p, const struct manifests *files,
     return s->object != NULL;
 }
 
-/* Canaries of the same name, from several overlays for instance, get numbers. */
+static const char *file_key(struct arena *arena, const char *path)
+{
+    const struct input_id id = input_id_of(path);
+
+    return arena_printf(arena, "%llu/%llu", (unsigned long long)id.device,
+                        (unsigned long long)id.inode);
+}
+
+static void note_input(void *ctx, const char *path)
+{
+    struct proving *p = ctx;
+    const char *key = file_key(p->manifests.arena, path);
+
+    if (key != NULL && strcmp(path, "-") != 0)
+        build_set(p->inputs, key, build_bool(true));
+}
+
+static bool would_change_input(struct proving *p, const char *path, const struct strbuf *text)
+{
+    const char *key = file_key(p->manifests.arena, path);
+    const char *had;
+    size_t len;
+
+    if (key == NULL || json_get(p->inputs, key) == NULL)
+        return false;
+    return file_read(p->manifests.arena, path, 0, &had, &len) != 0 || len != text->len ||
+           memcmp(had, strbuf_str(text), len) != 0;
+}
+
+/* Each call for the same name gives the next number, as for a Canary in several overlays. */
 static const char *story_path(struct proving *p, const char *folder, const struct spec *spec,
                               const char *id)
 {
@@ -96,8 +127,10 @@ static const char *write_story(struct proving *p, const struct subject *s, const
 
     if (story->scene_count == 0 || args_has(p->args, "no-stories"))
         return NULL;
-    path = story_path(p, folder, &s->canary.spec, id);
     story_as_scenario(&text, &s->proved, title, story);
+    do
+        path = story_path(p, folder, &s->canary.spec, id);
+    while (path && would_change_input(p, path, &text));
     if (!path || !make_folders(p->manifests.arena, folder) || !file_write(path, &text)) {
         fprintf(stderr, "coalmine prove: cannot write an example to %s: %s\n", folder,
                 strerror(errno));
@@ -208,9 +241,13 @@ static int read_files(struct proving *p, struct manifests *m, const char *const 
                                         .name = args_get(p->args, "name", NULL),
                                         .lenient = m == &p->old,
                                         .pruned = true,
-                                        .keeps_policies = true};
+                                        .keeps_policies = true,
+                                        .on_file = note_input,
+                                        .ctx = p};
 
     manifests_read(m, p->args, words, count, &want);
+    for (size_t i = 0; i < m->count; i++) /* a scenario may name other files */
+        note_input(p, m->items[i].file);
     p->unreadable |= m->code != 0;
     if (manifests_canary(m, want.name, 0))
         return 0;
@@ -257,8 +294,10 @@ static int run(const struct args *args)
     p.options.exact = args_has(args, "exact");
     p.options.turns = args_has(args, "turns");
     p.written = build_object(NULL);
+    p.inputs = build_object(NULL);
     rc = prove_files(&p);
     json_free(p.written);
+    json_free(p.inputs);
     manifests_release(&p.manifests);
     manifests_release(&p.old);
     return rc;

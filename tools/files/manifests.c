@@ -427,6 +427,8 @@ static void read_source(struct reading *r, struct check *c, struct source *s)
 
     diags_init(&s->diags, r->out->arena);
     s->first = r->extent_count;
+    if (r->want->on_file)
+        r->want->on_file(r->want->ctx, s->path);
     if (inputs_read(r->args, text, s->path, &s->bytes, &s->len)) {
         read_text(r, c, s);
     } else {

@@ -1,11 +1,13 @@
 #include "tools/init/series_file.h"
 
 #include <errno.h>
+#include <sys/stat.h>
 
 #include "adapters/metrics/query_meaning.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/num.h"
 #include "tools/init/counters.h"
+#include "tools/scenario/known_series.h"
 
 enum { VALUES_MAX = 12, BUCKETS_MAX = 64 };
 
@@ -252,4 +254,42 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
     write_latency(&s, chosen, out);
     write_names(out, &names, chosen);
     return 0;
+}
+
+static bool has_only_series(const struct documents *docs)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < docs->count; i++) {
+        const struct node *root = docs->items[i].root;
+
+        if (node_is(node_get(root, "kind"), KNOWN_SERIES_KIND))
+            count++;
+        else if (root->kind != NODE_NULL)
+            return false;
+    }
+    return count > 0; /* comments alone may be a manifest that is switched off */
+}
+
+bool series_file_may_replace(const char *path)
+{
+    struct documents docs = {NULL, 0};
+    struct arena *arena;
+    struct diags diags;
+    struct stat found;
+    const char *text;
+    size_t len;
+    bool may;
+
+    if (stat(path, &found) != 0 || !S_ISREG(found.st_mode) || found.st_size == 0)
+        return true;
+    arena = arena_new(0);
+    diags_init(&diags, arena);
+    may = arena && file_read(arena, path, 0, &text, &len) == 0 &&
+          (strspn(text, " \t\r\n") == len ||
+           (node_parse_all(arena, &diags, path, text, len, NULL, &docs) == 0 &&
+            has_only_series(&docs)));
+    diags_release(&diags);
+    arena_free(arena);
+    return may;
 }

@@ -14,5 +14,7 @@
  * -EIO if Prometheus fails.
  */
 int series_file_write(const struct app *app, struct strbuf *out, const char **reterr);
+/* May that document replace this file? Not a regular one that has anything but MetricSeries. */
+bool series_file_may_replace(const char *path);
 
 #endif
