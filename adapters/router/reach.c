@@ -12,9 +12,10 @@
  * A rule of Istio or the Gateway API also has the `services` that it leads to, and the `headers`
  * that it changes. In the Gateway API it has its `name`, and its ExtensionRefs as `filters`; `late`
  * marks one that follows another filter. A Canary has `headers` and `filters` once for all rules.
+ * `plugins` are Kong's, from the annotations of a route; a Canary has them once too.
  * `mirrors` marks a Canary that copies requests.
  * `kept` marks a kind of route that no Canary replaces; it has only backends, and in `guarded` a
- * reach for each host and path with middlewares of Traefik. `meshed` marks an
+ * reach for each host and path with middlewares of Traefik or plugins of Kong. `meshed` marks an
  * Ingress that is set up for a mesh. A Canary has `ref`, the route that it refers to, `nginx` with
  * that provider, and `portName` unless that is http.
  */
@@ -24,6 +25,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/router/auth_metadata.h"
 #include "adapters/router/build.h"
 #include "adapters/router/features.h"
 #include "adapters/router/gateway_grpc.h"
@@ -340,6 +342,15 @@ static void note_gateway_settings(cJSON *like, const struct node *rule)
         note_filter(like, node_item(filters, i), i);
 }
 
+static void note_plugins(cJSON *like, const struct node *root)
+{
+    cJSON *plugins = build_list(NULL);
+
+    kong_plugins_add(plugins,
+                     node_text(node_at(root, "metadata", "annotations", KONG_PLUGINS, NULL)));
+    build_set_or_remove(like, "plugins", plugins);
+}
+
 /* contour.c keeps what the routes do, but only if all of them do the same. */
 static void note_contour_settings(cJSON *like, const struct node *rule)
 {
@@ -370,6 +381,7 @@ static cJSON *rule_like(enum route_kind kind, const struct node *root, const str
         note_lacks(like, action, (const char *const[]){"upstreamGroup", "clusterHeader", NULL});
     } else {
         note_gateway_settings(like, r->node);
+        note_plugins(like, root);
     }
     return like;
 }
@@ -433,13 +445,14 @@ static void note_middlewares(cJSON *like, const struct node *root, const struct 
     }
 }
 
-/* Traefik ranks its Ingresses, IngressRoutes and HTTPRoutes in one table. */
+/* Traefik and Kong rank their Ingresses and other routes in one table. */
 static void add_guarded(cJSON *reach, const struct node *root, const struct route_rule *r)
 {
     const char *ns = json_text(reach, "ns");
     cJSON *like = build_object(NULL);
 
     note_middlewares(like, root, r, ns);
+    note_plugins(like, root);
     for (const struct route_backend *to = like->child ? r->backends : NULL; to; to = to->next)
         add_to(like, "services", build_strf("%s.%s", to->name, *to->ns ? to->ns : ns));
     for (const struct route_match *m = like->child ? r->matches : NULL; m != NULL; m = m->next) {
@@ -527,6 +540,32 @@ static void add_own_filters(cJSON *reach, const struct spec *s)
     }
 }
 
+static const char *plugins_in(const cJSON *metadata)
+{
+    return json_text(json_get(metadata, "annotations"), KONG_PLUGINS);
+}
+
+/* A plugin sees all requests if the route has it, or both of its backends. */
+static void add_own_plugins(cJSON *reach, const struct service_spec *s)
+{
+    cJSON *all = build_list(NULL);
+    cJSON *primary = build_list(NULL);
+    cJSON *canary = build_list(NULL);
+
+    kong_plugins_add(all, plugins_in(s->apex));
+    kong_plugins_add(primary, plugins_in(s->primary));
+    kong_plugins_add(canary, plugins_in(s->canary));
+    for (const cJSON *plugin = primary->child; plugin != NULL; plugin = plugin->next) {
+        if (json_list_holds(canary, plugin->valuestring))
+            build_append_once(all, build_copy(plugin));
+    }
+    build_set_or_remove(reach, "plugins", all);
+    if (json_at(s->apex, "annotations", KONG_PLUGINS, NULL))
+        build_set(json_get(reach, "says"), "plugins", build_bool(true));
+    json_free(primary);
+    json_free(canary);
+}
+
 cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, const char *ns)
 {
     const struct service_spec *s = &canary->objects.service;
@@ -577,6 +616,7 @@ cJSON *reach_of_canary(const struct canary *canary, const struct resource *r, co
     if (r != &RESOURCE_ISTIO_VIRTUAL_SERVICE) {
         add_gateway_places(reach, s->hosts, s->gateway_refs);
         add_own_filters(reach, &canary->spec);
+        add_own_plugins(reach, s);
         build_set(reach, "mirrors", canary->spec.analysis.mirror ? build_bool(true) : NULL);
         return reach;
     }

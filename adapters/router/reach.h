@@ -49,13 +49,11 @@ bool reach_is_lost(const cJSON *found, const cJSON *canary, struct strbuf *what,
  */
 bool reach_takes(const cJSON *other, const cJSON *own, const char *rule_name);
 #define REACH_OPENS " takes those requests without that"
-/* Would those requests lose a filter, or the name of their rule? The texts are as above. */
+/* Would those requests lose a filter, a plugin or the name of their rule? Texts as above. */
 bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struct strbuf *what,
                  struct strbuf *instead);
-/* Has any of its rules for that Service such a filter or name? Then advice ends with REACH_KEEP. */
-bool reach_is_protected(const cJSON *other, const cJSON *own);
-#define REACH_KEEP                                                                                 \
-    ", but keep each rule with a name, or with a filter that the Canary's route lacks"
+/* Advice to remove `other` ends with this. It is "" unless that route protects the Service. */
+const char *reach_what_to_keep(const cJSON *other, const cJSON *own);
 /* Does `other` take requests that `own` is meant for, if it is the older one? `what` says which. */
 bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
 
@@ -70,6 +68,8 @@ struct reach_bypass {
  */
 bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *ret_bypass);
 
+/* Is a Gateway of the Gateway API among its parents? */
+bool reach_is_at_gateway(const cJSON *reach);
 bool reach_has_same_paths(const cJSON *a, const cJSON *b);
 /* Is its only path `/`, as without a match? Any two such reaches have the same paths. */
 bool reach_has_only_root(const cJSON *reach);

@@ -3,6 +3,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
+#include "adapters/router/auth_metadata.h"
 #include "adapters/router/reach.h"
 
 static bool is(const cJSON *object, const char *member, const char *text)
@@ -177,6 +178,19 @@ static bool loses_extension(const struct loss *l, const cJSON *rule)
     return true;
 }
 
+static bool loses_plugin(const struct loss *l, const cJSON *rule)
+{
+    const char *plugin = first_dropped(l, rule, "plugins");
+
+    if (plugin == NULL)
+        return false;
+    strbuf_addf(l->what, "applies the Kong plugin %s to %s", plugin, json_text(rule, "path"));
+    strbuf_adds(l->instead, "add " KONG_PLUGINS ": ");
+    kong_plugins_print(json_get(rule, "plugins"), l->instead);
+    strbuf_adds(l->instead, " to spec.service.apex.annotations");
+    return true;
+}
+
 /* Has the rule a filter or a name that the Canary's rules lack? `except` is a field, or "". */
 static bool loses_protection(const struct loss *l, const cJSON *rule, const char *except)
 {
@@ -235,6 +249,8 @@ static bool loses_rule(const struct loss *l, const cJSON *rule)
         strbuf_adds(l->instead, is(rule, "form", "tcp")
                                     ? "set spec.service.appProtocol to TCP"
                                     : "add it to spec.service.match, or " SPLIT_IT);
+    } else if (says(l->canary, "plugins") && loses_plugin(l, rule)) {
+        return true; /* the route keeps its annotation unless the Canary gives another value */
     } else if (!loses_protection(l, rule, "") &&
                json_int(rule, "how", 0) != json_int(first_of(l->found, "rules"), "how", 0)) {
         strbuf_addf(l->what, "treats %s differently from %s", path,
@@ -290,9 +306,9 @@ static bool is_istio(const cJSON *reach)
     return is(reach, "kind", "VirtualService");
 }
 
-static bool is_at_gateway(const cJSON *own)
+bool reach_is_at_gateway(const cJSON *reach)
 {
-    const cJSON *parent = is_istio(own) ? NULL : first_of(own, "parents");
+    const cJSON *parent = is_istio(reach) ? NULL : first_of(reach, "parents");
 
     while (parent != NULL && (strncmp(parent->valuestring, "Service ", strlen("Service ")) == 0 ||
                               strcmp(parent->valuestring, "mesh") == 0))
@@ -409,7 +425,7 @@ static bool opens_rule(const cJSON *other, const cJSON *own, const char *canary,
     const struct loss l = {other, own, &detail, instead};
     const cJSON *rule = next_taken(other, own, NULL);
 
-    while (rule != NULL && !loses_protection(&l, rule, "timeout"))
+    while (rule != NULL && !loses_protection(&l, rule, "timeout") && !loses_plugin(&l, rule))
         rule = next_taken(other, own, rule);
     if (rule != NULL)
         strbuf_addf(what, "%s %s.%s %s, and the route of Canary %s" REACH_OPENS,
@@ -424,17 +440,20 @@ bool reach_opens(const cJSON *other, const cJSON *own, const char *canary, struc
                  struct strbuf *instead)
 {
     const bool says_none = json_get(own, "filters") && first_of(own, "filters") == NULL;
-    const cJSON *part = says_none || !is_at_gateway(own) ? NULL : first_of(other, "guarded");
+    const cJSON *part = says_none || !reach_is_at_gateway(own) ? NULL : first_of(other, "guarded");
 
     while (part != NULL && !opens_rule(part, own, canary, what, instead))
         part = part->next;
     if (part == NULL)
         return opens_rule(other, own, canary, what, instead);
-    strbuf_adds(instead, "; write none there if its Gateway is not this Traefik");
+    strbuf_adds(instead, json_get(first_of(part, "rules"), "filters")
+                             ? "; write none there if its Gateway is not this Traefik"
+                             : "; if its Gateway is not Kong, give the Canary the annotation "
+                               FILTERS_ANNOTATION ": none");
     return true;
 }
 
-bool reach_is_protected(const cJSON *other, const cJSON *own)
+static bool has_protected_rule(const cJSON *other, const cJSON *own)
 {
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
     const struct loss l = {other, own, &what, &instead};
@@ -445,6 +464,26 @@ bool reach_is_protected(const cJSON *other, const cJSON *own)
     strbuf_release(&what);
     strbuf_release(&instead);
     return rule != NULL || json_get(other, "guarded") != NULL;
+}
+
+/* The plugins are in an annotation, so all rules have the same ones. */
+static bool has_more_plugins(const cJSON *other, const cJSON *own)
+{
+    const cJSON *guarded = first_of(other, "guarded");
+
+    return first_dropped(&(struct loss){.canary = own}, first_of(guarded ? guarded : other, "rules"),
+                         "plugins") != NULL;
+}
+
+#define KEEP_RULES                                                                                 \
+    ", but keep each rule with a name, or with a filter that the Canary's route lacks"
+#define KEEP_PLUGINS ", but only after the Canary's route has its annotation " KONG_PLUGINS
+
+const char *reach_what_to_keep(const cJSON *other, const cJSON *own)
+{
+    if (has_more_plugins(other, own))
+        return KEEP_PLUGINS;
+    return has_protected_rule(other, own) ? KEEP_RULES : "";
 }
 
 /* ---- two routes for one host ---- */
@@ -592,8 +631,10 @@ static const char *bypass_hint(const cJSON *other, const cJSON *own)
     if (is(own, "kind", "HTTPProxy"))
         return "let those requests in through an HTTPProxy that includes the Canary's";
     if (is_istio(own))
-        return reach_is_protected(other, own) ? MOVE_TO_ISTIO REACH_KEEP : MOVE_TO_ISTIO;
-    return reach_is_protected(other, own) ? MOVE_TO_GATEWAY REACH_KEEP : MOVE_TO_GATEWAY;
+        return has_protected_rule(other, own) ? MOVE_TO_ISTIO KEEP_RULES : MOVE_TO_ISTIO;
+    if (has_more_plugins(other, own))
+        return MOVE_TO_GATEWAY KEEP_PLUGINS;
+    return has_protected_rule(other, own) ? MOVE_TO_GATEWAY KEEP_RULES : MOVE_TO_GATEWAY;
 }
 
 bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *ret_bypass)

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/router/auth_metadata.h"
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
 #include "adapters/router/limits.h"
@@ -67,6 +68,76 @@ static void refuse_loss(struct call *c, const struct resource *r, const cJSON *l
     json_free(own);
 }
 
+/* The caller frees it. NULL if it cannot be read. */
+static cJSON *read_service(struct call *c, const char *name)
+{
+    cJSON *live = NULL;
+
+    return plan_get(c->plan, &RESOURCE_SERVICE, name, &live) == 0 ? live : NULL;
+}
+
+static bool has_auth_key(const cJSON *service)
+{
+    const struct auth_key *key = auth_keys;
+
+    while (key->name != NULL && !json_at(service, "metadata", key->map, key->name, NULL))
+        key++;
+    return key->name != NULL;
+}
+
+/* The Canary's labels and annotations do not reach a Service that somebody else has made. */
+static struct backend_metadata backend_of(const cJSON *given, const cJSON *live)
+{
+    return (struct backend_metadata){live == NULL || object_has_canary(live) ? given : NULL,
+                                     json_get(live, "metadata")};
+}
+
+static void compare_auth(struct call *c, const struct resource *r, const cJSON *apex)
+{
+    cJSON *own = reach_of_canary(c->request->canary, r, c->ns);
+    cJSON *primary = read_service(c, c->names.primary);
+    cJSON *canary = read_service(c, c->names.canary);
+    const struct auth_comparison services = {.canary_name = c->name,
+                                             .service_name = c->names.apex,
+                                             .reach = own,
+                                             .metadata = json_get(apex, "metadata"),
+                                             .primary = backend_of(c->service->primary, primary),
+                                             .canary = backend_of(c->service->canary, canary)};
+    struct strbuf what = STRBUF_INIT;
+    struct strbuf instead = STRBUF_INIT;
+
+    if (auth_metadata_is_lost(&services, &what, &instead))
+        (void)plan_fail(c->plan, -EEXIST, "%s: %s", strbuf_str(&what), strbuf_str(&instead));
+    strbuf_release(&what);
+    strbuf_release(&instead);
+    json_free(own);
+    json_free(primary);
+    json_free(canary);
+}
+
+/* If the target is a Service, its copies get all of its metadata. */
+static int refuse_lost_auth(struct call *c)
+{
+    const struct resource *r = reach_weighted_resource(c->request->canary, c->request->object);
+    cJSON *apex = r && !target_traits(c->spec->target_kind)->is_service
+                      ? read_service(c, c->names.apex)
+                      : NULL;
+
+    if (r != NULL && has_auth_key(apex))
+        compare_auth(c, r, apex);
+    json_free(apex);
+    return c->plan->code;
+}
+
+int router_keeps_auth(const struct router_request *q, struct object_plan *ret_plan)
+{
+    struct call c;
+
+    call_begin(&c, q, ret_plan);
+    (void)refuse_lost_auth(&c);
+    return call_end(&c);
+}
+
 int router_may_take_over(const struct router_request *q, struct object_plan *ret_plan)
 {
     const struct resource *r = reach_resource(q->canary, q->object);
@@ -74,8 +145,9 @@ int router_may_take_over(const struct router_request *q, struct object_plan *ret
     struct call c;
 
     call_begin(&c, q, ret_plan);
-    if (deviates(c.options, KEEP_SERVING) && call_refuse_faults(&c, true) == 0 && r != NULL &&
-        plan_get(c.plan, r, c.names.apex, &live) == 0 && found_is_untouched(&c, live))
+    if (deviates(c.options, KEEP_SERVING) && call_refuse_faults(&c, true) == 0 &&
+        refuse_lost_auth(&c) == 0 && r != NULL && plan_get(c.plan, r, c.names.apex, &live) == 0 &&
+        found_is_untouched(&c, live))
         refuse_loss(&c, r, live);
     json_free(live);
     return call_end(&c);

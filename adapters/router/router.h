@@ -106,9 +106,11 @@ int router_finalize(const struct router_request *q, struct object_plan *ret_plan
 bool router_stage(const struct router_request *q, struct object_plan *plan);
 #define ROUTER_STAGES 2
 
-/* These two make no writes (review.c). */
+/* These make no writes (review.c). */
 /* May a new Canary begin? Not if its route cannot work, or would replace one that does more. */
 int router_may_take_over(const struct router_request *q, struct object_plan *ret_plan);
+/* -EEXIST if its route bypasses authentication in the metadata of its Service (auth_metadata.h). */
+int router_keeps_auth(const struct router_request *q, struct object_plan *ret_plan);
 /* Is the route in use? -EINVAL if it cannot be written, or one of the three codes above. */
 int router_review(const struct router_request *q, struct object_plan *ret_plan);
 

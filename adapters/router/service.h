@@ -18,6 +18,9 @@
  */
 cJSON *service_selector(const cJSON *all, const char *label, const char *value, bool to_primary);
 
+/* Do the primary and canary Services get this annotation from the user's Service by themselves? */
+bool service_annotation_is_copied(const char *name);
+
 /* Does this init container go on running beside the others? Then Services lead to its ports too. */
 bool container_is_sidecar(const cJSON *init_container);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/router/istio_ports.h"
+#include "adapters/router/service.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/router/service_ports.h"
 
@@ -48,7 +49,7 @@ cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const 
 
 /* Each of `parts` may stand anywhere in a name, which may begin with a port or end in a protocol.
  */
-static bool says_how_to_speak(const char *name)
+bool service_annotation_is_copied(const char *name)
 {
     static const char *const parts[] = {
         CONTOUR_PROTOCOL,            /* Contour */
@@ -73,7 +74,7 @@ void service_found_annotations(const cJSON *found, cJSON *annotations)
     const cJSON *given = json_at(found, "metadata", "annotations", NULL);
 
     for (const cJSON *a = build_members(given); a != NULL; a = a->next) {
-        if (says_how_to_speak(a->string) && json_get(annotations, a->string) == NULL)
+        if (service_annotation_is_copied(a->string) && json_get(annotations, a->string) == NULL)
             build_set(annotations, a->string, build_copy(a));
     }
 }

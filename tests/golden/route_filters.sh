@@ -150,6 +150,84 @@ test_an_object_of_any_kind_that_names_the_service_is_named() {
     does_not_say knative
 }
 
+add_metadata() { sed -i "s|kind: $1, metadata: {|&$2, |" app.yaml; } # KIND MEMBERS
+rendered() { "$coalmine" render app.yaml new.yaml -o json | jq -r ".. | select(.kind? == \"$1\" and .metadata.name == \"$2\") | .metadata.$3"; }
+
+test_init_repeats_the_plugins_of_kong_and_the_waypoint() {
+    application
+    route front "{$to_web}"
+    add_metadata Service 'annotations: {konghq.com/plugins: login}, labels: {istio.io/use-waypoint: w, istio.io/ingress-use-waypoint: "true"}'
+    add_metadata HTTPRoute 'annotations: {konghq.com/plugins: "limit, cors"}'
+    canary
+    exits 1 "$coalmine" check --fail-on warning app.yaml canary.yaml
+    says 'Service web has the annotation konghq.com/plugins=login and the label istio.io/use-waypoint=w and the label istio.io/ingress-use-waypoint=true'
+    says 'HTTPRoute front.shop applies the Kong plugin limit'
+    does_not_say 'remove that route'
+    exits 0 "$coalmine" init app.yaml
+    does_not_say 'will lack'
+    cp "$out" new.yaml
+    for name in web-primary web-canary; do
+        equals "$(rendered Service $name 'annotations["konghq.com/plugins"]')" login
+        equals "$(rendered Service $name 'labels["istio.io/ingress-use-waypoint"]')" true
+    done
+    equals "$(rendered HTTPRoute web 'annotations["konghq.com/plugins"]')" limit,cors,login
+}
+
+test_the_plugins_of_an_ingress_or_of_a_longer_path_count_too() {
+    application
+    route admin "{$admin, $to_web}"
+    object networking.k8s.io/v1 Ingress old 'rules: [{http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]'
+    add_metadata HTTPRoute 'annotations: {konghq.com/plugins: admins}'
+    add_metadata Ingress 'annotations: {konghq.com/plugins: login}'
+    canary
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says 'Ingress old.shop applies the Kong plugin login'
+    says "remove that rule, but only after the Canary's route has its annotation konghq.com/plugins"
+}
+
+test_init_lists_other_metadata_except_that_of_deploy_tools() {
+    local tools='meta.helm.sh/release-name: a, argocd.argoproj.io/sync-wave: "1", kustomize.toolkit.fluxcd.io/prune: disabled'
+    for name in front web; do
+        application
+        route $name "{$to_web}"
+        add_metadata Service "annotations: {example.com/oidc: a, $tools}, labels: {app: web, app.kubernetes.io/managed-by: Helm, tier: public}"
+        add_metadata HTTPRoute "annotations: {example.com/sso: b, $tools}"
+        exits 0 "$coalmine" init app.yaml
+        says "lack this Service's annotation example.com/oidc and label tier;"
+        says 'annotation example.com/sso;'
+        [ $name = web ] || says 'First make sure that you can do without its annotation example.com/sso'
+    done
+    exits 0 "$coalmine" init app.yaml --provider kubernetes
+    says 'creates Service web without the annotation example.com/oidc and label tier;'
+    exits 0 "$coalmine" init app.yaml --in-place
+    does_not_say example.com/
+}
+
+test_init_names_a_way_to_keep_retries() {
+    application
+    route front "{$to_web, retry: {attempts: 3}}"
+    exits 1 "$coalmine" init app.yaml
+    says "lacks this route's retry; use a policy of your gateway for that, or run init with --provider kubernetes"
+    exits 0 "$coalmine" init app.yaml --provider kubernetes
+}
+
+test_a_near_miss_among_the_filters_is_a_warning() {
+    application
+    object traefik.io/v1alpha1 Middleware login ''
+    object traefik.io/v1alpha1 Middleware limits ''
+    object traefik.io/v1alpha1 Middleware limit ''
+    for value in traefik.io/Middleware/logn traefik.io/Middelware/login traefik/Middleware/login traefik.containo.us/Middleware/login; do
+        canary "coalmine.dev/route-filters: $value"
+        exits 0 "$coalmine" check app.yaml canary.yaml
+        says "did you mean 'traefik.io/Middleware/login'?"
+    done
+    for name in login login2 limit from-a-chart; do
+        canary "coalmine.dev/route-filters: traefik.io/Middleware/$name"
+        exits 0 "$coalmine" check app.yaml canary.yaml
+        does_not_say CM738
+    done
+}
+
 test_a_wrong_value_is_an_error() {
     for value in login Middleware/login traefik.io/middleware/login traefik.io/Middleware/ a/B/c/d 'none, a/B/c'; do
         canary "coalmine.dev/route-filters: '$value'"

@@ -168,6 +168,87 @@ START_TEST(an_installed_canary_gets_a_warning_and_goes_on)
 }
 END_TEST
 
+/* ---- authentication in labels and annotations ---- */
+
+#define KONG(names) "annotations: {konghq.com/plugins: '" names "'}"
+#define WAYPOINT(name) "labels: {istio.io/use-waypoint: " name "}"
+#define ON_BOTH(metadata) "primary: {" metadata "}, canary: {" metadata "}"
+
+static void service_with(const char *name, const char *metadata)
+{
+    apply("{apiVersion: v1, kind: Service, metadata: {name: %s, namespace: test, %s}, spec: "
+          "{selector: {app: podinfo}, ports: [{name: http, port: 80}]}}",
+          name, metadata);
+}
+
+/* clang-format off */
+static const struct protection {
+    const char *provider, *on_service, *route, *on_route, *in_canary;
+    const char *said; /* NULL = the Canary is installed */
+} protections[] = {
+    {"gatewayapi:v1", KONG("login"), NULL, NULL, "", "konghq.com/plugins=login"},
+    {"gatewayapi:v1", KONG("login"), NULL, NULL, "primary: {" KONG("login") "}", "konghq.com/plugins=login"},
+    {"gatewayapi:v1", KONG("login, limit"), NULL, NULL, ON_BOTH(KONG("limit")), "konghq.com/plugins=login"},
+    {"gatewayapi:v1", KONG("login, limit"), NULL, NULL, ON_BOTH(KONG("limit,login,more")), NULL},
+    {"gatewayapi:v1", KONG("login"), NULL, NULL, "apex: {" KONG("login") "}", NULL},
+    {"istio", KONG("login"), NULL, NULL, "", NULL},
+    {"gatewayapi:v1", "", "other", KONG("login"), "", "applies the Kong plugin login"},
+    {"gatewayapi:v1", "", "other", KONG("login"), "apex: {" KONG("login") "}", NULL},
+    {"gatewayapi:v1", "", "other", KONG("login"), ON_BOTH(KONG("login")), NULL},
+    {"gatewayapi:v1", "", "podinfo", KONG("login"), "", NULL},
+    {"gatewayapi:v1", "", "podinfo", KONG("login"), "apex: {" KONG("limit") "}", "applies the Kong plugin login"},
+    {"gatewayapi:v1", WAYPOINT("w"), NULL, NULL, "apex: {" WAYPOINT("w") "}", "istio.io/use-waypoint=w"},
+    {"istio", WAYPOINT("w"), NULL, NULL, ON_BOTH(WAYPOINT("none")), "istio.io/use-waypoint=w"},
+    {"istio", WAYPOINT("w"), NULL, NULL, ON_BOTH(WAYPOINT("w")), NULL},
+    {"istio", WAYPOINT("none"), NULL, NULL, "", NULL},
+    {"kubernetes", WAYPOINT("w") ", " KONG("login"), NULL, NULL, "", NULL},
+};
+/* clang-format on */
+
+START_TEST(a_new_canary_stops_exactly_if_requests_would_lose_a_plugin_or_a_waypoint)
+{
+    const struct protection *p = &protections[_i];
+    char *in_service = build_join(SHOP ", gatewayRefs: [{name: web}], ", p->in_canary);
+
+    deploy(1, HTTP(80));
+    service_with("podinfo", p->on_service);
+    if (p->route != NULL)
+        apply("{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: %s, "
+              "namespace: test, %s}, spec: {parentRefs: [{name: web}], hostnames: [shop.test], "
+              "rules: [{" TO_APP "}]}}",
+              p->route, p->on_route);
+    canary(p->provider, in_service, "");
+    free(in_service);
+    if (p->said == NULL)
+        run_until("Initialized");
+    else
+        expect_stop(p->said);
+    if (p->route != NULL && strcmp(p->route, "podinfo") == 0)
+        ck_assert_str_eq(shown(json_at(own_route(), "metadata", "annotations", "konghq.com/plugins", NULL)),
+                         "\"login\"");
+}
+END_TEST
+
+START_TEST(an_installed_canary_warns_of_a_plugin_on_its_service)
+{
+    deploy(1, HTTP(80));
+    service_with("podinfo", "");
+    gateway_canary(NULL, SHOP, STEPS);
+    run_until("Initialized");
+    ck_assert_int_eq(opworld_try(&w, "PATCH", "/api/v1/namespaces/test/services/podinfo",
+                                 "{\"metadata\":{\"annotations\":{\"konghq.com/plugins\":\"login\"}}}"),
+                     200);
+    run_until("Initialized");
+    ck_assert(opworld_events_hold(&w, "konghq.com/plugins=login"));
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_ptr_nonnull(strstr(json_text(routed(), "message"), "may skip authentication"));
+    gateway_canary(NULL, SHOP ", " ON_BOTH(KONG("login")), STEPS);
+    run_until("Succeeded");
+    ck_assert_ptr_null(strstr(json_text(routed(), "message"), "may skip authentication"));
+}
+END_TEST
+
 /* ---- every rule of every write ---- */
 
 static size_t rules_seen, rules_open;
@@ -296,6 +377,9 @@ static const struct test tests[] = {
     TEST(an_ingress_with_a_middleware_of_traefik_is_compared_too),
     TEST(a_virtual_service_of_another_name_is_compared_too),
     TEST(an_installed_canary_gets_a_warning_and_goes_on),
+    TEST_EACH(a_new_canary_stops_exactly_if_requests_would_lose_a_plugin_or_a_waypoint,
+              protections),
+    TEST(an_installed_canary_warns_of_a_plugin_on_its_service),
     TEST_TIMES(the_login_is_first_in_every_rule_from_the_takeover_to_the_hand_back,
                COUNT(strategies) * COUNT(later_values)),
     TEST(a_wrong_annotation_neither_removes_the_login_nor_makes_a_route_without_it),

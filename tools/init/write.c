@@ -7,6 +7,7 @@
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/duration.h"
+#include "tools/init/metadata.h"
 #include "tools/init/monitors.h"
 #include "tools/init/series_words.h"
 #include "tools/init/runtimes.h"
@@ -116,14 +117,18 @@ static void add_route(const struct app *app, struct strbuf *out)
     json_free(service);
 }
 
-static void add_scrape_marks(const struct app *app, struct strbuf *out)
+static void add_metadata(const struct app *app, struct strbuf *out)
 {
     struct strbuf text = STRBUF_INIT;
     cJSON *marks = monitors_service_marks(app);
 
+    if (cJSON_GetArraySize(marks) > 0)
+        strbuf_adds(out, "    # Prometheus finds the pods by this metadata on the operator's "
+                         "Services.\n");
+    if (metadata_add_auth(app, marks))
+        strbuf_adds(out, "    # Kong's plugins and Istio's waypoint labels are repeated, so that "
+                         "authentication keeps working.\n");
     if (cJSON_GetArraySize(marks) > 0) {
-        strbuf_adds(out,
-                    "    # Prometheus finds the pods by these marks on the operator's Services.\n");
         yaml_write(&text, marks);
         add_lines(out, "    ", strbuf_str(&text));
     }
@@ -172,7 +177,7 @@ static void add_service(const struct app *app, struct strbuf *out)
     if (is_headless(app))
         strbuf_adds(out, "    headless: true\n");
     add_route(app, out);
-    add_scrape_marks(app, out);
+    add_metadata(app, out);
 }
 
 /* ---- metrics ---- */

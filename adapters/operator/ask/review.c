@@ -15,7 +15,7 @@
 #define ANSWER_MS 60000
 
 enum { LIST_WAIT_MS = 100, LIST_WAITS = 300 };
-enum { BYPASSES_MAX = 4, PROBLEMS_MAX = 5 + BYPASSES_MAX };
+enum { BYPASSES_MAX = 4, PROBLEMS_MAX = 6 + BYPASSES_MAX };
 
 struct review {
     struct op_tick *t;
@@ -70,6 +70,18 @@ static void review_route(struct review *v)
         add_problem(v, "RouteBypassed", strbuf_str(&verdict.error));
     else if (code == ROUTER_UNANSWERED && has_waited(v->t, strbuf_str(&verdict.error)))
         add_problem(v, "RouteUnanswered", strbuf_str(&verdict.error));
+    plan_release(&verdict);
+}
+
+static void review_auth(struct review *v)
+{
+    struct object_plan verdict;
+    struct requests r;
+
+    requests_init(v->t, &r);
+    r.world.get = cluster_peek;
+    if (router_keeps_auth(&r.router, &verdict) != 0)
+        add_problem(v, "RouteUnprotected", strbuf_str(&verdict.error));
     plan_release(&verdict);
 }
 
@@ -318,6 +330,7 @@ void routes_review(struct op_tick *t)
         review_rivals(&v);
     }
     if (deviates(&t->op->o, KEEP_SERVING)) {
+        review_auth(&v);
         services_left_empty(t, &empty);
         add_problem(&v, "ServiceWithoutPods", strbuf_str(&empty));
         add_problem(&v, "PortKept", strbuf_str(&t->ask->pods.kept));

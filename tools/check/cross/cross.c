@@ -380,6 +380,7 @@ static void check_around(struct pass *p, const struct canary_record *cd)
     if (cd->reach && cd->name) {
         cross_check_mesh_port(p, cd);
         cross_check_gateways(p, cd);
+        cross_check_auth(p, cd);
     }
 }
 
@@ -477,6 +478,7 @@ static void index_records(struct pass *p)
     const struct monitor *m = x->monitors.items;
     const struct generated_config *g = x->generated.items;
     const struct gateway_record *gateway = x->gateways.items;
+    const struct extension *e = x->extensions.items;
 
     for (size_t i = 0; i < x->objects.count; i++, o++)
         index_object(p, o);
@@ -489,6 +491,10 @@ static void index_records(struct pass *p)
         cross_index_add(x, &p->generated, g->key, g->ns, &g->seat, g);
     for (size_t i = 0; i < x->gateways.count; i++, gateway++)
         cross_index_add(x, &p->gateways, cross_key("Gateway", ""), 0, &gateway->seat, gateway);
+    for (size_t i = 0; i < x->extensions.count; i++, e++) {
+        cross_index_add(x, &p->extensions, cross_key("extension", e->reference), e->ns, &e->seat, e);
+        cross_index_add(x, &p->extensions, cross_key("extension", ANY_NAME), e->ns, &e->seat, e);
+    }
 }
 
 bool cross_finish(struct cross *x, struct check *c)
@@ -516,6 +522,7 @@ bool cross_finish(struct cross *x, struct check *c)
     free(p.monitors.entries.items);
     free(p.generated.entries.items);
     free(p.gateways.entries.items);
+    free(p.extensions.entries.items);
     free(p.objects.entries.items);
     return !x->failed;
 }

@@ -62,6 +62,7 @@ struct canary_record {
     uint32_t ns, name, target, apex;
     struct seat seat;
     uint32_t line;
+    uint32_t filters_line; /* of coalmine.dev/route-filters */
     uint32_t refs; /* index of the first */
     uint16_t ref_count;
     uint16_t col;
@@ -149,6 +150,13 @@ struct gateway_record {
     struct seat seat;
 };
 
+/* An object of another project, which a route may name as a filter. */
+struct extension {
+    const char *reference; /* GROUP/KIND/NAME */
+    uint32_t ns;
+    struct seat seat;
+};
+
 /* A route in the files, or the route of a Canary. */
 struct route_record {
     uint32_t ns, name;
@@ -191,7 +199,7 @@ struct cross {
     struct array generated, monitors;
     struct array found;              /* of index.c */
     struct deciding_query *deciding; /* of in_place_queries.c: a list in the memory of the check */
-    struct array routes, gateways;
+    struct array routes, gateways, extensions;
     struct array bringers;     /* namespaces in which others make objects, as names; 0 = any */
     struct objects set;        /* `objects`, filed by cross_file_objects(); no name is added then */
     struct array canary_homes; /* of elsewhere.c, after the last file */
@@ -211,7 +219,7 @@ struct pass {
     struct cross *x;
     struct check *c;
     bool have[KIND_COUNT];
-    struct cross_index selections, monitors, generated, gateways, objects;
+    struct cross_index selections, monitors, generated, gateways, extensions, objects;
     uint16_t
         *meant; /* by name: a bit for each kind of which some reference has that name; or NULL */
 };
@@ -271,6 +279,7 @@ static inline bool same_namespace(uint32_t a, uint32_t b)
 /* "shop/basket", or "basket" where the namespace is said later. */
 const char *cross_full_name(struct pass *p, uint32_t ns, uint32_t name);
 const char *cross_kind_word(enum object_kind kind);
+bool cross_is_mistyped(const char *a, const char *b);
 
 /* ---- elsewhere.c: folders below and beside a Canary ---- */
 
@@ -408,6 +417,13 @@ void cross_check_routes(struct pass *p);
 /* `r` has the seat, the namespace and the name of a Gateway or a GatewayClass. */
 void cross_read_gateway(struct cross *x, const struct node *root, struct route_record r);
 void cross_check_gateways(struct pass *p, const struct canary_record *cd);
+
+/* ---- auth.c ---- */
+
+/* `like` has the seat and the namespace. */
+void cross_read_extension(struct cross *x, const char *kind, const struct node *root,
+                          struct extension like);
+void cross_check_auth(struct pass *p, const struct canary_record *cd);
 
 /* ---- groups.c ---- */
 

@@ -165,7 +165,7 @@ static bool others_bring(const struct cross *x, const struct wanted *w)
 
 /* Is one a slip of the other? Names that differ in a number, or by a word, are those of two things.
  */
-static bool is_mistyped(const char *a, const char *b)
+bool cross_is_mistyped(const char *a, const char *b)
 {
     static const char digits[] = "0123456789";
     const size_t len = strlen(a), other = strlen(b);
@@ -199,7 +199,7 @@ static bool any_beside(struct pass *p, const struct wanted *w, const char **ret_
         if (!same_namespace(all[at].ns, w->ns))
             continue;
         any = true;
-        if (is_mistyped(wanted, cross_text(p->x, all[at].name)))
+        if (cross_is_mistyped(wanted, cross_text(p->x, all[at].name)))
             *ret_near = cross_text(p->x, all[at].name);
     }
     return any;
@@ -223,7 +223,7 @@ static bool any_elsewhere(struct pass *p, const struct wanted *w, const char **r
             !cross_is_application_folder(p->x, w->seat, &all[at].seat))
             continue;
         any = true;
-        if (is_mistyped(wanted, cross_text(p->x, all[at].name)))
+        if (cross_is_mistyped(wanted, cross_text(p->x, all[at].name)))
             *ret_near = cross_text(p->x, all[at].name);
     }
     return *ret_near || (any && cross_has_one_canary_folder(p->x));
@@ -241,7 +241,7 @@ static const char *similar_namespace(const struct cross *x, const struct wanted 
         if (all[at].kind != key.kind || all[at].seat.home != key.seat.home ||
             all[at].name != key.name)
             break;
-        if (is_mistyped(cross_text(x, w->ns), cross_text(x, all[at].ns)))
+        if (cross_is_mistyped(cross_text(x, w->ns), cross_text(x, all[at].ns)))
             return cross_text(x, all[at].ns);
     }
     return NULL;

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/manifest/annotations.h"
 #include "adapters/metrics/types.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/blind.h"
@@ -62,6 +63,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     const struct file_home *home = check_home_of(c);
     struct canary_record cd = {.seat = seat_of(x, c), .refs = (uint32_t)x->refs.count};
     const struct node *name = node_get(v->metadata, "name");
+    const struct node *filters = node_at(v->metadata, "annotations", FILTERS_ANNOTATION, NULL);
 
     if (name == NULL)
         name = v->root;
@@ -71,6 +73,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cd.apex = cross_name(x, v->apex);
     cd.line = name->line + line_base;
     cd.col = column(name);
+    cd.filters_line = filters ? filters->line + line_base : cd.line;
     cd.target_kind = (uint8_t)check_kind_of_target(v->workload);
     cd.service = cross_keep(x, v->service, line_base);
     cd.deadline = (uint32_t)v->said.spec.progress_deadline_s;
@@ -170,6 +173,8 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
             x, kind, root,
             (struct selection){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
             line_base);
+    cross_read_extension(
+        x, kind, root, (struct extension){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)});
     cross_read_monitor(x, kind, root,
                        (struct monitor){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
                        line_base);

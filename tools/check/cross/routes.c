@@ -286,8 +286,7 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
                                                    "remove that route, or name it %s so that the "
                                                    "Canary takes it over%s",
                                                    cross_text(p->x, cd->name),
-                                                   reach_is_protected(reach, own) ? REACH_KEEP
-                                                                                  : "")),
+                                                   reach_what_to_keep(reach, own))),
             check_text(p->c, "if %s %s is older, it takes %s, whatever the weights of Canary %s",
                        other->canary ? "Canary" : json_text(reach, "kind"),
                        cross_full_name(p, other->ns, other->canary ? other->canary : other->name),

@@ -1,0 +1,42 @@
+/*
+ * adapters/router/auth_metadata.h — annotations and labels that switch authentication on: Kong's
+ * plugins and Istio's waypoints. A route that leads to other Services loses them.
+ */
+#ifndef COALMINE_ROUTER_AUTH_METADATA_H
+#define COALMINE_ROUTER_AUTH_METADATA_H
+
+#include "adapters/base/json.h"
+#include "adapters/base/strbuf.h"
+
+#define KONG_PLUGINS "konghq.com/plugins"
+
+struct auth_key {
+    const char *map; /* "annotations" or "labels" */
+    const char *name;
+};
+/* Ends with a NULL name. */
+extern const struct auth_key auth_keys[];
+
+/* Append the names in a value of KONG_PLUGINS to the list, unless it has them. */
+void kong_plugins_add(cJSON *list, const char *value);
+/* Append the names of a list, as such a value. */
+void kong_plugins_print(const cJSON *list, struct strbuf *out);
+
+/* The metadata of Service NAME-primary or NAME-canary. Each member may be NULL. */
+struct backend_metadata {
+    const cJSON *given;    /* by the Canary */
+    const cJSON *existing; /* counts for the keys that are not given */
+};
+
+struct auth_comparison {
+    const char *canary_name, *service_name;
+    const cJSON *reach;    /* of the Canary: see reach.h */
+    const cJSON *metadata; /* of the Service that routes led to before */
+    struct backend_metadata primary, canary;
+};
+
+/* Do requests lose any of these keys? Then `what` names them, and `instead` what to change. */
+bool auth_metadata_is_lost(const struct auth_comparison *c, struct strbuf *what,
+                           struct strbuf *instead);
+
+#endif

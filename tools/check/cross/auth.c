@@ -1,0 +1,153 @@
+/*
+ * Authentication that a Canary's route may lose: CM720 for the labels and annotations of its
+ * Service, and CM738 for a misspelt filter.
+ */
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+#include "adapters/manifest/annotations.h"
+#include "adapters/router/auth_metadata.h"
+#include "adapters/yaml/node.h"
+#include "tools/check/cross/cross.h"
+
+/* ---- the Service's metadata ---- */
+
+static bool has_auth_key(const struct node *root)
+{
+    const struct auth_key *key = auth_keys;
+
+    while (key->name != NULL && !node_at(root, "metadata", key->map, key->name, NULL))
+        key++;
+    return key->name != NULL;
+}
+
+/* The caller frees it. NULL if the files lack that Service. */
+static cJSON *metadata_of(struct pass *p, const struct canary_record *cd, const char *suffix)
+{
+    const char *name = check_text(p->c, "%s%s", cross_text(p->x, cd->apex), suffix);
+    const struct summary *o =
+        cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cross_known_name(p->x, name));
+
+    return o ? node_to_json(node_get(o->root, "metadata")) : NULL;
+}
+
+static void check_service(struct pass *p, const struct canary_record *cd)
+{
+    cJSON *given = cd->service ? node_to_json(cd->service) : NULL;
+    cJSON *apex = metadata_of(p, cd, "");
+    cJSON *primary = metadata_of(p, cd, "-primary");
+    cJSON *canary = metadata_of(p, cd, "-canary");
+    const struct auth_comparison c = {.canary_name = cross_text(p->x, cd->name),
+                                      .service_name = cross_text(p->x, cd->apex),
+                                      .reach = cd->reach,
+                                      .metadata = apex,
+                                      .primary = {json_get(given, "primary"), primary},
+                                      .canary = {json_get(given, "canary"), canary}};
+    struct strbuf what = STRBUF_INIT;
+    struct strbuf instead = STRBUF_INIT;
+
+    if (auth_metadata_is_lost(&c, &what, &instead))
+        check_find_at(p->c, check_rules[CM720].severity, CM720, cd->seat.file, cd->line, cd->col,
+                      ".spec.service", check_text(p->c, "%s", strbuf_str(&instead)),
+                      check_text(p->c, "%s", strbuf_str(&what)));
+    strbuf_release(&what);
+    strbuf_release(&instead);
+    json_free(given);
+    json_free(apex);
+    json_free(primary);
+    json_free(canary);
+}
+
+/* ---- coalmine.dev/route-filters ---- */
+
+enum { EXTENSIONS_COMPARED_MAX = 1000 };
+
+void cross_read_extension(struct cross *x, const char *kind, const struct node *root,
+                          struct extension like)
+{
+    const char *api = node_text(node_get(root, "apiVersion"));
+    const char *name = node_text(node_at(root, "metadata", "name", NULL));
+    const size_t group_len = strcspn(api, "/");
+
+    if (api[group_len] == '\0' || *name == '\0')
+        return;
+    like.reference = arena_printf(x->trees, "%.*s/%s/%s", (int)group_len, api, kind, name);
+    x->failed |= like.reference == NULL;
+    if (like.reference != NULL)
+        cross_push(x, &x->extensions, &like);
+}
+
+/* GROUP/KIND/NAME */
+struct reference {
+    const char *group, *kind, *name;
+};
+
+static struct reference split(struct pass *p, const char *text)
+{
+    const char *kind = strchr(text, '/') + 1;
+    const char *name = strchr(kind, '/') + 1;
+
+    return (struct reference){check_text(p->c, "%.*s", (int)(kind - text - 1), text),
+                              check_text(p->c, "%.*s", (int)(name - kind - 1), kind), name};
+}
+
+static bool is_near(const char *a, const char *b)
+{
+    return strcmp(a, b) == 0 || cross_is_mistyped(a, b);
+}
+
+/* With the same kind and name, any other group is a mistake, such as traefik.containo.us. */
+static bool is_near_miss(struct reference wanted, struct reference found)
+{
+    if (strcmp(wanted.kind, found.kind) == 0 && strcmp(wanted.name, found.name) == 0)
+        return true;
+    return is_near(wanted.kind, found.kind) && is_near(wanted.name, found.name) &&
+           (is_near(wanted.group, found.group) || starts_with(found.group, wanted.group));
+}
+
+static const void *const *extensions_around(struct pass *p, const struct canary_record *cd,
+                                            const char *reference)
+{
+    return cross_around(p, &p->extensions, cd, cross_key("extension", reference));
+}
+
+/* An object that is in no file may come from a chart, so only a similar one is reported. */
+static void check_filter(struct pass *p, const struct canary_record *cd, const char *filter)
+{
+    const void *const *list = extensions_around(p, cd, filter);
+    const struct reference wanted = split(p, filter);
+    const struct extension *e;
+
+    while ((e = *list++) != NULL)
+        if (cross_belongs(p->x, cd, &e->seat))
+            return;
+    list = extensions_around(p, cd, ANY_NAME);
+    for (size_t i = 0; i < EXTENSIONS_COMPARED_MAX && (e = list[i]) != NULL; i++) {
+        if (!is_near_miss(wanted, split(p, e->reference)) || !cross_belongs(p->x, cd, &e->seat))
+            continue;
+        check_find_at(p->c, check_rules[CM738].severity, CM738, cd->seat.file, cd->filters_line, 0,
+                      ".metadata.annotations", check_text(p->c, "did you mean '%s'?", e->reference),
+                      check_text(p->c,
+                                 FILTERS_ANNOTATION " of Canary %s names %s, which is not among "
+                                                    "the given files; if it does not exist, every "
+                                                    "request gets an error",
+                                 cross_text(p->x, cd->name), filter));
+        return;
+    }
+}
+
+void cross_check_auth(struct pass *p, const struct canary_record *cd)
+{
+    const struct object *service =
+        cross_match(p->x, &cd->seat, KIND_SERVICE, cd->ns, cd->apex).object;
+    const cJSON *filter;
+
+    /* If the target is a Service, the operator copies all of its metadata. */
+    if (service && has_auth_key(service->root) && check_has_template(cd->target_kind))
+        check_service(p, cd);
+    cJSON_ArrayForEach(filter, json_get(cd->reach, "filters"))
+    {
+        check_filter(p, cd, filter->valuestring);
+    }
+}
