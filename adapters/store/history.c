@@ -8,6 +8,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/base/time.h"
 #include "adapters/store/sql.h"
 
 #define DAY_MS INT64_C(86400000)
@@ -160,6 +161,65 @@ int history_get(sqlite3 *db, struct arena *arena, struct history_label *label, b
     }
     sqlite3_finalize(st);
     return rc;
+}
+
+const char *history_name_of_period(struct arena *arena, const char *canary, ms_t from_ms,
+                                   ms_t until_ms)
+{
+    char from[KUBE_TIME_MAX], until[KUBE_TIME_MAX];
+
+    return arena_printf(arena, "%s@%s/%s", canary, kube_time_format(from, from_ms),
+                        kube_time_format(until, until_ms));
+}
+
+#define OF_ANY_PERIOD                                                                              \
+    "SELECT canary, start_ms, start_ms + slots * step_ms AS end_ms FROM histories WHERE (canary "  \
+    "= ?1 OR instr(canary, ?1 || '@') = 1) AND queries IN (?2, '') "
+
+static sqlite3_stmt *select_periods(sqlite3 *db, const char *sql, const struct history_label *label)
+{
+    sqlite3_stmt *st = NULL;
+
+    sqlite3_prepare_v2(db, sql, -1, &st, NULL);
+    sqlite3_bind_text(st, 1, label->canary, -1, SQLITE_STATIC);
+    sqlite3_bind_text(st, 2, label->queries, -1, SQLITE_STATIC);
+    return st;
+}
+
+/* Among equals, an incident's own history wins, so that a later audit does not change its answer. */
+const char *history_name_around(sqlite3 *db, struct arena *arena, const struct history_label *label,
+                                ms_t at_ms, ms_t from_ms, ms_t until_ms)
+{
+    sqlite3_stmt *st = select_periods(
+        db,
+        OF_ANY_PERIOD "AND start_ms < ?3 AND ?3 < end_ms ORDER BY queries = '', min(end_ms, ?5) - "
+                      "max(start_ms, ?4) DESC, canary = ?1, rowid DESC LIMIT 1",
+        label);
+    const char *name = NULL;
+
+    sqlite3_bind_int64(st, 3, at_ms);
+    sqlite3_bind_int64(st, 4, from_ms);
+    sqlite3_bind_int64(st, 5, until_ms);
+    if (st && sqlite3_step(st) == SQLITE_ROW)
+        name = arena_strdup(arena, sql_column_text(st, 0));
+    sqlite3_finalize(st);
+    return name;
+}
+
+bool history_newest_period(sqlite3 *db, const struct history_label *label, ms_t *ret_from_ms,
+                           ms_t *ret_until_ms)
+{
+    sqlite3_stmt *st = select_periods(db, OF_ANY_PERIOD "ORDER BY rowid DESC LIMIT 1", label);
+    const bool found = st && sqlite3_step(st) == SQLITE_ROW && sqlite3_column_int64(st, 1) >= 0 &&
+                       sqlite3_column_int64(st, 1) < sqlite3_column_int64(st, 2) &&
+                       sqlite3_column_int64(st, 2) <= TIME_MAX_MS;
+
+    if (found) {
+        *ret_from_ms = sqlite3_column_int64(st, 1);
+        *ret_until_ms = sqlite3_column_int64(st, 2);
+    }
+    sqlite3_finalize(st);
+    return found;
 }
 
 bool history_any(sqlite3 *db)

@@ -24,6 +24,22 @@ int history_put(struct sqlite3 *db, const struct history_label *label, const str
  */
 int history_get(struct sqlite3 *db, struct arena *arena, struct history_label *label, bool values,
                 struct history *ret_history);
+/*
+ * The history of an incident is kept as NAMESPACE/NAME@FROM/UNTIL, so that it replaces none of
+ * another period. Returns that name, in the arena; NULL = out of memory.
+ */
+const char *history_name_of_period(struct arena *arena, const char *canary, ms_t from_ms,
+                                   ms_t until_ms);
+/*
+ * The name of the history of label->canary and label->queries that holds the moment `at_ms`, and
+ * the most of the time from `from_ms` to `until_ms`. In the arena; NULL if there is none.
+ */
+const char *history_name_around(struct sqlite3 *db, struct arena *arena,
+                                const struct history_label *label, ms_t at_ms, ms_t from_ms,
+                                ms_t until_ms);
+/* The period of the newest history of these, an incident's or not. False if there is none. */
+bool history_newest_period(struct sqlite3 *db, const struct history_label *label, ms_t *ret_from_ms,
+                           ms_t *ret_until_ms);
 bool history_any(struct sqlite3 *db);
 
 /* A text beside the histories (table `history_notes`). It replaces an older one. 0 or -EIO. */

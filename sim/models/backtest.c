@@ -40,9 +40,9 @@ static void choose_bounds(struct whatif_case *c)
 }
 
 /* The share of a slot's requests that have failed (mark 0), or were slower than bound mark - 1. */
-static double share_of(const struct whatif_case *c, uint32_t slot, uint32_t mark, double slowdown)
+static double share_of(const struct whatif_case *c, const struct history *h, uint32_t slot,
+                       uint32_t mark, double slowdown)
 {
-    const struct history *h = c->model.history;
     uint32_t n = history_column(h, HISTORY_REQUESTS)[slot];
 
     if (n == 0 || n == HISTORY_GAP)
@@ -50,6 +50,12 @@ static double share_of(const struct whatif_case *c, uint32_t slot, uint32_t mark
     if (mark == 0)
         return (double)history_column(h, HISTORY_FAILED)[slot] / n;
     return history_slower(h, slot, c->bounds[mark - 1] / slowdown);
+}
+
+/* The record that tells how the new version answers. */
+static const struct history *answers_of(const struct whatif_case *c)
+{
+    return c->model.incident ? c->model.incident : c->model.history;
 }
 
 /* More than chance explains: three standard deviations and one request. */
@@ -61,7 +67,7 @@ static bool is_unusual(double share, double n, double usual)
 /* The share in ordinary slots: the mean of all, then the mean of those that fit it. */
 static double usual_share(const struct whatif_case *c, uint32_t mark)
 {
-    const struct history *h = c->model.history;
+    const struct history *h = answers_of(c);
     double usual = 1;
 
     for (int round = 0; round < 2; round++) {
@@ -69,7 +75,7 @@ static double usual_share(const struct whatif_case *c, uint32_t mark)
 
         for (uint32_t slot = 0; slot<h->count; slot += h->count> 1000 ? USUAL_STRIDE : 1) {
             uint32_t n = history_column(h, HISTORY_REQUESTS)[slot];
-            double share = share_of(c, slot, mark, c->model.slowdown);
+            double share = share_of(c, h, slot, mark, c->model.slowdown);
 
             if (n != HISTORY_GAP && !is_unusual(share, n, usual)) {
                 hits += share * n;
@@ -138,16 +144,30 @@ static uint32_t slot_at(const struct run *r, ms_t at_ms)
     return (uint32_t)((r->start_ms + at_ms) / h->step_ms % h->count);
 }
 
-/* All recorded requests of a slot. `slowdown` moves them to later buckets. */
-static void recall(const struct whatif_case *c, uint32_t slot, double slowdown, double dice,
-                   struct cell *ret)
+/* The slot of answers_of() for this moment. An incident begins with the first request. */
+static uint32_t answers_slot_at(const struct run *r, ms_t at_ms)
 {
-    uint32_t n = history_column(c->model.history, HISTORY_REQUESTS)[slot];
+    const struct history *incident = r->c->model.incident;
+
+    if (!incident)
+        return slot_at(r, at_ms);
+    if (at_ms < r->reached_ms)
+        return 0;
+    return (uint32_t)((at_ms - r->reached_ms) / incident->step_ms % incident->count);
+}
+
+/* `n` requests that end as those of a slot did. `slowdown` moves them to later buckets. */
+static void recall(const struct whatif_case *c, uint32_t n, const struct history *h, uint32_t slot,
+                   double slowdown, double dice, struct cell *ret)
+{
     uint64_t left = n == HISTORY_GAP ? 0 : n;
 
-    ret->failed = left > 0 ? history_column(c->model.history, HISTORY_FAILED)[slot] : 0;
+    if (h == c->model.history)
+        ret->failed = left > 0 ? history_column(h, HISTORY_FAILED)[slot] : 0;
+    else
+        ret->failed = (uint64_t)(share_of(c, h, slot, 0, 1) * (double)left + dice);
     for (uint32_t b = 0; b < c->bucket_count; b++) {
-        double share = b + 1 < c->bucket_count ? share_of(c, slot, b + 1, slowdown) : 0;
+        double share = b + 1 < c->bucket_count ? share_of(c, h, slot, b + 1, slowdown) : 0;
         uint64_t slower = share > 0 ? (uint64_t)(share * n + dice) : 0;
 
         slower = slower < left ? slower : left;
@@ -181,11 +201,11 @@ static uint64_t thin(struct rng *rng, uint32_t bucket_count, double share, struc
 static uint64_t add_load(const struct whatif_case *c, struct rng *rng, uint32_t slot, double mean,
                          struct cell *cell)
 {
-    double recorded = history_column(c->model.history, HISTORY_REQUESTS)[slot], before = 1;
+    double recorded = history_column(answers_of(c), HISTORY_REQUESTS)[slot], before = 1;
     uint64_t n = stat_poisson(rng, mean), left = n;
 
     for (uint32_t mark = 0; n > 0 && mark < c->bucket_count; mark++) {
-        double share = share_of(c, slot, mark, c->model.slowdown);
+        double share = share_of(c, answers_of(c), slot, mark, c->model.slowdown);
         uint64_t hit;
 
         share = is_unusual(share, recorded, c->usual[mark]) ? share : c->usual[mark];
@@ -206,18 +226,20 @@ uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct servin
                        struct cell *ret_canary, struct cell *ret_primary)
 {
     const struct whatif_case *c = r->c;
-    uint32_t slot = slot_at(r, s->at_ms);
+    uint32_t slot = slot_at(r, s->at_ms), answers_slot = answers_slot_at(r, s->at_ms);
+    uint32_t recorded = history_column(c->model.history, HISTORY_REQUESTS)[slot];
     double part = (double)c->unit_ms / (double)c->model.history->step_ms;
-    double dice = c->model.slowdown > 1 || c->model.slowdown < 1 ? rng_unit(rng) : 0.5;
+    bool has_fractions = c->model.incident || c->model.slowdown > 1 || c->model.slowdown < 1;
+    double dice = has_fractions ? rng_unit(rng) : 0.5;
     uint64_t n, live;
 
-    recall(c, slot, c->model.slowdown, dice, ret_canary);
+    recall(c, recorded, answers_of(c), answers_slot, c->model.slowdown, dice, ret_canary);
     n = thin(rng, c->bucket_count, part * (s->mirrored ? 1 : s->share), ret_canary);
     live = s->mirrored ? (uint64_t)((double)n * s->share) : n;
-    n += add_load(c, rng, slot, s->load, ret_canary);
+    n += add_load(c, rng, answers_slot, s->load, ret_canary);
     ret_canary->failed += stat_binomial(rng, n - ret_canary->failed, s->errors);
     if (ret_primary) {
-        recall(c, slot, 1, 0.5, ret_primary);
+        recall(c, recorded, c->model.history, slot, 1, 0.5, ret_primary);
         thin(rng, c->bucket_count, part * (1 - s->share), ret_primary);
     }
     return live;
@@ -281,7 +303,7 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
     for (ms_t ago = 1; ago <= m->window_ms && ago <= at_ms; ago += h->step_ms) {
         uint32_t slot = slot_at(r, at_ms - ago);
 
-        if (is_unusual(share_of(c, slot, mark, 1), history_column(h, HISTORY_REQUESTS)[slot],
+        if (is_unusual(share_of(c, h, slot, mark, 1), history_column(h, HISTORY_REQUESTS)[slot],
                        c->usual[mark]))
             return latency ? FAILED_IN_SLOW_MINUTES : FAILED_IN_ERROR_BURSTS;
     }

@@ -209,6 +209,7 @@ static void note_cause(struct run *r, const uint8_t *digits, ms_t at_ms)
     for (uint32_t i = 0; i < r->c->policy->metric_count; i++)
         if (digits[i] != DIGIT_IN) {
             r->causes[backtest_cause(r, i, (enum check_digit)digits[i], at_ms)]++;
+            r->failed_metric = (int8_t)i;
             return;
         }
 }

@@ -110,6 +110,9 @@ struct run {
     ms_t start_ms;       /* of day, or of the trace, at the first tick */
     ms_t scraped_ms;     /* from the last scrape to the first tick */
     ms_t served_from_ms; /* when the canary first got traffic; MS_NEVER */
+    ms_t reached_ms;     /* the same, but a load test counts as traffic */
+    int16_t top_weight;  /* so far */
+    int8_t failed_metric; /* the last one, where `tells_causes`; -1 = none */
     double spared;       /* share of users who have not met the canary */
     struct cohorts cohorts; /* of the canary, if its pods begin cold */
     struct scaler scaler;

@@ -61,6 +61,11 @@ struct whatif_model {
      * distribution of latency; NULL = none. Errors and the slowdown come on top of them.
      */
     const struct history *history;
+    /*
+     * With a history: from its first request on, the new version fails and is slow as these slots
+     * were, over and over. They have the history's bounds, and no gaps. NULL = none.
+     */
+    const struct history *incident;
 
     /* errors */
     double errors;        /* share of the new version's requests that fail */

@@ -343,6 +343,10 @@ static void serve(struct run *r, uint32_t state, ms_t at_ms)
 
     if (r->served_from_ms == MS_NEVER && (s->weight > 0 || s->mirrored))
         r->served_from_ms = at_ms;
+    if (r->reached_ms == MS_NEVER &&
+        (s->weight > 0 || s->mirrored || (s->loaded && c->model.load_rps > 0)))
+        r->reached_ms = at_ms;
+    r->top_weight = s->weight > r->top_weight ? s->weight : r->top_weight;
     for (uint32_t i = 0; i < c->cells_per_tick; i++, r->cell++) {
         static const struct cell empty = {0};
         struct cell cell, old;
@@ -439,7 +443,9 @@ static void begin_run(struct run *r, uint32_t number)
     r->number = number;
     r->cell = 1;
     r->requests = r->bad = 0;
-    r->served_from_ms = MS_NEVER;
+    r->served_from_ms = r->reached_ms = MS_NEVER;
+    r->top_weight = 0;
+    r->failed_metric = -1;
     r->spared = 1;
     r->cohorts.count = 0;
     r->seen.at_ms = -1;
@@ -568,10 +574,14 @@ static bool has_short_window(const struct whatif_case *c)
     return false;
 }
 
-static struct whatif_end end_of(const struct run *r, enum policy_end end)
+static struct whatif_end end_of(const struct run *r, enum policy_end end, ms_t at_ms)
 {
-    struct whatif_end e = {(uint32_t)(r->start_ms / r->c->model.history->step_ms),
-                           end == END_PROMOTED, 0};
+    struct whatif_end e = {.slot = (uint32_t)(r->start_ms / r->c->model.history->step_ms),
+                           .promoted = end == END_PROMOTED,
+                           .rolled_back = end == END_ROLLED_BACK,
+                           .metric = r->failed_metric,
+                           .weight = r->top_weight,
+                           .after_ms = r->reached_ms < at_ms ? at_ms - r->reached_ms : 0};
 
     for (int cause = 1; cause < FAILED_CAUSES; cause++)
         if (r->causes[cause] >= r->causes[e.cause] && r->causes[cause] > 0)
@@ -589,7 +599,7 @@ static void count_end(const struct run *r, enum policy_end end, uint32_t tick,
     uint32_t onset = tick;
 
     if (r->tells_causes)
-        t->ends[r->number] = end_of(r, end);
+        t->ends[r->number] = end_of(r, end, (ms_t)tick * c->tick_ms);
     t->runs++;
     t->requests += r->requests;
     t->bad += r->bad;

@@ -25,6 +25,10 @@ struct whatif_end {
     uint32_t slot; /* of its start */
     bool promoted;
     uint8_t cause; /* enum whatif_cause, if it was not */
+    bool rolled_back;
+    int8_t metric;  /* that failed last; -1 = none did */
+    int16_t weight; /* the highest that the new version had */
+    ms_t after_ms;  /* from its first request to the end */
 };
 
 /* What many runs came to. Integers only: sums in any order are the same. */

@@ -34,6 +34,19 @@ expect 0 '1 is fine' "${one[@]}" --max-false-rollbacks 20% --catch 5%
 expect 1 '1 is over the budget' "${one[@]}" --max-false-rollbacks 20% --catch 0.2%
 expect 3 'not modelled: metric queue: ' audit shop/mailer.yaml --catch 5% --since 1d
 
+# --incident needs a recorded past; tests/sources/audit_incident.sh replays some
+incident=(audit shop --runs 100 --incident '2026-01-10 14:02')
+expect 2 'give --prometheus URL' "${incident[@]}"
+expect 2 '--generate: ' "${incident[@]}" --generate
+expect 2 '--since: ' "${incident[@]}" --history a.db --since 2d
+expect 2 "'noon' is no time" "${incident[@]}" --history a.db --incident noon
+expect 0 'This history is generated' "${incident[@]}" --name checkout --db a.db
+expect 1 'Each of the 6 Canaries counts' "${incident[@]}" --history a.db
+[ "$(sqlite3 a.db 'SELECT count(*) FROM audit_canaries')" = 6 ] || fail 'an incident has replaced the audit'
+"$coalmine" "${incident[@]}" --history a.db -o json >incident.json
+"$coalmine" "${incident[@]}" --history a.db -o json --threads 1 | cmp -s - incident.json || fail 'an incident differs on one thread'
+holds '.canaries[-1] | .canary == "prod/mailer" and .stopped == null' incident.json
+
 # what it stands on is said, and what it cannot use is refused
 expect 0 'This is not your traffic' audit shop/cart.yaml --since 2d --runs 100
 sed '/metrics:/,$d' shop/cart.yaml >blind.yaml

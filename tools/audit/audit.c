@@ -1,5 +1,6 @@
 #include "tools/audit/audit.h"
 #include "tools/audit/gains.h"
+#include "tools/audit/incident.h"
 
 #include <errno.h>
 #include <sqlite3.h>
@@ -238,6 +239,7 @@ static void count(struct audit_totals *t, const struct audit_entry *e, const str
         leaves_out = leaves_out || n->why;
     t->partly += e->verdict != VERDICT_NOT_MODELLED && leaves_out;
     t->unmodelled += e->verdict == VERDICT_NOT_MODELLED;
+    t->vanished += e->canary.why_not.obstacle == OBSTACLE_VANISHED;
     t->too_short += e->verdict == VERDICT_TOO_SHORT;
     t->fine += e->verdict == VERDICT_FINE;
     t->over += e->verdict == VERDICT_OVER;
@@ -293,6 +295,37 @@ static void judge(void *ctx, size_t worker, size_t piece)
     whatif_setup_release(&s);
 }
 
+static void judge_incident(void *ctx, size_t worker, size_t piece)
+{
+    struct judging *j = ctx;
+    struct audit *a = j->audit;
+    struct audit_entry e = {.number = piece + 1};
+    struct incident incident = {0};
+    struct primary_series series;
+    struct whatif_setup s;
+    struct why_not why = {.text = read_canary(a, &e, &s, &series)};
+    bool described;
+
+    (void)worker;
+    if (e.canary.why_not.text)
+        why = e.canary.why_not;
+    if (!why.text)
+        why = load_history(a, &s, &series);
+    if (!why.text)
+        why = incident_replay(a, &s, &series, &incident);
+    if (!why.text)
+        e.verdict = incident.is_caught && incident.spares_healthy ? VERDICT_FINE : VERDICT_OVER;
+    e.has_past = incident.history != NULL;
+    e.canary.why_not = why;
+    described = e.name && incident_describe(a, &e, &s, &incident);
+    pthread_mutex_lock(&a->past.lock);
+    count(&a->totals, &e, &s);
+    j->out_of_memory = j->out_of_memory || !described;
+    show_progress("replaying", ++j->done, a->count);
+    pthread_mutex_unlock(&a->past.lock);
+    whatif_setup_release(&s);
+}
+
 int audit_judge(struct audit *a, size_t threads)
 {
     sqlite3 *db = a->store ? store_database(a->store) : NULL;
@@ -301,7 +334,8 @@ int audit_judge(struct audit *a, size_t threads)
 
     if (rc != 0)
         return rc;
-    workers_run(workers_count(a->count, threads), a->count, judge, &j);
+    workers_run(workers_count(a->count, threads), a->count,
+                past_has_incident(&a->past) ? judge_incident : judge, &j);
     if ((rc = audit_check_spool(a)) != 0 || j.out_of_memory)
         return rc != 0 ? rc : out_of_memory();
     if (!db || (!j.db_failed && audit_db_finish(db, a) && store_commit(a->store) == 0))

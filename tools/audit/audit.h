@@ -18,6 +18,7 @@ struct audit_entry {
 
 struct audit_totals {
     size_t fine, over, too_short, unmodelled, partly, generated;
+    size_t vanished;                      /* of the unmodelled: an incident has no requests */
     size_t mistaken;                      /* of those over the budget: a metric has a flaw */
     size_t first, first_with_figures;     /* Canaries that `init` would write */
     ms_t longest_ms, shortest_ms;         /* of the data of one Canary */
@@ -71,6 +72,8 @@ void audit_release(struct audit *a);
 bool audit_describe(const struct audit *a, const struct audit_entry *e,
                     const struct whatif_setup *s, const struct backtest *b,
                     const struct advice *safe, const struct advice *bold);
+/* What to add to the reason why it has no figures; "" = nothing. */
+const char *audit_namespace_hint(const struct audit_entry *e);
 /* What is wrong with the Canary that no number mends, in a few words; or NULL. */
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
                        const struct backtest *b);

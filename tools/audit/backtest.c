@@ -255,6 +255,17 @@ void backtest_add_span(struct strbuf *out, ms_t ms)
         strbuf_addf(out, "%lld days", (hours + 12) / 24);
 }
 
+void backtest_add_count(struct strbuf *out, uint64_t count)
+{
+    uint64_t unit = 1;
+
+    while (count / unit >= 1000)
+        unit *= 1000;
+    strbuf_addf(out, "%llu", (unsigned long long)(count / unit));
+    for (unit /= 1000; unit > 0; unit /= 1000)
+        strbuf_addf(out, ",%03llu", (unsigned long long)(count / unit % 1000));
+}
+
 void backtest_add_share(struct strbuf *out, double share)
 {
     long one_in = share > 0 ? (long)(1 / share + 0.5) : 0, digit = 1;

@@ -58,6 +58,8 @@ ms_t backtest_data_ms(const struct history *h);
 bool backtest_is_too_short(const struct history *h);
 /* "6 hours", "14 days" */
 void backtest_add_span(struct strbuf *out, ms_t ms);
+/* "12,345" */
+void backtest_add_count(struct strbuf *out, uint64_t count);
 /* "1 in 9", and with the cause "1 in 9, at night" */
 void backtest_add_share(struct strbuf *out, double share);
 void backtest_add_stops(struct strbuf *out, const struct backtest *b);

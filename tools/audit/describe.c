@@ -347,7 +347,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
 }
 
 /* kubectl would take the namespace from its context. */
-static const char *namespace_hint(const struct audit_entry *e)
+const char *audit_namespace_hint(const struct audit_entry *e)
 {
     const struct node *metadata = node_get(e->canary.doc->root, "metadata");
     const enum obstacle obstacle = e->canary.why_not.obstacle;
@@ -391,9 +391,9 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
 
         add_text(json, "whyNotCode", code);
         strbuf_adds(&texts[RESULT_LACK], e->canary.is_first ? code : "");
-        strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not.text, namespace_hint(e));
+        strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not.text, audit_namespace_hint(e));
         strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not.text,
-                    namespace_hint(e));
+                    audit_namespace_hint(e));
     }
     add_notes(&texts[RESULT_DETAILS], s->plan.notes);
     whatif_write_notes_json(json, s->plan.notes);

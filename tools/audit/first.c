@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/time.h"
 #include "adapters/store/history.h"
 #include "tools/audit/audit.h"
 #include "tools/init/app.h"
@@ -23,6 +24,18 @@ struct draft {
     const char *yaml;
     struct why_not why_not;
 };
+
+/* The draft of the time before an incident replaces no other. */
+static const char *draft_key(const struct drafting *d)
+{
+    const struct past *p = &d->audit->past;
+    char from[KUBE_TIME_MAX];
+
+    if (!past_has_incident(p))
+        return DRAFT_KEY;
+    return arena_printf(d->all.arena, DRAFT_KEY " at %s",
+                        kube_time_format(from, p->incident.from_ms));
+}
 
 static void add_object(void *ctx, const char *file, struct file_home home, const char *json)
 {
@@ -49,7 +62,7 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
 
     if (p->kind == PAST_FETCHED) {
         p->asking.arena = d->all.arena;
-        server.at_ms = p->server.until_ms;
+        server.at_ms = past_has_incident(p) ? p->incident.from_ms : p->server.until_ms;
         server.provider = asking_server(&p->asking, reterr);
         if (!server.provider)
             return -EIO;
@@ -85,15 +98,15 @@ static void keep_draft(struct drafting *d, const char *name, const struct draft 
     char *text = json_print(json);
 
     if (text) /* a file that cannot be written fails at the next commit */
-        (void)history_note_put(store_database(d->audit->past.store), name, DRAFT_KEY, text);
+        (void)history_note_put(store_database(d->audit->past.store), name, draft_key(d), text);
     free(text);
     json_free(json);
 }
 
-static bool load_draft(struct drafting *d, const char *name, struct draft *ret_draft)
+static bool load_draft(struct drafting *d, const char *name, const char *key, struct draft *ret_draft)
 {
     struct arena *arena = d->all.arena;
-    const char *text = history_note_get(d->audit->past.db, arena, name, DRAFT_KEY);
+    const char *text = history_note_get(d->audit->past.db, arena, name, key);
     cJSON *json = text ? json_parse(text, strlen(text), NULL) : NULL;
     const char *yaml = json_str(json, "yaml"), *why_not = json_str(json, "whyNot");
 
@@ -172,11 +185,13 @@ static int draft_namespace(struct drafting *d, const char *ns)
     for (const struct object *o = NULL; (o = object_after(&d->all, NULL, o));) {
         const char *name = arena_printf(d->all.arena, "%s/%s", o->ns, o->name), *why = NULL;
         struct draft draft;
+        bool is_kept;
 
         if (!name || !is_wanted(d, o, name))
             continue;
-        if (!(p->kind == PAST_FILED && load_draft(d, name, &draft)) &&
-            write_draft(d, o, &draft, &why) != 0)
+        is_kept = p->kind == PAST_FILED && (load_draft(d, name, draft_key(d), &draft) ||
+                                            load_draft(d, name, DRAFT_KEY, &draft));
+        if (!is_kept && write_draft(d, o, &draft, &why) != 0)
             return fail(name, why);
         if (p->kind == PAST_FETCHED)
             keep_draft(d, name, &draft);

@@ -21,18 +21,6 @@ static uint64_t failed_with_canary(const struct backtest *b)
     return (uint64_t)(b->price.failed + 0.5);
 }
 
-/* 12,345 */
-static void add_count(struct strbuf *out, uint64_t count)
-{
-    uint64_t unit = 1;
-
-    while (count / unit >= 1000)
-        unit *= 1000;
-    strbuf_addf(out, "%llu", (unsigned long long)(count / unit));
-    for (unit /= 1000; unit > 0; unit /= 1000)
-        strbuf_addf(out, ",%03llu", (unsigned long long)(count / unit % 1000));
-}
-
 static void add_duration(struct strbuf *out, double seconds)
 {
     char text[24];
@@ -42,9 +30,9 @@ static void add_duration(struct strbuf *out, double seconds)
 
 void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b)
 {
-    add_count(&texts[RESULT_FAILED], failed_today(h));
+    backtest_add_count(&texts[RESULT_FAILED], failed_today(h));
     strbuf_adds(&texts[RESULT_FAILED], " → ");
-    add_count(&texts[RESULT_FAILED],
+    backtest_add_count(&texts[RESULT_FAILED],
               b->price.rollback_s > 0 ? failed_with_canary(b) : failed_today(h));
     add_duration(&texts[RESULT_UNDONE], b->price.rollback_s);
     strbuf_addf(&texts[RESULT_CAUGHT], "%d%%", (int)(100 * b->figures.caught));
@@ -78,9 +66,9 @@ void gains_add_headline(struct strbuf *out, const struct audit *a)
     strbuf_addf(
         out, "In %zu service%s, a Canary would roll a broken release back by itself: on average ",
         t->services, t->services == 1 ? "" : "s");
-    add_count(out, (t->failed_with_canary + t->services / 2) / t->services);
+    backtest_add_count(out, (t->failed_with_canary + t->services / 2) / t->services);
     strbuf_adds(out, " requests would fail, and not ");
-    add_count(out, (t->failed_today + t->services / 2) / t->services);
+    backtest_add_count(out, (t->failed_today + t->services / 2) / t->services);
     strbuf_adds(out, a->past.kind == PAST_TYPICAL || a->totals.generated > 0
                          ? ", with made-up traffic."
                          : ".");

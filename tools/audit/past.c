@@ -16,6 +16,7 @@
 #include "engine/hash.h"
 #include "engine/num.h"
 #include "sim/models/service.h"
+#include "tools/audit/incident_period.h"
 
 #define HOUR_MS 3600000
 #define SINCE_MAX_MS (366 * CALENDAR_DAY_MS)
@@ -54,6 +55,35 @@ static bool read_span(struct past *p)
     if (s->until_ms < s->since_ms + CALENDAR_DAY_MS)
         return usage_error(p->args, "--until: that is too long ago"), false;
     s->until_ms -= s->until_ms % CALENDAR_MINUTE_MS;
+    return true;
+}
+
+static ms_t incident_until_ms(const struct incident_time *t)
+{
+    const ms_t until_ms = t->from_ms + INCIDENT_AFTER_MS;
+
+    return t->to_ms + CALENDAR_MINUTE_MS > until_ms ? t->to_ms + CALENDAR_MINUTE_MS : until_ms;
+}
+
+/* It takes two hours before the incident, so that the file also answers for an earlier FROM. */
+static bool read_incident(struct past *p, struct arena *arena)
+{
+    const char *text = args_get(p->args, "incident", ""), *wrong;
+    struct fetch_server *s = &p->server;
+    ms_t now_ms;
+
+    s->clock = clock_real();
+    now_ms = s->clock->wall_ms(s->clock->self);
+    wrong = incident_time_read(arena, text, now_ms, &p->incident);
+    if (!wrong && p->incident.from_ms > now_ms - 2 * (ms_t)SETTLED_MS)
+        wrong = "that is too recent; the samples of the last minutes may still be on their way";
+    if (wrong)
+        return usage_error(p->args, "--incident=%s: %s", text, wrong), false;
+    s->until_ms = incident_until_ms(&p->incident);
+    s->until_ms = s->until_ms < now_ms - SETTLED_MS ? s->until_ms : now_ms - SETTLED_MS;
+    s->until_ms -= s->until_ms % CALENDAR_MINUTE_MS;
+    s->since_ms = s->until_ms - p->incident.from_ms + p->incident.from_ms % CALENDAR_MINUTE_MS +
+                  2 * INCIDENT_BEFORE_MS;
     return true;
 }
 
@@ -172,7 +202,7 @@ int past_open(struct past *p, const struct args *args, struct arena *arena, cons
     if (p->kind == PAST_FILED && (args_has(args, "since") || args_has(args, "until")))
         return usage_error(args, "--since and --until need --prometheus: %s is taken as it is",
                            p->path);
-    if (!read_span(p))
+    if (!(args_has(args, "incident") ? read_incident(p, arena) : read_span(p)))
         return EXIT_USAGE;
     if (p->kind == PAST_TYPICAL || p->kind == PAST_FILED)
         return p->kind == PAST_TYPICAL ? make_typical(p, arena) : 0;
@@ -203,9 +233,22 @@ static struct history_label label_of(struct whatif_setup *s, const struct primar
                                   series->key, "", ""};
 }
 
-static cJSON *survey_of(sqlite3 *db, struct whatif_setup *s, const struct primary_series *series)
+/* Under which a history of the wanted period is kept. */
+static struct history_label label_to_keep(const struct past *p, struct whatif_setup *s,
+                                          const struct primary_series *series)
 {
-    const char *text = history_note_get(db, s->arena, label_of(s, series).canary, series->own_key);
+    struct history_label label = label_of(s, series);
+
+    if (past_has_incident(p) && label.canary)
+        label.canary = history_name_of_period(
+            s->arena, label.canary, p->server.until_ms - p->server.since_ms, p->server.until_ms);
+    return label;
+}
+
+static cJSON *survey_of(sqlite3 *db, struct whatif_setup *s, const struct history_label *label,
+                        const struct primary_series *series)
+{
+    const char *text = history_note_get(db, s->arena, label->canary, series->own_key);
 
     return text ? json_parse(text, strlen(text), NULL) : NULL;
 }
@@ -214,8 +257,8 @@ static bool is_kept(const struct past *p, struct whatif_setup *s,
                     const struct primary_series *series)
 {
     const struct fetch_server *want = &p->server;
-    struct history_label label = label_of(s, series);
-    cJSON *survey = survey_of(store_database(p->store), s, series);
+    struct history_label label = label_to_keep(p, s, series);
+    cJSON *survey = survey_of(store_database(p->store), s, &label, series);
     const bool is_surveyed = survey && !json_get(survey, "whyNot");
     struct history h;
     ms_t length_ms, age_ms;
@@ -291,7 +334,7 @@ static int keep(struct past *p, const struct history_label *label, const struct 
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
              struct why_not *reterr)
 {
-    struct history_label label = label_of(s, series);
+    struct history_label label = label_to_keep(p, s, series);
     struct history h = {0};
     int rc = label.canary ? 0 : -ENOMEM;
     cJSON *survey;
@@ -380,8 +423,16 @@ int past_end_adding(struct past *p)
 static int load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                 struct history_label *ret_label, cJSON **ret_survey)
 {
-    *ret_label = label_of(s, series);
-    *ret_survey = survey_of(p->db, s, series);
+    *ret_label = label_to_keep(p, s, series);
+    if (past_has_incident(p) && p->kind == PAST_FILED) { /* any history of that time will do */
+        const struct history_label any = label_of(s, series);
+        const char *name = history_name_around(p->db, s->arena, &any, p->incident.from_ms,
+                                               p->incident.from_ms - INCIDENT_BEFORE_MS,
+                                               incident_until_ms(&p->incident));
+
+        ret_label->canary = name ? name : ret_label->canary;
+    }
+    *ret_survey = survey_of(p->db, s, ret_label, series);
     return history_get(p->db, s->arena, ret_label, true, &s->history);
 }
 
@@ -398,6 +449,26 @@ static const char *why_not_loaded(const struct past *p, struct arena *arena, int
     else
         why = rc == -ENOMEM ? NULL : arena_printf(arena, "its history in %s is damaged", p->path);
     return why ? why : "out of memory";
+}
+
+/* Under the lock. NULL if the file has no history of these series at all. */
+static const char *why_other_period(const struct past *p, struct whatif_setup *s,
+                                    const struct primary_series *series)
+{
+    const struct history_label label = label_of(s, series);
+    struct strbuf period = STRBUF_INIT;
+    ms_t from_ms, until_ms;
+    const char *why;
+
+    if (!history_newest_period(p->db, &label, &from_ms, &until_ms))
+        return NULL;
+    incident_time_add_period(&period, &p->incident, from_ms, until_ms);
+    why = arena_printf(s->arena,
+                       "%s has no history of that time; its newest is from %s, and --prometheus "
+                       "fetches another",
+                       p->path, strbuf_str(&period));
+    strbuf_release(&period);
+    return why;
 }
 
 struct why_not past_load(struct past *p, struct whatif_setup *s,
@@ -422,13 +493,15 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
             whatif_note(&s->plan.notes, s->arena,
                         "the history of the other profile's built-in queries", NULL);
     }
+    if (rc == -ENOENT && !survey && past_has_incident(p))
+        why.text = why_other_period(p, s, series);
     pthread_mutex_unlock(&p->lock);
     if (rc == 0) {
         s->is_generated = !*label.queries;
         whatif_use_history(s, &s->history, label.metrics);
         if (!s->is_generated)
             survey_apply(survey, series, s);
-    } else {
+    } else if (!why.text) {
         why.obstacle = obstacle_of_code(json_str(survey, "whyNotCode"));
         why.text = why_not_loaded(p, s->arena, rc, survey);
     }

@@ -9,6 +9,7 @@
 
 #include "tools/args/login_args.h"
 #include "tools/audit/fetch.h"
+#include "tools/audit/incident_time.h"
 #include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
 #include "tools/init/obstacle.h"
@@ -43,7 +44,13 @@ struct past {
     struct history typical; /* PAST_TYPICAL */
     const char *typical_text;
     size_t added, reused;
+    struct incident_time incident; /* of --incident: only the time around it is wanted */
 };
+
+static inline bool past_has_incident(const struct past *p)
+{
+    return p->incident.from_ms > 0;
+}
 
 /*
  * Read the options. `otherwise` is the file to use without --history, or NULL. All that return an

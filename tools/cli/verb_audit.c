@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "tools/audit/audit.h"
+#include "tools/audit/incident.h"
 #include "tools/cli/verbs.h"
 #include "tools/init/clusters.h"
 
@@ -21,6 +21,35 @@ static bool read_budget(const struct args *args, struct budget *b)
         (at && !share_read(at + 1, strlen(at + 1), &b->catch_share)))
         return usage_error(args, "--catch=%s: must be errors such as 5%%, or 5%%@99%%", catch),
                false;
+    return true;
+}
+
+/*
+ * An incident has its own errors, so only the chance of --catch counts. A value of its own is that
+ * chance, unless it is too low for one. By default, most healthy releases must be promoted.
+ */
+static bool read_incident_budget(const struct args *args, struct budget *b)
+{
+    static const char *const replaced[] = {"since", "until", "generate", "rps"};
+    const char *catch = args_get(args, "catch", NULL);
+
+    for (size_t i = 0; i < sizeof replaced / sizeof *replaced; i++)
+        if (args_has(args, replaced[i]))
+            return usage_error(args, "--%s: --incident takes the recorded time around the incident",
+                               replaced[i]),
+                   false;
+    if (args_has(args, "db") && args_has(args, "history"))
+        return usage_error(args, "--db: --incident keeps only the history, in the file of --history"),
+               false;
+    if (catch && !strchr(catch, '@') && b->catch_errors >= 0.5)
+        b->catch_share = b->catch_errors;
+    else if (catch && !strchr(catch, '@'))
+        fprintf(stderr,
+                "coalmine audit: warning: --catch=%s names errors, and an incident has its own; "
+                "the required chance stays 95%%\n",
+                catch);
+    if (!args_has(args, "max-false-rollbacks"))
+        b->false_rollbacks = STOPS_MOST;
     return true;
 }
 
@@ -108,13 +137,32 @@ static int answer(const struct audit *a, const struct args *args)
     return a->has_budget && a->totals.over > 0 ? EXIT_NO : EXIT_YES;
 }
 
+static int answer_incident(const struct audit *a, const struct args *args)
+{
+    const char *form = args_get(args, "output", "text");
+
+    if (strcmp(form, "json") == 0)
+        incident_write_json(stdout, a);
+    else
+        incident_write_text(stdout, a, strcmp(form, "wide") == 0);
+    if (audit_check_spool(a) != 0)
+        return EXIT_WORLD;
+    if (a->code != 0)
+        return a->code;
+    if (a->totals.vanished > 0 || a->totals.unmodelled == a->count)
+        return EXIT_INPUT;
+    return a->totals.over > 0 ? EXIT_NO : EXIT_YES;
+}
+
 static int run(const struct args *args)
 {
+    const bool replays = args_has(args, "incident");
     struct audit a = {0};
     int64_t runs, seed, threads;
     int rc;
 
-    if (!read_budget(args, &a.budget) || !args_int(args, "runs", 100, 1000000, 4000, &runs) ||
+    if (!read_budget(args, &a.budget) || (replays && !read_incident_budget(args, &a.budget)) ||
+        !args_int(args, "runs", 100, 1000000, 4000, &runs) ||
         !args_int(args, "seed", 0, INT64_MAX, 1, &seed) ||
         !args_int(args, "threads", 1, 1024, 0, &threads) ||
         !profile_of(args, PROFILE_DEFAULT, &a.options.deviations, NULL))
@@ -126,16 +174,19 @@ static int run(const struct args *args)
     if (rc == 0)
         rc = (a.of_cluster ? past_open_in_cluster : past_open)(&a.past, args, a.arena,
                                                                args_get(args, "db", NULL));
+    if (rc == 0 && replays && a.past.kind == PAST_TYPICAL)
+        rc = usage_error(args, "--incident needs recorded traffic: give --prometheus URL, or the "
+                               "--history FILE of an earlier run");
     if (rc == 0)
         rc = add_deployments(&a, args);
     if (rc == 0)
         rc = audit_fetch(&a);
-    if (rc == 0)
+    if (rc == 0 && !replays)
         rc = open_db(&a, args_get(args, "db", NULL));
     if (rc == 0)
         rc = audit_judge(&a, (size_t)threads);
     if (rc == 0)
-        rc = answer(&a, args);
+        rc = replays ? answer_incident(&a, args) : answer(&a, args);
     audit_release(&a);
     return rc;
 }
@@ -145,6 +196,7 @@ const struct verb verb_audit = {
     .usage = "[OPTION]... [FILE|FOLDER|GLOB|-]...",
     .options =
         (const struct option_spec[]){
+            {.name = "incident", .value = "FROM[..TO]"},
             {.name = "max-false-rollbacks", .value = "SHARE", .fallback = "2%"},
             {.name = "catch", .value = "ERRORS[@CHANCE]", .fallback = "5%@95%"},
             OUTPUT_OPTION("text|wide|json"),

@@ -16,7 +16,8 @@
     X(CLUSTERS,    "severalClusters", "the store has it from several clusters; --metrics-label chooses one") \
     X(NO_SERVER,   "noServer",        "no Prometheus was asked") \
     X(NO_CANARY,   "unsuitable",      "it cannot have a Canary") \
-    X(LITTLE_DATA, "littleData",      "there is too little data")
+    X(LITTLE_DATA, "littleData",      "there is too little data") \
+    X(VANISHED,    "requestsVanish",  "the requests vanish during the incident")
 
 enum obstacle {
 #define OBSTACLE_ID(name, code, words) OBSTACLE_##name,

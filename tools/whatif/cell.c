@@ -255,7 +255,7 @@ static struct whatif_model model_of_other(const struct whatif_plan *plan,
     m.onset_ms = m.ramp_ms = m.onset_weight = 0;
     m.cold.for_ms = 0;
     m.slowdown = 1;
-    m.history = NULL; /* it is that of the named Canary alone */
+    m.history = m.incident = NULL; /* it is that of the named Canary alone */
     m.capacity.pod_rps = 0;
     return m;
 }

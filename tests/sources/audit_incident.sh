@@ -1,0 +1,273 @@
+#!/usr/bin/env bash
+# `audit --incident` replays what a real Prometheus has recorded.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+command -v promtool >/dev/null || skip 'no promtool'
+command -v prometheus >/dev/null || skip 'no prometheus'
+now=$(date +%s)
+begin=$((now / 60 * 60 - 5 * 3600)) # of all incidents
+
+at() { # MINUTES [FORMAT]: so long after the beginning
+    date -u -d "@$((begin + 60 * $1))" "+${2:-%FT%TZ}"
+}
+
+# service NAME RPM ERRORS SLOW: the last three are expressions of awk in `m`, the minutes since the beginning.
+# It is scraped every 30 s, unless RPM is negative. Requests take at most 100 ms, and the share SLOW takes 1 to 2.5 s.
+# The service `app` counts its own requests and has no primary; Istio counts those of the others.
+service() {
+    awk -v name="$1" -v begin="$begin" -v now="$now" 'BEGIN {
+        split("- - 0.05 0.1 0.25 0.5 1 2.5 +Inf", le)
+        is_app = name == "app"
+        who = is_app ? "namespace=\"shop\",pod=\"app-5d4f8b7c9-x2k4p\"" : \
+            "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"" name "-primary\""
+        for (i = 1; i <= (is_app ? 11 : 9); i++) {
+            if (i <= 2)
+                series = (is_app ? "http_requests_total{" who ",code" : "istio_requests_total{" who ",response_code") "=\"" (i == 1 ? 200 : 503) "\"}"
+            else if (i >= 10)
+                series = "http_request_duration_seconds_" (i == 10 ? "count" : "sum") "{" who "}"
+            else if (is_app)
+                series = "http_request_duration_seconds_bucket{" who ",le=\"" le[i] "\"}"
+            else
+                series = "istio_request_duration_milliseconds_bucket{" who ",le=\"" (i == 9 ? le[i] : 1000 * le[i]) "\"}"
+            n = 0
+            for (t = begin - 3 * 3600 + 1; t < now + 1800; t += 30) {
+                m = (t - 15 - begin) / 60; rpm = '"$2"'; errors = '"$3"'; slow = '"$4"'
+                if (rpm < 0) continue
+                n += rpm / 2 * (i == 1 ? 1 - errors : i == 2 ? errors : i == 3 ? (1 - slow) / 2 : i <= 7 ? 1 - slow : i == 11 ? 0.05 + 1.7 * slow : 1)
+                printf "%s %d %d\n", series, n + 0.001, t
+            }
+        }
+    }'
+}
+during='m > 0 && m < 20'
+{
+    service broken 6000 "$during ? 0.3 : 0.001" 0
+    service app 6000 "$during ? 0.3 : 0.001" 0
+    service mild 6000 "$during ? 0.005 : 0.001" 0
+    service borderline 600 "$during ? 0.012 : 0" 0
+    service brief 6000 'm > 0 && m < 2 ? 0.3 : 0.001' 0
+    service slow 6000 0.001 "$during ? 0.5 : 0"
+    service flaky 6000 "$during ? 0.3 : 0.03" 0
+    service crashed "$during ? -1 : 6000" 0.001 0
+    service deserted 'm > 10 && m < 20 ? 0 : 6000' "$during ? 0.3 : 0.001" 0
+    service stormed "$during ? 60000 : 6000" "$during ? 0.3 : 0.001" 0
+    service unending 6000 'm > 0 ? 0.3 : 0.001' 0
+    echo '# EOF'
+} >"$work/history"
+exits 0 promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$work/history" "$work/data"
+address=127.0.0.1:$("$root/tests/cluster/free_port")
+echo "global: {query_log_file: $work/queries}" >"$work/prometheus.yaml"
+prometheus --config.file="$work/prometheus.yaml" --storage.tsdb.path="$work/data" --web.listen-address="$address" >"$work/server.log" 2>&1 &
+server=$!
+trap 'kill $server; wait; rm -rf "$work"' EXIT
+exits 0 curl -fs --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://$address/-/ready"
+fetch=(--prometheus "http://$address")
+
+errors='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}'
+latency='{name: request-duration, interval: 1m, thresholdRange: {max: 500}}'
+canary() { # NAME [METRICS [STEPS]]
+    cat >canary.yaml <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata: {name: $1, namespace: shop}
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: $1}
+  service: {port: 80}
+  analysis: {interval: 1m, threshold: 3, ${3:-maxWeight: 50, stepWeight: 10}, metrics: [${2-$errors, $latency}]}
+END
+}
+replay() { # EXIT [OPTION]...: the text, with its lines joined, is then in $out, and the JSON of the first Canary in `json`
+    local command=("$coalmine" audit ./*.yaml --runs 400 --incident "$(at 0)" "${@:2}")
+    exits "$1" "${command[@]}" -o json
+    jq '.canaries[0]' "$out" >json
+    exits "$1" "${command[@]}"
+    cat "$out"
+    tr -s ' \n' ' ' <"$out" >joined
+    mv joined "$out"
+}
+has() { # CONDITION
+    jq -e "$1" json >/dev/null || fail "not $1 in:"$'\n'"$(cat json)"
+}
+
+test_a_release_that_fails_requests_is_rolled_back() {
+    canary broken
+    replay 0 "${fetch[@]}"
+    [[ $(<"$out") == 'Yes: shop/broken would have rolled this release back.'* ]]
+    says 'rolled back in 100% of 400 replays, typically 4m after its first traffic and at a weight of 10%, because the metric request-success-rate fails'
+    says 'errors 0.10% 28.'
+    says "from $(at 0 '%F %R')"
+    says 'when it recovered'
+    has '.stopped and .rollback.p == 1 and .rollback.medianSeconds == 240 and .rollback.weight == 10 and .healthyPromoted == 1'
+    # The rollback comes one interval after the third failed check. In each of these four minutes, 30% of 600 requests fail.
+    # Only half as many do in the first, because of the scrapes.
+    has '.rollback.failedRequests - 630 | fabs < 15'
+    has '.incident.during.failed - 36000 | fabs < 200'
+    has ".incident | .end == \"recovery\" and .to >= \"$(at 20)\" and .to <= \"$(at 21)\" and .before.rps == 100 and .before.errors == 0.001"
+    has '.incident | .before.latencyMs == 99 and .allowed == {errors: 0.01, latencyMs: 500}'
+}
+
+test_errors_within_the_bound_are_promoted() {
+    canary mild
+    replay 1 "${fetch[@]}"
+    says 'No: shop/mild would have promoted this release.'
+    has '.stopped == false and .promotion.p > 0.95 and .promotion.failedRequests > 0 and (.incident.during.failed - 600 | fabs) < 20'
+}
+
+test_the_required_chance_is_that_of_catch() {
+    canary borderline
+    replay 1 "${fetch[@]}"
+    says 'Not reliably:'
+    has '.rollback.p > 0.5 and .rollback.p < 0.95'
+    replay 0 "${fetch[@]}" --catch 5%@50%
+    replay 0 "${fetch[@]}" --catch 50%
+    replay 1 "${fetch[@]}" --catch 5%
+    says 'the required chance stays 95%'
+}
+
+test_a_brief_incident_repeats() {
+    canary brief
+    replay 0 "${fetch[@]}" --incident "$(at 0)..2m"
+    says 'Those minutes repeat'
+    has ".rollback.medianSeconds == 240 and .incident.end == \"given\" and .incident.to == \"$(at 2)\""
+}
+
+test_the_request_rate_is_that_of_the_hour_before() {
+    canary stormed
+    replay 0 "${fetch[@]}"
+    has '.rollback.failedRequests < 730 and .incident.during.rps > 900'
+}
+
+test_a_slowdown_needs_a_metric_of_latency() {
+    canary slow
+    replay 0 "${fetch[@]}"
+    says 'the metric request-duration fails'
+    has '.incident.during.latencyMs | . > 2400 and . < 2500'
+    canary slow "$errors"
+    replay 1 "${fetch[@]}"
+    says 'latency unknown unknown'
+    says 'nothing clearly worse'
+    says 'the latency (no metric of the Canary asks for it'
+    has '.incident.during.latencyMs == null and .incident.end == "assumed" and .notModelled[0].what == "the latency"'
+}
+
+test_a_canary_without_a_metric_of_errors_stops_none() {
+    canary broken "$latency"
+    replay 1 "${fetch[@]}"
+    says 'errors unknown unknown'
+    does_not_say 'In the real incident'
+    canary broken ''
+    replay 1 "${fetch[@]}"
+    says 'would have promoted'
+    says 'the error rate (no metric of the Canary asks for it'
+}
+
+test_a_canary_that_stops_everything_proves_nothing() {
+    canary flaky
+    replay 1 "${fetch[@]}"
+    says 'but it also stops 100% of the healthy ones'
+    has '.rollback.p == 1 and .healthyPromoted == 0 and .stopped == false'
+}
+
+test_a_load_test_meets_the_incident_in_blue_green() {
+    canary broken "$errors" 'iterations: 5, webhooks: [{name: load, url: "http://tester/", metadata: {cmd: "hey -z 1m -q 10 -c 2 http://broken-canary.shop/"}}]'
+    replay 0 "${fetch[@]}"
+    says 'before it answers any user'
+    has '.rollback.weight == 0 and .rollback.failedRequests == 0 and .rollback.medianSeconds <= 300'
+}
+
+test_requests_that_vanish_give_no_answer() {
+    canary crashed
+    replay 3 "${fetch[@]}"
+    says 'cannot tell a crash from missing data'
+    has '.stopped == null and .whyNotCode == "requestsVanish" and .rollback == null'
+    canary deserted
+    replay 3 "${fetch[@]}"
+    says 'To replay the time before that'
+    replay 0 "${fetch[@]}" --incident "$(at 0)..$(jq -r .incident.requestsVanish json)"
+}
+
+test_an_incident_without_an_end_says_so() {
+    canary unending
+    replay 0 "${fetch[@]}"
+    says 'In the real incident, at least'
+    has '.incident.end == "endOfData"'
+}
+
+test_a_time_that_is_off_is_pointed_out() {
+    canary broken
+    replay 1 "${fetch[@]}" --incident "$(at -30)"
+    says "only became worse at $(at 0 '%F %R') UTC"
+    replay 1 "${fetch[@]}" --incident "$(at -90 '%F %R')"
+    says 'the time or its zone is wrong'
+    says "only became worse at $(at 0 '%F %R') UTC"
+    replay 0 "${fetch[@]}" --incident "$(at 10)"
+    says "had already become worse at $(at 0 '%F %R') UTC"
+    replay 0 "${fetch[@]}" --incident "$(at 120 '%F %R') +02:00"
+    says "from $(at 120 '%F %R')"
+    replay 3 "${fetch[@]}" --incident "$(at -178)"
+    says 'too little data of the hour before'
+}
+
+test_only_the_time_around_the_incident_is_fetched() {
+    canary broken
+    local before
+    before=$(wc -l <"$work/queries")
+    replay 0 "${fetch[@]}"
+    tail -n "+$((before + 1))" "$work/queries" | jq -s 'map(.params)' >json
+    has "length > 3 and all(.start >= \"$(at -120)\" and .end <= \"$(at 241)\")"
+}
+
+test_the_kept_history_is_a_regression_test() {
+    canary broken
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 2h --history kept.db -o json
+    cp "$out" recent
+    replay 0 "${fetch[@]}" --history kept.db
+    cp json fetched
+    # Neither another period nor another incident replaces it, and it replaces neither.
+    exits 0 "$coalmine" audit canary.yaml --runs 100 --history kept.db -o json
+    cmp "$out" recent
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 3h --history kept.db
+    replay 1 "${fetch[@]}" --history kept.db --incident "$(at 200)"
+    replay 0 --history kept.db
+    cmp json fetched
+    sed -i 's/min: 99/min: 60/' canary.yaml
+    replay 1 --history kept.db
+    replay 3 --history kept.db --incident "$(at -600)"
+    says 'kept.db has no history of that time; its newest is from'
+}
+
+test_the_history_of_an_ordinary_audit_answers_too() {
+    canary broken
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 8h --db audit.db
+    replay 0 --history audit.db
+    has '.rollback.medianSeconds == 240 and (.incident.during.failed - 36000 | fabs) < 200'
+}
+
+deployment() {
+    cat >app.yaml <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: app, namespace: shop}, spec: {replicas: 4, selector: {matchLabels: {app: app}},
+  template: {metadata: {labels: {app: app}}, spec: {containers: [{name: app, image: app, ports: [{name: http, containerPort: 8080}]}]}}}}
+END
+}
+
+test_the_canaries_of_init_stop_it() {
+    deployment
+    for options in '' --queries --in-place; do
+        # shellcheck disable=SC2086 # none, or one word
+        exits 0 "$coalmine" init app.yaml "${fetch[@]}" $options
+        cp "$out" canary.yaml
+        replay 0 "${fetch[@]}"
+        has '.canary == "shop/app" and .rollback.p == 1 and .rollback.failedRequests < 3600 and (.incident.during.failed - 36000 | fabs) < 200'
+    done
+}
+
+test_a_deployment_needs_no_canary_yet() {
+    deployment
+    replay 0 "${fetch[@]}"
+    says 'It has no Canary yet'
+    replay 0 --history history.db
+    has '.firstCanary and .stopped'
+}
+
+run_cases

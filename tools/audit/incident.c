@@ -1,0 +1,296 @@
+#include "tools/audit/incident.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "engine/pace.h"
+
+/* ---- what the service did ---- */
+
+static void measure_latency(const struct history *h, struct slots slots, double quantile,
+                            struct incident_figures *f)
+{
+    const uint64_t timed = incident_period_sum(h, slots, HISTORY_TIMED);
+    uint64_t buckets[HISTORY_BOUNDS_MAX + 1], left = timed;
+    double total_ms = 0;
+
+    if (h->bound_count == 0 || timed == 0)
+        return;
+    for (uint32_t b = 0; b <= h->bound_count; b++) {
+        const uint64_t slower =
+            b < h->bound_count ? incident_period_sum(h, slots, HISTORY_SLOWER + b) : 0;
+
+        buckets[b] = left - slower;
+        left = slower;
+        total_ms += (double)buckets[b] * history_middle_ms(h->bounds_ms, h->bound_count, b);
+    }
+    if (policy_is_mean(quantile)) {
+        f->latency_ms = total_ms / (double)timed;
+        return;
+    }
+    f->latency_ms = model_histogram_quantile(quantile, buckets, h->bounds_ms, h->bound_count + 1);
+    f->exceeds_buckets = (double)buckets[h->bound_count] > (1 - quantile) * (double)timed;
+}
+
+static struct incident_figures measure(const struct incident *x, struct slots slots,
+                                       bool has_errors)
+{
+    const struct history_sum sum = history_sum(x->history, slots.first, slots.end - slots.first);
+    struct incident_figures f = {.requests = sum.requests,
+                                 .failed = sum.failed,
+                                 .data_ms = sum.slots * x->history->step_ms,
+                                 .errors = (double)NAN,
+                                 .latency_ms = (double)NAN};
+
+    if (has_errors && sum.requests > 0)
+        f.errors = (double)sum.failed / (double)sum.requests;
+    measure_latency(x->history, slots, x->quantile, &f);
+    return f;
+}
+
+/* The latency is reported as the Canary's first metric of latency measures it. */
+static void read_bounds(const struct whatif_setup *s, struct incident *x)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    struct policy_options o;
+
+    x->quantile = 0.99;
+    x->allowed_errors = x->allowed_latency_ms = (double)NAN;
+    whatif_choose_metrics(spec, &s->metrics, &o);
+    for (uint32_t i = spec->analysis.metric_count; i-- > 0;) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+        const bool decides =
+            !m->observe_only && !(judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES));
+        struct threshold_range bounds;
+
+        metric_bounds(m, &bounds);
+        if (policy_sees_errors(o.kinds[i]) && decides && (bounds.has_min || bounds.has_max))
+            x->allowed_errors = whatif_allowed_errors(spec, &o);
+        if (!policy_sees_latency(o.kinds[i]))
+            continue;
+        x->quantile = o.quantiles[i];
+        x->allowed_latency_ms = decides && bounds.has_max
+                                    ? bounds.max * (o.kinds[i] == POLICY_LATENCY_S ? 1000 : 1)
+                                    : (double)NAN;
+    }
+}
+
+/* ---- what the replay lacks ---- */
+
+static void note_unread(struct whatif_setup *s, const char *what, bool latency)
+{
+    whatif_note(&s->plan.notes, s->arena, what,
+                whatif_lacks_metric(&s->source.canary.spec, &s->metrics, latency)
+                    ? "no metric that can be replayed asks for it, so the history lacks it"
+                    : "no metric of the Canary asks for it, so the history lacks it");
+}
+
+static void note_lacks(struct whatif_setup *s, const struct primary_series *series, ms_t from_ms)
+{
+    const struct spec *spec = &s->source.canary.spec;
+
+    if (!series->of_errors && !s->is_generated)
+        note_unread(s, "the error rate", false);
+    if (!series->of_latency && !s->is_generated)
+        note_unread(s, "the latency", true);
+    if (spec_has_hooks(spec, HOOK_PRE_ROLLOUT) || spec_has_hooks(spec, HOOK_ROLLOUT))
+        whatif_note(&s->plan.notes, s->arena, "what its webhooks would have answered",
+                    "a history does not tell, so they all pass");
+    if (spec->calendar && calendar_next_start(spec->calendar, from_ms, 1) > from_ms)
+        whatif_note(&s->plan.notes, s->arena, "the wait for its release window",
+                    "the replay starts at once, although the window was closed at that time");
+}
+
+/* ---- the two versions ---- */
+
+static bool allocate(struct arena *arena, struct history *h, uint32_t count)
+{
+    h->count = count;
+    h->values = arena_alloc(arena, (size_t)count * history_column_count(h) * sizeof *h->values);
+    return h->values != NULL;
+}
+
+/*
+ * The slots with data of the hour before, over and over. That goes on for more than a week, so that
+ * a release fits into any release window.
+ */
+static bool make_old_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    const struct history *h = x->history;
+    const ms_t count = (CALENDAR_WEEK_MS + CALENDAR_DAY_MS + pace_release_ms(spec) +
+                        spec->analysis.threshold * spec->analysis.interval_ms) /
+                       h->step_ms;
+    uint32_t slot = x->period.before.end;
+
+    *ret = *h;
+    if (!allocate(s->arena, ret, count < HISTORY_SLOTS_MAX ? (uint32_t)count : HISTORY_SLOTS_MAX))
+        return false;
+    for (uint32_t i = 0; i < ret->count; i++) {
+        do
+            slot = slot + 1 < x->period.before.end ? slot + 1 : x->period.before.first;
+        while (history_column(h, HISTORY_REQUESTS)[slot] == HISTORY_GAP);
+        for (uint32_t column = 0; column < history_column_count(h); column++)
+            history_column(ret, column)[i] = history_column(h, column)[slot];
+    }
+    return true;
+}
+
+/* Copy the columns [first, end). Where the first of them counts nothing, take the whole incident.
+ */
+static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct history *to)
+{
+    const struct history *h = x->history;
+    const struct slots during = x->period.during;
+    const uint64_t divisor = 1 + incident_period_sum(h, during, first) / INT32_MAX;
+
+    for (uint32_t column = first; column < end; column++) {
+        const uint32_t whole = (uint32_t)(incident_period_sum(h, during, column) / divisor);
+
+        for (uint32_t i = during.first; i < during.end; i++) {
+            const bool is_empty = history_column(h, HISTORY_REQUESTS)[i] == HISTORY_GAP ||
+                                  history_column(h, first)[i] == 0;
+
+            history_column(to, column)[i - during.first] =
+                is_empty ? whole : history_column(h, column)[i];
+        }
+    }
+}
+
+static bool make_new_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
+{
+    *ret = *x->history;
+    if (!allocate(s->arena, ret, x->period.during.end - x->period.during.first))
+        return false;
+    copy_columns(x, HISTORY_REQUESTS, HISTORY_TIMED, ret);
+    copy_columns(x, HISTORY_TIMED, history_column_count(ret), ret);
+    return true;
+}
+
+/* ---- the replays ---- */
+
+static int by_time(const void *left, const void *right)
+{
+    const struct whatif_end *a = left, *b = right;
+
+    return (a->after_ms > b->after_ms) - (a->after_ms < b->after_ms);
+}
+
+static int by_weight(const void *left, const void *right)
+{
+    return ((const struct whatif_end *)left)->weight - ((const struct whatif_end *)right)->weight;
+}
+
+/* It reorders the ends. */
+static struct incident_rollback sum_up_rollbacks(const struct spec *spec, struct whatif_end *ends,
+                                                 const struct whatif_result *r)
+{
+    struct incident_rollback back = {.share = (double)r->rolled_back / (double)r->runs,
+                                     .low = r->rollback_low,
+                                     .high = r->rollback_high,
+                                     .failed = r->bad_back_mean};
+    uint32_t by_metric[POLICY_METRICS_MAX] = {0}, most = 0;
+    size_t count = 0;
+
+    for (size_t i = 0; i < r->runs; i++)
+        if (ends[i].rolled_back)
+            ends[count++] = ends[i];
+    if (count == 0)
+        return back;
+    for (size_t i = 0; i < count; i++)
+        if (ends[i].metric >= 0 && ++by_metric[ends[i].metric] > most) {
+            most++;
+            back.metric = spec->analysis.metrics[ends[i].metric].name;
+        }
+    qsort(ends, count, sizeof *ends, by_time);
+    back.median_ms = ends[count / 2].after_ms;
+    back.p90_ms = ends[count * 9 / 10].after_ms;
+    qsort(ends, count, sizeof *ends, by_weight);
+    back.weight = ends[count / 2].weight;
+    return back;
+}
+
+static int replay(const struct budget *budget, struct whatif_setup *s, struct incident *x)
+{
+    struct whatif_plan plan = s->plan;
+    struct history old_version, new_version;
+    struct whatif_result healthy, r;
+    int rc;
+
+    if (x->history) {
+        if (!make_old_version(s, x, &old_version) || !make_new_version(s, x, &new_version))
+            return -ENOMEM;
+        s->mean_rps = 1000 * (double)x->before.requests / (double)x->before.data_ms;
+        plan.model.history = &old_version;
+    }
+    rc = backtest_play(&plan, plan.runs, 0, 1, &healthy);
+    if (rc != 0)
+        return rc;
+    plan.model.incident = x->history ? &new_version : NULL;
+    plan.ends = arena_alloc(s->arena, plan.runs * sizeof *plan.ends);
+    if (!plan.ends)
+        return -ENOMEM;
+    memset(plan.ends, 0, plan.runs * sizeof *plan.ends);
+    rc = backtest_play(&plan, plan.runs, 0, 1, &r);
+    if (rc != 0)
+        return rc;
+
+    x->is_replayed = true;
+    x->rollback = sum_up_rollbacks(&s->source.canary.spec, plan.ends, &r);
+    x->promoted = (double)r.promoted / (double)r.runs;
+    x->failed_until_promoted = (double)NAN;
+    if (r.promoted > 0)
+        x->failed_until_promoted = (r.bad_mean * (double)r.runs -
+                                    (r.rolled_back ? r.bad_back_mean * (double)r.rolled_back : 0)) /
+                                   (double)(r.runs - r.rolled_back);
+    x->healthy_promoted = (double)healthy.promoted / (double)healthy.runs;
+    x->is_caught = x->rollback.share >= budget->catch_share;
+    x->spares_healthy =
+        (double)(healthy.runs - healthy.promoted) <= budget->false_rollbacks * (double)healthy.runs;
+    return 0;
+}
+
+/* `before` and `after` stand around the time. */
+static const char *text_with_time(struct arena *arena, const struct incident *x, const char *before,
+                                  ms_t at_ms, const char *after)
+{
+    struct strbuf time = STRBUF_INIT;
+    const char *text;
+
+    incident_time_add(&time, x->time, at_ms);
+    text = arena_printf(arena, "%s %s%s", before, strbuf_str(&time), after);
+    strbuf_release(&time);
+    return text ? text : "out of memory";
+}
+
+struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
+                               const struct primary_series *series, struct incident *ret_incident)
+{
+    struct incident *x = ret_incident;
+    const struct history *h = *series->key ? s->plan.model.history : NULL;
+    int rc;
+
+    *x = (struct incident){.time = &a->past.incident};
+    if (h && !incident_period_find(h, x->time, &x->period))
+        return (struct why_not){OBSTACLE_LITTLE_DATA,
+                                text_with_time(s->arena, x,
+                                               "the history has too little data of the hour before",
+                                               x->time->from_ms, " to tell what is healthy")};
+    read_bounds(s, x);
+    note_lacks(s, series, x->time->from_ms);
+    if (h) {
+        x->history = h;
+        x->before = measure(x, x->period.before, series->of_errors || s->is_generated);
+        x->during = measure(x, x->period.during, series->of_errors || s->is_generated);
+    }
+    if (x->period.vanished_ms > 0)
+        return (struct why_not){OBSTACLE_VANISHED,
+                                text_with_time(s->arena, x, "its requests vanish at",
+                                               x->period.vanished_ms,
+                                               ", and Coalmine cannot tell a crash from missing "
+                                               "data")};
+    rc = replay(&a->budget, s, x);
+    return (struct why_not){OBSTACLE_OTHER, rc == 0 ? NULL : whatif_why(rc)};
+}

@@ -1,0 +1,55 @@
+/* tools/audit/incident.h — would a Canary have stopped the release that caused an incident? */
+#ifndef COALMINE_AUDIT_INCIDENT_H
+#define COALMINE_AUDIT_INCIDENT_H
+
+#include "tools/audit/audit.h"
+#include "tools/audit/incident_period.h"
+
+/* What the service did in some time. NaN = the history does not tell. */
+struct incident_figures {
+    uint64_t requests, failed;
+    ms_t data_ms;
+    double errors, latency_ms;
+    bool exceeds_buckets; /* the latency is above latency_ms, the highest bound of the histogram */
+};
+
+/* The replays that have ended in a rollback. Times count from the new version's first request. */
+struct incident_rollback {
+    double share, low, high;
+    ms_t median_ms, p90_ms;
+    int32_t weight;     /* the median of the highest that they reached */
+    const char *metric; /* that has ended the most of them; or NULL */
+    double failed;      /* requests of users, on average */
+};
+
+struct incident {
+    const struct incident_time *time;
+    const struct history *history; /* NULL = no metric reads one, so there is no period either */
+    struct incident_period period;
+    struct incident_figures before, during;
+    double quantile;                           /* of the latency, or POLICY_MEAN */
+    double allowed_errors, allowed_latency_ms; /* by the Canary's bounds; NaN = it has none */
+    /* The rest is set only if the replay has run. */
+    bool is_replayed;
+    struct incident_rollback rollback;
+    double promoted, failed_until_promoted;
+    double healthy_promoted;
+    bool is_caught, spares_healthy; /* as often as the budget demands */
+};
+
+/*
+ * Replay the incident against the Canary of this setup, which has its history. The result says why
+ * there is no answer. It is the same on any thread.
+ */
+struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
+                               const struct primary_series *series, struct incident *ret_incident);
+
+/* ---- what is said (incident_write.c) ---- */
+
+/* Spool the result of an entry. False: memory is out. */
+bool incident_describe(const struct audit *a, const struct audit_entry *e,
+                       const struct whatif_setup *s, const struct incident *incident);
+void incident_write_text(FILE *out, const struct audit *a, bool wide);
+void incident_write_json(FILE *out, const struct audit *a);
+
+#endif

@@ -1,0 +1,229 @@
+#include "tools/audit/incident_period.h"
+
+#include "sim/stat.h"
+
+#define BEFORE_LEAST_MS (10 * CALENDAR_MINUTE_MS)
+#define ASSUMED_MS (60 * CALENDAR_MINUTE_MS)
+#define CALM_MS (15 * CALENDAR_MINUTE_MS) /* so long a normal time is a recovery */
+#define LULL_MS (3 * CALENDAR_MINUTE_MS)  /* a restart of all pods leaves a shorter gap */
+#define LULL_SHARE 0.1                    /* of the usual requests */
+#define LULL_REQUESTS 20                  /* fewer may be missing by chance */
+#define SIGNALS_MAX (HISTORY_BOUNDS_MAX + 1)
+
+/* Requests that failed, or that were slower than one bound. */
+struct signal {
+    const uint32_t *hits, *all;
+    double limit; /* a share above it is worse than usual */
+};
+
+struct search {
+    const struct history *h;
+    struct signal signals[SIGNALS_MAX];
+    uint32_t signal_count;
+};
+
+static uint32_t slots_of(const struct history *h, ms_t ms)
+{
+    return (uint32_t)((ms + h->step_ms - 1) / h->step_ms);
+}
+
+static uint32_t least(uint32_t a, uint32_t b)
+{
+    return a < b ? a : b;
+}
+
+static bool has_data(const struct history *h, uint32_t slot)
+{
+    return history_column(h, HISTORY_REQUESTS)[slot] != HISTORY_GAP;
+}
+
+uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column)
+{
+    uint64_t sum = 0;
+
+    for (uint32_t i = slots.first; i < slots.end; i++)
+        sum += has_data(h, i) ? history_column(h, column)[i] : 0;
+    return sum;
+}
+
+/* ---- worse than usual ---- */
+
+/* More than chance explains: three standard deviations and two requests. */
+static bool is_clearly_above(double hits, double all, double share)
+{
+    return hits > share * all + 3 * stat_sqrt(share * all) + 2;
+}
+
+static double share_without_outliers(const struct history *h, const struct signal *s,
+                                     struct slots slots, double limit)
+{
+    double hits = 0, all = 0;
+
+    for (uint32_t i = slots.first; i < slots.end; i++)
+        if (has_data(h, i) && !is_clearly_above(s->hits[i], s->all[i], limit)) {
+            hits += s->hits[i];
+            all += s->all[i];
+        }
+    return all > 0 ? hits / all : 0;
+}
+
+/* The hour before may hold the beginning of the incident, so its bad slots are left out. */
+static void add_signal(struct search *x, struct slots before, uint32_t hits, uint32_t all,
+                       double margin)
+{
+    struct signal s = {history_column(x->h, hits), history_column(x->h, all), 1};
+
+    s.limit = share_without_outliers(x->h, &s, before, 1);
+    for (int round = 0; round < 3; round++)
+        s.limit = 2 * share_without_outliers(x->h, &s, before, s.limit) + margin;
+    x->signals[x->signal_count++] = s;
+}
+
+/*
+ * The first stretch that is clearly worse than usual; it is empty if there is none. The excess over
+ * the limit is added up, because one slot of a quiet service has too few requests to tell.
+ */
+static struct slots find_stretch(const struct history *h, const struct signal *s, struct slots in)
+{
+    struct slots found = {in.end, in.end};
+    double hits = 0, all = 0, most = 0;
+    uint32_t first = in.first;
+
+    for (uint32_t i = in.first; i < in.end; i++) {
+        const bool has_begun = found.first < found.end;
+        double excess;
+
+        if (has_begun && i - found.end >= slots_of(h, CALM_MS))
+            break;
+        hits += has_data(h, i) ? s->hits[i] : 0;
+        all += has_data(h, i) ? s->all[i] : 0;
+        excess = hits - s->limit * all;
+        if (!has_begun && excess <= 0) {
+            hits = all = 0;
+            first = i + 1;
+        } else if (has_begun ? excess > most : is_clearly_above(hits, all, s->limit)) {
+            found = (struct slots){first, i + 1};
+            most = excess;
+        }
+    }
+    return found;
+}
+
+/* The earliest stretch of any signal, and those of the others that join it. */
+static struct slots find_worse(const struct search *x, struct slots in)
+{
+    struct slots found[SIGNALS_MAX], all = {in.end, in.end};
+
+    for (uint32_t i = 0; i < x->signal_count; i++) {
+        found[i] = find_stretch(x->h, &x->signals[i], in);
+        all = found[i].first < all.first ? found[i] : all;
+    }
+    for (uint32_t round = 0; round < x->signal_count; round++)
+        for (uint32_t i = 0; i < x->signal_count; i++)
+            if (found[i].first < found[i].end && found[i].end > all.end &&
+                found[i].first < all.end + slots_of(x->h, CALM_MS))
+                all.end = found[i].end;
+    return all;
+}
+
+static bool is_bad_slot(const struct search *x, uint32_t slot)
+{
+    for (uint32_t i = 0; i < x->signal_count && has_data(x->h, slot); i++)
+        if (is_clearly_above(x->signals[i].hits[slot], x->signals[i].all[slot],
+                             x->signals[i].limit))
+            return true;
+    return false;
+}
+
+/* ---- requests that vanish ---- */
+
+/* How many slots from this one on have next to no requests. */
+static uint32_t lull_length(const struct history *h, uint32_t slot, uint32_t end, double usual)
+{
+    const uint32_t *requests = history_column(h, HISTORY_REQUESTS);
+    uint32_t i = slot;
+
+    while (i < end && (!has_data(h, i) || requests[i] < LULL_SHARE * usual))
+        i++;
+    return i - slot;
+}
+
+/* A service that works in batches had lulls before, too. Only a much longer one counts. */
+static ms_t find_vanishing(const struct history *h, const struct incident_period *p, uint32_t end)
+{
+    const struct history_sum sum = history_sum(h, p->before.first, p->before.end - p->before.first);
+    const double usual = (double)sum.requests / sum.slots;
+    /* Errors also end when the requests do, so the slots behind a recovery count too. */
+    const uint32_t last = least(p->during.end + (p->end == INCIDENT_END_RECOVERY ? 2 : 0), end);
+    uint32_t longest = 0;
+
+    for (uint32_t i = p->before.first; i < p->before.end; i++) {
+        const uint32_t length = has_data(h, i) ? lull_length(h, i, p->before.end, usual) : 0;
+
+        longest = length > longest && i + length < p->before.end ? length : longest;
+    }
+    for (uint32_t i = p->during.first, length; i < last; i += length + 1) {
+        length = lull_length(h, i, end, usual);
+        if (length >= slots_of(h, LULL_MS) && length > 2 * longest &&
+            length * usual >= LULL_REQUESTS)
+            return incident_slot_ms(h, i);
+    }
+    return incident_period_sum(h, p->during, HISTORY_REQUESTS) == 0
+               ? incident_slot_ms(h, p->during.first)
+               : 0;
+}
+
+/* ---- all of it ---- */
+
+static void find_end(const struct history *h, const struct incident_time *time, struct slots worse,
+                     struct slots after, struct incident_period *p)
+{
+    const uint32_t assumed = least(after.first + slots_of(h, ASSUMED_MS), after.end);
+
+    if (time->to_ms > 0) {
+        const uint32_t given = slots_of(h, time->to_ms - h->start_ms);
+
+        p->during.end = least(given, h->count);
+        p->end = given <= h->count ? INCIDENT_END_GIVEN : INCIDENT_END_OF_DATA;
+    } else if (worse.first >= assumed) {
+        p->during.end = assumed;
+        p->end = INCIDENT_END_ASSUMED;
+    } else {
+        p->during.end = worse.end;
+        p->end = worse.end < after.end ? INCIDENT_END_RECOVERY : INCIDENT_END_OF_DATA;
+    }
+}
+
+bool incident_period_find(const struct history *h, const struct incident_time *time,
+                          struct incident_period *ret_period)
+{
+    struct incident_period p = {0};
+    struct search x = {.h = h};
+    struct slots after, worse;
+    struct history_sum before;
+
+    if (time->from_ms < h->start_ms || time->from_ms >= incident_slot_ms(h, h->count))
+        return false;
+    after.first = p.during.first = (uint32_t)((time->from_ms - h->start_ms) / h->step_ms);
+    after.end = least(after.first + slots_of(h, INCIDENT_AFTER_MS), h->count);
+    p.before.first = after.first - least(after.first, slots_of(h, INCIDENT_BEFORE_MS));
+    p.before.end = after.first;
+    before = history_sum(h, p.before.first, p.before.end - p.before.first);
+    if (before.slots * h->step_ms < BEFORE_LEAST_MS || before.requests == 0)
+        return false;
+
+    add_signal(&x, p.before, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
+    for (uint32_t b = 0; b < h->bound_count; b++)
+        add_signal(&x, p.before, HISTORY_SLOWER + b, HISTORY_TIMED, 0.01);
+    worse = find_worse(&x, after);
+    find_end(h, time, worse, after, &p);
+    if (worse.first < worse.end) {
+        while (worse.first <= after.first && worse.first > p.before.first &&
+               is_bad_slot(&x, worse.first - 1))
+            worse.first--;
+        p.worse_ms = incident_slot_ms(h, worse.first);
+    }
+    p.vanished_ms = find_vanishing(h, &p, time->to_ms > 0 ? p.during.end : after.end);
+    *ret_period = p;
+    return true;
+}

@@ -1,0 +1,42 @@
+/* tools/audit/incident_period.h — where an incident lies in a history, and what the service did. */
+#ifndef COALMINE_AUDIT_INCIDENT_PERIOD_H
+#define COALMINE_AUDIT_INCIDENT_PERIOD_H
+
+#include "sim/models/history.h"
+#include "tools/audit/incident_time.h"
+
+#define INCIDENT_BEFORE_MS (60 * CALENDAR_MINUTE_MS) /* tells how the old version behaves */
+#define INCIDENT_AFTER_MS (240 * CALENDAR_MINUTE_MS) /* the recovery is looked for so long */
+
+/* Why the incident is taken to end where it does. */
+enum incident_end {
+    INCIDENT_END_GIVEN,
+    INCIDENT_END_RECOVERY,
+    INCIDENT_END_OF_DATA, /* it goes on behind the time that was looked at */
+    INCIDENT_END_ASSUMED, /* nothing is clearly worse than before, so it is an hour long */
+};
+
+/* Slots of a history. */
+struct slots {
+    uint32_t first, end;
+};
+
+struct incident_period {
+    struct slots before, during;
+    enum incident_end end;
+    ms_t worse_ms;    /* when the service became clearly worse, which may not be FROM; 0 = never */
+    ms_t vanished_ms; /* when its requests vanished; 0 = they did not */
+};
+
+/* Returns false if the history lacks the time of FROM, or has hardly any data before it. */
+bool incident_period_find(const struct history *h, const struct incident_time *time,
+                          struct incident_period *ret_period);
+/* The sum of a column over the slots that have data. */
+uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column);
+
+static inline ms_t incident_slot_ms(const struct history *h, uint32_t slot)
+{
+    return h->start_ms + slot * h->step_ms;
+}
+
+#endif
