@@ -29,10 +29,9 @@ int table_fail_key(struct reading *r, uint32_t line, const struct cell *c)
 /* The part of "98.5 ms" that is a number; 0 = none, or all of it. */
 static size_t before_unit(const struct cell *c, double *ret_value)
 {
-    struct cell number = *c;
+    struct cell number;
 
-    while (number.len > 0 && (number.s[number.len - 1] < '0' || number.s[number.len - 1] > '9'))
-        number.len--;
+    cell_unit(c, &number);
     return number.len < c->len && cell_is_number(&number, ret_value) ? number.len : 0;
 }
 
@@ -182,6 +181,7 @@ static void note_split(struct reading *r)
     uint32_t at = r->columns.value, names = r->columns.names > 0 ? r->columns.names : 2;
     struct cell whole = cell_at(&r->row, at), rest = cell_at(&r->row, at + 1);
 
+    rest = table_value_of(r, &rest, NULL);
     r->narrow = r->narrow || r->row.filled <= names;
     if (r->rows.separator != ',' || r->split_line > 0 || r->row.filled <= names ||
         !only_digits(&whole) || !only_digits(&rest) || r->row.quoted[at] || rest.s[0] == '-' ||
@@ -250,6 +250,7 @@ static int find_spelling(struct reading *r)
         if (r->row.comment || r->row.filled == 0)
             continue;
         note_sign(r, &key);
+        value = table_value_of(r, &value, NULL);
         note_sign(r, &value);
         note_split(r);
         if (r->form->times)
@@ -364,7 +365,26 @@ static int read_time(struct reading *r, const struct cell *c, bool first, double
     return 0;
 }
 
-static int read_row(struct reading *r, bool first, struct table_row *out)
+static int read_value(struct reading *r, struct table *t, const struct cell *c, double *ret_value)
+{
+    double factor;
+    const struct cell number = table_value_of(r, c, &factor);
+
+    if (cell_is_gap(c))
+        num_parse("NaN", 3, ret_value);
+    else if (!cell_number(&number, r->decimal, ret_value))
+        return table_fail_number(r, r->rows.line, c);
+    t->has_units = t->has_units || factor > 0;
+    /* Round to nanoseconds, or 1.001 s would be a little less than 1001 ms. */
+    if (factor > 0 && r->form->unit == TABLE_MILLISECONDS) {
+        *ret_value *= factor;
+        if (*ret_value > 0 && *ret_value < 1e9)
+            *ret_value = (double)(int64_t)(*ret_value * 1e6 + 0.5) / 1e6;
+    }
+    return 0;
+}
+
+static int read_row(struct reading *r, struct table *t, struct table_row *out)
 {
     struct cell key = cell_at(&r->row, r->columns.key);
     struct cell value = cell_at(&r->row, r->columns.value);
@@ -377,17 +397,13 @@ static int read_row(struct reading *r, bool first, struct table_row *out)
     if (r->columns.clock != COLUMN_NONE)
         key = joined(r, &key);
     if (r->form->times) {
-        rc = read_time(r, &key, first, &out->key);
+        rc = read_time(r, &key, t->count == 0, &out->key);
         if (rc != 0)
             return rc;
     } else if (!cell_number(&key, r->decimal, &out->key)) {
         return table_fail_key(r, r->rows.line, &key);
     }
-    if (cell_is_gap(&value))
-        num_parse("NaN", 3, &out->value);
-    else if (!cell_number(&value, r->decimal, &out->value))
-        return table_fail_number(r, r->rows.line, &value);
-    return 0;
+    return read_value(r, t, &value, &out->value);
 }
 
 /*
@@ -430,6 +446,26 @@ static void turn_round(struct table *t)
     }
     for (size_t i = 0; i < t->count; i++)
         t->rows[i].key -= oldest;
+    for (size_t i = 0; i < t->start.readings; i++)
+        t->start.seconds[i] += oldest;
+}
+
+static struct table_start start_of(const struct reading *r)
+{
+    struct table_start start = {.seconds = {r->first.seconds}, .readings = 1};
+    struct cell_time chosen, other;
+
+    if (r->first.kind == TIME_ELAPSED || r->first.hourless)
+        return (struct table_start){START_UNKNOWN};
+    start.kind = r->first.kind == TIME_CLOCK ? START_TIME_OF_DAY
+                 : r->first.zoned            ? START_UTC
+                                             : START_LOCAL;
+    if (r->date_line == 0 || !cell_time(&r->date, '.', r->order, &chosen))
+        return start;
+    for (enum date_order order = MONTH_FIRST; order < DATE_ORDERS; order++)
+        if (order != r->order && !r->no_order[order] && cell_time(&r->date, '.', order, &other))
+            start.seconds[start.readings++] = r->first.seconds + other.seconds - chosen.seconds;
+    return start;
 }
 
 static int add_row(struct table *t, size_t *cap)
@@ -463,7 +499,7 @@ static int read_rows(struct reading *r, struct table *t)
         if (rc != 0)
             return rc;
         row = &t->rows[t->count];
-        rc = read_row(r, t->count == 0, row);
+        rc = read_row(r, t, row);
         falls =
             falls && r->first.kind != TIME_ELAPSED && (t->count == 0 || row->key <= row[-1].key);
         if (rc == 0 && t->count > 0 && !(falls && row->key < row[-1].key))
@@ -483,6 +519,7 @@ static int read_rows(struct reading *r, struct table *t)
         return table_fail(r, t->rows[0].line, 1,
                           "the times can be parts of a day as spreadsheets count them, or of one "
                           "second: write 10:00:00, or call the column \"seconds\"");
+    t->start = start_of(r);
     if (r->form->times && falls && t->count > 2) /* of two rows, one may be misspelt */
         turn_round(t);
     return 0;
@@ -526,6 +563,11 @@ static int read_with(char separator, struct table *t, struct arena *arena,
     if (rc == 0)
         rc = read_rows(&r, t);
     t->unit = r.columns.unit;
+    if (rc == 0 && r.columns.names > 0) {
+        const struct cell name = cell_at(&r.header, r.columns.value);
+
+        t->period_s = table_period_of(&name);
+    }
     *ret_named = r.columns.names > 1;
     return rc;
 }

@@ -13,6 +13,9 @@
 
 #define TABLE_ROWS_MAX 10000000u
 
+/* The unit of the values, where the caller knows it. A cell may then have a unit too. */
+enum table_unit { TABLE_NO_UNIT, TABLE_PERCENT, TABLE_MILLISECONDS };
+
 /* What the caller is looking for. */
 struct table_form {
     bool times; /* the keys are times, else numbers */
@@ -21,6 +24,7 @@ struct table_form {
     const char *column;   /* the column of values by its own name, NULL = as the lists say */
     const char *expected; /* "time,value" */
     size_t rows_max;      /* 0 = TABLE_ROWS_MAX */
+    enum table_unit unit;
 };
 
 /* What a column of times may be called. */
@@ -35,10 +39,20 @@ struct table_row {
     double value; /* NaN where the cell is empty */
     uint32_t line;
 };
+/* The time that the keys count from. */
+struct table_start {
+    enum { START_UNKNOWN, START_TIME_OF_DAY, START_LOCAL, START_UTC } kind;
+    /* Since midnight, or since 1970. A date such as 03/04/26 has up to three readings. */
+    double seconds[3];
+    size_t readings;
+};
 struct table {
     struct table_row *rows; /* freed by table_release */
     size_t count;
     double unit; /* seconds in one of the keys, as the name of their column ends; 0 = unsaid */
+    struct table_start start;
+    bool has_units;  /* a value was written with its unit */
+    double period_s; /* 60 if the values are called "requests per minute"; 0 = unsaid */
 };
 struct table_error {
     uint32_t line, col; /* from 1, col in bytes */

@@ -12,6 +12,7 @@ struct column_kind {
     uint32_t numbers, dates, moments, clocks; /* 7, 2026-03-04, 2026-03-04 10:00, 10:00:00 */
     uint32_t epochs;                          /* numbers: seconds or ms since 1970, of our days */
     uint32_t elapsed;                         /* of the moments: 90s, 480ms */
+    uint32_t values;                          /* numbers, and those with the unit of the form */
     bool grows;                               /* numbers, elapsed: each is greater than the last */
     double last;
 };
@@ -27,7 +28,7 @@ static bool is_epoch(double seconds)
     return seconds > 1.4e9 && seconds < 2.5e9;
 }
 
-static void note_cell(struct column_kind *k, const struct cell *c)
+static void note_cell(const struct reading *r, struct column_kind *k, const struct cell *c)
 {
     struct cell_time t;
     double number;
@@ -39,7 +40,12 @@ static void note_cell(struct column_kind *k, const struct cell *c)
         k->epochs += is_epoch(number) || is_epoch(number / 1000);
         k->last = number;
         k->numbers++;
-    } else if (cell_is_time(c, &t)) {
+        k->values++;
+        k->filled++;
+        return;
+    }
+    k->values += r->form->unit != TABLE_NO_UNIT && table_is_value(r, c);
+    if (cell_is_time(c, &t)) {
         if (t.kind == TIME_ELAPSED) {
             k->grows = k->elapsed == 0 || (k->grows && t.seconds > k->last);
             k->last = t.seconds;
@@ -61,7 +67,7 @@ static void look(struct reading *r, struct survey *s)
         if (r->row.comment || r->row.filled == 0)
             continue;
         for (uint32_t i = 0; i < r->row.count; i++)
-            note_cell(&s->columns[i], &r->row.cells[i]);
+            note_cell(r, &s->columns[i], &r->row.cells[i]);
         s->rows++;
     }
     r->rows = start;
@@ -199,7 +205,10 @@ static int find_values(struct reading *r, const struct survey *s)
     if (r->form->column)
         return no_such_column(r);
     for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
-        if (!all_numbers(&s->columns[i]) || i == r->columns.key || i == r->columns.clock)
+        const bool has_values =
+            s->columns[i].filled > 0 && s->columns[i].values == s->columns[i].filled;
+
+        if (!has_values || i == r->columns.key || i == r->columns.clock)
             continue;
         if (is_end(r, i) && s->columns[i].epochs == s->columns[i].filled)
             continue;

@@ -16,11 +16,6 @@ static bool is_letter(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c & 0x80;
 }
 
-static bool is_capital(char c)
-{
-    return c >= 'A' && c <= 'Z';
-}
-
 /* _value, @timestamp */
 static struct cell without_sign(const struct cell *c)
 {
@@ -147,25 +142,36 @@ static bool is_key(const struct reading *r, const struct cell *c)
 static bool has_value(const struct reading *r, const struct row_cells *row, uint32_t at, bool gaps)
 {
     bool filled = false;
-    double number;
 
     for (uint32_t i = 0; i < row->count; i++) {
         if (i == at || i == r->columns.clock || cell_is_gap(&row->cells[i]))
             continue;
-        if (cell_is_number(&row->cells[i], &number))
+        if (table_is_value(r, &row->cells[i]))
             return true;
         filled = true;
     }
     return gaps && !filled;
 }
 
+/* "Time","200","500" is a header, although its other names are numbers. */
+static bool names_times(const struct reading *r, const struct row_cells *row)
+{
+    const struct cell first = cell_at(row, 0);
+
+    for (const char *const *name = r->form->keys; *name; name++)
+        if (cell_is(&first, *name) && strlen(*name) >= strlen("time"))
+            return true;
+    return false;
+}
+
 static bool is_data(const struct reading *r, const struct row_cells *row)
 {
     struct cell key = cell_at(row, r->columns.key), value = cell_at(row, r->columns.value);
-    double number;
 
+    if (r->form->times && !r->columns.key_named && names_times(r, row))
+        return false;
     if (is_key(r, &key) &&
-        (r->columns.value != COLUMN_NONE ? cell_is_gap(&value) || cell_is_number(&value, &number)
+        (r->columns.value != COLUMN_NONE ? cell_is_gap(&value) || table_is_value(r, &value)
                                          : has_value(r, row, r->columns.key, true)))
         return true;
     /* Where no name says which column holds the times, another one may. */

@@ -56,4 +56,19 @@ double table_unit_of(const struct cell *name);
 /* table_columns.c: settles by the contents what no name says. */
 int table_find_columns(struct reading *r);
 
+/* table_units.c: what follows the last digit of a cell, without blanks; and what stands before. */
+struct cell cell_unit(const struct cell *c, struct cell *ret_number);
+/* The cell without a unit that the form accepts. `ret_factor` is 0 if it has none, and may be NULL.
+ */
+struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor);
+/* Is it a number, with or without such a unit? */
+bool table_is_value(const struct reading *r, const struct cell *c);
+/* The seconds of "per minute", "/5min" or "rpm" in the name of a column; 0 = it has none. */
+double table_period_of(const struct cell *name);
+
+static inline bool is_capital(char c)
+{
+    return c >= 'A' && c <= 'Z';
+}
+
 #endif

@@ -21,22 +21,20 @@ static void hold(const struct metric_point *points, size_t count)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct arena *arena = arena_new(64u << 20);
-    const struct metric_point *points = NULL;
+    struct samples got;
     struct series_error error = {0};
     const char *text = (const char *)data, *end = size > 0 ? memchr(text, '\n', size) : NULL;
     char *selector = NULL;
-    size_t count = 0;
 
     if (arena && end) {
         if (end > text)
             selector = arena_strndup(arena, text, (size_t)(end - text));
-        if (openmetrics_parse(arena, end + 1, size - (size_t)(end + 1 - text), selector, &points,
-                              &count, &error) == 0)
-            hold(points, count);
+        if (openmetrics_parse(arena, end + 1, size - (size_t)(end + 1 - text), selector, &got,
+                              &error) == 0)
+            hold(got.points, got.count);
     }
-    count = 0;
-    if (arena && prometheus_parse(arena, text, size, &points, &count, &error) == 0)
-        hold(points, count);
+    if (arena && prometheus_parse(arena, text, size, &got, &error) == 0)
+        hold(got.points, got.count);
     arena_free(arena);
     return 0;
 }

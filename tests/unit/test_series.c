@@ -113,21 +113,21 @@ START_TEST(csv_takes_seconds_durations_and_dates)
     static const char dates[] = "2024-01-01T00:00:00Z,1\n2024-01-01T01:00:30+01:00,2\n"
                                 "\"2024-01-01 00:01:00.250Z\",\"3\"\n";
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
-    ck_assert_int_eq(csv_parse(arena, text, sizeof text - 1, NULL, &points, &count, &error), 0);
-    ck_assert_uint_eq(count, 3);
-    ck_assert_int_eq(points[1].at_ms, 90000);
-    ck_assert(num_is_nan(points[1].value));
-    ck_assert_int_eq(points[2].at_ms, 120000);
-    ck_assert_double_eq(points[2].value, 3);
-    ck_assert_int_eq(csv_parse(arena, dates, sizeof dates - 1, NULL, &points, &count, &error), 0);
-    ck_assert_uint_eq(count, 3);
-    ck_assert_int_eq(points[0].at_ms, 0);
-    ck_assert_int_eq(points[1].at_ms, 30000);
-    ck_assert_int_eq(points[2].at_ms, 60250);
+    ck_assert_int_eq(csv_parse(arena, text, sizeof text - 1, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_uint_eq(got.count, 3);
+    ck_assert_int_eq(got.points[1].at_ms, 90000);
+    ck_assert(num_is_nan(got.points[1].value));
+    ck_assert_int_eq(got.points[2].at_ms, 120000);
+    ck_assert_double_eq(got.points[2].value, 3);
+    ck_assert_int_eq(csv_parse(arena, dates, sizeof dates - 1, NULL, TABLE_NO_UNIT, &got, &error),
+                     0);
+    ck_assert_uint_eq(got.count, 3);
+    ck_assert_int_eq(got.points[0].at_ms, 0);
+    ck_assert_int_eq(got.points[1].at_ms, 30000);
+    ck_assert_int_eq(got.points[2].at_ms, 60250);
     arena_free(arena);
 }
 END_TEST
@@ -135,17 +135,16 @@ END_TEST
 START_TEST(csv_mistakes_are_located)
 {
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
-    ck_assert_int_ne(csv_parse(arena, "0,1\n1,two\n", 10, NULL, &points, &count, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "0,1\n1,two\n", 10, NULL, TABLE_NO_UNIT, &got, &error), 0);
     ck_assert_uint_eq(error.line, 2);
     ck_assert_uint_eq(error.col, 3);
-    ck_assert_int_ne(csv_parse(arena, "5,1\n1,2\n", 8, NULL, &points, &count, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "5,1\n1,2\n", 8, NULL, TABLE_NO_UNIT, &got, &error), 0);
     ck_assert_str_eq(error.what, "time goes back");
-    ck_assert_int_ne(csv_parse(arena, "5\n", 2, NULL, &points, &count, &error), 0);
-    ck_assert_int_ne(csv_parse(arena, "0,1\nsoon,2\n", 11, NULL, &points, &count, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "5\n", 2, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "0,1\nsoon,2\n", 11, NULL, TABLE_NO_UNIT, &got, &error), 0);
     ck_assert_uint_eq(error.line, 2);
     arena_free(arena);
 }
@@ -159,19 +158,17 @@ START_TEST(prometheus_range_answers_are_read_relative_to_their_first_sample)
     static const char two[] =
         "{\"status\":\"success\",\"data\":{\"result\":[{\"values\":[]},{\"values\":[]}]}}";
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
-    ck_assert_int_eq(prometheus_parse(arena, text, sizeof text - 1, &points, &count, &error), 0);
-    ck_assert_uint_eq(count, 3);
-    ck_assert_int_eq(points[1].at_ms, 60500);
-    ck_assert(num_is_nan(points[1].value));
-    ck_assert_double_eq(points[0].value, 99.5);
-    ck_assert_int_ne(prometheus_parse(arena, two, sizeof two - 1, &points, &count, &error), 0);
-    ck_assert_int_ne(prometheus_parse(arena, "{", 1, &points, &count, &error), 0);
-    ck_assert_int_ne(prometheus_parse(arena, "{\"status\":\"error\"}", 18, &points, &count, &error),
-                     0);
+    ck_assert_int_eq(prometheus_parse(arena, text, sizeof text - 1, &got, &error), 0);
+    ck_assert_uint_eq(got.count, 3);
+    ck_assert_int_eq(got.points[1].at_ms, 60500);
+    ck_assert(num_is_nan(got.points[1].value));
+    ck_assert_double_eq(got.points[0].value, 99.5);
+    ck_assert_int_ne(prometheus_parse(arena, two, sizeof two - 1, &got, &error), 0);
+    ck_assert_int_ne(prometheus_parse(arena, "{", 1, &got, &error), 0);
+    ck_assert_int_ne(prometheus_parse(arena, "{\"status\":\"error\"}", 18, &got, &error), 0);
     arena_free(arena);
 }
 END_TEST
@@ -186,25 +183,23 @@ static const char exposition[] = "# TYPE http_errors gauge\n"
 START_TEST(openmetrics_selects_one_series_by_name_and_labels)
 {
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
     ck_assert_int_eq(openmetrics_parse(arena, exposition, sizeof exposition - 1,
-                                       "http_errors{code=\"500\"}", &points, &count, &error),
+                                       "http_errors{code=\"500\"}", &got, &error),
                      0);
-    ck_assert_uint_eq(count, 2);
-    ck_assert_int_eq(points[1].at_ms, 60500);
-    ck_assert_double_eq(points[1].value, 0.2);
-    ck_assert_int_eq(openmetrics_parse(arena, exposition, sizeof exposition - 1, "old_style",
-                                       &points, &count, &error),
-                     0);
-    ck_assert_uint_eq(count, 1);
-    ck_assert_int_ne(openmetrics_parse(arena, exposition, sizeof exposition - 1, "http_errors",
-                                       &points, &count, &error),
-                     0);
+    ck_assert_uint_eq(got.count, 2);
+    ck_assert_int_eq(got.points[1].at_ms, 60500);
+    ck_assert_double_eq(got.points[1].value, 0.2);
+    ck_assert_int_eq(
+        openmetrics_parse(arena, exposition, sizeof exposition - 1, "old_style", &got, &error), 0);
+    ck_assert_uint_eq(got.count, 1);
+    ck_assert_int_ne(
+        openmetrics_parse(arena, exposition, sizeof exposition - 1, "http_errors", &got, &error),
+        0);
     ck_assert_uint_eq(error.line, 3);
-    ck_assert_int_ne(openmetrics_parse(arena, "a 1\n", 4, NULL, &points, &count, &error), 0);
+    ck_assert_int_ne(openmetrics_parse(arena, "a 1\n", 4, NULL, &got, &error), 0);
     ck_assert_str_eq(error.what, "the sample has no timestamp");
     arena_free(arena);
 }
@@ -224,21 +219,18 @@ START_TEST(answers_of_its_relatives_are_read)
     static const char nothing[] =
         "{\"status\":\"success\",\"data\":{\"result\":[{\"values\":[[1,\"NaN\"],[61,\"NaN\"]]}]}}";
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
     for (size_t i = 0; i < 4; i++) {
         const char *text = i < 2 ? texts[i] : lines[i - 2];
-        int rc = i < 2
-                     ? prometheus_parse(arena, text, strlen(text), &points, &count, &error)
-                     : openmetrics_parse(arena, text, strlen(text), NULL, &points, &count, &error);
+        int rc = i < 2 ? prometheus_parse(arena, text, strlen(text), &got, &error)
+                       : openmetrics_parse(arena, text, strlen(text), NULL, &got, &error);
 
         ck_assert_msg(rc == 0, "%s: %s", text, error.what);
-        ck_assert(count == 2 && points[1].at_ms == 60000 && points[1].value == 6);
+        ck_assert(got.count == 2 && got.points[1].at_ms == 60000 && got.points[1].value == 6);
     }
-    ck_assert_int_ne(prometheus_parse(arena, nothing, sizeof nothing - 1, &points, &count, &error),
-                     0);
+    ck_assert_int_ne(prometheus_parse(arena, nothing, sizeof nothing - 1, &got, &error), 0);
     ck_assert_str_eq(error.what, "no values: all samples are NaN");
     arena_free(arena);
 }
@@ -255,18 +247,16 @@ START_TEST(what_promtool_prints_is_an_answer)
     };
     static const char two[] = "{job=\"a\"} =>\n1 @[1]\n{job=\"b\"} =>\n1 @[1]\n";
     struct arena *arena = arena_new(0);
-    const struct metric_point *points;
+    struct samples got;
     struct series_error error;
-    size_t count;
 
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        ck_assert_msg(
-            prometheus_parse(arena, texts[i], strlen(texts[i]), &points, &count, &error) == 0,
-            "%s: %s", texts[i], error.what);
-        ck_assert_msg(count == (i < 2 ? 2 : 1) && points[0].value == 99.5, "%s", texts[i]);
-        ck_assert(count == 1 || (points[1].at_ms == 60000 && points[1].value == 98.25));
+        ck_assert_msg(prometheus_parse(arena, texts[i], strlen(texts[i]), &got, &error) == 0,
+                      "%s: %s", texts[i], error.what);
+        ck_assert_msg(got.count == (i < 2 ? 2 : 1) && got.points[0].value == 99.5, "%s", texts[i]);
+        ck_assert(got.count == 1 || (got.points[1].at_ms == 60000 && got.points[1].value == 98.25));
     }
-    ck_assert_int_ne(prometheus_parse(arena, two, sizeof two - 1, &points, &count, &error), 0);
+    ck_assert_int_ne(prometheus_parse(arena, two, sizeof two - 1, &got, &error), 0);
     ck_assert(error.line == 3 && strstr(error.what, "more than one series"));
     arena_free(arena);
 }

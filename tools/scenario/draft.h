@@ -52,13 +52,6 @@ struct canary_draft {
     ms_t born_ms;
 };
 
-/* A file of samples, until it is known how long the run may last. */
-struct trace_draft {
-    const struct metric_points *points;
-    const struct node *node;
-    const char *path;
-};
-
 struct loader {
     struct arena *arena;
     struct diags *diags;
@@ -78,8 +71,11 @@ struct loader {
     struct rollout_limits limits;
     ms_t until_ms, limit_ms, last_change_ms;
     ms_t clock_ms;       /* date and time at 0s; 0 = not given */
+    ms_t zone_ms;        /* in which it was written, east of UTC */
     struct grow regexes; /* struct pattern * */
-    struct grow traces;  /* struct trace_draft */
+    struct grow exports; /* struct metric_export * */
+    const char *metric;  /* whose source is being read */
+    bool of_primary;     /* that source is for the primary */
     bool specs_said;     /* what is wrong with the Canaries has been reported */
 };
 
@@ -169,7 +165,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c);
 /* The sources for a run whose profile may send the queries differently. */
 struct grow metrics_of_run(struct loader *l, const struct canary_draft *c, const struct spec *spec);
 /* A trace without a sample that the run can see is a mistake. */
-void check_traces(struct loader *l, ms_t end_ms);
+void check_exports(struct loader *l, ms_t end_ms);
 /* times.c: what is written for a time that never comes, or for none, is a mistake. */
 void check_times(struct loader *l);
 void read_timeline(struct loader *l, const struct node *n);

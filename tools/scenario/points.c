@@ -2,7 +2,7 @@
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
 #include "tools/scenario/series.h"
-#include "adapters/spreadsheet/table.h"
+#include "adapters/spreadsheet/cell.h"
 #include "engine/num.h"
 
 #include <errno.h>
@@ -13,8 +13,8 @@ struct points {
     struct metric_point *items;
     size_t count, cap;
     struct series_error *error;
-    bool based;  /* `base` is set: times are absolute */
-    double base; /* the first time, in seconds */
+    struct table_start start;
+    bool has_units;
 };
 
 static int fail(struct points *p, uint32_t line, size_t col, const char *what)
@@ -59,15 +59,16 @@ static bool to_ms(double seconds, ms_t *ret_ms)
 
 static bool relative(struct points *p, double seconds, ms_t *ret_ms)
 {
-    if (!p->based) {
-        p->based = true;
-        p->base = seconds;
-    }
-    return to_ms(seconds - p->base, ret_ms);
+    if (p->count == 0)
+        p->start =
+            (struct table_start){.kind = seconds >= EPOCH_SECONDS_MIN ? START_UTC : START_UNKNOWN,
+                                 .seconds = {seconds},
+                                 .readings = 1};
+    return to_ms(seconds - p->start.seconds[0], ret_ms);
 }
 
 /* No samples are no trace: each check would fail, and nobody would know why. */
-static int finish(struct points *p, const struct metric_point **ret_points, size_t *ret_count)
+static int finish(struct points *p, struct samples *ret_samples)
 {
     size_t gaps = 0;
 
@@ -77,8 +78,7 @@ static int finish(struct points *p, const struct metric_point **ret_points, size
         return fail(p, 1, 1, "no samples");
     if (gaps == p->count)
         return fail(p, 1, 1, "no values: all samples are NaN");
-    *ret_points = p->items;
-    *ret_count = p->count;
+    *ret_samples = (struct samples){p->items, p->count, p->start, p->has_units};
     return 0;
 }
 
@@ -93,8 +93,7 @@ static const struct table_form series_form = {
 };
 
 int csv_parse(struct arena *arena, const char *text, size_t len, const char *column,
-              const struct metric_point **ret_points, size_t *ret_count,
-              struct series_error *reterr_error)
+              enum table_unit unit, struct samples *ret_samples, struct series_error *reterr_error)
 {
     struct points p = {.arena = arena, .error = reterr_error};
     struct table_form form = series_form;
@@ -103,6 +102,7 @@ int csv_parse(struct arena *arena, const char *text, size_t len, const char *col
     int rc;
 
     form.column = column;
+    form.unit = unit;
     if (!text_decode(arena, &text, &len))
         return -ENOMEM;
     rc = table_read(&table, arena, &form, text, len, &error);
@@ -115,8 +115,10 @@ int csv_parse(struct arena *arena, const char *text, size_t len, const char *col
         rc = to_ms(row->key, &at) ? append(&p, row->line, at, row->value)
                                   : fail(&p, row->line, 1, "a time is out of range");
     }
+    p.start = table.start;
+    p.has_units = table.has_units;
     table_release(&table);
-    return rc == 0 ? finish(&p, ret_points, ret_count) : rc;
+    return rc == 0 ? finish(&p, ret_samples) : rc;
 }
 
 /* ---- Prometheus JSON ---- */
@@ -242,8 +244,7 @@ static int promtool_samples(struct points *p, const char *text, size_t len)
     return rc;
 }
 
-int prometheus_parse(struct arena *arena, const char *text, size_t len,
-                     const struct metric_point **ret_points, size_t *ret_count,
+int prometheus_parse(struct arena *arena, const char *text, size_t len, struct samples *ret_samples,
                      struct series_error *reterr_error)
 {
     struct points p = {.arena = arena, .error = reterr_error};
@@ -255,7 +256,7 @@ int prometheus_parse(struct arena *arena, const char *text, size_t len,
         return -ENOMEM;
     if (is_promtool(text, len)) {
         rc = promtool_samples(&p, text, len);
-        return rc == 0 ? finish(&p, ret_points, ret_count) : rc;
+        return rc == 0 ? finish(&p, ret_samples) : rc;
     }
     root = json_parse(text, len, &offset);
     if (!root) {
@@ -271,7 +272,7 @@ int prometheus_parse(struct arena *arena, const char *text, size_t len,
     }
     rc = json_samples(&p, root);
     json_free(root);
-    return rc == 0 ? finish(&p, ret_points, ret_count) : rc;
+    return rc == 0 ? finish(&p, ret_samples) : rc;
 }
 
 /* ---- OpenMetrics ---- */
@@ -401,8 +402,7 @@ static bool metric_time(const char *s, size_t len, double *ret_seconds)
 }
 
 int openmetrics_parse(struct arena *arena, const char *text, size_t len, const char *selector,
-                      const struct metric_point **ret_points, size_t *ret_count,
-                      struct series_error *reterr_error)
+                      struct samples *ret_samples, struct series_error *reterr_error)
 {
     struct points p = {.arena = arena, .error = reterr_error};
     struct series_name wanted, found = {0}, name;
@@ -446,5 +446,5 @@ int openmetrics_parse(struct arena *arena, const char *text, size_t len, const c
     }
     if (p.count == 0 && selector)
         return fail(&p, 1, 1, arena_printf(arena, "no sample is one of %s", selector));
-    return finish(&p, ret_points, ret_count);
+    return finish(&p, ret_samples);
 }

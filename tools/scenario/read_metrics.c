@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "tools/scenario/draft.h"
-#include "tools/scenario/series.h"
+#include "tools/scenario/exports.h"
 #include "sim/verdict.h"
 
 #define LOOKBACK_MS 300000 /* how long a sample of a file counts, as in Prometheus */
@@ -183,63 +183,84 @@ static const char *const source_fields[SOURCE_NONE] = {[SOURCE_SERIES] = "series
                                                        [SOURCE_SIDES] = "canary",
                                                        [SOURCE_ERROR] = "error"};
 
-/* A file of samples: SOURCE_CSV, SOURCE_PROMETHEUS or SOURCE_OPENMETRICS. */
-static const struct metric_source *read_points(struct loader *l, const struct node *n,
-                                               enum source_kind kind, const struct node *map)
+/* Only the unit of a built-in metric is known. A query of the user's own may return anything. */
+static enum table_unit unit_of(const struct canary_draft *c, const char *name)
 {
-    struct metric_points *m = arena_alloc(l->arena, sizeof *m);
-    const struct metric_point *points = NULL;
+    for (uint32_t i = 0; c->spec && i < c->spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &c->spec->analysis.metrics[i];
+
+        if (strcmp(m->name, name) != 0 || m->template_name || (m->query && *m->query))
+            continue;
+        if (metric_is_success_rate(m))
+            return TABLE_PERCENT;
+        if (metric_is_duration(m))
+            return TABLE_MILLISECONDS;
+    }
+    return TABLE_NO_UNIT;
+}
+
+/* A file of samples: SOURCE_CSV, SOURCE_PROMETHEUS or SOURCE_OPENMETRICS. */
+static const struct metric_source *read_points(struct loader *l, const struct canary_draft *c,
+                                               const struct node *n, enum source_kind kind,
+                                               const struct node *map)
+{
+    struct metric_export *e = arena_alloc(l->arena, sizeof *e), **slot;
     const char *path, *bytes, *selector = NULL;
     struct series_error error = {0};
-    ms_t lookback = LOOKBACK_MS, start = 0;
-    struct trace_draft *trace;
-    size_t len, count = 0;
+    ms_t lookback = LOOKBACK_MS;
+    size_t len;
     int rc;
 
-    if (!field_text(&l->r, n, &path) || !m)
+    if (!field_text(&l->r, n, &path) || !e)
         return NULL;
     bytes = loader_file(l, n, path, &len, &path);
     if (!bytes)
         return NULL;
+    *e = (struct metric_export){.path = path,
+                                .node = n,
+                                .metric = l->metric,
+                                .canary = (uint16_t)(c - draft_at(l, 0)),
+                                .of_primary = l->of_primary,
+                                .unit = unit_of(c, l->metric)};
     if (kind != SOURCE_PROMETHEUS && node_get(map, "name"))
         field_text(&l->r, node_get(map, "name"), &selector);
     field_duration(&l->r, node_get(map, "lookback"), &lookback);
-    field_duration(&l->r, node_get(map, "start"), &start);
     if (kind == SOURCE_CSV)
-        rc = csv_parse(l->arena, bytes, len, selector, &points, &count, &error);
+        rc = csv_parse(l->arena, bytes, len, selector, e->unit, &e->samples, &error);
     else if (kind == SOURCE_PROMETHEUS)
-        rc = prometheus_parse(l->arena, bytes, len, &points, &count, &error);
+        rc = prometheus_parse(l->arena, bytes, len, &e->samples, &error);
     else
-        rc = openmetrics_parse(l->arena, bytes, len, selector, &points, &count, &error);
+        rc = openmetrics_parse(l->arena, bytes, len, selector, &e->samples, &error);
     if (rc != 0) {
         if (error.what)
             series_diag(l, n, &error, path);
         return NULL;
     }
-    metric_points_init(m, points, count, lookback);
-    m->start_ms = start;
-    trace = grow_add(l->arena, &l->traces, sizeof *trace);
-    if (trace)
-        *trace = (struct trace_draft){.points = m, .node = n, .path = path};
-    return &m->source;
+    metric_points_init(&e->source, e->samples.points, e->samples.count, lookback);
+    field_duration(&l->r, node_get(map, "start"), &e->source.start_ms);
+    export_align(e, node_get(map, "start") ? 0 : l->clock_ms, l->zone_ms);
+    slot = grow_add(l->arena, &l->exports, sizeof(struct metric_export *));
+    if (slot)
+        *slot = e;
+    return &e->source.source;
 }
 
-void check_traces(struct loader *l, ms_t end_ms)
+void check_exports(struct loader *l, ms_t end_ms)
 {
-    const struct trace_draft *traces = l->traces.items;
+    const struct metric_export *const *exports = l->exports.items;
 
-    for (size_t i = 0; i < l->traces.count; i++) {
-        const struct metric_points *m = traces[i].points;
+    for (size_t i = 0; i < l->exports.count; i++) {
+        const struct metric_points *m = &exports[i]->source;
         ms_t first = m->start_ms + m->points[0].at_ms;
         ms_t last = m->start_ms + m->points[m->count - 1].at_ms + m->lookback_ms;
 
         if (first > end_ms || last < 0)
             field_error(
-                &l->r, traces[i].node,
+                &l->r, exports[i]->node,
                 "numbers are seconds since the start; `start: 5m` shifts them",
                 "%s: no sample lies within the run: the first is at %.0fs, and the run ends "
                 "by %.0fs",
-                traces[i].path, (double)first / 1000, (double)end_ms / 1000);
+                exports[i]->path, (double)first / 1000, (double)end_ms / 1000);
     }
 }
 
@@ -294,7 +315,9 @@ static const struct metric_source *read_sides(struct loader *l, struct canary_dr
     }
     field_leave(&l->r);
     field_enter(&l->r, "primary");
+    l->of_primary = true;
     sides[1] = read_source(l, c, primary);
+    l->of_primary = false;
     if (!m || !sides[0] || !sides[1])
         return NULL;
     metric_pair_init(m, sides[0], sides[1]);
@@ -339,7 +362,7 @@ static const struct metric_source *read_source_of(struct loader *l, struct canar
     case SOURCE_CSV:
     case SOURCE_PROMETHEUS:
     case SOURCE_OPENMETRICS:
-        return read_points(l, v, kind, n);
+        return read_points(l, c, v, kind, n);
     case SOURCE_MODEL:
         return read_model_source(l, c, v, n);
     case SOURCE_VERSIONS:
@@ -444,6 +467,7 @@ void read_metrics(struct loader *l, struct canary_draft *c, const struct node *n
             const struct metric_source *source;
 
             field_enter(&l->r, m->key);
+            l->metric = m->key;
             source = read_source(l, c, m->value);
             /* a source that could not be read is bound all the same: it was named */
             bind_source(l, c, m->key,

@@ -2,6 +2,7 @@
 #include "tools/scenario/scenario.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -467,12 +468,17 @@ static const char *base_name(struct arena *arena, const char *file)
 static void read_clock(struct loader *l, const struct node *n)
 {
     const char *text = NULL;
+    char local[KUBE_TIME_MAX];
+    ms_t local_ms;
 
     field_enter(&l->r, "clock");
     if (n && field_text(&l->r, n, &text) &&
         !(kube_time_parse(text, &l->clock_ms) && l->clock_ms > 0))
         field_error(&l->r, n, "write 2026-03-27T15:50:00+01:00",
                     "'%.60s' is not a date and time after 1970", text);
+    (void)snprintf(local, sizeof local, "%.19sZ", text ? text : "");
+    if (l->clock_ms > 0 && kube_time_parse(local, &local_ms))
+        l->zone_ms = local_ms - l->clock_ms / 1000 * 1000;
     field_leave(&l->r);
 }
 
@@ -643,7 +649,7 @@ static void read_scenario(struct loader *l, const struct documents *docs)
     check_times(l);
     for (size_t i = 0; i < l->canaries.count; i++)
         bind_metrics(l, draft_at(l, i));
-    check_traces(l, l->until_ms < limit_of(l) ? l->until_ms : limit_of(l));
+    check_exports(l, l->until_ms < limit_of(l) ? l->until_ms : limit_of(l));
     keep_canaries(l);
     read_runs(l, l->root);
 }
@@ -675,6 +681,8 @@ int scenario_load(struct arena *arena, struct diags *diags, const char *file, co
         l.scenario->manifest_only = !l.root;
         read_scenario(&l, &docs);
     }
+    l.scenario->exports = l.exports.items;
+    l.scenario->export_count = l.exports.count;
     l.scenario->regexes = l.regexes.items;
     l.scenario->regex_count = (uint32_t)l.regexes.count;
     if (rc == 0 && arena_failed(arena))

@@ -158,6 +158,8 @@ struct scenario {
     } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */
+    const struct metric_export *const *exports; /* the files of samples (exports.h) */
+    size_t export_count;
     struct pattern **regexes;
     uint32_t regex_count;
 };

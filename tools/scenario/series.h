@@ -7,6 +7,7 @@
 #define COALMINE_SCENARIO_SERIES_H
 
 #include "adapters/base/arena.h"
+#include "adapters/spreadsheet/table.h"
 #include "sim/metric.h"
 
 #define SERIES_SAMPLES_MAX 1000000u
@@ -28,20 +29,26 @@ int series_parse(struct arena *arena, const char *text, size_t len,
                  const struct series_sample **ret_samples, size_t *ret_count,
                  struct series_error *reterr_error);
 
+/* The contents of a file. */
+struct samples {
+    const struct metric_point *points;
+    size_t count; /* at least 1 */
+    struct table_start start;
+    bool has_units; /* a value was written with its unit */
+};
+
 /*
  * A table of times and values (adapters/spreadsheet/table.h): times since the start as seconds or
  * durations, all others relative to the first; an empty value or NaN is a gap. `column` names the
  * column of the values, NULL = the one called value, or the only one. Times must not go back.
  */
 int csv_parse(struct arena *arena, const char *text, size_t len, const char *column,
-              const struct metric_point **ret_points, size_t *ret_count,
-              struct series_error *reterr_error);
+              enum table_unit unit, struct samples *ret_samples, struct series_error *reterr_error);
 
 /*
  * The answer of /api/v1/query_range (or query) with one series: times relative to the first sample.
  */
-int prometheus_parse(struct arena *arena, const char *text, size_t len,
-                     const struct metric_point **ret_points, size_t *ret_count,
+int prometheus_parse(struct arena *arena, const char *text, size_t len, struct samples *ret_samples,
                      struct series_error *reterr_error);
 
 /*
@@ -51,7 +58,6 @@ int prometheus_parse(struct arena *arena, const char *text, size_t len,
  * an error.
  */
 int openmetrics_parse(struct arena *arena, const char *text, size_t len, const char *selector,
-                      const struct metric_point **ret_points, size_t *ret_count,
-                      struct series_error *reterr_error);
+                      struct samples *ret_samples, struct series_error *reterr_error);
 
 #endif

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/record.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/show.h"
 #include "engine/num.h"
 #include "engine/render.h"
@@ -290,6 +291,23 @@ static void put_assumed(struct strbuf *out, const struct scenario *s)
     strbuf_adds(out, any ? "]" : "");
 }
 
+/* The key is there only if the form of a file of samples may have decided the release. */
+static void put_warnings(struct strbuf *out, const struct scenario *s, const struct record *record)
+{
+    struct strbuf lines = STRBUF_INIT;
+
+    exports_warn(&lines, s, record);
+    if (lines.len > 0)
+        key(out, "warnings");
+    for (size_t at = 0, len = 0; at < lines.len; at += len + 1) {
+        len = strcspn(lines.data + at, "\n");
+        strbuf_addc(out, at > 0 ? ',' : '[');
+        strbuf_add_json(out, lines.data + at, len);
+    }
+    strbuf_adds(out, lines.len > 0 ? "]" : "");
+    strbuf_release(&lines);
+}
+
 void show_json(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                const struct record *record, const struct canary_result *results)
 {
@@ -311,6 +329,7 @@ void show_json(struct strbuf *out, const struct scenario *s, const struct scenar
     strbuf_addc(out, ']');
     put_healthy(out, s);
     put_assumed(out, s);
+    put_warnings(out, s, record);
     key(out, "rows");
     strbuf_addc(out, '[');
     for (size_t i = 0; i < record->count; i++)

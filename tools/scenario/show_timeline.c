@@ -4,6 +4,7 @@
 
 #include "adapters/base/quote.h"
 #include "adapters/flight/pod_words.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/show_parts.h"
 #include "tools/scenario/timeline.h"
 #include "engine/duration.h"
@@ -487,6 +488,8 @@ void show_timeline(struct strbuf *out, const struct scenario *s, const struct sc
     timeline_end(&c.timeline);
     for (uint32_t i = 0; i < run->plan.canary_count; i++)
         add_summary(&c, (uint16_t)i, &results[i], &counts[i]);
+    exports_tell_rows(out, s, record);
+    exports_warn(out, s, record);
     free(c.routes);
     free(counts);
 }

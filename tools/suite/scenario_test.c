@@ -5,6 +5,7 @@
 
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/wordings.h"
 #include "tools/suite/test_suite.h"
@@ -45,6 +46,18 @@ bool suite_play(struct player *p, const struct scenario_run *run, struct canary_
     return true;
 }
 
+/* A test that expects a rollback may pass for the wrong reason. */
+static void note_warnings(struct test_case *c, const struct scenario *s,
+                          const struct record *record)
+{
+    struct strbuf lines = STRBUF_INIT;
+
+    exports_warn(&lines, s, record);
+    for (const char *line = strbuf_str(&lines); *line; line = line_end(line))
+        suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
+    strbuf_release(&lines);
+}
+
 static bool play_run(struct player *p, struct test_case *c, const struct scenario_file *f,
                      const struct scenario_run *run, struct trace *trace)
 {
@@ -70,6 +83,8 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
                               NULL);
         strbuf_adds(&c->report, "\n");
         show_timeline(&c->report, f->scenario, run, &p->record, results, false);
+    } else {
+        note_warnings(c, f->scenario, &p->record);
     }
     return true;
 }

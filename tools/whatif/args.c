@@ -262,6 +262,8 @@ static int read_trace(struct whatif_setup *s, const struct args *args, struct wh
     m->trace = trace.values;
     m->trace_count = trace.count;
     m->trace_slot_ms = trace.step_ms;
+    s->rates = arena_printf(s->arena, "%sa mean of %.10g", s->rates ? s->rates : "",
+                            trace_mean(trace.values, trace.count, 1));
     return 0;
 }
 
@@ -440,8 +442,8 @@ static bool read_healthy(struct whatif_setup *s, const struct args *args,
     if (trace) {
         h->rps_from = trace;
         s->rates = args_has(args, "rps") && (h->rps > 0 || s->grid.rps_count > 1)
-                       ? arena_printf(s->arena, "%s times the recorded", rates)
-                       : "the recorded";
+                       ? arena_printf(s->arena, "%s times ", rates)
+                       : ""; /* read_trace() adds the mean */
     }
     s->each_ms = l.each_ms;
     h->latency_from = args_get(args, "latency-histogram", NULL);

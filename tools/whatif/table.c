@@ -11,6 +11,7 @@
 #include "tools/whatif/whatif.h"
 #include "engine/duration.h"
 #include "engine/num.h"
+#include "tools/whatif/trace.h"
 
 /* ---- which setting is best ---- */
 
@@ -177,12 +178,14 @@ static void write_row(struct strbuf *out, const struct whatif_plan *plan,
                       const struct whatif_result *r)
 {
     size_t axes[WHATIF_AXES_MAX], rps, error;
+    const struct whatif_model *m = &plan->model;
     double n = r->runs > 0 ? (double)r->runs : 1;
     char share[3][16], took[2][24], range[40];
     struct strbuf rate = STRBUF_INIT, errors = STRBUF_INIT;
 
     whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
-    whatif_add_number(&rate, plan->grid->rps[rps]);
+    whatif_add_number(&rate, m->trace ? trace_mean(m->trace, m->trace_count, plan->grid->rps[rps])
+                                      : plan->grid->rps[rps]);
     whatif_add_number(&errors, plan->grid->errors[error] * 100);
     strbuf_addc(&errors, '%');
     if (r->rollback_high < 0.001)

@@ -73,8 +73,11 @@ static int read_table(struct arena *arena, struct diags *diags, const char *file
     }
     if (rc != 0)
         return rc;
-    for (size_t i = 0; i < table.count && *ret_count < max && rc == 0; i++)
+    for (size_t i = 0; i < table.count && *ret_count < max && rc == 0; i++) {
+        if (table.period_s > 0)
+            table.rows[i].value /= table.period_s;
         rc = add_row(diags, file, &table.rows[i], points, ret_count);
+    }
     table_release(&table);
     return rc;
 }
@@ -212,4 +215,15 @@ int trace_read(struct trace *ret_trace, struct arena *arena, struct diags *diags
     if (rc == 0)
         *ret_trace = t;
     return rc;
+}
+
+double trace_mean(const double *values, uint32_t count, double factor)
+{
+    double mean = 0, scale = 1;
+
+    for (uint32_t i = 0; i < count; i++)
+        mean += values[i] / count * (factor > 0 ? factor : 1);
+    while (mean * scale < 100 && scale < 1e9)
+        scale *= 10;
+    return mean < 1e15 ? (double)(int64_t)(mean * scale + 0.5) / scale : mean;
 }

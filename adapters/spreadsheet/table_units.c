@@ -1,0 +1,111 @@
+/* Units behind the values of a table, and in the name of their column. */
+#include "adapters/spreadsheet/table_int.h"
+
+#include <string.h>
+
+#include "adapters/base/chars.h"
+
+struct cell cell_unit(const struct cell *c, struct cell *ret_number)
+{
+    size_t end = c->len, start;
+
+    while (end > 0 && !is_digit(c->s[end - 1]))
+        end--;
+    for (start = end; start < c->len;) {
+        if (c->s[start] == ' ')
+            start++;
+        else if (c->len - start >= 2 && memcmp(c->s + start, "\xc2\xa0", 2) == 0)
+            start += 2; /* a no-break space */
+        else if (c->len - start >= 3 && memcmp(c->s + start, "\xe2\x80\xaf", 3) == 0)
+            start += 3; /* a narrow one */
+        else
+            break;
+    }
+    *ret_number = (struct cell){c->s, end, c->col};
+    return (struct cell){c->s + start, c->len - start, 0};
+}
+
+/* Seconds in the unit of time that this word alone names; 0 = none. */
+static double seconds_of(const struct cell *word)
+{
+    for (size_t i = 0; i < word->len; i++)
+        if (!(word->s[i] & 0x80) && (lower(word->s[i]) < 'a' || lower(word->s[i]) > 'z'))
+            return 0;
+    return table_unit_of(word);
+}
+
+struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor)
+{
+    struct cell number;
+    const struct cell unit = cell_unit(c, &number);
+    double factor = 0;
+
+    if (number.len > 0 && r->form->unit == TABLE_PERCENT && cell_is(&unit, "%"))
+        factor = 1;
+    if (number.len > 0 && r->form->unit == TABLE_MILLISECONDS)
+        factor = 1000 * seconds_of(&unit);
+    if (ret_factor)
+        *ret_factor = factor;
+    return factor > 0 ? number : *c;
+}
+
+bool table_is_value(const struct reading *r, const struct cell *c)
+{
+    const struct cell number = table_value_of(r, c, NULL);
+    double value;
+
+    return cell_is_number(&number, &value);
+}
+
+/* The next run of digits or of letters, or a slash. A capital after a small letter begins a word.
+ */
+static struct cell next_word(const struct cell *name, size_t *at)
+{
+    const char *s = name->s;
+    size_t start = *at, end;
+
+    while (start < name->len && s[start] != '/' && !is_digit(s[start]) &&
+           (lower(s[start]) < 'a' || lower(s[start]) > 'z'))
+        start++;
+    end = start < name->len ? start + 1 : start;
+    while (end < name->len && s[start] != '/') {
+        const bool is_small = s[end] >= 'a' && s[end] <= 'z';
+        const bool stays_capital = is_capital(s[end]) && is_capital(s[end - 1]);
+
+        if (is_digit(s[start]) ? !is_digit(s[end]) : !is_small && !stays_capital)
+            break;
+        end++;
+    }
+    *at = end;
+    return (struct cell){s + start, end - start, 0};
+}
+
+/* "minute" or "5 min", from `at` on; 0 = something else. */
+static double period_at(const struct cell *name, size_t at)
+{
+    struct cell word = next_word(name, &at);
+    double count = 1;
+
+    if (cell_is_number(&word, &count))
+        word = next_word(name, &at);
+    return count * (cell_is(&word, "m") ? 60 : cell_is(&word, "second") ? 1 : seconds_of(&word));
+}
+
+double table_period_of(const struct cell *name)
+{
+    size_t slashes = 0; /* several make a path */
+
+    for (size_t i = 0; i < name->len; i++)
+        slashes += name->s[i] == '/';
+    for (size_t at = 0; at < name->len;) {
+        const struct cell word = next_word(name, &at);
+        const bool is_per =
+            cell_is(&word, "per") || cell_is(&word, "pro") || (cell_is(&word, "/") && slashes == 1);
+
+        if (cell_is(&word, "rpm") || cell_is(&word, "qpm"))
+            return 60;
+        if (is_per && period_at(name, at) > 0)
+            return period_at(name, at);
+    }
+    return 0;
+}

@@ -1,0 +1,176 @@
+#!/usr/bin/env bash
+# An export decides a release as people save it, and the output says what was read from it.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+rows() { # TIME GOOD BAD: one row a minute from 14:00 to 14:59, bad from 14:30 to 14:49; MM stands for the minute
+    local minute
+    for minute in {00..59}; do
+        echo "${1/MM/$minute}${separator-,}$([[ $minute == [34]? ]] && echo "$3" || echo "$2")"
+    done
+}
+rates() { # GOOD BAD
+    { echo '"Time","Success rate"' && rows '2026-03-04 14:MM:00' "$1" "$2"; } >export.csv
+}
+scenario() { # PHASE CLOCK [METRIC BOUND SOURCE]: checks come at 2m, 3m and so on
+    cat >s.yaml <<END
+${2:+clock: $2}
+canary:
+  provider: istio
+  analysis:
+    {interval: 1m, threshold: 3, maxWeight: 50, stepWeight: 10,
+     metrics: [{name: ${3-request-success-rate}, interval: 1m, thresholdRange: {${4-min: 99}}}]}
+metrics: {${3-request-success-rate}: ${5-"{csv: export.csv}"}}
+expect: {phase: $1}
+END
+}
+passes() {
+    exits 0 "$coalmine" test s.yaml
+    exits 0 "$coalmine" simulate s.yaml
+}
+
+test_the_run_begins_at_the_row_of_its_clock() {
+    rates 99.9% 93%
+    scenario Failed 2026-03-04T14:30:00Z
+    passes
+    says 'export.csv: request-success-rate used 3 of 60 rows, from 2026-03-04T14:32:00Z to 2026-03-04T14:34:00Z'
+    does_not_say 'never reached'
+    does_not_say warning
+}
+
+test_every_way_to_write_a_date_meets_the_clock() {
+    local time
+    for time in '2026-03-04 14:MM:00' '2026-03-04 14:MM:00 CET' 2026-03-04T13:MM:00Z '03/04/2026 14:MM:00' '04/03/2026 14:MM:00' '2026-03-04,14:MM:00'; do
+        rows "$time" 99.9 93 >export.csv
+        scenario Failed 2026-03-04T14:30:00+01:00
+        passes
+        says 'from 2026-03-04T14:32:00+01:00 to 2026-03-04T14:34:00+01:00'
+    done
+    rows '2026-03-04 14:MM:00' 99.9 93 | tac >export.csv
+    passes
+    says 'from 2026-03-04T14:32:00+01:00'
+}
+
+test_answers_of_prometheus_meet_the_clock() {
+    rows MM 99.9 93 | awk -F, '{ print "ok", $2, 1772632800 + 60 * $1 }' >open.txt # from 14:00 UTC
+    awk 'NR == 1 { print "{} =>" } { print $2, "@[" $3 "]" }' open.txt >range.txt
+    for source in '{openmetrics: open.txt}' '{prometheus: range.txt}'; do
+        scenario Failed 2026-03-04T14:30:00Z request-success-rate 'min: 99' "$source"
+        passes
+        says 'from 2026-03-04T14:32:00Z'
+    done
+}
+
+test_rows_out_of_bounds_that_were_not_reached_are_named() {
+    rates 99.9 93
+    scenario Failed ''
+    exits 1 "$coalmine" test s.yaml
+    says 'used 5 of 60 rows, from 2026-03-04T14:02:00Z to 2026-03-04T14:06:00Z'
+    says 'never reached 20 rows out of bounds, from 2026-03-04T14:30:00Z to 2026-03-04T14:49:00Z'
+    scenario Failed "$(sed -n 's/.*set clock: //p' "$out")"
+    passes
+}
+
+test_a_clock_outside_the_rows_and_start_leave_them_where_they_were() {
+    rates 99.9 93
+    scenario Succeeded 2026-03-05T14:30:00Z
+    passes
+    says 'clock is outside the rows, which are from 2026-03-04T14:00:00Z to 2026-03-04T14:59:00Z'
+    scenario Succeeded 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, start: 1m}'
+    passes
+    says 'from 2026-03-04T14:01:00Z'
+    rows 14:MM:00 99.9 93 >export.csv
+    scenario Succeeded 2026-03-04T14:30:00Z
+    passes
+    says 'the rows have no dates'
+    says 'from 14:30:00 to 14:49:00'
+}
+
+test_only_the_source_that_answered_has_used_rows() {
+    rates 99.9 93
+    scenario Failed '' request-success-rate 'min: 99' '{during: [{from: 3m, is: 50}], otherwise: {csv: export.csv}}'
+    passes
+    says 'used 1 of 60 rows, at 2026-03-04T14:02:00Z'
+}
+
+test_built_in_metrics_accept_their_units() {
+    { echo 'Time;p99' && separator=';' rows '2026-03-04 14:MM:00' '230 ms' '1,2 s'; } >export.csv
+    scenario Failed 2026-03-04T14:27:00Z request-duration 'max: 500'
+    passes
+    says '✓ request-duration 230ms'
+    says '✗ request-duration 1.2s'
+    scenario Failed 2026-03-04T14:30:00Z
+    exits 3 "$coalmine" test s.yaml
+    says '230 ms can be 230 or 0.23 in seconds'
+    rates 99.9% 93%
+    scenario Failed 2026-03-04T14:30:00Z
+    sed -i 's/interval: 1m, thresholdRange/query: up, &/; s/request-success-rate/mine/' s.yaml
+    exits 3 "$coalmine" test s.yaml
+    says '99.9% can be 99.9 or 0.999'
+}
+
+test_a_column_may_be_named_by_a_number() {
+    { echo '"Time","200","500"' && rows '2026-03-04 14:MM:00' 99.9,0.1 93,7; } >export.csv
+    scenario Failed 2026-03-04T14:30:00Z
+    exits 3 "$coalmine" test s.yaml
+    says 'the values can be those of column "200" or of "500"'
+    scenario Failed 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, name: 200}'
+    passes
+    says '93.00% < min 99%'
+}
+
+test_shares_and_seconds_get_a_warning_even_if_the_test_passes() {
+    rates 0.9990 0.93
+    scenario Failed ''
+    exits 0 "$coalmine" test s.yaml
+    says 'warning: export.csv: no value is above 1, but the metric needs at least 99'
+    exits 0 "$coalmine" simulate s.yaml --output json
+    equals "$(jq '.[0].warnings | length' "$out")" 1
+    rates 0.23 1.2
+    scenario Succeeded 2026-03-04T14:30:00Z request-duration 'max: 500'
+    passes
+    says 'If these are seconds'
+}
+
+test_a_rollback_for_lack_of_rows_gets_a_warning() {
+    { echo time,value && printf '2026-03-04 %s:00:00,99.9\n' 13 14 15; } >export.csv
+    scenario Failed 2026-03-04T14:30:00Z
+    exits 0 "$coalmine" test s.yaml
+    says 'the check at 2m had no value, because the rows are 1h apart, and each counts for only 5m'
+    says 'set lookback: 1h'
+    scenario Succeeded 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, lookback: 1h}'
+    passes
+    does_not_say warning
+    scenario Failed 2026-03-04T15:00:00Z request-success-rate 'min: 99' '{csv: export.csv, lookback: 1m}'
+    passes
+    says 'the rows end at 2026-03-04T15:00:00Z'
+}
+
+sweep() { # NAME_OF_THE_COLUMN OPTION...: the mean of the column is 30
+    { echo "time,$1" && rows '2026-03-04 14:MM:00' 20 50; } >trace.csv
+    exits 0 "$coalmine" sweep "$root/docs/whatif/gloo.yaml" --trace trace.csv --runs 10 --errors 0 "${@:2}"
+}
+
+test_a_sweep_prints_the_mean_rate_of_its_trace() {
+    sweep RequestCount
+    says 'a mean of 30 requests a second (trace.csv)'
+    sweep value --rps 2
+    says '2 times a mean of 30 requests a second'
+    grep -qE '^ +60 +0% ' "$out" || fail "no row for 60 requests a second: $(cat "$out")"
+}
+
+test_a_sweep_reads_the_period_in_the_name_of_the_column() {
+    local name
+    for name in 'requests per minute' 'Requests (per min)' requests_per_minute requestsPerMinute 'req/min' 'Requests / m' RPM 'per pod per 60s'; do
+        sweep "$name"
+        says 'a mean of 0.5 requests'
+    done
+    sweep 'requests per 5 minutes'
+    says 'a mean of 0.1 requests'
+    for name in 'requests per second' req/s 'rate(requests[5m])' 'GET /api/day' 'requests per pod' 'upper minute'; do
+        sweep "$name"
+        says 'a mean of 30 requests'
+    done
+}
+
+run_cases

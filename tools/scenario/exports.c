@@ -1,0 +1,356 @@
+#include "tools/scenario/exports.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/quote.h"
+#include "adapters/base/time.h"
+#include "engine/duration.h"
+#include "engine/num.h"
+
+#define NO_ROW SIZE_MAX
+
+/* ---- times ---- */
+
+static ms_t first_row_ms(const struct table_start *start, size_t reading, ms_t zone_ms)
+{
+    const double ms = start->seconds[reading] * 1000;
+
+    if (!(ms > -4e15 && ms < 4e15))
+        return 0;
+    return (ms_t)(ms + 0.5) + (start->kind == START_UTC ? zone_ms : 0);
+}
+
+void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms)
+{
+    const struct table_start *start = &e->samples.start;
+    const ms_t span_ms = e->samples.points[e->samples.count - 1].at_ms;
+    const bool has_dates = start->kind == START_LOCAL || start->kind == START_UTC;
+
+    e->zone_ms = zone_ms;
+    e->first_ms = first_row_ms(start, 0, zone_ms);
+    e->misses_clock = clock_ms > 0 && start->kind != START_UNKNOWN;
+    for (size_t i = 0; has_dates && e->misses_clock && i < start->readings; i++) {
+        const ms_t first_ms = first_row_ms(start, i, zone_ms);
+        const ms_t skipped_ms = clock_ms + zone_ms - first_ms;
+
+        if (skipped_ms >= 0 && skipped_ms <= span_ms) {
+            e->first_ms = first_ms;
+            e->source.start_ms = -skipped_ms;
+            e->misses_clock = false;
+        }
+    }
+}
+
+/* A date is spelled as `clock` accepts it. */
+static void add_time(struct strbuf *out, const struct metric_export *e, size_t row)
+{
+    const ms_t at_ms = e->samples.points[row].at_ms;
+    const int zone_min = (int)(e->zone_ms / 60000);
+    char date[KUBE_TIME_MAX];
+
+    if (e->samples.start.kind == START_UNKNOWN) {
+        strbuf_adds(out, duration_text(at_ms).text);
+        return;
+    }
+    kube_time_format(date, e->first_ms + at_ms);
+    if (e->samples.start.kind == START_TIME_OF_DAY)
+        strbuf_addf(out, "%.8s", date + sizeof "2026-03-04");
+    else if (zone_min == 0)
+        strbuf_adds(out, date);
+    else
+        strbuf_addf(out, "%.19s%c%02d:%02d", date, zone_min < 0 ? '-' : '+', abs(zone_min) / 60,
+                    abs(zone_min) % 60);
+}
+
+static void add_span(struct strbuf *out, const struct metric_export *e, size_t first, size_t last)
+{
+    strbuf_adds(out, first == last ? "at " : "from ");
+    add_time(out, e, first);
+    if (first != last) {
+        strbuf_adds(out, " to ");
+        add_time(out, e, last);
+    }
+}
+
+/* ---- what the checks of a run have read ---- */
+
+struct usage {
+    const struct metric_export *export;
+    const struct metric_spec *metric; /* NULL = the Canary has none of that name */
+    bool *is_used;                    /* for each row */
+    size_t count, first, last;        /* of the used rows */
+    bool was_rolled_back, has_failed; /* the release; a check with a value of the file */
+    bool lacked_value;                /* a check failed, because the file has none for its time */
+    size_t lacked_after;              /* the last row before the first such check, or NO_ROW */
+    ms_t lacked_ms;
+};
+
+static size_t row_before(const struct metric_points *m, ms_t at_ms)
+{
+    size_t low = 0, high = m->count;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (m->start_ms + m->points[middle].at_ms <= at_ms)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low > 0 ? low - 1 : NO_ROW;
+}
+
+/* The file may be only one of the metric's sources. So a check has used a row if it has its value.
+ */
+static void note_check(struct usage *u, const struct check_row *check, ms_t at_ms)
+{
+    const struct metric_points *m = &u->export->source;
+    const size_t row = row_before(m, at_ms);
+    const bool has_value = row != NO_ROW && !num_is_nan(m->points[row].value) &&
+                           at_ms - m->start_ms - m->points[row].at_ms < m->lookback_ms;
+
+    if (!has_value && check->verdict == VERDICT_NO_VALUE && !u->lacked_value &&
+        !u->export->of_primary) {
+        u->lacked_value = true;
+        u->lacked_after = row;
+        u->lacked_ms = at_ms;
+    }
+    if (!has_value || !check->has_value)
+        return;
+    if (!u->export->of_primary &&
+        (check->value < m->points[row].value || check->value > m->points[row].value))
+        return;
+    u->has_failed = u->has_failed || check->verdict == VERDICT_FAIL;
+    u->first = u->count == 0 ? row : u->first;
+    u->last = row;
+    u->count += !u->is_used[row];
+    u->is_used[row] = true;
+}
+
+static const struct metric_spec *find_metric(const struct spec *spec, const char *name)
+{
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        if (strcmp(spec->analysis.metrics[i].name, name) == 0)
+            return &spec->analysis.metrics[i];
+    return NULL;
+}
+
+/* The caller frees `is_used`, which is NULL when memory is out. */
+static struct usage usage_of(const struct metric_export *e, const struct record *record)
+{
+    struct usage u = {.export = e, .is_used = calloc(e->samples.count, sizeof(bool))};
+
+    for (size_t i = 0; u.is_used && i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary != e->canary)
+            continue;
+        if (row->kind == ROW_CANARY)
+            u.metric = find_metric(row->spec, e->metric);
+        if (row->kind == ROW_EVENT && row->u.note.id == EVENT_FAILED)
+            u.was_rolled_back = true;
+        if (row->kind == ROW_CHECK &&
+            strcmp(row->spec->analysis.metrics[row->u.check.index].name, e->metric) == 0) {
+            u.metric = &row->spec->analysis.metrics[row->u.check.index];
+            note_check(&u, &row->u.check, row->at_ms - record->info.epoch_ms);
+        }
+    }
+    return u;
+}
+
+static void tell_each(struct strbuf *out, const struct scenario *s, const struct record *record,
+                      void (*tell)(struct strbuf *out, const struct usage *u))
+{
+    for (size_t i = 0; i < s->export_count; i++) {
+        const struct usage u = usage_of(s->exports[i], record);
+
+        if (!u.is_used)
+            out->failed = true;
+        else if (u.metric)
+            tell(out, &u);
+        free(u.is_used);
+    }
+}
+
+/* ---- rows ---- */
+
+static struct threshold_range bounds_of(const struct usage *u)
+{
+    const struct judge_spec *judge = &u->metric->judge;
+    const bool compares = judge->kind == JUDGE_ANYTIME || judge->kind == JUDGE_MANN_WHITNEY;
+    struct threshold_range bounds = {0};
+
+    if ((!compares || judge->keeps_bounds) && !u->export->of_primary)
+        metric_bounds(u->metric, &bounds);
+    return bounds;
+}
+
+static bool is_out_of_bounds(const struct usage *u, const struct threshold_range *b, size_t row)
+{
+    double value = u->export->samples.points[row].value;
+
+    if (u->export->unit == TABLE_MILLISECONDS && value > 0 && value < 9e12)
+        value = (double)(int64_t)value; /* the engine cuts it to whole milliseconds */
+    return (b->has_min && value < b->min) || (b->has_max && value > b->max);
+}
+
+/* Consecutive rows out of bounds. Empty rows do not interrupt them. */
+struct stretch {
+    size_t first, last, count;
+    bool is_used;
+};
+
+static bool next_stretch(const struct usage *u, size_t from, struct stretch *ret)
+{
+    const struct samples *all = &u->export->samples;
+    const struct threshold_range bounds = bounds_of(u);
+
+    *ret = (struct stretch){0};
+    for (size_t row = from; row < all->count; row++) {
+        if (is_out_of_bounds(u, &bounds, row)) {
+            ret->first = ret->count++ == 0 ? row : ret->first;
+            ret->last = row;
+            ret->is_used = ret->is_used || u->is_used[row];
+        } else if (ret->count > 0 && !num_is_nan(all->points[row].value)) {
+            break;
+        }
+    }
+    return ret->count > 0;
+}
+
+/* Names the longest stretch that no check has seen, which is most likely the incident. */
+static void tell_missed_rows(struct strbuf *out, const struct usage *u)
+{
+    const struct metric_export *e = u->export;
+    struct stretch longest = {0}, s;
+    size_t missed = 0;
+
+    for (size_t from = 0; next_stretch(u, from, &s); from = s.last + 1) {
+        missed += s.is_used ? 0 : s.count;
+        if (!s.is_used && s.count > longest.count)
+            longest = s;
+    }
+    if (missed == 0)
+        return;
+    strbuf_addf(out, "  the release never reached %zu row%s out of bounds, ", longest.count,
+                longest.count == 1 ? "" : "s");
+    add_span(out, e, longest.first, longest.last);
+    if (missed > longest.count)
+        strbuf_addf(out, ", and %zu more at other times", missed - longest.count);
+    strbuf_addc(out, '\n');
+    if (u->was_rolled_back || e->samples.start.kind < START_LOCAL)
+        return;
+    strbuf_adds(out, "  to begin the run there, set clock: ");
+    add_time(out, e, longest.first);
+    strbuf_addc(out, '\n');
+}
+
+static void tell_rows(struct strbuf *out, const struct usage *u)
+{
+    const struct metric_export *e = u->export;
+
+    quote_line(out, e->path);
+    strbuf_adds(out, ": ");
+    quote_line(out, e->metric);
+    strbuf_addf(out, " used %zu of %zu row%s", u->count, e->samples.count,
+                e->samples.count == 1 ? "" : "s");
+    if (u->count > 0) {
+        strbuf_adds(out, ", ");
+        add_span(out, e, u->first, u->last);
+    }
+    strbuf_addc(out, '\n');
+    if (e->misses_clock) {
+        strbuf_adds(out, "  the run began at the first row, because ");
+        if (e->samples.start.kind == START_TIME_OF_DAY) {
+            strbuf_adds(out, "the rows have no dates to compare clock with");
+        } else {
+            strbuf_adds(out, "clock is outside the rows, which are ");
+            add_span(out, e, 0, e->samples.count - 1);
+        }
+        strbuf_addc(out, '\n');
+    }
+    tell_missed_rows(out, u);
+}
+
+void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record)
+{
+    tell_each(out, s, record, tell_rows);
+}
+
+/* ---- warnings ---- */
+
+static void begin_warning(struct strbuf *out, const struct usage *u)
+{
+    strbuf_adds(out, "warning: ");
+    quote_line(out, u->export->path);
+    strbuf_adds(out, ": ");
+}
+
+/* How many values are above 0 and at most 1, and how many above 1. */
+static void count_values(const struct samples *all, size_t *ret_small, size_t *ret_large)
+{
+    *ret_small = *ret_large = 0;
+    for (size_t row = 0; row < all->count; row++) {
+        *ret_small += all->points[row].value > 0 && all->points[row].value <= 1;
+        *ret_large += all->points[row].value > 1;
+    }
+}
+
+static void warn_of_scale(struct strbuf *out, const struct usage *u)
+{
+    const struct threshold_range b = bounds_of(u);
+    size_t small, large;
+
+    count_values(&u->export->samples, &small, &large);
+    if (u->was_rolled_back && u->has_failed && b.has_min && b.min > 1 && b.min <= 100 &&
+        small > 0 && large == 0) {
+        begin_warning(out, u);
+        strbuf_adds(out, "no value is above 1, but the metric needs at least ");
+        strbuf_add_float(out, b.min);
+        strbuf_adds(out, ". If these are shares, write them in percent: 99.9 for 0.999\n");
+    }
+    if (u->export->unit == TABLE_MILLISECONDS && !u->export->samples.has_units && u->count > 0 &&
+        b.has_max && b.max >= 10 && small > large) {
+        begin_warning(out, u);
+        strbuf_adds(out, "most values are read as 1 ms or less. If these are seconds, write them "
+                         "in milliseconds: 230 for 0.23\n");
+    }
+}
+
+static void warn_of_missing_value(struct strbuf *out, const struct usage *u)
+{
+    const struct metric_export *e = u->export;
+    const struct metric_point *points = e->samples.points;
+    const size_t row = u->lacked_after;
+
+    begin_warning(out, u);
+    strbuf_addf(out, "the check at %s had no value, because ", duration_text(u->lacked_ms).text);
+    if (row == NO_ROW) {
+        strbuf_addf(out, "the first row comes at %s",
+                    duration_text(e->source.start_ms + points[0].at_ms).text);
+    } else if (num_is_nan(points[row].value) || row + 1 == e->samples.count) {
+        strbuf_adds(out,
+                    num_is_nan(points[row].value) ? "the row is empty at " : "the rows end at ");
+        add_time(out, e, row);
+    } else {
+        const ms_t gap_ms = points[row + 1].at_ms - points[row].at_ms;
+
+        strbuf_addf(out, "the rows are %s apart, and each counts for only %s. ",
+                    duration_text(gap_ms).text, duration_text(e->source.lookback_ms).text);
+        strbuf_addf(out, "Export more rows, or set lookback: %s", duration_text(gap_ms).text);
+    }
+    strbuf_addc(out, '\n');
+}
+
+static void warn(struct strbuf *out, const struct usage *u)
+{
+    warn_of_scale(out, u);
+    if (u->was_rolled_back && u->lacked_value && !u->metric->observe_only)
+        warn_of_missing_value(out, u);
+}
+
+void exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record)
+{
+    tell_each(out, s, record, warn);
+}

@@ -1,0 +1,38 @@
+/*
+ * tools/scenario/exports.h — a file of samples that feeds a metric: where its rows lie in the run,
+ * and what the run made of them.
+ */
+#ifndef COALMINE_TOOLS_SCENARIO_EXPORTS_H
+#define COALMINE_TOOLS_SCENARIO_EXPORTS_H
+
+#include "adapters/base/strbuf.h"
+#include "tools/scenario/scenario.h"
+#include "tools/scenario/series.h"
+
+struct metric_export {
+    const char *path;
+    const struct node *node; /* that names the file */
+    const char *metric;
+    uint16_t canary;
+    bool of_primary;
+    enum table_unit unit; /* of a built-in metric */
+    struct samples samples;
+    struct metric_points source;
+    ms_t first_ms; /* the time of the first row, in the zone of `clock` */
+    ms_t zone_ms;  /* of `clock`, east of UTC */
+    bool misses_clock;
+};
+
+/*
+ * If `clock_ms` lies within the dates of the rows, shift them so that the run begins there. Dates
+ * without a zone are in the zone of the clock. `clock_ms` is 0 if the rows must stay where they
+ * are.
+ */
+void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms);
+
+/* Adds lines that say which rows the run used, and which rows out of bounds it did not. */
+void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record);
+/* Adds a line for each file whose form, and not its service, may have decided the release. */
+void exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record);
+
+#endif
