@@ -112,9 +112,9 @@ static curl_socket_t on_open_socket(void *ctx, curlsocktype purpose, struct curl
     address_text(&a->addr, text, sizeof text, host, sizeof host);
     if (!t->address[0])
         memcpy(t->address, text, sizeof text);
-    if (http_options_refuse(t->options, host) ||
+    if (http_request_is_refused(t->options, t->req, host) ||
         http_options_is_own(t->options, NULL, host, port_of(&a->addr))) {
-        t->refused = http_options_refuse(t->options, host);
+        t->refused = http_request_is_refused(t->options, t->req, host);
         t->is_own = !t->refused;
         memcpy(t->address, text, sizeof text);
         return CURL_SOCKET_BAD;
@@ -133,7 +133,7 @@ static int on_about_to_send(void *ctx, char *remote, char *local, int remote_por
     struct transfer *t = ctx;
 
     (void)local_port;
-    t->refused = http_options_refuse(t->options, remote);
+    t->refused = http_request_is_refused(t->options, t->req, remote);
     t->is_own = http_options_is_own(t->options, local, remote, remote_port);
     if (!t->refused && !t->is_own)
         return CURL_PREREQFUNC_OK;
@@ -297,7 +297,7 @@ static bool names_refused_address(struct transfer *t)
     end = strrchr(host, ']');
     if (end)
         *end = '\0';
-    refused = http_options_refuse(t->options, host[0] == '[' ? host + 1 : host);
+    refused = http_request_is_refused(t->options, t->req, host[0] == '[' ? host + 1 : host);
     if (refused)
         snprintf(t->address, sizeof t->address, "%.46s%s:%.5s", host, end ? "]" : "",
                  port ? port : "");

@@ -304,10 +304,13 @@ bool http_options_is_own(const struct http_options *o, const char *local, const 
     return is_this_machine(to) || (local && read_address(local, from) && memcmp(to, from, 16) == 0);
 }
 
-bool http_options_refuse(const struct http_options *o, const char *address)
+bool http_request_is_refused(const struct http_options *o, const struct http_request *req,
+                             const char *address)
 {
     unsigned char bytes[16], more[16];
 
+    if (req->is_for_own_identity && !req->follow_redirects)
+        return false;
     if (o->reach != HTTP_REACH_NO_LINK_LOCAL || !read_address(address, bytes))
         return false;
     return ipv6_is_refused(bytes) ||

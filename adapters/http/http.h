@@ -51,6 +51,9 @@ struct http_request {
      * cannot tell a request that was lost from one whose answer was, and sends it again. */
     bool once;
     bool no_proxy;
+    /* The process's environment names this URL as the source of its cloud identity. It may then be
+     * link-local, unless the request follows redirects. Never set it for a URL from a manifest. */
+    bool is_for_own_identity;
     const struct http_tls *tls;
     const struct http_aws *aws; /* sign it; NULL = do not */
     const char *proxy_url; /* this proxy instead of the client's rules; NULL = the client's */
@@ -167,8 +170,9 @@ long http_proxy_port(const char *proxy);
 /* True when `address` (numeric IPv4 or IPv6, mapped forms too) is one that HTTP_REACH_NO_LINK_LOCAL
  * refuses. */
 bool http_address_is_refused(const char *address);
-/* The same for a client with these options. */
-bool http_options_refuse(const struct http_options *o, const char *address);
+/* The same for this request of a client with these options. */
+bool http_request_is_refused(const struct http_options *o, const struct http_request *req,
+                             const char *address);
 /* Does a connection from `local` (NULL = not known yet) to `remote` and `port` end at own_port? */
 bool http_options_is_own(const struct http_options *o, const char *local, const char *remote,
                          int port);

@@ -216,7 +216,7 @@ static const char *ask_agent(const struct search *s, const char *url)
 
     if (recall(s, provider_text(s->arena, "agent %s %s", url, file ? file : "")))
         return NULL;
-    provider_get(s->p, url, &req);
+    provider_get_own_identity(url, &req);
     token = read_token(file, s->arena);
     if (token)
         provider_add_header(&req, s->arena, "Authorization", token);

@@ -116,7 +116,7 @@ static const char *ask_machine(struct oauth *o)
         o->arena, "http://%s/computeMetadata/v1/instance/service-accounts/default/token", host);
     if (oauth_recall(o, url))
         return NULL;
-    provider_get(o->p, url, &req);
+    provider_get_own_identity(url, &req);
     provider_add_header(&req, o->arena, "Metadata-Flavor", "Google");
     return oauth_ask(o, &req);
 }

@@ -201,6 +201,20 @@ void provider_get(const struct metric_provider *p, const char *url,
     };
 }
 
+/* The agent runs on this node. A proxy would reach its own node's, and would see the credentials.
+ */
+void provider_get_own_identity(const char *url, struct http_request *ret_request)
+{
+    *ret_request = (struct http_request){
+        .method = "GET",
+        .url = url,
+        .timeout_ms = METRIC_TIMEOUT_MS,
+        .body_max = METRIC_BODY_MAX,
+        .no_proxy = true,
+        .is_for_own_identity = true,
+    };
+}
+
 void provider_add_header(struct http_request *req, struct arena *arena, const char *name,
                          const char *value)
 {

@@ -132,6 +132,8 @@ const char *provider_read_login(struct metric_provider *p, struct arena *arena);
 /* Start a GET with the provider's time limit and TLS. */
 void provider_get(const struct metric_provider *p, const char *url,
                   struct http_request *ret_request);
+/* Start a GET of the process's own cloud credentials. Only its environment may name the `url`. */
+void provider_get_own_identity(const char *url, struct http_request *ret_request);
 void provider_add_header(struct http_request *req, struct arena *arena, const char *name,
                          const char *value);
 /* "Basic dTpw" for a name and password. */

@@ -89,6 +89,20 @@ START_TEST(metadata_addresses_are_told_from_others)
 }
 END_TEST
 
+START_TEST(only_a_request_for_the_own_identity_is_exempt_and_only_without_redirects)
+{
+    const struct address_case *c = &address_cases[_i];
+    const struct http_options o = {.reach = HTTP_REACH_NO_LINK_LOCAL};
+    struct http_request req = {0};
+
+    ck_assert(http_request_is_refused(&o, &req, c->address) == c->refused);
+    req.is_for_own_identity = true;
+    ck_assert(!http_request_is_refused(&o, &req, c->address));
+    req.follow_redirects = true;
+    ck_assert(http_request_is_refused(&o, &req, c->address) == c->refused);
+}
+END_TEST
+
 /* ---- proxies ---- */
 
 static const char *const proxied[] = {"http://example.com/",
@@ -850,6 +864,8 @@ static const struct test tests[] = {
     TEST(a_long_error_is_cut_and_terminated),
     TEST(of_a_long_url_the_cause_is_kept),
     TEST_EACH(metadata_addresses_are_told_from_others, address_cases),
+    TEST_EACH(only_a_request_for_the_own_identity_is_exempt_and_only_without_redirects,
+              address_cases),
     TEST(a_filled_response_owns_copies),
     TEST_EACH(the_page_of_a_login_is_told_from_others, page_cases),
     TEST_EACH(no_proxy_means_what_it_means_to_go, no_proxy_cases),

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "adapters/base/json.h"
+#include "adapters/http/server.h"
 #include "adapters/metrics/aws_profile.h"
 #include "tests/support/stand_in.h"
 #include "tests/support/suite.h"
@@ -552,6 +553,100 @@ START_TEST(cloudwatch_turns_the_page)
 }
 END_TEST
 
+/* ---- the guard against link-local addresses ---- */
+
+#define REFUSED "refused: a link-local or metadata address"
+
+/* The stand-in's address on loopback stands for a link-local one. */
+static void guard_the_stand_in(void)
+{
+    static const struct http_options options = {.reach = HTTP_REACH_NO_LINK_LOCAL,
+                                                .refused = "127.0.0.1"};
+
+    http_client_curl_free(http);
+    http = http_client_curl_new_with(&options);
+}
+
+static const struct identity {
+    const char *type, *variable, *store, *answer, *request;
+} identities[] = {
+    {"stackdriver", "GCE_METADATA_HOST=", "CLOUDSDK_API_ENDPOINT_OVERRIDES_MONITORING=",
+     "{\"access_token\":\"t\"}", "GET /computeMetadata/v1/instance/service-accounts/default/token"},
+    {"cloudwatch", "AWS_CONTAINER_CREDENTIALS_FULL_URI=http://",
+     "AWS_ENDPOINT_URL=", "{\"AccessKeyId\":\"i\",\"SecretAccessKey\":\"s\"}", "GET /"},
+};
+
+static const char *ask_with_identity(const struct identity *i, const char *host)
+{
+    char *environment[] = {arena_printf(arena, "%s%s", i->variable, host),
+                           arena_printf(arena, "%s%s", i->store, address),
+                           arena_strdup(arena, "GOOGLE_CLOUD_PROJECT=p"), NULL};
+    const struct metric_provider_spec spec = {.type = i->type,
+                                              .address = address,
+                                              .region = "eu-west-1",
+                                              .interval = "1m",
+                                              .environment = environment};
+
+    return ask(&spec, "[]");
+}
+
+/* The query goes to the same server, for which a connection is open by then. */
+START_TEST(the_own_identity_passes_the_guard_and_the_query_does_not)
+{
+    guard_the_stand_in();
+    will_say(200, identities[_i].answer);
+    ck_assert_ptr_nonnull(
+        strstr(ask_with_identity(&identities[_i], address + strlen("http://")), REFUSED));
+    ck_assert_uint_eq(heard_count, 1);
+    ck_assert_str_eq(heard[0].line, identities[_i].request);
+}
+END_TEST
+
+static void redirect_to_stand_in(void *ctx, struct server_call *c)
+{
+    (void)ctx;
+    call_add_header(c, "Location", address);
+    call_answer(c, 307, NULL, "", 0);
+}
+
+START_TEST(the_own_identity_is_not_fetched_behind_a_redirect)
+{
+    const struct server_options o = {.address = "127.0.0.1", .handler = redirect_to_stand_in};
+    struct server *agent;
+    const char *why;
+
+    ck_assert_int_eq(server_start_thread(&o, &agent), 0);
+    will_say(200, identities[_i].answer);
+    why =
+        ask_with_identity(&identities[_i], arena_printf(arena, "127.0.0.1:%u", server_port(agent)));
+    ck_assert_msg(strstr(why, "status 307") != NULL, "%s", why);
+    ck_assert_uint_eq(heard_count, 0);
+    server_stop(agent);
+}
+END_TEST
+
+START_TEST(a_secret_cannot_use_the_address_of_the_own_identity)
+{
+    EVP_PKEY *pkey = EVP_RSA_gen(2048);
+    const struct metric_secret secret[] = {{"project", "p"},
+                                           {"serviceAccountKey", service_account(pkey)}};
+    char *environment[] = {arena_printf(arena, "GCE_METADATA_HOST=%s", address + strlen("http://")),
+                           NULL};
+    const struct metric_provider_spec spec = {.type = "stackdriver",
+                                              .address = address,
+                                              .environment = environment,
+                                              .has_secret = true,
+                                              .secret = secret,
+                                              .secret_count = 2};
+
+    guard_the_stand_in();
+    will_say(200, "");
+    ck_assert_ptr_nonnull(strstr(ask(&spec, "q"), REFUSED));
+    ck_assert_uint_eq(heard_count, 0);
+    EVP_PKEY_free(pkey);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("clouds", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST(cloudwatch_is_asked_with_a_signature),
@@ -565,6 +660,9 @@ static const struct test tests[] = {
     TEST(a_store_of_tokens_is_bounded),
     TEST_EACH(cloudwatch_takes_the_keys_of_a_profile, profiles),
     TEST(cloudwatch_turns_the_page),
+    TEST_EACH(the_own_identity_passes_the_guard_and_the_query_does_not, identities),
+    TEST_EACH(the_own_identity_is_not_fetched_behind_a_redirect, identities),
+    TEST(a_secret_cannot_use_the_address_of_the_own_identity),
 };
 
 int main(void)
