@@ -29,6 +29,22 @@ static struct pod_budget own_budget(const struct in_place_pods *p)
     return pod_budget_of(&total, total.replicas);
 }
 
+static bool starts_wave(const struct in_place_pods *p)
+{
+    return p->is_urgent && p->weight > 0;
+}
+
+/*
+ * A wave stops old pods before new ones are ready, and those may never be. So it takes a quarter at
+ * most, or the one pod without which nothing could start.
+ */
+static int64_t unavailable_in_wave(const struct in_place_pods *p, struct pod_budget b)
+{
+    if (p->keeps_stable)
+        return 0;
+    return least(b.unavailable, most(p->total.replicas / 4, b.surge == 0));
+}
+
 static struct pod_budget budget_of(const struct in_place_pods *p)
 {
     struct pod_budget b = own_budget(p);
@@ -37,7 +53,9 @@ static struct pod_budget budget_of(const struct in_place_pods *p)
         b.surge = p->scales_by_memory ? 1 : most(b.surge, 1);
     else if (p->lacks_room && b.unavailable > 0)
         b.surge = 0;
-    if (b.surge > 0) /* then no pod has to be missing */
+    if (starts_wave(p))
+        b.unavailable = unavailable_in_wave(p, b);
+    else if (b.surge > 0) /* then no pod has to be missing */
         b.unavailable = 0;
     return b;
 }
@@ -60,6 +78,23 @@ int64_t in_place_canary_goal(const struct in_place_pods *p)
     return p->total.replicas > 0 ? step_of(p).canary : 0;
 }
 
+/*
+ * An urgent deploy tries the pods that its rolling update would start first anyway. So the trial
+ * costs no pod start of its own.
+ */
+static struct pod_split sizes_of(const struct in_place_pods *p)
+{
+    const int64_t total = p->total.replicas;
+    const struct pod_budget b = budget_of(p);
+    struct pod_split step = step_of(p);
+
+    if (starts_wave(p)) {
+        step.canary = most(step.canary, least(b.surge + b.unavailable, total));
+        step.primary = least(step.primary, total - b.unavailable);
+    }
+    return step;
+}
+
 /* `lacking`: how many pods must serve beyond those of the other roles. */
 static int64_t next_leaving(const struct in_place_pods *p, int64_t lacking)
 {
@@ -73,7 +108,7 @@ static int64_t next_leaving(const struct in_place_pods *p, int64_t lacking)
 
 static int64_t next_canary(const struct in_place_pods *p, int64_t room, int64_t lacking)
 {
-    const int64_t goal = step_of(p).canary, has = p->has.pods[SET_CANARY];
+    const int64_t goal = sizes_of(p).canary, has = p->has.pods[SET_CANARY];
 
     if (has <= goal)
         return p->is_paused ? has : most(has, least(goal, room));
@@ -90,7 +125,7 @@ static bool stable_is_down(const struct in_place_pods *p)
 static bool canary_stands_in(const struct in_place_pods *p)
 {
     return p->may_grow &&
-           (p->ready.pods[SET_CANARY] > 0 || p->has.pods[SET_CANARY] > step_of(p).canary);
+           (p->ready.pods[SET_CANARY] > 0 || p->has.pods[SET_CANARY] > sizes_of(p).canary);
 }
 
 /*
@@ -100,7 +135,7 @@ static bool canary_stands_in(const struct in_place_pods *p)
 static void size_for_outage(const struct in_place_pods *p, int64_t room, int64_t *next)
 {
     const int64_t total = p->total.replicas, stable = least(p->has.pods[SET_STABLE], total);
-    const int64_t goal = canary_stands_in(p) ? total : step_of(p).canary;
+    const int64_t goal = canary_stands_in(p) ? total : sizes_of(p).canary;
     const int64_t fits = room - (next[SET_LEAVING] == 0 && !p->keeps_stable);
 
     next[SET_CANARY] = most(next[SET_CANARY], least(goal, fits));
@@ -111,7 +146,7 @@ struct set_sizes in_place_next(const struct in_place_pods *p)
 {
     const int64_t *has = p->has.pods, *ready = p->ready.pods, total = p->total.replicas;
     const struct pod_budget b = budget_of(p);
-    const struct pod_split step = step_of(p);
+    const struct pod_split step = sizes_of(p);
     const int64_t lacking = total - b.unavailable - ready[SET_STABLE];
     int64_t stable = most(step.primary, total - ready[SET_CANARY] - b.unavailable), room, taken;
     struct set_sizes sizes = {{0}};
@@ -211,8 +246,9 @@ ms_t in_place_first_pods_delay_ms(const struct spec *s, const struct rollout *r,
                                   const struct in_place_pods *p)
 {
     const bool old_pods_serve = p->ready.pods[SET_STABLE] > 0;
+    const bool is_observed = rollout_is_quick_revert(r, s) && r->command != COMMAND_PROMOTE;
 
-    return old_pods_serve && rollout_is_quick_revert(r, s) ? REVERT_DELAY_MS : FIRST_PODS_DELAY_MS;
+    return old_pods_serve && is_observed ? REVERT_DELAY_MS : FIRST_PODS_DELAY_MS;
 }
 
 enum in_place_news in_place_news_of(const struct spec *s, const struct rollout *r,

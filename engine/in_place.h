@@ -33,6 +33,7 @@ struct in_place_pods {
     bool scales_by_memory; /* an autoscaler takes each extra pod for more load */
     bool may_grow;         /* see in_place_may_grow(); false while stable pods wake from zero */
     bool lacks_room;       /* a quota or the scheduler has refused a new pod for ROOM_WAIT_MS */
+    bool is_urgent;        /* see rollout_is_emergency(); the canary gets a whole wave of pods */
     bool leaving_overdue;  /* leaving pods have waited for PODS_WAIT_MS_MAX */
 };
 
@@ -43,7 +44,7 @@ bool in_place_may_grow(const struct spec *s, const struct status *status,
                        const struct release_memory *memory);
 /* Every pod has users from its start, so before the first step the canary has that step's pods. */
 int32_t in_place_weight(const struct spec *s, const struct status *status);
-/* The pods that the canary has once its step is complete. */
+/* The pods that the canary needs for its step. An urgent deploy starts more, but needs no more. */
 int64_t in_place_canary_goal(const struct in_place_pods *p);
 /* The replicas after the next move. Pods start within the budget, and go as others get ready. */
 struct set_sizes in_place_next(const struct in_place_pods *p);

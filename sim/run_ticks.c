@@ -97,7 +97,7 @@ static void see_hurry(const struct sim *s, struct actor *a)
 
     if (w->plan->world.regular_ticks || w->spec->lacks_pods)
         return;
-    w->is_emergency = rollout_is_emergency(&a->rollout, w->spec);
+    world_set_emergency(w, rollout_is_emergency(&a->rollout, w->spec));
     facts = world_hurry_facts(w);
     facts.stands_for_earlier = find_earlier_version(a) != 0;
     hurry_see(&a->hurry, w->spec, &a->rollout, &facts, s->now_ms);

@@ -178,6 +178,15 @@ void world_advance(struct world *w, ms_t now_ms)
     world_observe(w);
 }
 
+void world_set_emergency(struct world *w, bool is_emergency)
+{
+    const bool moves_pods = w->spec->in_place && is_emergency != w->is_emergency;
+
+    w->is_emergency = is_emergency;
+    if (moves_pods)
+        world_observe(w);
+}
+
 /* Its pods are ready, and the routes are as its status says. */
 static void stand(struct world *w, const struct standing *now, int32_t replicas)
 {

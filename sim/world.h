@@ -98,6 +98,8 @@ void world_init(struct world *w, const struct canary_plan *plan, uint32_t canary
 void world_conclude(struct world *w, struct canary_result *r);
 /* Time passes. */
 void world_advance(struct world *w, ms_t now_ms);
+/* In place, an urgent deploy starts more pods at once. */
+void world_set_emergency(struct world *w, bool is_emergency);
 /*
  * Answer an ask at w->now_ms. `out` borrows texts from the world and the plan until the next
  * answer. Returns how long the answer takes, in ms.

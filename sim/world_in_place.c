@@ -30,6 +30,7 @@ void world_move_sets(struct world *w)
     s->pods.total.replicas = w->target_replicas;
     s->pods.weight = s->canary ? in_place_weight(w->spec, &w->stored) : 0;
     s->pods.keeps_stable = s->canary && w->in_place.configs != w->in_place.stable_configs;
+    s->pods.is_urgent = w->is_emergency;
     s->pods.may_grow = w->primary.state != SIDE_AUTO && /* else its pods are only starting */
                        in_place_may_grow(w->spec, &w->stored, &w->memory);
     set_of(w, s->stable)->state = w->primary.state;

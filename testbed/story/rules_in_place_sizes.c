@@ -119,6 +119,16 @@ static int64_t weight_after(const struct asked *a, unsigned checks)
     return a->step * (checks + 1);
 }
 
+/* A quick revert or a person's promote may start as many pods at once as a rolling update. */
+static bool is_within_wave(const struct resizing *r, const struct asked *a, size_t version)
+{
+    const int64_t replicas = r->replicas.most;
+    const int64_t stopped = least(replicas - in_place_floor(r->sets, replicas), replicas / 4);
+
+    return (r->watched->checked[version].by_hand || may_be_quick_revert(r->watched, a)) &&
+           r->size <= surge_of(r->sets, replicas) + stopped;
+}
+
 /* A step must be in the status, and the metric server must have seen the checks before it. */
 static void judge_step(const struct resizing *r)
 {
@@ -135,7 +145,8 @@ static void judge_step(const struct resizing *r)
     weight = most(weight, weight_after(&a, 0));
     if (a.metrics)
         weight = least(weight, weight_after(&a, w->checked[version].good));
-    if (r->size > (r->replicas.most * weight + 99) / 100 && !may_stand_in(r))
+    if (r->size > (r->replicas.most * weight + 99) / 100 && !may_stand_in(r) &&
+        !is_within_wave(r, &a, version))
         rule_broken(r->stage, RULE_HELD, w, "a version gets more pods than its step");
 }
 

@@ -77,12 +77,20 @@ static int64_t beyond_budget(const struct play *g)
             g->p.ready.pods[SET_STABLE] == 0);
 }
 
+/* Steps use maxUnavailable only if there is no surge. A wave uses it for a quarter of the pods. */
+static int64_t may_be_missing(const struct play *g)
+{
+    if (g->p.is_urgent && g->p.weight > 0)
+        return least(g->unavailable, most(g->total / 4, g->surge == 0));
+    return g->surge > 0 ? 0 : g->unavailable;
+}
+
 /* Returns whether a size has changed. A worker's leaving pods stop at once, even ready ones. */
 static bool move(struct play *g)
 {
     const struct in_place_pods was = g->p;
     const int64_t serving = sum_of(&was.ready) - (was.is_worker ? was.ready.pods[SET_LEAVING] : 0);
-    const int64_t needed = most(g->total - (g->surge > 0 ? 0 : g->unavailable), 1);
+    const int64_t needed = most(g->total - may_be_missing(g), 1);
     const int64_t *has = g->p.has.pods;
     bool has_grown = false;
 
@@ -296,6 +304,58 @@ START_TEST(without_room_a_release_keeps_to_max_unavailable)
 }
 END_TEST
 
+START_TEST(a_wave_starts_at_once_and_a_rollback_undoes_it)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        g.p.is_urgent = true;
+        g.p.weight = between(&g, 1, 99);
+        (void)move(&g);
+        DEMAND(&g, g.p.has.pods[SET_CANARY] == least(g.surge + may_be_missing(&g), g.total));
+        g.stuck[SET_CANARY] = between(&g, 0, 1);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        DEMAND(&g, g.p.has.pods[SET_STABLE] >= 1); /* or Kubernetes would report success */
+        hand_over(&g, SET_CANARY, SET_LEAVING);
+        g.stuck[SET_LEAVING] = true;
+        reach(&g, 0);
+    }
+}
+END_TEST
+
+START_TEST(a_wave_stops_no_old_pod_whose_config_has_changed)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        g.p.is_urgent = g.p.keeps_stable = true;
+        g.surge = most(g.surge, 1);
+        g.p.weight = between(&g, 1, 99);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        DEMAND(&g, g.p.ready.pods[SET_CANARY] == least(g.surge, g.total));
+    }
+}
+END_TEST
+
+START_TEST(a_wave_starts_beside_two_other_versions)
+{
+    for (int seed = 0; seed < SEEDS; seed++) {
+        struct play g = draw(seed);
+
+        reach(&g, between(&g, 1, 99));
+        if (between(&g, 0, 1))
+            promote(&g);
+        else
+            hand_over(&g, SET_CANARY, SET_LEAVING);
+        (void)run(&g, between(&g, 0, 5));
+        g.p.is_urgent = true;
+        g.p.weight = between(&g, 1, 99);
+        DEMAND(&g, run(&g, MOVES_MAX));
+        DEMAND(&g, g.p.ready.pods[SET_CANARY] >= in_place_canary_goal(&g.p));
+    }
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST(a_good_release_starts_each_pod_once),
     TEST(a_rollback_at_any_moment_brings_all_old_pods_back),
@@ -306,6 +366,9 @@ static const struct test tests[] = {
     TEST(in_an_outage_the_new_version_grows_and_then_returns_to_its_step),
     TEST(a_second_fix_replaces_one_that_has_grown),
     TEST(without_room_a_release_keeps_to_max_unavailable),
+    TEST(a_wave_starts_at_once_and_a_rollback_undoes_it),
+    TEST(a_wave_stops_no_old_pod_whose_config_has_changed),
+    TEST(a_wave_starts_beside_two_other_versions),
 };
 
 int main(void)

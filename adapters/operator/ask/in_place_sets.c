@@ -9,6 +9,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/in_place.h"
 #include "adapters/workload/pod_status.h"
+#include "engine/hurry.h"
 
 #define FRESH_MS 1000 /* a webhook may have taken minutes since the last look */
 #define CONFLICTS_MAX 8
@@ -190,6 +191,7 @@ static void sort_sets(struct op_tick *t, struct replica_sets *s)
         t->job->keep->seen = seen;
     time_leaving_pods(t, &s->pods);
     recall_room(t, s);
+    s->pods.is_urgent = rollout_is_emergency(t->job->rollout, t->spec);
     s->pods.may_grow = !stable_is_waking(t, &s->pods) &&
                        in_place_may_grow(t->spec, &status, &t->job->rollout->release.memory);
     if (is_under_way(&status)) /* the record of an ended release keeps its number */
