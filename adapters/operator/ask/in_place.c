@@ -7,6 +7,7 @@
 #include "adapters/router/service.h"
 
 #define LOOK_AGAIN_MS 500
+#define SILENCE_MS_MAX 10000 /* a watch may be silent, and two changes of pods may cancel out */
 
 static void answer_with(struct answer *answer, bool is_done)
 {
@@ -18,13 +19,28 @@ static void perform_nothing(struct op_tick *t, const struct ask *ask, struct ans
     (void)t, (void)ask, (void)answer;
 }
 
-bool in_place_wait(struct op_tick *t)
+static bool deployment_has_changed(struct op_tick *t, uint32_t version)
+{
+    cJSON *cached = NULL;
+    bool has_changed;
+
+    (void)cluster_peek(t, &RESOURCE_DEPLOYMENT, t->job->ns, t->spec->target_name, &cached, NULL);
+    has_changed = side_version(cached) != version;
+    json_free(cached);
+    return has_changed;
+}
+
+/* It looks only at the cache, which the watch keeps current. */
+bool in_place_wait(struct op_tick *t, uint32_t version, int64_t until_ms)
 {
     const struct clock *clock = t->op->o.clock;
 
     answer_before_wait(t);
     tick_waits(t);
-    clock->sleep_ms(clock->self, LOOK_AGAIN_MS);
+    do
+        clock->sleep_ms(clock->self, LOOK_AGAIN_MS);
+    while (op_now_ms(t->op) < until_ms && !task_is_cancelled(t->op->o.tasks) &&
+           !deployment_has_changed(t, version));
     tick_goes_on(t);
     in_place_forget(t);
     return !task_is_cancelled(t->op->o.tasks);
@@ -212,6 +228,20 @@ static void plan_stop(struct op_tick *t, const struct replica_sets *s, struct ob
     sets_plan_trial(s, false, plan);
 }
 
+/* Wait for a change of the pods, until the leaving ones are overdue or the deadline needs renewing. */
+static bool wait_for_pods(struct op_tick *t, const struct replica_sets *s)
+{
+    const uint32_t version = side_version(s->deployment);
+    struct in_place_job *j = in_place_job(t);
+
+    j->alarms.mend_ms = earlier(op_now_ms(t->op) + SILENCE_MS_MAX, j->leaving_due_ms);
+    if (progress_is_running(s->deployment) && !in_place_report(t)) {
+        strbuf_clear(&t->text);
+        j->alarms.mend_ms = op_now_ms(t->op);
+    }
+    return in_place_wait(t, version, j->alarms.mend_ms);
+}
+
 /* The verdict follows, so wait until it is true. A new push does not wait for that. */
 bool in_place_stop_trial(struct op_tick *t)
 {
@@ -224,9 +254,7 @@ bool in_place_stop_trial(struct op_tick *t)
         if (s->pods.has.pods[SET_LEAVING] == 0 || s->pods.leaving_overdue || s->target != target ||
             t->ask->in_place->guard == GUARD_GONE || t->op->o.dry_run)
             return in_place_settle(t);
-        if (progress_is_running(s->deployment) && !in_place_report(t))
-            strbuf_clear(&t->text);
-        if (!in_place_wait(t))
+        if (!wait_for_pods(t, s))
             break;
     }
     return false;

@@ -123,8 +123,11 @@ perform_one in_place_perform_leave;
 
 /* ---- in_place.c ---- */
 
-/* Give Kubernetes a moment before the next look. False if the process ends. */
-bool in_place_wait(struct op_tick *t);
+/*
+ * Give Kubernetes a moment before the next look, and then wait for as long as the Deployment has
+ * this side_version(), but not past `until_ms`. False if the process ends.
+ */
+bool in_place_wait(struct op_tick *t, uint32_t version, int64_t until_ms);
 /* Stop the pods of the version on trial, and wait until they have gone. False with t->text. */
 bool in_place_stop_trial(struct op_tick *t);
 extern perform_one *const in_place_asks[ASK_KIND_COUNT];

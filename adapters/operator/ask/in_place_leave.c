@@ -103,7 +103,7 @@ static bool leave(struct op_tick *t, const struct replica_sets *s)
     if ((!rolls_out && !in_place_stop_trial(t)) || !in_place_change(t, plan_deployment))
         return false;
     for (int looks = 0; (s = in_place_look(t)) != NULL && !sets_are_observed(s); looks++) {
-        if (looks == OBSERVE_LOOKS || !in_place_wait(t)) {
+        if (looks == OBSERVE_LOOKS || !in_place_wait(t, side_version(s->deployment), 0)) {
             strbuf_addf(&t->text, "Kubernetes has not acted on %s.%s yet", t->spec->target_name,
                         t->job->ns);
             return false;

@@ -1,0 +1,53 @@
+/* An abort in in-place mode waits for the old pods without polling the API server. */
+#include <string.h>
+
+#include "testbed/story/story.h"
+#include "tests/support/suite.h"
+
+/* The requests of a whole life in which the old pods need this long to return. */
+static uint64_t requests_of_abort(int startup_s)
+{
+    static struct story_result result;
+    struct swarm *swarm = swarm_new();
+    struct arena *arena = arena_new(0);
+    const char *text = arena_printf(
+        arena,
+        "life: v1\n"
+        "canary: {provider: kubernetes, analysis: {interval: 5m, stepWeights: [25, 50]}}\n"
+        "world: {replicas: 8, startup: %ds}\n"
+        "timeline: [{at: 5m, deploy: v2}, {at: 7m, command: abort}]\n"
+        "until: 9m\n"
+        "expect: {states: [{at: %ds, phase: Progressing}, {at: %ds, phase: Failed, pods: 8}]}\n"
+        "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
+        "annotations: {coalmine.dev/in-place: 'true'}}}\n",
+        startup_s, 7 * 60 + startup_s - 1, 7 * 60 + startup_s + 1);
+    struct diags diags;
+    struct story story;
+
+    diags_init(&diags, arena);
+    ck_assert_int_eq(story_read(arena, &diags, "life", text, strlen(text), &story), 0);
+    ck_assert_int_eq(story_play(swarm, &story, NULL, NULL, &result), 0);
+    ck_assert_msg(result.wrong_count == 0, "%s in\n%s", result.wrongs[0].text, text);
+    diags_release(&diags);
+    arena_free(arena);
+    swarm_free(swarm);
+    return result.api_requests;
+}
+
+/* The operator looks every ten seconds, in case its watch is silent. A look is two requests. */
+START_TEST(forty_more_seconds_cost_four_more_looks)
+{
+    const uint64_t quick = requests_of_abort(5), slow = requests_of_abort(45);
+
+    ck_assert_uint_le(slow, quick + 8);
+}
+END_TEST
+
+static const struct test tests[] = {
+    TEST(forty_more_seconds_cost_four_more_looks),
+};
+
+int main(void)
+{
+    return suite_run("in-place abort", tests, COUNT(tests));
+}
