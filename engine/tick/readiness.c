@@ -127,6 +127,16 @@ static bool emergency_has_enough_pods(const struct tick *t)
            hurry_pods_of(t->s, t->a) == HURRY_ENOUGH_PODS;
 }
 
+/* The text of t->a says why the pods have not come. */
+static void tell_missed_deadline(struct tick *t)
+{
+    if (!deviates(t->s, DEADLINE_ALERT))
+        return;
+    with_text(t, event(t, EVENT_RB_DEADLINE));
+    if (alert_is_due(t, &memory(t)->deadline_alerted))
+        with_text(t, alert(t, ALERT_DEADLINE));
+}
+
 flow_t canary_lacks_pods(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -142,11 +152,7 @@ flow_t canary_lacks_pods(struct tick *t)
         }
         if (pods_may_still_come(t))
             return END;
-        if (deviates(t->s, DEADLINE_ALERT)) {
-            with_text(t, event(t, EVENT_RB_DEADLINE));
-            if (alert_is_due(t, &memory(t)->deadline_alerted))
-                with_text(t, alert(t, ALERT_DEADLINE));
-        }
+        tell_missed_deadline(t);
         CALL(roll_back(t));
     }
     return END;
@@ -180,14 +186,31 @@ static flow_t wait_for_target(struct tick *t)
     return END;
 }
 
+/* Pods that could not be requested have no deadline in Kubernetes, so that of the wait counts. */
+static bool writes_are_overdue(const struct tick *t)
+{
+    const struct waiting *w = &t->r->release.waiting;
+
+    return deviates(t->s, JUDGED_OR_ENDED) && w->what == FOR_OBJECTS && w->until_ms > 0 &&
+           t->r->now_ms >= w->until_ms;
+}
+
 static flow_t scale_up_again(struct tick *t)
 {
     RESUMABLE(t) {
         if (worker_awaits_first_step(t))
             CALL(wait_for_first_step(t));
         if (t->s->has_autoscaler)
-            MUST(ASK_SCALER_RESUME);
-        MUST(ASK_SCALE_UP);
+            ASK(ASK_SCALER_RESUME);
+        if (!t->s->has_autoscaler || !failed(t))
+            ASK(ASK_SCALE_UP);
+        if (!failed(t))
+            return END;
+        note_blocker(t, FOR_OBJECTS);
+        if (!writes_are_overdue(t))
+            return end_with_error(t);
+        tell_missed_deadline(t);
+        CALL(roll_back(t));
     }
     return END;
 }

@@ -90,6 +90,7 @@ static flow_t scale_canary_up(struct tick *t)
             MUST(ASK_SCALER_RESUME);
         ASK(ASK_SCALE_UP);
         if (failed(t)) {
+            note_wait(t, FOR_OBJECTS);
             with_text(t, event(t, EVENT_RAW_E));
             return END;
         }
