@@ -259,6 +259,22 @@ static bool update_is_stuck(const cJSON *target)
     return updated < replicas_of(target) && no_pod_starts(target);
 }
 
+/*
+ * A revert may find the primary with all its replicas, of which only some are ready. Then the
+ * canary's pods are worth more than their room, unless a quota refuses the primary's.
+ */
+static bool canary_is_still_needed(const struct sides *s, const struct split_moment *moment,
+                                   const struct split_now *now)
+{
+    const struct split *split = &s->notes.split;
+    const int64_t must_serve = split->total - pod_budget_of(&split->pods, split->total).unavailable;
+
+    return moment->turns_back && now->activity == SPLIT_UPDATE && split->weight > 0 &&
+           split->mode == SPLIT_SURGE && !now->is_worker && !now->is_outdated &&
+           now->primary_ready < must_serve &&
+           !condition_find(json_get(s->primary, "status"), "ReplicaFailure");
+}
+
 static void scale_within_budget(struct workload *p, struct sides *s,
                                 const struct split_moment *moment)
 {
@@ -277,6 +293,8 @@ static void scale_within_budget(struct workload *p, struct sides *s,
     struct pod_split next = pod_split_next(&s->notes.split, &now);
     bool trims;
 
+    if (canary_is_still_needed(s, moment, &now))
+        next.canary = now.has.canary;
     if (now.activity == SPLIT_HAND_BACK) /* our own scaling makes the primary's status look old */
         s->notes.promotion = PROMOTION_UPDATED;
     /* The note comes first, or the next process would take this number for the manifest's. */

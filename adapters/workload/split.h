@@ -36,6 +36,7 @@ struct split_moment {
     bool is_ending;   /* they do so because the release has failed */
     bool is_outdated; /* in a promotion: an edit takes the judged version from the canary */
     bool is_pushed;   /* that edit replaces its pods */
+    bool turns_back;  /* a revert undoes the promotion before this release */
     bool users_drain; /* they have just left the canary, so its pods must not stop yet */
     bool pods_start;  /* the release begins, and the target's replicas are still the manifest's */
 };

@@ -123,12 +123,14 @@ static bool move_once(struct op_tick *t, const struct split_moment *moment, bool
 static bool scale(struct op_tick *t, struct split_moment moment, struct answer *answer)
 {
     const enum promotion_edit edit = by_pods_promotion_edit(t);
+    const unsigned way_back = t->job->rollout->release.memory.way_back;
     bool wrote;
 
     moment.phase = stored_phase(t);
     moment.is_ending = t->job->rollout->move == USERS_LEAVE;
     moment.is_outdated = edit >= EDIT_TEMPLATE;
     moment.is_pushed = edit == EDIT_TEMPLATE;
+    moment.turns_back = way_back == BACK_TURNS || way_back == BACK_LEAVES_CANARY;
     moment.users_drain = op_now_ms(t->op) < t->job->ask->drained_ms;
     return move_once(t, &moment, &wrote, answer) &&
            (!wrote || move_once(t, &moment, &wrote, answer));

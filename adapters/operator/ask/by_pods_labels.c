@@ -88,14 +88,28 @@ static bool have_one_template(const cJSON *pods)
     return true;
 }
 
+static bool is_observed(const cJSON *deployment)
+{
+    return deployment && json_int(json_get(deployment, "status"), "observedGeneration", 0) >=
+                             json_int(json_get(deployment, "metadata"), "generation", 0);
+}
+
 static bool has_finished_update(const cJSON *deployment)
 {
     const cJSON *status = json_get(deployment, "status");
 
-    return deployment &&
-           json_int(status, "updatedReplicas", 0) >= json_int(status, "replicas", 0) &&
-           json_int(status, "observedGeneration", 0) >=
-               json_int(json_get(deployment, "metadata"), "generation", 0);
+    return is_observed(deployment) &&
+           json_int(status, "updatedReplicas", 0) >= json_int(status, "replicas", 0);
+}
+
+/* It reads the cache, which has learnt what side_get_fresh() has read. */
+static bool has_applied_version(struct op_tick *t)
+{
+    struct answer target = {0};
+
+    perform_target(t, NULL, &target);
+    return target.outcome == OUTCOME_OK && target.target == t->job->rollout->stored.applied &&
+           by_pods_promotion_edit(t) == EDIT_NONE;
 }
 
 /*
@@ -104,17 +118,10 @@ static bool has_finished_update(const cJSON *deployment)
  */
 static bool are_judged(struct op_tick *t, const cJSON *pods)
 {
-    struct answer target = {0};
-    cJSON *object;
-    bool judged;
+    cJSON *object = side_get_fresh(t, true);
+    const bool judged =
+        has_finished_update(object) && have_one_template(pods) && has_applied_version(t);
 
-    t->reads.past_caches++;
-    object = side_get(t, true);
-    t->reads.past_caches--;
-    perform_target(t, NULL, &target); /* the cache has learnt what was read */
-    judged = has_finished_update(object) && have_one_template(pods) &&
-             target.outcome == OUTCOME_OK && target.target == t->job->rollout->stored.applied &&
-             by_pods_promotion_edit(t) == EDIT_NONE;
     json_free(object);
     return judged;
 }
@@ -161,7 +168,57 @@ static int label_canary(struct op_tick *t, const cJSON *pods, int64_t wanted)
     return code != 0 ? code : relabel(t, pods, more > 0, true, more > 0 ? more : -more);
 }
 
-static int label_both(struct op_tick *t, const struct pod_list *list, int64_t wanted)
+/* ---- a revert during the promotion ---- */
+
+/* Is Kubernetes replacing the canary's pods by those of the version that the primary returns to? */
+static bool is_turning_back(const struct op_tick *t, const cJSON *target)
+{
+    return t->job->rollout->release.memory.way_back == BACK_LEAVES_CANARY && target != NULL &&
+           !has_finished_update(target);
+}
+
+/* Only this condition's message names the newest ReplicaSet: ReplicaSet "web-HASH" is progressing. */
+static bool is_of_newest_set(struct op_tick *t, const cJSON *target, const cJSON *pod)
+{
+    const cJSON *progress = condition_find(json_get(target, "status"), "Progressing");
+    const char *end = arena_printf(t->arena, "-%s\"", pod_template_hash(pod));
+
+    return end && !pod_ends(pod) && strstr(json_text(progress, "message"), end) != NULL;
+}
+
+/* For a moment after a deploy, the condition still names the ReplicaSet of the deploy before. */
+static bool newest_set_is_reverted(struct op_tick *t, const cJSON *target, const cJSON *pods)
+{
+    int64_t count = 0;
+
+    for (const cJSON *pod = pods->child; pod; pod = pod->next)
+        count += is_of_newest_set(t, target, pod);
+    return is_observed(target) && has_applied_version(t) &&
+           count == json_int(json_get(target, "status"), "updatedReplicas", 0);
+}
+
+/*
+ * Kubernetes stops a serving pod as soon as its successor is ready, so the successor needs its label
+ * before that. It runs the version that production had, and needs no analysis.
+ */
+static int label_successors(struct op_tick *t, const cJSON *pods)
+{
+    cJSON *target = side_get_fresh(t, true);
+    const bool may_serve = newest_set_is_reverted(t, target, pods);
+    int code = 0;
+
+    for (cJSON *pod = pods->child; pod && may_serve && code == 0; pod = pod->next) {
+        if (is_of_newest_set(t, target, pod) && !is_labelled(t, pod))
+            code = set_label(t, pod, true);
+    }
+    json_free(target);
+    return code;
+}
+
+/* ---- both sides ---- */
+
+static int label_both(struct op_tick *t, const struct pod_list *list, int64_t wanted,
+                      bool turns_back)
 {
     enum { SPARE_TRIES = 4 }; /* beyond one for each pod, which may have changed since the list */
     size_t tries = json_count(list->canary) + json_count(list->primary) + SPARE_TRIES;
@@ -172,7 +229,8 @@ static int label_both(struct op_tick *t, const struct pod_list *list, int64_t wa
     do {
         code = label_primary(t, list->primary);
         if (code == 0)
-            code = label_canary(t, list->canary, wanted);
+            code = turns_back ? label_successors(t, list->canary)
+                              : label_canary(t, list->canary, wanted);
     } while (code == -EAGAIN && !list->write_failed && --tries > 0);
     return code;
 }
@@ -270,19 +328,22 @@ int pod_labels_set(struct op_tick *t, int64_t canary_pods, int64_t *ret_serving)
     struct labels_seen *was = &t->job->ask->labels;
     cJSON *target = side_get(t, true);
     struct labels_seen now = labels_now(t, target, canary_pods);
+    const bool turns_back = is_turning_back(t, target);
     const struct pod_list *list;
     int code;
 
-    if (target && labels_still_fit(t, was, &now)) {
+    if (target && !turns_back && labels_still_fit(t, was, &now)) {
         *ret_serving = was->serving;
         json_free(target);
         return 0;
     }
     list = pod_list_get(t, target);
-    code = label_both(t, list, canary_pods);
+    code = label_both(t, list, canary_pods, turns_back);
     *ret_serving = count_serving(t, list, now.available);
     now.serving = (int32_t)*ret_serving;
-    *was = code == 0 && !list->is_outdated && !list->write_failed ? now : (struct labels_seen){0};
+    if (code != 0 || turns_back || list->is_outdated || list->write_failed)
+        now = (struct labels_seen){0};
+    *was = now;
     json_free(target);
     return code;
 }

@@ -215,6 +215,7 @@ cJSON *side_get(struct op_tick *t, bool canary);
 /* If the answer says that pods are missing, add Kubernetes' reason to t->text (pod_trouble.c). */
 void pod_trouble_add(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 int64_t side_available(const struct op_tick *t, const cJSON *side);
+cJSON *side_get_fresh(struct op_tick *t, bool canary); /* side_get() from the API server */
 uint32_t side_version(const cJSON *side); /* a hash of its resourceVersion */
 /* The tick's list. Only the first call makes a request. */
 struct pod_list *pod_list_get(struct op_tick *t, const cJSON *target);

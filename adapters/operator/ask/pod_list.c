@@ -23,6 +23,16 @@ cJSON *side_get(struct op_tick *t, bool canary)
     return side;
 }
 
+cJSON *side_get_fresh(struct op_tick *t, bool canary)
+{
+    cJSON *side;
+
+    t->reads.past_caches++;
+    side = side_get(t, canary);
+    t->reads.past_caches--;
+    return side;
+}
+
 int64_t side_available(const struct op_tick *t, const cJSON *side)
 {
     return json_int(json_get(side, "status"), target_traits(t->spec->target_kind)->available, 0);

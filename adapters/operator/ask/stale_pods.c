@@ -31,17 +31,6 @@ static bool has_no_pods(const struct op_tick *t, const cJSON *target)
            json_int(status, "numberMisscheduled", 0) == 0;
 }
 
-/* The cache may not show pods that a sync has just started. */
-static cJSON *fresh_target(struct op_tick *t)
-{
-    cJSON *target;
-
-    t->reads.past_caches++;
-    target = side_get(t, true);
-    t->reads.past_caches--;
-    return target;
-}
-
 /* ---- when do pods become stale? ---- */
 
 bool save_stores_configs(const struct op_tick *t, const struct save *save)
@@ -58,7 +47,7 @@ bool configs_outdate_pods(struct op_tick *t, revision_t configs)
 
     if (configs == t->status.configs || configs == 0 || configs_have_only_appeared(t))
         return false;
-    target = fresh_target(t);
+    target = side_get_fresh(t, true); /* the cache may not show pods that a sync has started */
     outdates = !has_no_pods(t, target);
     json_free(target);
     return outdates;
@@ -72,7 +61,7 @@ static bool wait_until_gone(struct op_tick *t)
     const int64_t until_ms = op_now_ms(t->op) + GONE_WITHIN_MS;
 
     for (;;) {
-        cJSON *target = fresh_target(t);
+        cJSON *target = side_get_fresh(t, true);
         bool gone = has_no_pods(t, target), is_undone = target && wants_pods(t, target);
 
         json_free(target);
@@ -154,7 +143,7 @@ void perform_replace_pods(struct op_tick *t, const struct ask *ask, struct answe
 
     (void)ask;
     wait_for_drain(t);
-    target = fresh_target(t);
+    target = side_get_fresh(t, true);
     pods = target && wants_pods(t, target) ? replicas_of(target) : 0;
     if (only_target_serves(t, target)) {
         strbuf_addf(&t->text, "%s.%s keeps its pods for now, because its primary has none",
