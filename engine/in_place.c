@@ -161,7 +161,8 @@ struct set_sizes in_place_next(const struct in_place_pods *p)
     taken = least(stable, next[SET_RETIRING] > 0 ? ready[SET_STABLE] : has[SET_STABLE]);
     if (b.surge == 0 && next[SET_LEAVING] > 0 && ready[SET_STABLE] == 0 && !p->keeps_stable)
         taken = least(taken, 1); /* nor must a stable version that is down */
-    next[SET_CANARY] = next_canary(p, room - taken, lacking - ready[SET_RETIRING]);
+    next[SET_CANARY] =
+        next_canary(p, room - taken, lacking - least(ready[SET_RETIRING], next[SET_RETIRING]));
     if (stable_is_down(p) && (canary_stands_in(p) || next[SET_LEAVING] > 0)) {
         size_for_outage(p, room, next);
         return sizes;
