@@ -46,6 +46,16 @@ void by_pods_get(struct op_tick *t, struct answer *answer)
     }
 }
 
+static struct pod_counts counts_of(struct op_tick *t)
+{
+    struct pod_counts n = {0};
+    struct requests r;
+
+    requests_init(t, &r);
+    (void)workload_count_pods(&r.workload, &n);
+    return n;
+}
+
 /* ---- the Service ---- */
 
 static bool needs_labels(const struct op_tick *t, int32_t weight)
@@ -65,13 +75,20 @@ static void choose_selector(struct op_tick *t, int32_t weight)
         t->ask->apex_selector = build_copy(t->ask->metadata.to_canary);
 }
 
+/* Traffic has left a deploy during the promotion, even if the primary's note cannot be changed. */
+static bool note_is_outdated(struct op_tick *t, int32_t weight)
+{
+    return weight == WEIGHT_TOTAL && t->job->rollout &&
+           by_pods_promotion_edit(t) == EDIT_TEMPLATE && counts_of(t).primary.ready > 0;
+}
+
 void by_pods_read_selector(struct op_tick *t)
 {
     struct answer routes = {0};
 
     if (t->ask->metadata.has_primary)
         by_pods_get(t, &routes);
-    choose_selector(t, routes.canary);
+    choose_selector(t, note_is_outdated(t, routes.canary) ? 0 : routes.canary);
 }
 
 static bool select_pods(struct op_tick *t, int32_t weight, struct answer *answer)
@@ -141,16 +158,6 @@ static bool users_flee(const struct op_tick *t)
     const struct pods_facts facts = pods_facts_of(t);
 
     return !pods_are_handed_back(&facts);
-}
-
-static struct pod_counts counts_of(struct op_tick *t)
-{
-    struct pod_counts n = {0};
-    struct requests r;
-
-    requests_init(t, &r);
-    (void)workload_count_pods(&r.workload, &n);
-    return n;
 }
 
 /* Let as many pods of the canary serve as the weight allows. */
