@@ -131,6 +131,8 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
 
     assert(j->loaded == t->uid); /* the rollout belongs to this Canary */
     t->kind = kind;
+    if (kind == TICK_ANALYSIS && canary_is_deleted(t->canary))
+        return false; /* it was planned from a list that did not show the deletion yet */
     if (kind == TICK_MEND || kind == TICK_REACT) {
         if (kind == TICK_REACT && j->loop->held) /* the push may have mended the template too */
             (void)note_uncheckable(t, measure_is_refused(t));
