@@ -51,6 +51,9 @@ struct draft {
     int64_t startup_s, load, traffic; /* of the world; 0 = as usual */
     bool has_neighbours;     /* troubles_fleet.c has added Canaries */
     bool takes_turns, grouped, autoscaled;
+    bool declares_replicas; /* in an annotation, which excludes an autoscaler */
+    bool syncs_scaler;      /* a deploy tool would undo an edit of the autoscaler */
+    bool loses_secret;
     enum { PORT_NONE, PORT_UNNAMED, PORT_NAMED } port; /* each version listens on its own */
     bool taken_over; /* the app has a Service and a route before the Canary comes */
     int64_t gather_s; /* about how long a check waits for its requests */

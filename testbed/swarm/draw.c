@@ -336,7 +336,7 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
     else
         troubles_draw(d, troubles);
     if (troubles & TROUBLES_VERDICTS)
-        draw_verdicts(d);
+        draw_verdicts(d, seed);
     if (troubles & TROUBLES_EVERYDAY)
         draw_everyday(d, seed);
     draw_quota(d);

@@ -25,8 +25,8 @@ void draw_first_canary(struct draft *d)
 {
     static const struct {
         int per_minute, gather;
-    } services[] = {{6, 7}, {30, 40}, {60, 100}, {300, 100}};
-    const int size = draft_number(d, 0, 3), gather = services[size].gather;
+    } services[] = {{6, 7}, {30, 40}, {60, 100}, {300, 100}, {1200, 100}};
+    const int size = draft_number(d, 0, 4), gather = services[size].gather;
 
     d->strategy = STEPS;
     d->interval_s = 60;

@@ -146,6 +146,7 @@ static void other_hands_on_routes(struct draft *d)
     if (d->other_default || d->worker)
         return; /* the routes of the provider before are nobody's any more */
     d->other_hands = true;
+    d->taken_over |= strcmp(d->provider, "kubernetes") == 0; /* so the Service exists by then */
     if (strcmp(d->provider, "kubernetes") == 0)
         draft_happen(
             d, at,
@@ -552,7 +553,7 @@ static void other_autoscaler(struct draft *d)
 {
     int64_t at = draft_chance(d, 50) ? draft_under_way(d) : d->release_s * 1000 - 500;
 
-    if (d->autoscaled)
+    if (d->autoscaled || d->declares_replicas)
         return;
     d->autoscaled = true;
     draft_item(&d->spec, "autoscalerRef: {" HPA_KIND ", name: podinfo}");

@@ -86,7 +86,7 @@ uint64_t troubles_find(const char *text, size_t len);
 const char *troubles_name(size_t index); /* NULL past the last one */
 
 struct draft;
-void draw_verdicts(struct draft *d);
+void draw_verdicts(struct draft *d, uint64_t seed);
 /* It draws from a stream of its own, so the rest of the life is the same without it. */
 void draw_everyday(struct draft *d, uint64_t seed);
 /* Up to three of a set happen in this story. */

@@ -98,7 +98,8 @@ static void secret_is_rotated(struct draft *d)
         draft_happen(d, LATE_MS, "deploy: v1");
         if (draft_chance(d, 50))
             draft_happen(d, LATE_MS, "apply: " SECRET("b2xk"));
-    } else if (draft_chance(d, 40)) {
+    } else if (draft_chance(d, 40) && !d->loses_secret) {
+        d->loses_secret = true;
         draft_happen(d, draft_under_way(d), "delete: Secret/db");
         draft_happen(d, LATE_MS, "apply: " SECRET("bmV3"));
     }
@@ -109,6 +110,9 @@ static void secret_is_missing(struct draft *d)
 {
     const int64_t at = draft_between(d, d->release_s * 1000 - 5000, push_ms(d));
 
+    if (d->loses_secret)
+        return;
+    d->loses_secret = true;
     read_secret(d);
     draft_happen(d, at, "delete: Secret/db");
     if (draft_chance(d, 30)) {
@@ -137,7 +141,7 @@ static void autoscaler_is_edited(struct draft *d)
     int64_t at;
 
     trouble_autoscaled(d);
-    if (d->load == 0)
+    if (d->load == 0 || d->syncs_scaler)
         return;
     d->load = draft_between(d, 2, 6);
     at = any_time(d);

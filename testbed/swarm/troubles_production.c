@@ -11,7 +11,7 @@ void trouble_slow_pods(struct draft *d)
 /* The release comes while the autoscaler may still be adding pods. */
 void trouble_autoscaled(struct draft *d)
 {
-    if (d->autoscaled)
+    if (d->autoscaled || d->declares_replicas)
         return;
     d->autoscaled = true;
     d->calm = false;

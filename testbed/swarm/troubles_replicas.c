@@ -9,6 +9,7 @@ static void declare_replicas(struct draft *d)
     int64_t at = draft_under_way(d);
     int first = draft_number(d, 1, 8), later = draft_number(d, 1, 8);
 
+    d->declares_replicas = true;
     draft_item(&d->annotations, "coalmine.dev/replicas: '%d'", first);
     draft_happen(
         d, at,

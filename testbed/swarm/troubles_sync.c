@@ -43,13 +43,14 @@ void trouble_healing_sync(struct draft *d)
     draft_happen(d, h.until_ms, "note: the syncs end");
     if (has_own_scaler)
         trouble_autoscaled(d);
-    if (has_own_scaler && d->autoscaled)
+    d->syncs_scaler = has_own_scaler && d->autoscaled;
+    if (d->syncs_scaler)
         add_sync(
             d, &h,
             OBJECT("autoscaling/v2", "HorizontalPodAutoscaler", "minReplicas: 2, maxReplicas: 30"));
     if (d->worker && !d->autoscaled) {
         add_sync(d, &h, OBJECT("apps/v1", "Deployment", "replicas: 6"));
-    } else if (!d->worker && (!has_own_scaler || draft_chance(d, 50))) {
+    } else if (!d->worker && (!d->syncs_scaler || draft_chance(d, 50))) {
         d->taken_over = true;
         add_sync(d, &h, OBJECT("v1", "Service", "selector: {app: podinfo}"));
     }

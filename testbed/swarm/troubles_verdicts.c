@@ -77,6 +77,27 @@ static void judge_gathers(struct draft *d)
                      requests % 2 ? 0 : 100, requests);
 }
 
+/* Good and bad checks alternate. A statistical test may forgive some, and a fix may come. */
+static void metric_is_flaky(struct draft *d)
+{
+    static const char *const judges[] = {"consecutive k=2", "k-of-n k=3 n=5"};
+    int64_t at = (d->release_s + d->interval_s) * 1000 + 500;
+
+    if (!d->judged && draft_chance(d, 30)) {
+        d->judged = true;
+        draft_item(&d->annotations, "coalmine.dev/judge.request-success-rate: %s",
+                   judges[draft_between(d, 0, 1)]);
+    }
+    if (draft_chance(d, 40))
+        draft_happen(d, draft_under_way(d), "deploy: v15");
+    for (int64_t times = draft_between(d, 1, 6); times > 0; times--) {
+        at += draft_between(d, 1, 2) * d->interval_s * 1000;
+        draft_happen(d, at, "metrics: {request-success-rate: 90}");
+        at += d->interval_s * 1000;
+        draft_happen(d, at, "metrics: {request-success-rate: 100}");
+    }
+}
+
 /* The end can be foreseen only if nobody has to approve, and no other trouble was drawn. */
 static bool ends_by_itself(const struct draft *d)
 {
@@ -113,7 +134,7 @@ static void autoscaler_is_raised_at_rest(struct draft *d)
                  "{name: podinfo}, spec: {minReplicas: 20}}");
 }
 
-void draw_verdicts(struct draft *d)
+void draw_verdicts(struct draft *d, uint64_t seed)
 {
     static void (*const kinds[])(struct draft *) = {trouble_webhook_says_no,
                                                     trouble_webhook_says_no,
@@ -126,7 +147,11 @@ void draw_verdicts(struct draft *d)
                                                     judge_gathers,
                                                     config_changes_before_a_revert,
                                                     autoscaler_is_raised_at_rest};
+    struct rng flaky = rng_init(seed, 0, 11);
 
     d->good = d->calm = false; /* v2 need not be promoted */
-    kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
+    if (d->metrics.len == 0 && d->threshold > 1 && rng_chance(&flaky, 250000))
+        metric_is_flaky(d);
+    else
+        kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
 }
