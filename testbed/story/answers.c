@@ -203,12 +203,17 @@ static bool has_config(const struct stage *s, const char *version)
     return has;
 }
 
+double answers_healthy(const char *metric)
+{
+    return strcmp(metric, METRIC_REFUSAL_RATE) == 0 ? 0 : 100;
+}
+
 /* The newest reading of the metric that fits the version; all is well without one. */
 struct story_reading answers_reading(const struct stage *s, const char *metric,
                                      const char *version)
 {
     const struct story_reading *found = NULL;
-    const double well = strcmp(metric, METRIC_REFUSAL_RATE) == 0 ? 0 : 100;
+    const double well = answers_healthy(metric);
 
     for (size_t i = s->past_count; i-- > 0 && found == NULL;) {
         const struct story_event *e = s->past[i].event;

@@ -75,7 +75,7 @@ static bool is_judged_by_metrics(const struct stage *s, const struct watched *w)
 {
     struct asked a = asked_by(s, w);
 
-    return !story_has(s, PODS_FALL) && !asked_has_hook(&a, "rollout") &&
+    return !release_has(s, PODS_FALL) && !asked_has_hook(&a, "rollout") &&
            !asked_has_hook(&a, "pre-rollout");
 }
 
@@ -112,10 +112,10 @@ void git_at_end(struct stage *s, const struct watched *w)
                    w->pushed_ms < w->progress.began_ms &&
                    w->progress.taken_back_ms < w->progress.began_ms &&
                    strcmp(w->seen.version[SIDE_CANARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
-                   w->failed >= asked_by(s, w).threshold;
+                   w->checks.bad >= asked_by(s, w).threshold;
 
     if (is_owed && !was_pushed_while_installing(s, w) && w->progress.reverted != head_of(s, w) &&
-        !story_has(s, BY_HAND | COMMANDS | PODS_FALL) && !was_refused(s))
+        !release_has(s, BY_HAND | COMMANDS | PODS_FALL) && !was_refused(s))
         rule_broken(s, RULE_REVERT, w, "its checks have failed, and no revert is requested");
 }
 

@@ -106,7 +106,7 @@ static bool window_is_closed(const char *window, ms_t now_ms)
 static bool may_pass_gates(const struct stage *s, const struct asked *a)
 {
     return a->skips || is_disturbed(s) ||
-           story_has(s, PROMOTES | PODS_FALL | BY_HAND | OTHER_TARGET | CLOCK_JUMPS);
+           release_has(s, PROMOTES | PODS_FALL | BY_HAND | OTHER_TARGET | CLOCK_JUMPS);
 }
 
 void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_write *write)

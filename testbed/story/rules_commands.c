@@ -191,7 +191,7 @@ void rules_of_event(struct stage *s, struct watched *w, const cJSON *event)
     if (strstr(message, " asked for by ") == NULL)
         return;
     if (!*command_of(canary) && !w->written.put_off && !w->written.wiped_out &&
-        !story_has(s, BY_HAND) &&
+        !release_has(s, BY_HAND) &&
         strcmp(json_text(json_get(event, "involvedObject"), "uid"),
                json_text(json_get(canary, "metadata"), "uid")) == 0)
         rule_broken(s, RULE_ONCE, w, "%s, which nobody asks for", message);
@@ -228,7 +228,7 @@ static void judge_command(struct stage *s, struct watched *w, const struct simku
         return;
     if (removed)
         written->put_off =
-            story_has(s, EVENTS_REFUSED) ||
+            story_has(s, EVENTS_REFUSED) || (w->is_in_place && s->story->faults.api.silence > 0) ||
             (s->story->faults.api.throttle > 0 && stage_now(s) >= written->asked_ms + PUT_OFF_MS);
     for (size_t i = 0; i < sizeof(obeyed) / sizeof(obeyed[0]); i++) {
         const char *command = obeyed[i].command;

@@ -8,8 +8,6 @@
 #include "testbed/simkube/guard.h"
 #include "testbed/story/rules_parts.h"
 
-#define OUTAGE_PERMILLE 500 /* of queries that fail: a release may then never be judged */
-
 int64_t pods_asked_of(const cJSON *workload)
 {
     const cJSON *selector = json_at(workload, "spec", "template", "spec", "nodeSelector", NULL);
@@ -57,27 +55,11 @@ static void judge_deleted(struct stage *s, struct watched *w)
     else if (stage_side(s, w->target, SIDE_PRIMARY))
         rule_broken(s, RULE_LEFT, w, "%s-primary is left", w->target);
     else if (pods_asked_of(stage_workload(s, w->target)) == 0 && !may_be_alone(s, w) &&
-             !story_has(s, OTHER_TARGET))
+             !release_has(s, OTHER_TARGET))
         rule_broken(s, RULE_GIVEN_BACK, w, "%s has no pods", w->target);
 }
 
 /* ---- at rest ---- */
-
-/* Whether a release is promoted is then not its checks' alone to say. */
-static bool others_decide(const struct stage *s, struct watched *w, const struct asked *a)
-{
-    const struct story_faults *f = &s->story->faults;
-
-    if (a->skips || *group_of(s, w) || in_place_was_let_through(w, stage_workload(s, w->target)) ||
-        story_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY))
-        return true;
-    /* a hook that fails is a failed check */
-    if ((asked_has_hook(a, "rollout") || asked_has_hook(a, "pre-rollout")) &&
-        (f->hook_error > 0 || f->hook_late > 0 || f->api.silence > 0))
-        return true;
-    /* a query that fails says nothing, unless they all do until the deadline */
-    return f->metric_error + f->api.silence >= OUTAGE_PERMILLE;
-}
 
 /* Did the primary fail? Then the canary's pods are kept, with the traffic if it can be moved. */
 static bool primary_is_lost(const struct stage *s, const struct watched *w)
@@ -118,14 +100,16 @@ static bool is_back_on_primary(const struct stage *s, const struct watched *w, c
         weight = w->seen.users.share[SIDE_CANARY];
     if (json_at(stage_canary(s, w->name), "spec", "service", NULL) == NULL)
         weight = 0; /* a worker has no route: its work goes to the pods that run */
-    if (weight == 0 && said == 0 && pods_asked_of(stage_workload(s, w->target)) == 0)
+    if (weight == 0 && said == 0 &&
+        (pods_asked_of(stage_workload(s, w->target)) == 0 ||
+         happened_between(s, DEED_SCALE, w->written.ended_ms, stage_now(s))))
         return true;
     /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
-    has_left = weight == 0 && sides_run_alike(s, w) && story_has(s, PODS_FALL);
-    as_routed =
-        weight == (w->has_no_mesh ? 0 : 100) || (weight % 100 == 0 && story_has(s, OTHER_PROVIDER));
+    has_left = weight == 0 && sides_run_alike(s, w) && release_has(s, PODS_FALL);
+    as_routed = weight == (w->has_no_mesh ? 0 : 100) ||
+                (weight % 100 == 0 && release_has(s, OTHER_PROVIDER));
     return strcmp(json_text(status, "phase"), "Failed") == 0 && primary_is_lost(s, w) &&
-           weight == said && (as_routed || has_left) && story_has(s, PODS_FALL | CLOCK_JUMPS);
+           weight == said && (as_routed || has_left) && release_has(s, PODS_FALL | CLOCK_JUMPS);
 }
 
 static void judge_rest(struct stage *s, struct watched *w, const char *end)
@@ -133,27 +117,27 @@ static void judge_rest(struct stage *s, struct watched *w, const char *end)
     const cJSON *status = json_get(stage_canary(s, w->name), "status");
     const char *phase = json_text(status, "phase");
     struct asked a = asked_by(s, w);
-    bool failed = strcmp(phase, "Failed") == 0, same = sides_run_alike(s, w),
-         fails = is_failing(s, w, &a),
-         bad = fails && side_revision(s, w, SIDE_CANARY) != w->written.installed;
+    const enum quality quality = quality_of_release(s, w, &a);
+    const bool failed = strcmp(phase, "Failed") == 0, same = sides_run_alike(s, w);
+    const bool is_installed = side_revision(s, w, SIDE_CANARY) == w->written.installed;
+    const bool bad = quality == QUALITY_BAD && !is_installed;
     /* A bad release that was there from the beginning is checked when the target comes back. */
-    bool either = others_decide(s, w, &a) || (fails && !bad && story_has(s, OTHER_TARGET));
+    const bool either = quality == QUALITY_UNCLEAR ||
+                        (quality == QUALITY_BAD && is_installed && release_has(s, OTHER_TARGET));
 
-    /* Pods that start too slowly may fail a good release, but never promote a bad one. */
-    either = either || (failed && s->story->startup_ms > a.deadline_ms);
     if (!is_rest(phase))
         rule_broken(s, RULE_RESTS, w, "%s", end);
     else if (!either && bad != failed)
         rule_broken(s, RULE_VERDICT, w, "%s", end);
     else if (failed ? same && !either : !same)
         rule_broken(s, RULE_RUNS, w, "%s", end);
-    else if (!failed && !w->is_in_place && !story_has(s, REVERTS | OTHER_TARGET) &&
+    else if (!failed && !w->is_in_place && !release_has(s, REVERTS | OTHER_TARGET) &&
              !is_scaled_alike(s, w))
         rule_broken(s, RULE_SCALER, w, "%s", end);
     else if (!is_back_on_primary(s, w, status))
         rule_broken(s, RULE_AT_REST, w, "%s", end);
     else if (asked_has_hook(&a, "post-rollout") && w->written.told_ms < w->written.ended_ms &&
-             !story_has(s, REVERTS))
+             !release_has(s, REVERTS))
         rule_broken(s, RULE_TOLD, w, "phase %s, no post-rollout hook", phase);
 }
 
@@ -214,7 +198,7 @@ static bool has_come_to_rest(const struct stage *s, const struct watched *w)
     if (w->is_in_place && w->written.gone)
         return !is_refusing(s) && stage_now(s) > last_ms + GRACE_MS;
     return (w->written.gone || is_rest(w->seen.phase)) && !is_halted(s, w) && !was_refused(s) &&
-           !story_has(s, BY_HAND | PODS_FALL) && s->watched_count == 1 &&
+           !release_has(s, BY_HAND | PODS_FALL) && s->watched_count == 1 &&
            stage_now(s) >
                longer_ms(last_ms, w->written.ended_ms) + 2 * asked_by(s, w).interval_ms + GRACE_MS;
 }

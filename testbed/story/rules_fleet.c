@@ -59,7 +59,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
         w->progress.moved_ms = stage_now(s);
     if (is_analysing(&w->seen) && strcmp(now->phase, "Failed") == 0)
         tie_to_partners(s, w);
-    if (promoted && !story_has(s, COMMANDS | PROMOTES) && !is_repaired &&
+    if (promoted && !release_has(s, COMMANDS | PROMOTES) && !is_repaired &&
         !may_be_quick_revert(w, &a))
         judge_ties(s, w);
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0)

@@ -48,8 +48,8 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
  */
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes)
 {
-    if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && s->processes == 1 &&
-        !was_refused(s) && !story_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&
+    if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && lost_ticks(s) == 0 &&
+        !was_refused(s) && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&
         w->progress.prepared >= asked_count_hooks(s, w, "pre-rollout"))
         rule_broken(s, RULE_TOGETHER, w,
                     "a pre-rollout webhook is called again while the group waits");

@@ -97,6 +97,7 @@ static void judge_floor(const struct resizing *r)
     int64_t serving = 0, floor = in_place_floor(r->sets, r->replicas.least);
 
     if (owned_set_serving(s->k, r->before) <= r->size || pods_have_just_gone(s) ||
+        (!r->is_stable && stage_now(s) < w->pods.changed_ms + SAVE_MS) ||
         (w->is_worker && in_place_is_on_trial(w, r->set)))
         return;
     if (in_place_is_leaving(s, w, r->sets, r->set) && w->in_place.leaving_pods.now > 0 &&
@@ -175,6 +176,8 @@ static void judge_config(const struct resizing *r)
     const struct in_place_facts *f = &r->watched->in_place;
     const bool is_proven = f->started_with_edit && f->edited_ms + WITH_PUSH_MS < f->pushed_ms;
 
+    if (f->was_opened && owned_set_serving(r->stage->k, r->before) <= r->size)
+        return; /* only a pod goes that had just been started for the rollback */
     if (!is_proven && r->is_stable && r->size < r->replicas.least &&
         r->stage->options.config_tracking && strcmp(f->config_reader, f->stable_hash) == 0 &&
         recent_of(r->stage, f->config_changed).least > 0)
@@ -189,6 +192,14 @@ static bool was_stable(const struct resizing *r)
 
     return r->set != r->sets->newest &&
            strcmp(json_text(annotations, STABLE_ANNOTATION), owned_set_hash(r->set)) == 0;
+}
+
+/* If a paused Deployment has no pods, Kubernetes scales up the latest ReplicaSet that is left. */
+static bool is_last_resort(const struct resizing *r, const struct simkube_write *write)
+{
+    return !write_is_operators(write) &&
+           json_bool(json_get(r->sets->deployment, "spec"), "paused", false) &&
+           owned_stable_set(r->stage->k, r->watched->target) == NULL;
 }
 
 void in_place_judge_size(struct stage *s, struct watched *w, const struct owned_sets *o,
@@ -207,7 +218,7 @@ void in_place_judge_size(struct stage *s, struct watched *w, const struct owned_
 
     if (r.set == NULL)
         return;
-    if (added > 0 && !r.is_stable && !was_stable(&r))
+    if (added > 0 && !r.is_stable && !was_stable(&r) && !is_last_resort(&r, write))
         judge_step(&r);
     if (added > 0 && write_is_operators(write))
         judge_surge(&r);

@@ -140,7 +140,7 @@ static bool is_marked(const cJSON *object)
 void in_place_rules_deleted(struct stage *s, struct watched *w)
 {
     const struct owned_sets o = owned_sets_of(s->k, w->target);
-    const bool was_used_since = story_has(s, BY_HAND | PODS_FALL) || w->in_place.was_opened ||
+    const bool was_used_since = release_has(s, BY_HAND | PODS_FALL) || w->in_place.was_opened ||
                                 w->in_place.pushed_ms >= w->written.gone_ms;
     bool has_marks = is_marked(o.deployment);
 

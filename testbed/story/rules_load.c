@@ -55,7 +55,7 @@ static void judge_changed_load(struct stage *s, const struct watched *w, const s
     const cJSON *bounds = json_get(stage_scaler(s, w->name, SIDE_PRIMARY), "spec");
     const int64_t needed = s->load * now->share[SIDE_PRIMARY] / 100;
 
-    if (!has_happened(s, DEED_LOAD) || stage_now(s) < s->load_ms + SETTLED_MS)
+    if (s->load_ms == 0 || stage_now(s) < s->load_ms + SETTLED_MS)
         return;
     for (int side = 0; side < SIDES; side++) {
         if ((int64_t)was->ready[side] * 100 < s->load * was->share[side])
@@ -102,9 +102,10 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         judge_changed_load(s, w, now);
     }
     if (was == 0 && share == 100 && now->users.share[SIDE_PRIMARY] == 0 && a.has_steps &&
-        a.last_step < 100 && !now->alike && !is_recreated_without_steps(s, w, now, &a) &&
+        stage_now(s) >= w->pushed_ms + SAVE_MS && a.last_step < 100 && !now->alike &&
+        !is_recreated_without_steps(s, w, now, &a) &&
         (int64_t)now->users.ready[SIDE_PRIMARY] >= now->wanted[SIDE_PRIMARY] &&
-        now->wanted[SIDE_PRIMARY] > 0 && !story_has(s, PODS_FALL))
+        now->wanted[SIDE_PRIMARY] > 0 && !release_has(s, PODS_FALL))
         rule_broken(s, RULE_SHARE, w, "a version gets all users back without its steps");
 }
 
@@ -115,7 +116,7 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
     bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
                     u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),
          can_move = serves_new(&w->seen) && !was_refused(s) && !u->fixed && !w->cannot_run;
-    ms_t most = SLACK_MS + (s->processes > 1 ? a->interval_ms : 0);
+    ms_t most = SLACK_MS + (lost_ticks(s) > 0 ? a->interval_ms : 0);
 
     count_time(&w->progress.inherited_ms,
                w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);

@@ -4,13 +4,13 @@
  * The timed rules follow a release, and give the operator a time for each thing:
  *     rules_time.c      how long something has been so
  *     rules_write.c     what one write has changed
- *     rules_people.c    what people and metrics have said
+ *     rules_people.c    what people have said
  *     rules_progress.c, rules_load.c, rules_group.c   ends, enough pods, groups
  *     rules_sync.c      what deploy tools undo
  *     rules_replicas.c  the number of pods, and the budget of a release
- *     rules_pods.c      what the checked pods have read, and which restarts count
+ *     rules_pods.c      what the checked pods have read
  *     rules_declared.c  what Git says, and production has at rest
- *     rules_threshold.c how many bad checks end a release
+ *     rules_verdict.c   good, bad and unclear versions, and how many bad checks end a release
  *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
  *     rules_objects.c   whose object it writes, and in which order; hands each write on to
@@ -64,28 +64,27 @@ struct asked asked_by(const struct stage *s, const struct watched *w);
 bool reading_is_bad(const struct story_reading *r, const cJSON *metric);
 const char *asked_metric_name(const cJSON *metric);
 bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric);
-/* Does a metric that can be read say that this version fails? */
-bool is_failing(const struct stage *s, const struct watched *w, const struct asked *a);
 bool asked_no_mesh(const struct stage *s, const cJSON *canary);
 unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type);
 bool asked_has_hook(const struct asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
+/* May a webhook fail a check, or roll the release back? */
+bool hooks_may_fail(const struct stage *s, const struct asked *a);
 
-/* ---- what a metric's judge makes of a reading: rules_judges.c ---- */
+/* ---- good, bad or unclear: rules_verdict.c ---- */
 
-/* The words of its annotation, or NULL. */
-const char *asked_judge(const struct stage *s, const struct watched *w, const char *metric);
-/* The number behind a word such as "gather="; 0 without it. */
-double asked_judge_number(const char *judge, const char *word);
-/* Does each verdict rest on one reading alone? */
-bool judges_keep_no_history(const struct stage *s, const struct watched *w, const struct asked *a);
-/* May the judge wait for more requests? */
-bool reading_has_too_few(const char *judge, const struct story_reading *r, const cJSON *metric);
-bool reading_is_disaster(const char *judge, const struct story_reading *r, const cJSON *metric);
+enum quality { QUALITY_GOOD, QUALITY_UNCLEAR, QUALITY_BAD };
+/* What the life now says about the metrics of the target's version. */
+enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
+                                const struct asked *a);
+/* The same, unless something else may decide its release. */
+enum quality quality_of_release(const struct stage *s, struct watched *w, const struct asked *a);
 
-/* ---- what is so, and what has happened: rules_past.c ---- */
+/* ---- what is so, and what has happened in this release or still lasts: rules_past.c ---- */
 
+/* A release of this Canary has just begun or ended. An excuse ends with its release. */
+void past_follow_phase(struct stage *s, const struct watched *w);
 bool is_rest(const char *phase);
 /* Does it lack a quarter of its pods at most? */
 bool primary_can_serve(const struct seen *seen);
@@ -139,13 +138,14 @@ bool is_refusing(const struct stage *s);
 
 /* ---- for rules_time, rules_change, rules_event and rules_hook ---- */
 
+bool awaits_successor(const struct stage *s, struct watched *w);
 void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 void progress_change(struct stage *s, struct watched *w, const struct seen *now);
 void progress_event(const struct stage *s, struct watched *w, const struct story_event *e);
 void pods_change(struct stage *s, struct watched *w, const struct seen *now,
                  const struct simkube_write *write);
 void pods_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
-void pods_event(const struct stage *s, struct watched *w, const struct story_event *e);
+void pods_event(struct watched *w, const struct story_event *e);
 void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 void replicas_time(struct stage *s, struct watched *w, ms_t ms);
 void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
@@ -167,12 +167,8 @@ void declared_change(const struct stage *s, struct watched *w, const struct seen
 void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
 /* These pods, or the lower maximum that the primary's autoscaler has got from Git. */
 size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods);
-void threshold_hear(struct stage *s, struct watched *w, const struct asked *a, const char *metric,
-                    bool is_bad);
-void threshold_change(const struct stage *s, struct watched *w, const struct seen *now);
+void threshold_change(struct watched *w, const struct seen *now);
 bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);
-/* The primary has values and the canary has none. Was the canary due some requests? */
-bool empty_answer_may_be_bad(const struct stage *s, const struct watched *w, const struct asked *a);
 void advance_hear_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 

@@ -16,6 +16,77 @@ bool serves_new(const struct seen *seen)
            !seen->alike;
 }
 
+/* ---- an excuse ends with its release ---- */
+
+static bool fault_lasts(const struct stage *s, const struct happened *h)
+{
+    const struct story_fault *f = &h->event->fault;
+
+    return (f->times < 0 || h->met < f->times) &&
+           (f->for_ms == MS_NEVER || stage_now(s) < h->at_ms + f->for_ms);
+}
+
+static bool limits_pods(const struct stage *s, const struct happened *h, enum story_side side)
+{
+    for (const struct happened *later = h + 1; later < s->past + s->past_count; later++) {
+        if (later->event->deed == DEED_PODS && later->event->sides[side] >= 0 &&
+            !later->event->canary && !h->event->canary)
+            return false;
+    }
+    return h->event->sides[side] >= 0 && h->event->sides[side] != PODS_ALL;
+}
+
+static bool lasts(const struct stage *s, const struct watched *w, const struct happened *h)
+{
+    const struct story_event *e = h->event;
+
+    if (e->deed == DEED_FAIL)
+        return fault_lasts(s, h);
+    if (e->deed == DEED_PODS)
+        return limits_pods(s, h, SIDE_PRIMARY) || limits_pods(s, h, SIDE_CANARY);
+    return e->deed == DEED_QUOTA || (e->deed == DEED_SYNC && stage_now(s) < e->sync.until_ms) ||
+           (e->deed == DEED_DELETE && w->lacked) ||
+           (e->deed == DEED_RESTART && e->options.mesh_provider) ||
+           (e->deed == DEED_EDIT &&
+            (node_get(e->object, "provider") || node_get(e->object, "targetRef")));
+}
+
+/* A second try keeps the excuses of the first, and overlapping releases share theirs. */
+void past_follow_phase(struct stage *s, const struct watched *w)
+{
+    for (size_t i = 0; i < s->watched_count; i++) {
+        if (&s->watched[i] != w && !is_rest(s->watched[i].seen.phase))
+            return;
+    }
+    for (struct happened *h = s->past; h < s->past + s->past_count; h++) {
+        if (is_rest(w->seen.phase))
+            h->has_ended = h->is_over || !lasts(s, w, h);
+        else if (w->pushed_ms > s->rested_ms + SLACK_MS)
+            h->is_over = h->has_ended;
+    }
+    if (is_rest(w->seen.phase))
+        s->rested_ms = stage_now(s);
+}
+
+/* The i-th event of the past, or a note in its place once it is over. */
+static const struct story_event *event_at(const struct stage *s, size_t i)
+{
+    static const struct story_event note = {.deed = DEED_NOTE};
+
+    return s->past[i].is_over ? &note : s->past[i].event;
+}
+
+bool release_has(const struct stage *s, unsigned traits)
+{
+    unsigned has = s->story->heals ? s->story->traits : s->story->broken ? PODS_FALL : 0;
+
+    for (size_t i = 0; i < s->past_count; i++)
+        has |= s->past[i].is_over ? 0 : s->past[i].traits;
+    return (has & traits) != 0;
+}
+
+/* ---- what has happened ---- */
+
 /* May this fault keep users from coming back? */
 static bool is_of_routes(const struct story_fault *f)
 {
@@ -30,7 +101,7 @@ static bool is_of_primary(const struct story_fault *f)
 bool met_refusal(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_fault *f = &s->past[i].event->fault;
+        const struct story_fault *f = &event_at(s, i)->fault;
 
         if (is_of_routes(f) && (f->times >= 0 || !is_of_primary(f)) && s->past[i].met > 0)
             return true;
@@ -43,11 +114,13 @@ int64_t lost_ticks(const struct stage *s)
     int64_t count = s->processes - 1;
 
     for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_fault *f = &s->past[i].event->fault;
+        const struct story_fault *f = &event_at(s, i)->fault;
 
         count += is_of_routes(f) && f->times >= 0 ? s->past[i].met : 0;
+        count -= s->past[i].is_over &&
+                 (s->past[i].event->deed == DEED_RESTART || s->past[i].event->deed == DEED_AWAY);
     }
-    return count;
+    return count > 0 ? count : 0;
 }
 
 /* Is this a fault that refuses every request of its kind, and is it not over yet? */
@@ -55,14 +128,13 @@ static bool still_refuses(const struct stage *s, const struct happened *h)
 {
     const struct story_fault *f = &h->event->fault;
 
-    return is_of_routes(f) && f->times < 0 &&
-           (f->for_ms == MS_NEVER || stage_now(s) < h->at_ms + f->for_ms);
+    return is_of_routes(f) && f->times < 0 && fault_lasts(s, h);
 }
 
 bool is_blocked(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_fault *f = &s->past[i].event->fault;
+        const struct story_fault *f = &event_at(s, i)->fault;
 
         if (still_refuses(s, &s->past[i]) && !is_of_primary(f) && f->holds == NULL)
             return true;
@@ -73,7 +145,7 @@ bool is_blocked(const struct stage *s)
 bool primary_is_frozen(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (still_refuses(s, &s->past[i]) && is_of_primary(&s->past[i].event->fault))
+        if (still_refuses(s, &s->past[i]) && is_of_primary(&event_at(s, i)->fault))
             return true;
     }
     return false;
@@ -82,7 +154,7 @@ bool primary_is_frozen(const struct stage *s)
 bool only_weights_change(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (s->past[i].event->fault.holds)
+        if (event_at(s, i)->fault.holds)
             return true;
     }
     return false;
@@ -91,7 +163,7 @@ bool only_weights_change(const struct stage *s)
 bool has_happened(const struct stage *s, enum story_deed deed)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (s->past[i].event->deed == deed)
+        if (event_at(s, i)->deed == deed)
             return true;
     }
     return false;
@@ -114,7 +186,7 @@ bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed
     for (size_t i = 0; i < s->past_count; i++) {
         ms_t at_ms = s->past[i].at_ms;
 
-        if (s->past[i].event->deed == deed &&
+        if (event_at(s, i)->deed == deed &&
             happened_between(s, DEED_RESTART, at_ms - SLACK_MS, at_ms + next_tick_ms))
             return true;
     }
@@ -130,7 +202,7 @@ bool is_halted(const struct stage *s, const struct watched *w)
 bool was_refused(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (is_of_routes(&s->past[i].event->fault))
+        if (is_of_routes(&event_at(s, i)->fault))
             return true;
     }
     return false;
@@ -139,7 +211,7 @@ bool was_refused(const struct stage *s)
 bool is_hindered(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_event *e = s->past[i].event;
+        const struct story_event *e = event_at(s, i);
 
         if (e->fault.holds || e->deed == DEED_EDIT || (e->deed == DEED_APPLY && e->object))
             return true;
@@ -147,7 +219,7 @@ bool is_hindered(const struct stage *s)
     return false;
 }
 
-/* Crashes end by themselves, and rules_pods.c knows which of them may fail a check. */
+/* Crashes end by themselves, and rules_pods.c notes that they may fail a check. */
 static bool is_plain_event(const struct story_event *e)
 {
     const struct node *kind = e->deed == DEED_APPLY ? node_get(e->object, "kind") : NULL;
@@ -167,7 +239,7 @@ static bool is_plain_event(const struct story_event *e)
 bool is_plain(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (!is_plain_event(s->past[i].event))
+        if (!is_plain_event(event_at(s, i)))
             return false;
     }
     return s->story->broken == NULL;

@@ -1,10 +1,7 @@
-/* Notes what people and metrics say, which the rules then hold the operator to. */
-#include <stdio.h>
-#include <stdlib.h>
+/* Notes what people say, which the rules then hold the operator to. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "adapters/base/words.h"
 #include "testbed/story/rules_parts.h"
 
 static void hear_command(struct watched *w, const struct story_event *e, ms_t now_ms)
@@ -165,11 +162,11 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
     if (s->story->has_delays)
         return;
     progress_event(s, w, e);
-    pods_event(s, w, e);
+    pods_event(w, e);
     declared_event(s, w, e);
     if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
-    if (e->deed == DEED_RESTART)
+    if (e->deed == DEED_RESTART || e->deed == DEED_AWAY)
         w->waiting_ms = 0; /* the clock of a release without users is not stored */
     if (e->deed == DEED_RESTART || e->deed == DEED_REPLACE)
         lose_command(s, w, e);
@@ -205,103 +202,4 @@ void rules_hook(struct stage *s, struct watched *w, const char *url, bool says_y
         if (says_yes && strcmp(type, "confirm-promotion") == 0)
             w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].confirmed = true;
     }
-}
-
-/* The annotation that names the metric's judge, or NULL. */
-/* The requests of a long step add up to whole checks. A reading has a minute's. */
-static bool adds_up(const struct stage *s, const struct watched *w, const struct story_reading *r)
-{
-    const char *least = strstr(asked_judge(s, w, r->metric), "min-samples=");
-    const char *step = json_text(annotations_of(s, w), "coalmine.dev/step-lengths");
-    int64_t weight = json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0);
-
-    return least && weight > 0 && weight == strtoll(step, NULL, 10) &&
-           r->requests * (stage_now(s) - w->progress.moved_ms + 60000) / 60000 >=
-               strtoll(least + strlen("min-samples="), NULL, 10);
-}
-
-/* May it fail the check? Only a built-in query can ask whether the primary has values. */
-static bool hear_empty_answer(const struct stage *s, struct watched *w, const struct asked *a,
-                              const struct story_reading *r)
-{
-    const bool compares =
-        starts_with(r->metric, "request-") && w->seen.users.share[SIDE_CANARY] < 100;
-    const bool primary_has_values =
-        answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]).kind != READING_NONE;
-    const bool may_be_bad = !compares || (primary_has_values && empty_answer_may_be_bad(s, w, a));
-
-    w->progress.was_quiet |= compares && (!primary_has_values || s->story->traffic > 0);
-    w->progress.was_bad |= may_be_bad;
-    w->overdue |= may_be_bad && s->story->traffic > 0;
-    return may_be_bad;
-}
-
-static bool is_excused(const struct stage *s, const struct watched *w,
-                       const struct story_reading *r, const cJSON *metric)
-{
-    const char *judge = asked_judge(s, w, r->metric);
-    const struct story_reading old = answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]);
-    const bool may_be = strcmp(r->metric, METRIC_REFUSAL_RATE) == 0 ||
-                        (judge && strstr(judge, "if-primary-fails=pass"));
-    const bool is_near = strcmp(r->metric, METRIC_REFUSAL_RATE) == 0 &&
-                         old.kind == READING_VALUE && r->value <= 1.25 * old.value;
-
-    return may_be && (is_near || reading_is_bad(&old, metric));
-}
-
-void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
-{
-    struct asked a = asked_by(s, w);
-    uint64_t all = 0, bit = 0;
-    const cJSON *metric;
-    const char *judge = asked_judge(s, w, r->metric);
-    bool bad = false, is_few = false;
-
-    cJSON_ArrayForEach(metric, a.metrics)
-    {
-        if (is_only_observed(s, w, metric))
-            continue;
-        all = all << 1 | 1;
-        if (strcmp(asked_metric_name(metric), r->metric) == 0) {
-            bit = (all + 1) >> 1;
-            bad = reading_is_bad(r, metric) && !is_excused(s, w, r, metric);
-            is_few = reading_has_too_few(judge, r, metric);
-            w->checks.has_disaster |= reading_is_disaster(judge, r, metric);
-        }
-    }
-    threshold_hear(s, w, &a, r->metric, bad && !is_few);
-    w->checks.gathers |= is_few || r->kind == READING_NONE;
-    if (r->kind == READING_NONE)
-        bad = hear_empty_answer(s, w, &a, r);
-    else
-        w->progress.was_bad |= bad;
-    if (r->kind == READING_VALUE)
-        w->checks.value_ms = stage_now(s);
-    if (r->kind == READING_FAULT)
-        w->unread = true;
-    if (bad && stage_now(s) >= w->failed_ms + a.interval_ms / 2) { /* a check may ask twice */
-        w->failed++;
-        w->failed_ms = stage_now(s);
-    }
-    w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
-    if (r->kind != READING_VALUE)
-        return;
-    if (is_few) {
-        w->progress.was_quiet = true;
-        if (!adds_up(s, w, r))
-            return;
-    }
-    if (w->is_in_place && judge && !starts_with(judge, "threshold") &&
-        r->value < answers_reading(s, r->metric, w->seen.version[SIDE_PRIMARY]).value)
-        w->pods.suspect = true; /* a judge may compare the two versions */
-    w->heard |= bit;
-    if (!bad && w->heard != all)
-        return;
-    if (!bad)
-        w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].good++;
-    w->heard = 0;
-    w->unjudged_ms = 0;
-    if (!is_few) /* they may add up too late for the deadline */
-        w->unchecked_ms = 0;
-    w->unread = w->overdue = w->checks.gathers = w->unseen = false;
 }

@@ -6,9 +6,6 @@
 #include "engine/hash.h"
 #include "testbed/story/rules_parts.h"
 
-#define LONG_RUN_MS 62000 /* a minute, and the seconds that a pod's status rounds away */
-#define HOUR_MS 3600000
-
 static int64_t status_number(const struct stage *s, const struct watched *w, const char *name)
 {
     return json_int(json_get(stage_canary(s, w->name), "status"), name, 0);
@@ -80,49 +77,18 @@ static void judge_step(struct stage *s, const struct watched *w, const struct se
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 && w->has_no_mesh &&
         weight > before && weight < 100 && is_analysing(now) &&
         now->users.share[SIDE_CANARY] == 0 && now->users.ready[SIDE_CANARY] > 0 &&
-        !is_disturbed(s) && !story_has(s, BY_HAND))
+        !is_disturbed(s) && !release_has(s, BY_HAND))
         rule_broken(s, RULE_CHECKED, w, "a step is taken that gives no pod any users");
 }
 
-/* ---- which restarts may fail a check? ---- */
-
-static bool is_before_first_check(const struct stage *s, const struct watched *w)
-{
-    return !w->seen.users.work && w->seen.users.share[SIDE_CANARY] == 0 &&
-           status_number(s, w, "iterations") == 0 && !w->rolled && w->pods.restarts == 0 &&
-           stage_now(s) + TICK_MS < w->started_ms + asked_by(s, w).interval_ms;
-}
-
-/* Then the same number of restarts is the same rate. */
-static bool sides_are_alike(const struct stage *s, const struct watched *w)
-{
-    const struct users *u = &w->seen.users;
-
-    return !u->fixed && s->story->load == 0 && !has_happened(s, DEED_SCALE) &&
-           u->ready[SIDE_CANARY] == u->ready[SIDE_PRIMARY] && w->pods.restarts == 0 &&
-           (stage_now(s) < HOUR_MS || w->started_ms * 10 < stage_now(s));
-}
-
-#define EXCUSED_LOSSES 3 /* docs/reference/restarts.md */
-
-void pods_event(const struct stage *s, struct watched *w, const struct story_event *e)
-{
-    const int64_t canary = e->sides[SIDE_CANARY];
-
-    if (e->deed != DEED_PODS || canary > PODS_CRASH || canary == PODS_JOB)
-        return;
-    if (canary == PODS_PREEMPT_ONE && ++w->pods.preempted <= EXCUSED_LOSSES)
-        return;
-    if (canary == PODS_CRASH_ONE && e->sides[SIDE_PRIMARY] == PODS_CRASH_ONE &&
-        sides_are_alike(s, w))
-        return;
-    if (!is_before_first_check(s, w) &&
-        !(canary == PODS_EXIT && stage_now(s) >= w->pods.changed_ms + LONG_RUN_MS))
-        w->pods.suspect = true;
-    w->pods.restarts++;
-}
-
 /* ---- for the other files ---- */
+
+/* A restart or an eviction may fail a check, and a Job must not. */
+void pods_event(struct watched *w, const struct story_event *e)
+{
+    w->pods.suspect |= e->deed == DEED_PODS && e->sides[SIDE_CANARY] <= PODS_CRASH &&
+                       e->sides[SIDE_CANARY] != PODS_JOB;
+}
 
 void pods_change(struct stage *s, struct watched *w, const struct seen *now,
                  const struct simkube_write *write)
@@ -130,6 +96,8 @@ void pods_change(struct stage *s, struct watched *w, const struct seen *now,
     if (strcmp(write->resource, "pods") == 0 &&
         side_of_pod_name(write->name, w->target) == SIDE_CANARY)
         note_pod(s, w, write);
+    if (is_rest(w->seen.phase) && !is_rest(now->phase))
+        w->pods.suspect = false;
     if (now->users.ready[SIDE_PRIMARY] == 0 && is_analysing(now)) {
         w->pods.stood_in = true;
         w->pods.suspect = true;
@@ -148,7 +116,8 @@ void pods_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
                              status_number(s, w, "canaryWeight") == 0;
 
     count_time(&w->pods.rejected_ms,
-               u->work && is_rejected && u->ready[SIDE_CANARY] > 0 && u->ready[SIDE_PRIMARY] > 0,
+               u->work && is_rejected && u->ready[SIDE_CANARY] > 0 && u->ready[SIDE_PRIMARY] > 0 &&
+                   !awaits_successor(s, w),
                false, ms);
     count_time(&w->pods.left_out_ms, u->left_out > 0, false, ms);
     if (was_refused(s))

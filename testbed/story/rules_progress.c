@@ -108,28 +108,14 @@ static void judge_repair(struct stage *s, struct watched *w, const struct asked 
         rule_broken(s, RULE_EMERGENCY, w, "the primary has no ready pod, and its repair waits");
 }
 
-static bool has_good_answers(const struct stage *s, const struct watched *w, const struct asked *a)
-{
-    const cJSON *metric;
-
-    cJSON_ArrayForEach(metric, a->metrics)
-    {
-        struct story_reading r =
-            answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
-
-        if (r.kind != READING_VALUE || r.requests >= 0 || reading_is_bad(&r, metric))
-            return false;
-    }
-    return a->metrics != NULL;
-}
-
-/* Could nothing but its metrics have ended a release? */
+/* Could nothing but its metrics have ended a release, and does it have requests enough? */
 static bool only_metrics_decide(const struct stage *s, const struct watched *w,
                                 const struct asked *a)
 {
-    return !story_has(s, PODS_FALL | COMMANDS | BY_HAND) && !was_refused(s) && !*group_of(s, w) &&
+    return !release_has(s, PODS_FALL | COMMANDS | BY_HAND) && !was_refused(s) && !*group_of(s, w) &&
            !asked_has_hook(a, "rollout") && !asked_has_hook(a, "pre-rollout") &&
-           !asked_has_hook(a, "rollback") && s->story->startup_ms < a->deadline_ms;
+           !asked_has_hook(a, "rollback") && s->story->startup_ms < a->deadline_ms &&
+           s->story->traffic == 0;
 }
 
 static void judge_second_try(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
@@ -138,8 +124,9 @@ static void judge_second_try(struct stage *s, struct watched *w, const struct as
                 !w->progress.was_bad && only_metrics_decide(s, w, a);
 
     count_time(&w->progress.untried_ms,
-               owed && has_good_answers(s, w, a) && !is_halted(s, w) && !waits_in_line(s, w), false,
-               ms);
+               owed && a->metrics && quality_of_metrics(s, w, a) == QUALITY_GOOD &&
+                   !is_halted(s, w) && !waits_in_line(s, w),
+               false, ms);
     if (w->progress.untried_ms > 2 * longer_ms(a->deadline_ms, UNREAD_MS) + 2 * a->interval_ms)
         rule_broken(s, RULE_EVIDENCE, w,
                     "a release that ended for lack of evidence is not tried again");
@@ -187,10 +174,10 @@ static void judge_revert(struct stage *s, const struct watched *w, const struct 
 {
     const struct progress *p = &w->progress;
 
-    if (w->failed > 0 && p->ran_before == w->seen.revision[SIDE_CANARY] && p->promotions == 1 &&
+    if (w->checks.bad > 0 && p->ran_before == w->seen.revision[SIDE_CANARY] && p->promotions == 1 &&
         w->pushed_ms + PATIENCE_MS < p->replaced_ms + a->quick_revert_ms &&
         w->pushed_ms > p->succeeded_ms + TICK_MS && p->succeeded_ms > p->replaced_ms &&
-        !story_has(s, PODS_FALL | COMMANDS))
+        !release_has(s, PODS_FALL | COMMANDS))
         rule_broken(s, RULE_EMERGENCY, w, "a quick revert is analysed, and rolled back");
 }
 
@@ -202,7 +189,7 @@ static void judge_approval(struct stage *s, struct watched *w, const struct seen
     if (!w->checked[i].approved && !w->checked[i].vouched && !a->skips &&
         !may_be_quick_revert(w, a) &&
         strcmp(now->version[SIDE_PRIMARY], w->seen.version[SIDE_PRIMARY]) != 0 &&
-        !story_has(s, BY_HAND))
+        !release_has(s, BY_HAND))
         rule_broken(s, RULE_WORD, w, "a version is promoted that nobody has approved");
 }
 
@@ -310,7 +297,8 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
     if (e->deed == DEED_COMMAND && strcmp(e->text, "approve") == 0) {
         struct asked a = asked_by(s, w);
 
-        p->approved = p->approved || is_at_manual_step(s, w, &a);
+        p->approved |= is_at_manual_step(s, w, &a) &&
+                       (w->seen.users.ready[SIDE_PRIMARY] > 0 || waits_for_approval(s, w));
         w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].approved = true;
     }
     if (e->deed == DEED_RESTART || e->deed == DEED_COMMAND)

@@ -41,8 +41,11 @@ void release_judge_promotion(struct stage *s, struct watched *w)
     unsigned needed = a.has_steps && w->written.held ? 1 : a.checks;
     const char *version = stage_side_version(s, w->target, SIDE_PRIMARY);
 
-    if (a.skips || story_has(s, PROMOTES) || story_has(s, BY_HAND) ||
-        revision == w->written.installed)
+    if (a.skips || release_has(s, PROMOTES) || revision == w->written.installed)
+        return;
+    if (sides_run_alike(s, w) && quality_of_release(s, w, &a) == QUALITY_BAD)
+        rule_broken(s, RULE_VERDICT, w, "version %s is bad, and is promoted", version);
+    if (release_has(s, BY_HAND))
         return;
     if (a.metrics && w->checked[i].good < needed)
         rule_broken(s, RULE_CHECKED, w, "version %s, after %u good checks of %u", version,
@@ -76,8 +79,8 @@ static bool relieves_failed_version(const struct simkube_write *write)
 /* A revert may land in the tick that starts a release, or follow a promotion that has failed. */
 static bool revert_may_be_released(const struct stage *s, const struct watched *w)
 {
-    return story_has(s, REVERTS) && (stage_now(s) <= w->pushed_ms + TICK_MS || !is_prompt(s) ||
-                                     was_refused(s) || story_has(s, PODS_FALL));
+    return release_has(s, REVERTS) && (stage_now(s) <= w->pushed_ms + TICK_MS || !is_prompt(s) ||
+                                     was_refused(s) || release_has(s, PODS_FALL));
 }
 
 static void judge_phase(struct stage *s, struct watched *w, const struct simkube_write *write)
@@ -91,7 +94,7 @@ static void judge_phase(struct stage *s, struct watched *w, const struct simkube
     if (is_end(now) && strcmp(now, was) != 0)
         written->ended_ms = stage_now(s);
     /* The garbage collector takes what a Canary before this one has left. */
-    if (strcmp(now, "Initialized") == 0 && !w->is_in_place && !story_has(s, BY_HAND) &&
+    if (strcmp(now, "Initialized") == 0 && !w->is_in_place && !release_has(s, BY_HAND) &&
         has_other_owner(stage_side(s, w->target, SIDE_PRIMARY), write->after))
         rule_broken(s, RULE_INSTALLED, w, "it belongs to a Canary that is gone");
     if (strcmp(now, "Progressing") != 0 || strcmp(now, was) == 0)
@@ -99,7 +102,7 @@ static void judge_phase(struct stage *s, struct watched *w, const struct simkube
     /* What starts a rollout is a release: something that the primary does not run yet. */
     if (is_rest(was) && (sides_run_alike(s, w) || w->seen.alike) && !w->in_place.was_opened &&
         !relieves_failed_version(write) && !revert_may_be_released(s, w) &&
-        !story_has(s, COMMANDS | OTHER_TARGET | BY_HAND))
+        !release_has(s, COMMANDS | OTHER_TARGET | BY_HAND))
         rule_broken(s, RULE_BEGINS, w, "%s -> Progressing, and the primary runs it", was);
     /* A canary that holds the traffic may go on holding it only while the primary is broken. */
     written->held = canary_weight_seen(s, w) == 100 &&
@@ -110,7 +113,7 @@ bool primary_is_unused(const struct watched *w)
 {
     const struct users *u = &w->seen.users;
 
-    return strcmp(w->seen.phase, "Initializing") == 0 && !w->is_in_place &&
+    return (!*w->seen.phase || strcmp(w->seen.phase, "Initializing") == 0) && !w->is_in_place &&
            (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);
 }
 

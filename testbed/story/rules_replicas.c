@@ -167,7 +167,7 @@ static void judge_new_pod(struct stage *s, const struct watched *w, const struct
 /* Has only the operator moved pods and users in this release, and only forward? */
 static bool is_undisturbed(const struct stage *s, const struct watched *w)
 {
-    return !w->replicas.disturbed && !story_has(s, PODS_FALL | BY_HAND) &&
+    return !w->replicas.disturbed && !release_has(s, PODS_FALL | BY_HAND) &&
            !has_happened(s, DEED_FAIL) && !is_autoscaled(s, w);
 }
 
@@ -290,12 +290,12 @@ static void follow_release(struct stage *s, struct watched *w, const struct seen
         rule_broken(s, RULE_REPLICAS, w, "production misses the number that a tool has restored");
     if (strcmp(now->phase, "Succeeded") == 0 && is_promoting(&w->seen) && r->most > 0 &&
         now->wanted[SIDE_PRIMARY] > r->most && !r->was_resized &&
-        !story_has(s, PODS_FALL | BY_HAND))
+        !release_has(s, PODS_FALL | BY_HAND))
         rule_broken(s, RULE_REPLICAS, w, "production keeps more pods than the manifest asks for");
     if (is_rest(now->phase) && !is_rest(w->seen.phase)) {
         const bool succeeded = strcmp(now->phase, "Succeeded") == 0;
-        const bool is_pushed = /* with a number for the next release */
-            r->manifest > 0 && (is_promoting(&w->seen) || r->disturbed);
+        const bool is_pushed = /* with a number for the next release, or for a second try */
+            r->manifest > 0 && (is_promoting(&w->seen) || r->disturbed || !succeeded);
 
         *r = (struct replica_facts){.lower_numbers = r->lower_numbers,
                                     .was_resized = r->was_resized,
@@ -362,7 +362,7 @@ void replicas_time(struct stage *s, struct watched *w, ms_t ms)
     struct replica_facts *r = &w->replicas;
     const bool can_act = is_prompt(s) && w->seen.there && !is_halted(s, w) && !w->cannot_run &&
                          lost_ticks(s) == 0 && !has_happened(s, DEED_FAIL) &&
-                         !story_has(s, BY_HAND);
+                         !release_has(s, BY_HAND);
     ms_t ticks_ms;
 
     count_time(&r->lacking_ms, can_act && lacks_replicas(s, w), false, ms);

@@ -64,7 +64,8 @@ static void judge_sides(struct stage *s, const struct watched *w, const struct r
     const size_t ready[SIDES] = {ready_on(s, w, SIDE_PRIMARY), ready_on(s, w, SIDE_CANARY)};
 
     for (int i = 0; i < SIDES; i++) {
-        bool had_pods = story_has(s, PODS_FALL) && w->written.ready_ms[i] + GRACE_MS > stage_now(s);
+        bool had_pods =
+            release_has(s, PODS_FALL) && w->written.ready_ms[i] + GRACE_MS > stage_now(s);
 
         if (now->share[i] > was->share[i] && ready[i] == 0 && ready[1 - i] > 0 && !had_pods)
             rule_broken(s, RULE_READY, w,
@@ -103,13 +104,13 @@ static void judge_steps(struct stage *s, const struct watched *w, int was, int n
 {
     struct asked a = asked_by(s, w);
 
-    if (!a.has_steps || is_step(&a, now) || story_has(s, BY_HAND))
+    if (!a.has_steps || is_step(&a, now) || release_has(s, BY_HAND))
         return;
-    if (now == 100 && (a.watches || sides_run_alike(s, w) || story_has(s, PODS_FALL) ||
+    if (now == 100 && (a.watches || sides_run_alike(s, w) || release_has(s, PODS_FALL) ||
                        ready_on(s, w, SIDE_PRIMARY) == 0))
         return;
     if (now > was && is_promoting(&w->seen) &&
-        (story_has(s, PROMOTES) || may_be_quick_revert(w, &a)) &&
+        (release_has(s, PROMOTES) || may_be_quick_revert(w, &a)) &&
         (sides_run_alike(s, w) || stage_now(s) < w->pushed_ms + SAVE_MS))
         return; /* an urgent version gets the users that it can carry */
     if (now == 100 && recreates_pods(s, w))
@@ -179,7 +180,7 @@ static void judge_routes(struct stage *s, struct watched *w, const struct simkub
 
     if (!now.known)
         return;
-    if (now.bad_sum && !(was.bad_sum && story_has(s, BY_HAND)))
+    if (now.bad_sum && !(was.bad_sum && release_has(s, BY_HAND)))
         rule_broken(s, RULE_SUM, w, "a rule of the routes sums to %d", now.bad_sum);
     judge_steps(s, w, was.weight, now.weight);
     if (now.weight < 100)
@@ -204,7 +205,7 @@ static size_t ready_behind(const struct stage *s, const cJSON *service)
 static void judge_service(struct stage *s, const struct watched *w,
                           const struct simkube_write *write)
 {
-    if (!strstr(write->name, "-canary") && !story_has(s, PODS_FALL) &&
+    if (!strstr(write->name, "-canary") && !release_has(s, PODS_FALL) &&
         ready_behind(s, write->before) > 0 && ready_behind(s, write->after) == 0)
         rule_broken(s, RULE_SERVICE, w, "%s selects no ready pod any more", write->name);
 }
@@ -238,7 +239,7 @@ static void judge_status(struct stage *s, const struct watched *w,
         return;
     a = asked_by(s, w);
     /* A watch is stored before it gets all users, so that a crash cannot leave them unwatched. */
-    if (a.has_steps && !(a.watches && now == 100) && !story_has(s, BY_HAND))
+    if (a.has_steps && !(a.watches && now == 100) && !release_has(s, BY_HAND))
         rule_broken(s, RULE_STATUS, w, "status %d -> %d, routes %d (phase %s)", (int)was, (int)now,
                     routes, json_text(after, "phase"));
 }

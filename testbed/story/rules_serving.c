@@ -305,8 +305,9 @@ void serving_write(struct stage *s, struct watched *w, const struct simkube_writ
     if (!story_has(s, BY_HAND) ||
         (strcmp(write->resource, "services") != 0 && strcmp(write->resource, "pods") != 0))
         return;
-    if (!is_taking_over(w)) /* until then, the Service is its owner's */
-        judge_each_pod(s, w);
+    if (is_taking_over(w)) /* until then, the Service is its owner's */
+        return;
+    judge_each_pod(s, w);
     if (is_prompt(s))
         note_deaf(s, w);
 }

@@ -120,22 +120,6 @@ bool is_only_observed(const struct stage *s, const struct watched *w, const cJSO
     return false;
 }
 
-bool is_failing(const struct stage *s, const struct watched *w, const struct asked *a)
-{
-    const cJSON *metric;
-
-    cJSON_ArrayForEach(metric, a->metrics)
-    {
-        struct story_reading r =
-            answers_reading(s, asked_metric_name(metric), w->seen.version[SIDE_CANARY]);
-
-        if (r.requests < 0 && s->story->traffic == 0 && reading_is_bad(&r, metric) &&
-            !is_only_observed(s, w, metric))
-            return true;
-    }
-    return false;
-}
-
 unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type)
 {
     const cJSON *hook;
@@ -164,9 +148,15 @@ bool has_gate(const struct stage *s, const struct asked *a, const char *type, bo
 
     cJSON_ArrayForEach(hook, a->webhooks)
     {
-        if (strcmp(json_text(hook, "type"), type) == 0 &&
+        if (strcmp(json_str_or(hook, "type", "rollout"), type) == 0 &&
             (answers_hook(s, json_text(hook, "name")).status < 300) == open)
             return true;
     }
     return false;
+}
+
+bool hooks_may_fail(const struct stage *s, const struct asked *a)
+{
+    return has_gate(s, a, "pre-rollout", false) || has_gate(s, a, "rollout", false) ||
+           has_gate(s, a, "rollback", true);
 }

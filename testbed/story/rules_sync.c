@@ -35,7 +35,7 @@ static void judge_takeover(struct stage *s, const struct watched *w, const struc
 
     if (now->users.share[SIDE_PRIMARY] > w->seen.users.share[SIDE_PRIMARY] &&
         2 * ready[SIDE_PRIMARY] <= ready[SIDE_CANARY] &&
-        ready[SIDE_PRIMARY] + 1 < ready[SIDE_CANARY] && is_prompt(s) && !story_has(s, PODS_FALL))
+        ready[SIDE_PRIMARY] + 1 < ready[SIDE_CANARY] && is_prompt(s) && !release_has(s, PODS_FALL))
         rule_broken(s, RULE_LOAD, w, "a takeover moves the users of %zu pods to %zu",
                     ready[SIDE_CANARY], ready[SIDE_PRIMARY]);
 }
@@ -50,9 +50,9 @@ static void judge_diverged(struct stage *s, const struct watched *w,
                            const struct simkube_write *write)
 {
     if (write_is_status(write) && strcmp(write->name, w->name) == 0 &&
-        strcmp(reason_in(write->after), "Diverged") == 0 && !story_has(s, BY_HAND))
+        strcmp(reason_in(write->after), "Diverged") == 0 && !release_has(s, BY_HAND))
         rule_broken(s, RULE_IN_SYNC, w, "InSync says Diverged, and nobody has changed the primary");
-    if (write_is_status(write) && strcmp(write->name, w->name) == 0 && !story_has(s, BY_HAND) &&
+    if (write_is_status(write) && strcmp(write->name, w->name) == 0 && !release_has(s, BY_HAND) &&
         condition_find(json_get(write->after, "status"), "PrimaryChanged"))
         rule_broken(s, RULE_IN_SYNC, w, "PrimaryChanged is set, and nobody has changed it");
 }
@@ -110,7 +110,7 @@ void sync_at_rest(struct stage *s, const struct watched *w)
         is_right = alike;
     else if (failed)
         is_right = strcmp(reason, "Rejected") == 0 &&
-                   (!alike || story_has(s, PODS_FALL | CLOCK_JUMPS | OTHER_TARGET));
+                   (!alike || release_has(s, PODS_FALL | CLOCK_JUMPS | OTHER_TARGET));
     if (!is_right && deviations_have(&deviations, DEV_RELEASE_RECORD))
         rule_broken(s, RULE_IN_SYNC, w, "phase %s, InSync has the reason \"%s\"",
                     json_text(status, "phase"), reason);

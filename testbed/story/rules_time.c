@@ -8,36 +8,13 @@
 
 #define SLOW_MS 200 /* of a request; with more, a tick takes longer than SLACK_MS */
 
-/* A judge that counts to k lets k - 1 bad values pass. The slowest judge of the Canary counts. */
-static int64_t values_before_verdict(const struct stage *s, const struct watched *w, const struct asked *a)
+/* For how long the webhooks take together. */
+static ms_t hooks_take_ms(const struct stage *s, const struct asked *a)
 {
-    const cJSON *annotations = annotations_of(s, w), *metric;
-    int64_t most = 1;
-
-    cJSON_ArrayForEach(metric, a->metrics)
-    {
-        char name[200];
-        const char *k;
-
-        snprintf(name, sizeof(name), "coalmine.dev/judge.%s", asked_metric_name(metric));
-        k = strstr(json_str_or(annotations, name, json_text(annotations, "coalmine.dev/judge")), " k=");
-        if (k && strtoll(k + strlen(" k="), NULL, 10) > most)
-            most = strtoll(k + strlen(" k="), NULL, 10);
-    }
-    return most - 1;
-}
-
-/* For how long the webhooks of one check take. */
-static ms_t rollout_hooks_ms(const struct stage *s, const struct asked *a)
-{
-    const cJSON *hook;
     ms_t sum_ms = 0;
 
-    cJSON_ArrayForEach(hook, a->webhooks)
-    {
-        if (strcmp(json_str_or(hook, "type", "rollout"), "rollout") == 0)
-            sum_ms += answers_hook(s, json_text(hook, "name")).takes_ms;
-    }
+    for (const cJSON *hook = a->webhooks ? a->webhooks->child : NULL; hook; hook = hook->next)
+        sum_ms += answers_hook(s, json_text(hook, "name")).takes_ms;
     return sum_ms;
 }
 
@@ -46,10 +23,10 @@ static ms_t rollout_hooks_ms(const struct stage *s, const struct asked *a)
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
 {
     bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
-    int64_t checks = (watching ? 1 : a->at_once ? a->threshold : a->threshold + 1) + w->checks.slow;
-    const ms_t hooks_ms = rollout_hooks_ms(s, a);
-    ms_t most = hooks_ms + (values_before_verdict(s, w, a) + checks + 1 + lost_ticks(s)) *
-                               longer_ms(a->interval_ms, hooks_ms);
+    const int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
+    const ms_t hooks_ms = hooks_take_ms(s, a);
+    const ms_t most = hooks_ms + (a->warm_up_checks + checks + 1 + lost_ticks(s)) *
+                                     longer_ms(a->interval_ms, hooks_ms);
 
     return is_hindered(s) ? most + longer_ms(a->deadline_ms, a->threshold * a->interval_ms) : most;
 }
@@ -75,7 +52,7 @@ static bool primary_is_short(const struct watched *w)
 }
 
 /* Pods that a rejected version got without the guard each stay until their successor is ready. */
-static bool awaits_successor(const struct stage *s, struct watched *w)
+bool awaits_successor(const struct stage *s, struct watched *w)
 {
     return strcmp(w->seen.phase, "Failed") == 0 &&
            (int64_t)w->seen.users.ready[SIDE_PRIMARY] < w->seen.wanted[SIDE_PRIMARY] &&
@@ -97,14 +74,15 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
                new || !is_rest(w->seen.phase), ms);
     count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
-    count_time(&w->failing_ms, new && !stands && !is_replaced && is_failing(s, w, a), stands, ms);
+    count_time(&w->failing_ms,
+               new && !stands && !is_replaced && s->story->traffic == 0 &&
+                   quality_of_metrics(s, w, a) == QUALITY_BAD,
+               stands, ms);
     count_time(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
-    if (w->checks.gathers) /* so has the wait for requests */
-        most += a->gather_ms;
-    if (w->overdue) /* the wait for requests is over, and each empty answer now fails a check */
-        most += a->threshold * a->interval_ms;
+    if (w->checks.may_wait) /* so has the wait for requests; then empty answers fail checks */
+        most += a->gather_ms + a->threshold * a->interval_ms;
     if (a->metrics &&
         w->unjudged_ms > most + (2 + lost_ticks(s)) * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "users stay on a version that nobody judges");
@@ -159,7 +137,7 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
     deadline_ms = longer_ms(a->deadline_ms, w->rolled ? UPDATE_MS : 0);
     count_time(&w->waiting_ms, waits && !stands, stands, ms);
     if (w->waiting_ms > longer_ms(deadline_ms, a->threshold * a->interval_ms) + 2 * a->interval_ms +
-                            excused_ms(s, w))
+                            hooks_take_ms(s, a) + excused_ms(s, w))
         rule_broken(s, RULE_JUDGED, w, "a release waits for pods for ever");
 }
 
@@ -197,6 +175,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
             !(i == SIDE_PRIMARY && (unreleased || u->fixed || unmatched)))
             lost = true;
     }
+    lost &= !primary_is_unused(w); /* before the takeover, the Service is its owner's */
     lost |= u->is_cut_off && u->share[SIDE_CANARY] == 100 && u->ready[SIDE_CANARY] > 0 &&
             !was_refused(s);
     count_time(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
@@ -273,7 +252,7 @@ static bool clocks_run(const struct stage *s)
 {
     return is_prompt(s) ||
            (s->settled && (s->story->rules & RULES_TIMED) && s->story->latency_ms <= SLOW_MS &&
-            !story_has(s, CLOCK_JUMPS | OTHER_TARGET | OTHER_PROVIDER));
+            !release_has(s, CLOCK_JUMPS | OTHER_TARGET | OTHER_PROVIDER));
 }
 
 /* In the last `ms`, was there no operator, or no Deployment that it could release in place? */

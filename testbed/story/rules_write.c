@@ -70,7 +70,8 @@ static bool is_led_astray(const struct users *was, const struct seen *seen)
 static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
 {
     const struct users *was = &w->seen.users, *now = &seen->users;
-    size_t needed = (w->served * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
+    const size_t all = s->load > 0 && (size_t)s->load < w->served ? (size_t)s->load : w->served;
+    size_t needed = (all * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
     bool is_relief = (size_t)now->share[SIDE_PRIMARY] * now->ready[SIDE_CANARY] <=
                      (size_t)was->share[SIDE_CANARY] * now->ready[SIDE_PRIMARY];
     /* Users whom somebody leads to an idle canary say nothing about the load. */
@@ -88,6 +89,9 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
         w->served =
             lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
+    else if (now->known && s->load_ms > 0 && !now->fixed && s->load > (int64_t)w->served &&
+             (int64_t)(now->ready[SIDE_PRIMARY] + now->ready[SIDE_CANARY]) >= s->load)
+        w->served = (size_t)s->load; /* the load has grown since one side had all users */
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
         w->served > (size_t)seen->wanted[SIDE_PRIMARY])
         w->served = (size_t)seen->wanted[SIDE_PRIMARY]; /* the Canary's number was lowered */
@@ -140,7 +144,8 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
     if (w->paused_ms != MS_NEVER && stage_now(s) > w->paused_ms + PATIENCE_MS &&
         (promoted || advanced))
         rule_broken(s, RULE_WORD, w, "a release goes on that a person has paused");
-    if (promoted && !by_hand && w->closed_ms > yes_lasts_ms(w, &a))
+    if (promoted && !by_hand && w->closed_ms > yes_lasts_ms(w, &a) &&
+        !(release_has(s, PROMOTES) && stage_now(s) < w->pushed_ms + SAVE_MS))
         rule_broken(s, RULE_WORD, w, "a release is promoted while its gate is closed");
     if (promoted && *w->aborted && strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
         rule_broken(s, RULE_WORD, w,
@@ -150,10 +155,10 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
-/* Has its judge waited for requests for as long as the Canary allows? */
+/* Can its judge have waited for requests for as long as the Canary allows? */
 static bool has_gathered_in_vain(const struct watched *w, const struct asked *a)
 {
-    return a->gather_ms > 0 && w->progress.was_quiet && w->unchecked_ms + TICK_MS >= a->gather_ms;
+    return a->gather_ms > 0 && w->unchecked_ms + TICK_MS >= a->gather_ms;
 }
 
 /* Has a check failed, or has there been none for the deadline and for `threshold` intervals? */
@@ -165,11 +170,8 @@ static bool may_fail(const struct stage *s, const struct watched *w)
 
     if (s->story->startup_ms > a.deadline_ms)
         least_ms = a.deadline_ms; /* its pods cannot start in time */
-    if (has_gathered_in_vain(w, &a))
-        return true;
-    if (has_gate(s, &a, "pre-rollout", false) || has_gate(s, &a, "rollout", false))
-        return true;
-    return threshold_may_be_reached(s, w, &a) || w->pods.suspect ||
+    return has_gathered_in_vain(w, &a) || hooks_may_fail(s, &a) ||
+           threshold_may_be_reached(s, w, &a) || w->pods.suspect ||
            w->unchecked_ms + TICK_MS >= least_ms;
 }
 
@@ -277,8 +279,8 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
     if (!is_rest(w->seen.phase) && strcmp(now->phase, "Failed") == 0 &&
         (w->unread || w->progress.was_quiet))
         w->again = true; /* it is tried again when its metrics are back */
-    if (is_rest(now->phase) && now->alike && w->begun != now->whole)
-        w->begun = 0; /* after a complete revert, the same version is a release again */
+    if (w->begun != now->whole && (now->alike || !is_rest(now->phase)))
+        w->begun = 0; /* after a revert or a restart, the same version is a release again */
     if (!starts)
         return;
     /* A revert may land in the very tick that starts the release. */
@@ -297,9 +299,9 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
 static bool failed_by_itself(const struct stage *s, const struct watched *w)
 {
     struct asked a = asked_by(s, w);
-    bool cut_short = !a.at_once && stage_now(s) < w->failed_ms + PODS_DRAIN_MS + SAVE_MS;
+    bool cut_short = !a.at_once && stage_now(s) < w->checks.bad_ms + PODS_DRAIN_MS + SAVE_MS;
 
-    return w->failed >= a.threshold + cut_short;
+    return w->checks.bad >= a.threshold + cut_short;
 }
 
 /* Members take each step together, and go back together. */
@@ -383,7 +385,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     pods_change(s, w, now, write);
     fleet_change(s, w, now);
     declared_change(s, w, now);
-    threshold_change(s, w, now);
+    threshold_change(w, now);
     judge_pods(s, w, write);
     judge_return(s, w, now, is_foreign(write));
     judge_word(s, w, now, is_foreign(write));
@@ -429,7 +431,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
 
         w->promoted_ms = 0;
         w->overwritten = true;
-        w->pause_may_last = false;
+        w->pause_may_last &= w->in_place.was_opened; /* without the guard, nobody has promoted */
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);

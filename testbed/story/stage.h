@@ -25,6 +25,9 @@ struct happened {
     ms_t at_ms;
     int64_t met;                                  /* requests that met this fault */
     char version[24], release[RELEASE_NAME_SIZE]; /* of the target and its Canary just before */
+    unsigned traits;                              /* enum story_trait */
+    bool has_ended;                               /* when the last release did */
+    bool is_over;                                 /* and another release has begun since */
 };
 
 /* A place where an operator runs: a process, and after its end the next. */
@@ -64,6 +67,7 @@ struct stage {
     ms_t began_ms;
     struct happened *past; /* in order */
     size_t past_count;
+    ms_t rested_ms; /* when the last release ended */
     /* Those that happen during a webhook, or with a request: */
     struct awaited {
         const struct story_event *event;
@@ -104,6 +108,10 @@ static inline bool story_has(const struct stage *s, unsigned traits)
 {
     return (s->story->traits & traits) != 0;
 }
+/* The same for what has happened in this release, or still lasts. In a plan, all of it lasts. */
+bool release_has(const struct stage *s, unsigned traits);
+/* traits.c */
+unsigned story_traits_of(const struct story *story, const struct story_event *e);
 /* Can the timed rules say when the operator should have acted? */
 static inline bool is_prompt(const struct stage *s)
 {
@@ -164,6 +172,8 @@ bool deeds_has_room(const struct stage *s, const char *pod);
 
 /* answers.c: metric servers, webhooks, chats; and requests that the API server turns away. */
 struct story_answer answers_hook(const struct stage *s, const char *name);
+/* What the metric says unless the life gives it a value. */
+double answers_healthy(const char *metric);
 /* What the metric says while the canary runs this version. */
 struct story_reading answers_reading(const struct stage *s, const char *metric,
                                      const char *version);

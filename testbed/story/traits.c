@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "testbed/story/read.h"
+#include "testbed/story/stage.h"
 
 static unsigned of_command(const char *command)
 {
@@ -31,8 +32,8 @@ static unsigned of_object(const struct node *object)
 
 static bool was_deployed(const struct story *story, const struct story_event *e)
 {
-    for (const struct story_event *before = story->events; before < e; before++) {
-        if (before->deed == DEED_DEPLOY && strcmp(before->text, e->text) == 0)
+    for (size_t i = 0; i < story->event_count && &story->events[i] != e; i++) {
+        if (story->events[i].deed == DEED_DEPLOY && strcmp(story->events[i].text, e->text) == 0)
             return true;
     }
     return strcmp(e->text, "v1") == 0;
@@ -47,7 +48,7 @@ static bool are_values_by_version(const struct story_event *e)
     return e->at_ms == 0 && !e->during && !e->request;
 }
 
-static unsigned of_event(const struct story *story, const struct story_event *e)
+unsigned story_traits_of(const struct story *story, const struct story_event *e)
 {
     switch (e->deed) {
     case DEED_DEPLOY:
@@ -98,9 +99,9 @@ static unsigned of_event(const struct story *story, const struct story_event *e)
 
 unsigned story_traits(const struct story *story)
 {
-    unsigned traits = (story->traffic > 0 ? ANSWERS_VARY : 0) | (story->broken ? PODS_FALL : 0);
+    unsigned traits = story->broken ? PODS_FALL : 0;
 
     for (size_t i = 0; i < story->event_count; i++)
-        traits |= of_event(story, &story->events[i]);
+        traits |= story_traits_of(story, &story->events[i]);
     return traits;
 }

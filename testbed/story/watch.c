@@ -271,6 +271,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
         struct watched *w = &s->watched[i];
         struct seen now = see(s, w->name);
         bool changed = looks_different(&w->seen, &now);
+        const bool starts_or_ends = is_rest(w->seen.phase) != is_rest(now.phase);
 
         pass(s, w);
         if (is_lost(&w->seen) != is_lost(&now))
@@ -281,6 +282,8 @@ static void on_write(void *ctx, const struct simkube_write *write)
             sync_change(s, w, &now, write);
         }
         w->seen = now;
+        if (starts_or_ends)
+            past_follow_phase(s, w);
         traffic_note_share(s, w);
         if (changed || s->story->reports_writes)
             report(s, w, (struct story_moment){.kind = MOMENT_STATE});

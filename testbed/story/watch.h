@@ -77,8 +77,8 @@ struct progress {
     bool approved; /* a person has approved the step that the release is at */
     bool aborted; /* a person has said abort since the last retry, or deploy at rest */
     /* Of the target's revision: */
-    bool was_bad;     /* a metric has said so */
-    bool was_quiet;   /* a metric had too few requests, or no value for either side */
+    bool was_bad;     /* a check may have failed */
+    bool was_quiet;   /* a reading may have given no verdict */
     int64_t failures; /* rollbacks */
     bool seen_ready;  /* it has had users, or ready pods for a whole interval */
     ms_t ready_ms;    /* for how long it has had ready pods */
@@ -132,14 +132,12 @@ struct replica_facts {
 /* What the rules about the target's pods remember (rules_pods.c). */
 enum { TARGET_PODS_MAX = 64 };
 struct target_pods {
-    unsigned preempted;
     struct started_pod {
         uint64_t name, config; /* hashes; the config is the one that the pod started with */
         bool waits;            /* for a config that is missing, so it has not read any yet */
     } started[TARGET_PODS_MAX];
     size_t count;
     ms_t changed_ms;   /* when one of them last started or changed its readiness */
-    unsigned restarts; /* that the primary did not have too */
     bool suspect;      /* something has happened to pods that may fail a check */
     bool stood_in;     /* they may have had to serve for a primary without pods */
     ms_t rejected_ms;  /* for how long a rejected worker has taken work */
@@ -164,14 +162,12 @@ struct declared_facts {
     bool minimum_is_hidden;   /* the autoscaler's last edit has written what stood there anyway */
 };
 
-/* What the rules about the threshold remember (rules_threshold.c). */
+/* What the rules about the threshold remember (rules_verdict.c). */
 struct check_facts {
-    int64_t bad;   /* checks of the target's revision that are certainly bad, in this analysis */
-    unsigned slow; /* checks since the last step that a warm-up may have excused */
-    bool has_disaster; /* one of them may end the release alone */
-    bool gathers;      /* a reading since the last whole check had too few requests */
-    ms_t bad_ms;   /* when the last of them was */
-    ms_t value_ms; /* when the canary last had a value, or its release began */
+    int64_t bad;     /* checks of the target's revision that are certainly bad, in this analysis */
+    ms_t bad_ms;     /* when the last of them was */
+    bool is_inexact; /* a statistical test has had a reading that was not good */
+    bool may_wait;   /* a reading since the last whole check may have given no verdict */
 };
 
 /* The canary's last shares of the users (traffic.c). */
@@ -218,7 +214,6 @@ struct watched {
     ms_t closed_ms;   /* the gate before the promotion */
     uint64_t heard;   /* the metrics that were fine since the last whole check: a bit for each */
     bool unread;      /* ... and one of them could not be read */
-    bool overdue;     /* ... or stayed empty, although little traffic was due to reach the canary */
     /* Revisions that may be the primary's: by their checks, by a person, or from the beginning. */
     struct {
         uint64_t revision;
@@ -248,7 +243,7 @@ struct watched {
     char started[24]; /* the version that the status names */
     ms_t started_ms;  /* since then */
     char aborted[24]; /* the version that ended so; nobody has wanted it since */
-    unsigned failed;  /* checks of the release under way */
+    unsigned failed;  /* checks of the release under way that may have failed */
     ms_t failed_ms;   /* when the last of them was */
     bool stalled[SIDES]; /* the Deployment has missed its own deadline during this release */
     bool cannot_run;  /* the operator has refused the spec since the last release began */

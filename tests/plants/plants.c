@@ -94,11 +94,11 @@ static const struct known {
     [PLANT_HIDE_LOWERED_BOUND] = {.trouble = "everyday"},
     [PLANT_FORGET_TRIED_REPLICAS] = {.trouble = "everyday"},
     [PLANT_IGNORE_GROWN_LOAD] = {.trouble = "everyday"},
-    [PLANT_STEP_FORGETS_FAILURES] = {.life = "failed-checks-add-up-over-steps"},
+    [PLANT_STEP_FORGETS_FAILURES] = {.trouble = "verdicts"},
     [PLANT_PAUSE_USES_DEADLINE] = {.life = "pause-is-longer-than-the-deadline"},
     [PLANT_INHERIT_HISTORY] = {.life = "fix-inherits-no-history"},
-    [PLANT_INHERIT_FAILURES] = {.life = "fix-inherits-no-failed-checks"},
-    [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday"},
+    [PLANT_INHERIT_FAILURES] = {.trouble = "verdicts"},
+    [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday", .seed = 19},
     [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
 };
 

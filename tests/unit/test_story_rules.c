@@ -126,6 +126,12 @@ static const struct breach {
              "- {at: 30s, scale: {primary: 18}}\n- {at: 61s, scale: 18}\n- {at: 105s, scale: "
              "{primary: 2}}\n- {at: 111s, scale: {primary: 2}}\n",
      RULE_ENOUGH, "podinfo: users come back to a primary that has not the pods for them"},
+    /* The restart excuses nothing in the next release. */
+    {"life: v1\nrules: all\noperator: {profile: flagger-1.44}\nuntil: 4h\n"
+     "canary: {progressDeadlineSeconds: 3600, analysis: {interval: 5m, threshold: 3}}\n"
+     "timeline:\n- {at: 20m, deploy: v2}\n- {at: 31m, restart: true}\n- {at: 2h, deploy: v3}\n"
+     "- {at: 131m, metrics: {request-success-rate: {error: starting}}}\n",
+     RULE_JUDGED, "podinfo: a release is rolled back that has not failed"},
     {FLAGGER READS_SETTINGS, RULE_COUNT, NULL},
     {FLAGGER DEPLOY "- {at: 85s, command: pause}\n" OVERWRITE("v2"), RULE_WORD,
      "podinfo: a release goes on that a person has paused"},
@@ -402,7 +408,7 @@ START_TEST(the_seeds_draw_each_kind_of_day)
     static const char *const kinds[] = {
         ", load: 1", "traffic: ", "v2: none", "v2: NaN", "password: bmV3", "delete: Secret/db",
         "broken: v1", "spec: {minReplicas: ", "error: starting", "thresholdRange: {max: ",
-        "templateRef", "takes: "};
+        "templateRef", "takes: ", "request-success-rate: 90"};
     bool is_drawn[COUNT(kinds)] = {false};
 
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
@@ -418,6 +424,32 @@ START_TEST(the_seeds_draw_each_kind_of_day)
     }
     for (size_t k = 0; k < COUNT(kinds); k++)
         ck_assert_msg(is_drawn[k], "no life with %s has %s", ways[_i], kinds[k]);
+}
+END_TEST
+
+static bool has_both(const char *text, const char *first, const char *second)
+{
+    return strstr(text, first) && strstr(text, second);
+}
+
+START_TEST(no_drawn_life_contradicts_itself)
+{
+    for (uint64_t seed = 1; seed <= 5000; seed++) {
+        struct strbuf life = STRBUF_INIT;
+        const char *text, *deletion;
+
+        story_draw(seed, troubles_all() | TROUBLES_EVERYDAY | TROUBLES_VERDICTS, &life);
+        text = strbuf_str(&life);
+        deletion = strstr(text, "delete: Secret/db");
+        ck_assert_msg(!deletion || !strstr(deletion + 1, "delete: Secret/db"), "%s", text);
+        ck_assert_msg(!has_both(text, "coalmine.dev/replicas", "autoscalerRef"), "%s", text);
+        ck_assert_msg(!has_both(text, "sync: {apiVersion: autoscaling", "apply: {apiVersion: autoscaling"),
+                      "%s", text);
+        ck_assert_msg(!strstr(text, "apply: {apiVersion: v1, kind: Service, metadata: {name: podinfo}") ||
+                          strstr(text, "--- {apiVersion: v1, kind: Service, metadata: {name: podinfo}"),
+                      "%s", text);
+        strbuf_release(&life);
+    }
 }
 END_TEST
 
@@ -491,7 +523,8 @@ static const struct test tests[] = {
     TEST(no_rule_is_broken_with_the_canary_of_init),
     TEST_EACH(the_seeds_draw_each_kind_of_day, ways),
     TEST_EACH(a_gateway_that_accepts_the_route_excuses_no_rollback, early_rollbacks),
-    GROUP("shrinking", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
+    GROUP("drawing", .setup_all = setup, .teardown_all = teardown, .timeout_s = 600),
+    TEST(no_drawn_life_contradicts_itself),
     TEST(a_life_that_goes_wrong_is_made_small),
     TEST(a_life_that_is_made_small_keeps_its_cause),
 };

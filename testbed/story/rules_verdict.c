@@ -1,0 +1,195 @@
+/*
+ * A bad version is never promoted, a good one is, and an unclear one must only end. The life says
+ * which it is. No statistical test is computed here: where one may decide, the version is unclear.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+#include "engine/least.h"
+#include "testbed/story/rules_parts.h"
+
+#define OUTAGE_PERMILLE 500 /* of queries that fail: a release may then never be judged */
+
+static const char *judge_of(const struct stage *s, const struct watched *w, const cJSON *metric)
+{
+    const cJSON *annotations = annotations_of(s, w);
+    char name[200];
+
+    (void)snprintf(name, sizeof(name), "coalmine.dev/judge.%s", json_text(metric, "name"));
+    return json_str_or(annotations, name,
+                       json_str_or(annotations, "coalmine.dev/judge", "threshold"));
+}
+
+/* ---- good, bad or unclear ---- */
+
+static enum quality quality_of_reading(const struct stage *s, const struct watched *w,
+                                       const cJSON *metric, const struct story_reading *r)
+{
+    const char *judge = judge_of(s, w, metric), *name = asked_metric_name(metric);
+    const struct story_reading old = answers_reading(s, name, w->seen.version[SIDE_PRIMARY]);
+    const bool compares = strcmp(name, METRIC_REFUSAL_RATE) == 0 || strstr(judge, "if-primary");
+
+    if (r->kind != READING_VALUE)
+        return QUALITY_UNCLEAR;
+    if (!reading_is_bad(r, metric))
+        return starts_with(judge, "threshold") || r->value == old.value ? QUALITY_GOOD
+                                                                        : QUALITY_UNCLEAR;
+    if (strstr(judge, " k=") || strstr(judge, "bounds=ignore"))
+        return QUALITY_UNCLEAR;
+    return compares && old.value != answers_healthy(name) ? QUALITY_UNCLEAR : QUALITY_BAD;
+}
+
+enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
+                                const struct asked *a)
+{
+    enum quality worst = QUALITY_GOOD;
+
+    for (const cJSON *m = a->metrics ? a->metrics->child : NULL; m; m = m->next) {
+        const struct story_reading r =
+            answers_reading(s, asked_metric_name(m), w->seen.version[SIDE_CANARY]);
+
+        if (!is_only_observed(s, w, m))
+            worst = (enum quality)most(worst, r.requests >= 0 ? QUALITY_UNCLEAR
+                                                              : quality_of_reading(s, w, m, &r));
+    }
+    return worst;
+}
+
+/* May a command, a revert, a webhook or a fault decide the release instead of its metrics? */
+static bool others_may_decide(const struct stage *s, struct watched *w, const struct asked *a)
+{
+    const struct story_faults *f = &s->story->faults;
+
+    if (a->skips || *group_of(s, w) || in_place_was_let_through(w, stage_workload(s, w->target)) ||
+        release_has(s, PROMOTES | CALLS_BACK | REVERTS | CLOCK_JUMPS | PODS_FALL | ANSWERS_VARY) ||
+        hooks_may_fail(s, a) || f->metric_error + f->api.silence >= OUTAGE_PERMILLE)
+        return true;
+    return (asked_has_hook(a, "rollout") || asked_has_hook(a, "pre-rollout")) &&
+           (f->hook_error > 0 || f->hook_late > 0 || f->api.silence > 0);
+}
+
+enum quality quality_of_release(const struct stage *s, struct watched *w, const struct asked *a)
+{
+    const enum quality quality = quality_of_metrics(s, w, a);
+    /* Too few requests or slow pods may fail a good version, but never promote a bad one. */
+    const bool may_lack_checks = s->story->traffic > 0 || s->story->startup_ms > a->deadline_ms;
+
+    return others_may_decide(s, w, a) || (quality == QUALITY_GOOD && may_lack_checks)
+               ? QUALITY_UNCLEAR
+               : quality;
+}
+
+/* ---- the count of failed checks ---- */
+
+static bool is_undisturbed(const struct stage *s)
+{
+    return is_prompt(s) && is_plain(s) && lost_ticks(s) == 0;
+}
+
+/* Only the plain threshold is counted exactly. Anything else may end a release at its first check.
+ */
+bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a)
+{
+    const bool is_exact = is_undisturbed(s) && !a->watches && !w->checks.is_inexact;
+
+    return w->failed >= (is_exact ? most(a->threshold, 1) : 1);
+}
+
+static bool has_enough_requests(const char *judge, const struct story_reading *r)
+{
+    const char *word = strstr(judge, strstr(judge, "gather=") ? "gather=" : "min-samples=");
+
+    return r->kind == READING_VALUE &&
+           (!word || r->requests < 0 || r->requests >= strtoll(strchr(word, '=') + 1, NULL, 10));
+}
+
+/* A built-in query can see that the primary has got the few requests there were. */
+static bool is_empty_by_chance(const struct stage *s, const struct watched *w,
+                               const struct story_reading *r)
+{
+    return s->story->traffic > 0 && starts_with(r->metric, "request-") &&
+           w->seen.users.share[SIDE_CANARY] < 100 &&
+           answers_reading(s, r->metric, w->seen.version[SIDE_CANARY]).kind == READING_VALUE;
+}
+
+/* `w->failed` counts the checks that may have failed, and `checks.bad` those that must have. */
+static void count_check(struct stage *s, struct watched *w, const struct asked *a, bool may_fail,
+                        bool must_fail)
+{
+    struct check_facts *c = &w->checks;
+    const ms_t now_ms = stage_now(s); /* a check asks for each metric, and may ask twice */
+
+    w->progress.was_bad |= may_fail;
+    if (may_fail && now_ms >= w->failed_ms + a->interval_ms / 2) {
+        w->failed++;
+        w->failed_ms = now_ms;
+    }
+    if (!is_analysing(&w->seen) || now_ms < c->bad_ms + a->interval_ms / 2)
+        return;
+    if (c->bad >= most(a->threshold, 1) && is_undisturbed(s))
+        rule_broken(s, RULE_THRESHOLD, w, "a version is checked again after %d bad checks",
+                    (int)c->bad);
+    if (must_fail && now_ms > w->pushed_ms + TICK_MS) { /* or it was for the version before */
+        c->bad++;
+        c->bad_ms = now_ms;
+    }
+}
+
+/* Returns whether the reading is bad. */
+static bool hear_metric(struct stage *s, struct watched *w, const struct asked *a,
+                        const cJSON *metric, const struct story_reading *r)
+{
+    const char *judge = judge_of(s, w, metric);
+    const enum quality quality = quality_of_reading(s, w, metric, r);
+    const bool is_enough = has_enough_requests(judge, r);
+    const bool warms_up = a->warm_up_checks > 0 && strcmp(r->metric, "request-duration") == 0;
+    const bool may_fail = r->kind == READING_NONE
+                              ? !is_empty_by_chance(s, w, r)
+                              : r->kind == READING_VALUE && quality != QUALITY_GOOD;
+
+    count_check(s, w, a, may_fail, quality == QUALITY_BAD && is_enough && !warms_up);
+    w->checks.is_inexact |=
+        may_fail && (!starts_with(judge, "threshold") || strstr(judge, "disaster="));
+    w->unread |= r->kind == READING_FAULT;
+    if (r->kind != READING_FAULT && (!is_enough || (may_fail && quality == QUALITY_UNCLEAR)))
+        w->progress.was_quiet = w->checks.may_wait = true;
+    return quality == QUALITY_BAD;
+}
+
+void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
+{
+    const struct asked a = asked_by(s, w);
+    uint64_t all = 0;
+    bool is_bad = false;
+
+    for (const cJSON *m = a.metrics ? a.metrics->child : NULL; m; m = m->next) {
+        if (is_only_observed(s, w, m))
+            continue;
+        all = all << 1 | 1;
+        if (strcmp(asked_metric_name(m), r->metric) != 0)
+            continue;
+        is_bad |= hear_metric(s, w, &a, m, r);
+        w->heard |= r->kind == READING_VALUE ? (all + 1) >> 1 : 0;
+    }
+    w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
+    if (r->kind != READING_VALUE || (!is_bad && w->heard != all))
+        return;
+    w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].good += !is_bad;
+    w->heard = 0;
+    w->unjudged_ms = 0;
+    if (!w->checks.may_wait)
+        w->unchecked_ms = 0;
+    w->unread = w->unseen = w->checks.may_wait = false;
+}
+
+void threshold_change(struct watched *w, const struct seen *now)
+{
+    if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY] ||
+        (is_analysing(now) && !is_analysing(&w->seen)))
+        w->checks.bad = 0;
+    if (is_rest(w->seen.phase))
+        w->checks.is_inexact = w->checks.may_wait = false;
+}
