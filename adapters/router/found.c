@@ -39,55 +39,28 @@ static void annotation_write(cJSON *annotations, const char *name, cJSON *value)
 
 /* ---- labels and annotations ---- */
 
-static cJSON *names_of(const cJSON *map)
-{
-    cJSON *names = json_is_empty(map) ? NULL : build_list(NULL);
-
-    for (const cJSON *m = names ? build_members(map) : NULL; m; m = m->next)
-        build_append(names, build_str(m->string));
-    return names;
-}
-
 void given_note(const struct call *c, const cJSON *labels, cJSON *annotations)
 {
-    cJSON *given;
-
-    if (!deviates(c->options, KEEP_MARKS))
-        return;
-    given = build_object("labels", names_of(labels), "annotations", names_of(annotations), NULL);
-    if (json_is_empty(given))
-        json_free(given);
-    else
-        annotation_write(annotations, GIVEN_ANNOTATION, given);
-}
-
-static void keep_others(const cJSON *live, const cJSON *given, cJSON *wanted)
-{
-    for (const cJSON *m = build_members(live); m; m = m->next) {
-        if (json_get(wanted, m->string) == NULL && !json_list_holds(given, m->string) &&
-            strcmp(m->string, GIVEN_ANNOTATION) != 0)
-            build_set(wanted, m->string, build_copy(m));
-    }
+    if (deviates(c->options, KEEP_MARKS))
+        given_list(labels, annotations);
 }
 
 void marks_keep(const struct call *c, const cJSON *live, cJSON *labels, cJSON *annotations)
 {
-    cJSON *given, *note;
+    cJSON *note;
 
     if (!deviates(c->options, KEEP_MARKS))
         return;
-    given = annotation_read(live, GIVEN_ANNOTATION);
-    keep_others(marks_of(live, "labels"), json_get(given, "labels"), labels);
-    keep_others(marks_of(live, "annotations"), json_get(given, "annotations"), annotations);
-    if (given == NULL && json_get(annotations, GIVEN_ANNOTATION) != NULL) {
-        /* An object of an earlier version is not written for the note alone. */
-        note = cJSON_DetachItemFromObjectCaseSensitive(annotations, GIVEN_ANNOTATION);
-        if (metadata_differs(live, labels, annotations))
-            build_set(annotations, GIVEN_ANNOTATION, note);
-        else
-            json_free(note);
-    }
-    json_free(given);
+    given_keep_others(live, labels, annotations);
+    if (!json_get(annotations, GIVEN_ANNOTATION) ||
+        json_get(marks_of(live, "annotations"), GIVEN_ANNOTATION))
+        return;
+    /* A route of an earlier version is not written for the note alone. */
+    note = cJSON_DetachItemFromObjectCaseSensitive(annotations, GIVEN_ANNOTATION);
+    if (metadata_differs(live, labels, annotations))
+        build_set(annotations, GIVEN_ANNOTATION, note);
+    else
+        json_free(note);
 }
 
 /* ---- what was found ---- */

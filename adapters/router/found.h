@@ -10,9 +10,9 @@
 #define COALMINE_ROUTER_FOUND_H
 
 #include "adapters/router/build.h"
+#include "adapters/router/given.h"
 
 #define FOUND_ANNOTATION "coalmine.dev/found"
-#define GIVEN_ANNOTATION "coalmine.dev/given"
 
 /* Note in `annotations` which of them and of `labels` the Canary asks for; nothing where it asks
  * for none. */

@@ -66,12 +66,13 @@ static cJSON *wanted_labels(const struct call *c, const cJSON *marks, const char
 }
 
 /* `found`: the Service whose place it takes, or NULL. */
-static cJSON *wanted_annotations(const cJSON *marks, const cJSON *found)
+static cJSON *wanted_annotations(const struct call *c, const cJSON *marks, const cJSON *found)
 {
     const cJSON *given = json_get(marks, "annotations");
     cJSON *annotations = given != NULL ? build_copy(given) : build_object(NULL);
 
     service_found_annotations(found, annotations);
+    given_note(c, json_get(marks, "labels"), annotations);
     annotations_add_flux(annotations);
     return annotations;
 }
@@ -147,7 +148,7 @@ static void create_service(struct call *c, const struct wanted_service *w)
                                build_given(c->service->traffic_distribution), NULL);
     cJSON *object =
         call_new_object(c, &RESOURCE_SERVICE, w->name, wanted_labels(c, w->marks, w->name),
-                        wanted_annotations(w->marks, w->found), spec);
+                        wanted_annotations(c, w->marks, w->found), spec);
 
     json_free(fit_ports(c, w, ports, NULL));
     /* unlike mesh objects, a Service always lives beside its Canary */
@@ -255,8 +256,10 @@ static void keep_note(const struct edit *e, const char *key, cJSON *annotations)
 static void update_metadata(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
     cJSON *labels = wanted_labels(c, w->marks, w->name),
-          *annotations = wanted_annotations(w->marks, w->found);
+          *annotations = wanted_annotations(c, w->marks, w->found);
 
+    if (deviates(c->options, KEEP_MARKS))
+        given_keep_others(e->live, labels, annotations);
     keep_unmanaged(c, e->live, "annotations", annotations);
     keep_unmanaged(c, e->live, "labels", labels);
     keep_note(e, WAITING_ANNOTATION, annotations);
@@ -513,8 +516,9 @@ cJSON *service_apex_metadata(const struct router_request *q)
     call_begin(&c, q, &unused);
     if (!deviates(c.options, GIVEN_LABELS) && has_services(&c) && c.service->apex != NULL) {
         cJSON *labels = wanted_labels(&c, c.service->apex, c.names.apex),
-              *annotations = wanted_annotations(c.service->apex, NULL);
+              *annotations = wanted_annotations(&c, c.service->apex, NULL);
 
+        json_remove(annotations, GIVEN_ANNOTATION); /* the route makes its own list */
         if (plan_get(c.plan, &RESOURCE_SERVICE, c.names.apex, &live) == 0 && is_owned(&c, live)) {
             keep_unmanaged(&c, live, "annotations", annotations);
             keep_unmanaged(&c, live, "labels", labels);

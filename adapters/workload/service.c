@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/router/given.h"
 #include "adapters/workload/build.h"
 
 /* Addresses and node ports belong to one Service alone; a clone gets its own, or keeps those it
@@ -34,6 +35,21 @@ static void own_addresses(const struct workload *p, cJSON *spec, const cJSON *li
     }
 }
 
+/* List the keys that come from the target, and keep those that others have put on the clone. */
+static void keep_others(cJSON *metadata, const cJSON *live)
+{
+    cJSON *labels = build_child(metadata, "labels");
+    cJSON *annotations = build_child(metadata, "annotations");
+
+    json_remove(annotations, GIVEN_ANNOTATION);
+    given_list(labels, annotations);
+    given_keep_others(live, labels, annotations);
+    if (json_is_empty(labels))
+        json_remove(metadata, "labels");
+    if (json_is_empty(annotations))
+        json_remove(metadata, "annotations");
+}
+
 static cJSON *clone_of(struct workload *p, const cJSON *target, const char *name, const cJSON *live)
 {
     cJSON *spec = build_copy(json_get(target, "spec"));
@@ -52,6 +68,8 @@ static cJSON *clone_of(struct workload *p, const cJSON *target, const char *name
     metadata = build_object("name", build_str(name), "namespace", build_str(p->ns), "labels",
                             build_copy(json_at(target, "metadata", "labels", NULL)), "annotations",
                             annotations, "ownerReferences", owner_references(p->q->object), NULL);
+    if (deviates(p->o, KEEP_MARKS))
+        keep_others(metadata, live);
     if (live != NULL)
         build_set(metadata, "resourceVersion",
                   build_str(json_str(json_get(live, "metadata"), "resourceVersion")));
@@ -74,6 +92,29 @@ static bool is_others(const struct workload *p, const cJSON *live)
     return deviates(p->o, LEAVE_OTHERS) && !object_has_canary(live) &&
            json_get(json_at(live, "metadata", "annotations", NULL),
                     "kubectl.kubernetes.io/last-applied-configuration") != NULL;
+}
+
+/* The primary follows the target only at a promotion, but needs the list of its keys before. */
+static void list_given_keys(struct workload *p, const cJSON *target, const char *name,
+                            const cJSON *live)
+{
+    cJSON *clone;
+    cJSON *list;
+
+    if (!deviates(p->o, KEEP_MARKS) || !canary_is_installed(p->q->object) ||
+        json_at(live, "metadata", "annotations", GIVEN_ANNOTATION, NULL))
+        return;
+    clone = clone_of(p, target, name, NULL);
+    list = build_copy(json_at(clone, "metadata", "annotations", GIVEN_ANNOTATION, NULL));
+    if (list != NULL) {
+        cJSON *listed = build_copy(live);
+
+        build_set(build_child(build_child(listed, "metadata"), "annotations"), GIVEN_ANNOTATION,
+                  list);
+        plan_write(p->plan, WRITE_PUT, &RESOURCE_SERVICE, name, listed,
+                   "updating service %s.%s failed: ", name, p->ns);
+    }
+    json_free(clone);
 }
 
 /* Make the clone, or bring it up to the target where `follow`. */
@@ -100,6 +141,8 @@ static int reconcile_clone(struct workload *p, const cJSON *target, const char *
         else
             plan_write(p->plan, WRITE_PUT, &RESOURCE_SERVICE, name, clone,
                        "updating service %s.%s failed: ", name, p->ns);
+    } else {
+        list_given_keys(p, target, name, live);
     }
     free(name);
     json_free(live);

@@ -491,6 +491,22 @@ static void load(struct uids *u, cJSON *object)
     json_free(status);
 }
 
+static bool only_lists_given_keys(const struct simkube_write *write)
+{
+    cJSON *annotations = build_copy(json_at(write->after, "metadata", "annotations", NULL));
+    bool only = strcmp(write->resource, "services") == 0 &&
+                json_get(annotations, "coalmine.dev/given") != NULL;
+
+    json_remove(annotations, "coalmine.dev/given");
+    only = only &&
+           maps_equal(annotations, json_at(write->before, "metadata", "annotations", NULL)) &&
+           maps_equal(json_at(write->after, "metadata", "labels", NULL),
+                      json_at(write->before, "metadata", "labels", NULL)) &&
+           json_equal(json_get(write->after, "spec"), json_get(write->before, "spec"));
+    json_free(annotations);
+    return only;
+}
+
 /* A Canary notes the uid of its target, which is another one here. */
 static void on_write(void *ctx, const struct simkube_write *write)
 {
@@ -499,7 +515,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
     const char *kind = json_text(object, "kind");
 
     if (strcmp(write->user, "admin") == 0 && strcmp(kind, "Event") != 0 &&
-        strcmp(kind, "Canary") != 0) {
+        strcmp(kind, "Canary") != 0 && !only_lists_given_keys(write)) {
         char *text = json_print(object);
 
         strbuf_addf(seen, "%s\n", text);
@@ -507,7 +523,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
     }
 }
 
-START_TEST(nothing_is_written_to_what_an_earlier_version_left)
+START_TEST(an_upgrade_writes_only_the_list_of_given_keys)
 {
     FILE *file = fopen(AT_REST, "r");
     char *line = calloc(1, 1 << 16);
@@ -554,7 +570,7 @@ static const struct test tests[] = {
     TEST_TIMES(pods_that_an_autoscaler_adds_do_not_end_a_rollout, 2),
     TEST_TIMES(an_edit_in_mid_rollout_takes_nobodys_pods, 9),
     TEST(a_deleted_canary_leaves_what_it_found),
-    TEST(nothing_is_written_to_what_an_earlier_version_left),
+    TEST(an_upgrade_writes_only_the_list_of_given_keys),
 };
 
 static const struct test writing[] = {

@@ -1,0 +1,17 @@
+/*
+ * adapters/router/given.h — the operator removes only the labels and annotations that it wrote. It
+ * lists their keys in an annotation of the same object.
+ */
+#ifndef COALMINE_ROUTER_GIVEN_H
+#define COALMINE_ROUTER_GIVEN_H
+
+#include "adapters/base/json.h"
+
+#define GIVEN_ANNOTATION "coalmine.dev/given"
+
+/* Add the list of both maps' keys to `annotations`, unless both are empty. */
+void given_list(const cJSON *labels, cJSON *annotations);
+/* Add what others wrote on the `live` object to the labels and annotations that it shall have. */
+void given_keep_others(const cJSON *live, cJSON *labels, cJSON *annotations);
+
+#endif
