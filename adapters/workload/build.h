@@ -47,6 +47,9 @@ int selector_find(struct workload *p, const cJSON *target);
 bool is_selector_label(const struct workload *p, const char *key);
 /* Do Services select the primary that is made of this target by more than one label? */
 bool has_whole_labels(const struct workload *p, const cJSON *target);
+/* Append a sentence for each label that the primary keeps although the target has changed it. */
+void selector_add_kept_labels(const struct workload *p, const cJSON *target, const cJSON *primary,
+                              cJSON *sentences);
 
 /* Metadata filters; each makes a new map. */
 cJSON *filter_prefix(const struct workload *p, const cJSON *map);

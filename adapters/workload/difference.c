@@ -382,6 +382,7 @@ static void compare_primary(const struct workload *p, const cJSON *target, const
 
     settings_compare(settings, primary, source, d);
     compare_metadata(p, target, primary, source, d);
+    selector_add_kept_labels(p, target, primary, d->kept_labels);
     d->lacks_note = lacks_originals(p->q, primary);
     d->has_triggers = triggers != NULL;
     if (p->traits->has_replicas && p->told->declares_replicas)
@@ -427,7 +428,7 @@ cJSON *difference_in_secrets(const struct workload_request *q)
 
 struct settings_difference difference_in_settings(const struct workload_request *q, bool at_rest)
 {
-    struct settings_difference d = {.edits = build_list(NULL)};
+    struct settings_difference d = {.edits = build_list(NULL), .kept_labels = build_list(NULL)};
     cJSON *target = NULL, *primary = NULL;
     struct object_plan unused;
     struct workload p;

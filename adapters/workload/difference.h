@@ -46,6 +46,7 @@ struct settings_difference {
     int declared_change; /* coalmine.dev/replicas was raised (1) or lowered (-1), and waits; or 0 */
     bool lacks_note;     /* difference_note_originals is due */
     cJSON *edits;        /* texts such as "metrics of HorizontalPodAutoscaler web"; the caller's */
+    cJSON *kept_labels;  /* sentences about labels that no promotion brings; the caller's */
     size_t lower_bounds; /* so many of them are lowered bounds of the autoscaler */
     int64_t least, most; /* the bounds of the primary, if one of them is a bound; else 0 */
     int64_t replicas;    /* the target's number, if that is one of them; else 0 */

@@ -7,6 +7,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
 #include "adapters/workload/build.h"
+#include "adapters/workload/placement.h"
 #include "adapters/workload/split.h"
 #include "adapters/workload/undo.h"
 #include "engine/hash.h"
@@ -43,12 +44,10 @@ static int get_selected_target(struct workload *p, const char *word, cJSON **ret
 
 /* ---- the primary's pod template ---- */
 
-/* Does a selector's value mean the target's own pods? */
+/* Flagger takes the target's name for its label, whichever pods have it. */
 static bool means_target(const struct workload *p, const cJSON *value)
 {
-    const char *wanted = deviates(p->o, SELECTOR_VALUE) ? strbuf_str(&p->value) : p->target;
-
-    return cJSON_IsString(value) && strcmp(value->valuestring, wanted) == 0;
+    return cJSON_IsString(value) && strcmp(value->valuestring, p->target) == 0;
 }
 
 static void rewrite_selector(const struct workload *p, cJSON *selector)
@@ -79,8 +78,8 @@ static void rewrite_selector(const struct workload *p, cJSON *selector)
     }
 }
 
-/* Spreading and anti-affinity among the target's pods becomes that among the primary's. */
-static void rewrite_placement(const struct workload *p, cJSON *pod_spec)
+/* Flagger rewrites only the spread and the anti-affinity of a Deployment. */
+static void rewrite_placement_as_flagger(const struct workload *p, cJSON *pod_spec)
 {
     cJSON *spread = json_get(pod_spec, "topologySpreadConstraints"),
           *anti = json_at(pod_spec, "affinity", "podAntiAffinity", NULL), *terms;
@@ -137,9 +136,13 @@ static cJSON *primary_template(const struct workload *p, const cJSON *target, co
     json_remove(annotations, "flagger-id");
     build_set(annotations, "flagger-id", flagger_id(p, template, refs));
     configs_rewrite(p, pod_spec);
-    if (p->traits->has_replicas) {
-        rewrite_placement(p, pod_spec);
-    } else if (!creating || deviates(p->o, STRIP_SELECTOR)) {
+    if (deviates(p->o, SELECTOR_VALUE))
+        placement_follow_labels(
+            pod_spec,
+            &(struct placement_sides){p->ns, json_at(template, "metadata", "labels", NULL), labels});
+    else if (p->traits->has_replicas)
+        rewrite_placement_as_flagger(p, pod_spec);
+    if (!p->traits->has_replicas && (!creating || deviates(p->o, STRIP_SELECTOR))) {
         cJSON *selector = json_get(pod_spec, "nodeSelector");
 
         json_remove(selector, SCALE_TO_ZERO_KEY);

@@ -112,6 +112,41 @@ static void follow_primary(struct workload *p, const cJSON *target, const cJSON 
     p->to_primary = own;
 }
 
+static bool stands_for(const char *kept, const char *wanted)
+{
+    const size_t len = strlen(wanted);
+
+    return strncmp(kept, wanted, len) == 0 &&
+           (kept[len] == '\0' || strcmp(kept + len, "-primary") == 0);
+}
+
+void selector_add_kept_labels(const struct workload *p, const cJSON *target, const cJSON *primary,
+                              cJSON *sentences)
+{
+    const cJSON *wanted = json_at(target, "spec", "template", "metadata", "labels", NULL);
+    const cJSON *pods = json_at(primary, "spec", "template", "metadata", "labels", NULL);
+
+    for (const cJSON *label = build_members(pods); label != NULL; label = label->next) {
+        const char *key = label->string;
+        const char *kept = json_text(pods, key);
+        const char *value = json_str(wanted, key);
+
+        if (value && stands_for(kept, value))
+            continue;
+        /* As in follow_primary(), the Services may select more than the primary does. */
+        if (!json_get(match_labels(primary), key) &&
+            !(json_get(match_labels(target), key) && has_whole_labels(p, target) &&
+              was_made_whole(primary)))
+            continue;
+        build_append(sentences,
+                     build_strf("%s %s%s%s of %s %s cannot reach %s.%s, which keeps %s=%s, because "
+                                "a selector cannot be changed",
+                                value ? "label" : "the removal of label", key, value ? "=" : "",
+                                value ? value : "", p->traits->resource->kind, p->target,
+                                p->primary, p->ns, key, kept));
+    }
+}
+
 int selector_find(struct workload *p, const cJSON *target)
 {
     cJSON *primary = NULL;

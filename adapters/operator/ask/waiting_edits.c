@@ -173,7 +173,7 @@ static void compare_and_report(struct op_tick *t, const struct workload_request 
                                struct settings_difference *d)
 {
     const struct rollout *r = t->job->rollout;
-    cJSON *lacks = build_list(NULL), *secrets = difference_in_secrets(q);
+    cJSON *lacks = build_copy(d->kept_labels), *secrets = difference_in_secrets(q);
 
     if (is_under_way(&r->stored) && !r->release.memory.paused && !t->spec->suspend) {
         json_free(d->edits); /* this release brings them along */
@@ -219,4 +219,5 @@ void waiting_edits_review(struct op_tick *t)
         write_or_warn(t, difference_drop_triggers);
     strbuf_clear(&t->reads.failed);
     json_free(d.edits);
+    json_free(d.kept_labels);
 }

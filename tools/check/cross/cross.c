@@ -376,6 +376,7 @@ static void check_around(struct pass *p, const struct canary_record *cd)
     cross_check_queries(p, cd);
     cross_check_scalers(p, cd);
     cross_check_fit(p, cd);
+    cross_check_room(p, cd);
     cross_check_monitors(p, cd);
     if (cd->reach && cd->name) {
         cross_check_mesh_port(p, cd);

@@ -355,6 +355,10 @@ void cross_read_selector(struct cross *x, const struct selection *like, const st
 /* Budgets, policies and volumes that do not fit a rollout. */
 void cross_check_fit(struct pass *p, const struct canary_record *cd);
 
+/* ---- room.c ---- */
+
+void cross_check_room(struct pass *p, const struct canary_record *cd);
+
 /* ---- foreign.c ---- */
 
 /* What an object of another project selects. `like` has its seat and namespace. */

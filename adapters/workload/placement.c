@@ -1,0 +1,137 @@
+#include "adapters/workload/placement.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+
+#define REQUIRED "requiredDuringSchedulingIgnoredDuringExecution"
+#define PREFERRED "preferredDuringSchedulingIgnoredDuringExecution"
+
+/* ---- which pods a rule selects ---- */
+
+static bool has_operator(const cJSON *expression, const char *name)
+{
+    return strcmp(json_text(expression, "operator"), name) == 0;
+}
+
+static bool expression_matches(const cJSON *expression, const cJSON *labels)
+{
+    const char *value = json_str(labels, json_text(expression, "key"));
+    const bool is_listed = value && json_list_holds(json_get(expression, "values"), value);
+
+    if (has_operator(expression, "In"))
+        return is_listed;
+    if (has_operator(expression, "NotIn"))
+        return !is_listed;
+    return has_operator(expression, "Exists") == (value != NULL);
+}
+
+static bool selector_matches(const cJSON *selector, const cJSON *labels)
+{
+    bool matches = cJSON_IsObject(selector);
+    const cJSON *item;
+
+    for (item = build_members(json_get(selector, "matchLabels")); item != NULL; item = item->next)
+        matches = matches && json_equal(item, json_get(labels, item->string));
+    cJSON_ArrayForEach(item, json_get(selector, "matchExpressions"))
+    {
+        matches = matches && expression_matches(item, labels);
+    }
+    return matches;
+}
+
+/* The name is the only label of the namespace that is known here. */
+static bool covers_namespace(const cJSON *rule, const char *ns)
+{
+    const cJSON *names = json_get(rule, "namespaces");
+    const cJSON *selector = json_get(rule, "namespaceSelector");
+
+    if (json_list_holds(names, ns))
+        return true;
+    if (!cJSON_IsObject(selector))
+        return json_is_empty(names);
+    return strcmp(json_str_or(json_get(selector, "matchLabels"), "kubernetes.io/metadata.name", ns),
+                  ns) == 0;
+}
+
+static bool selects(const cJSON *rule, const char *ns, const cJSON *labels)
+{
+    return covers_namespace(rule, ns) && selector_matches(json_get(rule, "labelSelector"), labels);
+}
+
+const char *placement_avoids_primary(const cJSON *pod_spec, const struct placement_sides *sides)
+{
+    const cJSON *rule;
+
+    cJSON_ArrayForEach(rule, json_at(pod_spec, "affinity", "podAntiAffinity", REQUIRED, NULL))
+    {
+        if (selects(rule, sides->ns, sides->primary))
+            return json_text(rule, "topologyKey");
+    }
+    return NULL;
+}
+
+/* ---- rewriting ---- */
+
+static void follow_expression(cJSON *expression, const struct placement_sides *sides)
+{
+    const char *key = json_text(expression, "key");
+    const cJSON *target = json_get(sides->target, key);
+    const cJSON *primary = json_get(sides->primary, key);
+    const bool excludes = has_operator(expression, "NotIn");
+    const cJSON *value;
+    cJSON *values;
+
+    if (target == NULL || primary == NULL || json_get(expression, "values") == NULL)
+        return;
+    values = build_list(NULL);
+    cJSON_ArrayForEach(value, json_get(expression, "values"))
+    {
+        if (json_equal(value, target))
+            build_append(values, build_copy(primary));
+        else /* a rule that excludes the other side still does */
+            build_append(values,
+                         build_copy(excludes && json_equal(value, primary) ? target : value));
+    }
+    build_set(expression, "values", values);
+}
+
+/* A rule that selects both sides, or neither, already means the same on the primary. */
+static void follow_rule(cJSON *rule, const struct placement_sides *sides)
+{
+    const cJSON *selector = json_get(rule, "labelSelector");
+    cJSON *labels = json_get(selector, "matchLabels");
+    cJSON *expression;
+
+    if (selects(rule, sides->ns, sides->target) == selects(rule, sides->ns, sides->primary))
+        return;
+    for (const cJSON *label = build_members(sides->target); label != NULL; label = label->next) {
+        if (json_equal(label, json_get(labels, label->string)))
+            build_set(labels, label->string, build_copy(json_get(sides->primary, label->string)));
+    }
+    cJSON_ArrayForEach(expression, json_get(selector, "matchExpressions"))
+    {
+        follow_expression(expression, sides);
+    }
+}
+
+void placement_follow_labels(cJSON *pod_spec, const struct placement_sides *sides)
+{
+    static const char *const affinities[] = {"podAffinity", "podAntiAffinity"};
+    cJSON *rule;
+
+    cJSON_ArrayForEach(rule, json_get(pod_spec, "topologySpreadConstraints"))
+    {
+        follow_rule(rule, sides);
+    }
+    for (size_t i = 0; i < sizeof affinities / sizeof *affinities; i++) {
+        cJSON_ArrayForEach(rule, json_at(pod_spec, "affinity", affinities[i], REQUIRED, NULL))
+        {
+            follow_rule(rule, sides);
+        }
+        cJSON_ArrayForEach(rule, json_at(pod_spec, "affinity", affinities[i], PREFERRED, NULL))
+        {
+            follow_rule(json_get(rule, "podAffinityTerm"), sides);
+        }
+    }
+}

@@ -1,0 +1,19 @@
+/* adapters/workload/placement.h — the affinities and spread constraints of a pod template. */
+#ifndef COALMINE_WORKLOAD_PLACEMENT_H
+#define COALMINE_WORKLOAD_PLACEMENT_H
+
+#include "adapters/base/json.h"
+
+/* The namespace of a workload, and the pod labels of its two sides. */
+struct placement_sides {
+    const char *ns;
+    const cJSON *target, *primary;
+};
+
+/* Rewrite a copy of the target's pod spec: a rule that meant the target's pods means the primary's.
+ */
+void placement_follow_labels(cJSON *pod_spec, const struct placement_sides *sides);
+/* The topologyKey of a required anti-affinity that keeps this pod from the primary's; or NULL. */
+const char *placement_avoids_primary(const cJSON *pod_spec, const struct placement_sides *sides);
+
+#endif
