@@ -305,6 +305,16 @@ static void answer_range(struct opworld *w, const char *url, bool primary, struc
     strbuf_adds(out, count ? "]}]}}" : "]}}");
 }
 
+static bool lacks_late_samples(const struct opworld *w, const char *url)
+{
+    const char *window = strstr(url, "%5B");
+    char *unit = NULL;
+    const long number = window ? strtol(window + 3, &unit, 10) : 0;
+
+    return w->samples_late_s > 0 && unit != NULL && *unit == 's' &&
+           number <= w->samples_late_s + (strstr(url, "-primary") ? 0 : 5);
+}
+
 static double answer_of(const struct opworld *w, const char *url)
 {
     const double *side = w->counts[strstr(url, "-primary") != NULL];
@@ -401,7 +411,8 @@ static int web_perform(void *self, const struct http_request *req,
         strbuf_adds(&body, "\x1f\x8b, \xef\xbf\xbd");
     else if (strstr(req->url, "query_range"))
         answer_range(w, req->url, strstr(req->url, "primary") != NULL, &body);
-    else if (w->canary_has_no_values && strstr(req->url, "podinfo") && !strstr(req->url, "-primary"))
+    else if (lacks_late_samples(w, req->url) ||
+             (w->canary_has_no_values && strstr(req->url, "podinfo") && !strstr(req->url, "-primary")))
         strbuf_adds(&body,
                     "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[]}}");
     else

@@ -38,6 +38,8 @@ struct opworld {
     const double *canary_samples, *primary_samples;
     size_t sample_count;
     bool canary_has_no_values; /* only queries about the primary find series */
+    /* A query is empty unless its window is longer than this. The canary needs 5 seconds more. */
+    long samples_late_s;
     double counts[2]
                  [2]; /* [canary, primary][requests, errors]: what a query of increases answers */
     void (*on_hook)(struct opworld *w); /* what happens while a hook is asked; NULL = nothing */

@@ -200,6 +200,21 @@ START_TEST(an_empty_answer_fails_once_chance_cannot_explain_it)
 }
 END_TEST
 
+/* The first window of 10 seconds has samples of the primary alone, or of neither side. */
+START_TEST(late_samples_fail_no_check_and_are_no_missing_series)
+{
+    w.counts[0][0] = 200;
+    w.counts[1][0] = 1800;
+    w.samples_late_s = _i == 0 ? 7 : 12;
+    release(GATHERS, RATE);
+    opworld_run_for(&w, 300000);
+    ck_assert_str_eq(status("phase"), "Succeeded");
+    ck_assert(opworld_said(&w, "Wait for traffic"));
+    ck_assert(!opworld_said(&w, "Halt advancement"));
+    ck_assert(!opworld_said(&w, "needs the series"));
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("gather", .setup = setup, .teardown = teardown),
     TEST(the_window_grows_from_the_step_and_begins_again_after_a_verdict),
@@ -208,6 +223,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
     TEST_TIMES(a_slow_version_is_asked_for_its_best_case, 2),
     TEST_TIMES(an_empty_answer_fails_once_chance_cannot_explain_it, 3),
+    TEST_TIMES(late_samples_fail_no_check_and_are_no_missing_series, 2),
 };
 
 int main(void)

@@ -9,6 +9,7 @@
 #include "engine/text.h"
 
 #define SAMPLES_MAX 64
+#define RECENT_WINDOW "15m"
 
 /* The query `text` about one side, or without it that part of the built-in metric. */
 static const char *side_query(struct op_tick *t, const struct measure *m, const char *text,
@@ -309,6 +310,34 @@ static enum read_result read_primary_value(void *self, double *ret_value)
     return got.outcome == ANSWER_NONE ? READ_NOTHING : READ_VALUE;
 }
 
+bool judge_primary_has_samples(struct op_tick *t, const struct measure *m)
+{
+    struct measure longer = *m;
+    const char *why = "", *query;
+    struct metric_answer got;
+
+    longer.model.interval = RECENT_WINDOW;
+    query = side_query(t, &longer, NULL, BUILTIN_REQUESTS, true, &why);
+    if (query == NULL)
+        return false;
+    metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
+    return got.outcome == ANSWER_VALUE;
+}
+
+/*
+ * A store that is late has only the start of a gathered window, in which the canary may have no
+ * sample yet. The primary's requests then seem to have stopped too.
+ */
+static bool has_only_early_samples(struct reading *r, const struct answer *answer)
+{
+    const ms_t half_ms = r->window_ms / 2;
+    struct request_count recent;
+
+    return r->m->ask->since_ms > 0 && answer->outcome == OUTCOME_NO_VALUE &&
+           answer->primary_requests > 0 && !answer->primary_is_quiet && half_ms >= 1000 &&
+           read_count(r, OF_PRIMARY, half_ms, false, &recent) && recent.requests == 0;
+}
+
 /* A window that gathers keeps its value when the requests stop. Only its count tells. */
 static bool is_silent(const struct op_tick *t, const struct measure *m, const struct answer *answer)
 {
@@ -346,6 +375,8 @@ void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answe
     if (answer->outcome == OUTCOME_FAILED && r.what) {
         strbuf_clear(&t->text);
         strbuf_addf(&t->text, "%s: %s", r.what, r.why);
+    } else if (has_only_early_samples(&r, answer)) {
+        answer->primary_is_quiet = true;
     } else if (is_silent(t, m, answer) && check.audience.weight > 0 && !check.awaits_traffic &&
                measure_primary_has_series(answer)) {
         explain_silence(t);

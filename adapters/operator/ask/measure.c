@@ -141,6 +141,7 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, cons
     struct metric_answer got;
     struct metric_model model;
     struct metric_provider *p;
+    struct measure measure;
     const char *query = "", *why = "";
 
     model_of(t, m, &model);
@@ -159,9 +160,11 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, cons
     set_answer(t, &got, answer);
     if (got.outcome == ANSWER_VALUE && duration)
         answer->value = (double)builtin_duration_ms(b, got.value);
-    judge_feed(t, &(struct measure){m, ask, p, b, duration, NULL, model}, answer);
+    measure = (struct measure){m, ask, p, b, duration, NULL, model};
+    judge_feed(t, &measure, answer);
     if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES) &&
-        !measure_primary_has_series(answer) && !answer->primary_is_idle)
+        !measure_primary_has_series(answer) && !answer->primary_is_idle &&
+        !judge_primary_has_samples(t, &measure))
         name_series(t, m, !duration && !answer->primary_is_quiet);
 }
 

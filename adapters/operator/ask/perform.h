@@ -286,6 +286,8 @@ void measure_open(struct op_tick *t, struct answer *answer);
 void measure_available(struct op_tick *t, struct answer *answer);
 /* Complete the answer about the canary's value: metric_measure() with the metric's server. */
 void judge_feed(struct op_tick *t, const struct measure *m, struct answer *answer);
+/* Has the store any recent sample of the primary, outside the metric's window too? */
+bool judge_primary_has_samples(struct op_tick *t, const struct measure *m);
 /* Has the same query found requests of the primary? Then its series exists. */
 static inline bool measure_primary_has_series(const struct answer *answer)
 {
