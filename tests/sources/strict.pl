@@ -1,11 +1,12 @@
 #!/usr/bin/env perl
 # Makes a Prometheus as strict as hosted stores: each selector must name a metric, and a request line may have 8 KiB.
-#   strict.pl PORT SERVER
+#   strict.pl PORT SERVER [STATUS [PATTERN]]
+# STATUS is the answer to a selector without a name. A request that matches PATTERN gets 503, in the form of the clouds.
 use strict;
 use warnings;
 use IO::Socket::INET;
 
-my ($port, $server) = @ARGV;
+my ($port, $server, $status, $pattern) = @ARGV;
 
 sub refusal { return "HTTP/1.0 $_[0] Refused\r\n\r\n" . qq({"status":"error","error":"$_[1]"}) }
 
@@ -13,7 +14,8 @@ sub answer {
     my ($path, $form) = @_;
     my $query = "$path$form" =~ tr/+/ /r =~ s/%(..)/chr hex $1/ger =~ s/"[^"]*"/""/gr;
     return refusal(414, 'the address is too long') if length $path > 8192;
-    return refusal(400, 'each selector must name a metric') if $query =~ /(?<!\w)\{/;
+    return refusal($status // 400, 'each selector must name a metric') if $query =~ /(?<!\w)\{/;
+    return "HTTP/1.0 503 Refused\r\n\r\n" . '{"error":{"message":"this query is not allowed"}}' if $pattern && $query =~ $pattern;
     open my $curl, '-|', qw(curl -sig --http1.0 --noproxy *), $form ? ('--data-binary', $form) : (), "$server$path" or die "curl: $!";
     return <$curl>;
 }

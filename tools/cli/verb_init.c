@@ -292,6 +292,9 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
         return false;
     if (f->rule == CM751) /* the steps cover `replicas` */
         return false;
+    if (f->rule == CM731 && strstr(f->what, "need port") && /* a note covers a hostPort */
+        !node_at(app->deployment->spec, "template", "spec", "hostNetwork", NULL))
+        return false;
     if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */
         return false;
     if (f->rule == CM735 && app_advice_covers_bypass(app, f->what))
@@ -401,6 +404,9 @@ static int save_series(const struct init *in, const struct app *app)
         rc = EXIT_WORLD;
     } else {
         fprintf(stderr, "The names of its series are in %s, for 'coalmine test'.\n", path);
+        if (why != NULL)
+            fprintf(stderr, "%s: warning: it may lack series, because Prometheus refused a query: %s\n",
+                    path, why);
     }
     strbuf_release(&text);
     return rc;
@@ -435,7 +441,7 @@ static int write_canary(struct init *in, const struct object *deployment,
     app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
     app_write(&app, &canary);
     app_summary(&app, &talk);
-    if (app.as_helm_template && app.wishes->in_place)
+    if (app.as_helm_template)
         app_follow_release(&app, &canary, &talk);
     urgent = app_advise(&app, &talk);
     urgent = add_findings(in, &app, &rendered, &talk) || urgent;

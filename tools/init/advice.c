@@ -117,6 +117,29 @@ static bool lacks_buckets(const struct judging *j)
            j->duration_max_ms > 4 * j->duration_ms;
 }
 
+/* A Canary without metrics may lack them only because the search was incomplete. */
+static void advise_search(struct advice *a)
+{
+    const struct search_gaps *gaps = &a->app->judging.gaps;
+    const struct object *d = a->app->deployment;
+    const enum when when = a->app->judging.tried ? LATER : FIRST;
+
+    if (gaps->needs_names)
+        advise(a, LATER, d, NULL,
+               "Prometheus refused a query without a metric name, so init asked name by name: %s",
+               gaps->needs_names);
+    if (gaps->names_skipped > 0)
+        advise(a, when, d, NULL,
+               "init did not look at all names: it tried only %zu of the %zu metrics that may count "
+               "requests; if it has missed yours, name it in the annotation coalmine.dev/series",
+               gaps->names - gaps->names_skipped, gaps->names);
+    if (gaps->refusal)
+        advise(a, when, d, NULL,
+               "the Canary may lack metrics or have less exact bounds, because Prometheus refused "
+               "a query: %s",
+               gaps->refusal);
+}
+
 static void advise_metrics(struct advice *a)
 {
     const struct judging *j = &a->app->judging;
@@ -429,6 +452,7 @@ bool app_advise(const struct app *app, struct strbuf *out)
                "compare the two for other changes of yours");
     advise_deployment(&a);
     advise_pods(&a);
+    advise_search(&a);
     advise_metrics(&a);
     advise_selector(&a);
     advise_volumes(&a);

@@ -37,6 +37,13 @@ struct app_wishes {
 
 enum metrics { METRICS_NONE, METRICS_BUILT_IN, METRICS_QUERIES };
 
+/* What the search in Prometheus has not seen. */
+struct search_gaps {
+    const char *refusal;     /* the server's reason for the first query that it refused; or NULL */
+    const char *needs_names; /* its reason for refusing a selector without a name; or NULL */
+    size_t names, names_skipped; /* of the metrics that were then to be tried one by one */
+};
+
 /* How the Canary judges the answers. */
 struct judging {
     enum metrics metrics;
@@ -59,6 +66,7 @@ struct judging {
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
     const char *runtime;         /* whose new pods are slow, as its series show; or NULL */
     const char *why_no_duration;  /* or NULL */
+    struct search_gaps gaps;
     struct why_not why_none;      /* why Prometheus was of no help */
 };
 

@@ -56,7 +56,7 @@ static const cJSON *clusters_of(struct search *s, const char *series)
     for (size_t i = 0; i < sizeof labels / sizeof *labels; i++)
         strbuf_addf(&query, "%s%s", i > 0 ? ", " : "count by (", labels[i]);
     strbuf_addf(&query, ") (%s)", series);
-    found = search_ask_if_understood(s, strbuf_str(&query), "");
+    found = search_ask(s, strbuf_str(&query), "");
     strbuf_release(&query);
     return found;
 }

@@ -56,6 +56,22 @@ static const char *primary_of(const struct app *app, const char *name)
     return arena_printf(app->all->arena, "%s-primary", name);
 }
 
+static bool is_invalid_query(const char *error)
+{
+    return text_starts(error, "status 400") || text_starts(error, "status 422") ||
+           text_starts(error, "status 501");
+}
+
+/* Stores refuse with any status. A server that is down, or denies access, fails every query. */
+static bool is_refusal(const struct search *s, const char *error)
+{
+    const char *unused;
+
+    return is_invalid_query(error) ||
+           (text_starts(error, "status ") &&
+            prometheus_ask(s->server, s->app->all->arena, "vector(1)", NULL, &unused) != NULL);
+}
+
 static const cJSON *ask(struct search *s, struct arena *arena, const char *query,
                         const char *window, const struct metric_range *range)
 {
@@ -77,9 +93,14 @@ static const cJSON *ask(struct search *s, struct arena *arena, const char *query
     query = query && arena ? metric_render(arena, query, &model, &why) : NULL;
     if (query)
         series = prometheus_ask(s->server, arena, query, range, &why);
-    if (series == NULL)
-        s->error = or_default(arena_strdup(app->all->arena, why), "out of memory");
-    return series;
+    if (series != NULL)
+        return series;
+    why = or_default(arena_strdup(app->all->arena, why), "out of memory");
+    if (!is_refusal(s, why))
+        s->error = why;
+    else if (s->gaps.refusal == NULL)
+        s->gaps.refusal = why;
+    return NULL;
 }
 
 const cJSON *search_ask(struct search *s, const char *query, const char *window)
@@ -87,36 +108,26 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
     return ask(s, s->app->all->arena, query, window, NULL);
 }
 
-static bool is_refusal(const char *error)
+/* For syntax that older servers do not know. They have no such series either. */
+static const cJSON *ask_if_understood(struct search *s, const char *query)
 {
-    return text_starts(error, "status 400") || text_starts(error, "status 422");
-}
+    const char *before = s->gaps.refusal;
+    const cJSON *series = search_ask(s, query, "");
 
-const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window)
-{
-    struct search trial = *s;
-    const cJSON *series = search_ask(&trial, query, window);
-
-    if (trial.error && !is_refusal(trial.error))
-        s->error = trial.error;
+    if (before == NULL && is_invalid_query(s->gaps.refusal))
+        s->gaps.refusal = NULL;
     return series;
 }
 
 const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range)
 {
-    struct search trial = *s;
-    const cJSON *series = ask(&trial, arena, query, duration_text(range->step_ms).text, range);
-
-    if (trial.error && !is_refusal(trial.error))
-        s->error = trial.error;
-    return series;
+    return ask(s, arena, query, duration_text(range->step_ms).text, range);
 }
 
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value)
 {
-    return prometheus_value(cJSON_GetArrayItem(search_ask_if_understood(s, query, window), 0),
-                            ret_value);
+    return prometheus_value(cJSON_GetArrayItem(search_ask(s, query, window), 0), ret_value);
 }
 
 /* ---- the names of the pods' metrics ---- */
@@ -247,10 +258,41 @@ static void find_names_by(struct search *s, struct names *names, const struct po
     strbuf_addf(&query, ") (%s{%s=~\"%s\"})", only,
                 prometheus_quoted(s->app->all->arena, labels->pod),
                 requests_pod_pattern(s->app->deployment->name));
-    found = search_ask_if_understood(s, strbuf_str(&query), "");
-    s->needs_names = s->needs_names || (!found && !has_dots && !*only);
+    found = has_dots ? ask_if_understood(s, strbuf_str(&query))
+                     : search_ask(s, strbuf_str(&query), "");
+    if (!found && !has_dots && !*only) { /* asking name by name makes up for this refusal */
+        s->gaps.needs_names = s->gaps.refusal;
+        s->gaps.refusal = NULL;
+    }
     cJSON_ArrayForEach(series, found) meet_name(s, names, labels, series);
     strbuf_release(&query);
+}
+
+/* Is it one of the parts between the underscores of the name? */
+static bool has_word(const char *name, const char *word, size_t word_len)
+{
+    for (size_t len; *name != '\0'; name += len + strspn(name + len, "_")) {
+        len = strcspn(name, "_");
+        if (len == word_len && strncmp(name, word, len) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* In a shared store, most names have the prefix of another application. */
+static int rank_in_store(const struct app *app, const char *name)
+{
+    static const char *const unprefixed[] = {"http_", "rpc_", "grpc_", "request"};
+    const char *word = app->deployment->name;
+    int rank = rank_of_name(app, name);
+
+    for (size_t len; *word != '\0'; word += len + strspn(word + len, "-.")) {
+        len = strcspn(word, "-.");
+        rank += has_word(name, word, len) ? 32 : 0;
+    }
+    for (size_t i = 0; i < COUNT(unprefixed); i++)
+        rank += text_starts(name, unprefixed[i]) ? 16 : 0;
+    return rank;
 }
 
 /* Google's and Azure's stores want a name in each selector, so the likeliest of theirs are tried.
@@ -269,8 +311,10 @@ static void find_names_one_by_one(struct search *s, struct names *names)
         const char *name = cJSON_GetStringValue(one);
 
         if (name && !strpbrk(name, ".:") && rank_of_name(s->app, name))
-            likely[count++] = (struct name){.text = name, .rank = rank_of_name(s->app, name)};
+            likely[count++] = (struct name){.text = name, .rank = rank_in_store(s->app, name)};
     }
+    s->gaps.names = count;
+    s->gaps.names_skipped = count > NAMES_ASKED_MAX ? count - NAMES_ASKED_MAX : 0;
     qsort(likely, count, sizeof *likely, compare_names);
     for (size_t k = 0; k < HOSTED_LABELS && names->count == 0; k++)
         for (size_t i = 0; i < count && i < NAMES_ASKED_MAX; i++)
@@ -279,9 +323,9 @@ static void find_names_one_by_one(struct search *s, struct names *names)
 
 static void find_names(struct search *s, struct names *names)
 {
-    for (size_t i = 0; i < COUNT(pod_labels_tried) && !s->needs_names; i++)
+    for (size_t i = 0; i < COUNT(pod_labels_tried) && !s->gaps.needs_names; i++)
         find_names_by(s, names, &pod_labels_tried[i], "");
-    if (s->needs_names && !s->error)
+    if (s->gaps.needs_names && !s->error)
         find_names_one_by_one(s, names);
     else if (names->count == 0)
         find_names_by(s, names, &dotted_labels, "");
@@ -341,11 +385,11 @@ static void find_status(struct arena *arena, const char *name, const cJSON *seri
 
 /* ---- counters and durations ---- */
 
-static const char *without_probes(const struct app *app, const struct name *name,
+static const char *without_probes(const struct search *s, const struct name *name,
                                   const struct probe_filter *filter)
 {
-    return filter->matcher
-               ? arena_printf(app->all->arena, "%s,\n  %s", name->matchers, filter->matcher)
+    return filter->matcher && !s->keeps_probes
+               ? arena_printf(s->app->all->arena, "%s,\n  %s", name->matchers, filter->matcher)
                : name->matchers;
 }
 
@@ -376,7 +420,7 @@ static bool is_native_histogram(struct search *s, const struct name *name)
     const char *query =
         arena_printf(s->app->all->arena, "count(histogram_count(%s))", selector_of(s, name));
 
-    return cJSON_GetArraySize(search_ask_if_understood(s, query, "")) > 0;
+    return cJSON_GetArraySize(ask_if_understood(s, query)) > 0;
 }
 
 static bool is_in_ms(const struct name *name)
@@ -435,7 +479,7 @@ static void find_duration(struct search *s, const struct names *names, const str
             continue;
         best = rank;
         r->duration = stem;
-        r->duration_matchers = without_probes(s->app, name, &filter);
+        r->duration_matchers = without_probes(s, name, &filter);
         r->words = text_is(name->matchers, counter->matchers)
                        ? series_words_join(arena, of_counter, filter.word)
                        : NULL;
@@ -475,7 +519,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
         }
         if (name->rank > RANK_OF_WORK) /* probes are no jobs */
             filter = probe_filter_of(s->app, name->text, series);
-        r.matchers = without_probes(s->app, name, &filter);
+        r.matchers = without_probes(s, name, &filter);
         r.words = series_words_join(s->app->all->arena, r.words, name->words);
         r.words = series_words_join(s->app->all->arena, r.words, filter.word);
         r.caveat = filter.caveat;
@@ -497,11 +541,11 @@ const char *counters_without_pod(struct search *s)
     static const char *const labels[] = {"service", "kubernetes_name", "job"};
     struct arena *arena = s->app->all->arena;
 
-    for (size_t i = 0; i < COUNT(labels) && !s->needs_names; i++) {
+    for (size_t i = 0; i < COUNT(labels) && !s->gaps.needs_names; i++) {
         const char *query = arena_printf(
             arena, "count by (__name__, %s) ({%s=~\"({{ namespace }}/)?{{ service }}\", pod=\"\"})",
             labels[i], labels[i]);
-        const cJSON *found = search_ask_if_understood(s, query, ""), *series;
+        const cJSON *found = search_ask(s, query, ""), *series;
 
         cJSON_ArrayForEach(series, found)
         {

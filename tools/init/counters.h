@@ -12,17 +12,19 @@ struct search {
     const char *error;     /* of the server, or NULL */
     bool saw_pods;         /* Prometheus has some series that its pods export */
     bool saw_target_info;  /* OpenTelemetry's series with the attributes of its pods */
-    bool needs_names;      /* the server refuses a selector without the name of a metric */
+    bool keeps_probes;     /* the matchers of the counters that are found leave no path out */
+    struct search_gaps gaps;
     const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
     const char *runtime;   /* of its pods, see runtime_of_series(); or NULL */
     bool saw_namesakes; /* such pods run in several namespaces, and nobody has said which counts */
 };
 
-/* The series for a template of a query, with `window` as its interval. NULL after a failure. */
+/*
+ * The series for a template of a query, with `window` as its interval. NULL after a failure, or if
+ * the server refuses this query. The search survives a refusal, and keeps its reason in `gaps`.
+ */
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
-/* The same for what a server may refuse: older ones have no such series either. */
-const cJSON *search_ask_if_understood(struct search *s, const char *query, const char *window);
 /* The value of the first of those series; false if there is none. */
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
 /* A range, with its step as the interval; NULL if it is refused. The large answer is in `arena`. */

@@ -123,6 +123,8 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     if (j->which_cluster || (j->cluster && !ask_success(s, &r, past->window, &j->success)))
         return false;
     window = shortest_window(s, &trial);
+    if (window == NULL && s->gaps.refusal)
+        return false;
     if (window == NULL) {
         j->why_none.text =
             arena_printf(s->app->all->arena,
@@ -249,6 +251,9 @@ static struct why_not why_none(struct search *s, const struct counters *own)
         return (struct why_not){
             OBSTACLE_OTHER,
             arena_printf(arena, "pods of %s run in several namespaces: choose one with -n", name)};
+    if (s->gaps.refusal)
+        return (struct why_not){OBSTACLE_OTHER,
+                                arena_printf(arena, "Prometheus refused a query: %s", s->gaps.refusal)};
     if (own->count > 0)
         return (struct why_not){
             OBSTACLE_NO_USERS,
@@ -256,6 +261,9 @@ static struct why_not why_none(struct search *s, const struct counters *own)
                          "%s has counted no request of a user in the last 3 days: send some, "
                          "wait for two scrapes, and run init again",
                          own->items[0].counter)};
+    if (s->gaps.names_skipped > 0)
+        return (struct why_not){OBSTACLE_OTHER,
+                                "none of the metrics that were tried counts its requests"};
     podless = counters_without_pod(s);
     if (s->saw_target_info && !s->no_status)
         return (struct why_not){
@@ -346,6 +354,7 @@ int app_discover(struct app *app, const struct prometheus *server, const char **
         s = (struct search){.app = app, .server = server, .ns = app->ns};
         search(&s, j);
     }
+    j->gaps = s.gaps;
     if (s.error || j->which_cluster) {
         *reterr = s.error ? s.error : j->which_cluster;
         return s.error ? -EIO : -EDOM;

@@ -5,7 +5,41 @@
 #include "adapters/base/json.h"
 #include "engine/num.h"
 
-enum { TIMEOUT_MS = 30000, STEP_MS = 60000 };
+enum { TIMEOUT_MS = 30000, STEP_MS = 60000, REASON_MAX = 300 };
+
+/* Google and Azure nest the reason, and a proxy may give it as plain text. NULL if there is none. */
+static const char *reason_in(struct arena *arena, const struct http_response *response,
+                             const cJSON *answer)
+{
+    const char *reasons[] = {json_str(answer, "error"), json_str(json_get(answer, "error"), "message"),
+                             json_str(answer, "message"), json_str(answer, "Message")};
+
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
+        if (reasons[i] != NULL)
+            return reasons[i];
+    if (response->status == 200 || response->body_len == 0 || response->body[0] == '<')
+        return NULL;
+    return arena_strndup(arena, response->body,
+                         response->body_len < REASON_MAX ? response->body_len : REASON_MAX);
+}
+
+/* The server's text goes to a terminal, as one line. */
+static const char *printable(struct arena *arena, const char *text)
+{
+    char *copy = arena_printf(arena, "%.*s", REASON_MAX, text);
+    size_t len = 0;
+
+    if (copy == NULL)
+        return "out of memory";
+    for (size_t i = 0; copy[i] != '\0'; i++) {
+        if ((uint8_t)copy[i] <= ' ' || copy[i] == '\x7f')
+            copy[i] = ' ';
+        else
+            len = i + 1;
+    }
+    copy[len] = '\0';
+    return copy;
+}
 
 /* The list under `data`, or under its member `key`. */
 static const cJSON *list_of(struct arena *arena, const struct http_response *response,
@@ -13,6 +47,7 @@ static const cJSON *list_of(struct arena *arena, const struct http_response *res
 {
     cJSON *answer = json_parse(response->body, response->body_len, NULL);
     const cJSON *series = json_at(answer, "data", key, NULL);
+    const char *reason;
 
     if (answer && !arena_adopt(arena, answer, json_release)) {
         *reterr = "out of memory";
@@ -20,10 +55,9 @@ static const cJSON *list_of(struct arena *arena, const struct http_response *res
     }
     if (response->status == 200 && cJSON_IsArray(series))
         return series;
-    *reterr = arena_printf(
-        arena, "status %d: %.200s", response->status,
-        json_str_or(answer, "error",
-                    json_str_or(answer, "message", "this is not an answer of Prometheus")));
+    reason = reason_in(arena, response, answer);
+    *reterr = arena_printf(arena, "status %d: %s", response->status,
+                           reason ? printable(arena, reason) : "this is not an answer of Prometheus");
     return NULL;
 }
 

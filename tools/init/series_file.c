@@ -145,7 +145,7 @@ static void write_names(struct strbuf *out, const struct entry *names, const str
 
 /* ---- the usual traffic ---- */
 
-/* A server may refuse one way to ask, because it has no native histograms. */
+/* A server without native histograms refuses one way to ask. The copy of `s` forgets that. */
 static bool ask(struct search s, const char *query, double *ret_value)
 {
     return prometheus_value(cJSON_GetArrayItem(search_ask(&s, query, s.app->judging.past), 0),
@@ -228,7 +228,7 @@ static void write_head(const struct app *app, struct strbuf *out)
 
 int series_file_write(const struct app *app, struct strbuf *out, const char **reterr)
 {
-    struct search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns};
+    struct search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns, .keeps_probes = true};
     const struct requests *chosen = &app->judging.requests;
     struct entry names = {0};
     struct counters own;
@@ -249,6 +249,7 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
         *reterr = s.error ? s.error : "its series have no sample in the last five minutes";
         return s.error ? -EIO : -ENOENT;
     }
+    *reterr = s.gaps.refusal;
     write_head(app, out);
     write_requests(&app->judging.traffic, out);
     write_latency(&s, chosen, out);

@@ -57,6 +57,9 @@ static struct burst longest_burst(const struct canary_view *v)
                                               : 0,
                 checks = (ms + v->interval_ms - 1) / v->interval_ms;
 
+        /* With gather, a failed check starts a new window, so no request fails two checks. */
+        if (judge_gathers(&v->said.spec.analysis.metrics[i].judge))
+            continue;
         if (ms > 0 && checks > longest.checks && !v->said.spec.analysis.metrics[i].observe_only)
             longest = (struct burst){i, checks, ms};
     }
