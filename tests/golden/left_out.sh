@@ -396,4 +396,20 @@ test_the_report_of_helm_install_gets_one_line() {
     done
 }
 
+test_an_excluded_folder_is_excluded_for_every_command() {
+    local verb
+    canary deploy/canary.yaml
+    canary .cache/copy/canary.yaml
+    put legacy/deep/broken.yaml 'apiVersion: flagger.app/v1beta1' 'kind: Canary' 'spec: ['
+    echo 'exclude: [.cache, legacy]' >.coalmine.yaml
+    for verb in 'check --fail-on warning' 'test --require-expect' simulate explain; do
+        # shellcheck disable=SC2086 # the options are words
+        exits 0 "$coalmine" $verb .
+        does_not_say .cache
+        does_not_say legacy
+    done
+    exits 3 "$coalmine" test legacy/deep # a folder above the named one does not count
+    says broken.yaml
+}
+
 run_cases

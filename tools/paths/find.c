@@ -1,6 +1,7 @@
 #include "tools/paths/find.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -23,7 +24,7 @@ void inputs_release(struct inputs *in)
     arena_free(in->left_out.arena);
 }
 
-bool inputs_excludes(const struct inputs *in, const char *path)
+static bool matches_exclude(const struct inputs *in, const char *path)
 {
     const char *glob;
 
@@ -33,6 +34,44 @@ bool inputs_excludes(const struct inputs *in, const char *path)
     for (size_t i = 0; in->exclude && in->exclude[i]; i++)
         if (glob_matches(in->exclude[i], path))
             return true;
+    return false;
+}
+
+/* The length of the longest word that is `path`, or a folder above it; SIZE_MAX if none is. */
+static size_t named_part(const struct inputs *in, const char *path)
+{
+    size_t longest = SIZE_MAX;
+
+    for (size_t i = 0; i < in->word_count; i++) {
+        const char *word = in->words[i];
+        size_t len = strlen(word);
+
+        while (len > 1 && word[len - 1] == '/')
+            len--;
+        if (len == 1 && *word == '.' && *path != '/' && strncmp(path, "./", 2) != 0)
+            len = 0;
+        else if (strncmp(path, word, len) != 0 || (path[len] != '/' && path[len] != '\0'))
+            continue;
+        longest = longest == SIZE_MAX || len > longest ? len : longest;
+    }
+    return longest;
+}
+
+/* Some commands read .coalmine.yaml after the search, so ask again about each folder it entered. */
+bool inputs_excludes(const struct inputs *in, const char *path)
+{
+    char folder[PATH_MAX];
+
+    if (matches_exclude(in, path))
+        return true;
+    for (size_t len = 1; in->exclude && len < sizeof folder && path[len - 1]; len++) {
+        if (path[len] != '/')
+            continue;
+        memcpy(folder, path, len);
+        folder[len] = '\0';
+        if (matches_exclude(in, folder) && len > named_part(in, path))
+            return true;
+    }
     return false;
 }
 
