@@ -100,4 +100,13 @@ test_a_raised_deadline_alone_is_only_noted() {
     equals "$(hint_of CM211)" ''
 }
 
+test_a_suggested_command_can_be_pasted_whatever_the_file_is_called() {
+    PATH=$(dirname "$coalmine"):$PATH
+    gzip -dc "$root/tests/golden/stored/flight-1.db.gz" >"last night's.db"
+    exits 0 coalmine why "last night's.db" default/web --at 2026-12-18T19:04:00Z
+    exits 0 bash -c "$(grep '^ *coalmine scenario ' "$out" | sed "s/-o web.yaml/-o 'my test.yaml'/")"
+    exits 0 bash -c "$(sed -n 's/.*try it with: //p' "$out")"
+    says '1 passed'
+}
+
 run_cases

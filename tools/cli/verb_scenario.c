@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/quote.h"
 #include "tools/cli/verbs.h"
 #include "tools/replay/recorded.h"
 #include "tools/replay/scenario_past.h"
@@ -42,8 +43,13 @@ static int write_out(const struct job *j, const char *path)
         fprintf(stderr, "coalmine scenario: %s: %s\n", path, strerror(errno));
         return EXIT_WORLD;
     }
-    if (f != stdout)
-        printf("%s: try it with 'coalmine test %s'\n", path, path);
+    if (f != stdout) {
+        struct strbuf word = STRBUF_INIT;
+
+        quote_shell(&word, path);
+        printf("%s: try it with: coalmine test %s\n", path, strbuf_str(&word));
+        strbuf_release(&word);
+    }
     return EXIT_YES;
 }
 

@@ -137,11 +137,16 @@ static void hint_at_rollback(const struct job *j)
 
 static const char *next_command(struct job *j)
 {
+    struct strbuf file = STRBUF_INIT;
     char at[KUBE_TIME_MAX];
+    const char *command;
 
     kube_time_format(at, j->why->began_ms);
-    return arena_printf(j->arena, "coalmine scenario %s %s/%s --at %s -o %s.yaml", j->flight.file,
-                        j->why->ns, j->why->name, at, j->why->name);
+    quote_shell(&file, j->flight.file);
+    command = arena_printf(j->arena, "coalmine scenario %s %s/%s --at %s -o %s.yaml",
+                           strbuf_str(&file), j->why->ns, j->why->name, at, j->why->name);
+    strbuf_release(&file);
+    return command;
 }
 
 static int failed(const struct job *j, const char *error)

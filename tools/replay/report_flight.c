@@ -7,6 +7,7 @@
 
 #include <sqlite3.h>
 
+#include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/flight.h"
 #include "adapters/flight/release_rows.h"
@@ -69,12 +70,15 @@ static bool store_release(void *ctx, const struct recorded_release *r)
     struct drawn *d = ctx;
     const struct sink sink = store_sink(d->store, false);
     struct run_info info = release_run_info(r, d->arena);
+    struct strbuf file = STRBUF_INIT;
     char began[KUBE_TIME_MAX];
 
     kube_time_format(began, r->began_ms);
     d->origin->change = r->change ? arena_strdup(d->arena, r->change) : NULL;
-    d->origin->command =
-        arena_printf(d->arena, "coalmine why %s %s/%s --at %s", d->file, r->ns, r->name, began);
+    quote_shell(&file, d->file);
+    d->origin->command = arena_printf(d->arena, "coalmine why %s %s/%s --at %s", strbuf_str(&file),
+                                      r->ns, r->name, began);
+    strbuf_release(&file);
     info.file = d->file;
     store_begin_run(d->store, &info, NULL);
     (void)release_rows(r, &sink, d->error, sizeof d->error);
