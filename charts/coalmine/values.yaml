@@ -247,7 +247,7 @@ prometheus:
   image: docker.io/prom/prometheus:v3.5.0
   pullSecret: ""
   retention: 2h
-  # The containers' CPU and memory. That needs access to nodes/proxy, which GKE Autopilot denies.
+  # The containers' CPU and memory. That needs access to nodes/proxy, which GKE Autopilot and AKS Automatic deny.
   scrapeKubelets: true
   # On OpenShift, set this runAsUser to null too.
   securityContext:

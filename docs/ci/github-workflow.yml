@@ -5,6 +5,7 @@ on:
   pull_request:
     paths: ["deploy/**", .coalmine.yaml, .github/workflows/canaries.yml]
 permissions:
+  actions: read # the SARIF upload needs it in a private repository
   contents: read
   security-events: write
 jobs:
