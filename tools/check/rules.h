@@ -32,7 +32,7 @@ enum finding_group {
     X(CM014, INFO, POLICY, "deprecated field")                                                     \
     X(CM015, WARNING, POLICY, "suppression that suppresses nothing")                               \
     X(CM016, WARNING, POLICY, "suppression that cannot be understood")                             \
-    X(CM017, ERROR, SCHEMA, "scenario that cannot be played")                                      \
+    X(CM017, ERROR, SCHEMA, "scenario that cannot be run")                                         \
     X(CM018, INFO, POLICY, "variables that are filled in later")                                   \
     X(CM019, WARNING, POLICY, "Canary in a Helm chart that was left out")                          \
     X(CM020, WARNING, POLICY, "patch of a Canary that was left out")                               \
@@ -69,12 +69,12 @@ enum finding_group {
     X(CM210, WARNING, POLICY, "progress deadline below one minute")                                \
     X(CM211, WARNING, POLICY, "progress deadline shorter than the pods' probes")                   \
     X(CM212, WARNING, POLICY, "rollout hooks may take longer than the interval")                   \
-    X(CM213, INFO, POLICY, "judge that waits for more requests than may come")                     \
-    X(CM214, WARNING, POLICY, "watch that rolls back good releases of a small service")            \
+    X(CM213, INFO, POLICY, "statistical test that waits for more requests than may come")          \
+    X(CM214, WARNING, POLICY, "bake time that rolls back good releases of a small service")        \
     X(CM220, ERROR, POLICY, "release that fits no window")                                         \
     X(CM221, WARNING, POLICY, "annotation without effect")                                         \
     X(CM222, WARNING, POLICY, "window that is open at other hours than it seems")                  \
-    X(CM223, WARNING, POLICY, "word of the series that does not do what it seems")                 \
+    X(CM223, WARNING, POLICY, "option of the series that does not do what it seems to do")         \
     X(CM301, WARNING, POLICY, "nothing is measured")                                               \
     X(CM302, ERROR, POLICY, "metric neither built-in nor with a query or template")                \
     X(CM303, WARNING, POLICY, "metric without a bound")                                            \
@@ -86,7 +86,7 @@ enum finding_group {
     X(CM309, WARNING, POLICY, "two metrics of one name")                                           \
     X(CM310, WARNING, POLICY, "built-in metric asks the wrong provider")                           \
     X(CM311, ERROR, POLICY, "metricsServer is not a URL")                                          \
-    X(CM312, ERROR, SCHEMA, "annotation or judge that cannot be used")                             \
+    X(CM312, ERROR, SCHEMA, "annotation that cannot be used")                                      \
     X(CM313, WARNING, POLICY, "success rate that sees no failed gRPC call")                        \
     X(CM314, INFO, POLICY, "latency bound between two buckets")                                    \
     X(CM315, WARNING, POLICY, "tolerance that reaches beyond the bound")                           \
@@ -131,7 +131,7 @@ enum finding_group {
     X(CM513, INFO, POLICY, "promotion gate that is asked twice")                                   \
     X(CM514, WARNING, POLICY, "gate that gives everybody the same answer")                         \
     X(CM515, WARNING, POLICY, "rollback hook that only tells somebody")                            \
-    X(CM516, WARNING, POLICY, "hook sent to a chat")                                               \
+    X(CM516, WARNING, POLICY, "webhook that points at a chat service")                             \
     X(CM517, WARNING, POLICY, "load test past the ingress that counts")                            \
     X(CM518, WARNING, POLICY, "request to a Service of another Canary")                            \
     X(CM519, WARNING, POLICY, "name from another namespace")                                       \
@@ -204,13 +204,13 @@ enum finding_group {
     X(CM740, ERROR, POLICY, "group that does not form")                                            \
     X(CM741, WARNING, POLICY, "members of a group with different steps")                           \
     X(CM750, INFO, POLICY, "pods that stop while requests still arrive")                           \
-    X(CM751, WARNING, POLICY, "Deployment that does not fit weight by pods")                       \
-    X(CM752, WARNING, POLICY, "promotion that stops every pod that has users")                     \
+    X(CM751, WARNING, POLICY, "Deployment that does not fit replica-based steps")                  \
+    X(CM752, WARNING, POLICY, "promotion that stops every pod that serves traffic")                \
     X(CM753, WARNING, POLICY, "variable that reads the selector's label")                          \
     X(CM760, ERROR, POLICY, "query that selects both versions in place")                           \
     X(CM761, ERROR, POLICY, "strategy Recreate in place")                                          \
     X(CM762, INFO, POLICY, "config that a rollback does not restore")                              \
-    X(CM763, ERROR, POLICY, "generated config that the next push deletes")                         \
+    X(CM763, ERROR, POLICY, "generated config that the next deploy deletes")                       \
     X(CM764, INFO, POLICY, "port number that both versions must keep")                             \
     X(CM765, WARNING, POLICY, "replicas beside an autoscaler in place")                            \
     X(CM801, WARNING, POLICY, "alert without severity")                                            \
