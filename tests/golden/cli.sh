@@ -12,13 +12,17 @@ narrow() { # WORDS...: no line is wider than a terminal
     wide=$("$coalmine" "$@" | grep -v '^  coalmine ' | awk 'length > 80' | head -n 1)
     [ -z "$wide" ] || fail "coalmine $*: wider than 80 columns: $wide"
 }
-narrow --help
+narrow help --all
+[ "$("$coalmine" --help | sed -n 's/^  \([a-z]*\)  *[a-z].*/\1/p' | xargs)" = 'init check test simulate audit playground ui status why abort promote approve' ] ||
+    fail "coalmine --help does not list the everyday commands"
+[ "$("$coalmine" sweep --help | sed -n '/^Main options:/,/^$/s/^ *\(--[a-z]*\).*/\1/p' | xargs)" = '--set --rps --errors --runs' ] ||
+    fail "coalmine sweep --help does not begin with the main options"
 verbs=$("$coalmine" help --markdown | sed -n 's/^| \[`\([a-z]*\)`\](#.*/\1/p')
 [ "$(wc -w <<<"$verbs")" -gt 20 ] || fail "the page has no table of verbs"
 for verb in $verbs; do
     case $verb in
-    merge | removable | swarm) ! "$coalmine" --help | grep -q "^  $verb " || fail "coalmine --help lists $verb" ;;
-    *) "$coalmine" --help | grep -q "^  $verb  *[a-z]" || fail "coalmine --help: no $verb" ;;
+    merge | removable | swarm) ! "$coalmine" help --all | grep -q "^  $verb " || fail "coalmine help --all lists $verb" ;;
+    *) "$coalmine" help --all | grep -q "^  $verb  *[a-z]" || fail "coalmine help --all: no $verb" ;;
     esac
     narrow "$verb" --help
     "$coalmine" "$verb" --help >/dev/null || fail "coalmine $verb --help: exit $?"
@@ -73,16 +77,16 @@ expect() { # EXIT STDERR-LINE WORDS...
 }
 expect 0 '' --help
 expect 0 '' --version
-expect 2 "coalmine: no verb 'hlep'; did you mean help?" hlep
-expect 2 "coalmine: no verb 'sim'; did you mean simulate?" sim
-expect 2 "coalmine: no verb 'frob'" frob
-expect 2 "coalmine: no verb 'get'; did you mean status?" get
-expect 2 "coalmine: no verb 'rollback'; did you mean abort?" rollback prod/shop
-expect 2 "coalmine: no verb 'restart'; did you mean retry?" restart
-expect 2 "coalmine: no verb 'completion'; did you mean help --completion?" completion bash
+expect 2 "coalmine: no command 'hlep'; did you mean help?" hlep
+expect 2 "coalmine: no command 'sim'; did you mean simulate?" sim
+expect 2 "coalmine: no command 'frob'" frob
+expect 2 "coalmine: no command 'get'; did you mean status?" get
+expect 2 "coalmine: no command 'rollback'; did you mean abort?" rollback prod/shop
+expect 2 "coalmine: no command 'restart'; did you mean retry?" restart
+expect 2 "coalmine: no command 'completion'; did you mean help --completion?" completion bash
 expect 0 '' version
 expect 2 "coalmine: no option '--hepl'" --hepl
-expect 2 "coalmine help: no verb 'nosuchverb'" help nosuchverb
+expect 2 "coalmine help: no command 'nosuchverb'" help nosuchverb
 # a switch that takes a manual step away is refused, as by explain
 expect 3 "scenarios/whole-release/manual-step.yaml:3:44: error: .metadata.annotations.coalmine.dev/step-lengths: a manual step needs the deviation release-record" \
     simulate --comply release-record scenarios/whole-release/manual-step.yaml

@@ -87,6 +87,14 @@ static void audit_option(struct audit *a, const struct help_entry *e)
         strbuf_addf(&a->mistakes, "%s.txt: %s is no option\n", e->file->name, e->key);
 }
 
+static void audit_main(struct audit *a, struct help_entry *e)
+{
+    for (char *rest, *name = strtok_r(e->text, " ", &rest); name; name = strtok_r(NULL, " ", &rest))
+        for (const struct verb *const *v = a->verbs; *v; v++)
+            if (strcmp((*v)->name, e->file->name) == 0 && !option_in((*v)->options, name))
+                strbuf_addf(&a->mistakes, "%s.txt: %s is no option\n", e->file->name, name);
+}
+
 static bool is_known(const char *key)
 {
     static const char *const keys[] = {"purpose", "description", "example", "title", "exit 0",
@@ -126,6 +134,8 @@ static void audit_file(struct audit *a, const struct embedded_file *file)
             strbuf_addf(&a->mistakes, "%s.txt: %s stands twice\n", file->name, e.key);
         else if (strncmp(e.key, "--", 2) == 0)
             audit_option(a, &e);
+        else if (strcmp(e.key, "main") == 0)
+            audit_main(a, &e);
         else if (!is_known(e.key))
             strbuf_addf(&a->mistakes, "%s.txt: '%s' is no key\n", file->name, e.key);
     }
@@ -182,6 +192,7 @@ static const struct {
     {HEAD "--seed: s\n", "go.txt: no text for --far\n"},
     {HEAD "--far:\n--seed: s\n", "go.txt: no text for --far\n"},
     {HEAD "--far: f\n--seed: s\n--near: n\n", "go.txt: --near is no option\n"},
+    {HEAD "main: --far --near\n--far: f\n--seed: s\n", "go.txt: --near is no option\n"},
     {HEAD "--far: f\n--seed: s\n--far: g\n", "go.txt: --far stands twice\n"},
     {HEAD "--far: f\nnot indented\n--seed: s\n", "go.txt: 'not indented' is no key\n"},
     {HEAD "--far: f\n--seed: s\ninclude: dice\n", "dice.txt: no text for title\n"},

@@ -25,7 +25,7 @@ static bool takes_files(const struct verb *v)
 /* Is its argument a verb, or one of the words that its usage lists as "a|b|c"? */
 static bool takes_word(const struct verb *v)
 {
-    return strstr(v->usage, "[VERB]") ||
+    return strstr(v->usage, "[COMMAND]") ||
            v->usage[strspn(v->usage, "abcdefghijklmnopqrstuvwxyz|")] == '\0';
 }
 
@@ -97,7 +97,7 @@ static void add_verbs(FILE *out)
 
 static void add_arguments(FILE *out, const struct verb *v)
 {
-    if (strstr(v->usage, "[VERB]"))
+    if (strstr(v->usage, "[COMMAND]"))
         add_verbs(out);
     else
         add_words(out, &(struct option_spec){.name = "", .choices = v->usage}, "");

@@ -17,7 +17,7 @@ const struct verb *verb_find(const char *name);
 const char *verb_nearest(const char *name);
 
 /* `coalmine --help` and `coalmine VERB --help`. */
-void help_overview(FILE *out);
+void help_overview(FILE *out, bool all);
 void help_verb(FILE *out, const struct verb *verb);
 /* coalmine(1) in man macros, docs/reference/cli.md, and the completions of three shells. */
 void help_man(FILE *out);

@@ -57,11 +57,6 @@ static void put_placed(FILE *out, const char *text)
     strbuf_release(&placed);
 }
 
-static const char *option_group(const struct option_spec *o)
-{
-    return o->group ? o->group : "Options";
-}
-
 /* The value as it is shown: its choices when there are few, else its name. */
 static const char *option_value(const struct option_spec *o)
 {
@@ -106,14 +101,30 @@ struct option_walk {
     const struct verb *verb;
     void (*heading)(const struct option_walk *w, const char *group);
     void (*each)(const struct option_walk *w, const struct option_spec *o);
+    const char *main; /* the options that come first, in a group of their own: "--set --rps" */
 };
+
+static bool is_main(const struct option_walk *w, const struct option_spec *o)
+{
+    const size_t len = strlen(o->name);
+
+    for (const char *p = w->main; (p = strstr(p, "--")) != NULL; p += 2)
+        if (strncmp(p + 2, o->name, len) == 0 && (p[2 + len] == ' ' || p[2 + len] == 0))
+            return true;
+    return false;
+}
+
+static const char *option_group(const struct option_walk *w, const struct option_spec *o)
+{
+    return is_main(w, o) ? "Main options" : o->group ? o->group : "Options";
+}
 
 static void walk_group(const struct option_walk *w, const struct option_spec *options,
                        const struct option_spec *first)
 {
-    w->heading(w, option_group(first));
+    w->heading(w, option_group(w, first));
     for (const struct option_spec *o = options; o->name; o++)
-        if (strcmp(option_group(o), option_group(first)) == 0)
+        if (strcmp(option_group(w, o), option_group(w, first)) == 0)
             w->each(w, o);
 }
 
@@ -121,11 +132,17 @@ static void walk_options(const struct option_walk *w)
 {
     const struct option_spec *lists[2] = {w->verb->options, common_options};
 
+    for (const struct option_spec *o = lists[0]; o && o->name; o++) {
+        if (is_main(w, o)) {
+            walk_group(w, lists[0], o);
+            break;
+        }
+    }
     for (size_t i = 0; i < 2; i++) {
         for (const struct option_spec *o = lists[i]; o && o->name; o++) {
-            bool seen = false;
+            bool seen = is_main(w, o);
             for (const struct option_spec *p = lists[i]; p < o; p++)
-                seen = seen || strcmp(option_group(p), option_group(o)) == 0;
+                seen = seen || strcmp(option_group(w, p), option_group(w, o)) == 0;
             if (!seen)
                 walk_group(w, lists[i], o);
         }
@@ -160,7 +177,8 @@ static void help_exits(FILE *out, const char *verb)
 
 void help_verb(FILE *out, const struct verb *verb)
 {
-    const struct option_walk w = {out, verb, help_heading, help_each};
+    const struct help_entry first = help_text(verb->name, "main");
+    const struct option_walk w = {out, verb, help_heading, help_each, first.text};
 
     fprintf(out, "coalmine %s: ", verb->name);
     wrap(out, help_text(verb->name, "purpose").text, 4, strlen("coalmine : ") + strlen(verb->name));
@@ -176,19 +194,21 @@ void help_verb(FILE *out, const struct verb *verb)
     put_placed(out, "\nRead more: man coalmine, docs/reference/cli.md\n");
 }
 
-void help_overview(FILE *out)
+void help_overview(FILE *out, bool all)
 {
 #define LINE_VERB(verb_name) {NULL, &verb_##verb_name},
 #define LINE_HEADING(text) {text, NULL},
     static const struct line {
         const char *heading;
         const struct verb *verb;
-    } lines[] = {VERBS(LINE_VERB, LINE_HEADING)};
+    } lines[] = {VERBS(LINE_VERB, LINE_HEADING)},
+      everyday[] = {EVERYDAY_VERBS(LINE_VERB, LINE_HEADING)};
+    const size_t count = (all ? sizeof lines : sizeof everyday) / sizeof *lines;
 
-    fprintf(out, "coalmine: %s\n\nUsage: coalmine VERB [OPTION]... [ARGUMENT]...\n\n",
+    fprintf(out, "coalmine: %s\n\nUsage: coalmine COMMAND [OPTION]... [ARGUMENT]...\n\n",
             help_text(PROGRAM, "purpose").text);
     wrap(out, help_text(PROGRAM, "description").text, 0, 0);
-    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (lines[i].heading) {
             fprintf(out, "\n%s:\n", lines[i].heading);
         } else {
@@ -196,9 +216,13 @@ void help_overview(FILE *out)
             wrap(out, help_text(lines[i].verb->name, "purpose").text, 14, 14);
         }
     }
-    fputs("  --version   print the version\n", out);
-    help_exits(out, PROGRAM);
-    put_placed(out, "\nRead more: coalmine VERB --help, man coalmine, docs/\n");
+    if (all) {
+        fputs("  --version   print the version\n", out);
+        help_exits(out, PROGRAM);
+    } else {
+        fputs("\nAll commands: coalmine help --all", out);
+    }
+    put_placed(out, "\nRead more: coalmine COMMAND --help, man coalmine, docs/\n");
 }
 
 /* ---- coalmine(1) ---- */
@@ -266,7 +290,8 @@ static void man_exits(FILE *out, const char *verb)
 
 static void man_verb(FILE *out, const struct verb *verb)
 {
-    const struct option_walk w = {out, verb, man_heading, man_each};
+    const struct help_entry first = help_text(verb->name, "main");
+    const struct option_walk w = {out, verb, man_heading, man_each, first.text};
     struct help_entry purpose = help_text(verb->name, "purpose");
     const char *question = strrchr(purpose.text, '?');
 
@@ -290,11 +315,11 @@ void help_man(FILE *out)
           ".SH NAME\ncoalmine \\- ",
           out);
     roff(out, help_text(PROGRAM, "purpose").text);
-    fputs("\n.SH SYNOPSIS\n.B coalmine\n.I VERB\n[\\fIOPTION\\fR]... [\\fIARGUMENT\\fR]...\n"
+    fputs("\n.SH SYNOPSIS\n.B coalmine\n.I COMMAND\n[\\fIOPTION\\fR]... [\\fIARGUMENT\\fR]...\n"
           ".SH DESCRIPTION\n",
           out);
     roff(out, help_text(PROGRAM, "description").text);
-    fputs("\n.SH VERBS\n", out);
+    fputs("\n.SH COMMANDS\n", out);
     for (size_t i = 0; verbs[i]; i++)
         man_verb(out, verbs[i]);
     fputs(".SH EXIT STATUS\nIn general:\n.PP\n", out);

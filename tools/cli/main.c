@@ -19,7 +19,7 @@ static bool runs_here(const struct verb *verb)
     for (size_t i = 0; !HAS_EVENT_LOOP && with_loop[i]; i++) {
         if (verb == with_loop[i]) {
             fprintf(stderr,
-                    "coalmine %s: this verb needs glibc or macOS; use the static program or the "
+                    "coalmine %s: this command needs glibc or macOS; use the static program or the "
                     "container image\n",
                     verb->name);
             return false;
@@ -48,11 +48,11 @@ static int run_main(int argc, const char *const *argv)
     const char *name = argc > 1 ? argv[1] : NULL;
 
     if (!name) {
-        help_overview(stderr);
+        help_overview(stderr, false);
         return EXIT_USAGE;
     }
     if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0) {
-        help_overview(stdout);
+        help_overview(stdout, argc > 2 && strcmp(argv[2], "--all") == 0);
         return EXIT_YES;
     }
     if (strcmp(name, "--version") == 0 || strcmp(name, "version") == 0) {
@@ -66,14 +66,14 @@ static int run_main(int argc, const char *const *argv)
     const struct verb *verb = verb_find(name);
     if (!verb) {
         const char *near = name[0] == '-' ? NULL : verb_nearest(name);
-        fprintf(stderr, "coalmine: no %s '%s'", name[0] == '-' ? "option" : "verb", name);
+        fprintf(stderr, "coalmine: no %s '%s'", name[0] == '-' ? "option" : "command", name);
         if (near)
             fprintf(stderr, "; did you mean %s?", near);
         if (strcmp(name, "rollback") == 0 || strcmp(name, "undo") == 0)
             fputs("\nabort stops a release before its promotion. After that, revert the deploy; "
                   "coalmine promote then skips its checks",
                   stderr);
-        fputs("\ntry 'coalmine --help'\n", stderr);
+        fputs("\ntry 'coalmine help --all'\n", stderr);
         return EXIT_USAGE;
     }
     return run_verb(verb, argc - 2, argv + 2);

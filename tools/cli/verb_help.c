@@ -24,20 +24,21 @@ static int run(const struct args *args)
         const struct verb *verb = verb_find(name);
         const char *near = verb_nearest(name);
         if (!verb)
-            return usage_error(args, near ? "no verb '%s'; did you mean %s?" : "no verb '%s'", name,
+            return usage_error(args, near ? "no command '%s'; did you mean %s?" : "no command '%s'", name,
                                near);
         help_verb(stdout, verb);
     } else {
-        help_overview(stdout);
+        help_overview(stdout, args_has(args, "all"));
     }
     return EXIT_YES;
 }
 
 const struct verb verb_help = {
     .name = "help",
-    .usage = "[OPTION]... [VERB]",
+    .usage = "[OPTION]... [COMMAND]",
     .options =
         (const struct option_spec[]){
+            {.name = "all"},
             {.name = "man"},
             {.name = "markdown"},
             {.name = "completion", .value = "SHELL", .choices = "bash|zsh|fish"},

@@ -7,49 +7,52 @@
 
 #include "tools/args/args.h"
 
-/* In the order of --help: HEADING(text) stands before the verbs of a group. */
 /* clang-format off */
-#define VERBS(X, HEADING) \
-    HEADING("Start with these") \
+/* What --help shows. HEADING(text) stands before the verbs of a group. */
+#define EVERYDAY_VERBS(X, HEADING) \
+    HEADING("Write and test a Canary") \
     X(init) \
-    X(simulate) \
-    X(test) \
     X(check) \
+    X(test) \
+    X(simulate) \
+    X(audit) \
+    HEADING("Watch releases") \
+    X(playground) \
     X(ui) \
     X(status) \
-    X(playground) \
-    HEADING("More questions about a Canary") \
+    X(why) \
+    HEADING("Control a release") \
+    X(abort) \
+    X(promote) \
+    X(approve)
+/* What help --all shows, in the order of the man page. */
+#define VERBS(X, HEADING) \
+    EVERYDAY_VERBS(X, HEADING) \
+    X(retry) \
+    X(pause) \
+    X(resume) \
+    HEADING("Analyse a policy") \
     X(explain) \
-    X(audit) \
-    X(prove) \
     X(sweep) \
     X(mutate) \
     X(tune) \
     X(diff) \
-    HEADING("Other tools for a laptop") \
-    X(render) \
-    X(convert) \
+    X(prove) \
+    HEADING("Learn from past releases") \
+    X(scenario) \
+    X(replay) \
     X(report) \
-    X(schema) \
-    X(cluster) \
-    HEADING("In a cluster") \
+    HEADING("Run in a cluster") \
     X(operator) \
     X(admission) \
     X(loadtester) \
+    HEADING("Other tools") \
+    X(render) \
+    X(convert) \
     X(metric) \
     X(alert) \
-    HEADING("Steer releases") \
-    X(approve) \
-    X(promote) \
-    X(abort) \
-    X(retry) \
-    X(pause) \
-    X(resume) \
-    HEADING("What has happened") \
-    X(why) \
-    X(scenario) \
-    X(replay) \
-    HEADING("Help") \
+    X(schema) \
+    X(cluster) \
     X(help)
 /* The manual has these too, but --help and completion do not offer them: `merge` is the old name
  * of `sweep --merge`, `removable` is for the chart, and `swarm` for those who develop Coalmine. */
