@@ -204,11 +204,11 @@ static void print_checks(struct page *p, const struct why *w, enum part part, co
 static void add_change(const struct why_change *c, struct strbuf *line)
 {
     if (c->would == ENDING_UNKNOWN) {
-        strbuf_addf(line, "not known, because nobody asked %s after the first failure", c->also);
+        strbuf_addf(line, "not known, because %s was not queried after the first failure", c->also);
         return;
     }
     if (c->would == ENDING_ROLLED_BACK) {
-        strbuf_addf(line, "no value above %s would have helped, unless it had got better", c->from);
+        strbuf_addf(line, "a value above %s would only have delayed the rollback", c->from);
         return;
     }
     if (c->to == NULL)
@@ -234,7 +234,7 @@ static void print_changes(struct page *p, const struct why *w)
     strbuf_release(&line);
     end_list(p);
     strbuf_adds(p->out, p->form == WHY_TEXT ? "\n" : "");
-    paragraph(p, "Found by playing the release again with the recorded answers.");
+    paragraph(p, "Found by replaying the release with the recorded answers.");
 }
 
 static void print_page(struct page *p, const struct why *w, const char *next)
@@ -281,19 +281,18 @@ static cJSON *check_json(const struct why *w, const struct why_check *c)
 {
     bool broken = c->too_low || c->too_high;
 
-    return build_object(c->is_hook ? "webhook" : "metric", build_str(c->name), "was",
-                        build_str(c->was), "asked", build_str(c->wanted), "value",
-                        broken ? number_json(c->value) : NULL, c->too_low ? "min" : "max",
-                        broken ? number_json(c->bound) : NULL, "window", build_str(c->window),
-                        "measuredFrom",
-                        c->measured_to_ms ? kube_time_json(c->measured_from_ms) : NULL,
-                        "measuredTo", c->measured_to_ms ? kube_time_json(c->measured_to_ms) : NULL,
-                        "path", build_str(c->path), "place", build_str(c->place), "query",
-                        build_str(c->query), "metricTemplate", build_str(c->template), "failures",
-                        build_int(c->count), "first", kube_time_json(c->first_ms), "last",
-                        kube_time_json(c->last_ms), "canaryWeight", build_int(c->weight), "counted",
-                        build_bool(part_of(w, c) == PART_COUNTED), "ifTrusted",
-                        build_str(c->if_trusted), NULL);
+    return build_object(
+        c->is_hook ? "webhook" : "metric", build_str(c->name), "was", build_str(c->was), "asked",
+        build_str(c->wanted), "value", broken ? number_json(c->value) : NULL,
+        c->too_low ? "min" : "max", broken ? number_json(c->bound) : NULL, "window",
+        build_str(c->window), "measuredFrom",
+        c->measured_to_ms ? kube_time_json(c->measured_from_ms) : NULL, "measuredTo",
+        c->measured_to_ms ? kube_time_json(c->measured_to_ms) : NULL, "path", build_str(c->path),
+        "place", build_str(c->place), "query", build_str(c->query), "metricTemplate",
+        build_str(c->template), "failures", build_int(c->count), "first",
+        kube_time_json(c->first_ms), "last", kube_time_json(c->last_ms), "canaryWeight",
+        build_int(c->weight), "counted", build_bool(part_of(w, c) == PART_COUNTED), "ifTrusted",
+        build_str(c->if_trusted), NULL);
 }
 
 static void print_json(const struct why *w, struct strbuf *out)

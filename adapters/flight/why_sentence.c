@@ -150,15 +150,14 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
         strbuf_adds(out,
                     c->group ? "would have let it pass its own checks" : "would have promoted it");
     else if (c->goes_on_at == 0)
-        strbuf_adds(out, "would have let it go on, and nobody has measured what came next");
+        strbuf_adds(out, "would have passed this check; what comes next was not measured");
     else if (c->unmeasured == NULL)
-        strbuf_addf(out, "would have let it go on to %s, where nobody has measured it",
-                    c->goes_on_words);
+        strbuf_addf(out, "would have let it reach %s, which was not measured", c->goes_on_words);
     else if (*c->unmeasured)
-        strbuf_addf(out, "would have let it go on at %s, where nobody has measured %s",
+        strbuf_addf(out, "would have let it continue at %s, where %s was not measured",
                     c->goes_on_words, c->unmeasured);
     else
-        strbuf_addf(out, "would have let it go on at %s, and nobody has measured what came next",
+        strbuf_addf(out, "would have let it continue at %s; what comes next was not measured",
                     c->goes_on_words);
     if (c->fewer_than > 1)
         strbuf_addf(out, " (fewer than %d checks would have failed)", c->fewer_than);

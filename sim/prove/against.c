@@ -211,18 +211,18 @@ static void tell_lead(struct claiming *c, struct race *r, uint32_t lead, struct 
     claim_say(c, MORE);
     say_objection(c, &v->old_story, &r->moment.specs[POLICY_OLD]->analysis);
     if (new_share <= old_share) {
-        claim_say(c, "after %t it gives weight %n to a version that the old one keeps at weight %n",
-                  at_ms, exposure_of(r, &b, POLICY_NEW), exposure_of(r, &b, POLICY_OLD));
+        claim_say(c, "the new version has weight %n after %t, instead of %n",
+                  exposure_of(r, &b, POLICY_NEW), at_ms, exposure_of(r, &b, POLICY_OLD));
         return;
     }
-    claim_say(c,
-              new_share == PROMOTED ? "after %t it has promoted a version"
-                                    : "after %t it gives %w to a version",
-              at_ms, new_share);
-    if (b.states[POLICY_OLD].world.stored.phase == PHASE_FAILED)
-        claim_say(c, " that the old one has rolled back");
+    if (new_share == PROMOTED)
+        claim_say(c, "the new version is promoted after %t", at_ms);
     else
-        claim_say(c, " that the old one keeps at %n%%", old_share);
+        claim_say(c, "the new version has %w after %t", new_share, at_ms);
+    if (b.states[POLICY_OLD].world.stored.phase == PHASE_FAILED)
+        claim_say(c, ", but the old policy has rolled it back by then");
+    else
+        claim_say(c, ", but the old policy keeps it at %n%%", old_share);
 }
 
 /* The figures of the old policy are the budget of the new one. */

@@ -84,7 +84,7 @@ static void refute_time(struct claiming *c, const struct question *q, const stru
 
 static void say_waits(struct claiming *c, const struct timing *t)
 {
-    const char *before = " (with ";
+    const char *before = " (including ";
 
     if (t->with_hooks_ms > t->plain_ms) {
         claim_say(c, "%s%s", before,
@@ -93,19 +93,19 @@ static void say_waits(struct claiming *c, const struct timing *t)
         before = " and ";
     }
     if (t->with_pods_ms > t->with_hooks_ms) {
-        claim_say(c, "%sa total of %t for %s", before, t->with_pods_ms - t->with_hooks_ms,
+        claim_say(c, "%s%t of waiting for %s", before, t->with_pods_ms - t->with_hooks_ms,
                   c->spec->weight_by_pods ? "pods to start" : "the primary to scale up");
         before = " and ";
     }
     if (t->with_samples_ms > t->with_pods_ms) {
-        claim_say(c, "%s%t for a judge's first samples", before,
+        claim_say(c, "%s%t for a statistical test's first samples", before,
                   t->with_samples_ms - t->with_pods_ms);
         before = " and ";
     }
     if (t->all_ms > t->with_samples_ms)
         claim_say(c, "%sthe wait for a window", before);
     if (t->all_ms > t->plain_ms)
-        claim_say(c, "; %t without)", t->plain_ms);
+        claim_say(c, "; otherwise %t)", t->plain_ms);
 }
 
 /* Sentences about a time, the first two with %t for it. */
@@ -202,7 +202,8 @@ static void say_forgiven(struct claiming *c)
 
         if (!an->metrics[i].observe_only &&
             ((counts && j->k > 1) || j->ignores_bounds || j->excused_by_primary)) {
-            claim_say(c, "; the judge of %s lets values out of bounds pass", an->metrics[i].name);
+            claim_say(c, "; the statistical test of %s lets values out of bounds pass",
+                      an->metrics[i].name);
             return;
         }
     }
@@ -272,8 +273,7 @@ static void claim_max_weight(struct claiming *c)
     if (weight > c->most) {
         q.move.weight = (int32_t)(weight == heaviest ? c->most + 1 : heaviest);
         claim_refute(c, &q, 0);
-        claim_say(c, "a version that fails its checks can get %w, more than %n%%", weight,
-                  c->most);
+        claim_say(c, "a version that fails its checks can get %w, more than %n%%", weight, c->most);
         return;
     }
     if (weight == WEIGHT_TOTAL) {
@@ -425,12 +425,13 @@ static void claim_healthy(struct claiming *c)
 
     claim_release_time(
         c, &q,
-        (struct time_words){"a healthy release is done within %t of its first tick",
+        (struct time_words){"a healthy release is done within %t of its start",
                             "a healthy release takes %t",
                             "a healthy release comes to a standstill, and is never done"});
     if (c->claim->verdict == CLAIM_HOLDS && c->text.len > 0 &&
         delay_checks_for_samples(c->spec) >= spec_unjudged_checks(c->spec)) {
-        claim_say(c, "; the progress deadline may end it before a judge has two samples");
+        claim_say(c,
+                  "; the progress deadline may end it before a statistical test has two samples");
         claim_doubt(c);
     }
 }
@@ -475,8 +476,8 @@ static void claim_gates(struct claiming *c)
     q.move.weight = (int32_t)weight;
     claim_time(
         c, &q, FROM_TICK,
-        (struct time_words){"a closed gate holds users on the new version for %t at most", "",
-                            "a closed gate can hold users on the new version without limit"});
+        (struct time_words){"a closed gate leaves traffic on the new version for %t at most", "",
+                            "a closed gate can leave traffic on the new version without limit"});
     gate = last_closed_gate(c);
     if (gate)
         claim_say(c, ": %w, for as long as %s \"%s\" says no", share, hook_type_name(gate->type),
@@ -517,9 +518,9 @@ static void claim_unjudged(struct claiming *c)
     hold_to(c, (int64_t)spec_unjudged_checks(c->spec) + spec_gather_checks(c->spec) + 1 +
                    (c->spec->watch_ms > 0));
     claim_time(c, &q, FROM_TICK,
-               (struct time_words){"users stay on a version without a verdict for %t at most",
-                                   "users can stay on a version without a verdict for %t",
-                                   "users can stay on a version without a verdict without limit"});
+               (struct time_words){"traffic stays on a version without a verdict for %t at most",
+                                   "traffic can stay on a version without a verdict for %t",
+                                   "traffic can stay on a version without a verdict forever"});
 }
 
 static void claim_unread(struct claiming *c)
@@ -536,9 +537,9 @@ static void claim_unread(struct claiming *c)
     claim_time(
         c, &q, FROM_TICK,
         (struct time_words){
-            "while metrics cannot be read, users stay on the new version for %t at most",
-            "while metrics cannot be read, users can stay on the new version for %t",
-            "while metrics cannot be read, users can stay on the new version without limit"});
+            "while metrics cannot be read, traffic stays on the new version for %t at most",
+            "while metrics cannot be read, traffic can stay on the new version for %t",
+            "while metrics cannot be read, traffic can stay on the new version without limit"});
 }
 
 /* clang-format off */

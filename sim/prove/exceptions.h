@@ -21,14 +21,14 @@
     X(CALLS,        "calls",        MOVE_CALL_FAILED | MOVE_OBJECT_REFUSED, "crashes and slow or failed API calls") \
     X(PODS,         "pods",         MOVE_PODS_LACK,                         "unready pods") \
     X(METRICS,      "metrics",      MOVE_UNREAD,                            "slow or unreadable metrics") \
-    X(FEW_REQUESTS, "few-requests", MOVE_TOO_FEW,                           "too few requests for a judge") \
+    X(FEW_REQUESTS, "few-requests", MOVE_TOO_FEW,                           "too few requests for a verdict") \
     X(GATE,         "gate",         MOVE_GATE_CLOSED,                       "a closed gate") \
     X(RETRY_AFTER,  "retry-after",  0,                                      "a webhook's Retry-After") \
     X(SHORT_WAITS,  "short-waits",  0,                                      "webhook delays below one interval") \
-    X(TURN,         "turn",         0,                                      "waiting for a turn") \
+    X(TURN,         "turn",         0,                                      "waiting in the queue") \
     X(CONFIG,       "config",       0,                                      "a changed ConfigMap or Secret") \
     X(REPLICAS,     "replicas",     0,                                      "scaling or lost old pods") \
-    X(GUARD,        "guard",        0,                                      "a deploy that no admission policy holds")
+    X(GUARD,        "guard",        0,                                      "a deploy that no admission policy blocks")
 /* clang-format on */
 
 enum claim_exception {

@@ -42,9 +42,9 @@ grep -q 'have 13 pods$' out || fail "a worker's rejected pods do not stop first"
 
 # Three checks take three minutes, and no tick before or after them counts.
 run 0 sweep --runs 20 --rps 100 --error-rate 0 app.yaml
-says 'healthy .* 3m .*Left out: the time that pods take to start'
+says '0%  promoted .* 3m .*Left out: the time that pods take to start'
 
-run 0 prove --rules app.yaml
+run 0 prove --rules app.yaml -o wide
 says 'at most 50% of the traffic when a check fails, and 10% if it is bad from the start'
 says 'Flagger has no releases in place'
 says 'Not covered: .*a changed ConfigMap or Secret'
@@ -71,5 +71,5 @@ run 0 test stories/shop.test.max-weight.yaml
 # Both take their first step at once, so only the time from there counts.
 sed 's/^    interval: 1m/    interval: 2m/' app.yaml >slow.yaml
 run 1 prove app.yaml --against slow.yaml
-says 'after 1m it gives 30%'
+says 'has 30% of the traffic after 1m'
 exit $failed

@@ -59,8 +59,8 @@ ask_all() {
     asks "shop/$name: Succeeded" simulate --errors 0.1%
     asks "shop/$name: Failed" simulate --errors 50%
     asks 'promotes a healthy release; stops 50% errors' test --require-expect
-    asks '^ok  *healthy' mutate --runs 100 --must half-errors
-    asks ' healthy  *[0-4][.0-9]*% ' sweep --runs 100
+    asks '^A healthy release is promoted [0-9>]' mutate --runs 100 --must half-errors
+    asks ' promoted  *[0-4][.0-9]*% ' sweep --runs 100
     asks '^spec:\|already' tune --runs 200 --set analysis.threshold=2,3 --catch 50%@90% --max-false-rollbacks 10% --max-duration 4h
     ask_the_page
 }

@@ -173,7 +173,7 @@ START_TEST(the_event_says_what_the_record_says)
     ck_assert_int_eq(flight_open_read(path, &db, error, sizeof(error)), 0);
     ck_assert_int_eq(releases_read(db, &all, explain, arena, error, sizeof(error)), 0);
     sqlite3_close(db);
-    ck_assert_ptr_nonnull(strstr(sentence, "a minimum of 50% would have let it go on to "));
+    ck_assert_ptr_nonnull(strstr(sentence, "a minimum of 50% would have let it reach "));
     an_event_gives_the_cause(arena, sentence);
     arena_free(arena);
 }
@@ -285,7 +285,7 @@ START_TEST(what_the_engine_did_not_ask_is_in_the_record)
     sqlite3_close(db);
     ck_assert_msg(strstr(sentence,
                          "a minimum of 50%, together with a maximum of 50 for queue, would "
-                         "have let it go on to 40%, where nobody has measured it") != NULL,
+                         "have let it reach 40%, which was not measured") != NULL,
                   "%s", sentence);
     an_event_gives_the_cause(arena, sentence);
     arena_free(arena);

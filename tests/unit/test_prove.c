@@ -340,19 +340,19 @@ static const struct {
     const char *laxer, *stricter, *how;
     bool both_ways;
 } changes[] = {
-    {CANARY(METRIC "threshold: 3, stepWeight: 15, maxWeight: 30", ""), USUAL, "after 1m it gives 15% of the traffic", false},
-    {CANARY(METRIC "threshold: 4, stepWeight: 10, maxWeight: 30", ""), USUAL, "that the old one has rolled back", false},
-    {CANARY(STEPS "metrics: [" RATE(98.5) "]", ""), USUAL, "when request-success-rate is 98.5, after 2m", false},
+    {CANARY(METRIC "threshold: 3, stepWeight: 15, maxWeight: 30", ""), USUAL, "has 15% of the traffic after 1m", false},
+    {CANARY(METRIC "threshold: 4, stepWeight: 10, maxWeight: 30", ""), USUAL, "has rolled it back by then", false},
+    {CANARY(STEPS "metrics: [" RATE(98.5) "]", ""), USUAL, "when request-success-rate is 98.5, the new version has 20% of the traffic after 2m", false},
     {USUAL, CANARY(STEPS "metrics: [" DURATION ", " RATE(99) "]", ""), "when request-duration is 501", false},
-    {USUAL, GATED("confirm-promotion"), "says no, after 4m it has promoted", false},
-    {USUAL, GATED("confirm-rollout"), "says no, after 1m it gives 10%", false},
+    {USUAL, GATED("confirm-promotion"), "says no, the new version is promoted after 4m", false},
+    {USUAL, GATED("confirm-rollout"), "says no, the new version has 10% of the traffic after 1m", false},
     {USUAL, GATED("rollback"), "says yes", false},
     {USUAL, ANNOTATED("rollback: at-once"), "after 4m", false},
-    {USUAL, CANARY(STEPS METRIC, "annotations: {coalmine.dev/watch: 5m, coalmine.dev/quick-revert: 0s}"), "after 4m it has promoted", false},
-    {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "after 2m it gives 20%", false},
+    {USUAL, CANARY(STEPS METRIC, "annotations: {coalmine.dev/watch: 5m, coalmine.dev/quick-revert: 0s}"), "is promoted after 4m", false},
+    {ANNOTATED("judge.request-success-rate: consecutive k=2"), USUAL, "has 20% of the traffic after 2m", false},
     {CANARY(STEPS METRIC, "progressDeadlineSeconds: 1200"), USUAL, "new version for 21m, longer than 11m", false},
     {CANARY(METRIC "threshold: 3, stepWeight: 10, maxWeight: 50", ""), USUAL, "can get 50% of the traffic, more than 30%", true},
-    {CANARY(STEPS METRIC "interval: 45s", ""), USUAL, "after 45s it gives 10%", true},
+    {CANARY(STEPS METRIC "interval: 45s", ""), USUAL, "has 10% of the traffic after 45s", true},
 };
 /* clang-format on */
 

@@ -222,9 +222,8 @@ static const struct told {
 } told[] = {
     {{.canary = CANARY(""), .rate = {99.9, 99.9, 97.4}, .duration = {120}},
      "shop.prod was rolled back at 30% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it go on at 30%, where "
-     "nobody "
-     "has measured request-duration"},
+     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it continue at 30%, "
+     "where request-duration was not measured"},
     /* All that it needed has been measured: it had no more steps to take. */
     {{.canary = CANARY(""),
       .rate = {99.9, 99.9, 99.9, 99.9, 97.4},
@@ -234,23 +233,18 @@ static const struct told {
      "least 99% is required, in 3 checks; a minimum of 97.4% would have promoted it"},
     {{.canary = CANARY(""), .rate = {99.9, 97.123, 96.5, 98.9}, .duration = {120}},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was between 96.5% and "
-     "98.9% where at least 99% is required, in 3 checks; a minimum of 98.9% would have let it go "
-     "on at "
-     "20%, where nobody has measured request-duration"
+     "98.9% where at least 99% is required, in 3 checks; a minimum of 98.9% would have let it "
+     "continue at 20%, where request-duration was not measured"
      " (fewer than 3 checks would have failed)"},
     /* 98.57 * 100 is less than 9857 */
     {{.canary = CANARY(""), .rate = {98.57}, .duration = {120}, .extras = true},
      "shop.prod was rolled back at 10% of the traffic: request-success-rate was 98.57% where at "
-     "least 99% is required, in 3 checks; a minimum of 98.57% would have let it go on to 20%, "
-     "where "
-     "nobody "
-     "has measured it"},
+     "least 99% is required, in 3 checks; a minimum of 98.57% would have let it reach 20%, "
+     "which was not measured"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120, 640}},
      "shop.prod was rolled back at 20% of the traffic: request-duration was 640ms where at most "
-     "500ms is required, in 3 checks; a maximum of 640ms would have let it go on to 30%, where "
-     "nobody "
-     "has "
-     "measured it"},
+     "500ms is required, in 3 checks; a maximum of 640ms would have let it reach 30%, "
+     "which was not measured"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}},
      "shop.prod was promoted: no check failed"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .primary_is_late = true},
@@ -290,7 +284,7 @@ static const struct told {
     {{.canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640}, .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
      "least 99% is required, in 3 checks; a minimum of 97.4%, together with a maximum of 640ms for "
-     "request-duration, would have let it go on to 30%, where nobody has measured it"},
+     "request-duration, would have let it reach 30%, which was not measured"},
     /* What has decided comes first, and what has not counted comes last. */
     {{.canary = CANARY(""),
       .rate = {99.9, 99.9, 99.9, 80},
@@ -310,9 +304,8 @@ static const struct told {
       .duration = {120},
       .extras = true},
      "shop.prod was rolled back at 20% of the traffic: request-success-rate was 97.4% where at "
-     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it go on to 30%, where "
-     "nobody "
-     "has measured it"},
+     "least 99% is required, in 3 checks; a minimum of 97.4% would have let it reach 30%, "
+     "which was not measured"},
 };
 
 START_TEST(a_release_is_explained_in_one_sentence)

@@ -31,6 +31,9 @@ static bool names_are_known(const struct args *args)
     return true;
 }
 
+/* In the order of the table: the worst first. */
+enum row_kind { MISSED_REQUIRED, MISSED, UNKNOWN, CAUGHT, ROW_KINDS };
+
 /* A metric that is not modelled might catch it. */
 static void write_unknown(struct strbuf *out, const struct fault *f, bool must, bool json)
 {
@@ -38,8 +41,8 @@ static void write_unknown(struct strbuf *out, const struct fault *f, bool must, 
         strbuf_addf(out, "%s{\"fault\":\"%s\",\"what\":\"%s\",\"mustCatch\":%s,\"caught\":null}",
                     f == faults ? "" : ",\n", f->name, f->what, must ? "true" : "false");
     else
-        strbuf_addf(out, "%-8s %-4s %-19s %8s %8s  %s\n", "unknown", must ? "must" : "", f->name,
-                    "-", "-", f->what);
+        strbuf_addf(out, "? %-40s %-8s %7s %16s  %s\n", f->what, must ? "yes" : "", "unknown", "-",
+                    f->name);
 }
 
 static void write_text(struct strbuf *out, const struct fault *f, const struct whatif_result *r,
@@ -47,16 +50,14 @@ static void write_text(struct strbuf *out, const struct fault *f, const struct w
 {
     char share[16];
 
-    strbuf_addf(out, "%-8s %-4s %-19s %8s %8.1f  ",
-                caught                        ? "caught"
-                : r->unfinished > r->promoted ? "NO END"
-                                              : "PROMOTED",
-                must ? "must" : "", f->name,
-                whatif_percent(share, sizeof share, (double)r->promoted / (double)r->runs),
-                r->bad_mean);
+    strbuf_addf(out, "%s %-40s %-8s %7s %16.1f  %s", caught ? "✓" : "✗", f->what, must ? "yes" : "",
+                whatif_percent(share, sizeof share, (double)r->rolled_back / (double)r->runs),
+                r->bad_mean, f->name);
+    if (!caught && r->unfinished > r->promoted)
+        strbuf_adds(out, "; the release never ends");
     if (r->capacity.known)
-        strbuf_addf(out, "capacity %3.0f%%  ", 100 * r->capacity.least);
-    strbuf_addf(out, "%s\n", f->what);
+        strbuf_addf(out, "; capacity %.0f%%", 100 * r->capacity.least);
+    strbuf_addc(out, '\n');
 }
 
 static void write_json(struct strbuf *out, const struct fault *f, const struct whatif_result *r,
@@ -81,8 +82,9 @@ static void write_json(struct strbuf *out, const struct fault *f, const struct w
 }
 
 struct tally {
-    unsigned caught, missed, musts, unknown, unknown_musts;
+    unsigned caught, missed, unknown, unknown_musts;
     struct whatif_result healthy;
+    struct strbuf rows[ROW_KINDS]; /* JSON keeps the order of the faults, all in the first */
 };
 
 struct mutation {
@@ -93,7 +95,7 @@ struct mutation {
 
 /* A row for each fault. Returns 0 or an error of whatif_run. */
 static int play_faults(const struct mutation *m, const struct whatif_setup *s, double miss,
-                       struct strbuf *rows, struct tally *t)
+                       struct tally *t)
 {
     for (size_t i = 0; i < FAULTS; i++) {
         bool must = is_must(m->args, &faults[i]), caught;
@@ -103,67 +105,73 @@ static int play_faults(const struct mutation *m, const struct whatif_setup *s, d
         if (rc != 0)
             return rc;
         caught = fault_is_caught(&r, miss);
-        t->musts += must;
         if (!caught && whatif_is_blind(s, faults[i].slowdown > 1)) {
             t->unknown++;
             t->unknown_musts += must;
-            write_unknown(rows, &faults[i], must, m->json);
+            write_unknown(&t->rows[m->json ? 0 : UNKNOWN], &faults[i], must, m->json);
             continue;
         }
         t->caught += caught;
         t->missed += must && !caught;
         if (m->json)
-            write_json(rows, &faults[i], &r, must, caught, i == 0);
+            write_json(&t->rows[0], &faults[i], &r, must, caught, i == 0);
         else
-            write_text(rows, &faults[i], &r, must, caught);
+            write_text(&t->rows[caught ? CAUGHT : must ? MISSED_REQUIRED : MISSED], &faults[i], &r,
+                       must, caught);
     }
     return 0;
 }
 
-static void report_json(struct strbuf *out, const struct whatif_setup *s, const struct tally *t,
-                        const struct strbuf *rows)
+static void report_json(struct strbuf *out, const struct whatif_setup *s, const struct tally *t)
 {
     strbuf_addf(out,
                 ",\"caught\":%u,\"of\":%d,\"profile\":\"%s\",\"healthy\":{\"promoted\":%s,\"p\":",
                 t->caught, FAULTS, whatif_profile(&s->source),
                 control_is_promoted(&t->healthy) ? "true" : "false");
     whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
-    strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(rows));
+    strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(&t->rows[0]));
     whatif_write_notes_json(out, s->plan.notes);
 }
 
-static void report_text(struct strbuf *out, const struct whatif_setup *s, const struct tally *t,
-                        const struct strbuf *rows)
+static void write_answer(struct strbuf *out, const struct whatif_setup *s, const struct tally *t)
 {
     const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, true);
+
+    whatif_add_name(out, &s->source);
+    strbuf_addf(out, " stops %u of %d kinds of bad release", t->caught, FAULTS);
+    if (flaw || !control_is_promoted(&t->healthy))
+        strbuf_addf(out, ", but good releases are stopped too%s%s", flaw ? ": " : "",
+                    flaw ? flaw->brief : "");
+    if (t->missed > 0)
+        strbuf_addf(out, ". It misses %u that it is required to stop", t->missed);
+    else if (t->unknown_musts == 0 && t->caught < FAULTS)
+        strbuf_adds(out, ". It stops all that are required");
+    if (t->unknown > 0)
+        strbuf_addf(out, ". For %u, the answer is unknown", t->unknown);
+    strbuf_adds(out, ".\n");
+}
+
+static void report_text(struct strbuf *out, const struct whatif_setup *s, const struct tally *t)
+{
     char share[16];
 
-    strbuf_addf(out, "%-33s promoted %8s\n", "", "failures");
-    strbuf_addf(
-        out, "%-8s %-4s %-19s %8s %8s  no fault: it must be promoted\n%s",
-        control_is_promoted(&t->healthy) ? "ok" : "STOPPED", "", "healthy",
-        whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
-        "-", strbuf_str(rows));
-    strbuf_adds(out, "(must: the exit code is 1 unless this fault is caught; see --must)\n");
-    whatif_write_notes(out, s->plan.notes, "", false);
+    write_answer(out, s, t);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-    strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(&s->source));
-    strbuf_addf(out, "%u of %d faults caught; %u of %u that must be caught", t->caught, FAULTS,
-                t->musts - t->missed - t->unknown_musts, t->musts);
-    if (t->unknown > 0)
-        strbuf_addf(out, "; %u unknown", t->unknown);
-    if (flaw)
-        strbuf_addf(out, "; but good releases are stopped too: %s", flaw->brief);
-    else if (!control_is_promoted(&t->healthy))
-        strbuf_adds(out, "; but good releases are stopped too");
-    strbuf_addc(out, '\n');
+    strbuf_addf(out, "\n  %-40s %-8s %7s %16s  name\n", "bad release", "required", "stopped",
+                "failed requests");
+    for (int i = 0; i < ROW_KINDS; i++)
+        strbuf_adds(out, strbuf_str(&t->rows[i]));
+    strbuf_addf(
+        out, "\nA healthy release is promoted %s of the time, under profile %s.\n",
+        whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
+        whatif_profile(&s->source));
+    whatif_write_notes(out, s->plan.notes, "", false);
 }
 
 static int mutate(struct mutation *m, struct whatif_setup *s)
 {
     const char *name = s->source.canary.spec.name, *ns = s->source.canary.spec.ns;
-    struct strbuf rows = STRBUF_INIT;
     struct tally t = {0};
     const double *miss;
     size_t count;
@@ -184,6 +192,8 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         if (m->json) {
             whatif_write_notes_json(&m->out, s->plan.notes);
         } else {
+            whatif_add_name(&m->out, &s->source);
+            strbuf_adds(&m->out, " cannot be tested.\n");
             whatif_write_notes(&m->out, s->plan.notes, "", false);
             strbuf_adds(&m->out, WHATIF_NO_FIGURES "\n");
         }
@@ -191,10 +201,11 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
     }
     rc = control_play(&s->plan, 0, &t.healthy);
     if (rc == 0)
-        rc = play_faults(m, s, miss[0], &rows, &t);
+        rc = play_faults(m, s, miss[0], &t);
     if (rc == 0)
-        (m->json ? report_json : report_text)(&m->out, s, &t, &rows);
-    strbuf_release(&rows);
+        (m->json ? report_json : report_text)(&m->out, s, &t);
+    for (int i = 0; i < ROW_KINDS; i++)
+        strbuf_release(&t.rows[i]);
     if (rc != 0)
         return whatif_failed("mutate", rc);
     if (t.missed > 0 || !control_is_promoted(&t.healthy) || whatif_metric_flaw(&s->metrics, true))
@@ -243,11 +254,8 @@ static int mutate_all(struct mutation *m, const struct manifests *files, const c
             printf("{%s%s", out, several ? ",\"canaries\":[" : "");
         if (m->json && several)
             printf("%s\n{%s}", shown > 0 ? "," : "", out);
-        if (!m->json && several)
-            printf("%s%s/%s\n", shown > 0 ? "\n" : "", document_namespace(canary),
-                   document_name(canary));
         if (!m->json)
-            fputs(out, stdout);
+            printf("%s%s", shown > 0 ? "\n" : "", out);
         shown++;
     }
     if (m->json && shown > 0)

@@ -143,6 +143,9 @@ static const char *write_story(struct proving *p, const struct subject *s, const
 
 static void tell(struct proving *p, const struct subject *s, struct proof_report *r)
 {
+    const struct proof_style style = {.all_rules = args_has(p->args, "rules"),
+                                      .wide = strcmp(args_get(p->args, "output", ""), "wide") == 0,
+                                      .color = color_wanted(stdout)};
     bool strict = args_has(p->args, "strict");
     struct strbuf out = STRBUF_INIT;
 
@@ -157,7 +160,7 @@ static void tell(struct proving *p, const struct subject *s, struct proof_report
     if (p->json)
         proof_print_json(&out, r);
     else
-        proof_print_text(&out, r, args_has(p->args, "rules"), color_wanted(stdout));
+        proof_print_text(&out, r, style);
     fputs(strbuf_str(&out), stdout);
     fflush(stdout);
     p->unknown |= r->proof.incomplete || out.failed;
@@ -312,7 +315,7 @@ const struct verb verb_prove = {
             {.name = "stories", .value = "FOLDER", .fallback = STORY_FOLDER},
             {.name = "no-stories"},
             {.name = "rules"},
-            OUTPUT_OPTION("text|json"),
+            OUTPUT_OPTION("text|wide|json"),
             NAME_OPTIONS,
             MESH_PROVIDER_OPTION,
             BUDGET_OPTIONS,

@@ -241,9 +241,9 @@ static void add_untested(struct strbuf *out, const struct side *a, const struct 
 static void add_verdicts(struct strbuf *out, const struct side *a, const struct verdicts *v)
 {
     strbuf_addf(out,
-                "Verdicts become right more often in %u of %zu rows and less often in %u. "
-                "%u releases each, seed %llu, coalmine %s.\n",
-                v->better, a->count, v->worse, a->setup.plan.runs,
+                "Of %zu rows, %u got better and %u worse. "
+                "Each has %u simulated releases; seed %llu, coalmine %s.\n",
+                a->count, v->better, v->worse, a->setup.plan.runs,
                 (unsigned long long)a->setup.plan.seed, COALMINE_VERSION);
 }
 
@@ -269,10 +269,76 @@ static void add_notes(struct strbuf *out, const struct side *a, const struct sid
     strbuf_release(&is);
 }
 
+/* The healthiest and the worst release at the busiest rate; cells go by rate, then by errors. */
+static const struct whatif_result *busiest(const struct side *s, bool bad)
+{
+    const struct whatif_grid *g = &s->setup.grid;
+    size_t rps = 0, error = 0;
+
+    for (size_t i = 1; i < g->rps_count; i++)
+        rps = g->rps[i] > g->rps[rps] ? i : rps;
+    for (size_t i = 1; i < g->error_count; i++)
+        if (bad ? g->errors[i] > g->errors[error] : g->errors[i] < g->errors[error])
+            error = i;
+    return &s->results[rps * g->error_count + error];
+}
+
+static void add_clause(struct strbuf *list, const char *clause)
+{
+    strbuf_addf(list, "%s%s", list->len > 0 ? " and " : "", clause);
+}
+
+/* Differences of less than a tenth are not worth a word. */
+static void weigh(struct strbuf *gains, struct strbuf *costs, double was, double is,
+                  const char *less, const char *more)
+{
+    if (!num_is_finite(was) || !num_is_finite(is))
+        return;
+    if (is < 0.9 * was)
+        add_clause(gains, less);
+    else if (was < 0.9 * is)
+        add_clause(costs, more);
+}
+
+/* One sentence, if the change is better in one respect and worse in another. */
+static void write_trade_off(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    const struct side *a = &p->a, *b = &p->b;
+    struct strbuf gains = STRBUF_INIT, costs = STRBUF_INIT;
+    bool more[2] = {false, false}, fewer[2] = {false, false}; /* rollbacks: of healthy, of bad */
+
+    if (a->unknown || b->unknown || a->count == 0)
+        return;
+    for (size_t i = 0; i < a->count; i++) {
+        more[is_bad(a, b, i)] |= b->results[i].rollback_low > a->results[i].rollback_high;
+        fewer[is_bad(a, b, i)] |= b->results[i].rollback_high < a->results[i].rollback_low;
+    }
+    if (more[0] != fewer[0])
+        add_clause(more[0] ? &costs : &gains, more[0] ? "more healthy releases are rolled back"
+                                                      : "fewer healthy releases are rolled back");
+    if (more[1] != fewer[1])
+        add_clause(more[1] ? &gains : &costs,
+                   more[1] ? "more bad releases are stopped" : "fewer bad releases are stopped");
+    weigh(&gains, &costs, busiest(a, false)->promotion.median_s,
+          busiest(b, false)->promotion.median_s, "releases finish sooner", "releases take longer");
+    weigh(&gains, &costs, busiest(a, true)->bad_mean, busiest(b, true)->bad_mean,
+          "a bad release fails fewer requests", "a bad release fails more requests");
+    if (costs.len == 0 && diff_is_shown_worse(p))
+        add_clause(&costs, has_shown_loss(p)
+                               ? "the policy protects less"
+                               : "a new version can get traffic sooner or for longer");
+    if (gains.len > 0 && costs.len > 0)
+        strbuf_addf(out, "This is a trade-off: %s, but %s.\n%s", strbuf_str(&gains),
+                    strbuf_str(&costs), markdown ? "\n" : "");
+    strbuf_release(&gains);
+    strbuf_release(&costs);
+}
+
 void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown)
 {
     size_t i = 0;
 
+    write_trade_off(out, p, markdown);
     for (; i < p->losses.count && p->losses.items[i].is_shown; i++)
         loss_write(out, &p->losses.items[i], NULL, markdown);
     if (p->exposure.verdict == CLAIM_BROKEN)
@@ -406,24 +472,13 @@ void diff_write_json(struct strbuf *out, const struct diff_pair *p)
 
 /* ---- one line for the top ---- */
 
-/* The healthiest and the worst release at the busiest rate; cells go by rate, then by errors. */
 static void add_summary(struct strbuf *out, const struct side *s, int column)
 {
-    const struct whatif_grid *g = &s->setup.grid;
-    size_t rps = 0, low = 0, high = 0;
-
     if (s->unknown || s->count == 0) {
         strbuf_adds(out, "–");
         return;
     }
-    for (size_t i = 1; i < g->rps_count; i++)
-        rps = g->rps[i] > g->rps[rps] ? i : rps;
-    for (size_t i = 1; i < g->error_count; i++) {
-        low = g->errors[i] < g->errors[low] ? i : low;
-        high = g->errors[i] > g->errors[high] ? i : high;
-    }
-    const struct whatif_result *healthy = &s->results[rps * g->error_count + low],
-                               *bad = &s->results[rps * g->error_count + high];
+    const struct whatif_result *healthy = busiest(s, false), *bad = busiest(s, true);
     if (column == 0)
         add_percent(out, bad->rolled_back, bad->runs);
     else if (column == 1)

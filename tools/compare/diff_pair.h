@@ -36,7 +36,7 @@ int diff_find_losses(struct diff_pair *p, const struct scenario_options *options
 bool diff_is_worse(const struct diff_pair *p);
 bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */
 
-/* The lines that begin with ✗, ? or ✓, in that order. */
+/* The trade-off if there is one, and then the lines that begin with ✗, ? or ✓, in that order. */
 void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* Only the worst of them, with the Canary's name; nothing unless it is a ✗ or a loss. */
 void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown);

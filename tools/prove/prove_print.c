@@ -25,24 +25,65 @@ static void add_mark(struct strbuf *out, enum claim_verdict verdict, bool color)
                 color ? "\033[0m" : "");
 }
 
-static void add_head(struct strbuf *out, const struct proof_report *r)
+/* The engine's rules that have no number share one line, unless they are broken. */
+static bool is_folded(const struct proof *proof, const struct claim *c, bool all_rules)
+{
+    return !all_rules && c->is_rule && c->unit == UNIT_NONE &&
+           c->verdict == (proof->incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS);
+}
+
+/* Counts the lines that follow, so that the reader can count them too. */
+static void add_answer(struct strbuf *out, const struct proof *proof, bool all_rules)
+{
+    uint32_t lines = 0, broken = 0, undecided = 0;
+    bool folded = false;
+
+    for (uint32_t i = 0; i < proof->claim_count; i++) {
+        const struct claim *c = &proof->claims[i];
+
+        folded = folded || is_folded(proof, c, all_rules);
+        lines += !is_folded(proof, c, all_rules);
+        broken += c->verdict == CLAIM_BROKEN;
+        undecided += c->verdict == CLAIM_UNDECIDED;
+    }
+    lines += folded;
+    if (lines == 1)
+        strbuf_addf(out, "the guarantee %s",
+                    broken      ? "is broken"
+                    : undecided ? "is undecided"
+                                : "holds");
+    else if (broken > 0)
+        strbuf_addf(out, "%u of %u guarantees %s broken", broken, lines, broken > 1 ? "are" : "is");
+    else if (undecided > 0)
+        strbuf_addf(out, "%u of %u guarantees %s undecided", undecided, lines,
+                    undecided > 1 ? "are" : "is");
+    else
+        strbuf_addf(out, "all %u guarantees hold", lines);
+}
+
+static void add_head(struct strbuf *out, const struct proof_report *r, bool all_rules)
 {
     quote_line(out, r->spec->ns);
     strbuf_addc(out, '/');
     quote_line(out, r->spec->name);
     strbuf_adds(out, ": ");
-    add_thousands(out, r->proof.states);
     if (r->proof.incomplete)
-        strbuf_addf(out, " states, not complete: %s%s%s\n", r->proof.incomplete,
+        strbuf_adds(out, "no complete answer");
+    else
+        add_answer(out, &r->proof, all_rules);
+    strbuf_adds(out, " (");
+    add_thousands(out, r->proof.states);
+    strbuf_adds(out, " states explored");
+    if (r->proof.incomplete)
+        strbuf_addf(out, "): %s%s%s\n", r->proof.incomplete,
                     r->proof.incomplete == PROVE_TOO_MANY ? " (--max-states)" : "",
                     r->proof.claim_count > 0 ? ". Known so far:" : "");
     else if (r->ended_at_story)
-        strbuf_adds(out, " states, up to the first ✗\n");
+        strbuf_adds(out, ", up to the first ✗)\n");
     else if (r->mishaps == 0)
-        strbuf_adds(out, " states, complete if nothing disrupts the release\n");
+        strbuf_adds(out, ", without faults)\n");
     else
-        strbuf_addf(out, " states, complete for %u disruption%s at a time, such as a crash\n",
-                    r->mishaps, r->mishaps > 1 ? "s" : "");
+        strbuf_addf(out, ", with %u fault%s at a time)\n", r->mishaps, r->mishaps > 1 ? "s" : "");
 }
 
 static void add_exception_line(struct strbuf *out, const char *head, uint32_t exceptions)
@@ -71,6 +112,21 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
     add_exception_line(out, "Not covered by times and rules", all & ~common);
 }
 
+/* What every proof leaves out is in -o wide. What only this Canary's leaves out is always named. */
+static void add_assumptions(struct strbuf *out, const struct proof *proof)
+{
+    const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER);
+    uint32_t all = 0;
+
+    for (uint32_t i = 0; i < proof->claim_count; i++)
+        all |= proof->claims[i].exceptions;
+    add_exception_line(out, "Not covered", all & unusual);
+    if (all != 0)
+        strbuf_adds(out,
+                    "  This assumes ready pods, readable metrics and no manual command. -o wide "
+                    "lists every assumption.\n");
+}
+
 /* The search has no windows. A first step comes an interval after the last version has left. */
 static void add_old_errors(struct strbuf *out, const struct spec *spec)
 {
@@ -90,13 +146,12 @@ static void add_in_place(struct strbuf *out, const struct spec *spec)
 static void add_depth(struct strbuf *out, uint32_t mishaps, bool in_place)
 {
     if (mishaps == 0)
-        strbuf_adds(out, "  Not tried: any disruption");
+        strbuf_adds(out, "  Not tried: any fault");
     else
-        strbuf_addf(out,
-                    "  Not tried: %u disruptions before the release has recovered from the first",
+        strbuf_addf(out, "  Not tried: %u faults before the release has recovered from the first",
                     mishaps + 1);
     strbuf_addf(out, " (--mishaps %u).\n", mishaps + 1);
-    strbuf_addf(out, "  A disruption is a failed call, a crash, a newer version, %s.\n",
+    strbuf_addf(out, "  A fault is a failed call, a crash, a newer version, %s.\n",
                 in_place ? "or a command" : "a command, or routes changed by hand");
 }
 
@@ -127,7 +182,7 @@ static void add_profile(struct strbuf *out, const struct proof_report *r)
 
     strbuf_addf(out, "  Proved for profile %s.", profile_name(r->spec->deviations));
     if (differ > 0)
-        strbuf_addf(out, " Flagger's rules would %s %s%u claim%s (--profile flagger-1.44).",
+        strbuf_addf(out, " Flagger's rules would %s %s%u guarantee%s (--profile flagger-1.44).",
                     r->flagger_breaks > 0 ? "break" : "change",
                     r->flagger_is_incomplete ? "at least " : "",
                     r->flagger_breaks > 0 ? r->flagger_breaks : differ,
@@ -139,27 +194,27 @@ static void add_profile(struct strbuf *out, const struct proof_report *r)
     strbuf_addc(out, '\n');
 }
 
-void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all_rules, bool color)
+void proof_print_text(struct strbuf *out, const struct proof_report *r, struct proof_style style)
 {
     enum claim_verdict unbroken = r->proof.incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS;
     uint32_t kept = 0;
 
-    add_head(out, r);
+    add_head(out, r, style.all_rules);
     for (uint32_t i = 0; i < r->proof.claim_count; i++) {
         const struct claim *c = &r->proof.claims[i];
 
-        if (!all_rules && c->is_rule && c->unit == UNIT_NONE && c->verdict == unbroken) {
+        if (is_folded(&r->proof, c, style.all_rules)) {
             kept++;
             continue;
         }
-        add_mark(out, c->verdict, color);
+        add_mark(out, c->verdict, style.color);
         quote_line(out, c->text);
         strbuf_adds(out, r->stories[i] ? "   → " : "");
         quote_line(out, r->stories[i] ? r->stories[i] : "");
         strbuf_addc(out, '\n');
     }
     if (kept > 0) {
-        add_mark(out, unbroken, color);
+        add_mark(out, unbroken, style.color);
         strbuf_adds(out, "the engine keeps its other rules (--rules lists them)\n");
     }
     if (r->old_story) {
@@ -168,8 +223,12 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all
         strbuf_addc(out, '\n');
     }
     add_profile(out, r);
-    add_exceptions(out, &r->proof);
     add_old_errors(out, r->spec);
+    if (!style.wide) {
+        add_assumptions(out, &r->proof);
+        return;
+    }
+    add_exceptions(out, &r->proof);
     add_in_place(out, r->spec);
     if (!r->proof.incomplete && !r->ended_at_story)
         add_depth(out, r->mishaps, r->spec->in_place);

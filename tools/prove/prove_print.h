@@ -23,8 +23,12 @@ struct proof_report {
 void proof_compare_with_flagger(struct proof_report *r, const struct spec *as_flagger,
                                 const struct prove_options *options);
 
-/* Without `all_rules`, the rules of the engine that hold share one line. */
-void proof_print_text(struct strbuf *out, const struct proof_report *r, bool all_rules, bool color);
+struct proof_style {
+    bool all_rules; /* else the rules of the engine that hold share one line */
+    bool wide;      /* name every assumption */
+    bool color;
+};
+void proof_print_text(struct strbuf *out, const struct proof_report *r, struct proof_style style);
 void proof_print_json(struct strbuf *out, const struct proof_report *r); /* an object */
 
 #endif

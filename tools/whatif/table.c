@@ -1,7 +1,7 @@
 /*
  * What a sweep says on a terminal: settings by rank, a row for each release under them. The plain
- * form begins with one row in words. It fits 80 columns, except for the one line about the healthy
- * service.
+ * form begins with the answer in words. It fits 80 columns, except for the one line about the
+ * healthy service.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -143,36 +143,44 @@ const char *whatif_percent(char *out, size_t cap, double share)
     return out;
 }
 
-/* How to read a row: the first one of a bad release, under the best setting. */
-static void write_words(struct strbuf *out, const struct whatif_plan *plan,
-                        const struct whatif_result *r)
+void whatif_add_name(struct strbuf *out, const struct whatif_source *s)
 {
-    size_t axes[WHATIF_AXES_MAX], rps, error;
-    struct strbuf text = STRBUF_INIT;
-    char word[24];
+    quote_line(out, s->canary.spec.ns);
+    strbuf_addc(out, '/');
+    quote_line(out, s->canary.spec.name);
+}
 
-    whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
-    strbuf_adds(&text, "How to read it: ");
-    if (plan->model.trace || plan->model.history) {
-        strbuf_adds(&text, "with the recorded traffic");
-    } else {
-        strbuf_adds(&text, "at ");
-        whatif_add_number(&text, plan->grid->rps[rps]);
-        strbuf_addf(&text, " request%s per second",
-                    plan->grid->rps[rps] > 1 || plan->grid->rps[rps] < 1 ? "s" : "");
+/* How often the best setting is wrong, in its worst row. `results` begins with that setting. */
+static void write_answer(struct strbuf *out, const struct whatif_plan *plan,
+                         const struct whatif_result *results, size_t count, size_t settings)
+{
+    static const char *const wrongs[2][2] = {{"stops", "healthy"}, {"misses", "bad"}};
+    const size_t group = plan->grid->rps_count * plan->grid->error_count;
+    struct strbuf text = STRBUF_INIT;
+    size_t rows[2] = {0, 0};
+    double worst[2] = {0, 0};
+    char share[16];
+
+    for (size_t i = 0; i < count && results[i].cell / group == results->cell / group; i++) {
+        const bool bad = results[i].bad;
+
+        rows[bad]++;
+        worst[bad] = harm_of(&results[i]) > worst[bad] ? harm_of(&results[i]) : worst[bad];
     }
-    strbuf_addf(&text, ", a %srelease that fails ", plan->model.slowdown > 1 ? "slower " : "");
-    whatif_add_number(&text, plan->grid->errors[error] * 100);
-    strbuf_addf(&text, "%% of its requests is %s by your metrics. It is rolled back %s of the time",
-                r->bad ? "bad" : "healthy",
-                whatif_percent(word, sizeof word, (double)r->rolled_back / (double)r->runs));
-    if (r->rolled_back > 0)
-        strbuf_addf(&text, ", typically %s after its fault first meets users",
-                    whatif_duration(word, sizeof word, r->detection.median_s));
-    strbuf_addf(&text, ". Users see %.1f failed requests during its release.", r->bad_mean);
+    if (settings > 1)
+        strbuf_addf(&text, "With the best of %zu settings, ", settings);
+    whatif_add_name(&text, plan->source);
+    for (int bad = 0; bad < 2; bad++)
+        if (rows[bad] > 0)
+            strbuf_addf(&text, "%s %s %s%s of %s releases", bad && rows[0] > 0 ? ", and" : "",
+                        wrongs[bad][0], rows[bad] > 1 && worst[bad] >= 0.001 ? "up to " : "",
+                        whatif_percent(share, sizeof share, worst[bad]), wrongs[bad][1]);
+    strbuf_addc(&text, '.');
     whatif_paragraph(out, "", &text);
     strbuf_addc(out, '\n');
 }
+
+#define ROW "%6s %7s  %-11s %12s  %-14s %7s %15s\n"
 
 static void write_row(struct strbuf *out, const struct whatif_plan *plan,
                       const struct whatif_result *r)
@@ -180,7 +188,7 @@ static void write_row(struct strbuf *out, const struct whatif_plan *plan,
     size_t axes[WHATIF_AXES_MAX], rps, error;
     const struct whatif_model *m = &plan->model;
     double n = r->runs > 0 ? (double)r->runs : 1;
-    char share[3][16], took[2][24], range[40];
+    char share[3][16], took[24], range[40], failed[32];
     struct strbuf rate = STRBUF_INIT, errors = STRBUF_INIT;
 
     whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
@@ -196,29 +204,19 @@ static void write_row(struct strbuf *out, const struct whatif_plan *plan,
         snprintf(range, sizeof range, "%s to %s",
                  whatif_percent(share[1], sizeof share[1], r->rollback_low),
                  whatif_percent(share[2], sizeof share[2], r->rollback_high));
-    whatif_duration(took[0], sizeof took[0], r->detection.median_s);
-    whatif_duration(took[1], sizeof took[1], r->promotion.median_s);
-    strbuf_addf(out, "  %7s %7s  %-8s %7s  %-15s %8s %8.1f %8s\n", strbuf_str(&rate),
-                strbuf_str(&errors), r->bad ? "bad" : "healthy",
-                whatif_percent(share[0], sizeof share[0], (double)r->rolled_back / n), range,
-                took[0], r->bad_mean, took[1]);
+    whatif_duration(took, sizeof took, r->bad ? r->detection.median_s : r->promotion.median_s);
+    snprintf(failed, sizeof failed, "%.1f", r->bad_mean);
+    strbuf_addf(
+        out, ROW, strbuf_str(&rate), strbuf_str(&errors), r->bad ? "rolled back" : "promoted",
+        whatif_percent(share[0], sizeof share[0], (double)r->rolled_back / n), range, took, failed);
     if (r->unfinished > 0 && !r->wait.never)
-        strbuf_addf(out, "                  %s of them never end, and keep their users\n",
+        strbuf_addf(out, "                  %s of them never end, and keep their traffic\n",
                     whatif_percent(share[0], sizeof share[0], (double)r->unfinished / n));
     if (r->capacity.known)
         strbuf_addf(out, "                  the primary can serve %.0f%% of its load at worst\n",
                     r->capacity.least * 100);
     strbuf_release(&rate);
     strbuf_release(&errors);
-}
-
-/* Or the first of all, where none is bad. */
-static const struct whatif_result *first_bad(const struct whatif_result *results, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        if (results[i].bad && results[i].runs > 0)
-            return &results[i];
-    return results;
 }
 
 /* ---- both ---- */
@@ -303,7 +301,7 @@ static void say_lone_member(struct strbuf *out, const char *group,
             kept = 1 - harm_of(&results[i]);
     strbuf_addf(out,
                 "These figures are for one member of group %s; give the files of the others to "
-                "play them too.",
+                "simulate them too.",
                 group);
     if (kept < 1)
         strbuf_addf(
@@ -342,28 +340,21 @@ static size_t rank_settings(const struct whatif_plan *plan, const struct whatif_
 void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *results, size_t count, bool wide)
 {
-    const struct whatif_note *notes;
     size_t group = plan->grid->rps_count * plan->grid->error_count, ranks;
     struct rank *rank = calloc(count ? count : 1, sizeof *rank);
-    const struct whatif_result *shown;
 
     if (!rank) {
         out->failed = true;
         return;
     }
     ranks = rank_settings(plan, results, count, rank);
-    shown = ranks > 0 ? first_bad(&results[rank[0].first], count - rank[0].first) : NULL;
-    strbuf_addf(out, "Simulated under profile %s.\n", whatif_profile(plan->source));
-    notes = whatif_write_service(out, plan->notes, "", false);
-    if (wide) {
+    if (ranks > 0)
+        write_answer(out, plan, &results[rank[0].first], count - rank[0].first, ranks);
+    if (wide)
         write_wide_head(out, count > 0 && results[0].capacity.known);
-    } else {
-        if (shown)
-            write_words(out, plan, shown);
-        strbuf_adds(out, " requests  errors  release   rolled  95% sure it is    rolled   failed"
-                         " promoted\n a second                      back  within        back after"
-                         " requests    after\n");
-    }
+    else
+        strbuf_addf(out, ROW, "req/s", "errors", "should be", "rolled back", "95% interval", "time",
+                    "failed requests");
     for (size_t k = 0; k < ranks; k++) {
         size_t place = results[rank[k].first].cell / group;
 
@@ -380,6 +371,12 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
     }
     if (wide)
         write_reasons(out, results, count);
+    else
+        strbuf_adds(out, "\ntime: the median until a healthy release is promoted, or from a bad "
+                         "one's fault\nto its rollback.\n");
+    strbuf_addf(out, "Each row has %s%u simulated releases, under profile %s.\n",
+                plan->precision > 0 ? "up to " : "", plan->runs, whatif_profile(plan->source));
+    whatif_write_notes(out, plan->notes, "", false);
     write_misread(out, plan);
     if (spec_has_manual_steps(&plan->source->canary.spec))
         strbuf_adds(
@@ -387,8 +384,5 @@ void whatif_write_text(struct strbuf *out, const struct whatif_plan *plan,
                  "while a step waits, so give it a length to see the false alarms of that time.\n");
     if (plan->source->canary.spec.group)
         write_group(out, plan->source, results, count);
-    if (notes)
-        strbuf_addc(out, '\n');
-    whatif_write_notes(out, notes, "", false);
     free(rank);
 }

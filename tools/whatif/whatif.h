@@ -147,6 +147,7 @@ void whatif_add_flaw(struct whatif_metrics *all, struct whatif_note **notes, str
 void whatif_say_note(struct strbuf *out, const struct whatif_note *note);
 /* "default", "flagger-1.44" or "custom": by whose rules the releases are played. */
 const char *whatif_profile(const struct whatif_source *s);
+void whatif_add_name(struct strbuf *out, const struct whatif_source *s); /* NAMESPACE/NAME */
 /* Then advice must do without annotations, because Flagger ignores them. */
 bool whatif_is_for_flagger(const struct whatif_source *s);
 /* Only the line about the healthy service, if there is one. Returns the other notes. */
