@@ -113,7 +113,7 @@ bool primary_is_unused(const struct watched *w)
 {
     const struct users *u = &w->seen.users;
 
-    return (!*w->seen.phase || strcmp(w->seen.phase, "Initializing") == 0) && !w->is_in_place &&
+    return strcmp(w->seen.phase, "Initializing") == 0 && !w->is_in_place &&
            (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);
 }
 
