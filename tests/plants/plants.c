@@ -38,7 +38,7 @@ static const struct known {
     const char *trouble;
     uint64_t seed;
     bool with_first_canary; /* it must be found with the Canary that `init` writes too */
-    const char *life;       /* a file of tests/swarm, where no rule but an expectation finds it */
+    const char *life;       /* a file of tests/swarm, if few seeds or none find it */
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
     [PLANT_NO_FENCE] = {.seed = 120},
@@ -94,10 +94,10 @@ static const struct known {
     [PLANT_HIDE_LOWERED_BOUND] = {.trouble = "everyday"},
     [PLANT_FORGET_TRIED_REPLICAS] = {.trouble = "everyday"},
     [PLANT_IGNORE_GROWN_LOAD] = {.trouble = "everyday"},
-    [PLANT_STEP_FORGETS_FAILURES] = {.trouble = "verdicts"},
+    [PLANT_STEP_FORGETS_FAILURES] = {.trouble = "verdicts", .seed = 74},
     [PLANT_PAUSE_USES_DEADLINE] = {.life = "pause-is-longer-than-the-deadline"},
     [PLANT_INHERIT_HISTORY] = {.life = "fix-inherits-no-history"},
-    [PLANT_INHERIT_FAILURES] = {.trouble = "verdicts"},
+    [PLANT_INHERIT_FAILURES] = {.life = "fix-inherits-no-failed-checks"},
     [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday", .seed = 19},
     [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
 };
