@@ -133,7 +133,7 @@ sed 's/name: pages/&-3fa9c1d2/' app.yaml >hashed.yaml && run 0 check good.yaml h
 
 # ---- init ----
 
-about_the_copy='primary|[Rr]emove|ignoreDifferences|coalmine.dev/replicas|revertOnDeletion|selectorLabels|before the first user'
+about_the_copy='primary|[Rr]emove|ignoreDifferences|coalmine.dev/replicas|revertOnDeletion|selectorLabels|before any traffic'
 run 0 init --in-place app.yaml && names_configs && says 'in-place: "true"' 'stepWeights: \[10, 25, 50\]' inPlace.enabled && never_says "$about_the_copy"
 run 0 init --in-place tier.yaml
 echo '{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: {minReplicas: 2, maxReplicas: 10,

@@ -95,7 +95,7 @@ cp plain.yaml "$work/chart/templates/"
 expect 3 "helm template RELEASE $work/chart | coalmine init -" "$work/chart"
 { echo '---' && cat tangled.yaml; } | sed 's|^---$|&\n# Source: shop/templates/all.yaml|' >"$work/rendered"
 said=$("$coalmine" init - --name web <"$work/rendered" 2>&1 >/dev/null)
-[[ $said == *$'\nshop/templates/all.yaml: warning: .spec.selector'*'templates/canary.yaml'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
+[[ $said == *'templates/canary.yaml'*$'\nshop/templates/all.yaml: warning: .spec.selector'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
 { echo '# Source: shop/templates/all.yaml' && cat plain.yaml; } >"$work/rendered"
 expect 0 'With Helm 4, add --force-conflicts' "$work/rendered"
 if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result to the Canary of the plain files

@@ -71,7 +71,7 @@ app="$(object apps/v1 Deployment shop/web 'selector: {matchLabels: {app: web}}, 
 service=$(object v1 Service shop/web 'selector: {app: web}, ports: [{port: 80}]')
 init_names() { # ROUTE PROVIDER OBJECT...
     local found
-    found=$(printf '%s\n' "$app" "${@:3}" | "$coalmine" init - --provider "$2" 2>&1 | grep -cE "$1 leads to|the users of ${1% *} ${1#*/} ")
+    found=$(printf '%s\n' "$app" "${@:3}" | "$coalmine" init - --provider "$2" 2>&1 | grep -cE "$1 leads to|requests through ${1% *} ${1#*/} ")
     [ "$found" = 1 ] || { echo "FAILED - init names $1 beside $2 $found times"; failed=1; }
 }
 init_names 'VirtualService gloo/public' gloo "$service" "$(gloo 'kube: {ref: {name: web, namespace: shop}, port: 80}')"

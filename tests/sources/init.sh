@@ -138,7 +138,7 @@ init store && measures success-rate 97.99 98.01 && says 'interval: 1m  # between
 init mailer && says jobs_processed_total && measures success-rate 97.99 98.01 && never_says 'count as requests'
 init office && says 'last 3 days 100.00% succeeded'
 init old-otel && measures duration 39.9 40.1
-init unitless && says 'not judged: the name http_latency does not tell its unit'
+init unitless && says 'not checked: the name http_latency does not tell its unit'
 
 # A store of several clusters
 init single && says 'cluster="eu"' && measures success-rate 97.99 98.01
@@ -195,7 +195,7 @@ init podless && finds_nothing 'http_requests_total{service="podless"} has no lab
 init otlp && finds_nothing 'otlp.promote_resource_attributes'
 init codeless && finds_nothing 'http_requests_total has no label that tells a success from a failure'
 init mute && finds_nothing 'no series of its pods counts requests'
-init unused && finds_nothing 'has counted no request of a user'
+init unused && finds_nothing 'has counted no real request'
 NAMESPACE='' init flask && finds_nothing 'several namespaces'
 init broken && says 'warning: only 0.0% of its requests succeed today'
 

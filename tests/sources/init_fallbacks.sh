@@ -131,8 +131,8 @@ test_fewer_requests_than_probes_show_that_those_do_not_count() {
 }
 test_refusals_of_grpc_are_said_to_succeed() {
     port=grpc init 0 grpc
-    says 'refusals such as Unauthenticated and NotFound count as successes'
-    does_not_say 'do not tell their share'
+    says 'statuses such as Unauthenticated and NotFound count as successes'
+    does_not_say 'do not show their share'
 }
 
 run_cases

@@ -356,15 +356,13 @@ static void check_sources(struct init *in, const struct app *app)
     }
 }
 
-/* Add what `check` says about the new Canary, or because of it. True if any of it is a warning or
- * worse. */
-static bool add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
-                         struct strbuf *out)
+/* Add what `check` says about the new Canary, or because of it. Errors count as warnings. */
+static void add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
+                         struct strbuf *notes, struct strbuf *warnings)
 {
     const char *named = arena_printf(in->all.arena, "Canary %s ",
                                      (app->former ? app->former : app->deployment)->name);
     const struct findings *found;
-    bool urgent = false;
 
     check_sources(in, app);
     place_together(in, NULL);
@@ -379,10 +377,44 @@ static bool add_findings(struct init *in, const struct app *app, const struct st
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
-        check_write_finding(&f, false, out);
-        urgent = urgent || f.severity != SEVERITY_INFO;
+        check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
     }
-    return urgent;
+}
+
+/* Print a part of standard error after an empty line, and clear it. */
+static void print_section(struct strbuf *text)
+{
+    if (text->len > 0)
+        fprintf(stderr, "\n%s", strbuf_str(text));
+    strbuf_clear(text);
+}
+
+/* The warnings come last, where a terminal shows them. Returns an exit code. */
+static int print_advice(struct init *in, const struct app *app, const struct strbuf *rendered,
+                        struct strbuf *notes)
+{
+    struct strbuf text = STRBUF_INIT, warnings = STRBUF_INIT;
+    bool has_warnings;
+
+    app_summary(app, &text);
+    fputs(strbuf_str(&text), stderr);
+    strbuf_clear(&text);
+    app_advise(app, notes, &warnings);
+    add_findings(in, app, rendered, notes, &warnings);
+    print_section(notes);
+    app_chart_values(app, &text);
+    print_section(&text);
+    if (!app->former)
+        app_install_steps(app, &text);
+    print_section(&text);
+    has_warnings = warnings.len > 0;
+    if (has_warnings)
+        strbuf_adds(&warnings, "Deal with the warnings and errors before you apply the Canary.\n");
+    app_warn_if_blind(app, &warnings);
+    print_section(&warnings);
+    strbuf_release(&text);
+    strbuf_release(&warnings);
+    return has_warnings ? EXIT_NO : EXIT_YES;
 }
 
 /* Returns an exit code. */
@@ -403,7 +435,7 @@ static int save_series(const struct init *in, const struct app *app)
         fprintf(stderr, "coalmine init: cannot write %s: %s\n", path, strerror(errno));
         rc = EXIT_WORLD;
     } else {
-        fprintf(stderr, "The names of its series are in %s, for 'coalmine test'.\n", path);
+        fprintf(stderr, "The names of the application's series are in %s, for 'coalmine test'.\n", path);
         if (why != NULL)
             fprintf(stderr, "%s: warning: it may lack series, because Prometheus refused a query: %s\n",
                     path, why);
@@ -415,11 +447,10 @@ static int save_series(const struct init *in, const struct app *app)
 static int write_canary(struct init *in, const struct object *deployment,
                         const struct app_wishes *wishes)
 {
-    struct strbuf canary = STRBUF_INIT, rendered = STRBUF_INIT, talk = STRBUF_INIT;
+    struct strbuf canary = STRBUF_INIT, rendered = STRBUF_INIT, notes = STRBUF_INIT;
     const char *why = NULL;
     struct app app;
-    const int rc = app_find(&app, &in->all, deployment, wishes, &why);
-    bool urgent;
+    int rc = app_find(&app, &in->all, deployment, wishes, &why);
 
     if (rc == -EIO) {
         fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
@@ -440,24 +471,15 @@ static int write_canary(struct init *in, const struct object *deployment,
     app_write(&app, &rendered);
     app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
     app_write(&app, &canary);
-    app_summary(&app, &talk);
     if (app.as_helm_template)
-        app_follow_release(&app, &canary, &talk);
-    urgent = app_advise(&app, &talk);
-    urgent = add_findings(in, &app, &rendered, &talk) || urgent;
-    app_chart_values(&app, &talk);
-    if (!app.former)
-        app_install_steps(&app, &talk);
-    if (urgent)
-        strbuf_adds(&talk, "Deal with the warnings and errors before you apply the Canary.\n");
-    app_warn_if_blind(&app, &talk);
+        app_follow_release(&app, &canary, &notes);
     fputs(strbuf_str(&canary), stdout);
     (void)fflush(stdout);
-    fputs(strbuf_str(&talk), stderr);
+    rc = print_advice(in, &app, &rendered, &notes);
     strbuf_release(&canary);
     strbuf_release(&rendered);
-    strbuf_release(&talk);
-    return urgent ? EXIT_NO : EXIT_YES;
+    strbuf_release(&notes);
+    return rc;
 }
 
 /* The operator cannot use a forwarded port, and a password does not belong into a manifest. */
@@ -613,7 +635,7 @@ static int read_options(struct init *in, bool from_cluster)
     if (args_has(args, "in-place") &&
         (gateway || !text_is(args_get(args, "provider", "kubernetes"), "kubernetes")))
         return usage_error(args,
-                           "a release in place cannot have a router; leave out %s, or leave out "
+                           "in-place mode cannot have a router; leave out %s, or leave out "
                            "--in-place to release with a -primary copy",
                            gateway ? "--gateway" : "--provider");
     if (gateway && !is_name(gateway))

@@ -9,8 +9,7 @@
 
 struct advice {
     const struct app *app;
-    struct strbuf *out;
-    bool urgent;
+    struct strbuf *notes, *warnings;
 };
 
 enum when {
@@ -23,23 +22,23 @@ __attribute__((format(printf, 5, 6))) static void advise(struct advice *a, enum 
                                                          const struct node *at, const char *format,
                                                          ...)
 {
+    struct strbuf *out = when == FIRST ? a->warnings : a->notes;
     va_list list;
 
     at = at ? at : o->root;
     if (o->template_file)
-        strbuf_adds(a->out, o->template_file);
+        strbuf_adds(out, o->template_file);
     else if (a->app->all->from_cluster)
-        strbuf_adds(a->out, o->file);
+        strbuf_adds(out, o->file);
     else if (text_is(o->file, "-") && o->name) /* nobody can look up a line of a pipe */
-        strbuf_addf(a->out, "%s %s", o->kind, o->name);
+        strbuf_addf(out, "%s %s", o->kind, o->name);
     else
-        strbuf_addf(a->out, "%s:%u:%u", o->file, at->line, at->col);
-    strbuf_adds(a->out, when == FIRST ? ": warning: " : ": note: ");
+        strbuf_addf(out, "%s:%u:%u", o->file, at->line, at->col);
+    strbuf_adds(out, when == FIRST ? ": warning: " : ": note: ");
     va_start(list, format);
-    strbuf_addv(a->out, format, list);
+    strbuf_addv(out, format, list);
     va_end(list);
-    strbuf_addc(a->out, '\n');
-    a->urgent = a->urgent || when == FIRST;
+    strbuf_addc(out, '\n');
 }
 
 static void advise_deployment(struct advice *a)
@@ -83,12 +82,12 @@ static void advise_pods(struct advice *a)
     else if (app->pods == 0 && !app->wishes->in_place)
         advise(a, LATER, d, NULL,
                "the files give no number of pods; write yours into the Canary's annotation "
-               "coalmine.dev/replicas, or a fresh install has one pod");
+               "coalmine.dev/replicas, or a fresh install gets only one pod");
     if (app->by_pods && app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse))
         advise(a, LATER, d, node_get(d->spec, "replicas"),
                "with %d pod%s, the smallest step gives the new version %d%% of the %s",
                (int)app->pods, app->pods == 1 ? "" : "s", (int)pod_split_percent(first),
-               app->port ? "users" : "work");
+               app->port ? "traffic" : "work");
     if (app->by_pods && app->grpc)
         advise(a, LATER, d, NULL,
                "gRPC clients keep their connections, so they may never reach the new pods; limit "
@@ -103,8 +102,8 @@ static void advise_pods(struct advice *a)
                "that");
     if (app->autoscaler && text_is(app->autoscaler->kind, "ScaledObject") && !app->wishes->in_place)
         advise(a, LATER, app->autoscaler, NULL,
-               "install Coalmine's chart with `keda: true`, or the operator has no rights for "
-               "ScaledObject %s",
+               "install Coalmine's chart with `keda: true`, or the operator has no RBAC "
+               "permissions for ScaledObject %s",
                app->autoscaler->name);
 }
 
@@ -151,7 +150,7 @@ static void advise_metrics(struct advice *a)
                "and run init again",
                j->requests.caveat);
     else if (j->metrics != METRICS_NONE && j->requests.caveat)
-        advise(a, LATER, d, NULL, "%s; a check may then pass although no user was served",
+        advise(a, LATER, d, NULL, "%s; a check may then pass without any real traffic",
                j->requests.caveat);
     if (a->app->load_tester && !a->app->ns && !a->app->as_helm_template)
         advise(a, LATER, d, NULL,
@@ -159,7 +158,8 @@ static void advise_metrics(struct advice *a)
                "same one");
     if (j->idle)
         advise(a, LATER, d, NULL,
-               "it had no request in the last %s, and no check passes without; add a load test",
+               "it had no request in the last %s, and no check passes without requests; add a "
+               "load test",
                j->window);
     if (lacks_buckets(j))
         advise(a, LATER, d, NULL,
@@ -246,8 +246,9 @@ static void advise_selector(struct advice *a)
 
     if (labels && !renamed_label(d) && !a->app->wishes->in_place)
         advise(a, FIRST, d, labels,
-               "the operator knows none of these labels; name one in the chart's value "
-               "`selectorLabels`, or create the Deployment anew with `app` in its selector");
+               "the operator cannot tell the versions apart by these labels; add one of them to "
+               "the chart's value `selectorLabels`, or recreate the Deployment with `app` in its "
+               "selector");
 }
 
 static void advise_service(struct advice *a)
@@ -362,7 +363,7 @@ static void advise_filters(struct advice *a)
     if (!route_filters(r, &unused))
         advise(a, FIRST, r->object, r->rules[0],
                "these rules differ in their filters, and a Canary has one set for all; run init "
-               "with --provider kubernetes for steps by pods, which leave the route alone");
+               "with --provider kubernetes for replica-based steps, which leave the route alone");
     strbuf_release(&unused);
 }
 
@@ -430,20 +431,20 @@ static void advise_route(struct advice *a, const struct route *r)
     else if (r->kind == ROUTE_TRAEFIK && text_is(app->provider, "traefik"))
         advise(a, LATER, o, r->backend,
                "once the Canary is Initialized, add `kind: TraefikService` here; until then the "
-               "new version gets no users");
+               "new version gets no traffic");
     else if (r->kind == ROUTE_CONTOUR && text_is(app->provider, "contour"))
         advise(a, LATER, o, r->backend,
                "once the Canary is Initialized, replace this route with `includes: [{name: %s}]`; "
-               "until then the new version gets no users",
+               "until then the new version gets no traffic",
                app->service_name);
     else if (app_has_weights(app) &&
              !(o == app->route.object && text_is(app->route.provider, app->provider)))
         advise_other_route(a, r);
 }
 
-bool app_advise(const struct app *app, struct strbuf *out)
+void app_advise(const struct app *app, struct strbuf *notes, struct strbuf *warnings)
 {
-    struct advice a = {app, out, false};
+    struct advice a = {app, notes, warnings};
     struct route route;
 
     if (app->former)
@@ -458,7 +459,7 @@ bool app_advise(const struct app *app, struct strbuf *out)
     advise_volumes(&a);
     advise_host_ports(&a);
     if (app->wishes->in_place) /* its Service and routes stay as they are */
-        return a.urgent;
+        return;
     if (app->not_tcp)
         advise_protocol(&a);
     if (app->service) {
@@ -469,7 +470,6 @@ bool app_advise(const struct app *app, struct strbuf *out)
     for (const struct object *o = NULL; app->service && (o = app_next(app, o));)
         if (route_read(o, app->service, &route))
             advise_route(&a, &route);
-    return a.urgent;
 }
 
 bool app_advice_covers_bypass(const struct app *app, const char *finding)
@@ -528,7 +528,7 @@ static void add_checks(const struct app *app, struct strbuf *out)
                     j->duration_ms);
     strbuf_adds(out, j->tried ? "\n" : "");
     if (j->tried && j->why_no_duration)
-        strbuf_addf(out, "  latency     not judged: %s\n", j->why_no_duration);
+        strbuf_addf(out, "  latency     not checked: %s\n", j->why_no_duration);
     if (j->tried && j->cluster)
         strbuf_addf(out, "  cluster     %s; change that in the Canary for another cluster\n",
                     j->cluster);
@@ -551,7 +551,7 @@ void app_summary(const struct app *app, struct strbuf *out)
     if (app->port && !app->service && app->wishes->in_place)
         strbuf_addf(
             out,
-            "  port        %s of the pods; no Service was found, and users need one of yours\n",
+            "  port        %s of the pods; no Service was found, so you must create one\n",
             app->port);
     else if (app->port)
         strbuf_addf(
@@ -566,9 +566,9 @@ void app_summary(const struct app *app, struct strbuf *out)
     add_found(out, "route", app->route.object);
     strbuf_addf(out, "  sidecars    %s\n", meshes[app->mesh]);
     strbuf_addf(out, "  provider    %s, %s\n", app->provider,
-                app->by_pods           ? "where each step is a share of the pods"
+                app->by_pods           ? "with replica-based steps"
                 : app_has_weights(app) ? "which moves the traffic in steps"
-                                       : "blue/green: users move once the checks have passed");
+                                       : "blue/green: traffic moves once the checks have passed");
     add_checks(app, out);
     analysis_add_summary(app, out);
 }

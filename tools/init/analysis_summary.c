@@ -137,18 +137,18 @@ static void add_refusals(const struct app *app, struct strbuf *out)
 
     strbuf_adds(out, "  4xx         ");
     if (speaks_grpc(app))
-        strbuf_adds(out, "not judged for gRPC: refusals such as Unauthenticated and NotFound count "
+        strbuf_adds(out, "not checked for gRPC: statuses such as Unauthenticated and NotFound count "
                          "as successes\n");
     else if (app->analysis.refused_max > 0)
         strbuf_addf(out, "at most %d%%; the service had %.1f%% %s\n", app->analysis.refused_max,
                     percent, when);
     else if (percent < 0)
-        strbuf_adds(out, "not judged: the series do not tell their share\n");
+        strbuf_adds(out, "not checked: the series do not show their share\n");
     else if (app->analysis.gather == 0)
-        strbuf_adds(out, "not judged: the checks do not wait for the requests of users\n");
+        strbuf_adds(out, "not checked: the checks do not wait for real traffic\n");
     else
         strbuf_addf(out,
-                    "not judged: no bound is safely above the %.0f%% that the service had %s\n",
+                    "not checked: no bound is safely above the %.0f%% that the service had %s\n",
                     percent, when);
 }
 
@@ -159,7 +159,7 @@ static void add_blind_spots(const struct app *app, struct strbuf *out)
 
     strbuf_adds(out, "  cannot see  ");
     if (speaks_grpc(app))
-        strbuf_adds(out, "refusals, ");
+        strbuf_adds(out, "rejected calls, ");
     else if (app_speaks_http(app) && (a->refused_max == 0 || most <= a->refused_max))
         strbuf_adds(out, "4xx, ");
     strbuf_adds(out, "requests that hang and are never counted, wrong content, slow leaks\n");
@@ -219,7 +219,7 @@ static void add_waiting(const struct app *app, struct strbuf *out)
         out,
         "  waiting     after %s with too few requests, a release is rolled back, and tried once "
         "more\n"
-        "              when they return; `coalmine promote %s%s%s` releases it at once, unjudged\n",
+        "              when traffic returns; `coalmine promote %s%s%s` skips the analysis\n",
         duration_text(app->analysis.max_wait_ms).text, app->ns ? app->ns : "", app->ns ? "/" : "",
         app->former ? app->former->name : app->deployment->name);
 }

@@ -139,8 +139,8 @@ void app_write(const struct app *app, struct strbuf *out);
 
 /* One line for each thing that was found. */
 void app_summary(const struct app *app, struct strbuf *out);
-/* What must change in the user's objects. True if users would suffer if the Canary came first. */
-bool app_advise(const struct app *app, struct strbuf *out);
+/* What must change in the user's objects. The warnings must be dealt with before the Canary. */
+void app_advise(const struct app *app, struct strbuf *notes, struct strbuf *warnings);
 /* Does that advice speak of the route that this finding of CM735 names? */
 bool app_advice_covers_bypass(const struct app *app, const char *finding);
 /* How to add the Canary with the user's tool, in an order that keeps every pod. */

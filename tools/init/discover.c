@@ -258,7 +258,7 @@ static struct why_not why_none(struct search *s, const struct counters *own)
         return (struct why_not){
             OBSTACLE_NO_USERS,
             arena_printf(arena,
-                         "%s has counted no request of a user in the last 3 days: send some, "
+                         "%s has counted no real request in the last 3 days: send some, "
                          "wait for two scrapes, and run init again",
                          own->items[0].counter)};
     if (s->gaps.names_skipped > 0)

@@ -542,7 +542,7 @@ static const char *read_objects(struct app *app)
     if (app->former && app->all->from_cluster && !wishes->saves_series)
         return arena_printf(
             app->all->arena,
-            "it already has the Canary %s; to write that anew, give init your files",
+            "it already has the Canary %s; to write a new one, give init your files",
             app->former->name);
     find_service(app, wishes->provider);
     find_port(app);

@@ -25,9 +25,9 @@ static void note_late_job(const struct object *job, struct strbuf *out)
 
     if (is_helm || strstr(annotation_of(job, "argocd.argoproj.io/hook"), "PostSync"))
         strbuf_addf(out,
-                    "  - %s runs Job %s only after the promotion, and never after a rejection. If "
+                    "  - %s runs Job %s only after the promotion, and never after a rollback. If "
                     "the new version needs it, as it needs a migration, make it a %s hook.\n",
-                    is_helm ? "A waiting Helm" : "Argo CD", job->name,
+                    is_helm ? "Helm with --wait" : "Argo CD", job->name,
                     is_helm ? "pre-upgrade" : "PreSync");
 }
 
@@ -68,8 +68,8 @@ void app_changed_habits(const struct app *app, struct strbuf *out)
         strbuf_adds(&list,
                     "  - Each restart by Reloader is a whole release, and can be rejected.\n");
     if (app->tool == TOOL_HELM)
-        strbuf_adds(&list, "  - A waiting Helm locks its release until the verdict, so abort "
-                           "before you deploy a hotfix.\n");
+        strbuf_adds(&list, "  - Helm with --wait locks its release until the verdict, so "
+                           "abort before you deploy a hotfix.\n");
     if (list.len > 0)
         strbuf_addf(out, "What changes for you " HABITS ":\n%s", strbuf_str(&list));
     strbuf_release(&list);

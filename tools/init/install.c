@@ -31,7 +31,7 @@ static void add_removal(const struct app *app, struct strbuf *out, const char *w
 static void add_first_step(const struct app *app, struct strbuf *out)
 {
     const char *caution = app->wishes->in_place
-                              ? "Change nothing else, because this push is not judged."
+                              ? "Change nothing else, because this deploy is not analysed."
                               : "Remove nothing yet.";
 
     if (app->tool == TOOL_HELM)
@@ -48,7 +48,7 @@ static void add_first_step(const struct app *app, struct strbuf *out)
     else
         strbuf_addf(out, "  1. Add the Canary to your manifests, and deploy. %s\n", caution);
     if (app_may_be_renamed(app))
-        strbuf_adds(out, "     It has the final names. If a kustomization has a namePrefix or "
+        strbuf_adds(out, "     The Canary uses the final names. If a kustomization has a namePrefix or "
                          "nameSuffix, add the Canary in a layer above that one.\n");
     if (app->tool == TOOL_HELM && app_holds_replicas(app))
         strbuf_adds(out, "     To keep the number of pods in the values, write "
@@ -83,7 +83,7 @@ static void add_later_steps(const struct app *app, struct strbuf *out)
             add_removal(app, out, "", app->service, NULL);
         if (route)
             add_removal(app, out, "", route, NULL);
-        strbuf_adds(out, "     Removing them before step 2 would take pods from your users. "
+        strbuf_adds(out, "     Removing them before step 2 would cut off traffic. "
                          "Delete nothing in the cluster, where the operator now manages them.\n");
     }
     if (is_helm && app->autoscaler)
@@ -121,7 +121,7 @@ static void add_ignored_fields(const struct app *app, struct strbuf *out)
 
 static void add_steps_in_place(const struct app *app, struct strbuf *out)
 {
-    strbuf_adds(out, "Releases in place need Coalmine's chart with `inPlace.enabled: true`, and "
+    strbuf_adds(out, "In-place mode needs Coalmine's chart with `inPlace.enabled: true`, and "
                      "Kubernetes 1.36 or the feature gate MutatingAdmissionPolicy.\n");
     add_first_step(app, out);
     add_wait(app, out);
@@ -132,18 +132,31 @@ static void add_steps_in_place(const struct app *app, struct strbuf *out)
     app_changed_habits(app, out);
 }
 
+static void add_new_name(const struct app *app, struct strbuf *out)
+{
+    const char *name = app->deployment->name;
+
+    strbuf_addf(out,
+                "Production will run as Deployment %s-primary, and %s will have no pods between "
+                "releases.\n"
+                "Alerts and dashboards that watch %s must then watch %s-primary. To keep the name, "
+                "use in-place mode (--in-place, Kubernetes 1.36).\n\n",
+                name, name, name, name);
+}
+
 void app_install_steps(const struct app *app, struct strbuf *out)
 {
     if (app->wishes->in_place) {
         add_steps_in_place(app, out);
         return;
     }
+    add_new_name(app, out);
     if (app->tool == TOOL_ARGO_CD) {
         strbuf_adds(out,
                     "Argo CD deploys it. First add this to the Application's spec, then commit "
                     "the Canary. Remove nothing:\n");
     } else {
-        strbuf_adds(out, "Add it in this order:\n");
+        strbuf_adds(out, "Follow these steps in order:\n");
         add_first_step(app, out);
         add_later_steps(app, out);
         strbuf_adds(out,
@@ -151,9 +164,6 @@ void app_install_steps(const struct app *app, struct strbuf *out)
                     "before step 1:\n");
     }
     add_ignored_fields(app, out);
-    if (app->by_pods)
-        strbuf_adds(out, "With Kubernetes 1.36, --in-place needs no copy and no edit of your "
-                         "manifests (docs/start/choose.md).\n");
 }
 
 /* The values of headers may be secrets, so only their names are printed. */
@@ -167,8 +177,8 @@ void app_chart_values(const struct app *app, struct strbuf *out)
     if (!login || app->judging.metrics == METRICS_NONE)
         return;
     strbuf_addf(out,
-                "Prometheus needs a login, and the operator sends one only to its own server. Give "
-                "Coalmine's chart these values:\n"
+                "Prometheus needs credentials, and the operator sends them only to its own server. "
+                "Give Coalmine's chart these values:\n"
                 "    metricsServer: %s\n",
                 address ? address : "URL  # of that server, as the operator reaches it");
     if (login->header_count > 0 || login->token_file)

@@ -291,7 +291,7 @@ static void find_missed_probes(struct arena *arena, const struct paths *paths, c
     }
     filter->per_pod += paths->of_root;
     if (paths->probes_root)
-        filter->caveat = "a probe asks for /, as users do, so probes count as requests";
+        filter->caveat = "a probe asks for /, as real requests do, so probes count as requests";
 }
 
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series)

@@ -278,7 +278,7 @@ static void add_built_in_metrics(const struct app *app, struct strbuf *out)
     } else {
         strbuf_adds(
             out,
-            "      # They do not see failed gRPC calls: add a metric of your own for those.\n");
+            "      # These metrics miss failed gRPC calls, so add one of your own.\n");
     }
     if (app->judging.duration_max_ms > 0) {
         strbuf_adds(out, "      - name: request-duration\n");
@@ -445,8 +445,8 @@ static void add_judging(const struct app *app, struct strbuf *out)
     const char *words = series_words(app);
 
     strbuf_adds(out,
-                "    coalmine.dev/quick-revert: 24h  # going back to a version of the last day "
-                "needs no analysis\n");
+                "    coalmine.dev/quick-revert: 24h  # a revert to a version of the last 24 hours "
+                "skips the analysis\n");
     add_warm_up(app, out);
     if ((app->by_pods || app_has_weights(app)) && app->analysis.first_step + 1 == app->step_count)
         strbuf_addf(out, "    coalmine.dev/step-lengths: %d=%s  # two checks must pass\n",
@@ -500,10 +500,10 @@ static void add_smoke_test(const struct app *app, struct strbuf *out)
     strbuf_addf(&hook,
                 "webhooks:\n"
                 "  # Runs %s, and fails at a 5xx or without an answer. "
-                "Ask for a page that does real work.\n"
+                "Call a URL that does real work.\n"
                 "  - name: smoke-test\n"
                 "    type: pre-rollout\n",
-                app->wishes->in_place ? "once the first pods serve" : "before the first user");
+                app->wishes->in_place ? "once the first pods serve" : "before any traffic");
     add_field(&hook,
               "    url: ", app->load_tester ? app->load_tester : "http://LOADTESTER.NAMESPACE/");
     strbuf_adds(&hook, "    timeout: 45s\n"
@@ -527,7 +527,7 @@ static void add_smoke_test(const struct app *app, struct strbuf *out)
 static void add_steps(const struct app *app, struct strbuf *out)
 {
     if (!app->by_pods && !app_has_weights(app)) {
-        strbuf_adds(out, "    iterations: 5  # checks beside the old version, without users; then "
+        strbuf_adds(out, "    iterations: 5  # checks beside the old version, without traffic; then "
                          "it is promoted\n");
         return;
     }
@@ -618,7 +618,7 @@ void app_write(const struct app *app, struct strbuf *out)
         add_reference(out, "routeRef", "apisix.apache.org/v2", app->route.object);
     if (!app->wishes->in_place)
         strbuf_adds(out,
-                    "  revertOnDeletion: true  # deleting this Canary hands the users back to the "
+                    "  revertOnDeletion: true  # deleting this Canary returns the traffic to the "
                     "Deployment\n");
     if (!add_former(app, out, "  ", NULL, "service") && app->port)
         add_service(app, out);
