@@ -591,7 +591,7 @@ void deeds_do(struct stage *s, const struct story_event *e)
 
     snprintf(now.version, sizeof(now.version), "%s", stage_version(s, target));
     release_read(canary, now.release);
-    now.traits = s->story->heals ? 0 : story_traits_of(s->story, e);
+    now.traits = s->story->heals ? 0 : story_traits_of(s->story, e) & s->story->traits;
     stage_tell(s, "%s%s%s", story_deed_name(e->deed), e->text ? " " : "", e->text ? e->text : "");
     watch_event(s, e);
     s->line = e->line;

@@ -70,7 +70,7 @@ unsigned story_traits_of(const struct story *story, const struct story_event *e)
     case DEED_FAIL:
         return strcmp(e->fault.plural, "events") == 0 ? EVENTS_REFUSED : 0;
     case DEED_RESTART:
-        return e->value->kind == NODE_MAP ? BY_HAND : 0;
+        return e->value && e->value->kind == NODE_MAP ? BY_HAND : 0;
     case DEED_DELETE:
         return e->text ? BY_HAND : 0;
     case DEED_UNDO:
