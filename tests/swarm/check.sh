@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Plays the lives of this folder, and prints those that go wrong.
+# Plays the lives of this folder and of drawn/, and prints those that go wrong.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
-"${BUILD:-build}/coalmine" swarm tests/swarm/*.yaml | sed '/^right\|: no rule was broken: /d'
+"${BUILD:-build}/coalmine" swarm tests/swarm/*.yaml tests/swarm/drawn/*.yaml | sed '/^right\|: no rule was broken: /d'
