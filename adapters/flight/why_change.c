@@ -10,6 +10,8 @@
 
 #define THRESHOLD_MORE 64 /* so much higher ones are tried */
 
+#define BROKEN_FACTOR 3 /* a version with so many times what a bound allows is clearly broken */
+
 /* A changed policy. */
 struct trial {
     struct explaining *e;
@@ -178,6 +180,37 @@ static size_t candidates(const struct explaining *e, size_t check, double *out)
     return count;
 }
 
+/*
+ * Is the value so far beyond its bound that no bound should allow it? A minimum near 100 or near 1
+ * is a success rate. There the failures are compared, and up to 1% of them may be a matter of
+ * taste.
+ */
+static bool is_far_beyond(const struct why_check *c, double value)
+{
+    const double all = c->bound > 1 ? 100 : 1;
+
+    if (c->bound < 0)
+        return false;
+    if (c->too_high)
+        return value > BROKEN_FACTOR * c->bound;
+    if (c->bound > all / 2 && c->bound <= all)
+        return all - value > BROKEN_FACTOR * (all - c->bound) && all - value > all / 100;
+    return value < c->bound / BROKEN_FACTOR;
+}
+
+/* One bad check may be a spike, so half of them must be far beyond the bound. */
+static bool is_clearly_broken(const struct explaining *e, size_t check)
+{
+    size_t count = 0, far = 0;
+
+    for (size_t v = 0; v < e->value_count; v++) {
+        count += e->values[v].check == check;
+        far += e->values[v].check == check &&
+               is_far_beyond(&e->why->checks[check], e->values[v].value);
+    }
+    return 2 * far >= count;
+}
+
 /* "a minimum of 97.4%" */
 static const char *bound_words(const struct explaining *e, const struct why_check *c,
                                const struct metric_spec *m, double value)
@@ -198,7 +231,7 @@ static bool try_bound(struct explaining *e, size_t check)
     enum ending end;
     size_t widest, low = 0, high = values ? candidates(e, check, values) : 0;
 
-    if (high == 0 || m == NULL)
+    if (high == 0 || m == NULL || is_clearly_broken(e, check))
         return false;
     t.value = values[high - 1];
     end = try(t, &unknown);
@@ -220,6 +253,8 @@ static bool try_bound(struct explaining *e, size_t check)
             low = middle + 1;
     }
     t.value = values[high];
+    if (is_far_beyond(c, t.value))
+        return false;
     change = (struct why_change){.path = c->path,
                                  .from = why_amount(e->arena, m, c->bound),
                                  .to = bound_words(e, c, m, t.value),
@@ -236,6 +271,7 @@ static void try_all_bounds(struct explaining *e)
     struct trial t = {.e = e, .all_bounds = true, .left_out = -1};
     struct strbuf also = STRBUF_INIT;
     const struct why_check *first = NULL;
+    bool is_broken = false;
 
     for (size_t i = 0; i < e->why->check_count; i++) {
         const struct why_check *c = &e->why->checks[i];
@@ -243,13 +279,14 @@ static void try_all_bounds(struct explaining *e)
 
         if (m == NULL || c->observed || (!c->too_low && !c->too_high))
             continue;
+        is_broken = is_broken || is_far_beyond(c, c->value);
         if (first == NULL)
             first = c;
         else
             strbuf_addf(&also, "%s%s for %s", also.len ? " and " : "",
                         bound_words(e, c, m, why_round(c->value, c->too_low)), c->name);
     }
-    if (first && also.len > 0 && promotes(t)) {
+    if (first && also.len > 0 && !is_broken && promotes(t)) {
         const struct metric_spec *m = metric_of(e, first);
         double value = why_round(first->value, first->too_low);
         struct why_change change = {.path = first->path,

@@ -169,11 +169,11 @@ START_TEST(the_event_says_what_the_record_says)
     struct sqlite3 *db;
     char error[600];
 
-    fly("istio", STEPS, 50);
+    fly("istio", STEPS, 98);
     ck_assert_int_eq(flight_open_read(path, &db, error, sizeof(error)), 0);
     ck_assert_int_eq(releases_read(db, &all, explain, arena, error, sizeof(error)), 0);
     sqlite3_close(db);
-    ck_assert_ptr_nonnull(strstr(sentence, "a minimum of 50% would have let it reach "));
+    ck_assert_ptr_nonnull(strstr(sentence, "a minimum of 98% would have let it reach "));
     an_event_gives_the_cause(arena, sentence);
     arena_free(arena);
 }
@@ -245,8 +245,8 @@ END_TEST
 
 static const char two_metrics[] =
     "{\"spec\":{\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\",\"thresholdRange\":{"
-    "\"min\":99},\"interval\":\"1m\"},{\"name\":\"queue\",\"query\":\"avg(queue)\","
-    "\"thresholdRange\":{\"max\":10},\"interval\":\"1m\"}]}}}";
+    "\"min\":60},\"interval\":\"1m\"},{\"name\":\"queue\",\"query\":\"avg(queue)\","
+    "\"thresholdRange\":{\"max\":20},\"interval\":\"1m\"}]}}}";
 
 /* A release of which both metrics are bad. */
 static void fly_with_two_metrics(void)

@@ -128,7 +128,7 @@ static void settle(bool by_pods)
 
 static void fail_a_release(void)
 {
-    w.metric = 93;
+    w.metric = 98;
     w.primary_metric = 100;
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 3 * MINUTE_MS);
@@ -180,7 +180,7 @@ START_TEST(a_rollback_by_pods_names_the_share_and_not_the_weight)
     strbuf_clear(&text);
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &text), 0);
     expect_text(said);
-    expect_text("go on to one of four pods (25%)");
+    expect_text("reach one of four pods (25%)");
     expect_text("\"canaryWeightMax\":10,");
     expect_all_the_same();
     strbuf_release(&list);
@@ -197,8 +197,8 @@ START_TEST(why_does_not_go_on_to_the_share_that_it_had)
     fail_a_release();
     read_the_record();
     expect_text("rolled back at one of two pods (50 %)");
-    expect_text("go on at one of two pods (50%)");
-    refuse_text("go on to");
+    expect_text("continue at one of two pods (50%)");
+    refuse_text("let it reach");
 }
 END_TEST
 
@@ -327,7 +327,7 @@ START_TEST(the_value_that_rolls_back_at_once_is_no_pass)
     opworld_annotate(&w, "rollback", "at-once");
     fail_a_release();
     ask(status);
-    expect_text("  fail   request-success-rate is 93, must be at least 99");
+    expect_text("  fail   request-success-rate is 98, must be at least 99");
 }
 END_TEST
 

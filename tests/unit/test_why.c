@@ -325,6 +325,32 @@ START_TEST(no_looser_policy_is_advised_after_a_shared_incident)
 }
 END_TEST
 
+static const struct {
+    struct world world;
+    bool names_a_bound;
+} bad_versions[] = {
+    {{.canary = CANARY(""), .rate = {99.9, 92}, .duration = {120}, .extras = true}, false},
+    {{.canary = CANARY(""), .rate = {99.9, 96.9}, .duration = {120}, .extras = true}, false},
+    {{.canary = CANARY(""), .rate = {99.9, 97.1}, .duration = {120}, .extras = true}, true},
+    {{.canary = CANARY(""), .rate = {99.9, 50, 50, 98.9}, .duration = {120}, .extras = true}, false},
+    {{.canary = CANARY(""), .rate = {99.9, 50, 98.9}, .duration = {120}, .extras = true}, true},
+    {{.canary = CANARY(""), .rate = {99.9}, .duration = {120, 1600}}, false},
+    {{.canary = CANARY(""), .rate = {99.9}, .duration = {120, 1400}}, true},
+    {{.canary = CANARY(""), .rate = {99.9, 98}, .duration = {120, 1600}, .extras = true}, false},
+};
+
+START_TEST(no_bound_is_named_that_lets_a_clearly_broken_version_pass)
+{
+    const struct why *why = explain(&bad_versions[_i].world, 0, 0, 0);
+    bool names_a_bound = false;
+
+    ck_assert_int_eq(why->ending, ENDING_ROLLED_BACK);
+    for (size_t i = 0; i < why->change_count; i++)
+        names_a_bound = names_a_bound || strstr(why->changes[i].path, "thresholdRange");
+    ck_assert_msg(names_a_bound == bad_versions[_i].names_a_bound, "%s", why->sentence);
+}
+END_TEST
+
 START_TEST(a_warm_up_is_suggested_if_only_the_first_checks_of_steps_failed)
 {
     const struct world cold = {
@@ -470,8 +496,8 @@ START_TEST(every_promise_holds_when_it_is_followed)
         const struct why *why;
 
         for (int i = 0; i < 5; i++)
-            w.rate[i] = course >> i & 1 ? 98 - i : 99.9;
-        w.rate[5] = 10;
+            w.rate[i] = course >> i & 1 ? 98.8 - 0.4 * i : 99.9;
+        w.rate[5] = 97.1; /* the worst, but a bound is still named for it */
         why = explain(&w, 0, 0, 0);
         for (size_t i = 0; i < why->change_count; i++) {
             const struct why_change *c = &why->changes[i];
@@ -620,6 +646,7 @@ static const struct test tests[] = {
     TEST(the_cause_of_an_error_is_within_it),
     TEST_EACH(a_release_is_explained_in_one_sentence, told),
     TEST(no_looser_policy_is_advised_after_a_shared_incident),
+    TEST_EACH(no_bound_is_named_that_lets_a_clearly_broken_version_pass, bad_versions),
     TEST(a_warm_up_is_suggested_if_only_the_first_checks_of_steps_failed),
     TEST(a_check_without_an_answer_has_not_decided),
     TEST(a_late_promotion_has_its_own_ending_in_json),
