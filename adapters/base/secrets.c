@@ -443,6 +443,18 @@ static size_t url_length(const char *s)
     return scheme && strncmp(s + scheme, "://", 3) == 0 ? strcspn(s, " \t\r\n\"'`\\") : 0;
 }
 
+/* The usual names of a session's cookie: `session`, `JSESSIONID`, `_app_session`, `connect.sid`. */
+static bool names_session(const char *word)
+{
+    static const char *const ends[] = {"session", "sessionid", "session_id", "sessid", ".sid"};
+    const size_t len = strlen(word);
+
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++)
+        if (len >= strlen(ends[i]) && strcasecmp(word + len - strlen(ends[i]), ends[i]) == 0)
+            return true;
+    return false;
+}
+
 /*
  * Does a word say that a secret comes next, and what stands behind it? `--password`, `X-Api-Key:`,
  * `"token":`, `-uadmin:`. A cookie has a name first, and most tell only where to go.
@@ -454,6 +466,8 @@ static bool announces_secret(const char *word, const char *behind)
 
     if (strncmp(word, "//", 2) == 0 || strcasecmp(name, "cookie") == 0)
         return false;
+    if (end == '=' && names_session(word))
+        return true;
     return (names_secret(word) && (name > word || end == ':' || end == '=')) ||
            (strncmp(word, "-u", 2) == 0 && word[2] && *behind == ':');
 }

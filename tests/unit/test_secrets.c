@@ -140,6 +140,8 @@ static const struct command_case {
      "(secret) podinfo.test/orders"},
     {"hey 'http://podinfo.test/orders?api_key=open-sesame'", "open-sesame podinfo.test/orders",
      "(secret) podinfo.test/orders"},
+    {"curl -H \"Cookie: session=open-sesame\" http://podinfo/", "open-sesame", "(secret)"},
+    {"curl -b 'canary=always; JSESSIONID=open-sesame'", "always open-sesame", "always (secret)"},
     /* words that must stay in texts */
     {"hey -z 1m -H 'Cookie: canary=always' http://app.example.com/",
      "Advance podinfo.test canary weight 10, always",

@@ -1,12 +1,15 @@
 #include "tools/ui/hide.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/json_node.h"
 #include "adapters/base/secrets.h"
 #include "adapters/base/words.h"
 #include "adapters/http/url_text.h"
+#include "adapters/manifest/annotations.h"
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 
@@ -18,9 +21,51 @@ static bool is_handed_on(const char *name)
     return name && is_one_of(name, maps);
 }
 
+/* `authorization: {exact: Bearer …}`. Most cookies tell only where to go, so their names decide. */
+static void add_match(struct secrets *s, const char *name, const char *value)
+{
+    secrets_add_suspect(s, strcasecmp(name, "cookie") == 0 ? "" : name, value);
+}
+
+static void find_in_matches(struct secrets *s, const cJSON *matches)
+{
+    for (const cJSON *match = build_members(matches); match; match = match->next)
+        for (const cJSON *v = build_members(match); v; v = v->next)
+            if (cJSON_IsString(v))
+                add_match(s, match->string, v->valuestring);
+}
+
+/* The annotation `testers` is a header match too: NAME=VALUE. */
+static void find_in_testers(struct secrets *s, const cJSON *canary)
+{
+    char *name = build_dup(
+        json_text(json_at(canary, "metadata", "annotations", NULL), ANNOTATION_PREFIX "testers"));
+    char *value = name + strcspn(name, "=:");
+
+    if (*value) {
+        *value++ = '\0';
+        add_match(s, name, value + strspn(value, " "));
+    }
+    free(name);
+}
+
+/* Of the Canary, and of the objects that it makes. Our own annotations hold settings. */
+static void find_in_annotations(struct secrets *s, const cJSON *parent)
+{
+    for (const cJSON *v = parent ? parent->child : NULL; v; v = v->next) {
+        if (!cJSON_IsString(v))
+            find_in_annotations(s, v);
+        else if (v->string && is_same_text(parent->string, "annotations") &&
+                 !starts_with(v->string, ANNOTATION_PREFIX))
+            secrets_add_suspect(s, v->string, v->valuestring);
+    }
+}
+
 static void find_secrets(struct secrets *s, const cJSON *parent)
 {
     for (const cJSON *v = parent ? parent->child : NULL; v; v = v->next) {
+        if (is_same_text(v->string, "headers") || is_same_text(v->string, "queryParams"))
+            find_in_matches(s, v);
         if (!cJSON_IsString(v))
             find_secrets(s, v);
         else if (v->string && is_handed_on(parent->string))
@@ -75,6 +120,7 @@ static cJSON *build_hidden_yaml(const struct filter *f, const char *yaml)
     if (arena && node_parse_all(arena, &diags, "", yaml, strlen(yaml), NULL, &docs) == 0 &&
         docs.count == 1)
         value = node_to_json(docs.items[0].root);
+    find_in_annotations(f->secrets, value);
     hide(f, value);
     if (value)
         yaml_write(&text, value);
@@ -89,13 +135,14 @@ static cJSON *build_hidden_yaml(const struct filter *f, const char *yaml)
 void hide_in_answer(cJSON *answer, const cJSON *canary, const struct canary_options *options)
 {
     const struct filter f = {secrets_new(), deviates(options, HIDE_CHAT_URL)};
-    cJSON *yaml = NULL;
+    char *yaml = json_str(answer, "yaml") ? build_dup(json_str(answer, "yaml")) : NULL;
 
     find_secrets(f.secrets, json_get(canary, "spec"));
-    if (json_str(answer, "yaml"))
-        yaml = build_hidden_yaml(&f, json_str(answer, "yaml"));
+    find_in_testers(f.secrets, canary);
     hide(&f, answer);
+    /* Annotations count only for the YAML: a commit in one may also be the tag of the image. */
     if (yaml)
-        build_set(answer, "yaml", yaml);
+        build_set(answer, "yaml", build_hidden_yaml(&f, yaml));
+    free(yaml);
     secrets_free(f.secrets);
 }
