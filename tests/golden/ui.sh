@@ -261,6 +261,34 @@ plays_pods() { # plays_pods FILE...
 }
 plays_pods "$dir/apart"
 plays_pods "$dir/apart/app.yaml" "$dir/apart/canary.yaml"
+
+# The editor has the findings of `check` for the same files and configuration, also after an edit.
+cat >"$dir/apart/budget.yaml" <<'Y'
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: shop}
+spec: {minAvailable: 2, selector: {matchLabels: {app: shop}}}
+Y
+finds_as_check() { # WHAT JQ: the question is made of the first file
+    status "$url/api/v1/about" >/dev/null
+    jq ".files[0] | $2" "$dir/body" >"$dir/question"
+    post "$url/api/v1/play" >/dev/null
+    found=$(jq -c '.findings | map([.file, .line, .id, .message])' "$dir/body")
+    wanted=$("$coalmine" check apart -q -o json | jq -c '.findings | map([.file, .line, .id, .message])')
+    if [ "$found" = "$wanted" ]; then ok "$1"; else fail "$1: $found, but check has $wanted"; fi
+}
+cd "$dir" || exit 1
+start --play apart
+finds_as_check 'the findings are those of check' '{yaml}'
+[[ $found == *CM716* ]] || fail "no finding about the disruption budget: $found"
+sed -i 's/threshold: 2/treshold: 2/' apart/canary.yaml
+finds_as_check 'and follow an edit' '{file: .name, yaml: (.yaml | sub("threshold: 2"; "treshold: 2"))}'
+sed -i 's/treshold: 2/threshold: 2/' apart/canary.yaml
+echo 'ignore: [{id: CM716, reason: known}]' >.coalmine.yaml
+start --play apart
+finds_as_check 'and the configuration' '{yaml}'
+[[ $found != *CM716* ]] || fail "a rule that is off: $found"
+
 "$coalmine" ui "$dir/nothing.yaml" 2>/dev/null
 [ $? = 3 ] || fail 'a file that is not there'
 kill "$server"

@@ -10,6 +10,7 @@
 #include "tools/args/profile.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
+#include "tools/ui/checked_files.h"
 #include "tools/ui/ui_files.h"
 
 #define PORT 4870
@@ -184,6 +185,7 @@ static int run(const struct args *args)
         rc = serve(&p, &listen);
     server_stop(p.server);
     ui_free(p.ui);
+    checked_files_free(p.options.checked);
     demo_free(p.demo);
     kube_client_free(p.kube);
     loop_http_free(p.http);

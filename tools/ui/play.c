@@ -4,14 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "tools/check/check.h"
 #include "tools/whatif/files.h"
 #include "adapters/manifest/canary.h"
 #include "tools/scenario/explain.h"
 #include "tools/scenario/show.h"
 #include "tools/ui/answer.h"
+#include "tools/ui/checked_files.h"
 #include "tools/ui/outlook.h"
 #include "tools/ui/play_parts.h"
+#include "tools/ui/ui.h"
 
 #define ARENA_BYTES (64u << 20)
 #define NODES_MAX 50000 /* aliases make much of little */
@@ -35,6 +39,7 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
     p->yaml = json_str(body, "yaml");
     p->base = json_str(body, "base");
+    p->file = json_str(body, "file");
     p->profile = profile;
     if (!cJSON_IsObject(body) || !p->yaml)
         return "the body must be a JSON object with `yaml`, the text of a Canary without NUL "
@@ -44,6 +49,7 @@ static const char *read_question(struct playing *p, const cJSON *body)
     if (!number_of(body, "requests", 1e6, PLAY_RPS, &p->healthy.rps))
         return "`requests` must be a number from 0 to 1000000, per second";
     p->healthy.rps_from = cJSON_IsNumber(json_get(body, "requests")) ? "chosen" : NULL;
+    p->has_requests = cJSON_IsNumber(json_get(body, "requests"));
     if (!number_of(body, "errors", 1, PLAY_GOOD_ERRORS, &p->errors))
         return "`errors` must be a share from 0 to 1";
     if (!number_of(body, "latencyMs", 600000, 0, &p->p99_ms) ||
@@ -54,14 +60,32 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
 /* ---- the answer ---- */
 
+/* Once the objects of other files are edited, the text differs from those files, and stands alone. */
+static const struct ui_file *file_of(const struct playing *p)
+{
+    for (size_t i = 0; p->options && p->options->checked && i < p->options->file_count; i++) {
+        const struct ui_file *f = &p->options->files[i];
+
+        if (f->companions && ends_with(p->yaml, f->companions) &&
+            (p->file ? is_same_text(p->file, f->name) : is_same_text(p->yaml, f->yaml)))
+            return f;
+    }
+    return NULL;
+}
+
+/* `check` knows the traffic only if it is told, so a file gets the rules about it only then. */
 static void add_findings(struct strbuf *out, const struct playing *p)
 {
-    struct check_options options = {.rps = p->healthy.rps, .objects_only = true};
+    const struct ui_file *file = file_of(p);
+    const size_t len = strlen(p->yaml) - (file ? strlen(file->companions) : 0);
+    struct check_options options = {.rps = file && !p->has_requests ? 0 : p->healthy.rps,
+                                    .objects_only = true};
     struct check *check = check_new(&options);
 
     if (!check)
         return;
-    if (check_add(check, PLAY_FILE, p->yaml, strlen(p->yaml)) == 0) {
+    if ((file ? checked_files_add(p->options->checked, check, file->name, p->yaml, len)
+              : check_add(check, PLAY_FILE, p->yaml, len)) == 0) {
         struct strbuf all = STRBUF_INIT;
 
         check_finish(check);
@@ -71,6 +95,10 @@ static void add_findings(struct strbuf *out, const struct playing *p)
         /* without the last brace: more members follow */
         strbuf_add(out, strbuf_str(&all), all.len > 0 ? all.len - 1 : 0);
         strbuf_release(&all);
+    }
+    if (file) {
+        strbuf_adds(out, ",\"checkedAs\":");
+        strbuf_add_json(out, file->name, strlen(file->name));
     }
     check_free(check);
 }
@@ -194,8 +222,14 @@ static void add_all(struct strbuf *out, struct playing *p)
 
 int play_answer(struct strbuf *out, const char *body, size_t len)
 {
+    return play_answer_among(out, NULL, body, len);
+}
+
+int play_answer_among(struct strbuf *out, const struct ui_options *options, const char *body,
+                      size_t len)
+{
     cJSON *question = json_parse(body, len, NULL);
-    struct playing p = {.arena = arena_new(ARENA_BYTES)};
+    struct playing p = {.arena = arena_new(ARENA_BYTES), .options = options};
     const char *wrong = read_question(&p, question);
     int status = 200;
 

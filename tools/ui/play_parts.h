@@ -14,9 +14,12 @@ struct playing {
     struct arena *arena;
     const char *yaml, *profile;
     const char *base; /* the Canary before it was edited; NULL */
+    const struct ui_options *options; /* with the files of the command line; or NULL */
+    const char *file;                 /* the one of those that `yaml` was taken from; or NULL */
     struct deviations deviations;
     struct healthy_service healthy;
     double errors, p99_ms; /* of the new version; 0 = as fast as the healthy service */
+    bool has_requests; /* the question says how many */
     bool assumes_load;
     bool assumes_metric; /* in the single release */
     enum phase verdict; /* of the single release */

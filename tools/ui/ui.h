@@ -18,6 +18,8 @@ struct ui_file {
     const char *name;
     const char *yaml; /* the text of a manifest, or the Canary of a scenario */
     const char *run;  /* a scenario as it was played, JSON; NULL for a manifest */
+    /* The end of `yaml`, which holds objects of other files; NULL if the file has no Canary. */
+    const char *companions;
 };
 
 /* All borrowed for the life of the ui. */
@@ -49,6 +51,7 @@ struct ui_options {
     const char *record;           /* a flight record, for what has ended; NULL = none */
     const struct ui_file *files;
     size_t file_count;
+    struct checked_files *checked; /* all files of the command line; or NULL */
     /* If not 0, the watches start with the first question about rollouts, which waits for their
      * lists, and the ui stops itself after so long without a visitor. */
     int64_t idle_ms;

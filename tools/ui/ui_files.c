@@ -7,6 +7,7 @@
 #include "tools/files/scenario_file.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/objects.h"
+#include "tools/ui/checked_files.h"
 #include "tools/ui/play.h"
 #include "adapters/yaml/yaml_out.h"
 
@@ -147,6 +148,7 @@ static void add_companions(struct arena *arena, struct manifests all, struct ui_
         add_templates(&yaml, &all);
         add_workload(&yaml, &all);
     }
+    file->companions = yaml.failed ? "" : arena_strdup(arena, strbuf_str(&yaml) + strlen(file->yaml));
     file->yaml = arena_strdup(arena, strbuf_str(&yaml));
     strbuf_release(&yaml);
 }
@@ -190,6 +192,8 @@ int ui_files_read(const struct args *args, const char *const *words, size_t coun
     }
     manifests_point_to_init(&all, words, count);
     ret_options->files = files;
+    if (worst == EXIT_YES && count > 0)
+        ret_options->checked = checked_files_read(args, words, count);
     manifests_release(&all);
     inputs_release(&in);
     return files ? worst : EXIT_WORLD;

@@ -1,0 +1,26 @@
+/*
+ * tools/ui/checked_files.h — the files of the command line as `coalmine check` reads them. They are
+ * read once, so that the editor's text can be checked among them at each edit.
+ */
+#ifndef COALMINE_UI_CHECKED_FILES_H
+#define COALMINE_UI_CHECKED_FILES_H
+
+#include "tools/args/args.h"
+#include "tools/check/check.h"
+
+struct checked_files;
+
+/* NULL if the files are too large to be checked at each edit, or memory is out. It prints nothing.
+ */
+struct checked_files *checked_files_read(const struct args *args, const char *const *words,
+                                         size_t count);
+/* NULL is fine. */
+void checked_files_free(struct checked_files *all);
+/*
+ * Give a check the configuration and all files, with `text` in place of the file `name`. Any thread
+ * may. Returns 0 or -ENOMEM.
+ */
+int checked_files_add(const struct checked_files *all, struct check *c, const char *name,
+                      const char *text, size_t len);
+
+#endif
