@@ -10,10 +10,8 @@ const [address] = String(await once(server.stdout, "data")).match(/http:\S+/);
 const browser = await open();
 const page = await tab(browser, { viewport: { width: 1280, height: 905 } });
 await page.goto(address);
-const errors = page.getByRole("slider", { name: "Its errors" });
-await errors.fill("8");
-await errors.blur();
-await page.waitForTimeout(5000); // the chances arrive after the verdict
+await page.getByText("A bad release is promoted").waitFor();
+await page.locator(".chart svg").waitFor();
 await page.screenshot({ path });
 await browser.close();
 server.kill();

@@ -13,12 +13,15 @@ const world = await start({
 await until("cart is initialized", async () => (await world.phase("cart")) === "Initialized");
 await world.release("cart", "2");
 const browser = await open();
-const page = await tab(browser, { viewport: { width: 1200, height: 990 } });
+const page = await tab(browser, { viewport: { width: 1320, height: 990 }, deviceScaleFactor: 1.5 });
 await page.goto(world.page);
 await page.getByRole("link", { name: "cart" }).click();
 await page.getByText("Advance cart.prod canary weight 30").waitFor();
 world.values.cart = 96.5;
 await page.getByText("2 of 5").waitFor();
-await page.screenshot({ path: new URL("../docs/pictures/page.png", import.meta.url).pathname });
+// It ends below the chart, because the README shows it on its first screen.
+const chart = await page.locator(".chart").boundingBox();
+const clip = { x: 0, y: 0, width: page.viewportSize().width, height: chart.y + chart.height + 12 };
+await page.screenshot({ path: new URL("../docs/pictures/page.png", import.meta.url).pathname, clip });
 await browser.close();
 await world.stop();

@@ -11,16 +11,16 @@ test_a_push_is_named_alone_and_in_the_list() {
     does_not_say 'no operator has seen'
     deploy asked shop:2
     exits 0 "$coalmine" status asked
-    says 'no operator has seen the push of shop:2'
+    says 'no operator has seen the deploy of shop:2'
     exits 0 "$coalmine" status -o json
-    says 'no operator has seen the push of shop:2'
+    says 'no operator has seen the deploy of shop:2'
 }
 
 test_a_watch_sees_the_push() {
     "$coalmine" status watched --watch >watch.txt &
     local watch=$! seen=0
     until_true grep -q Initialized watch.txt && deploy watched shop:2 &&
-        until_true grep -q 'no operator has seen the push of shop:2' watch.txt && seen=1
+        until_true grep -q 'no operator has seen the deploy of shop:2' watch.txt && seen=1
     kill "$watch"
     [ $seen = 1 ] || fail "$(cat watch.txt)"
 }

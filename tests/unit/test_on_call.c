@@ -550,7 +550,7 @@ START_TEST(in_place_a_release_at_zero_replicas_waits_without_a_deadline)
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 30 * MINUTE_MS);
     ask_in_place();
-    expect_text("Deployment podinfo is scaled to zero, so no version serves or is judged");
+    expect_text("Deployment podinfo is scaled to zero, so no version serves or is analysed");
     refuse_text("find out why");
     refuse_text("deadline");
     ask(list_events);

@@ -163,8 +163,8 @@ static const char *pause_effect(const struct outlook *o)
         return "Kubernetes goes on replacing the old pods; no new release begins until it is "
                "resumed";
     if (o->is_matched)
-        return "traffic stays as it is, and nothing is judged until it is resumed";
-    return arena_printf(o->arena, "stays at %d%%, and nothing is judged until it is resumed",
+        return "traffic stays as it is, and checks stop until it is resumed";
+    return arena_printf(o->arena, "stays at %d%%, and checks stop until it is resumed",
                         spec_share(&o->canary.spec, outlook_working_weight(o)));
 }
 
@@ -188,7 +188,7 @@ static const char *gate_effect(const struct outlook *o, uint32_t gate, bool open
 
     if (!phase_moves(o->status.phase) && hook->type == HOOK_CONFIRM_ROLLOUT)
         what = "the next release";
-    return arena_printf(o->arena, "%s %s", open ? "approves" : "holds back", what);
+    return arena_printf(o->arena, "%s %s", open ? "approves" : "blocks", what);
 }
 
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)

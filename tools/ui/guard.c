@@ -73,7 +73,7 @@ int guard_check(const struct guard *g, const struct server_call *call, const cha
     }
     if (!guard_knows_host(g, call_header(call, "Host"))) {
         *reterr_why = "this host name is not served here; --host adds one, and --ui-host "
-                      "or the chart's value ui.hosts for the page of the operator";
+                      "or the chart's value ui.hosts for the operator's dashboard";
         return 403;
     }
     if (!posts && strcmp(method, "GET") != 0) {

@@ -138,7 +138,7 @@ void obstacles_name_unseen_push(struct outlook *o, const char *images)
     o->holder = (struct holder){
         .kind = HOLDER_PERSON,
         .needs_person = true,
-        .sentence = arena_printf(o->arena, "no operator has seen the push%s%s yet",
+        .sentence = arena_printf(o->arena, "no operator has seen the deploy%s%s yet",
                                  *images ? " of " : "", images),
         .advice = "that takes a second if one runs, so check its pod and its log"};
     o->in_sync &= o->canary.spec.in_place; /* in place, serving.c compares that with the pods */

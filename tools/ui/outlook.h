@@ -108,7 +108,7 @@ int64_t record_due_ms(const struct outlook *o);
 /* obstacles.c: put a changed primary, an invalid spec or an open command in the place of o->holder.
  */
 void obstacles_find(struct outlook *o, int64_t now_ms);
-/* Say that no operator has seen the push of these images ("" = not known). */
+/* Say that no operator has seen the deploy of these images ("" = not known). */
 void obstacles_name_unseen_push(struct outlook *o, const char *images);
 /* Read the target, and say so if that is the case. `kube` may be NULL. */
 void obstacles_look_at_target(struct outlook *o, struct kube_client *kube);

@@ -251,7 +251,7 @@ static const char *refuse_wish(struct asked *a, const struct wish *wish, int *re
 
     *ret_status = 403;
     if (a->ui->o.read_only)
-        return "this page is read-only";
+        return "this dashboard is read-only";
     *ret_status = 409;
     if (!action_fits(&a->outlook, wish->action, wish->gate))
         return wish->action >= ACTION_OPEN

@@ -80,8 +80,8 @@ static const char *safe_deletion(const struct spec *spec)
     if (spec->in_place)
         return "the Canary is safe to delete; the Deployment keeps its pods";
     if (spec->revert_on_deletion)
-        return "the Canary is safe to delete; the operator hands the users back first";
-    return "the Canary is safe to delete once it has revertOnDeletion: true; without that, users "
+        return "the Canary is safe to delete; the operator hands the traffic back first";
+    return "the Canary is safe to delete once it has revertOnDeletion: true; without that, requests "
            "wait until new pods have started";
 }
 
@@ -170,7 +170,7 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
         list,
         build_str(spec->in_place
                       ? "revert before you delete the Canary, or the Deployment is left paused"
-                      : "revert before you delete the Canary, or all users get the version "
+                      : "revert before you delete the Canary, or all traffic goes to the version "
                         "that was rolled back"));
 }
 
@@ -237,7 +237,7 @@ static bool say_pods_differ(cJSON *list, const struct outlook *o, const cJSON *p
     }
     if (json_int(pods, "replicas", 1) == 0) {
         build_append(list, build_strf("Deployment %s is scaled to zero, so no version serves or is "
-                                      "judged",
+                                      "analysed",
                                       spec->target_name));
         return true;
     }

@@ -30,7 +30,7 @@ const WhatIf = ({ rollout }: { rollout: Rollout }) => (
 );
 export const ReadOnly = ({ rollout }: { rollout: Rollout }) => (
   <section class="act" aria-label="What you can do">
-    <p class="soft">This page is read-only.</p>
+    <p class="soft">This dashboard is read-only.</p>
     <WhatIf rollout={rollout} />
   </section>
 );
@@ -164,7 +164,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
               </fieldset>
             )}
             <label>
-              Reason, kept with the release
+              Reason (required), kept with the release
               <textarea
                 name="reason"
                 required

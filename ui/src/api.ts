@@ -190,7 +190,7 @@ export interface Rollout extends Row {
   steps: Step[];
   past: Past[];
   actions: Action[];
-  explanation: { changes: { path: string; from: string; to?: string; would: string; group?: string }[] } | null;
+  explanation: { changes: { path: string; from: string; to?: string; also?: string; would: string; group?: string }[] } | null;
   recordProblem: string | null;
   yaml: string;
 }
@@ -269,7 +269,7 @@ async function ask(path: string, init: RequestInit = {}): Promise<Response> {
     throw new Refusal(0, "Coalmine does not answer. Is it still running?");
   }
   if (answer.status === 401 || answer.type === "opaqueredirect") {
-    const why = "your login has ended: load the page again";
+    const why = "your session has expired: reload the page";
     login.ended(why);
     throw new Refusal(401, why);
   }

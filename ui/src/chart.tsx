@@ -6,6 +6,8 @@ export interface Point {
   at: number;
   /** null = not known until the next point. */
   weight: number | null;
+  /** From here on, the new version is the promoted one. */
+  promoted?: boolean;
 }
 type Known = Point & { weight: number };
 export interface Series {
@@ -65,10 +67,27 @@ function runsOf(points: Point[], until: number) {
   return runs;
 }
 
+/** It covers the line around it, too. */
+function Promoted({ left, right, top, coming }: { left: number; right: number; top: number; coming: boolean }) {
+  const box = { x: left - 1, y: top - 1, width: Math.max(0, right - left + 1), height: TRAFFIC + 1 };
+  return (
+    <>
+      <rect class="primary" {...box} />
+      <rect class={coming ? "promoted coming" : "promoted"} {...box} />
+      {box.width > 70 && (
+        <text class={coming ? "promoted coming" : "promoted"} x={left + 6} y={top + 16}>
+          {coming ? "promotion" : "promoted"}
+        </text>
+      )}
+    </>
+  );
+}
+
 function Traffic({ p, x, width, top }: { p: Props; x: (at: number) => number; width: number; top: number }) {
   const y = (weight: number) => top + TRAFFIC * (1 - weight / 100);
   const known = p.foreseen?.length ? Math.max(p.from, p.now ?? p.to) : p.to;
   const runs = runsOf(p.weights, known).map((run) => ({ from: run.points[0].at, line: stairs(run.points, run.until, x, y) }));
+  const promotedAt = [...p.weights, ...(p.foreseen ?? [])].find(({ promoted }) => promoted)?.at;
   const last = p.weights.findLast(({ weight }) => weight !== null)?.weight ?? 0;
   const coming = p.foreseen?.length ? stairs([{ at: known, weight: last }, ...(p.foreseen as Known[])], p.to, x, y) : "";
   const area = (path: string, from: number) => path && `${path}V${y(0)}H${x(from)}Z`;
@@ -107,6 +126,9 @@ function Traffic({ p, x, width, top }: { p: Props; x: (at: number) => number; wi
       ))}
       <path class="canary-line" d={runs.map(({ line }) => line).join("")} />
       <path class="canary-line coming" d={coming} />
+      {promotedAt !== undefined && (
+        <Promoted left={x(promotedAt)} right={width} top={top} coming={!p.weights.some(({ promoted }) => promoted)} />
+      )}
       {named.map(({ at, weight }) => (
         <text class="weight" x={x(at) + 3} y={y(weight!) - 5}>
           {weight}

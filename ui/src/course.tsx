@@ -77,8 +77,16 @@ function fromEvents(r: Rollout): Known {
 
 /** After the promotion the primary has the new version: what goes back to it stays with the release. */
 function promote(r: Rollout, weights: Point[]) {
-  for (let i = weights.length - 1; i > 0 && !weights[i].weight; i--) if (weights[i].weight === 0) weights[i].weight = 100;
-  if (weights.at(-1)?.weight !== 100) weights.push({ at: Date.parse(r.since ?? r.now), weight: 100 });
+  for (let i = weights.length - 1; i > 0 && !weights[i].weight; i--)
+    if (weights[i].weight === 0) weights[i] = { at: weights[i].at, weight: 100, promoted: true };
+  if (!weights.some(({ promoted }) => promoted)) weights.push({ at: Date.parse(r.since ?? r.now), weight: 100, promoted: true });
+}
+
+/** The status is written when the tick of a rollback ends, which can be some seconds after its Events. */
+function dateRollback(r: Rollout, weights: Point[]) {
+  const [before, last] = weights.slice(-2);
+  const at = Date.parse(r.timeline.findLast(({ weight }) => weight === 0)?.at ?? "");
+  if (last?.weight === 0 && before.weight && before.at <= at && at < last.at) last.at = at;
 }
 
 export function Course({ r, now }: { r: Rollout; now: number }) {
@@ -87,7 +95,8 @@ export function Course({ r, now }: { r: Rollout; now: number }) {
   if (r.phase === "Waiting" && r.steps.length === 0) return null; // nothing has happened, and nothing is foreseen
   if (r.cancelled) weights.push({ at: Date.parse(r.since ?? r.now), weight: r.weight });
   else if (isPromoted(r.phase)) promote(r, weights);
-  const foreseen = r.steps.map((s) => ({ at: Math.max(Date.parse(s.at), now), weight: s.weight }));
+  else if (r.phase === "Failed") dateRollback(r, weights);
+  const foreseen = r.steps.map((s) => ({ at: Math.max(Date.parse(s.at), now), weight: s.weight, promoted: isPromoted(s.phase) }));
   const end = Math.max(weights.at(-1)!.at, ...metrics.flatMap((m) => m.points.map(({ at }) => at)));
   // A wait of days for a window would leave no room for the steps.
   const opens = r.holder?.kind === "window" && r.weight === 0 && foreseen.length > 0 && foreseen[0].at - (r.intervalMs ?? 60_000);

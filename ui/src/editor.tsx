@@ -9,6 +9,7 @@ import { tags } from "@lezer/highlight";
 import { useEffect, useRef } from "preact/hooks";
 
 export interface Finding {
+  file: string;
   line: number;
   col: number;
   severity: "error" | "warning" | "info";
@@ -55,6 +56,8 @@ export function Editor({ text, findings, change }: Props) {
           lineNumbers(),
           lintGutter(),
           EditorView.lineWrapping,
+          // The list of findings sticks to the bottom of the window, and must not cover the cursor.
+          EditorView.scrollMargins.of(() => ({ bottom: document.querySelector<HTMLElement>(".findings")?.offsetHeight ?? 0 })),
           history(),
           drawSelection(),
           highlightActiveLine(),

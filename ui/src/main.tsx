@@ -92,7 +92,7 @@ function LogIn() {
       <h1>You are not logged in</h1>
       <p>{sentence(useLive().problem ?? "")}</p>
       <button class="primary" onClick={() => location.reload()}>
-        Load the page again
+        Reload the page
       </button>
     </main>
   );

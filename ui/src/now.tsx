@@ -37,7 +37,7 @@ const columns: { id: string; name: string; order: Order }[] = [
   { id: "phase", name: "Phase", order: (a, b) => compare(a.phase, b.phase) },
   { id: "traffic", name: "New version gets", order: (a, b) => b.weight - a.weight },
   { id: "failed", name: "Failed checks", order: (a, b) => b.failedChecks - a.failedChecks },
-  { id: "state", name: "What holds it, what comes next", order: byNeed },
+  { id: "state", name: "What blocks it, what comes next", order: byNeed },
   { id: "promotion", name: "Promoted at the earliest", order: byTime((row) => row.promotionAt) },
   { id: "since", name: "Changed", order: (a, b) => compare(b.since ?? "", a.since ?? "") },
 ];
@@ -163,7 +163,11 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
         <Phase phase={row.phase} paused={row.paused} fails={row.trouble > 0} />
       </td>
       <td class="c-share">
-        {hasRelease(row.phase) ? <Share weight={row.weight} matched={row.matched} /> : <span class="soft blank">–</span>}
+        {hasRelease(row.phase) ? (
+          <Share weight={row.weight} matched={row.matched} phase={row.phase} />
+        ) : (
+          <span class="soft blank">–</span>
+        )}
       </td>
       <Failed row={row} />
       <td class="c-state">

@@ -39,6 +39,8 @@ interface Odds {
 }
 export interface Answer {
   findings: Finding[];
+  /** The file as which the text was checked, together with the other files; absent if it was checked alone. */
+  checkedAs?: string;
   summary: { documents: number; errors: number; warnings: number; infos: number };
   explain?: {
     promoted: boolean;
@@ -76,7 +78,7 @@ export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | n
   if (odds)
     return (
       <p class="verdict">
-        <Icon shape="wait" /> Luck decides: {share(odds.promoted / odds.runs)} of such releases are promoted
+        <Icon shape="wait" /> Chance decides: {share(odds.promoted / odds.runs)} of such releases are promoted
         <small>
           The release below has average requests, and is {end.phase === "Succeeded" ? "promoted" : "rolled back"}
           {after}. {end.phase === "Failed" && sentence(whyBack(run))}
@@ -128,7 +130,10 @@ export function Course({ run }: { run: Run }) {
   const promoted = isPromoted(run.canaries[0]?.phase);
   const metrics = new Map<string, Series>();
   for (const row of run.rows) {
-    if (row.kind === "routes") weights.push({ at: row.atMs, weight: promoted && row.atMs === back ? 100 : shareOf(row) });
+    if (row.kind === "routes")
+      weights.push(
+        promoted && row.atMs === back ? { at: row.atMs, weight: 100, promoted } : { at: row.atMs, weight: shareOf(row) },
+      );
     if (row.kind !== "check" || !row.metric) continue;
     const series = metrics.get(row.metric) ?? { metric: row.metric, min: row.min, max: row.max, points: [] };
     series.points.push({ at: row.atMs, value: row.value ?? null, good: row.verdict === "pass" });

@@ -1,7 +1,7 @@
 // Small pieces that several views share.
 import type { ComponentChildren } from "preact";
 import { useLive } from "./live";
-import { percent, phaseMood, type Mood } from "./words";
+import { isPromoted, percent, phaseMood, type Mood } from "./words";
 
 const shapes = {
   good: "M3 8.5 6.5 12 13 4.5",
@@ -41,7 +41,7 @@ export function Unheard() {
   const { problem, unheard, rows } = useLive();
   const words = problem
     ? sentence(problem) + (rows.size > 0 ? " What is shown may be old." : "")
-    : unheard && `What holds a release, and what has happened, is not known here: ${unheard}`;
+    : unheard && `What blocks a release, and what has happened, is not known here: ${unheard}`;
   return words ? (
     <p class="problem" role="alert">
       {words}
@@ -58,11 +58,11 @@ export const Warning = () => (
 
 /** A Canary that has had no release has none to share the traffic with. */
 export const hasRelease = (phase: string) => !["", "Initializing", "Initialized", "Terminating"].includes(phase);
-export const Share = ({ weight, matched }: { weight: number; matched: boolean }) => (
+export const Share = ({ weight, matched, phase }: { weight: number; matched: boolean; phase: string }) => (
   <span class="share">
     <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">
       <rect class="primary" width="100" height="8" />
-      <rect class="canary" width={weight} height="8" />
+      <rect class={isPromoted(phase) ? "canary promoted" : "canary"} width={weight} height="8" />
     </svg>
     <span>
       {percent(weight)}

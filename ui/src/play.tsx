@@ -1,15 +1,15 @@
 // A Canary in an editor, and what a release would do with it. The server computes all of it; nobody is called.
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { address, readAddress, replaceAddress } from "./address";
 import { post, type About } from "./api";
-import { copyText } from "./copy";
+import { Copy } from "./copy";
 import { Decide } from "./decide";
-import { Editor } from "./editor";
+import { Editor, type Finding } from "./editor";
 import { Chances, Course, Happened, Ladder, Verdict, type Answer } from "./outcome";
 import { Icon, sentence } from "./parts";
 import { Release } from "./release";
-import { fresh, toLink, type Played } from "./state";
-import { begin, Take, type Taken } from "./take";
+import { toLink, type Played } from "./state";
+import { begin, playedOf, Take, type Taken } from "./take";
 
 const hasSeveralCanaries = (yaml: string) => (yaml.match(/\bkind"?:\s*["']?Canary\b/g) ?? []).length > 1;
 
@@ -49,41 +49,31 @@ function usePlay(played: Played | null) {
   return { answer, problem, sound, shown: answer && !answer.run && last ? last : answer };
 }
 
-function Findings({ answer }: { answer: Answer }) {
-  if (answer.findings.length === 0)
+const isInEditor = (answer: Answer, f: Finding) => !answer.checkedAs || f.file === answer.checkedAs;
+const severities = ["error", "warning", "info"];
+
+/** `lacksFiles`: the text comes from a file, but the other files were not checked with it. */
+function Findings({ answer, lacksFiles }: { answer: Answer; lacksFiles: boolean }) {
+  const findings = answer.findings.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
+  const limit = lacksFiles && "Only this text was checked. Run coalmine check for the other files.";
+  if (findings.length === 0)
     return answer.why ? null : (
       <p class="soft findings">
-        <Icon shape="good" /> No findings.
+        <Icon shape="good" /> No findings. {limit}
       </p>
     );
   return (
-    <ul class="findings" aria-label="Findings">
-      {answer.findings.map((f) => (
+    <ul class="findings" aria-label="Findings" tabIndex={0}>
+      {findings.map((f) => (
         <li class={f.severity}>
           <b>
-            Line {f.line}, {f.severity}
+            {isInEditor(answer, f) ? `Line ${f.line}` : `${f.file}:${f.line}`}, {f.severity}
           </b>{" "}
           {sentence(f.message)} {f.hint && <small>{sentence(f.hint)}</small>} <code>{f.id}</code>
         </li>
       ))}
+      {limit && <li class="soft">{limit}</li>}
     </ul>
-  );
-}
-
-function Copy({ name, text }: { name: string; text: string | null | undefined }) {
-  const [done, setDone] = useState("");
-  if (!text) return null;
-  const copy = async () => {
-    setDone((await copyText(text)) ? "Copied" : "Your browser blocks copying");
-    setTimeout(() => setDone(""), 2500);
-  };
-  return (
-    <button onClick={copy}>
-      {done || `Copy ${name}`}
-      <span class="unseen" role="status">
-        {done && `${name}: ${done}`}
-      </span>
-    </button>
   );
 }
 
@@ -99,12 +89,13 @@ export function Play({ about }: { about: About | null }) {
   const [link, setLink] = useState("");
   const [touched, touch] = useState(false);
   const { answer, problem, sound, shown } = usePlay(played);
+  const inEditor = useMemo(() => answer?.findings.filter((f) => isInEditor(answer, f)) ?? [], [answer]);
   const change = (part: Partial<Played>) => {
     setPlayed((old) => old && { ...old, ...part });
     touch(true);
   };
   const take = (next: Taken) => {
-    setPlayed({ ...fresh(next.yaml, next.yaml), ...next.measured });
+    setPlayed(playedOf(next));
     setTaken(next);
     touch(false);
   };
@@ -153,16 +144,16 @@ export function Play({ about }: { about: About | null }) {
           <Editor
             key={taken}
             text={played.yaml}
-            findings={answer?.findings ?? []}
-            change={(yaml, anew) => change(anew ? { yaml, base: yaml } : { yaml })}
+            findings={inEditor}
+            change={(yaml, anew) => change(anew ? { yaml, base: yaml, file: undefined } : { yaml })}
           />
+          {answer && <Findings answer={answer} lacksFiles={!!played.file && !answer.checkedAs && !taken.file?.run} />}
           <div class="bar">
             <Copy name="YAML" text={played.yaml} />
             <Copy name="patch" text={answer?.patch} />
             <Copy name="scenario" text={answer?.scenario} />
             <Share link={link} />
           </div>
-          {answer && <Findings answer={answer} />}
         </section>
         <section class="outcome" aria-label="What happens">
           <Release played={played} answered={shown} change={change} />

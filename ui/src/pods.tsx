@@ -27,7 +27,7 @@ function PodLine({ pod, now }: { pod: Pod; now: number }) {
         <Icon shape={mood} />
         {pod.ready ? "ready" : "not ready"}
       </span>
-      {pod.hasUsers ? ", has users" : ", no users"}
+      {pod.hasUsers ? ", gets traffic" : ", no traffic"}
       {pod.restarts > 0 && (
         <span class="bad">
           , {pod.restarts} {pod.restarts === 1 ? "restart" : "restarts"}
@@ -83,7 +83,7 @@ function VersionRow({ role, version, now }: { role: string; version: Version | n
       <td data-label="ready" class="short">
         {version.count > 0 ? `${version.ready} of ${version.count}` : "no pods"}
       </td>
-      <td data-label="with users" class="short">
+      <td data-label="with traffic" class="short">
         {counted(version.withUsers)}
       </td>
       <td data-label="restarts" class={version.restarts ? "short bad" : "short"}>
@@ -107,7 +107,7 @@ export function Pods({ pods, now }: { pods: Both | null; now: number }) {
         <table class="plain cards">
           <thead>
             <tr>
-              {["version", "images", "ready", "with users", "restarts", "pods"].map((name) => (
+              {["version", "images", "ready", "with traffic", "restarts", "pods"].map((name) => (
                 <th scope="col" key={name}>
                   {name}
                 </th>

@@ -15,6 +15,7 @@ import {
   type Row,
   type Step,
 } from "./api";
+import { Copy } from "./copy";
 import { Course, isCombined, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
 import { Pods, Serving } from "./pods";
@@ -119,7 +120,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
     <dl class="facts">
       {hasRelease(r.phase) && (
         <Fact name="New version gets" note={r.podShare && shareOf(r)}>
-          <Share weight={r.weight} matched={r.matched} />
+          <Share weight={r.weight} matched={r.matched} phase={r.phase} />
         </Fact>
       )}
       {r.progress && r.progress.of > 0 && <Progress {...r.progress} />}
@@ -142,12 +143,12 @@ function Facts({ r, now }: { r: Shown; now: number }) {
         </Fact>
       )}
       {r.group && (
-        <Fact name="Group" note="its members step and go back together">
+        <Fact name="Group" note="its members advance and roll back together">
           <a href={address([], { q: r.group })}>{r.group}</a>
         </Fact>
       )}
       {r.stay && (
-        <Fact name={r.stay.watch ? "Watch" : "This step"} note={r.stay.watch && "one failed check, and it is rolled back"}>
+        <Fact name={r.stay.watch ? "Bake time" : "This step"} note={r.stay.watch && "one failed check, and it is rolled back"}>
           {r.stay.done} of {r.stay.of} checks
         </Fact>
       )}
@@ -178,7 +179,7 @@ function Members({ r }: { r: One }) {
             <th scope="col">Canary</th>
             <th scope="col">phase</th>
             <th scope="col">new version gets</th>
-            <th scope="col">what holds it</th>
+            <th scope="col">waits for</th>
           </tr>
         </thead>
         <tbody>
@@ -195,7 +196,7 @@ function Members({ r }: { r: One }) {
               <td data-label="new version gets" class="short">
                 {hasRelease(m.phase) ? percent(m.weight) : "–"}
               </td>
-              <td data-label="what holds it">{m.waits ? <Gist text={sentence(m.waits)} /> : "–"}</td>
+              <td data-label="waits for">{m.waits ? <Gist text={sentence(m.waits)} /> : "–"}</td>
             </tr>
           ))}
         </tbody>
@@ -339,6 +340,8 @@ function Lists({ r, now }: { r: One; now: number }) {
   const coming = gatherSteps(r.steps);
   // A release that waits for its start has no such Event yet.
   const began = r.phase === "Waiting" ? 0 : Math.max(0, r.timeline.findLastIndex(isStart));
+  // The reason of a rollback stands at the top, and only there.
+  const happened = r.timeline.slice(began).filter((h) => plain(h.message) !== r.why);
   const starts = r.timeline.filter(isStart).flatMap(({ first, at }) => [Date.parse(first), Date.parse(at)]);
   return (
     <div class="columns">
@@ -369,7 +372,7 @@ function Lists({ r, now }: { r: One; now: number }) {
       <section>
         <h2>What has happened</h2>
         {r.timeline.length === 0 && <p class="soft">The cluster has no Events for it.</p>}
-        <Happenings list={r.timeline.slice(began)} starts={starts} now={now} />
+        <Happenings list={happened} starts={starts} now={now} />
         {began > 0 && (
           <details>
             <summary>Before this release</summary>
@@ -417,9 +420,13 @@ function Revert({ r }: { r: One }) {
   const command = setImages(r, live?.primary?.images ?? r.release.before, live?.canary?.images ?? r.release.after);
   if (!command) return null;
   return (
-    <p class="soft">
-      Without Git, this command reverts to the images that serve now: <code>{command}</code>
-    </p>
+    <section class="revert" aria-label="Revert">
+      <p>
+        <b>Revert to the images that serve now.</b> With GitOps, revert the commit. Otherwise run:
+      </p>
+      <code>{command}</code>
+      <Copy name="command" text={command} />
+    </section>
   );
 }
 
@@ -443,6 +450,9 @@ function Before({ r }: { r: One }) {
   const recordBegan = Date.parse(r.past.at(-1)?.began ?? r.now) - (recorded ? SAME_RELEASE_MS : 0);
   const past = [...r.past, ...r.earlier.filter(({ began }) => !recorded || Date.parse(began) < recordBegan).map(pastOf)];
   if (past.length === 0) return null;
+  // The newest rollback has its reason at the top, and what would have changed it below the table.
+  const sinceBegin = Date.parse(past[0].began) - Date.parse(r.release?.began ?? "");
+  const isNewest = !!r.why && past[0].result === "rolled back" && Math.abs(sinceBegin) < SAME_RELEASE_MS;
   return (
     <section>
       <h2>{recorded ? "Releases on record" : "Earlier releases"}</h2>
@@ -456,7 +466,7 @@ function Before({ r }: { r: One }) {
           </tr>
         </thead>
         <tbody>
-          {past.map((p) => (
+          {past.map((p, i) => (
             <tr key={p.id}>
               <th scope="row" class="short">
                 {day(p.began)}
@@ -475,7 +485,7 @@ function Before({ r }: { r: One }) {
                   <td data-label="waited" class="short">
                     {p.waitMs == null ? "–" : duration(p.waitMs)}
                   </td>
-                  <td data-label="why">{p.why ? <Gist text={p.why} /> : "–"}</td>
+                  <td data-label="why">{!p.why ? "–" : i === 0 && isNewest ? "see above" : <Gist text={p.why} />}</td>
                 </>
               )}
             </tr>
@@ -484,8 +494,10 @@ function Before({ r }: { r: One }) {
       </table>
       {changes.map((c) => (
         <p>
-          The newest would have {c.would !== "promoted" ? "gone on" : c.group ? "passed its own checks" : "been promoted"} with{" "}
-          <code>{c.path}</code>: {c.to}, not {c.from}.{c.group && ` The other members of group ${c.group} were not replayed.`}
+          The newest release would have{" "}
+          {c.would !== "promoted" ? "continued" : c.group ? "passed its own checks" : "been promoted"} with <code>{c.path}</code>:{" "}
+          {c.to}, not {c.from}
+          {c.also && `, together with ${c.also}`}.{c.group && ` The other members of group ${c.group} were not replayed.`}
         </p>
       ))}
     </section>
@@ -493,13 +505,13 @@ function Before({ r }: { r: One }) {
 }
 
 /** When the wait ends, and what a person can do about it. */
-function Wait({ holder, now }: { holder: Holder; now: number }) {
+function Wait({ holder, now, hasButton }: { holder: Holder; now: number; hasButton: boolean }) {
   const end = (at: string) => {
     if (holder.kind === "window") return `It opens ${until(at, now)}.`;
     return Date.parse(at) > now ? `Its deadline is ${until(at, now)}.` : `Its deadline passed ${ago(at, now)}.`;
   };
   // The buttons below serve a gate, a window and a turn. A pod that is named says why itself.
-  const needless = ["gate", "window", "turn"].includes(holder.kind) || (holder.kind === "pods" && holder.name);
+  const needless = hasButton || ["gate", "window", "turn"].includes(holder.kind) || (holder.kind === "pods" && holder.name);
   const advice = holder.advice && !needless && sentence(holder.advice);
   const words = [holder.since && `For ${duration(now - Date.parse(holder.since))}.`, holder.until && end(holder.until), advice];
   return <small>{words.filter(Boolean).join(" ")}</small>;
@@ -511,13 +523,16 @@ function Why({ r, now }: { r: Shown; now: number }) {
   const why = r.waits ?? r.why;
   const nothing = () => {
     if (unheard) return "";
-    if (problem || state === "lost") return "Nothing held it when it was last seen.";
+    if (problem || state === "lost") return "Nothing blocked it when it was last seen.";
     if (isLate(r.next!.at, now))
       return `Its next ${r.next!.onlyChecks ? "check" : "step"} is late. Check that the operator runs.`;
     if (isRollback(r.next!)) return "It is being rolled back.";
-    return r.stay?.watch ? "All users are on the new version. The old one stands by until the watch ends." : "Nothing holds it.";
+    return r.stay?.watch
+      ? "The new version gets all traffic. The old one stands by until the bake time ends."
+      : "Nothing blocks it.";
   };
   const answer = r.holder?.answer;
+  const canApprove = !!r.actions?.some((a) => a.action === "approve" && a.allowed) && !!r.holder?.advice?.includes("approve");
   return (
     <p class={`why${(r.phase === "Failed" && !r.inSync) || r.trouble > 0 ? " bad" : r.needsPerson ? " person" : ""}`}>
       <span aria-live="polite">
@@ -529,7 +544,7 @@ function Why({ r, now }: { r: Shown; now: number }) {
           </small>
         )}
       </span>{" "}
-      {r.holder && !r.why && <Wait holder={r.holder} now={now} />}
+      {r.holder && !r.why && <Wait holder={r.holder} now={now} hasButton={canApprove} />}
     </p>
   );
 }
@@ -547,7 +562,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
       <p class="kicker">
         <a href="#/">Releases</a> / <bdi>{namespace}</bdi>
         {r &&
-          ` · ${[r.strategy, r.inPlace ? "in place" : r.provider && `on ${r.provider}`, r.target, r.testers && `testers send ${r.testers}`].filter(Boolean).join(" · ")}`}
+          ` · ${[r.strategy, r.inPlace ? "in-place mode" : r.provider && `on ${r.provider}`, r.target, r.testers && `testers send ${r.testers}`].filter(Boolean).join(" · ")}`}
       </p>
       <h1>
         <bdi>{name}</bdi> {shown && <Phase phase={shown.phase} paused={shown.paused} fails={shown.trouble > 0} />}

@@ -4,6 +4,8 @@ export interface Played {
   yaml: string;
   /** The Canary before it was edited, for the patch. */
   base?: string;
+  /** The file of the command line that it was taken from. It is checked together with the others. */
+  file?: string;
   profile: string;
   /** These two are absent until somebody chooses them. The server then takes those of the healthy service. */
   requests?: number;
@@ -14,7 +16,7 @@ export const fresh = (yaml: string, base?: string): Played => ({
   yaml,
   base,
   profile: "default",
-  errors: 0.001,
+  errors: 0.05, // a bad release, because that shows what a Canary is for
 });
 
 const SIZE_MAX = 256 * 1024; // as the server has it
@@ -51,6 +53,7 @@ export async function fromLink(text: string): Promise<Played | null> {
     const played = fresh(read.yaml, typeof read.base === "string" ? read.base : undefined);
     return {
       ...played,
+      file: typeof read.file === "string" ? read.file : undefined,
       profile: typeof read.profile === "string" ? read.profile : played.profile,
       requests: number(read.requests),
       errors: number(read.errors) ?? played.errors,

@@ -19,13 +19,17 @@ export interface Taken {
   problem?: string;
 }
 
+const HEALTHY_ERRORS = 0.001;
+
+export const playedOf = ({ yaml, file, measured }: Taken): Played => ({ ...fresh(yaml, yaml), file: file?.name, ...measured });
+
 /** The sliders begin where the release was. */
 function measuredOf(r: Rollout): Partial<Played> {
   const value = (metric: string) => r.checks.find((c) => c.metric === metric)?.value;
   const rate = value("request-success-rate");
   const latencyMs = value("request-duration");
   return {
-    ...(rate != null && { errors: Math.min(1, Math.max(0, Math.round(100 * (100 - rate)) / 10_000)) }),
+    errors: rate == null ? HEALTHY_ERRORS : Math.min(1, Math.max(0, Math.round(100 * (100 - rate)) / 10_000)),
     ...(latencyMs != null && latencyMs > 0 && { latencyMs: Math.round(latencyMs) }),
   };
 }
@@ -53,7 +57,7 @@ export async function begin(files: File[]): Promise<{ played: Played; taken: Tak
     : otherwise;
   if (link && !taken.problem)
     taken.problem = `the link is cut off or changed, and what it held is lost. This is ${rollout ?? instead}`;
-  return { played: { ...fresh(taken.yaml, taken.yaml), ...taken.measured }, taken };
+  return { played: playedOf(taken), taken };
 }
 
 interface Props {
@@ -74,7 +78,7 @@ export function Take({ files, taken, take, fail }: Props) {
   return (
     <div class="bar">
       {files.map((file) => (
-        <button aria-pressed={taken.file === file} onClick={() => take({ yaml: file.yaml, file })}>
+        <button aria-pressed={taken.file?.name === file.name} onClick={() => take({ yaml: file.yaml, file })}>
           {file.name.split("/").pop()}
         </button>
       ))}

@@ -84,7 +84,7 @@ const resting: Record<string, string> = {
 };
 /** For a rollout that has neither a holder nor a next step. */
 export function atRest({ phase, cancelled }: { phase: string; cancelled?: boolean }): string {
-  if (cancelled && phase === "Succeeded") return "Its last release was cancelled, because the target went back";
+  if (cancelled && phase === "Succeeded") return "Its last release was cancelled, because the target was reverted";
   return resting[phase] ?? "What comes next is not known";
 }
 

@@ -109,7 +109,7 @@ test("who has the right acts under their own name, until they log out", async ()
 
   const streamEnded = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/events"));
   await page.getByRole("link", { name: "cart", exact: true }).click();
-  await page.getByText("Your login has ended: load the page again.", { exact: true }).waitFor();
+  await page.getByText("Your session has expired: reload the page.", { exact: true }).waitFor();
   await streamEnded;
   // A tab that nobody sees holds no connection, and opens one when it is seen again.
   for (const hidden of [true, false])
@@ -118,7 +118,7 @@ test("who has the right acts under their own name, until they log out", async ()
       document.dispatchEvent(new Event("visibilitychange"));
     }, hidden);
   await unseen.getByRole("heading", { name: "You are not logged in" }).waitFor();
-  await page.getByRole("button", { name: "Load the page again" }).click();
+  await page.getByRole("button", { name: "Reload the page" }).click();
   await page.getByRole("button", { name: /Sign in/ }).waitFor();
 });
 

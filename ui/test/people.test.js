@@ -47,17 +47,17 @@ test("watch a release fail, and read why", async () => {
   await watching.goto(world.page);
   await watching.getByRole("link", { name: "wishlist", exact: true }).click();
   await watching.getByRole("heading", { name: /wishlist.*Progressing/ }).waitFor();
-  world.values.wishlist = 96.5;
+  world.values.wishlist = 98.5; // close to its bound, so a looser one is named
   await row(page, "wishlist").getByText("Failed").waitFor();
-  await watching.getByText("The newest would have gone on with").waitFor();
+  await watching.getByText("The newest release would have continued with").waitFor();
   await page.getByRole("link", { name: "wishlist", exact: true }).click();
   await page
-    .getByText(/rolled back at \d+% of the traffic: request-success-rate was 96\.5%/)
+    .getByText(/rolled back at \d+% of the traffic: request-success-rate was 98\.5%/)
     .first()
     .waitFor();
-  await page.locator(".chart text.point.bad").getByText("96.5").waitFor();
+  await page.locator(".chart text.point.bad").getByText("98.5").waitFor();
   const metric = page.getByRole("row", { name: /^request-success-rate/ });
-  await eventually(async () => assert.match(await metric.innerText(), /96\.5%[^]*at least 99%[^]*beyond its bound/));
+  await eventually(async () => assert.match(await metric.innerText(), /98\.5%[^]*at least 99%[^]*beyond its bound/));
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -72,8 +72,8 @@ test("see the true share of a step by pods, and approve it", async () => {
   const canary = page.getByRole("row", { name: /^canary search app:2 3 of 3 1 0/ });
   await canary.getByText("names", { exact: true }).click();
   await eventually(async () => {
-    assert.equal(await canary.getByText(/, has users/).count(), 1);
-    assert.equal(await canary.getByText(/, no users/).count(), 2);
+    assert.equal(await canary.getByText(/, gets traffic/).count(), 1);
+    assert.equal(await canary.getByText(/, no traffic/).count(), 2);
   });
   await page.getByText("step 1 of 2").waitFor();
   await page.getByText(/^to come: 27% \(manual\), the promotion$/).waitFor();
@@ -96,7 +96,7 @@ test("tell the versions of a release in place apart", async () => {
   await page.getByRole("row", { name: /^stable stock-\w+ app:1 9 of 9 9 0/ }).waitFor();
   await page.getByRole("row", { name: /^new stock-\w+ app:2 1 of 1 1 0/ }).waitFor();
   const text = await page.locator("main").innerText();
-  assert.match(text, /in place · Deployment stock/);
+  assert.match(text, /in-place mode · Deployment stock/);
   assert.doesNotMatch(text, /primary/);
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
@@ -188,6 +188,7 @@ test("open the gate that holds a release", async () => {
     .getByRole("button", { name: /Open gate/ })
     .click();
   await page.getByRole("heading", { name: /checkout.*Succeeded/ }).waitFor();
+  await page.locator(".chart rect.promoted:not(.coming)").waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -231,6 +232,7 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.goto(world.page);
   await page.getByRole("link", { name: "cart", exact: true }).click();
   await page.getByRole("link", { name: /What if/ }).click();
+  await page.setViewportSize({ width: 1280, height: 500 }); // lower than the text
   await page.getByText(/Rolled back after/).waitFor(); // as it was measured
   await page.getByRole("columnheader", { name: "would have been" }).waitFor();
   await page.getByRole("slider", { name: /errors/ }).press("Home");
@@ -243,6 +245,8 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.keyboard.type("spoiled: [");
   const errors = page.getByRole("list", { name: "Findings" }).getByText(/Line \d+, error/);
   await errors.first().waitFor();
+  const list = await page.getByRole("list", { name: "Findings" }).boundingBox();
+  assert.ok(list.y >= 0 && list.y + list.height <= page.viewportSize().height + 1, "the findings need no scrolling");
   for (const _ of "spoiled: [") await page.keyboard.press("Control+z"); // each key may be a step of its own
   await errors.first().waitFor({ state: "detached" });
   await page.getByText(/Rolled back after/).waitFor();
