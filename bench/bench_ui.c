@@ -40,7 +40,7 @@ static int play(void)
     strbuf_add_json(&question, yaml, len);
     strbuf_adds(&question, "}");
     COUNT_TOGGLE;
-    if (play_answer(&answer, strbuf_str(&question), question.len) != 200)
+    if (play_answer(&answer, NULL, strbuf_str(&question), question.len) != 200)
         die("the editor's question is refused");
     COUNT_TOGGLE;
     strbuf_release(&question);

@@ -66,7 +66,7 @@ static void look(const cJSON *canary, const cJSON *events)
 static void play(const uint8_t *data, size_t size)
 {
     struct strbuf out = STRBUF_INIT;
-    int status = play_answer(&out, (const char *)data, size);
+    int status = play_answer(&out, NULL, (const char *)data, size);
     cJSON *answer = json_parse(strbuf_str(&out), out.len, NULL);
 
     assert(status == 200 || status == 400);

@@ -60,7 +60,8 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
 /* ---- the answer ---- */
 
-/* Once the objects of other files are edited, the text differs from those files, and stands alone. */
+/* Once the objects of other files are edited, the text differs from those files, and stands alone.
+ */
 static const struct ui_file *file_of(const struct playing *p)
 {
     for (size_t i = 0; p->options && p->options->checked && i < p->options->file_count; i++) {
@@ -130,8 +131,8 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
 /* As `coalmine sweep` reads its files. */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {
-    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes,
-                                       .assumes_load = true};
+    const struct whatif_files files = {p->arena,  all,       &p->metrics,
+                                       &p->model, &p->notes, .assumes_load = true};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
     p->files = *all;
@@ -220,13 +221,7 @@ static void add_all(struct strbuf *out, struct playing *p)
     diags_release(&diags);
 }
 
-int play_answer(struct strbuf *out, const char *body, size_t len)
-{
-    return play_answer_among(out, NULL, body, len);
-}
-
-int play_answer_among(struct strbuf *out, const struct ui_options *options, const char *body,
-                      size_t len)
+int play_answer(struct strbuf *out, const struct ui_options *options, const char *body, size_t len)
 {
     cJSON *question = json_parse(body, len, NULL);
     struct playing p = {.arena = arena_new(ARENA_BYTES), .options = options};

@@ -2,8 +2,8 @@
  * tools/ui/play.h — a Canary played while somebody types: what is wrong with it, what it will
  * do, one release under the traffic asked for, and how often its verdict would be wrong.
  *
- * A pure function of the request and of what was read at the start: it reads no file and calls nobody, whatever the text names. The
- * format is docs/reference/ui.md.
+ * A pure function of the request and of what was read at the start: it reads no file and calls
+ * nobody, whatever the text names. The format is docs/reference/ui.md.
  */
 #ifndef COALMINE_UI_PLAY_H
 #define COALMINE_UI_PLAY_H
@@ -11,12 +11,12 @@
 #include "adapters/base/strbuf.h"
 #include "engine/engine.h"
 
-/* Answer the body of POST /api/v1/play. Returns the HTTP status; `out` gets the JSON. */
-int play_answer(struct strbuf *out, const char *body, size_t len);
 struct ui_options;
-/* The same, but a text that is one of the files of the command line is checked among those. */
-int play_answer_among(struct strbuf *out, const struct ui_options *options, const char *body,
-                      size_t len);
+/*
+ * Answer the body of POST /api/v1/play. A text that is one of the files of `options`, which may be
+ * NULL, is checked among those. Returns the HTTP status; `out` gets the JSON.
+ */
+int play_answer(struct strbuf *out, const struct ui_options *options, const char *body, size_t len);
 
 struct scenario;
 /* The first way to play a scenario, as one JSON object. 0 or -ENOMEM. */

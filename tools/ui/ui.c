@@ -61,7 +61,7 @@ static void play(void *arg)
     if (strcmp(call_path(p->call), DECIDE_PATH) == 0)
         p->status = decide_answer(&p->json, p->ui->o.record, body, len);
     else
-        p->status = play_answer_among(&p->json, &p->ui->o, body, len);
+        p->status = play_answer(&p->json, &p->ui->o, body, len);
 }
 
 static void run_play(void *arg)

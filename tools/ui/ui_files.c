@@ -148,7 +148,8 @@ static void add_companions(struct arena *arena, struct manifests all, struct ui_
         add_templates(&yaml, &all);
         add_workload(&yaml, &all);
     }
-    file->companions = yaml.failed ? "" : arena_strdup(arena, strbuf_str(&yaml) + strlen(file->yaml));
+    file->companions =
+        yaml.failed ? "" : arena_strdup(arena, strbuf_str(&yaml) + strlen(file->yaml));
     file->yaml = arena_strdup(arena, strbuf_str(&yaml));
     strbuf_release(&yaml);
 }
