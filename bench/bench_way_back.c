@@ -16,8 +16,9 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ROUTER_WANTED_S 155
+#define QUOTA_WANTED_S 550
 
-enum { MOMENTS = 3, V2_S = 599, LATER_S = 2400, POD_START_S = 120, UNTIL_S = 3900 };
+enum { MOMENTS = 3, V2_S = 599, LATER_S = 2400, POD_START_S = 120, FIX_S = 90, UNTIL_S = 3900 };
 
 struct way {
     const char *name, *provider, *annotations, *profile;
@@ -36,19 +37,31 @@ static const struct way ways[] = {
 
 enum before { LONG_AGO, IN_MID_RELEASE, IN_THE_PROMOTION, AND_ITS_PODS_FELL };
 
+enum trouble {
+    NO_TROUBLE,
+    V2_HAS_A_CONFIG, /* and nobody reverts that */
+    A_FIX_FAILS,     /* it is promoted FIX_S before the action, and never gets ready */
+    TIGHT_QUOTA,     /* an autoscaler has ten pods, and the quota is 14 */
+};
+
 /* v2 is the broken version. */
 static const struct situation {
     const char *name, *deploy, *command, *quick_revert;
     enum before v2_came;
-    bool is_held_to_one_start;
+    int router_wanted_s; /* 0 = no figure is promised */
+    enum trouble trouble;
 } situations[] = {
-    {"abort", NULL, "abort", "24h", IN_MID_RELEASE, false},
-    {"revert-in-mid-release", "v1", NULL, "24h", IN_MID_RELEASE, false},
-    {"revert-in-promotion", "v1", NULL, "24h", IN_THE_PROMOTION, true},
-    {"quick-revert", "v1", NULL, "24h", LONG_AGO, true},
-    {"analysed-revert", "v1", NULL, "0s", LONG_AGO, false},
-    {"promote", "v3", "promote", "24h", LONG_AGO, true},
-    {"fix-of-an-outage", "v3", NULL, "24h", AND_ITS_PODS_FELL, false},
+    {"abort", NULL, "abort", "24h", IN_MID_RELEASE, 0, NO_TROUBLE},
+    {"revert-in-mid-release", "v1", NULL, "24h", IN_MID_RELEASE, 0, NO_TROUBLE},
+    {"revert-in-promotion", "v1", NULL, "24h", IN_THE_PROMOTION, ROUTER_WANTED_S, NO_TROUBLE},
+    {"promote-in-promotion", "v3", "promote", "24h", IN_THE_PROMOTION, 0, NO_TROUBLE},
+    {"old-image-in-promotion", "v1", "promote", "24h", IN_THE_PROMOTION, 0, V2_HAS_A_CONFIG},
+    {"revert-after-failed-fix", "v1", NULL, "24h", IN_THE_PROMOTION, 0, A_FIX_FAILS},
+    {"quick-revert", "v1", NULL, "24h", LONG_AGO, ROUTER_WANTED_S, NO_TROUBLE},
+    {"quick-revert-in-quota", "v1", NULL, "24h", LONG_AGO, QUOTA_WANTED_S, TIGHT_QUOTA},
+    {"analysed-revert", "v1", NULL, "0s", LONG_AGO, 0, NO_TROUBLE},
+    {"promote", "v3", "promote", "24h", LONG_AGO, ROUTER_WANTED_S, NO_TROUBLE},
+    {"fix-of-an-outage", "v3", NULL, "24h", AND_ITS_PODS_FELL, 0, NO_TROUBLE},
 };
 
 struct recovery {
@@ -127,23 +140,67 @@ static void add_deploy(struct strbuf *life, const struct way *way, int at_s, con
                     at_s, version);
 }
 
+static void add_trouble(struct strbuf *life, const struct way *way, enum trouble trouble,
+                        int action_s)
+{
+    if (trouble == V2_HAS_A_CONFIG)
+        strbuf_addf(life,
+                    "- {at: %ds, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: "
+                    "settings}, data: {color: blue}}}\n",
+                    V2_S);
+    if (trouble == A_FIX_FAILS) {
+        add_deploy(life, way, action_s - FIX_S, "v3");
+        strbuf_addf(life, "- {at: %ds, command: promote}\n", action_s - FIX_S + 3);
+    }
+    if (trouble == TIGHT_QUOTA)
+        strbuf_adds(life, "- {at: 29m50s, quota: 14}\n- {at: 30m, load: 8}\n");
+}
+
+static void add_objects_of_trouble(struct strbuf *life, enum trouble trouble)
+{
+    if (trouble == V2_HAS_A_CONFIG)
+        strbuf_adds(life, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+                          "{color: red}}\n"
+                          "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
+                          "spec: {template: {spec: {containers: [{name: podinfo, image: "
+                          "'podinfo:v1', envFrom: [{configMapRef: {name: settings}}]}]}}}}\n");
+    if (trouble == TIGHT_QUOTA)
+        strbuf_adds(life,
+                    "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: "
+                    "{name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: "
+                    "Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 20}}\n");
+}
+
 static void write_life(struct strbuf *life, const struct way *way, const struct situation *s,
                        int action_s)
 {
+    static const char *const worlds[] = {
+        [NO_TROUBLE] = "",
+        [V2_HAS_A_CONFIG] = "",
+        [A_FIX_FAILS] = ", broken: v3",
+        [TIGHT_QUOTA] = ", load: 6",
+    };
+    const char *scaler = s->trouble != TIGHT_QUOTA
+                             ? ""
+                             : ", autoscalerRef: {apiVersion: autoscaling/v2, kind: "
+                               "HorizontalPodAutoscaler, name: podinfo}";
+
     strbuf_addf(life,
                 "life: v1\nrules: []\noperator: {profile: %s}\nuntil: %ds\n"
-                "canary: {provider: %s, analysis: {interval: 1m, stepWeights: [10, 25, 50]}}\n"
-                "world: {replicas: 8, startup: 2m}\ntimeline:\n",
-                way->profile, UNTIL_S, way->provider);
+                "canary: {provider: %s, analysis: {interval: 1m, stepWeights: [10, 25, 50]}%s}\n"
+                "world: {replicas: 8, startup: 2m%s}\ntimeline:\n",
+                way->profile, UNTIL_S, way->provider, scaler, worlds[s->trouble]);
     if (way == &ways[WAY_DEPLOYMENT])
         add_deploy(life, way, 1, "v1");
     add_deploy(life, way, V2_S, "v2");
+    add_trouble(life, way, s->trouble, action_s);
     if (s->v2_came == AND_ITS_PODS_FELL)
         strbuf_addf(life, "- {at: %ds, pods: {primary: down}}\n", action_s - POD_START_S);
     if (s->deploy)
         add_deploy(life, way, action_s, s->deploy);
     if (s->command && way != &ways[WAY_DEPLOYMENT])
         strbuf_addf(life, "- {at: %ds, command: %s}\n", action_s + (s->deploy ? 3 : 0), s->command);
+    add_objects_of_trouble(life, s->trouble);
     strbuf_addf(life,
                 "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
                 "annotations: {%scoalmine.dev/quick-revert: %s}}}\n",
@@ -202,7 +259,8 @@ static int first_action_s(struct swarm *from, const struct way *way, enum before
 
 static struct seconds measure(struct swarm *from, const struct way *way, const struct situation *s)
 {
-    const int first_s = first_action_s(from, way, s->v2_came);
+    const int first_s =
+        first_action_s(from, way, s->v2_came) + (s->trouble == A_FIX_FAILS ? FIX_S : 0);
     ms_t half_ms = 0, all_ms = 0;
 
     for (int i = 0; i < MOMENTS; i++) {
@@ -223,16 +281,16 @@ static void tell(const struct way *way, const struct situation *s, struct second
     (void)snprintf(name, sizeof name, "way-back-%s-%s-half", s->name, way->name);
     figure(name, took.half, "s", plain.half);
     (void)snprintf(name, sizeof name, "way-back-%s-%s-all", s->name, way->name);
-    if (way == &ways[WAY_ROUTER] && s->is_held_to_one_start)
-        figure_at_most(name, took.all, "s", plain.all, ROUTER_WANTED_S);
+    if (way == &ways[WAY_ROUTER] && s->router_wanted_s > 0)
+        figure_at_most(name, took.all, "s", plain.all, s->router_wanted_s);
     else
         figure(name, took.all, "s", plain.all);
 }
 
-/* A Deployment has no steps, and a life cannot fell its pods. Flagger never ends an outage. */
+/* A Deployment has no steps, and a life cannot trouble its pods. Flagger never ends an outage. */
 static bool is_measured(size_t way, const struct situation *s)
 {
-    if (s->v2_came == AND_ITS_PODS_FELL)
+    if (s->v2_came == AND_ITS_PODS_FELL || s->trouble != NO_TROUBLE)
         return way != WAY_DEPLOYMENT && way != WAY_FLAGGER;
     return way != WAY_DEPLOYMENT || s->v2_came != IN_MID_RELEASE;
 }

@@ -172,6 +172,8 @@ struct answer {
      * them are ready, and its update is over or past its deadline.
      */
     bool can_serve;
+    /* ASK_CANARY_READY: pods of an earlier template are left; a new one is ready beside them. */
+    bool has_old_pods, has_new_pods;
     bool recreates;  /* ASK_CANARY_READY: a promotion stops all pods of the primary at once */
     bool old_errors; /* ASK_CANARY_READY: see pace_sees_old_errors() */
     bool too_soon;   /* ASK_CANARY_READY: see pace_is_too_soon() and hurry_is_too_soon() */
@@ -195,8 +197,9 @@ struct answer {
     uint8_t drift;  /* ASK_TARGET, ASK_CONFIGS, ASK_PRIMARY_READY: enum drift */
     /* ASK_TARGET, ASK_CONFIGS in a promotion by pods: no pod that has users has got the change. */
     bool spares_users;
-    /* ASK_CANARY_READY in a promotion by pods: the canary holds the room that the primary needs. */
+    /* ASK_CANARY_READY in a promotion: the canary holds the room that the primary needs. */
     bool blocks_primary;
+    bool awaits_promote; /* ASK_PRIMARY_READY with a drift: see struct hurry_facts */
     /*
      * ASK_TARGET: the place of an earlier version in rollout.release.versions; 0 = none. The target
      * with `configs` differs from it only by restarts, and by configs that were promoted alone.
@@ -283,7 +286,10 @@ void rollout_refuse(struct rollout *r, struct step *out);
 #define UNSEEN_MS 5000
 /* Must the driver begin a TICK_REACT when the target is pushed or loses pods? */
 bool rollout_reacts(const struct status *status, const struct spec *spec);
-/* Did the primary run this version within the time of a quick revert? */
+/*
+ * Did the primary run this version within the time of a quick revert? The last version that
+ * succeeded counts too, once a promotion has failed or was replaced.
+ */
 bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revision_t target,
                         revision_t configs);
 /* Is the release under way one that needs no analysis? */

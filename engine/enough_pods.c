@@ -90,13 +90,17 @@ struct pods_move pods_need(const struct spec *s, struct pods_facts *f, int32_t c
 {
     const struct pod_counts *n = &f->counts;
     const bool is_test = spec_strategy(s) == STRATEGY_AB;
+    const bool serves_at_once = f->move == USERS_MAKE_WAY && f->phase == PHASE_PROMOTING;
     struct pods_move m;
 
     if (is_test && f->move == USERS_MAKE_WAY)
         canary_now = 0; /* its weight is only of the requests that match */
+    if (serves_at_once && canary_now == WEIGHT_TOTAL)
+        canary_now = 0; /* it may have lost the pods for what it has */
     if (canary_now == canary_next)
         return (struct pods_move){0};
     m = move_between(s, canary_now, canary_next);
+    m.may_shrink = serves_at_once;
     pods_count_ready(&m, n);
     if (m.to_canary) {
         m.all = f->served_all;
@@ -163,7 +167,7 @@ void pods_answer(const struct pods_move *m, const struct ask *ask, struct answer
         return;
     }
     out->outcome = overdue ? OUTCOME_FAILED : OUTCOME_RETRY;
-    if (fits <= m->from || fits >= m->to)
+    if ((fits <= m->from && !m->may_shrink) || fits >= m->to)
         return;
     out->canary = (int32_t)(m->to_canary ? fits : WEIGHT_TOTAL - fits);
     out->primary = WEIGHT_TOTAL - out->canary;

@@ -34,6 +34,7 @@ struct pods_move {
     int64_t needed;    /* for the share `to` */
     int64_t fewest;    /* a budget of pods allows no fewer ready ones, until they are overdue */
     int64_t ready, other_ready;
+    bool may_shrink; /* the answer names the share that fits, even if that is below `from` */
     bool progresses; /* a trade of pods has gained one within the deadline, so none is overdue */
 };
 

@@ -19,6 +19,7 @@ enum fact {
     F_TURNED_BACK = 1 << 8,   /* DRIFT_TURNED_BACK */
     F_PRIMARY_SHORT = 1 << 9, /* it is not fully ready */
     F_URGENT_PUSH = 1 << 10,  /* DRIFT_URGENT_PUSH */
+    F_PUSH_PROMOTED = 1 << 11, /* answer.awaits_promote */
 
     /* What people had asked for by then. */
     F_SUSPEND = 1 << 12,

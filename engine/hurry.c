@@ -19,22 +19,63 @@ static bool is_analysing(const struct rollout *r)
     return phase_facts[r->stored.phase] & F_ANALYSING;
 }
 
+static bool is_new_deploy(const struct rollout *r, const struct hurry_facts *f)
+{
+    return f->target != r->stored.applied || f->configs != r->stored.configs;
+}
+
+enum urgency urgency_of(const struct rollout *r, const struct spec *s,
+                        const struct hurry_facts *deploy)
+{
+    bool is_promoted, is_revert;
+
+    if (deploy && is_new_deploy(r, deploy)) {
+        is_promoted = deploy->awaits_promote;
+        is_revert =
+            deploy->stands_for_earlier || rollout_ran_lately(r, s, deploy->target, deploy->configs);
+    } else {
+        is_promoted = r->command == COMMAND_PROMOTE;
+        is_revert =
+            rollout_is_quick_revert(r, s) || r->release.memory.way_back == BACK_LEAVES_CANARY;
+    }
+    return is_promoted ? URGENCY_PROMOTE : is_revert ? URGENCY_QUICK_REVERT : URGENCY_NONE;
+}
+
 bool rollout_is_emergency(const struct rollout *r, const struct spec *s)
 {
     return spec_hurries(s) && is_analysing(r) && !r->release.memory.rolling_back &&
-           (r->command == COMMAND_PROMOTE || rollout_is_quick_revert(r, s));
+           urgency_of(r, s, NULL) != URGENCY_NONE;
+}
+
+enum drift drift_after_copy(const struct rollout *r, const struct spec *s,
+                            const struct hurry_facts *deploy)
+{
+    const bool is_promoting = phase_facts[r->stored.phase] & (F_PROMOTING | F_FINALISING);
+
+    if (deploy->is_revert && rollout_may_turn_back(r))
+        return DRIFT_TURNED_BACK;
+    if (is_promoting && is_new_deploy(r, deploy) && urgency_of(r, s, deploy) != URGENCY_NONE)
+        return DRIFT_URGENT_PUSH;
+    return DRIFT_NONE;
+}
+
+static bool has_enough_pods(const struct spec *s, const struct answer *canary)
+{
+    const bool lacks_only_extra_pods = s->has_autoscaler && canary->lack != LACK_ROLLING;
+
+    if (spec_has_router(s))
+        return canary->can_serve || lacks_only_extra_pods;
+    return s->weight_by_pods && canary->has_new_pods;
 }
 
 enum hurry_pods hurry_pods_of(const struct spec *s, const struct answer *canary)
 {
     if (canary->outcome == OUTCOME_OK)
         return canary->no_pods ? HURRY_FEW_PODS : HURRY_ALL_PODS;
-    if (canary->outcome != OUTCOME_RETRY || canary->ready_pods != PODS_SOME || canary->recreates ||
-        !spec_has_router(s))
+    /* With strategy Recreate the canary must carry all traffic, so it needs all of its pods. */
+    if (canary->outcome != OUTCOME_RETRY || canary->ready_pods != PODS_SOME || canary->recreates)
         return HURRY_FEW_PODS;
-    return canary->can_serve || (s->has_autoscaler && canary->lack != LACK_ROLLING)
-               ? HURRY_ENOUGH_PODS
-               : HURRY_FEW_PODS;
+    return has_enough_pods(s, canary) ? HURRY_ENOUGH_PODS : HURRY_FEW_PODS;
 }
 
 static enum news news_of_pods(const struct spec *s, const struct rollout *r,
@@ -61,9 +102,8 @@ static enum news news_of_push(const struct spec *s, const struct rollout *r,
 
     if (f->is_revert && r->stored.phase != PHASE_WAITING && !is_cancelled)
         return REVERT_IS_PUSHED;
-    if (f->stands_for_earlier || rollout_ran_lately(r, s, f->target, f->configs))
-        return REVERT_IS_PUSHED;
-    return NO_NEWS;
+    /* A promote brings its own tick. */
+    return urgency_of(r, s, f) == URGENCY_QUICK_REVERT ? REVERT_IS_PUSHED : NO_NEWS;
 }
 
 static enum news news_of(const struct spec *s, const struct rollout *r, const struct hurry_facts *f)
@@ -73,7 +113,7 @@ static enum news news_of(const struct spec *s, const struct rollout *r, const st
 
     if (!spec_hurries(s) || s->suspend || m->paused || st->phase <= PHASE_INITIALIZING)
         return NO_NEWS;
-    if (f->target != st->applied || f->configs != st->configs)
+    if (is_new_deploy(r, f))
         return news_of_push(s, r, f);
     if (m->way_back == BACK_TURNS && is_analysing(r)) {
         const bool has_waited = r->release.waiting.what == FOR_CANARY; /* with strategy Recreate */

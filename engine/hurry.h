@@ -21,6 +21,7 @@ struct hurry_facts {
     revision_t target, configs; /* as they are now */
     bool is_revert; /* to what production had before the release under way */
     bool stands_for_earlier; /* see answer.stands_for */
+    bool awaits_promote;     /* a person's promote waits until the release of this version begins */
     /* These two are read only if rollout_is_emergency(). */
     uint8_t pods; /* enum hurry_pods: the ready ones of the canary */
     bool primary_serves;
@@ -52,11 +53,23 @@ static inline bool spec_has_router(const struct spec *s)
     return spec_has_routes(s) && !s->weight_by_pods && !s->in_place;
 }
 
-/* Will the release under way be promoted as soon as it has its pods? */
+/* An urgent deploy needs no analysis, and replaces whatever is under way. It is never stored. */
+enum urgency { URGENCY_NONE, URGENCY_QUICK_REVERT, URGENCY_PROMOTE };
+
+/* Is this version urgent, and why? `deploy` may be NULL for the version that the status names. */
+enum urgency urgency_of(const struct rollout *r, const struct spec *s,
+                        const struct hurry_facts *deploy);
+/* May a revert undo the promotion under way without a pod of the canary? */
+bool rollout_may_turn_back(const struct rollout *r);
+/* For answer.drift, when the primary has the version of the status, and the target has `deploy`. */
+enum drift drift_after_copy(const struct rollout *r, const struct spec *s,
+                            const struct hurry_facts *deploy);
+/* Is the release under way urgent, and still waiting for the pods that it needs to be promoted? */
 bool rollout_is_emergency(const struct rollout *r, const struct spec *s);
 /*
  * Judge an answer to ASK_CANARY_READY. Behind a router, half of the pods are enough. With an
- * autoscaler one is, because the others were requested only to carry more users.
+ * autoscaler one is, because the others were requested only to carry more users. By pods,
+ * one new pod is enough while the canary replaces those of the release before.
  */
 enum hurry_pods hurry_pods_of(const struct spec *s, const struct answer *canary);
 

@@ -109,6 +109,8 @@ struct gathering {
 
 /* A version that the primary runs, or ran (engine/tick/revert.c). */
 #define VERSIONS_MAX 4
+/* As replaced_ms: the version was taken back, and leaves the stack with the next promotion. */
+#define TAKEN_BACK_MS 1
 struct promoted_version {
     revision_t target, configs; /* target 0 = no version */
     ms_t replaced_ms; /* when the next version was promoted, or a revert to this one was detected */
@@ -203,6 +205,12 @@ struct release_memory {
 static inline bool was_taken_back(const struct release_memory *m)
 {
     return m->group_failed && m->taken_back;
+}
+
+/* May the primary run another version than the last one that succeeded? */
+static inline bool primary_may_differ(const struct release_memory *m)
+{
+    return m->primary_ahead || m->primary_lost;
 }
 
 /* Does it roll its group back? `rolling_back` remains if the answer to the last save is lost. */

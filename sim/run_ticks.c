@@ -78,16 +78,24 @@ static uint8_t find_earlier_version(const struct actor *a)
     return 0;
 }
 
-/* As in adapters/operator/ask/hurry.c. A scenario's command means the release under way. */
-static bool is_urgent_push(const struct actor *a)
+/* No promote waits for a deploy, because a scenario's command means the release under way. */
+static struct hurry_facts hurry_facts_of(struct actor *a)
+{
+    struct hurry_facts facts = world_hurry_facts(&a->world);
+
+    facts.stands_for_earlier = find_earlier_version(a) != 0;
+    return facts;
+}
+
+static bool is_urgent_push(struct actor *a)
 {
     const struct world *w = &a->world;
+    struct hurry_facts facts;
 
-    return (w->stored.phase == PHASE_PROMOTING || w->stored.phase == PHASE_FINALISING) &&
-           !w->spec->lacks_pods && w->target != w->stored.applied &&
-           w->target != w->stored.promoted &&
-           (rollout_ran_lately(&a->rollout, w->spec, w->target, w->configs) ||
-            find_earlier_version(a) != 0);
+    if (w->spec->lacks_pods || w->stored.phase < PHASE_PROMOTING)
+        return false;
+    facts = hurry_facts_of(a);
+    return drift_after_copy(&a->rollout, w->spec, &facts) == DRIFT_URGENT_PUSH;
 }
 
 static void see_hurry(const struct sim *s, struct actor *a)
@@ -98,21 +106,21 @@ static void see_hurry(const struct sim *s, struct actor *a)
     if (w->plan->world.regular_ticks || w->spec->lacks_pods)
         return;
     world_set_emergency(w, rollout_is_emergency(&a->rollout, w->spec));
-    facts = world_hurry_facts(w);
-    facts.stands_for_earlier = find_earlier_version(a) != 0;
+    facts = hurry_facts_of(a);
     hurry_see(&a->hurry, w->spec, &a->rollout, &facts, s->now_ms);
 }
 
 static ms_t ask_world(const struct sim *s, struct actor *a)
 {
     const enum ask_kind kind = (enum ask_kind)a->step.ask.kind;
+    const bool is_urgent = kind == ASK_PRIMARY_READY && is_urgent_push(a);
     ms_t took_ms;
 
     if (kind == ASK_CANARY_READY || kind == ASK_SCALE_UP)
         see_hurry(s, a);
     took_ms = world_answer(&a->world, &a->rollout, &a->step.ask, &a->answer);
     a->answer.too_soon = kind == ASK_CANARY_READY && hurry_is_too_soon(&a->hurry, s->now_ms);
-    if (kind == ASK_PRIMARY_READY && a->answer.promoted && is_urgent_push(a))
+    if (a->answer.promoted && is_urgent)
         a->answer.drift = DRIFT_URGENT_PUSH;
     if (kind == ASK_TARGET && (a->answer.stands_for = find_earlier_version(a)) != 0)
         a->answer.configs = a->world.configs;

@@ -351,6 +351,8 @@ void world_answer_ready(struct world *w, bool primary, struct answer *out)
     if (s->state == SIDE_GROWING || (p.growing && w->now_ms - s->since_ms >= GROWTH_WAIT_MS))
         out->lack = LACK_GROWING;
     out->can_serve = s->state == SIDE_GROWING || (p.growing && 2 * p.available >= p.desired);
+    out->has_old_pods = !primary && p.old > 0;
+    out->has_new_pods = out->has_old_pods && p.available > p.old;
     out->recreates = !primary && w->spec->pods.recreates;
     /* Only the model of traffic has windows. Values that a scenario dictates have none. */
     out->old_errors =

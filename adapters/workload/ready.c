@@ -226,6 +226,22 @@ static bool can_serve(const struct workload *p, const cJSON *object, const struc
            is_over && updated >= all && f->available > 0 && 2 * f->available >= wanted;
 }
 
+/* A Deployment does not say which of its pods are ready, so all old ones count as ready. */
+static int64_t old_pods_of(const cJSON *deployment)
+{
+    const cJSON *status = json_get(deployment, "status");
+
+    return json_int(status, "replicas", 0) - json_int(status, "updatedReplicas", 0);
+}
+
+static bool lacks_quota(const cJSON *deployment)
+{
+    const cJSON *failure = condition_find(json_get(deployment, "status"), "ReplicaFailure");
+
+    return strstr(json_text(failure, "message"), "exceeded quota") != NULL &&
+           split_primary_lacks_room(deployment);
+}
+
 static void wrap(const struct workload *p, bool canary, const struct finding *f, struct strbuf *out)
 {
     const char *text = strbuf_str(&f->text);
@@ -283,6 +299,9 @@ static void pods_ready(struct workload *p, bool canary, look_at_status *look,
     out->recreates =
         strcmp(json_text(json_at(object, "spec", "strategy", NULL), "type"), "Recreate") == 0;
     out->can_serve = f.state != WORKLOAD_READY && can_serve(p, object, &f);
+    out->has_old_pods = p->traits->has_progress && old_pods_of(object) > 0;
+    out->has_new_pods = out->has_old_pods && f.available > old_pods_of(object);
+    out->lacks_quota = p->traits->has_progress && lacks_quota(object);
     if (canary && f.state != WORKLOAD_READY)
         out->lack = canary_lack_of(p, object, f.available);
     if (f.state == WORKLOAD_READY && p->q->served && (canary || !out->no_pods))

@@ -126,6 +126,9 @@ struct workload_readiness {
     enum pods_lack lack;
     bool can_serve;    /* see struct answer */
     bool recreates;    /* likewise */
+    bool has_old_pods; /* likewise */
+    bool has_new_pods; /* likewise */
+    bool lacks_quota;  /* its update stands still, because the API server refuses new pods */
     int64_t available; /* pods that are ready, and are not about to go */
     struct strbuf text;
 };

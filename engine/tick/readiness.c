@@ -32,22 +32,26 @@ void note_primary(struct tick *t)
 {
     const struct answer *a = t->a;
     struct rollout *r = t->r;
+    const bool is_unread = failed(t) && a->ready_pods == PODS_UNKNOWN;
+    const bool may_be_copied = a->promoted || is_unread;
 
     r->primary_ready = !failed(t) || can_be_judged(t) || can_end_promotion(t);
     if (t->s->in_place && has(t, F_ANALYSING)) /* pods leave only as others get ready */
         r->primary_ready = true;
     if (deviates(t->s, USERS_FOLLOW_PODS) || deviates(t->s, ONLY_FORWARD))
         r->primary_is_new = a->promoted;
-    if (a->promoted || (failed(t) && a->ready_pods == PODS_UNKNOWN))
+    if (may_be_copied)
         keep_promotion_due(t);
     if (!deviates(t->s, USERS_FOLLOW_PODS))
         return;
     r->primary_late = a->outcome == OUTCOME_FAILED;
-    r->facts &= ~(uint32_t)(F_TURNED_BACK | F_URGENT_PUSH | F_PRIMARY_SHORT);
+    r->facts &= ~(uint32_t)(F_TURNED_BACK | F_URGENT_PUSH | F_PUSH_PROMOTED | F_PRIMARY_SHORT);
     if (a->drift == DRIFT_TURNED_BACK && spec_has_shortcuts(t->s))
         r->facts |= F_TURNED_BACK;
     if (a->drift == DRIFT_URGENT_PUSH && spec_has_shortcuts(t->s))
         r->facts |= F_URGENT_PUSH;
+    if (a->awaits_promote)
+        r->facts |= F_PUSH_PROMOTED;
     if (failed(t) && spec_has_shortcuts(t->s))
         r->facts |= F_PRIMARY_SHORT;
     r->primary_pods = failed(t) ? a->ready_pods : (uint8_t)PODS_SOME;
@@ -69,6 +73,12 @@ static bool goes_on_without_primary(const struct tick *t)
     return has(t, F_ANALYSING) || a->outcome == OUTCOME_RETRY;
 }
 
+/* With skipAnalysis the copy repairs the primary, so only the promotion waits for its pods. */
+static bool needs_no_primary_yet(const struct tick *t)
+{
+    return t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING);
+}
+
 flow_t wait_for_primary(struct tick *t)
 {
     RESUMABLE(t) {
@@ -76,7 +86,7 @@ flow_t wait_for_primary(struct tick *t)
         ASK(ASK_PRIMARY_READY);
         note_primary(t);
         note_primary_images(t);
-        if (!failed(t) || (t->s->skip_analysis && !has(t, F_PROMOTING | F_FINALISING)))
+        if (!failed(t) || needs_no_primary_yet(t))
             return NEXT;
         report_missing_pods(t, t->a->ready_pods == PODS_SOME);
         if (t->r->primary_ready || goes_on_without_primary(t))
@@ -104,6 +114,7 @@ flow_t wait_for_primary(struct tick *t)
 static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
 {
     const struct rollout *r = t->r;
+    const bool is_blue_green = has_routes(t) && !r->match && r->iterations > 0;
 
     if (t->s->watch_ms > 0 && r->canary < WEIGHT_TOTAL)
         return true; /* the watch will bring all users */
@@ -111,16 +122,20 @@ static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
         return false;
     if (lack != LACK_GROWING)
         return true;
-    return has_routes(t) && !r->match && r->iterations > 0 && r->status.iterations == r->iterations;
+    return is_blue_green && r->status.iterations == r->iterations; /* the switch comes next */
 }
 
 /* Kubernetes has a deadline only for pods that it is replacing. Others get the release's own. */
 static bool pods_may_still_come(const struct tick *t)
 {
-    return t->a->outcome == OUTCOME_RETRY && (t->a->lack == LACK_ROLLING || !has(t, F_COUNTED) ||
-                                              t->r->release.unjudged <= spec_unjudged_checks(t->s));
+    const bool own_deadline_has_passed =
+        has(t, F_COUNTED) && t->r->release.unjudged > spec_unjudged_checks(t->s);
+
+    return t->a->outcome == OUTCOME_RETRY &&
+           (t->a->lack == LACK_ROLLING || !own_deadline_has_passed);
 }
 
+/* An urgent release does not wait for all pods, once those that it has have lasted. */
 static bool emergency_has_enough_pods(const struct tick *t)
 {
     return rollout_is_emergency(t->r, t->s) && !t->r->too_soon &&
@@ -137,17 +152,33 @@ static void tell_missed_deadline(struct tick *t)
         with_text(t, alert(t, ALERT_DEADLINE));
 }
 
+/* A rolling update has a deadline of its own, and pods that are held back have none. */
+static bool missing_pods_have_deadline(const struct tick *t)
+{
+    return deviates(t->s, WAITS_END) && (t->a->lack == LACK_STANDING || t->a->lack == LACK_GROWING);
+}
+
+/* Do the ready pods of a canary that lacks others show how its version works? */
+static bool ready_pods_are_in_use(const struct tick *t)
+{
+    const struct rollout *r = t->r;
+    const bool worker_works = worker_awaits_first_step(t) && t->a->lack != LACK_ROLLING;
+
+    if (has_replaced_promotion(t) && t->a->has_old_pods && !t->a->has_new_pods)
+        return false; /* they run the version of that promotion */
+    return r->canary > 0 || r->status.iterations > 0 || emergency_has_enough_pods(t) ||
+           worker_works;
+}
+
 flow_t canary_lacks_pods(struct tick *t)
 {
     struct rollout *r = t->r;
-    const bool used = r->canary > 0 || r->status.iterations > 0 || emergency_has_enough_pods(t) ||
-                      (worker_awaits_first_step(t) && t->a->lack != LACK_ROLLING);
+    const bool used = ready_pods_are_in_use(t);
 
     RESUMABLE(t) {
         if (t->a->outcome == OUTCOME_RETRY && used && can_be_judged(t)) {
             r->canary_short = step_needs_pods(t, (enum pods_lack)t->a->lack);
-            r->canary_overdue = r->canary_short && deviates(t->s, WAITS_END) &&
-                                (t->a->lack == LACK_STANDING || t->a->lack == LACK_GROWING);
+            r->canary_overdue = r->canary_short && missing_pods_have_deadline(t);
             return NEXT;
         }
         if (pods_may_still_come(t))
@@ -166,9 +197,10 @@ static bool target_is_missing(const struct tick *t)
 /* Does the promotion go on without the canary, which is past its deadline or deleted? */
 static bool promotion_needs_no_canary(const struct tick *t)
 {
-    return (t->a->outcome != OUTCOME_RETRY || target_is_missing(t)) &&
-           deviates(t->s, FINALISING_SUCCEEDS) && has(t, F_PROMOTING | F_FINALISING) &&
-           t->r->primary_ready;
+    const bool gets_no_pods = t->a->outcome != OUTCOME_RETRY || target_is_missing(t);
+    const bool primary_is_updated = has(t, F_PROMOTING | F_FINALISING) && t->r->primary_ready;
+
+    return deviates(t->s, FINALISING_SUCCEEDS) && gets_no_pods && primary_is_updated;
 }
 
 /*
@@ -215,6 +247,32 @@ static flow_t scale_up_again(struct tick *t)
     return END;
 }
 
+/*
+ * An urgent release asks an autoscaled canary for the pods of all traffic. In a rolling update half
+ * of them would get the old template, and take the room of the new ones.
+ */
+static bool old_pods_are_in_the_way(const struct tick *t)
+{
+    const struct answer *a = t->a;
+    const bool is_rolling = a->outcome == OUTCOME_RETRY && a->lack == LACK_ROLLING;
+    const bool grows_at_once = t->s->has_autoscaler && rollout_is_emergency(t->r, t->s);
+
+    return grows_at_once && is_rolling && a->has_old_pods && t->r->canary == 0 &&
+           canary_may_start_all_pods(t);
+}
+
+/* In place, the user's own Deployment has no replicas, and the release must not change that. */
+static bool waits_for_replicas(const struct tick *t)
+{
+    return t->s->in_place && t->a->no_pods && t->a->lack == LACK_HELD;
+}
+
+/* Without replicas it counts as ready. A sync has scaled it down, or its start was cut short. */
+static bool canary_is_scaled_down(const struct tick *t)
+{
+    return !failed(t) && t->a->no_pods && has(t, F_ANALYSING);
+}
+
 flow_t wait_for_canary(struct tick *t)
 {
     RESUMABLE(t) {
@@ -232,11 +290,15 @@ flow_t wait_for_canary(struct tick *t)
         if (turns_back_now(t))
             RETURN(turn_back(t));
         CALL(start_over_if_stale(t)); /* it too asks nothing if it goes on */
+        if (old_pods_are_in_the_way(t)) {
+            MUST(ASK_REPLACE_PODS);
+            return END;
+        }
         if (t->a->no_pods && t->r->canary == 0)
             reset_unjudged(t); /* the count starts when pods are requested */
-        if (t->s->in_place && t->a->no_pods && t->a->lack == LACK_HELD)
+        if (waits_for_replicas(t))
             note_wait(t, FOR_REPLICAS);
-        if (!failed(t) && t->a->no_pods && has(t, F_ANALYSING) && deviates(t->s, SCALE_UP_AGAIN))
+        if (canary_is_scaled_down(t) && deviates(t->s, SCALE_UP_AGAIN))
             RETURN(scale_up_again(t));
         if (!failed(t))
             return NEXT;

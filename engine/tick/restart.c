@@ -8,16 +8,18 @@
 static void prepare_restart(struct tick *t)
 {
     const bool was_due = memory(t)->promotion_due;
+    const bool keeps_users = !primary_may_serve(t);
+    struct save *save;
 
     refuse_for_release(t, REFUSED_CHANGED);
     if (!PLANTED(KEEP_APPROVAL))
         forget_release(t);
     /* The new revision has not earned this share, so it starts over when the primary is back. */
-    if (!primary_may_serve(t) && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
+    if (keeps_users && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
         memory(t)->stands_in = true;
-    prepare_sync(t, PHASE_PROGRESSING, primary_may_serve(t) ? 0 : t->r->canary,
-                 PLANTED(INHERIT_FAILURES) ? t->r->status.failed_checks : 0, 0)
-        ->begins = true;
+    save = prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0, 0, 0);
+    save->begins = true;
+    save->memory.primary_ahead |= has(t, F_PROMOTING | F_FINALISING); /* if only by its configs */
     keep_due_until_stored(t, was_due);
 }
 
@@ -28,8 +30,10 @@ static void prepare_restart(struct tick *t)
  */
 static flow_t take_users_from_pushed_version(struct tick *t)
 {
+    const bool new_pods_get_users = has_routes(t) && t->r->canary != 0 && !t->s->in_place;
+
     RESUMABLE(t) {
-        if (!has_routes(t) || t->r->canary == 0 || !primary_may_serve(t) || t->s->in_place)
+        if (!new_pods_get_users || !primary_may_serve(t))
             return END;
         event(t, EVENT_TO_PRIMARY);
         CALL(move_users(t, USERS_FLEE, 0));
@@ -40,8 +44,17 @@ static flow_t take_users_from_pushed_version(struct tick *t)
 
 bool canary_may_start_all_pods(const struct tick *t)
 {
-    return spec_has_shortcuts(t->s) && spec_has_router(t->s) && !t->s->lacks_replicas &&
-           primary_may_serve(t) && !memory(t)->stale_pods;
+    const bool can_be_scaled = spec_has_router(t->s) && !t->s->lacks_replicas;
+
+    if (memory(t)->stale_pods)
+        return false; /* stale_pods.c replaces them */
+    return spec_has_shortcuts(t->s) && can_be_scaled && primary_may_serve(t);
+}
+
+/* The restart is stored by now. A promote reaches the engine only in the next tick. */
+static bool restart_is_urgent(const struct tick *t)
+{
+    return has(t, F_URGENT_PUSH) || rollout_is_quick_revert(t->r, t->s);
 }
 
 static flow_t restart(struct tick *t)
@@ -64,8 +77,7 @@ static flow_t restart(struct tick *t)
         t->r->primary_is_new = false;        /* the primary was compared with the old revision */
         if (t->r->primary_pods == PODS_NONE) /* its users cannot wait for the next tick */
             RETURN(stand_in_if_canary_serves(t));
-        if (canary_may_start_all_pods(t) &&
-            (has(t, F_URGENT_PUSH) || rollout_is_quick_revert(t->r, t->s)))
+        if (restart_is_urgent(t) && canary_may_start_all_pods(t))
             MUST(ASK_REPLACE_PODS);
         CALL(replace_stale_pods(t));
     }
@@ -80,6 +92,12 @@ static bool reverted_configs_cancel(const struct tick *t)
 {
     return configs_are_reverted(t) && deviates(t->s, REVERT_CANCELS) && t->r->primary_ready &&
            !has(t, F_REACT);
+}
+
+/* By pods, those that replace the canary's get no label, so its users cannot wait for a tick. */
+static bool users_leave_between_ticks(const struct tick *t)
+{
+    return has(t, F_REACT) && (t->s->weight_by_pods || spec_has_shortcuts(t->s));
 }
 
 /* A target or a config that cannot be read counts as unchanged. */
@@ -100,9 +118,7 @@ flow_t restart_if_pushed(struct tick *t)
             if (target_changed(t))
                 RETURN(restart(t));
             r->reverted = deviates(t->s, REVERT_CANCELS) && r->target != r->status.applied;
-            /* By pods, those that replace the canary's get no label, so users have to leave. */
-            if (r->reverted && has(t, F_REACT) &&
-                (t->s->weight_by_pods || spec_has_shortcuts(t->s)))
+            if (r->reverted && users_leave_between_ticks(t))
                 RETURN(take_users_from_pushed_version(t));
         }
         if (t->s->tracks_configs) {
@@ -118,16 +134,46 @@ flow_t restart_if_pushed(struct tick *t)
     return NEXT;
 }
 
+/*
+ * The new version starts without traffic if the primary can take it. By pods the primary is shrunk,
+ * so the canary's old pods serve on until new ones replace them.
+ */
+static flow_t free_canary(struct tick *t)
+{
+    struct rollout *r = t->r;
+
+    RESUMABLE(t) {
+        if (spec_has_router(t->s) && r->primary_pods == PODS_SOME && !primary_may_serve(t)) {
+            event(t, EVENT_TO_PRIMARY);
+            CALL(move_users(t, USERS_LEAVE, 0));
+            r->canary = 0;
+        }
+        if (!has_routes(t)) /* the Service has never selected the canary */
+            r->canary = 0;
+    }
+    return NEXT;
+}
+
 flow_t replace_promotion(struct tick *t)
 {
     RESUMABLE(t) {
         MUST(ASK_TARGET);
         note_earlier_version(t);
         t->r->target = t->a->target;
-        if (target_changed(t))
-            RETURN(restart(t));
+        if (t->r->target == t->r->status.applied) { /* it may be back since the primary was read */
+            MUST(ASK_CONFIGS);
+            if (t->a->configs == t->r->status.configs)
+                return NEXT;
+        }
+        CALL(free_canary(t));
+        CALL(restart(t));
     }
-    return NEXT;
+    return END;
+}
+
+bool has_replaced_promotion(const struct tick *t)
+{
+    return memory(t)->primary_ahead && rollout_is_emergency(t->r, t->s);
 }
 
 /* ---- a revert ---- */
@@ -180,12 +226,19 @@ static bool is_reachable(const struct spec *s, int32_t weight)
 static bool weight_was_lowered(const struct tick *t)
 {
     const struct rollout *r = t->r;
-    bool by_steps = has_weights(t) && !t->s->skip_analysis && !pace_is_watching(t->s, &r->status);
-    bool stands_in = !r->primary_ready || (memory(t)->stands_in || memory(t)->primary_lost);
+    const struct release_memory *m = memory(t);
+    const bool by_steps =
+        has_weights(t) && !t->s->skip_analysis && !pace_is_watching(t->s, &r->status);
+    const bool stands_in = !r->primary_ready || m->stands_in || m->primary_lost;
+    /* Otherwise the weight does not come from the steps, or a person decides what follows. */
+    const bool steps_decide =
+        by_steps && !stands_in && m->way_back != BACK_TURNS && !has(t, F_COMMAND);
 
-    return deviates(t->s, EDITS_RELEASE_NOTHING) && !PLANTED(PROMOTE_LOWERED) && by_steps &&
-           !has(t, F_COMMAND) && !stands_in && memory(t)->way_back != BACK_TURNS && r->canary > 0 &&
-           !is_reachable(t->s, r->canary) && !is_reachable(t->s, r->status.canary_weight);
+    if (!deviates(t->s, EDITS_RELEASE_NOTHING) || PLANTED(PROMOTE_LOWERED) || !steps_decide)
+        return false;
+    /* If only the routes are beyond the steps, somebody else has raised them. */
+    return r->canary > 0 && !is_reachable(t->s, r->canary) &&
+           !is_reachable(t->s, r->status.canary_weight);
 }
 
 /* The version is the same, so its failed checks still count. */

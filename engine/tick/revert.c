@@ -7,9 +7,6 @@
  */
 #include "engine/tick/tick.h"
 
-/* As replaced_ms: the version was taken back, and leaves the stack with the next promotion. */
-#define TAKEN_BACK_MS 1
-
 /* A limit on rollouts needs the versions too, because a revert gets the first turn. */
 static bool keeps_versions(const struct tick *t)
 {
@@ -30,7 +27,10 @@ bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revisi
 {
     uint32_t place = spec->quick_revert_ms > 0 ? find_version(r, target, configs) : VERSIONS_MAX;
 
-    return place > 0 && place < VERSIONS_MAX &&
+    if (place == 0) /* no version has succeeded since, so its time has not begun */
+        return spec_has_shortcuts(spec) && primary_may_differ(&r->release.memory) &&
+               r->release.versions[0].replaced_ms != TAKEN_BACK_MS;
+    return place < VERSIONS_MAX &&
            r->release.versions[place].replaced_ms >= r->now_ms - spec->quick_revert_ms;
 }
 
@@ -50,9 +50,10 @@ bool starts_revert(const struct tick *t)
 {
     const struct rollout *r = t->r;
     revision_t revision = has(t, F_STARTING) ? r->target : r->status.applied;
+    const bool repairs_promotion = primary_may_differ(memory(t)) && revision == r->status.promoted;
 
-    if ((memory(t)->primary_lost || memory(t)->primary_ahead) && revision == r->status.promoted)
-        return true; /* it repairs a promotion that failed */
+    if (repairs_promotion)
+        return true;
     return has(t, F_STARTING) ? rollout_ran_lately(r, t->s, r->target, r->configs_now)
                               : is_quick_revert(t);
 }
@@ -75,9 +76,10 @@ void note_earlier_version(struct tick *t)
 {
     const struct answer *a = t->a;
     struct promoted_version *stack = t->r->release.versions;
+    const bool names_earlier_version =
+        a->stands_for > 0 && a->stands_for < VERSIONS_MAX && stack[a->stands_for].target != 0;
 
-    if (failed(t) || a->stands_for == 0 || a->stands_for >= VERSIONS_MAX ||
-        stack[a->stands_for].target == 0)
+    if (failed(t) || !names_earlier_version)
         return;
     stack[a->stands_for].target = a->target;
     stack[a->stands_for].configs = a->configs;
@@ -92,7 +94,8 @@ void note_revert(struct tick *t)
         return;
     place = find_version(r, r->target, r->configs_now);
     assert(place < VERSIONS_MAX); /* a version that ran lately is in the stack */
-    r->release.versions[place].replaced_ms = r->now_ms;
+    if (place > 0)
+        r->release.versions[place].replaced_ms = r->now_ms;
 }
 
 /* The primary returns to the version at this place. */
@@ -175,16 +178,19 @@ void note_promoted_version(struct tick *t)
 static void note_first_version(struct tick *t)
 {
     const struct status *st = &t->r->status;
-    bool succeeded = st->phase == PHASE_INITIALIZED || st->phase == PHASE_SUCCEEDED;
+    const bool succeeded = st->phase == PHASE_INITIALIZED || st->phase == PHASE_SUCCEEDED;
+    /* After a failure, the status has the configs of the version that failed. */
+    const bool status_has_its_configs = succeeded || st->configs == 0;
     struct promoted_version *top = &t->r->release.versions[0];
     uint32_t *images = &t->r->release.images[0];
 
-    if (top->target != st->promoted && (succeeded || st->configs == 0)) {
+    if (top->target != st->promoted && status_has_its_configs) {
         *images = 0;
         *top = (struct promoted_version){.target = st->promoted, .configs = st->configs};
     }
-    if (top->target == st->promoted && *images == 0 && !memory(t)->primary_ahead &&
-        !memory(t)->primary_lost)
+    if (primary_may_differ(memory(t)))
+        return; /* its images may be those of another version */
+    if (top->target == st->promoted && *images == 0)
         *images = t->r->primary_images;
 }
 

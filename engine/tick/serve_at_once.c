@@ -1,6 +1,7 @@
 /*
  * Production is broken, so the version of a quick revert or of a person's promote does not wait for
  * the primary's update. Behind a router, its ready pods get the users that they can carry (G33).
+ * That share grows as pods come, and shrinks as they go.
  */
 #include "engine/tick/tick.h"
 
@@ -8,9 +9,11 @@
 bool promotion_is_urgent(const struct tick *t)
 {
     const bool updates_pods = !t->s->lacks_pods && !t->s->keeps_revisions;
+    const bool canary_can_serve_sooner =
+        spec_has_router(t->s) && updates_pods && memory(t)->way_back != BACK_TURNS;
 
-    return spec_has_shortcuts(t->s) && spec_has_router(t->s) && updates_pods &&
-           memory(t)->way_back != BACK_TURNS && (person_promotes(t) || is_quick_revert(t));
+    return spec_has_shortcuts(t->s) && canary_can_serve_sooner &&
+           urgency_of(t->r, t->s, NULL) != URGENCY_NONE;
 }
 
 /* In an A/B test, weight 100 means only the users who match. */
@@ -23,20 +26,43 @@ bool canary_may_get_users(const struct tick *t)
 {
     const struct answer *canary = t->a;
     const bool is_short = canary->outcome == OUTCOME_RETRY && canary->ready_pods == PODS_SOME;
+    const bool has_ready_pods = failed(t) ? is_short : !canary->no_pods;
+    const bool primary_is_updating = !t->r->primary_ready && !t->r->primary_late;
 
-    return has(t, F_PROMOTING) && (failed(t) ? is_short : !canary->no_pods) &&
-           !t->r->primary_ready && !t->r->primary_late && !has(t, F_SUSPEND) && !is_paused(t);
+    return has(t, F_PROMOTING) && has_ready_pods && primary_is_updating && !is_halted(t);
 }
 
-static flow_t give_canary_its_share(struct tick *t)
+/*
+ * Pods that an autoscaler has taken away were not needed, so only a canary that is not ready gives
+ * traffic back. An A/B route cannot divide the requests that do not match.
+ */
+static bool share_may_shrink(const struct tick *t)
+{
+    return has(t, F_PROMOTING) && t->r->canary_short && primary_serves_in_update(t) && !t->r->match;
+}
+
+static bool share_must_change(const struct tick *t, bool may_grow)
+{
+    const struct rollout *r = t->r;
+
+    if (r->match)
+        return may_grow && r->next_canary == WEIGHT_TOTAL;
+    if (r->next_canary > r->canary)
+        return may_grow;
+    /* A share of 0 means that the driver could not count the pods. */
+    return r->next_canary > 0 && r->next_canary < r->canary && share_may_shrink(t);
+}
+
+/* Goes on if the share stays as it is. */
+static flow_t give_canary_its_share(struct tick *t, bool may_grow)
 {
     struct rollout *r = t->r;
 
     RESUMABLE(t) {
         CALL(ask_what_canary_carries(t));
-        if (r->next_canary < WEIGHT_TOTAL && (r->match || r->next_canary <= r->canary)) {
+        if (!share_must_change(t, may_grow)) {
             r->next_canary = (int16_t)r->canary;
-            return END;
+            return NEXT;
         }
         event(t, EVENT_SERVES_AT_ONCE)->a = r->next_canary;
         CALL(make_way_for_canary(t));
@@ -50,9 +76,10 @@ static flow_t give_canary_its_share(struct tick *t)
 flow_t serve_at_once(struct tick *t)
 {
     const struct status *st = &t->r->status;
+    const bool share_may_change = primary_has_users(t) || share_may_shrink(t);
 
     RESUMABLE(t) {
-        if (memory(t)->way_back != BACK_SERVES_AT_ONCE || !primary_has_users(t))
+        if (memory(t)->way_back != BACK_SERVES_AT_ONCE || !share_may_change)
             return NEXT;
         note_wait(t, FOR_PRIMARY);
         MUST(ASK_TARGET);
@@ -60,10 +87,36 @@ flow_t serve_at_once(struct tick *t)
             return NEXT;
         if (t->s->tracks_configs) {
             MUST(ASK_CONFIGS);
-            if (t->a->configs != st->configs)
-                return NEXT;
+            if (t->a->configs != st->configs) /* pods that start now have configs nobody judged */
+                RETURN(give_canary_its_share(t, false));
         }
-        CALL(give_canary_its_share(t));
+        CALL(give_canary_its_share(t, true));
+    }
+    return END;
+}
+
+/* The primary still has pods of the version that caused the incident. The canary has none. */
+bool canary_outlasts_config_edit(const struct tick *t)
+{
+    return memory(t)->way_back == BACK_SERVES_AT_ONCE && !has(t, F_TURNED_BACK | F_URGENT_PUSH);
+}
+
+bool canary_must_give_up_room(const struct tick *t)
+{
+    return t->a->blocks_primary && spec_has_router(t->s) && primary_serves_in_update(t) &&
+           !is_halted(t);
+}
+
+flow_t give_up_room(struct tick *t)
+{
+    RESUMABLE(t) {
+        note_wait(t, FOR_PRIMARY);
+        event(t, EVENT_TO_PRIMARY);
+        CALL(move_users(t, USERS_FLEE, 0));
+        CALL(stop_canary(t));
+        stop_serving_at_once(t);
+        prepare_weight(t, 0);
+        MUST(ASK_SAVE);
     }
     return END;
 }

@@ -10,16 +10,22 @@ void forget_release(struct tick *t)
 {
     struct rollout *r = t->r;
     struct release_memory *m = memory(t);
+    /* A restart keeps the canary's pods. Any other release starts new ones. */
+    const bool keeps_stale_pods = m->stale_pods && has(t, F_ANALYSING);
+    /* A version gets one more try for lack of measurements, so that try must know of the first. */
+    const bool is_second_try = m->unmeasured && m->retrying && r->target == r->status.applied;
+    /* The traffic has nowhere else to go, whichever version the canary gets. */
+    const bool still_stands_in = m->stands_in && r->canary > 0 && !r->primary_ready;
 
     note_primary_ahead(t);
     *m = (struct release_memory){
-        .paused = m->paused && !PLANTED(DEPLOY_ENDS_PAUSE),
+        .paused = m->paused,
         .primary_lost = m->primary_lost,
         .primary_ahead = m->primary_ahead,
         .retrying = m->retrying,
-        .stale_pods = m->stale_pods && has(t, F_ANALYSING),
-        .unmeasured = m->unmeasured && m->retrying && r->target == r->status.applied,
-        .stands_in = m->stands_in && r->canary > 0 && !r->primary_ready,
+        .stale_pods = keeps_stale_pods,
+        .unmeasured = is_second_try,
+        .stands_in = still_stands_in,
     };
     r->failed_unsaved = 0;
     r->forgave = false;
@@ -32,12 +38,20 @@ void forget_release(struct tick *t)
 
 /* ---- confirm-rollout ---- */
 
+/* Phase Waiting is stored for a window and a turn too. Then the gate is still news. */
+static bool gate_is_announced(const struct tick *t)
+{
+    const bool waited_for_another_reason =
+        memory(t)->waits_window || memory(t)->waits_turn || t->r->release.waiting.what == FOR_TURN;
+
+    return t->r->stored.phase == PHASE_WAITING && !waited_for_another_reason;
+}
+
 static flow_t wait_at_rollout_gate(struct tick *t)
 {
     RESUMABLE(t) {
         note_closed_gate(t);
-        if (t->r->stored.phase == PHASE_WAITING && !memory(t)->waits_window &&
-            !memory(t)->waits_turn && t->r->release.waiting.what != FOR_TURN)
+        if (gate_is_announced(t))
             return END;
         forget_waits(t); /* now it waits for this approval */
         if (tells_first(t))
@@ -69,6 +83,12 @@ static flow_t confirm_rollout(struct tick *t)
 
 /* ---- the start ---- */
 
+/* Has the last release left its traffic on the canary, because the primary could not serve? */
+static bool primary_was_lost(const struct tick *t)
+{
+    return deviates(t->s, SAFE_ROLLBACK) && memory(t)->primary_lost;
+}
+
 /*
  * After a failed promotion the canary may hold the traffic. The new revision has not earned it, so
  * a primary with ready pods takes it, even halfway through its update.
@@ -76,11 +96,13 @@ static flow_t confirm_rollout(struct tick *t)
 static bool primary_takes_users_back(const struct tick *t)
 {
     const struct rollout *r = t->r;
-    bool must = r->canary < WEIGHT_TOTAL || deviates(t->s, REACT_AT_ONCE);
-    bool can = r->primary_ready || (r->primary_pods == PODS_SOME && must);
+    const bool canary_has_users = has_routes(t) && r->canary != 0;
+    /* Without react-at-once, a canary that has all traffic keeps it until the primary is ready. */
+    const bool some_pods_suffice = r->canary < WEIGHT_TOTAL || deviates(t->s, REACT_AT_ONCE);
+    const bool primary_can_serve =
+        r->primary_ready || (r->primary_pods == PODS_SOME && some_pods_suffice);
 
-    return memory(t)->primary_lost && deviates(t->s, SAFE_ROLLBACK) && can && r->canary != 0 &&
-           has_routes(t);
+    return primary_was_lost(t) && canary_has_users && primary_can_serve;
 }
 
 static flow_t scale_canary_up(struct tick *t)
@@ -100,8 +122,9 @@ static flow_t scale_canary_up(struct tick *t)
 
 static void prepare_start(struct tick *t)
 {
-    bool keeps_users = (deviates(t->s, SAFE_ROLLBACK) && memory(t)->primary_lost) ||
-                       (memory(t)->stands_in && !t->r->primary_ready);
+    const bool stands_in = memory(t)->stands_in && !t->r->primary_ready;
+    /* The stored weight must be that of the routes, or the next tick would correct them. */
+    const bool keeps_users = primary_was_lost(t) || stands_in;
 
     forget_release(t);
     prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0, 0, 0)->begins = true;
@@ -142,6 +165,12 @@ flow_t begin_release(struct tick *t)
     return END;
 }
 
+/* A release that waits to start can be called back too, unless a person has overruled that. */
+static bool asks_rollback_hooks_first(const struct tick *t)
+{
+    return has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING) && !person_promotes(t);
+}
+
 /* A person's promote passes the group, the hooks, the window and the limit. */
 flow_t start_release(struct tick *t)
 {
@@ -150,7 +179,7 @@ flow_t start_release(struct tick *t)
         gauge_status(t, (enum phase)t->r->status.phase);
         if (has(t, F_WAITING) && memory(t)->rolling_back)
             RETURN(roll_back(t)); /* an earlier tick began it and was cut short */
-        if (has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING) && !person_promotes(t))
+        if (asks_rollback_hooks_first(t))
             CALL(ask_rollback_hooks(t));
         CALL(read_version(t));
         note_revert(t);

@@ -61,10 +61,16 @@ static inline bool is_paused(const struct tick *t)
     return memory(t)->paused && !(person_promotes(t) && deviates(t->s, KEEP_WORD));
 }
 
+/* Has a person stopped the release, by a pause or by spec.suspend? */
+static inline bool is_halted(const struct tick *t)
+{
+    return has(t, F_SUSPEND) || is_paused(t);
+}
+
 /* Does this tick hold the release where it is? It still keeps users on ready pods. */
 static inline bool stands_still(const struct tick *t)
 {
-    return has(t, F_SUSPEND | F_MEND) || is_paused(t);
+    return has(t, F_MEND) || is_halted(t);
 }
 
 static inline bool threshold_is_reached(const struct tick *t)
@@ -89,6 +95,12 @@ static inline bool remembers_lost_primary(const struct tick *t)
 static inline bool primary_may_serve(const struct tick *t)
 {
     return t->r->primary_ready || t->r->canary == 0 || !deviates(t->s, SAFE_ROLLBACK);
+}
+
+/* Does the primary keep ready pods while it is updated? Strategy Recreate stops them all. */
+static inline bool primary_serves_in_update(const struct tick *t)
+{
+    return t->r->primary_pods == PODS_SOME && !t->r->recreates && !memory(t)->stands_in;
 }
 
 /* Name what the release waits for, if the tick ends before it names something else. */

@@ -95,6 +95,8 @@ bool promoted_is_taken_back(const struct rollout *r);
 flow_t restart_if_pushed(struct tick *t);
 /* Begin the release of a push without waiting for the promotion before it. */
 flow_t replace_promotion(struct tick *t);
+/* Is this release urgent, and has the primary a version whose promotion has not ended? */
+bool has_replaced_promotion(const struct tick *t);
 /* May the canary replace all its pods at once? That is quicker than a rolling update. */
 bool canary_may_start_all_pods(const struct tick *t);
 /* End the release, because the target is back at the promoted revision. */
@@ -326,8 +328,14 @@ struct save *prepare_phase_and_weight(struct tick *t, enum phase phase);
 bool promotion_is_urgent(const struct tick *t);
 /* Is the primary still being updated, and has the canary pods? t->a answers ASK_CANARY_READY. */
 bool canary_may_get_users(const struct tick *t);
-/* Goes on if the promotion is not urgent, the canary has all users, or the target has changed. */
+/* Goes on if the promotion is not urgent, the share cannot change, or the target has changed. */
 flow_t serve_at_once(struct tick *t);
+/* Does the canary keep its traffic although a config was edited during the promotion? */
+bool canary_outlasts_config_edit(const struct tick *t);
+/* Does a quota keep the primary from its update? t->a answers ASK_CANARY_READY. */
+bool canary_must_give_up_room(const struct tick *t);
+/* Route all traffic to the primary, and stop the canary's pods. Ends the tick. */
+flow_t give_up_room(struct tick *t);
 void stop_serving_at_once(struct tick *t);
 
 /* ---- turn_back.c: a revert during the promotion ---- */

@@ -5,26 +5,49 @@
  * stored before the copy. So whatever comes between the two writes finds an ordinary release whose
  * primary is ahead.
  *
- * Behind a router, any other urgent push replaces the promotion too. Its canary serves sooner than
- * the primary's update could end.
+ * Any other urgent deploy replaces the promotion too, but needs ready pods before it is copied.
  */
 #include "engine/tick/tick.h"
 
-/* A primary that was ahead before this promotion did not have the promoted version's configs. */
+bool rollout_may_turn_back(const struct rollout *r)
+{
+    const struct release_memory *m = &r->release.memory;
+    const bool was_ahead = primary_may_differ(m) && m->way_back != BACK_TURNS;
+    /* A primary that was ahead before this promotion did not have the promoted configs. */
+    const bool configs_are_unknown = was_ahead && r->stored.configs != 0;
+
+    return !configs_are_unknown && !promoted_is_taken_back(r);
+}
+
 bool turn_is_due(const struct tick *t)
 {
-    const struct release_memory *m = memory(t);
-    const bool was_ahead = (m->primary_ahead || m->primary_lost) && m->way_back != BACK_TURNS;
+    const bool is_copied = has(t, F_PROMOTING | F_FINALISING) || primary_has_taken_over(t);
 
-    return has(t, F_TURNED_BACK) && !(was_ahead && t->r->status.configs != 0) &&
-           !promoted_is_taken_back(t->r) && !has(t, F_SUSPEND) && !is_paused(t) &&
-           (has(t, F_PROMOTING | F_FINALISING) || primary_has_taken_over(t));
+    return has(t, F_TURNED_BACK) && is_copied && rollout_may_turn_back(t->r) && !is_halted(t);
 }
 
 static bool promotion_gives_way(const struct tick *t)
 {
-    return has(t, F_URGENT_PUSH) && has(t, F_PROMOTING | F_FINALISING) &&
-           canary_may_start_all_pods(t) && !has(t, F_SUSPEND) && !is_paused(t);
+    return has(t, F_URGENT_PUSH) && has(t, F_PROMOTING | F_FINALISING) && !is_halted(t);
+}
+
+/* A closed gate lets the promotion go on. A person's promote passes it, as at any other start. */
+static flow_t ask_rollout_gates(struct tick *t)
+{
+    RESUMABLE(t) {
+        if (has(t, F_PUSH_PROMOTED))
+            return NEXT;
+        EACH_HOOK(HOOK_CONFIRM_ROLLOUT, t->r->status.phase) {
+            ASK(ASK_HOOK);
+            if (failed(t)) {
+                hook_event(t, EVENT_CR_HALT);
+                t->r->facts &= ~(uint32_t)(F_TURNED_BACK | F_URGENT_PUSH);
+                return NEXT;
+            }
+            hook_event(t, EVENT_CR_OK);
+        }
+    }
+    return NEXT;
 }
 
 static void prepare_turn(struct tick *t)
@@ -52,15 +75,9 @@ flow_t turn_back_if_reverted(struct tick *t)
     RESUMABLE(t) {
         if (!turn_is_due(t) && !promotion_gives_way(t))
             return NEXT;
-        EACH_HOOK(HOOK_CONFIRM_ROLLOUT, t->r->status.phase) {
-            ASK(ASK_HOOK);
-            if (failed(t)) {
-                hook_event(t, EVENT_CR_HALT);
-                t->r->facts &= ~(uint32_t)(F_TURNED_BACK | F_URGENT_PUSH);
-                return NEXT;
-            }
-            hook_event(t, EVENT_CR_OK);
-        }
+        CALL(ask_rollout_gates(t));
+        if (!has(t, F_TURNED_BACK | F_URGENT_PUSH))
+            return NEXT;
         note_wait(t, FOR_NOTHING);
         if (promotion_gives_way(t))
             RETURN(replace_promotion(t));
@@ -78,24 +95,27 @@ flow_t turn_back_if_reverted(struct tick *t)
 /* With strategy Recreate the copy stops all pods of the primary, so the canary needs its own. */
 bool turns_back_now(const struct tick *t)
 {
-    return memory(t)->way_back == BACK_TURNS && has(t, F_ANALYSING) &&
-           !(t->r->recreates && has_routes(t));
+    const bool needs_canary_pods = t->r->recreates && has_routes(t);
+
+    return memory(t)->way_back == BACK_TURNS && has(t, F_ANALYSING) && !needs_canary_pods;
 }
 
 /* By pods, the primary is shrunk until its update is over, and the canary's pods are replaced. */
 bool turn_leaves_users_behind(const struct tick *t)
 {
-    const struct rollout *r = t->r;
-
-    return memory(t)->way_back == BACK_LEAVES_CANARY && spec_has_router(t->s) && r->canary > 0 &&
-           !r->recreates && r->primary_pods == PODS_SOME && !memory(t)->stands_in;
+    return memory(t)->way_back == BACK_LEAVES_CANARY && spec_has_router(t->s) && t->r->canary > 0 &&
+           primary_serves_in_update(t);
 }
 
 /* The primary's update was over, so it has no old pod left. New pods of the canary serve sooner. */
 static bool turn_needs_canary(const struct tick *t)
 {
-    return canary_may_start_all_pods(t) && !has(t, F_PRIMARY_SHORT) && !t->r->recreates &&
-           !t->s->keeps_revisions && !memory(t)->stands_in;
+    const bool update_was_over = !has(t, F_PRIMARY_SHORT);
+    /* Otherwise the canary has its new pods already, or must keep those that serve. */
+    const bool pods_can_be_replaced =
+        !t->r->recreates && !t->s->keeps_revisions && !memory(t)->stands_in;
+
+    return update_was_over && pods_can_be_replaced && canary_may_start_all_pods(t);
 }
 
 static flow_t start_canary_anew(struct tick *t)
@@ -127,7 +147,9 @@ flow_t turn_back(struct tick *t)
         TRY(promote(t));
         if (turn_leaves_users_behind(t))
             RETURN(return_users_to_primary(t));
-        if (turn_needs_canary(t) && memory(t)->way_back == BACK_LEAVES_CANARY && r->canary == 0)
+        if (memory(t)->way_back != BACK_LEAVES_CANARY)
+            return END; /* the promotion was not stored */
+        if (turn_needs_canary(t) && r->canary == 0)
             CALL(start_canary_anew(t));
     }
     return END;

@@ -27,11 +27,15 @@ static bool primary_can_take(const struct tick *t)
  */
 static bool canary_must_stand_in(const struct tick *t)
 {
+    const bool only_canary_serves = canary_pods(t) == PODS_SOME && t->r->primary_pods == PODS_NONE;
+    /* During the analysis, the flag also keeps weight 100 from counting as an earned step. */
+    const bool needs_flag = t->r->match || has(t, F_ANALYSING);
+
     if (t->s->in_place)
         return false; /* its pods are in the Service, so they have those users already */
-    return has_routes(t) && canary_pods(t) == PODS_SOME && t->r->primary_pods == PODS_NONE &&
-           (t->r->canary < WEIGHT_TOTAL ||
-            (!rollout_stands_in(t->r) && (t->r->match || has(t, F_ANALYSING))));
+    if (!has_routes(t) || !only_canary_serves)
+        return false;
+    return t->r->canary < WEIGHT_TOTAL || (needs_flag && !rollout_stands_in(t->r));
 }
 
 /*
@@ -40,7 +44,9 @@ static bool canary_must_stand_in(const struct tick *t)
  */
 bool may_advance(const struct tick *t)
 {
-    return !t->r->canary_short && !(memory(t)->stands_in && !t->r->primary_late);
+    const bool primary_may_recover = memory(t)->stands_in && !t->r->primary_late;
+
+    return !t->r->canary_short && !primary_may_recover;
 }
 
 bool skips_steps(const struct tick *t)
@@ -50,9 +56,10 @@ bool skips_steps(const struct tick *t)
 
 bool skips_steps_at(const struct tick *t, int32_t weight)
 {
-    return deviates(t->s, USERS_FOLLOW_PODS) && weight == WEIGHT_TOTAL &&
-           t->r->status.phase == PHASE_PROGRESSING &&
-           (memory(t)->stands_in || memory(t)->primary_lost);
+    const bool primary_is_broken = memory(t)->stands_in || memory(t)->primary_lost;
+    const bool has_all_users = weight == WEIGHT_TOTAL && t->r->status.phase == PHASE_PROGRESSING;
+
+    return deviates(t->s, USERS_FOLLOW_PODS) && has_all_users && primary_is_broken;
 }
 
 /* After a failed promotion both sides run the same version, and only the canary has worked. */
@@ -235,11 +242,17 @@ static bool share_was_raised(const struct tick *t)
     return has(t, F_MEND) || r->canary > stored + spec_next_step(t->s, stored);
 }
 
+/* Is the canary without pods while it has users whom the primary could take? */
+static bool canary_must_be_left(const struct tick *t)
+{
+    return primary_can_take(t) && canary_pods(t) == PODS_NONE;
+}
+
 /* Take users from a side without pods, if the other side has some. */
 static flow_t leave_empty_side(struct tick *t)
 {
     RESUMABLE(t) {
-        if (primary_can_take(t) && canary_pods(t) == PODS_NONE) {
+        if (canary_must_be_left(t)) {
             if (!has(t, F_ANALYSING) || !loss_fails_check(t))
                 RETURN(evacuate(t, false));
             if (t->a->crashes >= CRASHES_ONE && deviates(t->s, REACT_AT_ONCE))
@@ -263,6 +276,39 @@ static flow_t start_watch_over(struct tick *t)
     return END;
 }
 
+/* The stored weight is no place to go back to if the canary has no pods for it. */
+static bool raised_share_is_corrected(const struct tick *t)
+{
+    const bool stored_weight_is_served =
+        canary_pods(t) != PODS_NONE || t->r->status.canary_weight == 0;
+
+    return primary_can_take(t) && share_was_raised(t) && stored_weight_is_served;
+}
+
+/* The Event of a crash says more than that the canary is not ready. */
+static bool lost_pods_need_event(const struct tick *t)
+{
+    return canary_must_be_left(t) && failed(t) && !reacts_to_crash(t);
+}
+
+/* Has somebody moved users to the primary? A tick with a check stores that with its next step. */
+static bool share_was_lowered(const struct tick *t)
+{
+    const bool routes_lag = t->r->canary < t->r->status.canary_weight && !watch_lacks_users(t);
+
+    return has(t, F_WRAPPING_UP) && routes_lag;
+}
+
+static bool stand_in_is_over(const struct tick *t)
+{
+    /* Pods that keep crashing are often ready for a moment, so all of them must be. */
+    const bool primary_is_back = t->r->primary_ready && !has(t, F_PRIMARY_SHORT);
+    /* By pods it is still shrunk, and an urgent release takes no steps anyway. */
+    const bool keeps_share = t->s->weight_by_pods && has_replaced_promotion(t);
+
+    return memory(t)->stands_in && primary_is_back && !keeps_share;
+}
+
 static flow_t follow_pods_in_analysis(struct tick *t)
 {
     const struct rollout *r = t->r;
@@ -274,21 +320,18 @@ static flow_t follow_pods_in_analysis(struct tick *t)
                 CALL(leave_empty_side(t));
             RETURN(store_promotion(t));
         }
-        if (primary_can_take(t) && share_was_raised(t) &&
-            (canary_pods(t) != PODS_NONE || r->status.canary_weight == 0))
+        if (raised_share_is_corrected(t))
             RETURN(correct_routes(t));
-        if (primary_can_take(t) && canary_pods(t) == PODS_NONE && failed(t) &&
-            !reacts_to_crash(t)) /* the Event of a crash says more */
+        if (lost_pods_need_event(t))
             report_error(t);
         CALL(leave_empty_side(t));
-        /* Pods that keep crashing are often ready for a moment, so all of them must be. */
-        if (memory(t)->stands_in && r->primary_ready && !has(t, F_PRIMARY_SHORT))
-            RETURN(evacuate_canary(t)); /* the primary is back: begin at the first step */
+        if (stand_in_is_over(t))
+            RETURN(evacuate_canary(t)); /* begin at the first step */
         if (watch_has_lost_users(t) && r->primary_pods == PODS_SOME)
             RETURN(start_watch_over(t));
         CALL(judge_crashes(t));
-        if (has(t, F_WRAPPING_UP) && r->canary < r->status.canary_weight && !watch_lacks_users(t))
-            RETURN(accept_routes(t)); /* somebody has moved users to the primary */
+        if (share_was_lowered(t))
+            RETURN(accept_routes(t));
         if (r->reverted && !failed(t))
             reset_unjudged(t); /* all pods of the canary run the promoted version again */
     }
@@ -321,6 +364,12 @@ static flow_t keep_users_unless(struct tick *t, bool pushed)
     return END;
 }
 
+/* t->a is about the target or its configs. What cannot be read counts as unchanged. */
+static bool edit_takes_users(const struct tick *t, bool has_changed)
+{
+    return !failed(t) && has_changed && !t->a->spares_users;
+}
+
 /*
  * The canary keeps its users while the promotion waits or after it has failed. That is right only
  * for the version that was judged, so users leave once a push replaces the canary's pods. The same
@@ -332,11 +381,12 @@ flow_t keep_users_unless_pushed(struct tick *t)
 
     RESUMABLE(t) {
         ASK(ASK_TARGET);
-        if (!failed(t) && t->a->target != st->applied && !t->a->spares_users)
+        if (edit_takes_users(t, t->a->target != st->applied))
             RETURN(keep_users_unless(t, true));
         if (t->s->tracks_configs) {
             ASK(ASK_CONFIGS);
-            if (!failed(t) && t->a->configs != st->configs && !t->a->spares_users)
+            if (edit_takes_users(t, t->a->configs != st->configs) &&
+                !canary_outlasts_config_edit(t))
                 RETURN(keep_users_unless(t, true));
         }
         CALL(keep_users_unless(t, false));
@@ -357,24 +407,41 @@ static flow_t share_with_primary(struct tick *t)
     return END;
 }
 
-static flow_t follow_pods_forward(struct tick *t)
+/* By pods at weight 100, the canary has taken the room of all of the primary's pods. */
+static bool canary_must_share(const struct tick *t)
+{
+    return t->a->blocks_primary && t->s->weight_by_pods && memory(t)->stands_in;
+}
+
+/* Has somebody raised the canary's weight? A/B tests and blue/green store none in Promoting. */
+static bool routes_exceed_promotion(const struct tick *t)
 {
     const struct rollout *r = t->r;
+    const bool weight_is_stored = has(t, F_FINALISING) || r->iterations <= 0;
+
+    return has(t, F_MEND) && weight_is_stored && r->canary > r->status.canary_weight;
+}
+
+static flow_t follow_pods_forward(struct tick *t)
+{
+    struct rollout *r = t->r;
 
     RESUMABLE(t) {
         CALL(leave_empty_side(t));
-        if (t->a->blocks_primary && memory(t)->stands_in && !stands_still(t))
+        if (canary_must_share(t) && !stands_still(t))
             RETURN(share_with_primary(t));
+        if (canary_must_give_up_room(t))
+            RETURN(give_up_room(t));
         if (r->primary_ready && !stands_still(t))
             RETURN(finish_promotion(t));
         if (turn_leaves_users_behind(t) && !has(t, F_WRAPPING_UP))
             RETURN(return_users_to_primary(t));
         if (turn_is_due(t) && has(t, F_REACT))
             return END; /* a tick follows at once, and a wait for pods must not delay it */
+        r->canary_short = failed(t);
         if (canary_may_get_users(t))
             CALL(serve_at_once(t));
-        if (primary_can_take(t) && has(t, F_MEND) && r->canary > r->status.canary_weight &&
-            (has(t, F_FINALISING) || r->iterations <= 0))
+        if (primary_can_take(t) && routes_exceed_promotion(t))
             RETURN(correct_routes(t));
         note_wait(t, FOR_PRIMARY);
         if (primary_can_take(t))
@@ -395,23 +462,42 @@ static bool status_names_promoted(const struct tick *t)
     return !has(t, F_FAILED);
 }
 
+/* Only the canary has worked with the version whose promotion has failed. */
+static bool canary_keeps_failed_promotion(const struct tick *t)
+{
+    return promotion_has_failed(t) && canary_pods(t) != PODS_NONE;
+}
+
+/* If neither side serves, only the primary will get pods again. */
+static bool users_wait_at_primary(const struct tick *t)
+{
+    return t->r->canary > 0 && canary_pods(t) == PODS_NONE && !memory(t)->primary_lost;
+}
+
+/* It has all users by the status, or this tick has found the promoted version in the target. */
+static bool canary_is_trusted(const struct tick *t)
+{
+    const bool runs_promoted = has(t, F_UNCHANGED) && !has(t, F_FAILED);
+
+    return t->r->status.canary_weight == WEIGHT_TOTAL || runs_promoted;
+}
+
+/* The tick may not have compared the target, as during a pause. */
+static bool canary_may_run_promoted(const struct tick *t)
+{
+    return !has(t, F_UNCHANGED) && status_names_promoted(t);
+}
+
 static flow_t follow_pods_at_rest(struct tick *t)
 {
-    const struct rollout *r = t->r;
-
     RESUMABLE(t) {
-        if (primary_can_take(t) && canary_pods(t) != PODS_NONE && promotion_has_failed(t))
+        if (primary_can_take(t) && canary_keeps_failed_promotion(t))
             RETURN(keep_users_unless_pushed(t));
-        if (primary_can_take(t))
+        if (primary_can_take(t) || users_wait_at_primary(t))
             RETURN(correct_routes(t));
-        /* If neither side serves, only the primary will get pods again. */
-        if (r->canary > 0 && canary_pods(t) == PODS_NONE && !memory(t)->primary_lost)
-            RETURN(correct_routes(t));
-        if (canary_must_stand_in(t) &&
-            (r->status.canary_weight == WEIGHT_TOTAL || (has(t, F_UNCHANGED) && !has(t, F_FAILED))))
+        if (canary_must_stand_in(t) && canary_is_trusted(t))
             RETURN(stand_in(t));
-        /* The tick may not have compared the target, as during a pause. */
-        if (canary_must_stand_in(t) && !has(t, F_UNCHANGED) && status_names_promoted(t))
+        if (canary_must_stand_in(t) && canary_may_run_promoted(t))
             RETURN(keep_users_unless_pushed(t));
         CALL(accept_routes(t));
     }

@@ -614,12 +614,14 @@ static ms_t time_for(const struct spec *spec, enum move_cause cause)
     return opens_ms == MS_NEVER ? PROVE_NOW_MS : opens_ms;
 }
 
-static bool is_forced(const struct prove_state *s)
+static bool is_forced(const struct prove_state *s, const struct spec *spec)
 {
     for (int i = 1; i < VERSIONS_MAX; i++)
         if (s->rollout.release.versions[i].target == s->world.target &&
             s->rollout.release.versions[i].configs == s->world.configs)
             return true;
+    if (rollout_ran_lately(&s->rollout, spec, s->world.target, s->world.configs))
+        return true; /* also the last good version, after a promotion that has not succeeded */
     return s->rollout.command == COMMAND_PROMOTE || s->world.memory.way_back != BACK_NONE;
 }
 
@@ -692,7 +694,7 @@ static bool begin(struct move *m, const struct spec *spec, const struct prove_st
     m->facts |= (is_tick(cause)        ? MOVE_TICK
                  : cause == BY_APPROVE ? 0
                                        : MOVE_COMMAND) |
-                (is_forced(&m->now) ? MOVE_FORCED : 0) |
+                (is_forced(&m->now, m->spec) ? MOVE_FORCED : 0) |
                 (cause == BY_LATE_TICK ? MOVE_OUT_OF_HOURS : 0);
     engine_begin(r, spec, kind, now_ms, &step);
     take_step(m, &step, false);

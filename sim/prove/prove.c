@@ -2,9 +2,11 @@
 
 #include <assert.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "engine/duration.h"
+#include "engine/release_flags.h"
 #include "sim/prove/claims.h"
 #include "sim/prove/rules.h"
 
@@ -116,6 +118,48 @@ static void claim_rules(struct proof *p, struct graph *g)
     }
 }
 
+/* Follow the moves from the start in which no call fails. `queue` has room for all states. */
+static const char *search_flags(const struct graph *g, uint32_t *queue, bool *is_queued)
+{
+    struct prove_state state = {0};
+    const char *conflict = NULL;
+    uint32_t count = 1;
+
+    is_queued[0] = true;
+    for (uint32_t i = 0; i < count && conflict == NULL; i++) {
+        const struct graph_node *node = &g->nodes[queue[i]];
+
+        key_unpack(word_set_row(&g->keys, queue[i]), &state, g->state_size);
+        conflict = release_flags_conflict(&state.world.stored, &state.world.memory);
+        for (uint32_t e = node->first_edge; e < node->end_edge; e++) {
+            const struct graph_edge edge = g->edges[e];
+
+            if (!is_queued[edge.to] && !(g->labels[edge.label].facts & MOVE_CALL_FAILED)) {
+                is_queued[edge.to] = true;
+                queue[count++] = edge.to;
+            }
+        }
+    }
+    return conflict;
+}
+
+static const char *find_flags_conflict(const struct graph *g)
+{
+    const char *conflict = NULL;
+    uint32_t *queue;
+    bool *is_queued;
+
+    if (g->incomplete || !deviations_decide_alike(g->spec->deviations, PROFILE_DEFAULT))
+        return NULL;
+    queue = calloc(g->keys.count, sizeof *queue);
+    is_queued = calloc(g->keys.count, sizeof *is_queued);
+    if (queue && is_queued)
+        conflict = search_flags(g, queue, is_queued);
+    free(queue);
+    free(is_queued);
+    return conflict;
+}
+
 const char *claim_verdict_name(enum claim_verdict verdict)
 {
     return verdict == CLAIM_HOLDS ? "holds" : verdict == CLAIM_BROKEN ? "broken" : "undecided";
@@ -151,6 +195,7 @@ void prove(const struct spec *spec, const struct prove_options *options, struct 
     for (uint32_t i = 0; g.incomplete && i < ret_proof->claim_count; i++)
         if (ret_proof->claims[i].verdict == CLAIM_HOLDS)
             ret_proof->claims[i].verdict = CLAIM_UNDECIDED;
+    ret_proof->flags_conflict = find_flags_conflict(&g);
     ret_proof->states = g.keys.count;
     ret_proof->moves = g.moves;
     ret_proof->incomplete = g.incomplete;

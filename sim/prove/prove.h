@@ -80,6 +80,7 @@ struct proof {
     uint32_t states;
     uint64_t moves;
     const char *incomplete;      /* why the exploration stopped early; NULL = it is complete */
+    const char *flags_conflict;  /* release_flags_conflict() of a state; a fault of the engine */
     struct prove_budget figures; /* what was found: the tightest budget that this policy keeps */
     struct claim claims[PROOF_CLAIMS_MAX];
     uint32_t claim_count;

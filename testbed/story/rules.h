@@ -51,6 +51,7 @@
     X(SERVES,      "serves", "what served before still serves") \
     /* releases and commands */ \
     X(BEGINS,      NULL, "a rollout begins with a release") \
+    X(FLAGS,       NULL, "the stored flags of a release agree") \
     X(CHECKED,     NULL, "promoted only after its checks passed") \
     X(NO,          NULL, "nothing advances past a no") \
     X(SPENT,       NULL, "users spend time at a step before it is judged") \

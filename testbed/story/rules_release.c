@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "engine/release_flags.h"
 #include "testbed/story/rules_parts.h"
 
 uint64_t side_revision(const struct stage *s, const struct watched *w, enum story_side side)
@@ -117,10 +119,27 @@ bool primary_is_unused(const struct watched *w)
            (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);
 }
 
+/* Without the record, the flags are in an annotation, which is not written with the status. */
+static void judge_flags(struct stage *s, const struct watched *w, const cJSON *canary)
+{
+    cJSON *state = release_record_state(json_get(canary, "status"));
+    const struct release_memory memory = memory_read(canary);
+    const char *conflict;
+    struct status status;
+
+    status_read(canary, &status);
+    conflict =
+        state && !s->story->faults.hits_api ? release_flags_conflict(&status, &memory) : NULL;
+    if (conflict && deviations_decide_alike(story_deviations(&s->options), PROFILE_DEFAULT))
+        rule_broken(s, RULE_FLAGS, w, "it is not true that %s", conflict);
+    json_free(state);
+}
+
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     if (write_is_status(write)) {
         judge_phase(s, w, write);
+        judge_flags(s, w, write->after);
         rules_of_advance(s, w, write);
     }
     if (!write_is_workload(write) || !name_is_joined(write->name, w->target, "-primary"))

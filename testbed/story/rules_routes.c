@@ -109,7 +109,7 @@ static void judge_steps(struct stage *s, const struct watched *w, int was, int n
     if (now == 100 && (a.watches || sides_run_alike(s, w) || release_has(s, PODS_FALL) ||
                        ready_on(s, w, SIDE_PRIMARY) == 0))
         return;
-    if (now > was && is_promoting(&w->seen) &&
+    if ((now > was || release_has(s, PODS_FALL)) && is_promoting(&w->seen) &&
         (release_has(s, PROMOTES) || may_be_quick_revert(w, &a)) &&
         (sides_run_alike(s, w) || stage_now(s) < w->pushed_ms + SAVE_MS))
         return; /* an urgent version gets the users that it can carry */

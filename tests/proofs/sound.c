@@ -41,6 +41,10 @@ unsigned proof_count_faults(const char *name, const struct proved_canary *canary
         printf("FAILED %s: %s\n", name, proof->incomplete);
         return 1;
     }
+    if (proof->flags_conflict) {
+        printf("FAILED %s: the stored flags break this rule: %s\n", name, proof->flags_conflict);
+        faults++;
+    }
     for (const struct claim *c = proof->claims; c < proof->claims + proof->claim_count; c++) {
         bool has_story = c->story.scene_count > 0; /* the claims about two releases have none */
         /* Where a healthy release ends, no mishap may bring one to a standstill. */

@@ -345,6 +345,29 @@ START_TEST(after_the_revert_nothing_is_pending)
 }
 END_TEST
 
+START_TEST(a_quick_revert_is_called_by_that_name)
+{
+    opworld_install(&w, "istio", "    stepWeights: [10, 25, 50]\n");
+    opworld_annotate(&w, "quick-revert", "24h");
+    w.metric = 100;
+    w.hooks_allow = true;
+    opworld_run_for(&w, MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    run_until("canaryWeight", 25);
+    ask(status);
+    refuse_text("quick revert");
+    opworld_run_for(&w, 5 * MINUTE_MS);
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+    opworld_run_for(&w, 3000);
+    ask(status);
+    expect_text("podinfo:2 → podinfo:1 is a quick revert, and needs no analysis\n");
+    ck_assert(json_bool(detail, "quickRevert", false));
+    opworld_run_for(&w, 5 * MINUTE_MS);
+    ask(status);
+    refuse_text("quick revert");
+}
+END_TEST
+
 #define OWN_SERVICE                                                                                \
     "apiVersion: v1\nkind: Service\nmetadata: {name: podinfo, namespace: test}\n"                  \
     "spec: {selector: {app: podinfo}, ports: [{name: http, port: 80}]}\n"
@@ -730,6 +753,7 @@ static const struct test tests[] = {
     TEST_TIMES(after_a_rollback_both_versions_are_named, 2),
     TEST(the_value_that_rolls_back_at_once_is_no_pass),
     TEST(after_the_revert_nothing_is_pending),
+    TEST(a_quick_revert_is_called_by_that_name),
     TEST_EACH(a_deletion_is_called_safe_only_if_service_and_route_stay, deletions),
     TEST(a_primary_that_was_changed_by_hand_is_no_success),
     TEST_TIMES(a_config_that_was_reverted_is_not_named_again, 2),

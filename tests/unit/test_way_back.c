@@ -12,6 +12,7 @@ static const char *const lives[] = {
     "tests/swarm/way-back-in-a-promotion-in-place.yaml",
     "tests/swarm/way-back-of-a-config.yaml",
     "tests/swarm/way-back-quick-revert.yaml",
+    "tests/swarm/urgent-revert-after-a-failed-fix.yaml",
 };
 
 static struct story read_life(struct arena *arena, const char *path)

@@ -136,6 +136,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
     add_open_gates(out, row, out->len > before ? "; " : "");
     if (json_str(row, "change")) {
         strbuf_adds(out, out->len > before ? "; " : "");
+        strbuf_adds(out, json_bool(row, "quickRevert", false) ? "quick revert " : "");
         add_short_change(out, json_text(row, "change"));
         strbuf_adds(out, json_bool(row, "cancelled", false) ? " was cancelled" : "");
     }
@@ -518,6 +519,8 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
         quote_line(&line, json_text(detail, "change"));
         if (json_bool(detail, "cancelled", false))
             strbuf_adds(&line, " was cancelled, because the target went back");
+        if (json_bool(detail, "quickRevert", false))
+            strbuf_adds(&line, " is a quick revert, and needs no analysis");
         add_line(out, &line, "", form);
     }
     add_holder(out, detail, form);

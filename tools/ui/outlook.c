@@ -10,6 +10,7 @@
 #include "adapters/manifest/group.h"
 #include "adapters/manifest/salvage.h"
 #include "adapters/operator/stored.h"
+#include "engine/hurry.h"
 #include "engine/pace.h"
 #include "sim/run.h"
 
@@ -130,15 +131,30 @@ int32_t outlook_working_weight(const struct outlook *o)
 /* A forecast has its own clock, and calls the present configs 0. */
 static void recall_versions(const struct outlook *o, int64_t now_ms, struct promoted_version *ret)
 {
+    const int64_t earliest_ms = now_ms - o->canary.spec.quick_revert_ms;
     cJSON *state = state_parse(o->object);
 
     versions_read(state, ret);
     json_free(state);
     for (int i = 0; i < VERSIONS_MAX; i++) {
         ret[i].configs = ret[i].configs != o->status.configs;
-        ret[i].replaced_ms =
-            ret[i].replaced_ms >= now_ms - o->canary.spec.quick_revert_ms ? MS_NEVER : INT64_MIN;
+        if (ret[i].replaced_ms != TAKEN_BACK_MS)
+            ret[i].replaced_ms = ret[i].replaced_ms >= earliest_ms ? MS_NEVER : INT64_MIN;
     }
+}
+
+/* In phase Waiting, the status still names the release before. */
+static bool is_quick_revert(const struct outlook *o, int64_t now_ms)
+{
+    struct rollout r = {.stored = o->status, .release.memory = o->memory, .now_ms = now_ms};
+    cJSON *state;
+
+    if (!phase_moves(o->status.phase) || o->status.phase == PHASE_WAITING)
+        return false;
+    state = state_parse(o->object);
+    versions_read(state, r.release.versions);
+    json_free(state);
+    return urgency_of(&r, &o->canary.spec, NULL) == URGENCY_QUICK_REVERT;
 }
 
 static int foresee(struct outlook *o, int64_t now_ms)
@@ -354,6 +370,7 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     hear_last_check(o);
     o->canary.spec.pods = pod_total_of_record(o->record);
     read_weight(o);
+    o->is_quick_revert = is_quick_revert(o, options->now_ms);
     find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);
     o->failure = o->status.phase == PHASE_FAILED ? o->holder.sentence : NULL;

@@ -59,6 +59,7 @@ struct outlook {
     struct held_by held;
     const char *change;     /* "app:1 → app:2"; NULL = not known */
     bool cancelled;         /* the target of its newest release went back */
+    bool is_quick_revert;   /* the release under way needs no analysis */
     bool in_sync;           /* target and primary agree, and nothing is pending */
     bool is_pending;        /* the target has changed, and its release has not begun */
     bool is_invalid;        /* the operator says so */

@@ -177,14 +177,16 @@ static bool means_next_push(const char *meant, const struct releases *r)
     return *r->target && release_fits(meant, r->target) && !release_fits(meant, r->shown);
 }
 
-/* An abort must not stop the revert that undoes this promotion. A pause lets no promotion end. */
+/* An abort must not stop the revert that undoes this promotion. Only a promote ends a pause. */
 static enum command_fit fit_in_promotion(struct op_tick *t, const struct queued_command *w,
                                          const char *meant, struct releases *r)
 {
     const char *promoted = json_text(json_get(newest(t), "status"), "lastPromotedSpec");
+    const bool passes_pause = w->command == COMMAND_PROMOTE && spec_has_shortcuts(t->spec);
+    const bool is_halted =
+        t->spec->suspend || (t->job->rollout->release.memory.paused && !passes_pause);
 
-    if (w->command == COMMAND_APPROVE || release_fits(w->release, r->shown) || t->spec->suspend ||
-        t->job->rollout->release.memory.paused)
+    if (w->command == COMMAND_APPROVE || release_fits(w->release, r->shown) || is_halted)
         return FIT_NOW; /* the engine refuses it */
     read_target(t, r);
     if (!release_fits(meant, r->target))

@@ -46,28 +46,46 @@ bool promotion_is_reverted(struct op_tick *t)
     return hurries(t) && read_version(t, &f, true) && f.is_revert;
 }
 
-static bool push_is_urgent(struct op_tick *t, struct hurry_facts *f)
+/* Add what urgency_of() needs to know beyond the version. */
+static void read_urgency(struct op_tick *t, struct hurry_facts *f)
 {
-    const struct rollout *r = t->job->rollout;
     const struct queued_command *w = t->job->commands;
 
-    if (f->target == r->stored.applied || f->target == r->stored.promoted)
-        return false;
-    return (w && w->is_deferred && w->command == COMMAND_PROMOTE) ||
-           rollout_ran_lately(r, t->spec, f->target, f->configs) ||
-           earlier_version_find(t, f->target, &f->configs) != 0;
+    f->awaits_promote = w && w->is_deferred && w->command == COMMAND_PROMOTE;
+    f->stands_for_earlier = earlier_version_find(t, f->target, &f->configs) != 0;
 }
 
 void answer_turn_back(struct op_tick *t, struct answer *answer)
 {
     struct hurry_facts f = {0};
+    enum drift drift;
 
     if (!answer->promoted || !hurries(t) || !read_version(t, &f, true))
         return;
-    if (f.is_revert)
-        answer->drift = DRIFT_TURNED_BACK;
-    else if (is_promoting(t->job->rollout) && push_is_urgent(t, &f))
-        answer->drift = DRIFT_URGENT_PUSH;
+    if (is_promoting(t->job->rollout))
+        read_urgency(t, &f);
+    drift = drift_after_copy(t->job->rollout, t->spec, &f);
+    if (drift == DRIFT_NONE)
+        return;
+    answer->drift = (uint8_t)drift;
+    answer->awaits_promote = f.awaits_promote;
+}
+
+/* An urgent release has asked for a second set of pods, which the quota may not have room for. */
+static bool canary_starves_primary(struct op_tick *t, const struct answer *canary)
+{
+    const struct rollout *r = t->job->rollout;
+    const bool is_urgent = r->release.memory.way_back == BACK_SERVES_AT_ONCE ||
+                           urgency_of(r, t->spec, NULL) != URGENCY_NONE;
+    struct workload_readiness primary;
+    struct requests q;
+
+    if (r->stored.phase != PHASE_PROMOTING || !is_urgent || canary->no_pods)
+        return false;
+    requests_init(t, &q);
+    workload_ready(&q.workload, false, &primary);
+    strbuf_release(&primary.text);
+    return primary.lacks_quota;
 }
 
 static void read_pods(struct op_tick *t, struct hurry_facts *f)
@@ -86,6 +104,7 @@ static void read_pods(struct op_tick *t, struct hurry_facts *f)
                                                   .ready_pods = (uint8_t)canary.ready_pods,
                                                   .lack = (uint8_t)canary.lack,
                                                   .can_serve = canary.can_serve,
+                                                  .has_new_pods = canary.has_new_pods,
                                                   .recreates = canary.recreates,
                                               });
     f->primary_serves = primary.available > 0;
@@ -97,10 +116,12 @@ static void read_pods(struct op_tick *t, struct hurry_facts *f)
 static bool may_be_urgent(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
+    const bool has_earlier_version =
+        r->release.versions[1].target != 0 || primary_may_differ(&r->release.memory);
 
     return hurries(t) && t->job->loaded == t->uid && !t->op->o.dry_run && !t->refused &&
            !canary_is_deleted(t->canary) && !tick_is_orphan(t) &&
-           (is_under_way(&r->stored) || r->release.versions[1].target != 0);
+           (is_under_way(&r->stored) || has_earlier_version);
 }
 
 static void look(struct op_tick *t)
@@ -110,7 +131,7 @@ static void look(struct op_tick *t)
 
     if (!read_version(t, &f, is_promoting(r)))
         return;
-    f.stands_for_earlier = earlier_version_find(t, f.target, &f.configs) != 0;
+    read_urgency(t, &f);
     t->job->ask->configs_may_revert = f.target == r->stored.promoted;
     if (rollout_is_emergency(r, t->spec))
         read_pods(t, &f);
@@ -119,6 +140,8 @@ static void look(struct op_tick *t)
 
 void answer_hurry(struct op_tick *t, struct answer *answer)
 {
+    if (spec_has_shortcuts(t->spec) && spec_has_router(t->spec))
+        answer->blocks_primary = canary_starves_primary(t, answer);
     if (!rollout_is_emergency(t->job->rollout, t->spec) || !may_be_urgent(t))
         return;
     look(t);

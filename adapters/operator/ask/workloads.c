@@ -134,6 +134,8 @@ static void answer_readiness(struct op_tick *t, bool canary, struct answer *answ
     if (canary)
         answer->lack = (uint8_t)lack_by_now(t, readiness.lack, readiness.available);
     answer->can_serve = readiness.can_serve;
+    answer->has_old_pods = canary && readiness.has_old_pods;
+    answer->has_new_pods = canary && readiness.has_new_pods;
     answer->recreates = canary && readiness.recreates && shifting_of(t)->has_service &&
                         deviates(t->spec, CAPACITY_FIRST);
     answer->spares_users = canary && stale_pods_must_serve(t);

@@ -342,7 +342,7 @@ static const char *why_not_quick(const struct op_tick *t, const cJSON *record,
     if (t->spec->quick_revert_ms == 0)
         return "the Canary has no coalmine.dev/quick-revert";
     if (now->applied == now->promoted)
-        return "the primary was left with a version whose promotion has not ended";
+        return "the version was itself taken back, or has never run with these configs";
     return why ? why
                : "its pod template is none of the last three, or the version was itself taken back";
 }

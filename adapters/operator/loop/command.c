@@ -214,13 +214,16 @@ static void refuse_replaced(struct op_tick *t, struct queued_command *w)
     w->state = QUEUED_DONE;
 }
 
-/* A tick has to end the release before, or replace it. */
+/* A tick has to end the release before, or replace it. A promote ends a pause for that. */
 static void defer(struct op_tick *t, struct queued_command *w)
 {
     struct job *j = t->job;
+    const bool in_promotion = j->rollout->stored.phase >= PHASE_PROMOTING;
+    const bool replaces = w->command == COMMAND_PROMOTE;
+    const bool ends_pause = in_promotion && replaces && j->rollout->release.memory.paused;
     struct strbuf message = STRBUF_INIT;
 
-    rollout_command(j->rollout, COMMAND_NONE);
+    rollout_command(j->rollout, ends_pause ? COMMAND_RESUME : COMMAND_NONE);
     if (w->is_deferred)
         return;
     w->is_deferred = true;
@@ -228,9 +231,7 @@ static void defer(struct op_tick *t, struct queued_command *w)
                 command_name(w->command), j->name, j->ns);
     tell(t, false, strbuf_str(&message));
     strbuf_release(&message);
-    if (j->loop->next_ms != INT64_MAX &&
-        (j->rollout->stored.phase < PHASE_PROMOTING ||
-         (w->command == COMMAND_PROMOTE && spec_has_router(t->spec))))
+    if (j->loop->next_ms != INT64_MAX && (!in_promotion || replaces))
         j->loop->next_ms = earlier(j->loop->next_ms, op_now_ms(t->op));
 }
 

@@ -1,0 +1,12 @@
+life: v1
+title: a promote for a new version ends the pause of a promotion, and replaces that promotion
+canary: {provider: istio, analysis: {interval: 1m, threshold: 3, stepWeights: [10, 25, 50]}}
+world: {replicas: 8, startup: 2m}
+timeline:
+  - {at: 9m50s, deploy: v2}
+  - {at: 16m5s, command: pause}
+  - {at: 16m15s, deploy: v3}
+  - {at: 16m20s, command: promote}
+until: 30m0s
+expect: {phase: Succeeded, promoted: v3, states: [{at: 19m40s, promoted: v3}]}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/quick-revert: 24h}}}

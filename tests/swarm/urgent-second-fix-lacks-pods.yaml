@@ -1,0 +1,15 @@
+life: v1
+title: a second fix is promoted although the nodes have room for only six of its pods
+canary: {provider: istio, analysis: {interval: 1m, threshold: 3, stepWeights: [10, 25, 50]}, autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: podinfo}}
+world: {replicas: 8, startup: 2m, load: 6}
+timeline:
+  - {at: 9m50s, deploy: v2}
+  - {at: 30m0s, load: 8}
+  - {at: 39m50s, pods: {canary: 6}}
+  - {at: 40m10s, deploy: v3}
+  - {at: 41m40s, deploy: v4}
+  - {at: 43m20s, command: promote}
+until: 70m0s
+expect: {promoted: v4, never: {phase: Failed}}
+--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 20}}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/quick-revert: 24h}}}
