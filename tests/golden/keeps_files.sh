@@ -93,4 +93,10 @@ test_prove_replaces_no_scenario_that_it_has_read() {
     equals "$(grep -c 'my note' $example)" 0
 }
 
+test_update_replaces_no_scenario_that_is_named_like_a_trace() {
+    cp "$root/scenarios/deviations/alert-once.yaml" mine.trace
+    exits 0 "$coalmine" test --update mine.trace
+    cmp mine.trace "$root/scenarios/deviations/alert-once.yaml"
+}
+
 run_cases

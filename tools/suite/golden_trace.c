@@ -8,10 +8,11 @@
 #include "adapters/base/file_write.h"
 #include "tools/suite/test_suite.h"
 
+/* A scenario whose own name ends in .trace must not be taken for its trace. */
 static char *trace_path(const char *path)
 {
     const char *dot = strrchr(path, '.');
-    size_t stem = dot ? (size_t)(dot - path) : strlen(path);
+    size_t stem = dot && strcmp(dot, ".trace") != 0 ? (size_t)(dot - path) : strlen(path);
     char *out = malloc(stem + sizeof ".trace");
 
     if (out) {
