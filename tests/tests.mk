@@ -127,7 +127,7 @@ LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh $(SLOW_SU
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
-	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring playground playground_poll ui ui_apart wait)
+	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring operator_down playground playground_poll ui ui_apart wait)
 .PHONY: check check-all crash-everywhere coverage lint poison quick quick-programs same sanitize sanitize-programs sanitize-quick valgrind
 # TESTS="..." runs only those.
 TESTS = $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)

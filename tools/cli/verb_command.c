@@ -10,6 +10,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "tools/cli/verbs.h"
+#include "tools/client/abort_advice.h"
 #include "tools/client/command_all.h"
 #include "tools/client/command_answer.h"
 #include "tools/client/command_check.h"
@@ -82,6 +83,19 @@ static void print_text(const char *ns, const char *name, const char *command,
     strbuf_release(&line);
 }
 
+static void advise_if_unanswered(const struct command_sent *sent, const struct args *args,
+                                 const struct command_answer *a)
+{
+    const bool is_unanswered = !a->answered && !a->taken && !a->is_replaced && !a->is_unreadable;
+    struct strbuf advice = STRBUF_INIT;
+
+    if (is_unanswered && strcmp(sent->order->command, "abort") == 0)
+        abort_advice_add(sent, args, &advice);
+    (void)fflush(stdout);
+    (void)fputs(strbuf_str(&advice), stderr);
+    strbuf_release(&advice);
+}
+
 static int exit_code_of(const struct command_answer *a)
 {
     if (a->is_replaced || a->is_unreadable)
@@ -126,6 +140,7 @@ static int send_command(const struct args *args, struct arena *arena, const char
         print_json(ns, name, order.command, &answer);
     else
         print_text(ns, name, order.command, &answer);
+    advise_if_unanswered(&sent, args, &answer);
     if (outlook == COMMAND_MAY_FIT && answer.refused)
         return EXIT_NO; /* there was nothing to do */
     return args_has(args, "wait") ? exit_code_of(&answer) : EXIT_YES;
