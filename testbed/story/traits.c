@@ -27,6 +27,8 @@ static unsigned of_object(const struct node *object)
         return REVERTS; /* it may be a value that was there before */
     if (node_is(node_get(object, "kind"), "Canary") && node_at(object, "spec", "targetRef", NULL))
         return BY_HAND | MORE_CANARIES;
+    if (node_at(object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
+        return BY_HAND | COMMANDS | PROMOTES | CALLS_BACK;
     return BY_HAND;
 }
 
