@@ -515,19 +515,45 @@ static void mixture_add(struct mixture *m, double requests, const struct latency
     m->count++;
 }
 
+/* The requests that took at most `ms`. */
+static double mixture_within(const struct mixture *m, double ms)
+{
+    double requests = 0;
+
+    for (uint32_t i = 0; i < m->count; i++)
+        requests += m->requests[i] * latency_share(m->latency[i], ms / m->slowdown[i]);
+    return requests;
+}
+
+/* As histogram_quantile(), which takes the last bound for anything above it. */
+static double mixture_quantile_in_buckets(const struct mixture *m, const struct traffic_model *t,
+                                          double quantile)
+{
+    const double rank = quantile * m->total;
+    double from_ms = 0, before = 0;
+
+    for (uint32_t b = 0; b < t->bound_count; b++) {
+        const double within = mixture_within(m, t->bounds_ms[b]);
+
+        if (within >= rank && within > before)
+            return from_ms + (t->bounds_ms[b] - from_ms) * (rank - before) / (within - before);
+        from_ms = t->bounds_ms[b];
+        before = within;
+    }
+    return from_ms;
+}
+
 /* The duration that the share `quantile` of all requests does not exceed, to a microsecond. */
 static double mixture_quantile(const struct mixture *m, double quantile)
 {
     double low = 0, high = m->longest;
 
     while (high - low > 0.001) {
-        double middle = low + (high - low) / 2, share = 0;
+        double middle = low + (high - low) / 2;
 
         if (middle <= low || middle >= high)
             break; /* so long that a microsecond is below the last digit */
-        for (uint32_t i = 0; i < m->count; i++)
-            share += m->requests[i] * latency_share(m->latency[i], middle / m->slowdown[i]);
-        if (share >= quantile * m->total)
+        if (mixture_within(m, middle) >= quantile * m->total)
             high = middle;
         else
             low = middle;
@@ -605,7 +631,8 @@ static bool model_latency(const struct traffic_metric *m, const struct metric_qu
     }
     if (mixture.total <= 0)
         return false;
-    *ret_ms = mixture_quantile(&mixture, quantile);
+    *ret_ms = m->traffic->bounds_ms ? mixture_quantile_in_buckets(&mixture, m->traffic, quantile)
+                                    : mixture_quantile(&mixture, quantile);
     return true;
 }
 

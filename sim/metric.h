@@ -196,6 +196,9 @@ struct traffic_model {
     const struct window *outages; /* of the metric server */
     uint32_t outage_count;
     const char *outage_text;
+    /* Quantiles are interpolated within the buckets that end here; NULL = they are exact. */
+    const double *bounds_ms;
+    uint32_t bound_count;
     ms_t scrape_ms; /* values change at its multiples only; windows are cut to it; >= 1000 */
 };
 

@@ -117,7 +117,9 @@ int backtest_prepare(struct whatif_case *c)
     c->starts = malloc(((size_t)c->model.history->count + 1) * sizeof *c->starts);
     if (!c->starts)
         return -ENOMEM;
-    c->model.latency = c->model.history->bound_count > 0;
+    c->model.latency =
+        c->model.history->bound_count > 0 &&
+        (!c->model.history->latency_is_assumed || c->model.slowdown != 1 || c->model.incident);
     c->model.latency_counts = false;
     choose_bounds(c);
     for (uint32_t mark = 0; mark < c->bucket_count; mark++)

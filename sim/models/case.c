@@ -135,7 +135,7 @@ static int choose_cells(struct whatif_case *c)
     if (c->model.scrape_ms > 0 && c->unit_ms % 4 == 0) /* scrapes fall between ticks */
         c->unit_ms /= 4;
     c->cells_per_tick = (uint32_t)(c->tick_ms / c->unit_ms);
-    cells = (uint64_t)((longest + c->model.scrape_ms) / c->unit_ms) + c->cells_per_tick + 2;
+    cells = (uint64_t)((longest + 2 * c->model.scrape_ms) / c->unit_ms) + c->cells_per_tick + 2;
     for (c->ring = 2; c->ring < cells; c->ring *= 2)
         if (c->ring >= RING_LIMIT)
             return -E2BIG;
@@ -179,7 +179,7 @@ static int choose_samplers(struct whatif_case *c)
         for (; k < c->sampler_count; k++)
             if (c->samplers[k].weight == state->weight &&
                 c->samplers[k].mirrored == state->mirrored &&
-                c->samplers[k].loaded == state->loaded)
+                c->samplers[k].rolling == state->rolling && c->samplers[k].loaded == state->loaded)
                 break;
         c->sampler_of[i] = k;
         if (k < c->sampler_count)
@@ -189,8 +189,10 @@ static int choose_samplers(struct whatif_case *c)
             return -ENOMEM;
         c->samplers = grown;
         c->sampler_count++;
-        c->samplers[k] = (struct sampler){
-            .weight = state->weight, .mirrored = state->mirrored, .loaded = state->loaded};
+        c->samplers[k] = (struct sampler){.weight = state->weight,
+                                          .mirrored = state->mirrored,
+                                          .rolling = state->rolling,
+                                          .loaded = state->loaded};
         rc = fill_sampler(c, &c->samplers[k]);
     }
     return rc;
@@ -198,8 +200,11 @@ static int choose_samplers(struct whatif_case *c)
 
 bool case_window_is_too_short(const struct whatif_case *c, const struct policy_metric *m)
 {
-    return c->model.history && m->kind != POLICY_PASSES && !judge_gathers(&m->spec->judge) &&
-           m->window_ms < 2 * c->model.history->scrape_ms;
+    if (m->kind == POLICY_PASSES || judge_gathers(&m->spec->judge))
+        return false;
+    if (c->model.history)
+        return m->window_ms < 2 * c->model.history->scrape_ms;
+    return !m->counts_all && m->window_ms < 2 * c->model.scrape_ms;
 }
 
 static bool sampler_waits_when_empty(const struct whatif_case *c, const struct policy_metric *m,
@@ -211,7 +216,7 @@ static bool sampler_waits_when_empty(const struct whatif_case *c, const struct p
     const bool is_counted = m->counts_primary && s->weight > 0 && s->weight < WEIGHT_TOTAL;
 
     return !c->stationary ||
-           (seen < SURPRISE_LIMIT && s->loaded && (is_counted || of_primary < 0.5));
+           (seen < SURPRISE_LIMIT && s->rolling && (is_counted || of_primary < 0.5));
 }
 
 bool case_waits_when_empty(const struct whatif_case *c)

@@ -20,12 +20,15 @@ static ms_t span_of_scrapes(const struct run *r, ms_t at_ms, ms_t window_ms)
 static void read_window(struct run *r, const struct policy_metric *m, ms_t at_ms, uint32_t tick)
 {
     struct cell *seen = &r->seen.counts, old;
-    const ms_t span_ms = r->c->model.history ? backtest_span(r, tick, m->window_ms) : m->window_ms;
+    const ms_t span_ms = r->c->model.history ? backtest_span(r, tick, m->window_ms)
+                         : m->counts_all     ? m->window_ms + r->c->model.scrape_ms
+                                             : m->window_ms;
     const ms_t counted_ms = span_of_scrapes(r, at_ms, span_ms);
 
     r->seen.at_ms = at_ms;
     r->seen.window_ms = m->window_ms;
     r->seen.diluted = m->diluted;
+    r->seen.counts_all = m->counts_all;
     r->seen.whole = counted_ms > 0 ? (double)m->window_ms / (double)counted_ms : 1;
     r->seen.n = run_look_back(r, r->sums, at_ms, span_ms, &seen->failed, seen->bucket);
     if (m->diluted) {
@@ -51,7 +54,7 @@ static ms_t look(struct run *r, const struct policy_metric *m, ms_t at_ms, uint3
         return waits_window_ms(r, m, at_ms);
     }
     if (r->seen.at_ms != at_ms || r->seen.window_ms != m->window_ms ||
-        r->seen.diluted != m->diluted)
+        r->seen.diluted != m->diluted || r->seen.counts_all != m->counts_all)
         read_window(r, m, at_ms, tick);
     return m->window_ms;
 }

@@ -25,6 +25,7 @@ struct history {
     uint32_t count;
     uint32_t bound_count;                 /* 0 = latency is not known */
     double bounds_ms[HISTORY_BOUNDS_MAX]; /* growing */
+    bool latency_is_assumed;              /* so it fails only releases that are slowed down */
     uint32_t *values;                     /* column after column */
 };
 

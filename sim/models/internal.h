@@ -22,7 +22,7 @@
 /* Requests of one weight in one cell of time, as tables. */
 struct sampler {
     int16_t weight;
-    bool mirrored, loaded;
+    bool mirrored, rolling, loaded;
     double mean, errors;                   /* requests the canary sees; share that fails */
     uint32_t live_ppk;                     /* thousandths of them that are users' */
     double spared;                         /* share of users not met within one interval */
@@ -120,7 +120,7 @@ struct run {
     double share;       /* of the canary, as the autoscaler last saw it */
     struct {
         ms_t at_ms, window_ms;
-        bool diluted;
+        bool diluted, counts_all;
         uint64_t n;
         double whole; /* increase() extrapolates n by this factor */
         struct cell counts;

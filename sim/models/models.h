@@ -55,6 +55,7 @@ struct whatif_model {
     double load_rps;        /* a load generator that hits the canary alone */
     double routed_load_rps; /* one that takes the users' route, and is split by the weight */
     ms_t load_ms;           /* both run so long after each tick; 0 = without a break */
+    uint64_t load_hooks;    /* a bit for each webhook that starts them; 0 = the rollout does */
     int32_t match_percent;  /* A/B: share of the requests that match */
     /*
      * Recorded requests with their failures and latency, in place of rps, trace, bursts and the
@@ -90,6 +91,7 @@ struct whatif_model {
 
     /* measurement */
     ms_t scrape_ms;      /* windows end and begin at scrapes; 0 = exact windows */
+    ms_t assumed_scrape_ms; /* for whoever sets scrape_ms; runs do not read it */
     uint32_t outage_ppm; /* chance that the metric server does not answer a check */
     ms_t outage_from_ms, outage_to_ms;
 

@@ -77,6 +77,8 @@ static void walk_tick(struct policy_walker *w, const struct spec *spec, enum tic
             a.outcome = OUTCOME_RETRY;
         if (step.ask.kind == ASK_METRIC && step.ask.index < POLICY_METRICS_MAX)
             w->asked |= 1u << step.ask.index;
+        if (step.ask.kind == ASK_HOOK && step.ask.index < 64)
+            w->loaded = w->loaded || (w->load_hooks >> step.ask.index & 1);
         if (step.ask.kind == ASK_ROUTES_SET) {
             w->primary = step.ask.primary;
             w->canary = step.ask.canary;
@@ -99,7 +101,9 @@ static void walk_tick(struct policy_walker *w, const struct spec *spec, enum tic
         ret_state->end = END_PROMOTED;
     if (!starting && status->phase == PHASE_FAILED)
         ret_state->end = END_ROLLED_BACK;
-    ret_state->loaded = !starting && ret_state->end == END_NONE;
+    ret_state->rolling = !starting && ret_state->end == END_NONE;
+    w->loaded = w->loaded && ret_state->rolling;
+    ret_state->loaded = w->loaded || (ret_state->rolling && w->load_hooks == 0);
 }
 
 /* Pods start at once here, so a tick that only waits for them takes no time. */
@@ -151,7 +155,8 @@ struct answer policy_answer(const struct policy_metric *m, enum check_digit digi
 struct key {
     int32_t failed, weight, iterations, primary, canary;
     struct release_memory memory;
-    uint32_t phase, mirrored;
+    uint32_t phase;
+    uint16_t mirrored, loaded;
     uint16_t unjudged, stage;
     uint32_t step;
     uint64_t applied, promoted;
@@ -162,7 +167,7 @@ struct key {
 struct saved {
     struct rollout rollout;
     int32_t primary, canary;
-    bool mirrored;
+    bool mirrored, loaded;
 };
 
 struct builder {
@@ -191,6 +196,7 @@ static void make_key(struct key *k, const struct policy_walker *w)
     k->step = w->rollout.membership.step;
     k->phase = s->phase;
     k->mirrored = w->mirrored;
+    k->loaded = w->loaded;
     k->applied = s->applied;
     k->promoted = s->promoted;
     for (int i = 0; i < JUDGED_METRICS_MAX; i++) {
@@ -262,7 +268,7 @@ static int intern(struct builder *b, const struct policy_walker *w,
     *ret_index = p->state_count++;
     b->slots[at] = p->state_count;
     b->keys[*ret_index] = key;
-    b->saved[*ret_index] = (struct saved){w->rollout, w->primary, w->canary, w->mirrored};
+    b->saved[*ret_index] = (struct saved){w->rollout, w->primary, w->canary, w->mirrored, w->loaded};
     p->states[*ret_index] = *state;
     return 0;
 }
@@ -310,6 +316,7 @@ static void restore(struct policy_walker *w, const struct saved *saved)
     w->primary = saved->primary;
     w->canary = saved->canary;
     w->mirrored = saved->mirrored;
+    w->loaded = saved->loaded;
 }
 
 /* The step of a member that has passed. Its gates were open, and stay so. */
@@ -328,13 +335,28 @@ static int explore_move(struct builder *b, uint32_t from, ms_t at_ms)
     return rc;
 }
 
+/* A check that waits has called its webhooks all the same, and so started their load. */
+static int explore_stay(struct builder *b, uint32_t from, bool ends_outage, uint32_t *ret_to)
+{
+    const struct policy *p = b->policy;
+    struct policy_state state = p->states[from];
+    struct policy_walker *w = &b->walker;
+
+    restore(w, &b->saved[from]);
+    if (ends_outage)
+        w->rollout.release.memory.unread_checks = 0;
+    if (state.checks && b->saved[p->next[(size_t)from * p->symbol_count]].loaded)
+        state.loaded = w->loaded = true;
+    return intern(b, w, &state, ret_to);
+}
+
 /* The symbols of a check that waits. At its limit, the engine rolls back. */
 static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
 {
     struct policy *p = b->policy;
     const size_t row = (size_t)from * p->symbol_count;
     struct policy_state state;
-    uint32_t to = from, healed = from;
+    uint32_t to = from, stayed = from, healed = from;
     int rc = 0;
 
     if (p->states[from].checks && deviates(p->spec, JUDGED_OR_ENDED)) {
@@ -345,16 +367,13 @@ static int explore_waits(struct builder *b, uint32_t from, ms_t at_ms)
         if (state.end == END_ROLLED_BACK)
             rc = intern(b, &b->walker, &state, &to);
     }
-    if (rc == 0 && p->gather_checks > 0 &&
-        b->saved[from].rollout.release.memory.unread_checks > 0) {
-        restore(&b->walker, &b->saved[from]);
-        b->walker.rollout.release.memory.unread_checks = 0;
-        state = p->states[from];
-        rc = intern(b, &b->walker, &state, &healed);
-    }
+    if (rc == 0)
+        rc = explore_stay(b, from, false, &stayed);
+    if (rc == 0)
+        rc = explore_stay(b, from, p->gather_checks > 0, &healed);
     p->next[row + p->gather_symbol] = healed;
     p->failing[row + p->gather_symbol] = 0;
-    p->next[row + p->stay_symbol] = from;
+    p->next[row + p->stay_symbol] = stayed;
     p->next[row + p->give_up_symbol] = to;
     p->failing[row + p->stay_symbol] = p->failing[row + p->give_up_symbol] = 0;
     return rc;
@@ -474,6 +493,7 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
                                                     : METRIC_TEMPLATE;
         metric->quantile = options->quantiles[i];
         metric->diluted = options->diluted[i];
+        metric->counts_all = options->counts_all[i];
         metric->quirks = options->quirks[i];
         p->dilutes = p->dilutes || metric->diluted;
         metric->window_ms = metric_window_ms(m);
@@ -571,6 +591,7 @@ int policy_make(struct policy *ret_policy, const struct spec *spec,
     memset(table.manual_steps, 0, sizeof table.manual_steps); /* approved at once */
     p.spec = &table;
     policy_walker_init(&b.walker);
+    b.walker.load_hooks = options->load_hooks;
     b.walker.rollout.membership.in_group = options->in_group;
     rc = grow(&b);
     if (rc == 0)

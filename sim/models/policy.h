@@ -77,6 +77,7 @@ struct policy_metric {
     struct threshold_range bounds; /* effective */
     bool can_be_out;               /* some value breaks the bounds */
     bool diluted;                  /* it counts the primary's requests, too */
+    bool counts_all;               /* it reads from the scrape before its window on */
     unsigned quirks;               /* enum policy_quirk */
     bool counts_primary;           /* so an empty answer may wait */
     bool judged; /* by counts or samples: runs ask the judge, OUT in the table is its no */
@@ -88,7 +89,8 @@ struct policy_state {
     int16_t weight; /* routed to the canary until the next tick */
     bool mirrored;
     uint8_t phase, end; /* enum phase, enum policy_end */
-    bool loaded;        /* load generators are at work: a rollout is under way */
+    bool rolling;       /* a rollout is under way */
+    bool loaded;        /* load generators are at work */
     bool checks;        /* its tick asks metrics */
     bool counts_traffic; /* some metric notes how many requests the next step will bring */
     bool watching;      /* the canary has all users for the watch */
@@ -130,6 +132,8 @@ struct policy_options {
     unsigned quirks[POLICY_METRICS_MAX];
     ms_t
         windows_ms[POLICY_METRICS_MAX]; /* where the query has its own; 0 = the metric's interval */
+    bool counts_all[POLICY_METRICS_MAX];
+    uint64_t load_hooks; /* as in struct whatif_model */
     bool outages;
     bool in_group;       /* each tick that passes a step ends by waiting for the others */
     uint32_t states_max; /* more of them take too long; 0 = 200,000 */
@@ -153,6 +157,8 @@ struct policy_walker {
     struct rollout rollout;
     int32_t primary, canary; /* the routes as they stand */
     bool mirrored;
+    uint64_t load_hooks; /* as in struct whatif_model */
+    bool loaded;         /* one of them has been called */
     struct answer metrics[POLICY_METRICS_MAX];
     uint32_t asked; /* in the last tick: a bit for each metric */
 };

@@ -74,6 +74,11 @@ test_what_only_the_canary_would_stop_is_not_judged() {
     is_not_tested 'one of its metrics cannot fail'
     rollout 's/service="{{args.service}}"/app="shop"/'
     is_not_tested 'its queries do not single out'
+    rollout 's/service="{{args.service}}"/namespace="prod"/'
+    exits 0 "$coalmine" test --argo r.yaml
+    says 'not tested, because its queries do not single out the new version under Argo [CM905]; '
+    does_not_say 'not judged'
+    does_not_say 'healthy service'
 }
 
 test_what_only_the_canary_would_roll_back_is_not_judged() {

@@ -65,14 +65,15 @@ expect 0 'add a load test' audit green.yaml --history a.db --runs 100
 expect 0 'test/istio (twin.yaml)' audit "$istio" twin.yaml --since 1d --runs 100
 expect 0 'prod/cart' audit shop --name prod/cart --history a.db --runs 100
 sed 's/provider: istio/provider: nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: cart}/; s/max: 500/max: 100/' shop/cart.yaml >mean.yaml
-# The made-up service has a mean of about 60 ms, and a 99th percentile of 200 ms.
+# This service has a mean of about 60 ms, and a 99th percentile of 200 ms.
+printf -- '---\n{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: cart}, spec: {latency: {p50: 50ms, p99: 200ms}, series: []}}\n' >>mean.yaml
 expect 0 'request-duration as a mean latency' audit mean.yaml --since 1d --runs 100 -o wide
 [[ $got != *'on its usual latency'* ]] || fail 'a mean was taken for a percentile'
 sed -i 's/max: 100/max: 40/' mean.yaml
 expect 0 'always, on its usual latency' audit mean.yaml --since 1d --runs 100
 # a window that lies in the night is not the reason for what happens at any hour
-sed 's/max: 500/max: 10/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
-expect 0 'always, on its usual latency' audit nightly.yaml --history a.db --runs 100
+sed 's/min: 99/min: 99.999/; s/threshold: 5/threshold: 1/; s/interval: 1m/interval: 10m/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
+expect 0 ', on its usual errors' audit nightly.yaml --history a.db --runs 100
 expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide

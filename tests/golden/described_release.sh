@@ -84,7 +84,7 @@ test_options_do_not_change_a_scenario() {
 }
 
 test_unclear_values_are_refused() {
-    for option in --errors={5,0.05,101%,-1%,%} --rps={0,x,1e99} --latency={900,0s}; do
+    for option in --errors={5,1.5,101%,-1%,%} --rps={0,x,1e99} --latency={900,0s}; do
         exits 2 "$coalmine" simulate c.yaml "$option"
         says "${option%=*} takes"
     done

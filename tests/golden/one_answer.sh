@@ -112,6 +112,145 @@ test_a_query_in_doubt_earns_no_verdict() {
     exits 0 "$coalmine" mutate c.yaml --runs 50 --metric errors=error-rate --must half-errors
 }
 
+sweeps() { "$coalmine" sweep c.yaml --runs 40 -o json "$@" | jq -c '[.cells[].rollback.p]'; } # OPTION...: the shares that are rolled back
+to_canary=$(load 'hey -z 1m -q 10 -c 2 http://shop-canary.prod:8080/')
+
+test_a_load_to_the_public_host_misses_unless_it_is_mirrored_or_matched() {
+    local command strategy
+    public() { canary "iterations: 5, $2 metrics: [$rate], webhooks: [$(load "$1")]" | sed 's/port: 8080/&, hosts: [shop.example.com], gateways: [edge\/public]/' >c.yaml; }
+    for command in 'hey -z 1m -q 10 https://'{shop.example.com,SHOP.example.com:443}/ 'hey -z 1m -host shop.example.com http://gateway.edge/' \
+        'wrk -d 1m -H "Host: shop.example.com" http://10.0.0.1/'; do
+        public "$command" ''
+        exits 1 "$coalmine" test c.yaml
+        says 'webhook load sends its load elsewhere'
+        exits 1 "$coalmine" check --fail-on warning c.yaml
+        says CM521
+    done
+    for strategy in 'mirror: true,' 'match: [{headers: {x-beta: {exact: "yes"}}}],'; do
+        public 'hey -z 1m -q 10 -H "x-beta: yes" https://shop.example.com/' "$strategy"
+        exits 0 "$coalmine" test --require-expect c.yaml
+    done
+    for command in 'hey -z 1m -q 10 https://'{preview.shop.example.com,shop.example.com.test}/ \
+        'hey -z 1m -q 10 -host shop.example.com http://shop-canary.prod:8080/'; do
+        public "$command" ''
+        exits 0 "$coalmine" test c.yaml
+    done
+}
+
+test_a_load_test_begins_with_the_first_check() {
+    blue_green "$to_canary" >c.yaml
+    equals "$(sweeps --rps 5 --errors 0 --set analysis.threshold=1,2)" '[1,0]'
+    equals "$(sweeps --rps 5 --errors 0 --set analysis.threshold=1,2 --load-rps 50)" '[1,0]'
+    blue_green "$(load 'hey -z 20s -q 10 -c 2 http://shop-canary.prod:8080/')" | sed 's/min: 99}/&, interval: 30s/' >c.yaml
+    exits 1 "$coalmine" test c.yaml # the window begins 10s after the load has ended
+    equals "$(sweeps --rps 5 --errors 0)" '[1]'
+}
+
+test_every_command_reads_the_configuration() {
+    local verb
+    steps "$rate" >c.yaml
+    printf 'scrapeInterval: 1m\nrps: 30\n' >.coalmine.yaml
+    for verb in simulate test {sweep,mutate}' --runs 40' 'tune --runs 40 --set analysis.threshold=3' 'diff --runs 40 -o text c.yaml'; do
+        # shellcheck disable=SC2086 # the verb has options
+        "$coalmine" $verb c.yaml >"$out" 2>"$err" || true
+        says 'healthy service: 30 requests a second (.coalmine.yaml)'
+        says 'a scrape every 1m (.coalmine.yaml)'
+    done
+    equals "$(sweeps --errors 0) $(sweeps --errors 0 --scrape-interval 15s)" '[1] [0]' # a window of 1m holds one scrape
+    exits 0 "$coalmine" audit c.yaml --runs 100 --since 2d
+    says 'always, window under two scrapes'
+    exits 0 "$coalmine" test c.yaml --rps 7 --scrape-interval 15s
+    says '7 requests a second (--rps)'
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 80, series: []}}' >s.yaml
+    exits 0 "$coalmine" simulate c.yaml s.yaml
+    says '80 requests a second (s.yaml)'
+}
+
+test_a_scenario_says_that_it_keeps_its_own_service() {
+    printf 'canary: {analysis: {interval: 1m, stepWeights: [50], metrics: [%s]}}\nmodel: {requests: 50}\nexpect: {phase: Succeeded}\n' "$rate" >s.yaml
+    echo 'scrapeInterval: 1m' >.coalmine.yaml
+    exits 0 "$coalmine" simulate s.yaml
+    says 'the scenario assumes a scrape every 15s, but .coalmine.yaml says 1m'
+    exits 0 "$coalmine" test s.yaml --rps 5
+    says 'the scenario assumes a scrape every 15s'
+    says '--rps does not apply to a scenario'
+    sed -i 's/requests: 50/&, scrape: 1m/' s.yaml
+    exits 1 "$coalmine" test s.yaml
+    does_not_say 'assumes a scrape'
+}
+
+test_an_option_without_effect_is_named() {
+    local option
+    steps "$rate" >c.yaml
+    for option in pod-load=0.5 pod-start=1m scale-down-after=1m match-percent=5 gate-closed=1m; do
+        exits 0 "$coalmine" sweep c.yaml --runs 1 --rps 5 --$option
+        says "--${option%=*} has no effect without"
+    done
+}
+
+test_errors_are_written_alike_for_simulate_and_sweep() {
+    local verb
+    steps "$rate" >c.yaml
+    same_output simulate '--errors 0.05' '--errors 5%'
+    for verb in simulate 'sweep --runs 1'; do
+        # shellcheck disable=SC2086 # the verb has options
+        exits 0 "$coalmine" $verb c.yaml --errors 1
+        says '--errors 1 means that all requests fail'
+        # shellcheck disable=SC2086 # the verb has options
+        exits 2 "$coalmine" $verb c.yaml --errors 5
+    done
+}
+
+test_audit_blames_only_a_measured_latency() {
+    steps "$rate, $(duration 100)" >c.yaml
+    exits 0 "$coalmine" audit c.yaml --runs 200 --since 2d --max-false-rollbacks 10% --catch 50%
+    does_not_say 'usual latency'
+    exits 0 "$coalmine" audit c.yaml --runs 200 --since 2d --generate
+    does_not_say 'usual latency'
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 30, latency: {p50: 200ms, p99: 900ms}, series: []}}' >s.yaml
+    exits 1 "$coalmine" audit c.yaml s.yaml --runs 100 --since 2d --max-false-rollbacks 10%
+    says 'always, on its usual latency'
+}
+
+test_tune_advises_nothing_that_test_fails() {
+    local few=(--runs 40 --rps 50 --max-false-rollbacks 10% --catch 20%@90%)
+    steps "$rate" >c.yaml
+    exits 0 "$coalmine" tune c.yaml "${few[@]}" --max-duration 6m -o json
+    equals "$(jq '[.settings[].set["analysis.threshold"]] | min' "$out")" 2
+    exits 0 "$coalmine" tune c.yaml "${few[@]}" --set analysis.threshold=1,2 -o json
+    equals "$(jq .patch.spec.analysis.threshold "$out")" 1
+    blue_green "$(load 'hey -z 1m -q 10 -c 2 http://shop.prod:8080/')" >c.yaml
+    exits 1 "$coalmine" tune c.yaml "${few[@]}" --set analysis.threshold=2,3 --load-rps 20
+    says 'coalmine test'
+    does_not_say Recommended
+}
+
+test_a_stop_by_a_query_of_both_versions_is_not_known() {
+    local all='namespace="prod"'
+    steps "{name: errors, thresholdRange: {max: 1}, query: '100 * (sum(rate(requests_total{$all, code=~\"5..\"}[1m])) or vector(0)) / sum(rate(requests_total{$all}[1m]))'}" >c.yaml
+    exits 0 "$coalmine" test c.yaml
+    says 'not tested'
+    exits 0 "$coalmine" simulate c.yaml --errors 50%
+    says '? prod/shop: not known: a cluster may promote it'
+    exits 3 "$coalmine" mutate c.yaml --runs 40 --must half-errors -o json
+    equals "$(jq '.faults[] | select(.fault == "half-errors").caught' "$out")" null
+}
+
+test_convert_asks_for_a_load_test() {
+    steps "$rate" >c.yaml
+    exits 1 "$coalmine" convert --provider kubernetes c.yaml
+    says 'the Canary needs a load test'
+    canary "stepWeights: [20, 50], metrics: [$rate], webhooks: [$to_canary]" >c.yaml
+    exits 1 "$coalmine" convert --provider kubernetes c.yaml
+    does_not_say 'needs a load test'
+    exits 1 "$coalmine" convert "$root/docs/migrate/rollout.yaml"
+    does_not_say 'needs a load test'
+    sed '/^  strategy:/,/^---/{/^---/!d}' "$root/docs/migrate/rollout.yaml" |
+        sed '0,/^spec:/s//&\n  strategy: {blueGreen: {activeService: shop, postPromotionAnalysis: {templates: [{templateName: success}], args: [{name: service, value: shop}]}}}/' >r.yaml
+    exits 1 "$coalmine" convert r.yaml
+    says 'the Canary needs a load test'
+}
+
 same_output() { # VERB OPTIONS OTHER-OPTIONS
     # shellcheck disable=SC2086 # options are words
     equals "$("$coalmine" $1 c.yaml $2 || echo "$2 fails")" "$("$coalmine" $1 c.yaml $3)"

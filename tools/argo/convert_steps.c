@@ -398,6 +398,21 @@ static void write_restarts(struct converting *v)
     build_set(v->annotations, ANNOTATION_PREFIX "restarts", build_str("ignore"));
 }
 
+/* Before the switch, the new version of a Canary has no users. */
+static void ask_for_load(struct converting *v, const struct ladder *l)
+{
+    const struct carried *c = v->metrics;
+
+    while (c && !c->decides)
+        c = c->next;
+    if (c && l->count == 1 && json_get(v->spec, "service"))
+        convert_tell(v, NOTE, c->source->at,
+                     "add a webhook that sends requests to its Service NAME-canary "
+                     "(docs/reference/load-tester.md)",
+                     "the Canary needs a load test: it checks the new version before that has "
+                     "users, and rolls every release back if nothing calls it");
+}
+
 void convert_steps(struct converting *v)
 {
     struct ladder l = {.count = 1};
@@ -422,4 +437,5 @@ void convert_steps(struct converting *v)
     write_strategy(v, &l);
     write_restarts(v);
     write_watch(v, &l);
+    ask_for_load(v, &l);
 }

@@ -67,6 +67,13 @@ bool share_read(const char *s, size_t len, double *ret_share)
     return true;
 }
 
+void errors_option_tell_one(const struct args *a)
+{
+    if (strcmp(args_get(a, "errors", ""), "1") == 0)
+        fprintf(stderr, "coalmine %s: --errors 1 means that all requests fail; one in 100 is 1%%\n",
+                a->verb->name);
+}
+
 static bool read_cold_pods(const char *text, struct cold_pods *cold)
 {
     const char *slowdown = strchr(text, ','), *errors = slowdown ? strchr(slowdown + 1, ',') : NULL;

@@ -19,5 +19,7 @@ bool cold_pods_option_read(const struct args *a, struct cold_pods *ret_cold);
 
 /* "1%" or "0.01" */
 bool share_read(const char *s, size_t len, double *ret_share);
+/* A bare 1 is a share like any other number, but is often meant as 1%. Say so on stderr. */
+void errors_option_tell_one(const struct args *a);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tools/whatif/faults.h"
+#include "tools/whatif/tested.h"
 #include "engine/num.h"
 
 #define HELPS 0.75       /* a change must leave at most this much of the excess ... */
@@ -119,6 +120,19 @@ static int find_lost(struct search *s, struct advice *a, bool first_only)
     return rc != 0 ? rc : find_missed(s, a, s->caught, first_only, &a->loses);
 }
 
+static bool fails_test(const struct search *s, const struct advice *a)
+{
+    struct variant v;
+    bool fails;
+
+    if (!s->budget->test_args)
+        return false;
+    fails = make_variant(s, a, &v) &&
+            whatif_test_failure(s->setup, s->budget->test_args, 0, v.source.object);
+    json_free(v.source.object);
+    return fails;
+}
+
 /* ---- one round ---- */
 
 static struct advice with(const struct advice *a, const struct change *c)
@@ -211,6 +225,8 @@ static int add_best(struct search *s, struct advice *safe, struct advice *bold)
     for (size_t i = 0; rc == 0 && i < count && confirmed < CONFIRMED_MAX; i++) {
         struct advice more = with(safe, &trials[i].change);
 
+        if (fails_test(s, &more))
+            continue;
         rc = find_lost(s, &more, harmful.count > 0);
         if (rc != 0 || (more.loses && harmful.count > 0))
             continue;

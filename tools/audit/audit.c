@@ -76,8 +76,10 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
     struct whatif_files files;
 
     *ret_series = (struct primary_series){.key = ""};
-    *s = (struct whatif_setup){.arena = arena_new(0)};
-    if (!s->arena || !spool_load(a->spool, e->number, &s->manifests, &e->canary))
+    *s = (struct whatif_setup){.arena = arena_new(0), .healthy = a->past.stated};
+    /* A history knows the service better than a MetricSeries does. */
+    if (!s->arena ||
+        !spool_load(a->spool, e->number, a->past.kind == PAST_TYPICAL, &s->manifests, &e->canary))
         return "out of memory";
     doc = e->canary.doc;
     e->name = arena_printf(s->arena, "%s/%s", document_namespace(doc), document_name(doc));
@@ -103,9 +105,10 @@ static const char *read_canary(const struct audit *a, struct audit_entry *e, str
                    : "out of memory";
     if (s->source.canary.spec.analysis.metric_count > POLICY_METRICS_MAX)
         return "it has more than six metrics";
-    files = (struct whatif_files){s->arena,       &s->manifests,  &s->metrics,
-                                  &s->plan.model, &s->plan.notes, NULL, false};
+    files = (struct whatif_files){s->arena,       &s->manifests, &s->metrics, &s->plan.model,
+                                  &s->plan.notes, NULL,          false,       &s->healthy};
     whatif_files_metrics(&files, &s->source);
+    whatif_files_healthy(&files, &s->source);
     note_refusals(s);
     s->load_unknown = !whatif_files_load(&files, &s->source);
     whatif_files_cookie(&files, &s->source.canary);

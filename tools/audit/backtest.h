@@ -14,6 +14,7 @@ struct budget {
     double catch_errors, catch_share; /* releases with so many more errors must be, so often */
     double duration_s;                /* advice makes no release longer than this, or than today */
     unsigned given_up;                /* faults that advice may miss: bit n for faults[n] */
+    const struct args *test_args;     /* advice must pass `test` with these options; or NULL */
 };
 
 struct figures {

@@ -50,7 +50,12 @@ static const char *duration(struct listing *l, ms_t ms)
 
 static bool follows_interval(const struct listing *l, uint32_t metric)
 {
-    return l->options.kinds[metric] != POLICY_PASSES && l->options.windows_ms[metric] == 0;
+    const struct spec *spec = &l->setup->source.canary.spec;
+    const struct whatif_metric *known =
+        whatif_find_metric(&l->setup->metrics, spec, spec->analysis.metrics[metric].name);
+
+    return l->options.kinds[metric] != POLICY_PASSES && l->options.windows_ms[metric] == 0 &&
+           !(known && known->is_instant);
 }
 
 /* ---- counting ---- */

@@ -83,7 +83,7 @@ static void get_references(struct reading *r, size_t number)
     struct canary canary;
     struct diags diags;
 
-    if (spool_load(r->audit->spool, number, &files, &spooled)) {
+    if (spool_load(r->audit->spool, number, false, &files, &spooled)) {
         diags_init(&diags, files.arena);
         r->by_pods =
             canary_read(files.arena, &diags, spooled.doc, &r->audit->options, &canary) == 0 &&

@@ -131,13 +131,14 @@ static void add_change(struct strbuf *out, const struct subject *x)
 
 /* ---- sentences ---- */
 
-static void add_history(struct strbuf *out, const struct history *h)
+static void add_history(struct strbuf *out, const struct history *h, bool is_made_up)
 {
     struct history_sum sum = history_sum(h, 0, h->count);
 
     strbuf_adds(out, "In ");
     backtest_add_span(out, backtest_data_ms(h));
-    strbuf_addf(out, " with data, the service had %.*f requests a second and %.2f%% errors.",
+    strbuf_addf(out, " with data, the %sservice had %.*f requests a second and %.2f%% errors.",
+                is_made_up ? "made-up " : "",
                 mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum), 100 * mean_errors(&sum));
     if (h->scrape_ms > 0)
         strbuf_addf(out, " Today it is scraped every %s.", duration_text(h->scrape_ms).text);
@@ -333,7 +334,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     add_remarks(&texts[RESULT_REMARKS], x);
     if (x->entry->has_past) {
         backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
-        add_history(details, x->setup->plan.model.history);
+        add_history(details, x->setup->plan.model.history, x->setup->is_typical);
     }
     if (x->entry->has_past && x->entry->canary.is_first)
         gains_describe(texts, x->setup->plan.model.history, x->b);

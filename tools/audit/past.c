@@ -17,7 +17,9 @@
 #include "engine/num.h"
 #include "sim/models/service.h"
 #include "tools/audit/incident_period.h"
+#include "tools/files/stated_service.h"
 
+#define TYPICAL_RPS_MAX 1e6
 #define HOUR_MS 3600000
 #define SINCE_MAX_MS (366 * CALENDAR_DAY_MS)
 #define FRESH_MS CALENDAR_DAY_MS /* a history that has ended less long ago is not fetched again */
@@ -151,8 +153,16 @@ static int make_typical(struct past *p, struct arena *arena)
     const char *rps = args_get(p->args, "rps", NULL);
     struct service_traits t = service_typical();
 
-    if (rps && (!num_parse(rps, strlen(rps), &t.rps) || !(t.rps > 0 && t.rps <= 1e6)))
+    stated_service_of_config(p->args, &p->stated);
+    t.rps = p->stated.rps_from ? p->stated.rps : t.rps;
+    t.scrape_ms = healthy_scrape_ms(&p->stated);
+    if (rps && (!num_parse(rps, strlen(rps), &t.rps) || !(t.rps > 0 && t.rps <= TYPICAL_RPS_MAX)))
         return usage_error(p->args, "--rps=%s: must be a number above 0, up to 1000000", rps);
+    if (rps) {
+        p->stated.rps_from = "--rps";
+        p->stated.rps_is_of_config = false;
+    }
+    p->stated.rps = t.rps;
     p->typical_text = arena_printf(
         arena,
         "%g requests a second, %g%% of the peak at night, %g%% errors, and about %g%% more in "
@@ -471,6 +481,47 @@ static const char *why_other_period(const struct past *p, struct whatif_setup *s
     return why;
 }
 
+/* A made-up latency is as fast as the assumed one, and stops no good release. */
+static void assume_latency(const struct whatif_setup *s, struct history *h)
+{
+    const double factor =
+        healthy_is_fitted(&s->healthy) ? healthy_latency_ms(&s->healthy, 0.99) / HEALTHY_P99_MS : 1;
+
+    h->latency_is_assumed = true;
+    for (uint32_t b = 0; b < h->bound_count; b++)
+        h->bounds_ms[b] *= factor;
+}
+
+/* The typical service, or one like it with what the Canary's MetricSeries has measured. */
+static bool use_typical(const struct past *p, struct whatif_setup *s)
+{
+    const struct healthy_service *known = &s->healthy;
+    struct history *h = arena_alloc(s->arena, sizeof *h);
+    struct service_traits t = service_typical();
+    const bool knows_rps = known->rps_from && !known->rps_is_of_config && !args_has(p->args, "rps");
+    const bool knows_latency = known->is_measured && healthy_latency_ms(known, 0.5) > 0;
+
+    if (!h)
+        return false;
+    *h = p->typical;
+    s->is_typical = true;
+    if (knows_rps || knows_latency) {
+        t.rps = known->rps < TYPICAL_RPS_MAX ? known->rps : TYPICAL_RPS_MAX;
+        t.scrape_ms = p->typical.scrape_ms;
+        t.median_ms = knows_latency ? healthy_latency_ms(known, 0.5) : t.median_ms;
+        t.p99_ms = knows_latency ? healthy_latency_ms(known, 0.99) : t.p99_ms;
+        t.stumble_slowdown = 1; /* nobody has measured slow minutes */
+        if (service_history(&s->history, &t, 1, days_of(p)) != 0)
+            return false;
+        *h = s->history;
+        whatif_note_healthy(&s->plan.notes, s->arena, known, NULL);
+    }
+    if (!knows_latency)
+        assume_latency(s, h);
+    whatif_use_history(s, h, "");
+    return true;
+}
+
 struct why_not past_load(struct past *p, struct whatif_setup *s,
                          const struct primary_series *series)
 {
@@ -479,10 +530,8 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
     cJSON *survey;
     int rc;
 
-    if (p->kind == PAST_TYPICAL) {
-        whatif_use_history(s, &p->typical, "");
-        return why;
-    }
+    if (p->kind == PAST_TYPICAL)
+        return use_typical(p, s) ? why : (struct why_not){OBSTACLE_OTHER, "out of memory"};
     pthread_mutex_lock(&p->lock);
     rc = load(p, s, series, &label, &survey);
     for (unsigned variant = 1; rc == -ENOENT && !survey && variant < SERIES_VARIANTS; variant++) {
@@ -498,6 +547,7 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
     pthread_mutex_unlock(&p->lock);
     if (rc == 0) {
         s->is_generated = !*label.queries;
+        s->history.latency_is_assumed = s->is_generated;
         whatif_use_history(s, &s->history, label.metrics);
         if (!s->is_generated)
             survey_apply(survey, series, s);

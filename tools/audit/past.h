@@ -42,6 +42,7 @@ struct past {
     struct fetch_server server;
     const char *address;    /* of the server, without credentials; "" = there is none */
     struct history typical; /* PAST_TYPICAL */
+    struct healthy_service stated; /* what the options and .coalmine.yaml say about that one */
     const char *typical_text;
     size_t added, reused;
     struct incident_time incident; /* of --incident: only the time around it is wanted */

@@ -9,6 +9,7 @@
 #include "adapters/metrics/types.h"
 #include "adapters/store/sql.h"
 #include "tools/argo/convert.h"
+#include "tools/scenario/known_series.h"
 
 #define OBJECT_COLUMNS "(id INTEGER PRIMARY KEY, kind, ns, name, file, place, json, origin)"
 #define RANKING "verdict DESC, excess DESC, false_rollbacks DESC, number"
@@ -147,7 +148,8 @@ static bool is_needed(const struct spool *s, const struct document *doc)
     if (document_is(doc, "Canary"))
         return (!s->name || document_is_named(doc, s->name)) &&
                (!s->ns || strcmp(document_namespace(doc), s->ns) == 0);
-    return is_secret(kind) || strcmp(kind, "MetricTemplate") == 0 || strcmp(kind, "Rollout") == 0;
+    return is_secret(kind) || strcmp(kind, "MetricTemplate") == 0 || strcmp(kind, "Rollout") == 0 ||
+           strcmp(kind, KNOWN_SERIES_KIND) == 0;
 }
 
 /* `id` 0 is the next free one. */
@@ -350,7 +352,16 @@ static void load_named(void *ctx, const struct reference *to)
     end(l->spool, st);
 }
 
-bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
+/* A MetricSeries without a namespace fits a target in any. */
+static void load_series(struct loading *l, struct document canary)
+{
+    const char *target = node_text(node_at(canary.root, "spec", "targetRef", "name", NULL));
+
+    load_named(l, &(struct reference){"", KNOWN_SERIES_KIND, document_namespace(&canary), target});
+    load_named(l, &(struct reference){"", KNOWN_SERIES_KIND, "default", target});
+}
+
+bool spool_load(struct spool *s, size_t number, bool with_series, struct manifests *ret_files,
                 struct spooled_canary *ret_canary)
 {
     struct loading l = {s, ret_files, 0};
@@ -385,6 +396,8 @@ bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
 
         spool_each_reference(&doc, load_named, &l);
     }
+    if (with_series && ret_files->count > 0)
+        load_series(&l, ret_files->items[0]);
     ret_canary->doc = ret_files->items;
     return ret_files->count > 0;
 }

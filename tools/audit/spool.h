@@ -46,8 +46,8 @@ struct spooled_canary {
     bool is_first;          /* it does not exist yet: `init` would write it */
     bool was_rollout;       /* it was converted from an Argo Rollout, or stands beside one */
 };
-/* Read a Canary and what it refers to into `ret_files`. Release those in any case. */
-bool spool_load(struct spool *s, size_t number, struct manifests *ret_files,
+/* Read a Canary, what it refers to and perhaps its MetricSeries. Release the files in any case. */
+bool spool_load(struct spool *s, size_t number, bool with_series, struct manifests *ret_files,
                 struct spooled_canary *ret_canary);
 void spool_give_up(struct spool *s, size_t number, struct why_not why_not);
 

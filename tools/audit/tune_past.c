@@ -11,6 +11,7 @@
 #include "adapters/base/quote.h"
 #include "engine/duration.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/tested.h"
 
 struct answer_of_tune {
     const struct whatif_setup *setup;
@@ -191,6 +192,14 @@ static int write_file(const struct answer_of_tune *a)
     return tell(0, arena_printf(a->setup->arena, "%s is changed", path));
 }
 
+/* No change is advised that leaves the Canary failing its test. */
+static const char *test_flaw(const struct whatif_setup *s, const struct args *args)
+{
+    const char *failure = whatif_test_failure(s, args, 0, s->source.object);
+
+    return failure ? arena_printf(s->arena, "it fails `coalmine test` (%s)", failure) : NULL;
+}
+
 int tune_past(struct whatif_setup *s, const struct args *args, const struct budget *budget)
 {
     struct answer_of_tune a = {.setup = s, .budget = budget};
@@ -213,6 +222,9 @@ int tune_past(struct whatif_setup *s, const struct args *args, const struct budg
         rc = advice_find(s, budget, &a.today, &a.safe, &a.bold);
     if (rc != 0)
         return whatif_failed("tune", rc);
+    if (!a.flaw && !a.is_too_short && !is_found(&a) && !advice_is_given(&a.safe) &&
+        !advice_is_given(&a.bold))
+        a.flaw = test_flaw(s, args);
     if (a.safe.count > 0 && file_change_apply(&a.file, s->arena, s->source.doc, &a.safe))
         file_change_diff(&a.diff, s->arena, s->source.doc, strbuf_str(&a.file));
     (strcmp(args_get(args, "output", "text"), "json") == 0 ? write_json : write_text)(&out, &a);

@@ -118,6 +118,7 @@ struct check_config {
     const char *const *exclude; /* NULL-terminated, or NULL */
     const char *provider; /* of Canaries that name none, where the options do not say; or NULL */
     int64_t scrape_ms;    /* 0 = not set */
+    double rps;           /* 0 = not set */
 };
 int check_configure(struct check *c, const char *file, const char *bytes, size_t len,
                     struct check_config *ret_config);

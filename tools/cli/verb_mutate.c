@@ -98,14 +98,16 @@ static int play_faults(const struct mutation *m, const struct whatif_setup *s, d
                        struct tally *t)
 {
     for (size_t i = 0; i < FAULTS; i++) {
-        bool must = is_must(m->args, &faults[i]), caught;
+        bool must = is_must(m->args, &faults[i]), caught, is_doubted = false;
         struct whatif_result r;
         int rc = fault_play(&s->plan, 0, 0, &faults[i], &r);
 
+        caught = rc == 0 && fault_is_caught(&r, miss);
+        if (caught)
+            rc = fault_needs_mixed_metric(&s->plan, &s->healthy, &faults[i], miss, &is_doubted);
         if (rc != 0)
             return rc;
-        caught = fault_is_caught(&r, miss);
-        if (!caught && whatif_is_blind(s, faults[i].slowdown > 1)) {
+        if (is_doubted || (!caught && whatif_is_blind(s, faults[i].slowdown > 1))) {
             t->unknown++;
             t->unknown_musts += must;
             write_unknown(&t->rows[m->json ? 0 : UNKNOWN], &faults[i], must, m->json);

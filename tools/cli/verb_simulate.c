@@ -60,13 +60,47 @@ static bool wants_odds(const struct simulation *x, const struct healthy_service 
     return (x->described.is_given || h->rps_from) && h->rps <= WHATIF_RPS_MAX;
 }
 
-/* The first deciding metric that passed without being judged, or NULL. */
-static const char *assumed_metric(const struct scenario_canary *c, const struct spec *spec)
+/* A cluster may promote what only a query of both versions has stopped here. */
+static const struct doubted_metric *mixed_culprit(const struct simulation *x, uint32_t canary,
+                                                  const struct healthy_service *h,
+                                                  const struct spec *spec)
 {
-    for (size_t i = 0; i < c->readings.count; i++)
-        if (c->readings.items[i].how == READ_ASSUMED && !spec->analysis.metrics[i].observe_only)
-            return c->readings.items[i].name;
+    const struct doubted_metric *culprit = NULL;
+
+    for (size_t i = 0; i < x->record.count; i++) {
+        const struct row *row = &x->record.rows[i];
+        const struct metric_spec *m;
+
+        if (row->kind != ROW_CHECK || row->canary != canary || row->u.check.verdict != VERDICT_FAIL ||
+            row->u.check.index >= spec->analysis.metric_count)
+            continue;
+        m = &spec->analysis.metrics[row->u.check.index];
+        if (!m->observe_only && (culprit = healthy_find_doubted(h, spec, m->name)) == NULL)
+            return NULL;
+    }
+    return culprit;
+}
+
+/* The first deciding metric that passed without being analysed, or NULL. */
+static const struct doubted_metric *assumed_metric(const struct healthy_service *h,
+                                                   const struct spec *spec)
+{
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+        const struct doubted_metric *d = healthy_find_doubted(h, spec, m->name);
+
+        if (d && !d->mixes_versions && !m->observe_only)
+            return d;
+    }
     return NULL;
+}
+
+static void add_not_known(struct strbuf *out, const struct doubted_metric *d)
+{
+    strbuf_addf(out, "? %s/%s: not known: a cluster may %s, because metric ", d->ns, d->canary,
+                d->mixes_versions ? "promote it" : "roll it back");
+    quote_line(out, d->name);
+    strbuf_adds(out, d->mixes_versions ? " counts the primary too [CM413]\n" : " was not judged\n");
 }
 
 /* What may overturn a verdict: below it, or as the last member of the JSON object. */
@@ -78,17 +112,14 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
     for (uint32_t i = 0; i < s->canary_count && s->canaries[i].healthy; i++) {
         const struct spec *spec = plan->canaries[i].specs[0];
         const enum phase verdict = (enum phase)results[i].status.phase;
-        const char *assumed =
-            verdict == PHASE_SUCCEEDED ? assumed_metric(&s->canaries[i], spec) : NULL;
+        const struct healthy_service *h = s->canaries[i].healthy;
+        const struct doubted_metric *doubted =
+            verdict == PHASE_SUCCEEDED ? assumed_metric(h, spec) : mixed_culprit(x, i, h, spec);
         struct odds odds = {0};
 
-        if (assumed && !x->json) {
-            strbuf_addf(&x->out, "? %s/%s: not known: a cluster may roll it back, because metric ",
-                        spec->ns, spec->name);
-            quote_line(&x->out, assumed);
-            strbuf_adds(&x->out, " was not judged\n");
-        }
-        if (!assumed && wants_odds(x, s->canaries[i].healthy))
+        if (doubted && !x->json)
+            add_not_known(&x->out, doubted);
+        if ((!doubted || doubted->mixes_versions) && wants_odds(x, h))
             odds = odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider);
         if (!odds_matter(&odds, verdict))
             continue;
@@ -172,6 +203,18 @@ static int simulate_runs(struct simulation *x, const struct scenario *s)
     return rc;
 }
 
+static void add_other_scrape(struct strbuf *talk, const struct simulation *x,
+                             const struct scenario *s)
+{
+    struct strbuf what = STRBUF_INIT;
+
+    if (scenario_say_other_scrape(&what, s, &x->described.healthy)) {
+        quote_line(talk, s->file);
+        strbuf_addf(talk, ": warning: %s\n", strbuf_str(&what));
+    }
+    strbuf_release(&what);
+}
+
 /* What `coalmine check` calls an error is refused in its words. */
 static int simulate_scenario(struct simulation *x, const char *path)
 {
@@ -188,6 +231,8 @@ static int simulate_scenario(struct simulation *x, const char *path)
             rc = EXIT_INPUT;
         else
             strbuf_add(&talk, strbuf_str(&own), own.len);
+        if (rc == 0)
+            add_other_scrape(&talk, x, file.scenario);
         fwrite(strbuf_str(&talk), 1, talk.len, stderr);
         if (rc == 0)
             rc = simulate_runs(x, file.scenario);
@@ -204,7 +249,8 @@ static int pass_over_scenario(const struct simulation *x, const char *path)
     if (input_is_named(x->args, path))
         return usage_error(x->args,
                            "%s is a scenario, which describes its own release; "
-                           "--errors, --latency and --rps are for the files of a Canary",
+                           "--errors, --latency and --rps are for the files of a Canary, as are "
+                           "--cold-pods and --scrape-interval",
                            path);
     fprintf(
         stderr,
@@ -412,6 +458,7 @@ static const struct option_spec options[] = {
     {.name = "latency", .value = "TIME", .repeats = true},
     {.name = "cold-pods", .value = "TIME,F[,E]"},
     {.name = "rps", .value = "N"},
+    {.name = "scrape-interval", .value = "DURATION"},
     OUTPUT_OPTION("text|json"),
     {.name = "db", .value = "FILE"},
     {.name = "seed", .value = "N"},

@@ -4,10 +4,10 @@
 
 #include "tools/args/profile.h"
 #include "adapters/base/workers.h"
-#include "adapters/manifest/spelling.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
 #include "tools/files/scenario_file.h"
+#include "tools/files/stated_service.h"
 #include "tools/scenario/named_paths.h"
 #include "tools/suite/test_suite.h"
 
@@ -57,18 +57,6 @@ static struct coverage *find_coverage(const struct suite *s)
     return NULL;
 }
 
-static bool read_scrape(const struct args *a, ms_t *ret_ms)
-{
-    const char *text = args_get(a, "scrape-interval", NULL);
-
-    if (!text)
-        *ret_ms = manifests_scrape_ms(a);
-    if (!text || (spelling_length(text, ret_ms) && *ret_ms >= 1000))
-        return true;
-    (void)usage_error(a, "--scrape-interval takes a duration of at least 1s, not '%s'", text);
-    return false;
-}
-
 static int run_test(const struct args *a)
 {
     struct suite s = {
@@ -86,7 +74,7 @@ static int run_test(const struct args *a)
     if (!args_int(a, "threads", 1, WORKERS_MAX, 0, &threads))
         return EXIT_USAGE;
     s.threads = (size_t)threads;
-    if (!provider_option_read(a, "provider") || !read_scrape(a, &s.scrape_ms))
+    if (!provider_option_read(a, "provider") || !stated_service_read(a, &s.service))
         return EXIT_USAGE;
     arena = arena_new(0);
     if (!arena)
@@ -117,6 +105,7 @@ static const struct option_spec options[] = {
     OUTPUT_OPTION("text|tap|junit|json"),
     {.name = "run", .value = "REGEX"},
     {.name = "require-expect"},
+    {.name = "rps", .value = "N"},
     {.name = "scrape-interval", .value = "DURATION"},
     OLD_NAME("scrape", "scrape-interval", "DURATION", NULL),
     {.name = "argo"},

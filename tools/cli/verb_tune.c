@@ -125,7 +125,7 @@ static int tune_on_history(struct whatif_setup *s, const struct args *args, cons
 {
     const struct objective *o = &t->objective;
     const struct budget budget = {o->false_rollback, o->catch_errors, o->catch_share, o->duration_s,
-                                  t->given_up};
+                                  t->given_up, args};
     static const char *const refused[] = {"errors", "slowdown", "min-capacity"};
     int rc;
 
@@ -143,7 +143,8 @@ static int tune_on_history(struct whatif_setup *s, const struct args *args, cons
 static int tune(struct whatif_setup *s, const struct args *args)
 {
     bool own_grid = !args_has(args, "set"), *invalid = NULL;
-    struct tuning t = {.setup = s, .rps_max = RPS_MAX, .own_grid = own_grid, .variants = 1};
+    struct tuning t = {
+        .setup = s, .args = args, .rps_max = RPS_MAX, .own_grid = own_grid, .variants = 1};
     const bool knows_latency = s->healthy.latency_from && s->plan.model.latency;
     size_t refused, settings;
     int rc;

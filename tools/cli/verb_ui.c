@@ -10,6 +10,7 @@
 #include "tools/args/profile.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
+#include "tools/files/stated_service.h"
 #include "tools/ui/checked_files.h"
 #include "tools/ui/ui_files.h"
 
@@ -29,6 +30,7 @@ struct page {
     struct ui *ui;
     struct demo *demo; /* scenarios, as if they were under way; NULL = there are none */
     struct ui_options options;
+    struct healthy_service service;
     const char *hosts[HOSTS_MAX + 1];
     char key[UI_KEY_SIZE];
     const char *played; /* what a link holds that somebody has sent; NULL = there is none */
@@ -54,6 +56,8 @@ static bool read_options(struct page *p, struct server_options *listen)
         !profile_of(p->args, PROFILE_DEFAULT, &o->canary.deviations, NULL))
         return false;
     o->canary.mesh_provider = args_get(p->args, "mesh-provider", NULL);
+    stated_service_of_config(p->args, &p->service);
+    o->service = &p->service;
     o->ns = args_get(p->args, "namespace", NULL);
     o->record = args_get(p->args, "record", NULL);
     o->read_only = args_has(p->args, "read-only");

@@ -299,7 +299,7 @@ static void add_caveats(struct strbuf *out, const struct tuning *t)
                     t->at_once_saves, best->bad_requests, harm_name(t));
     for (const struct candidate *c = best + 1; c < best + t->count; c++)
         if (c->may && !c->meets && !c->avoided && c->cost < best->cost && !harm_of(t, c)->faults &&
-            !harm_of(t, c)->scrapes) {
+            !harm_of(t, c)->scrapes && !harm_of(t, c)->test) {
             strbuf_addf(&text,
                         "A setting with %.1f %s requests may be good enough, too; more --runs "
                         "would tell.",
@@ -382,7 +382,7 @@ int tune_write_text(struct strbuf *out, const struct tuning *t)
     if (t->items[0].harms) {
         strbuf_adds(&reason, "no setting meets the objective without harm: the best one ");
         tune_say_harm(&reason, harm_of(t, t->items));
-        strbuf_adds(&reason, harm_of(t, t->items)->faults ? "; --give-up FAULT allows that" : "");
+        strbuf_adds(&reason, harm_of(t, t->items)->faults && !harm_of(t, t->items)->test ? "; --give-up FAULT allows that" : "");
         strbuf_addc(out, '\n');
         whatif_paragraph(out, "", &reason);
         return 0;

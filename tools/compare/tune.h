@@ -28,6 +28,7 @@ struct candidate {
     bool hopeless;       /* more runs would not make it meet the objective */
     bool avoided;        /* it is advised only if nothing else meets the objective */
     bool harms;          /* it meets the objective, but is worse than today in another way */
+    bool fails_test;     /* ... so much so that it is not advised even from the user's own grid */
     const char *warning; /* of coalmine check, or NULL */
     double cost;         /* what settings are ranked by */
     bool may; /* the figures meet the objective, but more runs are needed to be sure */
@@ -39,6 +40,7 @@ struct candidate {
 /* What a setting loses against the Canary as it is (tune_harm.c). */
 struct harm {
     bool known;
+    const char *test; /* why `coalmine test` fails it, or NULL; then it is never advised */
     unsigned faults; /* that get through, though they are caught today: bit n for faults[n] */
     bool scrapes;    /* it misses the objective with TUNE_SCRAPE_MS, and is worse than today */
 };
@@ -46,6 +48,7 @@ struct harm {
 
 struct tuning {
     struct whatif_setup *setup;
+    const struct args *args;
     struct objective objective;
     double errors[2]; /* of the healthy and of the bad release */
     bool *refused;    /* for each setting: check calls it an error */

@@ -1,11 +1,12 @@
 /*
  * Advice is fitted to one fault and to exact windows. Before it is given, it must also catch the
- * faults of `mutate` that are caught today, and work when Prometheus scrapes seldom.
+ * faults of `mutate` that are caught today, work when Prometheus scrapes seldom, and pass `test`.
  */
 #include <errno.h>
 
 #include "tools/compare/tune.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/tested.h"
 
 #define SCRAPE_RUNS 2000u
 
@@ -61,6 +62,19 @@ static bool is_worse(const struct objective *o, bool bad, const struct whatif_re
     return r->rollback_low > o->false_rollback && r->rollback_low > today->rollback_high;
 }
 
+static const char *test_failure(const struct tuning *t, const struct whatif_plan *plan, size_t cell)
+{
+    const char *failure = NULL, *wrong, *path;
+
+    for (size_t i = 0; !failure && i <= t->setup->source.other_count; i++) {
+        cJSON *object = whatif_member_object(plan, i, cell, t->setup->arena, &wrong, &path);
+
+        failure = object ? whatif_test_failure(t->setup, t->args, i, object) : NULL;
+        json_free(object);
+    }
+    return failure;
+}
+
 int tune_find_harm(struct tuning *t, size_t setting, bool whole)
 {
     const struct whatif_plan plan = plan_of(t, &t->grid);
@@ -77,7 +91,10 @@ int tune_find_harm(struct tuning *t, size_t setting, bool whole)
         rc = faults_missed(&plan, setting, rate, t->caught[rate], !whole, &missed);
         h->faults |= missed;
     }
-    if (plan.model.scrape_ms > 0 || (h->faults && !whole))
+    if (h->faults && t->own_grid && !whole)
+        return rc;
+    h->test = test_failure(t, &plan, setting * cells);
+    if (plan.model.scrape_ms > 0 || h->test || (h->faults && !whole))
         return rc;
     for (size_t i = 0; rc == 0 && i < cells && !h->scrapes; i++) {
         struct whatif_result r;
@@ -90,6 +107,10 @@ int tune_find_harm(struct tuning *t, size_t setting, bool whole)
 
 void tune_say_harm(struct strbuf *out, const struct harm *h)
 {
+    if (h->test) {
+        strbuf_addf(out, "fails `coalmine test` (%s)", h->test);
+        return;
+    }
     if (h->faults) {
         strbuf_adds(out, "misses ");
         faults_add_names(out, h->faults);

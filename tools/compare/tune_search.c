@@ -45,7 +45,10 @@ static bool add_variants(struct tuning *t, const char *path, double own, const d
     return ok;
 }
 
-/* What can be tuned depends on how the Canary shifts traffic: no strategy becomes another one. */
+/*
+ * What can be tuned depends on how the Canary shifts traffic: no strategy becomes another one.
+ * A threshold of 1 is left out. It wins in a model without error bursts, which real services have.
+ */
 int tune_make_grid(struct tuning *t)
 {
     static const double weights[] = {30, 10}, alphas[] = {0.002, 0.05, 0.15, 0.4};
@@ -54,7 +57,7 @@ int tune_make_grid(struct tuning *t)
     double most = spec_max_weight(spec), alpha = 0;
     uint32_t first = 0; /* metric that decides */
     bool ok = add_axis(t, "analysis.interval=15s,30s,1m,2m,5m", false) &&
-              add_axis(t, "analysis.threshold=1,2,3,5,8,12", false);
+              add_axis(t, "analysis.threshold=2,3,5,8,12", false);
 
     while (first < a->metric_count && a->metrics[first].observe_only)
         first++;
@@ -128,6 +131,8 @@ static int by_cost(const void *a, const void *b)
 
     if (x->meets != y->meets)
         return x->meets ? -1 : 1;
+    if (x->fails_test != y->fails_test)
+        return x->fails_test ? 1 : -1;
     if (x->harms != y->harms)
         return x->harms ? 1 : -1;
     if (x->avoided != y->avoided)
@@ -150,7 +155,7 @@ static size_t setting_count(const struct tuning *t)
 
 static bool does_harm(const struct tuning *t, size_t setting)
 {
-    return t->harms[setting].faults || t->harms[setting].scrapes;
+    return t->harms[setting].faults || t->harms[setting].scrapes || t->harms[setting].test;
 }
 
 static struct candidate candidate_of(const struct tuning *t, const struct whatif_result *results,
@@ -168,6 +173,7 @@ static struct candidate candidate_of(const struct tuning *t, const struct whatif
     for (size_t k = 0; k < t->grid.rps_count; k++)
         judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
     c.harms = t->harms && c.meets && does_harm(t, setting);
+    c.fails_test = c.harms && t->harms[setting].test;
     c.avoided = t->own_grid && c.warning;
     c.cost = c.bad_requests;
     whatif_cell_place(&t->grid, first, axes, &rps, &error);
@@ -232,7 +238,7 @@ static int rank_harmless(struct tuning *t)
     }
     if (rc == 0 && t->found && t->items[0].harms) {
         rc = tune_find_harm(t, t->items[0].first / cells_per_setting(t), true);
-        t->found = !t->own_grid;
+        t->found = !t->own_grid && !t->items[0].fails_test;
     }
     return rc;
 }

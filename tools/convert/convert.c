@@ -1,3 +1,4 @@
+#include "tools/scenario/load_test.h"
 #include "tools/convert/convert.h"
 
 #include <errno.h>
@@ -419,6 +420,27 @@ static int read_canary(const struct rewriting *r, const char *provider, const ch
     return code;
 }
 
+/* Without weights, a mirror or a match, users no longer reach the new version during its checks. */
+static void ask_for_load(struct rewriting *r)
+{
+    struct canary after = r->after;
+    struct analysis_spec *a = &after.spec.analysis;
+    const struct callee to = {&after, NULL};
+
+    if (r->new->forced_blue_green && !after.spec.weight_by_pods) {
+        a->iterations = 1;
+        a->match_count = 0;
+        a->mirror = false;
+    }
+    if (r->analysis && !r->old->forced_blue_green && !load_is_needed(&r->before.spec) &&
+        load_of(to).reach == LOAD_IS_ABSENT)
+        convert_say_at(r, MISSING, r->analysis, ".spec.analysis",
+                       "the Canary needs a load test: it now checks the new version before that "
+                       "has users, and rolls every release back if nothing calls it",
+                       "add a webhook that sends requests to its Service NAME-canary "
+                       "(docs/reference/load-tester.md)");
+}
+
 static int rewrite(struct rewriting *r, struct strbuf *out)
 {
     size_t begin = out->len;
@@ -451,6 +473,7 @@ static int rewrite(struct rewriting *r, struct strbuf *out)
         return code;
     ways_compare(r);
     queries_compare(r);
+    ask_for_load(r);
     return arena_failed(r->arena) ? -ENOMEM : 0;
 }
 

@@ -4,46 +4,39 @@
 
 #include "adapters/base/json_build.h"
 #include "engine/duration.h"
-#include "engine/num.h"
 #include "tools/args/release_args.h"
+#include "tools/files/stated_service.h"
 
 #define DEFAULT_RPS 100
-#define RPS_MAX 1e9
 
-/* A bare 0.05 is a share to `sweep` and a bare 5 is a percentage to `playground`, so we ask. */
 static bool read_errors(const struct args *a, double *ret_share)
 {
-    const char *percent = args_get(a, "errors", NULL);
-    const char *text = percent ? percent : args_get(a, "error-rate", "0");
+    const char *text = args_get(a, "errors", args_get(a, "error-rate", "0"));
 
-    if (share_read(text, strlen(text), ret_share) &&
-        (!percent || strchr(text, '%') || strcmp(text, "0") == 0))
+    if (share_read(text, strlen(text), ret_share)) {
+        errors_option_tell_one(a);
         return true;
-    usage_error(a, "--errors takes 0%% to 100%% with the percent sign, not '%s'", text);
+    }
+    usage_error(a, "--errors takes 0%% to 100%%, or a share from 0 to 1, not '%s'", text);
     return false;
 }
 
 bool described_release_of(const struct args *a, struct described_release *ret_release)
 {
-    const char *rps = args_get(a, "rps", NULL);
-    struct described_release r = {.is_given = rps || args_has(a, "errors") ||
-                                              args_has(a, "error-rate") || args_has(a, "latency"),
-                                  .healthy.rps = DEFAULT_RPS,
-                                  .healthy.rps_from = rps ? "--rps" : NULL};
+    static const char *const options[] = {"errors", "error-rate", "latency",
+                                          "rps",    "cold-pods",  "scrape-interval"};
+    struct described_release r = {.healthy.rps = DEFAULT_RPS};
     struct latency_option latency;
 
     if (!read_errors(a, &r.errors) || !latency_option_read(a, &latency) ||
-        !cold_pods_option_read(a, &r.cold))
+        !cold_pods_option_read(a, &r.cold) || !stated_service_read(a, &r.healthy))
         return false;
-    r.is_given = r.is_given || r.cold.for_ms > 0;
-    if (rps && !(num_parse(rps, strlen(rps), &r.healthy.rps) && r.healthy.rps > 0 &&
-                 r.healthy.rps <= RPS_MAX)) {
-        usage_error(a, "--rps takes a number above 0, up to a billion, not '%s'", rps);
-        return false;
-    }
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+        r.is_given = r.is_given || args_has(a, options[i]);
     if (latency.median_ms > 0)
         healthy_set_latency(&r.healthy, latency.median_ms, latency.p99_ms, "--latency");
     r.latency_ms = latency.each_ms;
+    r.healthy.has_one_duration = latency.each_ms > 0;
     *ret_release = r;
     return true;
 }

@@ -1,6 +1,6 @@
 /*
  * tools/files/described_release.h — a release that options describe in place of a scenario file:
- * --errors, --latency, --cold-pods and --rps.
+ * --errors, --latency, --cold-pods, --rps and --scrape-interval.
  */
 #ifndef COALMINE_FILES_DESCRIBED_RELEASE_H
 #define COALMINE_FILES_DESCRIBED_RELEASE_H

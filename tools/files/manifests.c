@@ -708,14 +708,6 @@ const char *manifests_provider(const struct args *args, struct arena *arena)
     return provider;
 }
 
-int64_t manifests_scrape_ms(const struct args *args)
-{
-    struct check_config config = {0};
-
-    check_free(new_check(args, (struct check_options){0}, &config));
-    return config.scrape_ms;
-}
-
 bool manifests_refuse(const struct args *args, struct check *schemas, const char *path,
                       const char *bytes, size_t len, bool whole, struct strbuf *talk)
 {

@@ -74,8 +74,6 @@ int manifests_canary_read(struct arena *arena, const struct document *doc,
 bool provider_option_read(const struct args *args, const char *name);
 /* The provider that .coalmine.yaml names, in `arena`; NULL = it does not. */
 const char *manifests_provider(const struct args *args, struct arena *arena);
-/* Its scrapeInterval; 0 = it has none. */
-int64_t manifests_scrape_ms(const struct args *args);
 /*
  * For who reads scenarios himself: does check find an error among the objects of this text? They
  * are added to `talk`, and so is what the provider cannot do. `whole`: in a scenario as well.

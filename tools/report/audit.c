@@ -130,7 +130,8 @@ static int add_latency(struct drawing *d)
 static int draw_month(struct drawing *d)
 {
     sqlite3_stmt *st = drawing_query(
-        d, "SELECT name, 'Stops good releases: ' || stops || '. Misses: ' || misses || '.' FROM "
+        d, "SELECT name || iif(instr(details, 'the made-up service had'), ' (made-up service)', ''), "
+           "'Stops good releases: ' || stops || '. Misses: ' || misses || '.' FROM "
            "audit_canaries WHERE canary = ?1");
     int top = d->style.bare ? 0 : 90;
     bool titled = drawing_next(d, st) && !d->style.bare;

@@ -316,7 +316,8 @@ static void find_scenario(struct loader *l, const struct documents *docs)
 void read_documents(struct loader *l, const struct documents *docs)
 {
     const struct scenario_options *o = l->options;
-    const size_t chosen = o->canary ? 0 : o->chosen_count;
+    /* Another policy replaces the Canary of a user's scenario. A command's scenario has none. */
+    const size_t chosen = o->canary && !o->healthy ? 0 : o->chosen_count;
 
     find_scenario(l, docs);
     for (size_t i = 0; i < chosen; i++) {

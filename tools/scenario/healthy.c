@@ -1,6 +1,11 @@
 #include "tools/scenario/healthy.h"
 
+#include <string.h>
+
+#include "adapters/metrics/query_in_place.h"
+#include "engine/duration.h"
 #include "engine/real.h"
+#include "tools/scenario/own_query.h"
 
 /* Buckets are up to 2.5 times apart, so a histogram reads this share of a bound as within it. */
 #define SHARE_OF_BOUND 0.4
@@ -23,7 +28,8 @@ void healthy_set_latency(struct healthy_service *h, double median_ms, double p99
 
 void healthy_complete(struct healthy_service *h, const struct known_series *known)
 {
-    if (!h->rps_from && known && known->has_requests) {
+    if ((!h->rps_from || h->rps_is_of_config) && known && known->has_requests) {
+        h->rps_is_of_config = false;
         h->rps = known->requests.per_second;
         h->rps_from = known->file;
     }
@@ -87,6 +93,50 @@ bool healthy_is_fitted(const struct healthy_service *h)
     return !h->latency_from && healthy_latency_ms(h, 0.99) < HEALTHY_P99_MS;
 }
 
+static const char *why_not_analysed(struct arena *arena, const struct own_query *q,
+                                    const struct metric_spec *m)
+{
+    const bool is_refused =
+        q->spec->in_place && !m->observe_only && query_in_place_is_refused(q->meaning.versions);
+
+    if (q->grows_with_traffic && !q->meaning.is_cut)
+        return "its value depends on the amount of traffic, which no scenario states";
+    /* A query that fails even if the doubt is unfounded keeps its verdict. */
+    if (q->selections.doubt && !is_refused && own_query_may_work(q, arena, m))
+        return q->selections.doubt;
+    return NULL;
+}
+
+const char *healthy_doubt_query(struct healthy_service *h, struct arena *arena,
+                                const struct own_query *q, const struct metric_spec *m,
+                                const char *why_not_evaluated)
+{
+    const char *why = why_not_evaluated ? why_not_evaluated : why_not_analysed(arena, q, m);
+    const bool mixes = !why && selections_mix_versions(&q->selections);
+    struct doubted_metric *d = h && (why || mixes) ? arena_alloc(arena, sizeof *d) : NULL;
+
+    if (d) {
+        *d = (struct doubted_metric){.canary = q->spec->name,
+                                     .ns = q->spec->ns,
+                                     .name = m->name,
+                                     .why = mixes ? "its query counts the primary too" : why,
+                                     .mixes_versions = mixes,
+                                     .next = h->doubted};
+        h->doubted = d;
+    }
+    return why;
+}
+
+const struct doubted_metric *healthy_find_doubted(const struct healthy_service *h,
+                                                  const struct spec *spec, const char *name)
+{
+    for (const struct doubted_metric *d = h->doubted; d; d = d->next)
+        if (strcmp(d->name, name) == 0 && strcmp(d->canary, spec->name) == 0 &&
+            strcmp(d->ns, spec->ns) == 0)
+            return d;
+    return NULL;
+}
+
 static void say_ms(struct strbuf *out, const char *name, double ms)
 {
     strbuf_addf(out, ms < 10 ? " %s %.2gms" : " %s %.0fms", name, ms);
@@ -110,4 +160,7 @@ void healthy_say(struct strbuf *out, const struct healthy_service *h, const char
     else
         strbuf_adds(out, h->has_bound ? " (assumed, so it proves nothing about the bound)"
                                       : " (assumed)");
+    if (h->scrape_from && h->scrape_ms > 0)
+        strbuf_addf(out, "; a scrape every %s (%s)", duration_text(h->scrape_ms).text,
+                    h->scrape_from);
 }

@@ -1,18 +1,31 @@
 /*
- * tools/scenario/healthy.h — the healthy service that every verb and the page play a Canary with,
- * unless a scenario describes one. Options come first, then a MetricSeries. Otherwise the rate is
- * the verb's default, and the latency is assumed to lie within the Canary's bounds.
+ * tools/scenario/healthy.h — all that the commands and the dashboard assume about a service, unless
+ * a scenario describes it. Options come first, then a MetricSeries, then .coalmine.yaml. Otherwise
+ * the rate is the command's default, and the latency is assumed to lie within the Canary's bounds.
  */
 #ifndef COALMINE_SCENARIO_HEALTHY_H
 #define COALMINE_SCENARIO_HEALTHY_H
 
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/known_series.h"
+#include "tools/scenario/load_test.h"
 #include "tools/scenario/meaning.h"
 
 /* The latency that is assumed where the bounds have room for it. */
 #define HEALTHY_MEDIAN_MS 50.0
 #define HEALTHY_P99_MS 200.0
+#define HEALTHY_SCRAPE_MS 15000
+
+struct own_query;
+
+/* A metric whose answer in a cluster cannot be told from the files. */
+struct doubted_metric {
+    const char *canary, *ns, *name;
+    const char *why;
+    /* It can be evaluated, but a cluster may add other services to it and hide a fault. */
+    bool mixes_versions;
+    const struct doubted_metric *next;
+};
 
 /* A verb begins with its default rate, and with what its options state. */
 struct healthy_service {
@@ -21,6 +34,12 @@ struct healthy_service {
     const char *rps_from, *latency_from; /* an option or a file; NULL = default, and assumed */
     bool is_measured;                    /* the latency is that of a MetricSeries */
     bool has_bound;                      /* a metric has a bound on the assumed latency */
+    bool has_one_duration;               /* an option gives it to all requests of a version */
+    bool rps_is_of_config;               /* so a MetricSeries comes first */
+    ms_t scrape_ms;                      /* ask healthy_scrape_ms() */
+    const char *scrape_from;             /* an option or a file; NULL = assumed */
+    struct load load;                    /* what the Canary's webhooks add, and from when on */
+    const struct doubted_metric *doubted;
 };
 
 /* A log-normal latency. `from` is NULL if it is assumed. */
@@ -35,6 +54,26 @@ void healthy_fit(struct healthy_service *h, struct arena *arena, const struct sp
 void healthy_fit_bound(struct healthy_service *h, const struct metric_spec *m, double quantile,
                        double unit_ms);
 
+/*
+ * Why a query cannot be analysed, or NULL. `why_not_evaluated` is what own_query_select() has said.
+ * With `h`, the metric is added to its doubted ones if need be.
+ */
+const char *healthy_doubt_query(struct healthy_service *h, struct arena *arena,
+                                const struct own_query *q, const struct metric_spec *m,
+                                const char *why_not_evaluated);
+/* Returns NULL if the metric can be analysed. */
+const struct doubted_metric *healthy_find_doubted(const struct healthy_service *h,
+                                                  const struct spec *spec, const char *name);
+
+static inline ms_t healthy_scrape_ms(const struct healthy_service *h)
+{
+    return h->scrape_from ? h->scrape_ms : HEALTHY_SCRAPE_MS;
+}
+/* Is a quantile read from Istio's buckets? A measured one has been through buckets already. */
+static inline bool healthy_has_buckets(const struct healthy_service *h)
+{
+    return !h->is_measured && !h->has_one_duration;
+}
 double healthy_latency_ms(const struct healthy_service *h, double quantile);
 /* Was the assumed latency made faster to fit a bound? */
 bool healthy_is_fitted(const struct healthy_service *h);

@@ -1,6 +1,7 @@
 #include "tools/scenario/load_test.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "engine/num.h"
 #include "engine/pace.h"
@@ -196,7 +197,37 @@ static bool calls(struct callee to, const char *text, const char *suffix)
     return false;
 }
 
-/* A host outside the cluster may lead to either version, so it proves nothing. */
+/* Is this host name a whole word of the text: that of a URL, or the value of a Host header? */
+static bool names_host(const char *text, const char *host)
+{
+    const size_t len = strlen(host);
+
+    for (const char *at = text; *at; at++)
+        if (strncasecmp(at, host, len) == 0 && strchr(":/?`" BLANKS, at[len]) &&
+            (at == text || strchr(":=" BLANKS, at[-1]) ||
+             (at - text >= 2 && strncmp(at - 2, "//", 2) == 0)))
+            return true;
+    return false;
+}
+
+/* The hosts of spec.service take the same route as users do. Testers have a route of their own. */
+static bool calls_public_host(struct callee to, const char *text)
+{
+    const char *header = to.canary->spec.tester_header;
+    const cJSON *host;
+
+    if (header && names_host(text, header))
+        return false;
+    cJSON_ArrayForEach(host, to.canary->objects.service.hosts)
+    {
+        if (cJSON_IsString(host) && strchr(host->valuestring, '.') &&
+            names_host(text, host->valuestring))
+            return true;
+    }
+    return false;
+}
+
+/* Any other host outside the cluster may lead to either version, so it proves nothing. */
 static bool misses(struct callee to, const struct hook_spec *hook, enum load_kind kind)
 {
     const struct spec *spec = &to.canary->spec;
@@ -205,14 +236,15 @@ static bool misses(struct callee to, const struct hook_spec *hook, enum load_kin
     if (kind == LOAD_ASTRAY)
         return true;
     return !strstr(text, "-canary") &&
-           (kind == LOAD_ELSEWHERE || (load_is_needed(spec) && !spec->in_place &&
-                                       (calls(to, text, "") || calls(to, text, "-primary"))));
+           (kind == LOAD_ELSEWHERE ||
+            (load_is_needed(spec) && !spec->in_place &&
+             (calls(to, text, "") || calls(to, text, "-primary") || calls_public_host(to, text))));
 }
 
-struct load load_of(struct callee to)
+static struct load reach_of(struct callee to)
 {
     const struct spec *spec = &to.canary->spec;
-    struct load load = {LOAD_IS_ABSENT, 0};
+    struct load load = {.reach = LOAD_IS_ABSENT};
     bool arrives = !load_is_needed(spec), may_arrive = false;
 
     for (uint32_t i = spec->analysis.hook_count; i-- > 0;) {
@@ -224,16 +256,30 @@ struct load load_of(struct callee to)
                                         (calls(to, text_of(hook), "-canary") ||
                                          calls(to, hook->url ? hook->url : "", "-canary")));
         else if (misses(to, hook, kind))
-            load = (struct load){LOAD_MISSES, i};
+            load = (struct load){.reach = LOAD_MISSES, .hook = i};
         else if (kind == LOAD_UNKNOWN && hook->type == HOOK_ROLLOUT)
-            return (struct load){LOAD_HAS_NO_RATE, i};
+            return (struct load){.reach = LOAD_HAS_NO_RATE, .hook = i};
         else
             may_arrive = true;
         arrives = arrives || kind == LOAD_CANARY;
     }
     if (arrives)
-        return (struct load){LOAD_IS_KNOWN, 0};
-    return may_arrive ? (struct load){LOAD_IS_ABSENT, 0} : load;
+        return (struct load){.reach = LOAD_IS_KNOWN};
+    return may_arrive ? (struct load){.reach = LOAD_IS_ABSENT} : load;
+}
+
+struct load load_of(struct callee to)
+{
+    const struct analysis_spec *a = &to.canary->spec.analysis;
+    struct load load = reach_of(to);
+
+    for (uint32_t i = 0; i < a->hook_count && i < 64; i++) {
+        const enum load_kind kind = load_test_of(to, &a->hooks[i]).kind;
+
+        if (kind == LOAD_CANARY || kind == LOAD_ROUTED)
+            load.starters |= UINT64_C(1) << i;
+    }
+    return load;
 }
 
 const char *load_remark(const struct load *load)

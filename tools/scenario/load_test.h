@@ -39,6 +39,11 @@ struct load {
         LOAD_IS_ABSENT,   /* one is needed, and no webhook is seen to make it */
     } reach;
     uint32_t hook;
+    /*
+     * A bit for each webhook whose call starts a load of a known rate. If there is none, any other
+     * load is assumed to run as soon as the new version does.
+     */
+    uint64_t starters;
 };
 struct load load_of(struct callee to);
 /* What a single release has to say about it, beginning with "; ". It may be empty. */

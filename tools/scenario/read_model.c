@@ -3,7 +3,10 @@
 
 #include "tools/scenario/draft.h"
 #include "tools/scenario/histogram.h"
+#include "engine/duration.h"
+#include "engine/least.h"
 #include "engine/num.h"
+#include "sim/models/models.h"
 
 static void read_rates(struct loader *l, struct traffic_model *t, const struct node *n)
 {
@@ -253,6 +256,7 @@ void assume_healthy(struct loader *l, struct canary_draft *c)
     if (!h)
         return;
     *h = *l->options->healthy;
+    h->doubted = NULL;
     healthy_complete(h, draft_series(l, c));
     for (uint32_t i = 0; i < a->metric_count; i++) {
         const struct metric_spec *m = &a->metrics[i];
@@ -296,7 +300,11 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
     known = usual_traffic(l, c);
     t->rates = known && known->has_requests ? &known->requests : NULL;
     t->rate_count = t->rates != NULL;
-    t->scrape_ms = 15000;
+    t->scrape_ms = c->healthy ? most(healthy_scrape_ms(c->healthy), 1000) : HEALTHY_SCRAPE_MS;
+    if (c->healthy && healthy_has_buckets(c->healthy)) {
+        t->bounds_ms = model_bucket_bounds;
+        t->bound_count = MODEL_BUCKETS - 1;
+    }
     t->outage_text = "Post \"http://prometheus:9090/api/v1/query\": context deadline exceeded";
     field_enter(&l->r, "model");
     if (field_map(&l->r, n, names)) {
@@ -310,6 +318,24 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
             t->scrape_ms = 1000;
         }
         c->model = t;
+        c->assumes_scrape = !c->healthy && !node_get(n, "scrape");
     }
     field_leave(&l->r);
+}
+
+bool scenario_say_other_scrape(struct strbuf *out, const struct scenario *s,
+                               const struct healthy_service *stated)
+{
+    const ms_t stated_ms = healthy_scrape_ms(stated);
+
+    for (uint32_t i = 0; stated_ms != HEALTHY_SCRAPE_MS && i < s->canary_count; i++)
+        if (s->canaries[i].assumes_scrape) {
+            strbuf_addf(out,
+                        "the scenario assumes a scrape every %s, but %s says %s; add `scrape: %s` "
+                        "to its model",
+                        duration_text(HEALTHY_SCRAPE_MS).text, stated->scrape_from,
+                        duration_text(stated_ms).text, duration_text(stated_ms).text);
+            return true;
+        }
+    return false;
 }

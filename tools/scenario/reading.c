@@ -114,16 +114,12 @@ static const char *understand(struct reader *r, const struct document *template)
     if (r->q.meaning.is_cut && !r->q.meaning.tree)
         return NULL;
     why = own_query_select(&r->q, r->l->arena, r->m, r->c->object);
+    if (!why && is_edited(r))
+        why = "an edit in the timeline changes its query";
+    if (may_assume(r->l))
+        why = healthy_doubt_query(r->c->healthy, r->l->arena, &r->q, r->m, why);
     if (why)
         return why;
-    if (is_edited(r))
-        return "an edit in the timeline changes its query";
-    if (may_assume(r->l) && r->q.grows_with_traffic && !r->q.meaning.is_cut)
-        return "its value depends on the amount of traffic, which no scenario states";
-    /* A query that fails even if the doubt is unfounded keeps its verdict. */
-    if (may_assume(r->l) && r->q.selections.doubt && !is_refused_in_place(r) &&
-        own_query_may_work(&r->q, r->l->arena, r->m))
-        return r->q.selections.doubt;
     if (!r->c->model && r->q.selections.reads_time && may_assume(r->l) &&
         !(known && known->latency.count > 0) &&
         own_query_answer(&r->q, r->l->arena, 0).outcome == OUTCOME_OK)
@@ -281,7 +277,10 @@ bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, dou
 static bool differs_from_model(struct reader trial)
 {
     const struct selections *s = &trial.q.selections;
+    struct canary_draft c = *trial.c;
 
+    c.healthy = NULL; /* the trial leaves no doubt behind, because the model may answer instead */
+    trial.c = &c;
     if (!trial.m->series || understand(&trial, NULL) != NULL)
         return false;
     trial.reading->idle_words = s->idle_words;

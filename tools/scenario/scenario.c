@@ -413,8 +413,8 @@ static void keep_canaries(struct loader *l)
 
     for (size_t i = 0; kept && i < l->canaries.count; i++)
         kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object,
-                                           draft_at(l, i)->readings, draft_at(l, i)->load,
-                                           draft_at(l, i)->healthy};
+                                           draft_at(l, i)->readings,
+                                           draft_at(l, i)->assumes_scrape, draft_at(l, i)->healthy};
     l->scenario->canaries = kept;
     l->scenario->canary_count = kept ? (uint32_t)l->canaries.count : 0;
 }
@@ -551,6 +551,24 @@ static void ask_for_pods(struct loader *l, struct canary_draft *c)
         c->world.replicas = c->pods.replicas;
 }
 
+/* Does some metric look only at a time when this load has already ended? */
+static bool ends_too_early(const struct canary_draft *c, ms_t length_ms)
+{
+    const struct analysis_spec *an = &c->spec->analysis;
+
+    for (size_t i = 0; i < c->readings.count; i++) {
+        const struct metric_reading *r = &c->readings.items[i];
+        const struct metric_spec *m = &an->metrics[i];
+        const ms_t window_ms = r->own_window_ms > 0 ? r->own_window_ms : metric_window_ms(m);
+
+        if ((r->sees_errors || r->sees_latency) && !m->observe_only && m->judge.max_wait_ms == 0 &&
+            m->judge.kind != JUDGE_MANN_WHITNEY && window_ms > 0 &&
+            length_ms + window_ms <= an->interval_ms)
+            return true;
+    }
+    return false;
+}
+
 /* Unless the model states a load, the Canary's own load tests make it. */
 static void add_load_tests(struct loader *l, struct canary_draft *c)
 {
@@ -559,16 +577,21 @@ static void add_load_tests(struct loader *l, struct canary_draft *c)
     const bool has_ns =
         node_at(c->object, "metadata", "namespace", NULL) && !c->has_made_up_namespace;
     const struct callee to = {c->canary, has_ns ? c->spec->ns : NULL};
+    const struct load all = load_of(to);
 
-    c->load = load_of(to);
+    if (c->healthy)
+        c->healthy->load = all;
     if (!c->model || node_get(own ? own : node_get(l->root, "model"), "load"))
         return;
-    if (c->healthy && c->load.reach == LOAD_HAS_NO_RATE)
+    c->load_hooks = all.starters;
+    if (c->healthy && all.reach == LOAD_HAS_NO_RATE)
         c->model->load_per_second = LOAD_ASSUMED_RPS;
     for (uint32_t i = 0; i < an->hook_count && i < 64; i++) {
         struct load_test load = load_test_of(to, &an->hooks[i]);
 
         if (load.kind != LOAD_CANARY && load.kind != LOAD_ROUTED)
+            continue;
+        if (load_is_needed(c->spec) && load.length_ms > 0 && ends_too_early(c, load.length_ms))
             continue;
         if (load.length_ms > 0 && load.length_ms < an->interval_ms) /* it rests between checks */
             load.rps *= (double)load.length_ms / (double)an->interval_ms;
@@ -576,7 +599,6 @@ static void add_load_tests(struct loader *l, struct canary_draft *c)
             c->model->load_per_second += load.rps;
         else
             c->model->routed_load_per_second += load.rps;
-        c->load_hooks |= UINT64_C(1) << i;
     }
 }
 
@@ -639,16 +661,16 @@ static void read_scenario(struct loader *l, const struct documents *docs)
             return; /* the same mistakes once for every Canary help nobody */
     }
     read_canaries(l, node_get(l->root, "canaries"));
-    for (size_t i = 0; i < l->canaries.count; i++)
-        add_load_tests(l, draft_at(l, i));
     read_timeline(l, node_get(l->root, "timeline"));
     for (size_t i = 0; i < l->canaries.count; i++)
         later_specs(l, draft_at(l, i));
     if (!l->options->canary) /* another policy may have fewer metrics and hooks */
         check_names(l);
     check_times(l);
-    for (size_t i = 0; i < l->canaries.count; i++)
+    for (size_t i = 0; i < l->canaries.count; i++) {
         bind_metrics(l, draft_at(l, i));
+        add_load_tests(l, draft_at(l, i));
+    }
     check_exports(l, l->until_ms < limit_of(l) ? l->until_ms : limit_of(l));
     keep_canaries(l);
     read_runs(l, l->root);

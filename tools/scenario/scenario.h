@@ -153,7 +153,7 @@ struct scenario {
         const char *file;
         const struct node *object;
         struct metric_readings readings;
-        struct load load;
+        bool assumes_scrape;                   /* it has a model that states no scrape interval */
         const struct healthy_service *healthy; /* with options.healthy */
     } * canaries;
     uint32_t canary_count;
@@ -197,6 +197,13 @@ void scenario_judge(const struct scenario_run *run, const struct record *record,
  * (unless it expects `rollouts: 0`). NULL = it says something.
  */
 const char *scenario_idle(const struct scenario_run *run, const struct record *record);
+
+/*
+ * A scenario of the user's has a service of its own. If it assumes another scrape interval than
+ * `stated` has, write that in one sentence and return true.
+ */
+bool scenario_say_other_scrape(struct strbuf *out, const struct scenario *s,
+                               const struct healthy_service *stated);
 
 /* "flagger-1.44", "default": the deviations they stand for; false = unknown. */
 bool profile_find(const char *name, struct deviations *ret_deviations);

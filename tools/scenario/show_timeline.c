@@ -441,7 +441,7 @@ static void add_healthy(struct strbuf *out, const struct scenario *s,
         if (s->canary_count > 1)
             strbuf_addf(&line, "%s: ", run->plan.canaries[i].specs[0]->name);
         healthy_say(&line, s->canaries[i].healthy, NULL);
-        strbuf_adds(&line, load_remark(&s->canaries[i].load));
+        strbuf_adds(&line, load_remark(&s->canaries[i].healthy->load));
         quote_line(out, strbuf_str(&line));
         strbuf_addc(out, '\n');
     }

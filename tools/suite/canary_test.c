@@ -2,7 +2,6 @@
  * The test of a Canary by one healthy release and three bad ones. Each is a scenario that is
  * written here, so it is played as the user's own would be.
  */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
@@ -12,11 +11,10 @@
 #include "tools/scenario/show.h"
 #include "tools/suite/rollouts.h"
 
-/* The rate is enough for a judge at a weight of 1 %. */
-static const struct healthy_service usual_service = {.rps = 1000};
+#define DEFAULT_RPS 1000 /* enough for a statistical test at a weight of 1 % */
 
-/* The time between scrapes that is assumed, and two other common ones. */
-enum { SCRAPE_MS = 15000, SHORT_SCRAPE_MS = 5000, LONG_SCRAPE_MS = 30000 };
+/* Two common times between scrapes, beside the one that is assumed. */
+enum { SHORT_SCRAPE_MS = 5000, LONG_SCRAPE_MS = 30000 };
 
 const struct release_kind release_kinds[RELEASE_COUNT] = {
     [RELEASE_HEALTHY] = {"healthy", "a healthy release", "0%", 1},
@@ -33,7 +31,7 @@ struct trial {
     const struct metric_readings *readings;
     const struct scenario_canary *canary;
     cJSON *excused; /* metrics that fail on something assumed, and pass from then on */
-    ms_t scrape_ms;
+    struct healthy_service service; /* as far as it is stated */
     /* Of each release without a verdict: the metric that leaves it open, and how. */
     struct doubt {
         const char *metric, *how;
@@ -44,7 +42,7 @@ struct trial {
 /* Something that the files do not show may call the new version. */
 static bool assumes_load(const struct trial *t)
 {
-    return t->canary && t->canary->load.reach == LOAD_IS_ABSENT;
+    return t->canary && t->canary->healthy->load.reach == LOAD_IS_ABSENT;
 }
 
 static void write_scenario(struct strbuf *out, const struct trial *t,
@@ -56,12 +54,8 @@ static void write_scenario(struct strbuf *out, const struct trial *t,
                                 assumes_load(t) ? build_int(LOAD_ASSUMED_RPS) : NULL, NULL);
     cJSON *all = build_object("title", build_str(kind->words), "model", model, "metrics",
                               build_copy(t->excused), NULL);
-    char scrape[32], *text;
+    char *text = json_print(all);
 
-    (void)snprintf(scrape, sizeof scrape, "%lldms", (long long)t->scrape_ms);
-    if (all)
-        build_set(model, "scrape", build_str(scrape));
-    text = json_print(all);
     strbuf_adds(out, text ? text : "");
     free(text);
     json_free(all);
@@ -242,17 +236,18 @@ static void note_scrapes(struct trial *t, enum release_end end)
 
         has_short_window = has_short_window || window_ms / 2 < LONG_SCRAPE_MS;
     }
-    if (t->player->suite->scrape_ms > 0 ||
+    if (t->service.scrape_from ||
         !(has_short_window || t->spec->analysis.interval_ms < LONG_SCRAPE_MS))
         return;
-    t->scrape_ms = other_ms;
+    t->service.scrape_ms = other_ms;
+    t->service.scrape_from = "test";
     if (play_release(t, RELEASE_HEALTHY) != end)
         suite_note(t->test,
                    "assumed a scrape every %ds; with %ds, a healthy release is %s; state yours "
                    "with --scrape-interval",
-                   SCRAPE_MS / 1000, (int)(other_ms / 1000),
+                   HEALTHY_SCRAPE_MS / 1000, (int)(other_ms / 1000),
                    end == END_PROMOTED ? "not promoted" : "not rolled back");
-    t->scrape_ms = SCRAPE_MS;
+    t->service.scrape_from = NULL;
 }
 
 /* Returns whether the bad releases are worth playing. */
@@ -501,17 +496,17 @@ static void note_healthy(struct trial *t)
     struct strbuf line = STRBUF_INIT;
 
     healthy_say(&line, t->canary->healthy, NULL);
-    suite_note(t->test, "%s%s", strbuf_str(&line), load_remark(&t->canary->load));
+    suite_note(t->test, "%s%s", strbuf_str(&line), load_remark(&t->canary->healthy->load));
     strbuf_release(&line);
 }
 
 /* Whatever its metrics measure, they measure a version that nobody calls. */
 static void fail_load(struct trial *t)
 {
-    const struct hook_spec *hook = &t->spec->analysis.hooks[t->canary->load.hook];
+    const struct hook_spec *hook = &t->spec->analysis.hooks[t->canary->healthy->load.hook];
     const struct node *hooks = node_at(t->canary->object, "spec", "analysis", "webhooks", NULL);
     const struct node *place =
-        hooks ? hooks->u.list.items[t->canary->load.hook] : t->canary->object;
+        hooks ? hooks->u.list.items[t->canary->healthy->load.hook] : t->canary->object;
 
     strbuf_addf(&t->test->summary,
                 "the new version gets no requests, because webhook %s sends its load elsewhere",
@@ -525,7 +520,7 @@ static void fail_load(struct trial *t)
 
 static void test_releases(struct trial *t)
 {
-    if (t->canary->load.reach == LOAD_MISSES) {
+    if (t->canary->healthy->load.reach == LOAD_MISSES) {
         fail_load(t);
         return;
     }
@@ -549,7 +544,7 @@ void suite_test_canary(struct player *p, struct test_case *c)
                       .test = c,
                       .options = p->suite->options,
                       .excused = build_object(NULL),
-                      .scrape_ms = p->suite->scrape_ms > 0 ? p->suite->scrape_ms : SCRAPE_MS,
+                      .service = p->suite->service,
                       .timeline = STRBUF_INIT};
     struct strbuf text = STRBUF_INIT;
     const struct document *canary = c->rollout ? c->rollout->files.items : c->canary;
@@ -559,7 +554,9 @@ void suite_test_canary(struct player *p, struct test_case *c)
     t.options.chosen = &canary;
     t.options.chosen_count = 1;
     t.options.assume = true;
-    t.options.healthy = &usual_service;
+    t.options.healthy = &t.service;
+    if (!t.service.rps_from)
+        t.service.rps = DEFAULT_RPS;
     if (open_release(&t, &release_kinds[RELEASE_HEALTHY], &text, &first)) {
         t.spec = first.scenario->runs[0].plan.canaries[0].specs[0];
         t.canary = &first.scenario->canaries[0];

@@ -52,12 +52,13 @@ static const char *unlike_canary(enum rule_id rule)
     return rule == CM910 ? "its new version gets no users under Argo" : NULL;
 }
 
-static void take_finding(struct test_case *c, const struct finding *f)
+static void take_finding(struct arena *arena, struct test_case *c, const struct finding *f)
 {
     const char *id = check_rules[f->rule].id;
 
     if (unlike_canary(f->rule))
-        c->rollout->unlike_canary = unlike_canary(f->rule);
+        c->rollout->unlike_canary = or_abort(arena_printf(arena, "%s [%s]%s%s", unlike_canary(f->rule),
+                                                          id, f->hint ? "; " : "", f->hint ? f->hint : ""));
     if (f->rule == CM018)
         c->idle = "it has variables that are filled in later";
     if (f->severity != SEVERITY_ERROR && !f->stops_nothing) {
@@ -135,8 +136,9 @@ void rollout_prepare(struct suite *s, struct test_case *c, const struct argo_mad
     for (struct rollout_finding *f = findings->first; f; f = f->next)
         if (concerns(&f->finding, made->rollout)) {
             f->is_claimed = true;
-            take_finding(c, &f->finding);
+            take_finding(s->files.arena, c, &f->finding);
         }
+    c->rollout->own_notes_len = c->notes.len;
     if (c->outcome != CASE_PASSED || c->idle)
         return;
     if (!made->objects) {
@@ -179,21 +181,34 @@ static void withhold_verdict(const struct suite *s, struct test_case *c, const c
     strbuf_addf(&c->summary, "not tested, because %s", why);
 }
 
+/* Whatever the conversion has lost or assumed, it is not the reason. */
+static void blame_rollout(const struct suite *s, struct test_case *c)
+{
+    struct strbuf own = STRBUF_INIT;
+
+    strbuf_add(&own, strbuf_str(&c->notes), c->rollout->own_notes_len);
+    strbuf_release(&c->notes);
+    c->notes = own;
+    withhold_verdict(s, c, c->rollout->unlike_canary);
+}
+
 void suite_test_rollout(struct player *p, struct test_case *c)
 {
     const struct rollout_test *r = c->rollout;
 
     if (r->files.count == 0) {
         suite_note(c, "checked as by 'check --argo', and not simulated");
-        if (c->outcome == CASE_PASSED)
-            withhold_verdict(p->suite, c, c->idle);
-        return;
+        if (c->outcome != CASE_PASSED)
+            return;
+        withhold_verdict(p->suite, c, c->idle);
+    } else {
+        suite_note(
+            c,
+            "checked as by 'check --argo', and simulated as the Canary that 'convert' makes of it");
+        suite_test_canary(p, c);
+        if (c->outcome == CASE_UNREADABLE)
+            withhold_verdict(p->suite, c, "its Canary cannot be simulated");
     }
-    suite_note(
-        c, "checked as by 'check --argo', and simulated as the Canary that 'convert' makes of it");
-    suite_test_canary(p, c);
-    if (c->outcome == CASE_UNREADABLE)
-        withhold_verdict(p->suite, c, "its Canary cannot be simulated");
-    else if (c->outcome == CASE_PASSED && !c->idle && r->unlike_canary)
-        withhold_verdict(p->suite, c, r->unlike_canary);
+    if (r->unlike_canary && (c->outcome == CASE_PASSED || c->idle))
+        blame_rollout(p->suite, c);
 }

@@ -27,6 +27,7 @@ struct rollout_test {
     struct manifests files; /* the Canary, and then what it needs; empty if it is not simulated */
     struct argo_doubts doubts;
     const char *unlike_canary; /* why Argo may promote what the Canary stops, or NULL */
+    size_t own_notes_len;      /* the notes up to here are about the Rollout itself */
 };
 
 /* Fill the case of a Rollout. It fails at once if `check --argo` has found an error. */

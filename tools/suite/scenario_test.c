@@ -137,6 +137,18 @@ static void remember_canaries(struct test_case *c, const struct scenario *s)
     }
 }
 
+static void note_unused_service(struct test_case *c, const struct scenario *s,
+                                const struct healthy_service *stated)
+{
+    struct strbuf what = STRBUF_INIT;
+
+    if (stated->rps_from && !stated->rps_is_of_config)
+        suite_note(c, "--rps does not apply to a scenario, which states its own traffic");
+    if (scenario_say_other_scrape(&what, s, stated))
+        suite_note(c, "%s", strbuf_str(&what));
+    strbuf_release(&what);
+}
+
 /* A test of a Canary that no cluster would take must not pass. */
 static bool is_refused(struct player *p, struct test_case *c, struct scenario_file *f)
 {
@@ -158,6 +170,7 @@ void suite_test_scenario(struct player *p, struct test_case *c)
 
     if (rc == 0) {
         remember_canaries(c, f.scenario);
+        note_unused_service(c, f.scenario, &p->suite->service);
         rc = is_refused(p, c, &f) ? EXIT_INPUT : 0;
     }
     if (rc != 0) {

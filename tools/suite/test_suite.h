@@ -62,7 +62,7 @@ struct suite {
     size_t count, cap;
     size_t left_out; /* files below a folder with other objects of Kubernetes */
     size_t threads;  /* 0 = one for each core */
-    ms_t scrape_ms;  /* of the four releases; 0 = nobody has stated it */
+    struct healthy_service service; /* of the four releases, as far as it is stated */
     bool update, failed;
     bool strict; /* a scenario that says little fails */
 };

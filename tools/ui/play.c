@@ -46,10 +46,14 @@ static const char *read_question(struct playing *p, const cJSON *body)
                "characters";
     if (!profile_find(profile, &p->deviations))
         return "`profile` must be default or flagger-1.44";
-    if (!number_of(body, "requests", 1e6, PLAY_RPS, &p->healthy.rps))
+    if (!number_of(body, "requests", 1e6, p->healthy.rps_from ? p->healthy.rps : PLAY_RPS,
+                   &p->healthy.rps))
         return "`requests` must be a number from 0 to 1000000, per second";
-    p->healthy.rps_from = cJSON_IsNumber(json_get(body, "requests")) ? "chosen" : NULL;
     p->has_requests = cJSON_IsNumber(json_get(body, "requests"));
+    if (p->has_requests) {
+        p->healthy.rps_from = "chosen";
+        p->healthy.rps_is_of_config = false;
+    }
     if (!number_of(body, "errors", 1, PLAY_GOOD_ERRORS, &p->errors))
         return "`errors` must be a share from 0 to 1";
     if (!number_of(body, "latencyMs", 600000, 0, &p->p99_ms) ||
@@ -80,6 +84,7 @@ static void add_findings(struct strbuf *out, const struct playing *p)
     const struct ui_file *file = file_of(p);
     const size_t len = strlen(p->yaml) - (file ? strlen(file->companions) : 0);
     struct check_options options = {.rps = file && !p->has_requests ? 0 : p->healthy.rps,
+                                    .scrape_ms = p->healthy.scrape_ms,
                                     .objects_only = true};
     struct check *check = check_new(&options);
 
@@ -131,17 +136,17 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
 /* As `coalmine sweep` reads its files. */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {
-    const struct whatif_files files = {p->arena,  all,       &p->metrics,
-                                       &p->model, &p->notes, .assumes_load = true};
+    const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes,
+                                       .assumes_load = true, .healthy = &p->healthy};
     const struct whatif_source source = {.doc = doc, .canary = p->canary};
 
     p->files = *all;
     p->model = whatif_model_default();
     whatif_files_metrics(&files, &source);
-    whatif_files_healthy(&files, &source, &p->healthy);
+    whatif_files_healthy(&files, &source);
     whatif_note_healthy(&p->notes, p->arena, &p->healthy, NULL);
     p->p99_ms = p->p99_ms > 0 ? p->p99_ms : healthy_latency_ms(&p->healthy, 0.99);
-    p->assumes_load = load_of(whatif_callee(&source)).reach == LOAD_HAS_NO_RATE;
+    p->assumes_load = p->healthy.load.reach == LOAD_HAS_NO_RATE;
     (void)whatif_files_load(&files, &source);
     whatif_files_pods(&files, &p->canary.spec);
     whatif_files_cookie(&files, &p->canary);
@@ -224,7 +229,10 @@ static void add_all(struct strbuf *out, struct playing *p)
 int play_answer(struct strbuf *out, const struct ui_options *options, const char *body, size_t len)
 {
     cJSON *question = json_parse(body, len, NULL);
-    struct playing p = {.arena = arena_new(ARENA_BYTES), .options = options};
+    struct playing p = {.arena = arena_new(ARENA_BYTES),
+                        .options = options,
+                        .healthy = options && options->service ? *options->service
+                                                               : (struct healthy_service){0}};
     const char *wrong = read_question(&p, question);
     int status = 200;
 

@@ -5,6 +5,8 @@
 #include "adapters/base/json_build.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/yaml/yaml_out.h"
+#include "engine/duration.h"
+#include "engine/least.h"
 #include "tools/scenario/scenario.h"
 #include "tools/scenario/show.h"
 #include "tools/ui/play.h"
@@ -159,6 +161,10 @@ static void write_scenario(struct strbuf *out, struct playing *p, cJSON *metrics
         "profile", build_str(p->profile), "canary", bare_canary(p->object), "model",
         build_object("requests", cJSON_CreateNumber(p->healthy.rps), "load",
                      p->assumes_load ? cJSON_CreateNumber(p->model.load_rps) : NULL,
+                     "scrape",
+                     p->healthy.scrape_from
+                         ? build_str(duration_text(most(p->healthy.scrape_ms, 1000)).text)
+                         : NULL,
                      "versions", versions, NULL),
         "world",
         spec_knows_pods(&p->canary.spec)

@@ -46,6 +46,7 @@ struct ui_options {
     struct kube_cache *canaries, *events;
     const char *title;
     struct canary_options canary; /* how the operator reads a Canary */
+    const struct healthy_service *service; /* what .coalmine.yaml states, or NULL */
     bool read_only;               /* nothing can be done here, whoever asks */
     bool hides_secrets;           /* the readers are unknown: filter answers as hide.h says */
     const char *record;           /* a flight record, for what has ended; NULL = none */

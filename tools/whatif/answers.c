@@ -20,11 +20,16 @@ struct asking {
     struct answer healthy, failing;
 };
 
+static bool is_about(const struct asking *a, const struct whatif_flaw *f)
+{
+    return f->metric && strcmp(f->metric, a->m->name) == 0 &&
+           strcmp(f->canary, a->q->spec->name) == 0 && strcmp(f->ns, a->q->spec->ns) == 0;
+}
+
 static bool is_blamed(const struct asking *a, unsigned quirks)
 {
     for (const struct whatif_flaw *f = a->f->metrics->flaws; f; f = f->next)
-        if ((f->quirks & quirks) && f->metric && strcmp(f->metric, a->m->name) == 0 &&
-            strcmp(f->canary, a->q->spec->name) == 0 && strcmp(f->ns, a->q->spec->ns) == 0)
+        if ((f->quirks & quirks) && is_about(a, f))
             return true;
     return false;
 }
@@ -111,7 +116,7 @@ static void hold_to_kind(const struct asking *a)
 }
 
 /* The figures are those of the metric's kind, so tell what the query has beyond that. */
-static void tell_difference(const struct asking *a, const char *why_not_evaluated)
+static void tell_difference(const struct asking *a, const char *why_not_evaluated, bool is_doubted)
 {
     const struct own_query *q = a->q;
     const char *why = why_not_evaluated ? why_not_evaluated : q->selections.doubt;
@@ -124,7 +129,7 @@ static void tell_difference(const struct asking *a, const char *why_not_evaluate
     if (q->selections.is_elsewhere ||
         (why_not_evaluated && q->meaning.versions == QUERY_OF_OTHERS) ||
         (a->f->metrics->needs_certainty && !why_not_evaluated && q->selections.doubt &&
-         own_query_may_work(q, a->f->arena, a->m))) {
+         is_doubted)) {
         leave_out(a, why);
     } else if (q->meaning.measures.has_floor) {
         leave_out(a, "clamp_min() changes its value");
@@ -133,6 +138,24 @@ static void tell_difference(const struct asking *a, const char *why_not_evaluate
                                   note->what, why);
         note->is_simplified = true;
     }
+}
+
+/*
+ * A metric that cannot be analysed stops no healthy release in any command. If `check` suspects
+ * that it has no value, that is still told, and the metric is left out.
+ */
+static void spare_healthy(const struct asking *a, const char *why)
+{
+    const struct spec *spec = a->q->spec;
+
+    if (spec->in_place && query_in_place_is_refused(a->q->meaning.versions))
+        return;
+    for (struct whatif_flaw *f = a->f->metrics->flaws; f; f = f->next)
+        if (is_about(a, f) && (f->quirks & NO_VALUE)) {
+            f->quirks = 0;
+            f->stops_good = false;
+            leave_out(a, a->model->why_not ? a->model->why_not : why);
+        }
 }
 
 /* As `coalmine test` does, it blames no value that may come from something assumed. */
@@ -162,9 +185,14 @@ void whatif_files_answers(const struct whatif_files *f, const struct metric_spec
                           const struct own_query *q, const char *why_not_evaluated)
 {
     struct asking a = {f, m, q, .model = whatif_find_metric(f->metrics, q->spec, m->name)};
+    const bool is_users_word = a.model && !a.model->canary;
+    const char *doubt =
+        healthy_doubt_query(is_users_word ? NULL : f->healthy, f->arena, q, m, why_not_evaluated);
 
     if (a.model)
-        tell_difference(&a, why_not_evaluated);
+        tell_difference(&a, why_not_evaluated, doubt != NULL);
+    if (a.model && doubt && !is_users_word)
+        spare_healthy(&a, doubt);
     if (why_not_evaluated)
         return;
     /* --metric says what a query is meant to measure. Only `passes` sets the query aside. */
@@ -186,6 +214,6 @@ void whatif_files_answers(const struct whatif_files *f, const struct metric_spec
         blame_name(&a, 0);
     if (a.model->canary && policy_sees_errors(a.model->kind))
         hold_to_kind(&a);
-    if (a.model->why_not || (!a.model->canary && !q->selections.reads_time))
+    if (a.model->canary ? a.model->why_not && !doubt : !q->selections.reads_time)
         hold_to_bounds(&a);
 }

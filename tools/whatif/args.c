@@ -7,6 +7,7 @@
 
 #include "adapters/base/decode.h"
 #include "adapters/base/quote.h"
+#include "tools/files/stated_service.h"
 #include "tools/whatif/files.h"
 #include "adapters/manifest/spelling.h"
 #include "tools/scenario/histogram.h"
@@ -315,7 +316,6 @@ static bool read_model(struct whatif_setup *s, const struct args *args, struct w
          number(args, "base-error-rate", 0, 1, &m->errors_before) &&
          number(args, "load-rps", 0, 1e7, &m->load_rps) && number(args, "user-rpm", 0, 1e6, &rpm) &&
          time_of(args, "onset", &m->onset_ms) && time_of(args, "ramp", &m->ramp_ms) &&
-         time_of(args, "scrape-interval", &m->scrape_ms) &&
          time_of(args, "gate-closed", &m->gate_ms) &&
          pair(args, "warm-up", 0, NULL, &m->warmup_ms, 1, &m->warmup_errors) &&
          cold_pods_option_read(args, &m->cold) &&
@@ -388,6 +388,8 @@ static bool read_traffic(const struct whatif_files *files, const struct args *ar
 
     whatif_files_pods(files, &canary->spec);
     known = args_has(args, "load-rps") || whatif_files_load(files, source);
+    if (args_has(args, "load-rps")) /* it changes the rate, and not when the load begins */
+        files->model->load_hooks = load_of(whatif_callee(source)).starters;
     if (!args_has(args, "sticky"))
         whatif_files_cookie(files, canary);
     return known;
@@ -403,20 +405,22 @@ static void read_other_traffic(struct whatif_files files, const struct args *arg
     files.whose = arena_printf(files.arena, " of %s", other->canary.spec.name);
     known = read_traffic(&files, args, other);
     other->traffic = (struct whatif_traffic){model.load_rps, model.routed_load_rps, model.load_ms,
-                                             model.sticky, !known};
+                                             model.load_hooks, model.sticky, !known};
 }
 
 void whatif_use_healthy(struct whatif_setup *s, const struct args *args,
                         const struct healthy_service *h)
 {
+    const struct healthy_service own = s->healthy; /* with what concerns this Canary alone */
     struct whatif_model *m = &s->plan.model;
-    /* A measured latency has been through buckets, and one duration needs none. */
-    const char *reading = h->is_measured || s->each_ms > 0 ? "count" : "bucketed";
+    const char *reading = healthy_has_buckets(h) ? "bucketed" : "count";
     const bool has_measured_rate = h->rps_from && !args_has(args, "rps") && !m->trace;
 
     if (args_has(args, "history") || args_has(args, "prometheus"))
         return;
     s->healthy = *h;
+    s->healthy.load = own.load;
+    s->healthy.doubted = own.doubted;
     whatif_model_healthy(m, h);
     m->latency_counts = strcmp(args_get(args, "latency-metric", reading), "count") == 0;
     if (has_measured_rate) {
@@ -434,10 +438,17 @@ static bool read_healthy(struct whatif_setup *s, const struct args *args,
     struct healthy_service *h = &s->healthy;
     struct latency_option l;
 
-    if (!latency_option_read(args, &l))
-        return false;
     h->rps = s->grid.rps[0];
-    h->rps_from = args_has(args, "rps") ? "--rps" : NULL;
+    stated_service_of_config(args, h);
+    if (!latency_option_read(args, &l) || !time_of(args, "scrape-interval", &h->scrape_ms))
+        return false;
+    if (args_has(args, "scrape-interval"))
+        h->scrape_from = "--scrape-interval";
+    if (args_has(args, "rps") || trace) {
+        h->rps = s->grid.rps[0];
+        h->rps_from = "--rps";
+        h->rps_is_of_config = false;
+    }
     s->rates = s->grid.rps_count > 1 ? rates : NULL;
     if (trace) {
         h->rps_from = trace;
@@ -446,6 +457,7 @@ static bool read_healthy(struct whatif_setup *s, const struct args *args,
                        : ""; /* read_trace() adds the mean */
     }
     s->each_ms = l.each_ms;
+    h->has_one_duration = l.each_ms > 0;
     h->latency_from = args_get(args, "latency-histogram", NULL);
     if (l.median_ms > 0)
         healthy_set_latency(h, l.median_ms, l.p99_ms, "--latency");
@@ -464,22 +476,38 @@ static void slow_down(struct whatif_setup *s)
     m->slowdown *= (double)s->each_ms / m->median_ms;
 }
 
+static void note_assumed_scrapes(struct whatif_setup *s)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    struct policy_options options;
+
+    whatif_choose_metrics(spec, &s->metrics, &options);
+    if (whatif_fit_scrapes(spec, &s->metrics, &s->plan.model, &options) > s->plan.model.scrape_ms)
+        whatif_note(&s->plan.notes, s->arena,
+                    arena_printf(s->arena,
+                                 "a scrape every %ds (assumed; see --scrape-interval), which "
+                                 "matters to a short window, interval or cold start",
+                                 HEALTHY_SCRAPE_MS / 1000),
+                    NULL);
+}
+
 /* What the options leave open, the files decide. */
 static int read_files(struct whatif_setup *s, const struct args *args, const struct manifests *all)
 {
     const struct whatif_model of_options = s->plan.model;
-    const struct whatif_files files = {s->arena,       all, &s->metrics, &s->plan.model,
-                                       &s->plan.notes, NULL, s->follows_release};
+    const struct whatif_files files = {s->arena,       all,  &s->metrics,        &s->plan.model,
+                                       &s->plan.notes, NULL, s->follows_release, &s->healthy};
 
     s->metrics.errors_are_4xx = strcmp(args_get(args, "error-status", "5xx"), "4xx") == 0;
     if (s->metrics.errors_are_4xx)
         whatif_note(&s->plan.notes, s->arena, "every error as an answer with a 4xx", NULL);
     whatif_files_metrics(&files, &s->source);
-    whatif_files_healthy(&files, &s->source, &s->healthy);
+    whatif_files_healthy(&files, &s->source);
     whatif_use_healthy(s, args, &s->healthy);
     if (s->each_ms > 0)
         slow_down(s);
     s->load_unknown = !read_traffic(&files, args, &s->source);
+    note_assumed_scrapes(s);
     for (size_t i = 0; i < s->source.other_count; i++)
         read_other_traffic(files, args, of_options, &s->source.others[i]);
     return arena_failed(s->arena) ? whatif_failed(args->verb->name, -ENOMEM) : 0;
@@ -645,10 +673,43 @@ static bool is_other_silent(const struct whatif_source *other)
     return load_is_needed(&other->canary.spec) && other->traffic.load_rps <= 0;
 }
 
+static bool has_promotion_gate(const struct analysis_spec *a)
+{
+    for (uint32_t i = 0; i < a->hook_count; i++)
+        if (a->hooks[i].type == HOOK_CONFIRM_PROMOTION)
+            return true;
+    return false;
+}
+
+static void tell_unused_options(const struct whatif_setup *s, const struct args *args)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    const bool has_pods = args_has(args, "pods"), is_varied = args_has(args, "set");
+    const struct {
+        const char *name, *needs;
+        bool is_used;
+    } options[] = {
+        {"pod-load", "--pods", has_pods},
+        {"pod-start", "--pods", has_pods},
+        {"scale-down-after", "--pods", has_pods},
+        {"match-percent", "an A/B test",
+         is_varied || s->source.other_count > 0 || spec_strategy(spec) == STRATEGY_AB},
+        {"gate-closed", "a confirm-promotion webhook",
+         is_varied || s->source.other_count > 0 || has_promotion_gate(&spec->analysis)},
+    };
+
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++)
+        if (args_has(args, options[i].name) && !options[i].is_used)
+            fprintf(stderr, "coalmine %s: --%s has no effect without %s\n", args->verb->name,
+                    options[i].name, options[i].needs);
+}
+
 void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args)
 {
     const char *verb = args->verb->name;
 
+    errors_option_tell_one(args);
+    tell_unused_options(s, args);
     tell_unknown(s, &s->source.canary.spec.analysis, verb);
     if (whatif_is_silent(s) && !s->load_unknown)
         fprintf(stderr,

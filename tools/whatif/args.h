@@ -72,6 +72,7 @@ struct whatif_setup {
     struct history history; /* the model's, if it was read for this setup */
     double mean_rps;
     bool is_generated;     /* ... and is not of a real service */
+    bool is_typical;       /* nobody has asked for one, so it is that of a typical service */
     bool was_rollout;      /* the Canary replaces an Argo Rollout */
     bool load_unknown;     /* the Canary has a load test, and nothing tells its rate */
     const char **warnings; /* by setting, after whatif_judge(): a new warning of check, or NULL */
@@ -127,7 +128,7 @@ int whatif_judge(struct whatif_setup *s, const struct args *args, bool **ret_ref
                  size_t *ret_count);
 /* Does no traffic reach the canary before its promotion, so that its metrics have no values? */
 bool whatif_is_silent(const struct whatif_setup *s);
-/* Tell on stderr of a --metric that names nothing, and of a canary without traffic. */
+/* Tell on stderr of options that have no effect, and of a canary without traffic. */
 void whatif_tell_metrics(const struct whatif_setup *s, const struct args *args);
 /* Does the verdict on errors, or on latency, depend on something that is not modelled? */
 bool whatif_is_blind(const struct whatif_setup *s, bool latency);

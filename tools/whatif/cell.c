@@ -209,6 +209,9 @@ static int make_tables(const struct whatif_plan *plan, struct last_table *last,
         struct policy_options options;
 
         whatif_choose_metrics(spec, plan->metrics, &options);
+        (void)whatif_fit_scrapes(spec, plan->metrics, &plan->model, &options);
+        options.load_hooks =
+            last->count == 0 ? plan->model.load_hooks : r->traffic[last->count]->load_hooks;
         options.outages =
             plan->model.outage_ppm > 0 || plan->model.outage_to_ms > plan->model.outage_from_ms;
         options.in_group = r->member_count > 1;
@@ -240,9 +243,17 @@ static int take_table(const struct whatif_plan *plan, size_t cell, struct last_t
     return rc;
 }
 
+static ms_t scrape_of(const struct whatif_plan *plan, const struct spec *spec)
+{
+    struct policy_options options;
+
+    whatif_choose_metrics(spec, plan->metrics, &options);
+    return whatif_fit_scrapes(spec, plan->metrics, &plan->model, &options);
+}
+
 /* The fault that is swept is in one member alone. The others have as many users. */
 static struct whatif_model model_of_other(const struct whatif_plan *plan,
-                                          const struct whatif_model *own,
+                                          const struct whatif_model *own, const struct spec *spec,
                                           const struct whatif_traffic *traffic)
 {
     struct whatif_model m = *own;
@@ -250,6 +261,8 @@ static struct whatif_model model_of_other(const struct whatif_plan *plan,
     m.load_rps = traffic->load_rps;
     m.routed_load_rps = traffic->routed_load_rps;
     m.load_ms = traffic->load_ms;
+    m.load_hooks = traffic->load_hooks;
+    m.scrape_ms = scrape_of(plan, spec);
     m.sticky = traffic->sticky;
     m.errors = m.errors_before = plan->other_errors ? *plan->other_errors : own->old_errors;
     m.onset_ms = m.ramp_ms = m.onset_weight = 0;
@@ -280,6 +293,7 @@ int cell_make_ready(const struct whatif_plan *plan, size_t cell, struct last_tab
     }
     whatif_cell_place(plan->grid, cell, axes, &rps, &error);
     r->model = plan->model;
+    r->model.scrape_ms = rc == 0 ? scrape_of(plan, &r->canary.spec) : 0;
     r->model.rps = plan->grid->rps[rps];
     r->model.errors = plan->grid->errors[error];
     if (plan->catch_slowdown > 0 && error + 1 == plan->grid->error_count)
@@ -291,7 +305,7 @@ int cell_make_ready(const struct whatif_plan *plan, size_t cell, struct last_tab
     r->of_others = arena_alloc(r->arena, (r->member_count + 1) * sizeof *r->of_others);
     rc = rc == 0 && !r->of_others ? -ENOMEM : rc;
     for (uint32_t i = 1; rc == 0 && i < r->member_count; i++)
-        r->of_others[i - 1] = model_of_other(plan, &r->model, r->traffic[i]);
+        r->of_others[i - 1] = model_of_other(plan, &r->model, r->specs[i], r->traffic[i]);
     if (rc == 0)
         rc = whatif_group_new(&r->cases, r->policy, r->member_count, &r->model, r->of_others);
     if (rc != 0)

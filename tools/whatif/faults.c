@@ -92,6 +92,31 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     return whatif_run_cell(&faulty, setting, ret_result);
 }
 
+int fault_needs_mixed_metric(const struct whatif_plan *plan, const struct healthy_service *h,
+                             const struct fault *f, double miss, bool *ret_needs)
+{
+    struct whatif_metric passing[POLICY_METRICS_MAX];
+    struct whatif_metrics metrics = *plan->metrics;
+    struct whatif_plan without = *plan;
+    struct whatif_result r;
+    size_t count = 0;
+    int rc;
+
+    *ret_needs = false;
+    for (const struct doubted_metric *d = h->doubted; d && count < POLICY_METRICS_MAX; d = d->next)
+        if (d->mixes_versions) {
+            passing[count] = (struct whatif_metric){
+                .name = d->name, .canary = d->canary, .ns = d->ns, .next = metrics.first};
+            metrics.first = &passing[count++];
+        }
+    if (count == 0 || f->change == lose_metrics || f->change == test_nothing)
+        return 0; /* no query has a value then, whatever else it counts */
+    without.metrics = &metrics;
+    rc = fault_play(&without, 0, 0, f, &r);
+    *ret_needs = rc == 0 && !fault_is_caught(&r, miss);
+    return rc;
+}
+
 int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result)
 {
     const struct fault none = {.errors = plan->model.old_errors > 0 ? plan->model.old_errors : 0,

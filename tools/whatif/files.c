@@ -6,8 +6,6 @@
 #include "tools/check/blind.h"
 #include "engine/pod_split.h"
 
-#define USUAL_SCRAPE_MS 15000
-
 /* ---- metrics ---- */
 
 static const struct document *template_of(const struct whatif_files *f,
@@ -64,11 +62,10 @@ static const char *recognise(const struct whatif_files *f, const struct metric_m
     ret->quantile = q->kind == QUERY_MEAN ? POLICY_MEAN : q->quantile;
     ret->diluted = meaning->versions == QUERY_OF_BOTH;
     ret->is_instant = q->is_instant;
+    ret->is_summary = q->is_summary;
     ret->counts_all = !q->loses_a_scrape && !q->is_summary;
     /* A range that is written out stays as it is when the metric's interval is varied. */
     ret->window_ms = meaning->own_window_ms;
-    if (q->is_instant) /* a window of two scrape intervals holds the last one */
-        ret->window_ms = f->model->scrape_ms > 0 ? 2 * f->model->scrape_ms : USUAL_SCRAPE_MS;
     return NULL;
 }
 
@@ -150,12 +147,23 @@ static const struct known_series *read_series(const struct whatif_files *f,
     return known;
 }
 
+static const struct node *workload_of(const struct whatif_files *f, const struct whatif_source *s)
+{
+    struct manifests files = *f->manifests;
+    const struct document *doc;
+
+    files.from = s->doc;
+    doc = manifests_find(&files, "Deployment", s->canary.spec.ns, s->canary.spec.target_name);
+    return doc ? doc->root : NULL;
+}
+
 static void read_member(const struct whatif_files *f, const struct whatif_source *s, bool is_other)
 {
     const struct analysis_spec *a = &s->canary.spec.analysis;
     struct metric_meaning *meanings =
         arena_alloc(f->arena, (a->metric_count + 1) * sizeof *meanings);
-    struct own_query q = {.spec = &s->canary.spec, .known = read_series(f, s)};
+    struct own_query q = {
+        .spec = &s->canary.spec, .known = read_series(f, s), .workload = workload_of(f, s)};
 
     if (!meanings)
         return;
@@ -199,10 +207,12 @@ void whatif_files_metrics(const struct whatif_files *f, const struct whatif_sour
 
 /* ---- traffic ---- */
 
-void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source,
-                          struct healthy_service *h)
+void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source)
 {
+    struct healthy_service *h = f->healthy;
+
     healthy_complete(h, f->metrics->series);
+    h->load = load_of(whatif_callee(source));
     for (size_t n = 0; n <= source->other_count; n++) {
         const struct whatif_source *s = whatif_member(source, n);
         const struct analysis_spec *a = &s->canary.spec.analysis;
@@ -223,12 +233,16 @@ void whatif_files_healthy(const struct whatif_files *f, const struct whatif_sour
 
 void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h)
 {
+    const bool is_slowed = m->slowdown != 1 || (m->cold.for_ms > 0 && m->cold.slowdown > 1);
+
+    m->scrape_ms = h->scrape_from ? h->scrape_ms : 0;
+    m->assumed_scrape_ms = healthy_scrape_ms(h);
     if (h->latency.count == 0)
         return;
     m->median_ms = healthy_latency_ms(h, 0.5);
     m->p99_ms = healthy_latency_ms(h, 0.99);
     /* An assumed latency must not roll a healthy release back by chance. */
-    m->latency = m->median_ms > 0 && (h->latency_from || m->slowdown != 1);
+    m->latency = m->median_ms > 0 && (h->latency_from || is_slowed);
 }
 
 static void note_unknown_load(const struct whatif_files *f, const char *name)
@@ -250,6 +264,7 @@ bool whatif_files_load(const struct whatif_files *f, const struct whatif_source 
     const struct load all = load_of(to);
     struct whatif_model *m = f->model;
 
+    m->load_hooks = all.starters;
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++) {
         const struct hook_spec *hook = &spec->analysis.hooks[i];
         struct load_test load = load_test_of(to, hook);

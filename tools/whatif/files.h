@@ -20,6 +20,7 @@ struct whatif_files {
     struct whatif_note **notes;
     const char *whose; /* " of NAME" for another member of the group, or NULL */
     bool assumes_load; /* of a load test without a rate, as a single release does */
+    struct healthy_service *healthy; /* with what the options say of it */
 };
 
 static inline struct callee whatif_callee(const struct whatif_source *s)
@@ -36,10 +37,9 @@ void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source
 /* Then hold what the model takes a metric for to what its query answers (answers.c). */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
                           const struct own_query *q, const char *why_not_evaluated);
-/* Complete what the options say of the healthy service. Call it after the metrics. */
-void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source,
-                          struct healthy_service *h);
-/* Give the model its latency. Set the slowdown first. */
+/* Complete the healthy service. Call it after the metrics. */
+void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source);
+/* Give the model its latency and its scrapes. Set the slowdown and the cold pods first. */
 void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h);
 /* Returns false if there is a load test whose rate is not known. */
 bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s);

@@ -67,8 +67,6 @@ void whatif_use_history(struct whatif_setup *s, const struct history *h, const c
         if (o.kinds[i] != POLICY_PASSES && !is_listed(names, spec->analysis.metrics[i].name))
             whatif_leave_out(s, spec->analysis.metrics[i].name, "the history lacks its series");
     json_free(names);
-    for (struct whatif_metric *m = s->metrics.first; m && h->scrape_ms > 0; m = m->next)
-        m->window_ms = m->is_instant ? 2 * h->scrape_ms : m->window_ms;
     s->plan.model.history = as_counted(s, h, &o);
     s->plan.model.latency = h->bound_count > 0;
     s->plan.model.old_errors = 0;
@@ -126,6 +124,7 @@ int whatif_read_history(struct whatif_setup *s, const struct args *args)
                 args->verb->name, path, label.canary, rc == -ENOENT ? "not there" : "damaged");
         return EXIT_INPUT;
     }
+    s->history.latency_is_assumed = !*label.queries;
     whatif_use_history(s, &s->history, label.metrics);
     whatif_note(&s->plan.notes, s->arena,
                 *label.queries ? "the recorded history; errors come on top of its own"

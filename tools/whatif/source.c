@@ -9,6 +9,8 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
 #include "tools/whatif/whatif.h"
+#include "engine/judge.h"
+#include "engine/least.h"
 #include "engine/num.h"
 
 /* ---- the Canary ---- */
@@ -330,6 +332,62 @@ void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics 
         if (m->observe_only || (ret_options->quirks[i] & QUIRK_ALWAYS_FAILS))
             ret_options->kinds[i] = POLICY_PASSES;
     }
+}
+
+static ms_t window_of(const struct spec *spec, const struct policy_options *o, uint32_t metric)
+{
+    const ms_t ms = metric_window_ms(&spec->analysis.metrics[metric]);
+
+    return o->windows_ms[metric] > 0 ? o->windows_ms[metric]
+           : ms > 0                  ? ms
+                                     : METRIC_WINDOW_DEFAULT_MS;
+}
+
+/* Nothing is known about the query of a metric that only --metric describes. */
+static bool takes_a_rate(const struct metric_spec *m, const struct whatif_metric *known)
+{
+    if (known && known->canary)
+        return !known->counts_all && !known->is_summary;
+    return !m->series && (metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate);
+}
+
+/* May a rate over this window decide differently from an exact count of its requests? */
+static bool scrapes_matter(const struct spec *spec, const struct whatif_model *model, ms_t window_ms)
+{
+    const ms_t scrape_ms = model->assumed_scrape_ms;
+    /* The check that starts a load test has seen none of it, with or without scrapes. */
+    const int32_t checks = spec->analysis.threshold - (load_is_needed(spec) && model->load_hooks);
+    const bool lacks_two = window_ms < 2 * scrape_ms;
+    const bool ends_before_first = checks > 0 && checks * spec->analysis.interval_ms < scrape_ms;
+    const bool misses_cold_start = model->cold.for_ms > 0 && model->cold.for_ms < 4 * scrape_ms;
+
+    return lacks_two || ends_before_first || misses_cold_start;
+}
+
+ms_t whatif_fit_scrapes(const struct spec *spec, const struct whatif_metrics *given,
+                        const struct whatif_model *model, struct policy_options *options)
+{
+    const uint32_t count = (uint32_t)least(spec->analysis.metric_count, POLICY_METRICS_MAX);
+    ms_t scrape_ms = model->history ? model->history->scrape_ms : model->scrape_ms;
+
+    for (uint32_t i = 0; i < count && scrape_ms == 0 && !model->history; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+
+        if (options->kinds[i] != POLICY_PASSES && !judge_gathers(&m->judge) &&
+            takes_a_rate(m, whatif_find_metric(given, spec, m->name)) &&
+            scrapes_matter(spec, model, window_of(spec, options, i)))
+            scrape_ms = model->assumed_scrape_ms;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        const struct metric_spec *m = &spec->analysis.metrics[i];
+        const struct whatif_metric *known = whatif_find_metric(given, spec, m->name);
+
+        options->counts_all[i] = known && known->canary ? !takes_a_rate(m, known) : m->series != NULL;
+        if (known && known->is_instant) /* a window of two scrape intervals holds the last one */
+            options->windows_ms[i] = least(window_of(spec, options, i),
+                                           scrape_ms > 0 ? 2 * scrape_ms : HEALTHY_SCRAPE_MS);
+    }
+    return model->history ? 0 : scrape_ms;
 }
 
 bool whatif_lacks_metric(const struct spec *spec, const struct whatif_metrics *all, bool latency)

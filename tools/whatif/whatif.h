@@ -20,6 +20,7 @@
 struct whatif_traffic {
     double load_rps, routed_load_rps;
     ms_t load_ms;
+    uint64_t load_hooks;
     enum model_sticky sticky;
     bool load_unknown; /* a load test sets no rate */
 };
@@ -83,6 +84,7 @@ struct whatif_metric {
     double quantile;
     bool diluted, is_instant;
     bool counts_all;     /* its query sees every request of its window, whenever the scrapes are */
+    bool is_summary;     /* the application has computed its value, so one scrape is enough */
     ms_t window_ms;      /* 0 = the metric's interval */
     const char *query;   /* filled in; NULL = not known */
     const char *primary_query; /* the same about the primary */
@@ -120,6 +122,12 @@ bool whatif_lacks_metric(const struct spec *spec, const struct whatif_metrics *a
 /* As listed, else the built-in checks by name; ret_options is filled for policy_make(). */
 void whatif_choose_metrics(const struct spec *spec, const struct whatif_metrics *given,
                            struct policy_options *ret_options);
+/*
+ * Fit those options to the scrapes of a model. Returns the scrape interval that its runs need: the
+ * stated one, the assumed one if something is too short to ignore it, or 0 for exact windows.
+ */
+ms_t whatif_fit_scrapes(const struct spec *spec, const struct whatif_metrics *given,
+                        const struct whatif_model *model, struct policy_options *options);
 /* The error rate that the spec's own bounds allow: what lies above is a bad release. */
 double whatif_allowed_errors(const struct spec *spec, const struct policy_options *options);
 

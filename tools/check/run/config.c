@@ -134,9 +134,9 @@ static bool set_rps(struct check *c, const struct node *n, struct check_config *
 {
     double rps;
 
-    (void)ret;
     if (!check_number(n, &rps) || !(rps > 0))
         return false;
+    ret->rps = rps;
     c->options.rps = c->options.rps > 0 ? c->options.rps : rps;
     return true;
 }

@@ -1,0 +1,13 @@
+/* tools/files/stated_service.h — what .coalmine.yaml and the options say about the service. */
+#ifndef COALMINE_FILES_STATED_SERVICE_H
+#define COALMINE_FILES_STATED_SERVICE_H
+
+#include "tools/args/args.h"
+#include "tools/scenario/healthy.h"
+
+/* Set the request rate and the scrape interval that .coalmine.yaml has, if it has them. */
+void stated_service_of_config(const struct args *a, struct healthy_service *h);
+/* The same, and then one --rps and --scrape-interval. Returns false after a usage error. */
+bool stated_service_read(const struct args *a, struct healthy_service *h);
+
+#endif
