@@ -51,11 +51,13 @@ static bool lasts(const struct stage *s, const struct watched *w, const struct h
             (node_get(e->object, "provider") || node_get(e->object, "targetRef")));
 }
 
-/* A second try keeps the excuses of the first, and overlapping releases share theirs. */
+/* A second try keeps the excuses of the first. So does a neighbour that is busy or has failed. */
 void past_follow_phase(struct stage *s, const struct watched *w)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
-        if (&s->watched[i] != w && !is_rest(s->watched[i].seen.phase))
+        const char *phase = s->watched[i].seen.phase;
+
+        if (&s->watched[i] != w && (!is_rest(phase) || strcmp(phase, "Failed") == 0))
             return;
     }
     for (struct happened *h = s->past; h < s->past + s->past_count; h++) {

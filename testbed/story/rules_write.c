@@ -90,6 +90,7 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         w->served =
             lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
     else if (now->known && s->load_ms > 0 && !now->fixed && s->load > (int64_t)w->served &&
+             stage_scaler(s, w->name, SIDE_PRIMARY) &&
              (int64_t)(now->ready[SIDE_PRIMARY] + now->ready[SIDE_CANARY]) >= s->load)
         w->served = (size_t)s->load; /* the load has grown since one side had all users */
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
