@@ -88,6 +88,8 @@ void sync_time(struct stage *s, struct watched *w, ms_t ms)
     struct undone *u = &w->undone;
 
     count_time(&u->selector_ms, u->selector && has_free_hands(s, w), false, ms);
+    if (u->selector && w->seen.users.ready[SIDE_PRIMARY] == 0) /* the next tick sees it return */
+        u->selector_ms = -asked_by(s, w).interval_ms;
     count_time(&u->worker_ms, u->worker && has_free_hands(s, w), false, ms);
     if (u->selector_ms > RESTORED_MS)
         rule_broken(s, RULE_SYNCS, w, "the Service keeps the selector of a sync");

@@ -63,7 +63,7 @@ bool awaits_successor(const struct stage *s, struct watched *w)
 static void judge_serving(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
-               !w->in_place.only_leaving_serve,
+               !w->in_place.only_leaving_serve && !primary_is_unused(w),
          stands = new && (is_halted(s, w) || is_blocked(s) || awaits_successor(s, w)),
          refused = was_refused(s);
     /* A worker keeps its share through a push. The new version's checks begin with its own pods. */
@@ -184,7 +184,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     at_once = w->misled && !restart_hid(s, w, DEED_ROUTES);
     /* A watch tells of a canary that falls, even while a tick waits. */
     at_once |= u->ready[SIDE_CANARY] == 0 && is_analysing(&w->seen) && s->processes == 1 &&
-               is_prompt(s) && !w->cannot_run;
+               is_prompt(s) && !w->cannot_run && !w->undone.selector;
     if (w->nowhere_ms >
         (at_once ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
