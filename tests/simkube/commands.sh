@@ -8,7 +8,7 @@ test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
     exits 0 "$coalmine" abort aborted --wait
     says 'abort was carried out'
-    says 'abort means shop:2'
+    says 'abort applies to the version shop:2'
     has_phase aborted Failed
 }
 
@@ -16,7 +16,7 @@ test_promote_right_after_a_deploy_promotes_that_version() {
     deploy fix shop:2
     exits 0 "$coalmine" promote fix --wait
     says 'promote was carried out'
-    says 'promote means shop:2'
+    says 'promote applies to the version shop:2'
     exits 1 "$coalmine" abort fix
     says 'To go back, revert the deploy'
 }
@@ -64,7 +64,7 @@ test_the_sender_need_not_read_the_target() {
     deploy narrow shop:2
     exits 0 "$coalmine" promote narrow --wait --kubeconfig ann
     says 'promote was carried out'
-    says 'promote means shop:2'
+    says 'promote applies to the version shop:2'
 }
 
 run_cases

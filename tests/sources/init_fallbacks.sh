@@ -104,7 +104,7 @@ test_a_counter_that_can_leave_probes_out_is_preferred() {
     does_not_say 'may count as requests'
     init 0 hidden
     says 'by_status_view_total of the application'
-    says '0.80 more may be probes'
+    says '0.80 more a second may be probes'
 }
 test_probes_alone_get_a_warning_and_no_promise() {
     init 1 idle
@@ -127,7 +127,7 @@ test_probes_fill_the_verdicts_of_a_night() {
 test_fewer_requests_than_probes_show_that_those_do_not_count() {
     init 0 unprobed
     says '0.10 requests a second are usual'
-    does_not_say 'more may be probes'
+    does_not_say 'more a second may be probes'
 }
 test_refusals_of_grpc_are_said_to_succeed() {
     port=grpc init 0 grpc

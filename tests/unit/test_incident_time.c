@@ -67,6 +67,8 @@ static const struct period periods[] = {
     {"1772548200", TUESDAY, NULL},
     {"1772548200000..1772549400000", TUESDAY, RECOVERY},
     {"Tuesday 14:30", TUESDAY, NULL},
+    {"last Tuesday 14:30", TUESDAY, NULL},
+    {"last Thursday 9:00", "2026-02-26T09:00:00Z", NULL},
     {"tue 2:30pm", TUESDAY, NULL},
     {"Thursday 9:00", "2026-03-05T09:00:00Z", NULL},
     {"Thursday 11:00", "2026-02-26T11:00:00Z", NULL},

@@ -153,15 +153,18 @@ static bool read_clock(const char *text, ms_t *ret_ms)
     return true;
 }
 
-/* 14:30, today 14:30, yesterday 14:30 or Tuesday 14:30: the last time that the clock showed it. */
+/* 14:30, today 14:30, yesterday 14:30 or [last] Tuesday 14:30: the latest such time. */
 static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
 {
     static const char *const days[] = {"thursday", "friday",  "saturday", "sunday",
                                        "monday",   "tuesday", "wednesday"}; /* from 1970-01-01 */
     const ms_t today = local_now_ms / CALENDAR_DAY_MS;
-    const size_t len = is_letter(*text) ? strcspn(text, " ,") : 0;
+    const bool is_last = strncasecmp(text, "last ", strlen("last ")) == 0; /* so not today */
     ms_t clock_ms, days_ago = -1;
+    size_t len;
 
+    text += is_last ? strlen("last ") : 0;
+    len = is_letter(*text) ? strcspn(text, " ,") : 0;
     if (!read_clock(text + len + strspn(text + len, " ,"), &clock_ms))
         return false;
     if (len == 0)
@@ -170,7 +173,7 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
         days_ago = 0;
     else if (len == strlen("yesterday") && strncasecmp(text, "yesterday", len) == 0)
         days_ago = 1;
-    for (ms_t ago = 7; len >= 3 && ago >= 0 && ago <= today; ago--)
+    for (ms_t ago = 7; len >= 3 && ago >= is_last && ago <= today; ago--)
         if (strncasecmp(text, days[(today - ago) % 7], len) == 0 &&
             (today - ago) * CALENDAR_DAY_MS + clock_ms <= local_now_ms)
             days_ago = ago;
@@ -202,7 +205,7 @@ static const char *read_date(struct arena *arena, const struct side *side, ms_t 
     if (!cell_is_time(&cell, &t) || t.kind != TIME_DATED || t.seconds < year_2000_s ||
         t.seconds > LATEST_S)
         return arena_printf(arena,
-                            "'%s' is no time; write '2026-03-03 14:30', 'yesterday 14:30 +01:00' "
+                            "'%s' is no time; write '2026-03-03 14:30', 'Tuesday 14:30 +01:00' "
                             "or '3h ago', and a period as FROM..TO",
                             side->text);
     lacks_year = t.seconds < year_2000_s + 366 * 86400.0;

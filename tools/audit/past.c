@@ -422,7 +422,7 @@ int past_end_adding(struct past *p)
         p->store && store_commit(p->store) != 0 ? fail(p, EXIT_WORLD, store_error(p->store)) : 0;
 
     if (rc == 0 && p->kind == PAST_FETCHED && p->added + p->reused > 0)
-        fprintf(stderr, "coalmine %s: %s keeps the past: %zu fetched, %zu already there\n",
+        fprintf(stderr, "coalmine %s: history saved in %s: %zu fetched, %zu already there\n",
                 p->args->verb->name, p->path, p->added, p->reused);
     store_close(p->store);
     p->store = NULL;

@@ -76,7 +76,7 @@ static void print_text(const char *ns, const char *name, const char *command,
     if (a->group && a->taken && !a->refused && strcmp(command, "abort") == 0)
         strbuf_addf(&line, "; the members of group %s that are under way go back, too", a->group);
     if (a->images && *a->images) {
-        strbuf_addf(&line, "\n%s means ", command);
+        strbuf_addf(&line, "\n%s applies to the version ", command);
         quote_line(&line, a->images);
     }
     puts(strbuf_str(&line));

@@ -22,7 +22,7 @@ static void add_traffic(const struct traffic *t, struct strbuf *out)
         strbuf_adds(out, t->has_days ? "are usual\n"
                                      : "today; Prometheus has less than a day of data\n");
     if (t->probes > 0)
-        strbuf_addf(out, "              %.*f more may be probes and scrapes, which count too\n",
+        strbuf_addf(out, "              %.*f more a second may be probes and scrapes; the metrics count them\n",
                     decimals(t->probes), t->probes);
 }
 

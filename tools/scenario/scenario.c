@@ -636,9 +636,12 @@ static void read_scenario(struct loader *l, const struct documents *docs)
     if (l->root && !field_map(&l->r, l->root, scenario_keys))
         return;
     read_head(l, l->root);
+    const size_t errors_before = l->diags->errors;
+
     read_own_canaries(l);
     if (l->canaries.count == 0) {
-        field_error(&l->r, l->root, hint_without_canary(docs), "there is no Canary");
+        if (l->diags->errors == errors_before) /* else that error is the cause */
+            field_error(&l->r, l->root, hint_without_canary(docs), "there is no Canary");
         return;
     }
     if (l->options->canary) {
