@@ -156,8 +156,6 @@ static bool lacks_bound(const struct stage *s, const struct watched *w, const ch
 
     if (stage_scaler(s, w->name, SIDE_CANARY) == NULL)
         return false;
-    if (copy == NULL)
-        return true;
     if (bound_in_git(s, json_text(json_get(copy, "metadata"), "name"), bound) > 0)
         return false; /* a person has set the primary's own */
     if (wanted == 0 || wanted == has)
@@ -249,6 +247,8 @@ static const char *find_gap(const struct stage *s, const struct watched *w, cons
     }
     if (w->is_in_place) /* one Deployment has the autoscaler, the replicas and the configs */
         return NULL;
+    if (stage_scaler(s, w->name, SIDE_CANARY) && !stage_scaler(s, w->name, SIDE_PRIMARY))
+        return "autoscaler";
     if ((!w->declared.minimum_is_hidden && lacks_bound(s, w, "minReplicas")) ||
         lacks_bound(s, w, "maxReplicas"))
         return scaler_bounds;
