@@ -27,6 +27,8 @@ void advance_hear_hook(const struct stage *s, struct watched *w, const char *url
     const cJSON *hooks = json_at(stage_canary(s, w->name), "spec", "analysis", "webhooks", NULL);
     uint64_t bit = 1;
 
+    if (!says_yes && stage_now(s) < w->pushed_ms + SAVE_MS)
+        return; /* it was asked about the version before */
     if (w->advance.revision != w->seen.revision[SIDE_CANARY])
         w->advance.refusals = 0;
     w->advance.revision = w->seen.revision[SIDE_CANARY];

@@ -75,11 +75,23 @@ static void choose_selector(struct op_tick *t, int32_t weight)
         t->ask->apex_selector = build_copy(t->ask->metadata.to_canary);
 }
 
-/* Traffic has left a deploy during the promotion, even if the primary's note cannot be changed. */
+static bool selects_primary(struct op_tick *t)
+{
+    cJSON *service = NULL;
+    bool selects;
+
+    (void)cluster_peek(t, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &service, NULL);
+    selects = service && json_equal(json_at(service, "spec", "selector", NULL),
+                                    t->ask->metadata.to_primary);
+    json_free(service);
+    return selects;
+}
+
+/* Traffic that has left a new deploy stays away, even if the primary's note cannot be changed. */
 static bool note_is_outdated(struct op_tick *t, int32_t weight)
 {
-    return weight == WEIGHT_TOTAL && t->job->rollout &&
-           by_pods_promotion_edit(t) == EDIT_TEMPLATE && counts_of(t).primary.ready > 0;
+    return weight > 0 && !t->spec->is_worker && t->job->rollout && selects_primary(t) &&
+           by_pods_is_pushed(t) && counts_of(t).primary.ready > 0;
 }
 
 void by_pods_read_selector(struct op_tick *t)
