@@ -163,7 +163,7 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
 {
     const struct asked a = asked_by(s, w);
     uint64_t all = 0;
-    bool is_bad = false;
+    bool is_bad = false, is_answer = r->kind == READING_VALUE;
 
     for (const cJSON *m = a.metrics ? a.metrics->child : NULL; m; m = m->next) {
         if (is_only_observed(s, w, m))
@@ -172,10 +172,11 @@ void rules_heard(struct stage *s, struct watched *w, const struct story_reading 
         if (strcmp(asked_metric_name(m), r->metric) != 0)
             continue;
         is_bad |= hear_metric(s, w, &a, m, r);
-        w->heard |= r->kind == READING_VALUE ? (all + 1) >> 1 : 0;
+        is_answer |= r->kind == READING_NONE && strstr(judge_of(s, w, m), " k="); /* may pass */
+        w->heard |= is_answer ? (all + 1) >> 1 : 0;
     }
     w->waiting_ms = 0; /* it waits for its metrics, if at all, and not for pods */
-    if (r->kind != READING_VALUE || (!is_bad && w->heard != all))
+    if (!is_answer || (!is_bad && w->heard != all))
         return;
     w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].good += !is_bad;
     w->heard = 0;
