@@ -7,7 +7,7 @@ canary:
 world: {replicas: 8}
 timeline:
   - {at: 270s, deploy: v2}
-  - {at: 330s, fail: update Deployment/podinfo-primary, status: 403, for: 15m}
+  - {at: 330s, fail: update Deployment/podinfo-primary, status: 403, for: 9m}
 until: 1h
 expect:
   promoted: v2
@@ -15,7 +15,7 @@ expect:
   states:
     - {at: 5m20s, canaryPods: 2}
     - {at: 6m30s, canaryPods: 0}
-    - {at: 19m30s, canaryPods: 0, primaryPods: 8}
+    - {at: 13m30s, canaryPods: 0, primaryPods: 8}
 ---
 apiVersion: flagger.app/v1beta1
 kind: Canary
