@@ -177,7 +177,7 @@ static bool is_turning_back(const struct op_tick *t, const cJSON *target)
            !has_finished_update(target);
 }
 
-/* Only this condition's message names the newest ReplicaSet: ReplicaSet "web-HASH" is progressing. */
+/* Only this condition names the newest ReplicaSet: ReplicaSet "web-HASH" is progressing. */
 static bool is_of_newest_set(struct op_tick *t, const cJSON *target, const cJSON *pod)
 {
     const cJSON *progress = condition_find(json_get(target, "status"), "Progressing");
@@ -198,8 +198,8 @@ static bool newest_set_is_reverted(struct op_tick *t, const cJSON *target, const
 }
 
 /*
- * Kubernetes stops a serving pod as soon as its successor is ready, so the successor needs its label
- * before that. It runs the version that production had, and needs no analysis.
+ * Kubernetes stops a serving pod as soon as its successor is ready, so the successor needs its
+ * label before that. It runs the version that production had, and needs no analysis.
  */
 static int label_successors(struct op_tick *t, const cJSON *pods)
 {

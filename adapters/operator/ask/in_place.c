@@ -228,7 +228,7 @@ static void plan_stop(struct op_tick *t, const struct replica_sets *s, struct ob
     sets_plan_trial(s, false, plan);
 }
 
-/* Wait for a change of the pods, until the leaving ones are overdue or the deadline needs renewing. */
+/* Wait for a change, at most until leaving pods are overdue or the deadline must be renewed. */
 static bool wait_for_pods(struct op_tick *t, const struct replica_sets *s)
 {
     const uint32_t version = side_version(s->deployment);
