@@ -36,7 +36,7 @@ refuses() { # refuses CODE WORDS OPTION...
 
 start
 curl -fsS -o page.html "$page"
-if grep -q 'built without its dashboard' page.html; then promise='without its web page'; else promise='in a browser'; fi
+if grep -q 'built without its dashboard' page.html; then promise='without its dashboard'; else promise='in a browser'; fi
 says "$promise" || fail "it does not say: $promise"
 refuses 4 'cannot listen' --api-port "${api##*:}"
 refuses 2 'needs the --api-port' --push shop:9

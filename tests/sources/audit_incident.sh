@@ -172,7 +172,7 @@ test_a_canary_that_stops_everything_proves_nothing() {
 test_a_load_test_meets_the_incident_in_blue_green() {
     canary broken "$errors" 'iterations: 5, webhooks: [{name: load, url: "http://tester/", metadata: {cmd: "hey -z 1m -q 10 -c 2 http://broken-canary.shop/"}}]'
     replay 0 "${fetch[@]}"
-    says 'before it answers any user'
+    says 'before it serves live traffic'
     has '.rollback.weight == 0 and .rollback.failedRequests == 0 and .rollback.medianSeconds <= 300'
 }
 

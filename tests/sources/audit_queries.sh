@@ -94,8 +94,8 @@ canary ledger "$own" "$good" && in_place
 says 'in place, a shared label is refused' 3 'metric success selects both versions' "${audit[@]}"
 canary young "$own" "$good" 30
 cp canary.yaml before.yaml
-says 'three hours give no verdict' 3 'too short to judge' "${audit[@]}"
-says 'and no advice' 3 'too short to judge' tune canary.yaml "${past[@]}" --write
+says 'three hours give no verdict' 3 'too little data' "${audit[@]}"
+says 'and no advice' 3 'too little data' tune canary.yaml "${past[@]}" --write
 cmp canary.yaml before.yaml || failed=1
 canary nobody "$own" "$good"
 says 'the reason stands in the line' 3 'the server has no series' "${audit[@]}"

@@ -286,7 +286,7 @@ done >"$dir/apps.yaml"
 mv "$dir/apps.yaml" "$dir/app.yaml"
 in_cluster audit --runs 100 --since 1d --db audit.db < <(community)
 [[ $(head -n 1 "$dir/canary.yaml") == 'In 1 service, a Canary would'* ]] || fail "the headline: $(cat "$dir/canary.yaml")"
-never_says budget && never_says 'another reason' && says '8 Deployments could not be judged'
+never_says budget && never_says 'another reason' && says '8 Deployments could not be analysed'
 says '2  Prometheus does not scrape the pods' && says 'shop/absent, shop/gone' && says '2  the metrics do not name the pod'
 ! sed 's/→/-/' "$dir/canary.yaml" | grep '.\{101\}' || fail 'a line of more than 100 columns'
 if command -v gnuplot >/dev/null; then

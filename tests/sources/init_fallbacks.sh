@@ -79,7 +79,7 @@ test_a_jvm_gets_a_warm_up() {
     exits 0 "$coalmine" check canary.yaml app.yaml --fail-on error
     init 0 java --queries
     exits 0 "$coalmine" explain canary.yaml
-    says 'these metrics hold the step and fail no check: duration'
+    says 'these metrics block the step and fail no check: duration'
     init 0 spring
     does_not_say warm-up
     sed -i 's/image: app,/& env: [{name: ASPNETCORE_URLS, value: x}],/' app.yaml

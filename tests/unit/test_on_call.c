@@ -262,10 +262,10 @@ START_TEST(by_pods_only_the_selected_pods_have_users)
 {
     release_until_25(true);
     ask(status);
-    expect_text("  primary  podinfo-primary (podinfo:1): 3 of 3 ready, 3 with users\n");
-    expect_text("  canary   podinfo (podinfo:2): 2 of 2 ready, 1 with users\n");
-    expect_text("  ready, has users\n");
-    expect_text("  ready, no users\n");
+    expect_text("  primary  podinfo-primary (podinfo:1): 3 of 3 ready, 3 with traffic\n");
+    expect_text("  canary   podinfo (podinfo:2): 2 of 2 ready, 1 with traffic\n");
+    expect_text("  ready, has traffic\n");
+    expect_text("  ready, no traffic\n");
 }
 END_TEST
 
@@ -278,8 +278,8 @@ START_TEST(a_restart_is_shown_with_its_cause)
     pod = json_at(detail, "pods", "canary", "pods", NULL)->child;
     ck_assert_int_eq(simkube_crash_pod(w.k, "test", json_text(pod, "name"), SIMKUBE_EXIT_LOOP), 0);
     ask(status);
-    expect_text("(podinfo:2): 3 of 4 ready, 3 with users, 1 restart\n");
-    expect_text("  not ready, no users, 1 restart (last: exit code 1 in ");
+    expect_text("(podinfo:2): 3 of 4 ready, 3 with traffic, 1 restart\n");
+    expect_text("  not ready, no traffic, 1 restart (last: exit code 1 in ");
     expect_text("CrashLoopBackOff");
 }
 END_TEST
@@ -487,8 +487,8 @@ START_TEST(in_place_the_first_pods_have_users_at_weight_0)
     ask_in_place();
     expect_text("the new version gets one of four pods (25%)");
     expect_text("\n  stable   podinfo-");
-    expect_text(" (podinfo:1): 3 of 3 ready, 3 with users\n  new      podinfo-");
-    expect_text(" (podinfo:2): 1 of 1 ready, 1 with users\n");
+    expect_text(" (podinfo:1): 3 of 3 ready, 3 with traffic\n  new      podinfo-");
+    expect_text(" (podinfo:2): 1 of 1 ready, 1 with traffic\n");
     expect_text("Steps so far: 25%\n");
     refuse_text("\nNow\n");
     opworld_run_for(&w, MINUTE_MS);
@@ -539,7 +539,7 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
     ask_in_place();
     expect_text("Promoting, the new version gets all pods, by a rolling update\n");
     expect_text("at the moment, the new version serves on two of three pods (67%)\n");
-    expect_text(" (podinfo:2): 2 of 4 ready, 2 with users\n");
+    expect_text(" (podinfo:2): 2 of 4 ready, 2 with traffic\n");
     expect_text("\n  old      podinfo-");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();

@@ -52,7 +52,7 @@ START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
 
     status_print_one(&out, detail, &(struct status_form){.columns = 80});
     ck_assert_str_eq(strbuf_str(&out), "prod/shop: Progressing, the new version gets 10%\n"
-                                       "nothing holds it\n"
+                                       "nothing blocks it\n"
                                        "\nSteps so far: 0, 5, 10%\n"
                                        "\nNext, if all goes well\n"
                                        "  in 5s             15%  1 metric (3 steps, to 25%)\n"

@@ -167,7 +167,7 @@ START_TEST(a_late_step_is_not_called_fine)
     settle(STEPS);
     release("podinfo:2", 25000);
     look();
-    expect_text("nothing holds it");
+    expect_text("nothing blocks it");
     w.now_ms += 2 * MINUTE_MS;
     look();
     expect_text("its next step is late");

@@ -61,7 +61,7 @@ static void note_refusals(struct whatif_setup *s)
     for (uint32_t i = 0; i < a->metric_count; i++)
         if (a->metrics[i].is_refusal_rate && !a->metrics[i].observe_only)
             whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
-                        "a history holds no 4xx, so it always passes here");
+                        "the history does not record 4xx responses, so it always passes here");
 }
 
 /*
@@ -293,7 +293,7 @@ static void judge(void *ctx, size_t worker, size_t piece)
     if (a->store && e.has_past && !j->db_failed)
         j->db_failed = !audit_db_add_hours(store_database(a->store), &e, s.plan.model.history,
                                            a->past.kind == PAST_TYPICAL || !series.sum, &b);
-    show_progress("judging", ++j->done, a->count);
+    show_progress("analysing", ++j->done, a->count);
     pthread_mutex_unlock(&a->past.lock);
     whatif_setup_release(&s);
 }

@@ -112,7 +112,7 @@ static const struct advice *shown_advice(const struct subject *x)
 static void add_change(struct strbuf *out, const struct subject *x)
 {
     if (x->entry->verdict == VERDICT_TOO_SHORT) {
-        strbuf_adds(out, "too short to judge");
+        strbuf_adds(out, "too little data");
     } else if (x->entry->verdict == VERDICT_FINE) {
         strbuf_adds(out, "none needed");
     } else if (x->entry->flaw) {
@@ -184,7 +184,7 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
     if (b->price.rollback_s > 0)
         strbuf_addf(out,
                     "A version that fails every request is rolled back after %s, and %.0f "
-                    "requests of users fail.\n",
+                    "live requests fail.\n",
                     whatif_duration(took, sizeof took, b->price.rollback_s), b->price.failed);
     if (b->figures.false_rollbacks > STOPS_MOST)
         return;
@@ -216,7 +216,7 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
     if (x->setup->was_rollout)
         strbuf_adds(out,
                     "These figures describe the Canary, not the Argo Rollout, which counts "
-                    "failed checks differently. `coalmine check --argo` judges the Rollout.\n");
+                    "failed checks differently. `coalmine check --argo` checks the Rollout.\n");
 }
 
 static void add_remarks(struct strbuf *out, const struct subject *x)
@@ -339,7 +339,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     if (x->entry->has_past && x->entry->canary.is_first)
         gains_describe(texts, x->setup->plan.model.history, x->b);
     if (x->entry->verdict == VERDICT_TOO_SHORT)
-        strbuf_adds(details, "That is too short to judge: a verdict needs a whole day.\n");
+        strbuf_adds(details, "That is too little data. A verdict needs a whole day.\n");
     add_sentences(details, x);
     add_warnings(details, x);
     add_advice(details, x, x->safe);

@@ -59,7 +59,7 @@ void gains_add_headline(struct strbuf *out, const struct audit *a)
 
     if (t->services == 0) {
         strbuf_adds(out, a->totals.first_with_figures == 0
-                             ? "No service could be judged yet."
+                             ? "No service could be analysed yet."
                              : "A Canary would not help any of these services as they are today.");
         return;
     }

@@ -86,7 +86,7 @@ static void add_answer(struct strbuf *out, const struct subject *of, const char 
 static void add_weight(struct strbuf *out, const struct spec *spec, int32_t weight)
 {
     if (weight <= 0)
-        strbuf_adds(out, "before it answers any user");
+        strbuf_adds(out, "before it serves live traffic");
     else if (spec_strategy(spec) == STRATEGY_AB)
         strbuf_adds(out, "while it gets the matching requests");
     else

@@ -138,8 +138,8 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
         if (all->buckets && q.sum && !all->sum)
             return arena_printf(s->arena,
-                                "the history holds the histogram of metric %s, whose buckets tell "
-                                "no mean; audit a copy without that metric to play this one",
+                                "the history has the histogram of metric %s, whose buckets give "
+                                "no mean; to simulate this one, audit a copy without that metric",
                                 all->of_latency->name);
         if (all->buckets && !is_same_text(all->buckets, requests))
             return arena_printf(s->arena, "the past has one latency, that of metric %s",

@@ -126,7 +126,7 @@ static void write_verdict(struct strbuf *out, const struct answer_of_tune *a)
     if (a->flaw)
         strbuf_addf(&text, "No setting can meet the objective: %s.", a->flaw);
     else if (a->is_too_short)
-        strbuf_adds(&text, "That is too short to judge. Advice needs a whole day of data.");
+        strbuf_adds(&text, "That is too little data. Advice needs a whole day.");
     else if (is_found(a))
         strbuf_adds(&text, "That meets the objective.");
     else if (a->safe.load_rps > 0)

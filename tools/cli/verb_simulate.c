@@ -283,7 +283,7 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
 
     if (!x->described.is_given && !x->json)
         fprintf(stderr,
-                "coalmine: %s holds no scenario: v2 is deployed, and all is healthy\n"
+                "coalmine: %s contains no scenario, so a healthy v2 is deployed\n"
                 "hint: --errors 5%% or --latency 900ms simulates a bad release\n",
                 plain->file);
     described_release_write(&x->described, &text);

@@ -80,7 +80,7 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
         return false;
     quote_line(&images, *target->images ? target->images : "the new version");
     fprintf(stderr,
-            "coalmine: %s/%s: promote was refused: a push has just replaced the running release\n"
+            "coalmine: %s/%s: promote was refused: a deploy has just replaced the running release\n"
             "To promote %s, add --revision %s\n",
             o->canary.spec.ns, o->canary.spec.name, strbuf_str(&images), target->revision);
     strbuf_release(&images);

@@ -33,7 +33,8 @@ static void print_one(struct held_search *search, const cJSON *deployment)
     if (hash) {
         (void)fprintf(
             search->out,
-            "Deployment %s/%s is held, but its Canary is gone, so no deploy gets a pod. "
+            "Deployment %s/%s is still blocked although its Canary is gone, so a deploy "
+            "starts no pods. "
             "Apply the Canary again, or roll out the version that the Deployment names, "
             "which may have been rejected:\n"
             "  kubectl -n %s annotate --overwrite deployment/%s replicaset/%s-%s %s=off\n",
@@ -44,7 +45,7 @@ static void print_one(struct held_search *search, const cJSON *deployment)
         (void)fprintf(
             search->out,
             "Deployment %s/%s was left paused when its Canary was deleted. Deploy another "
-            "version while Coalmine is installed, or roll out the one that was held:\n"
+            "version while Coalmine is installed, or roll out the one that was blocked:\n"
             "  kubectl -n %s rollout resume deploy/%s\n",
             ns, name, ns, name);
 }

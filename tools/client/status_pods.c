@@ -29,7 +29,7 @@ static void add_pod(struct strbuf *out, const cJSON *pod, const struct status_fo
     strbuf_adds(&line, "    ");
     quote_line(&line, json_text(pod, "name"));
     strbuf_adds(&line, json_bool(pod, "ready", false) ? "  ready" : "  not ready");
-    strbuf_adds(&line, json_bool(pod, "hasUsers", false) ? ", has users" : ", no users");
+    strbuf_adds(&line, json_bool(pod, "hasUsers", false) ? ", has traffic" : ", no traffic");
     add_restarts(&line, pod);
     if (json_str(pod, "restartCause")) {
         strbuf_adds(&line, " (last: ");
@@ -74,7 +74,7 @@ static void add_side(struct strbuf *out, const char *role, const cJSON *side,
         strbuf_addf(&line, ": %lld of %lld ready", (long long)json_int(side, "ready", 0),
                     (long long)count);
     if (count > 0 && cJSON_IsNumber(json_get(side, "withUsers")))
-        strbuf_addf(&line, ", %lld with users", (long long)json_int(side, "withUsers", 0));
+        strbuf_addf(&line, ", %lld with traffic", (long long)json_int(side, "withUsers", 0));
     add_restarts(&line, side);
     add_line(out, &line, form);
     cJSON_ArrayForEach(pod, json_get(side, "pods"))

@@ -424,10 +424,10 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
     } else if (is_rollback(json_get(detail, "next"))) {
         add_next(&line, detail, form->now_ms);
     } else if (json_bool(stay, "watch", false)) {
-        strbuf_addf(&line, "the old version stands by until the watch ends: %d of %d checks passed",
+        strbuf_addf(&line, "the old version stands by during the bake time: %d of %d checks passed",
                     (int)json_int(stay, "done", 0), (int)json_int(stay, "of", 0));
     } else if (json_count(json_get(detail, "steps")) > 0) {
-        strbuf_adds(out, "nothing holds it\n");
+        strbuf_adds(out, "nothing blocks it\n");
         add_next(&line, detail, form->now_ms);
     }
     if (line.len > 0)

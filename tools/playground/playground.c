@@ -190,23 +190,23 @@ static void print_welcome(void)
     puts("The real operator now runs against a simulated cluster. Ctrl-C ends both.\n\n"
          "The application is shop:1. Its Canary gives a new version 20% of the traffic, then 50%.\n"
          "It requires 99% of the requests to succeed, within 500 ms.\n\n"
-         "First the operator copies shop to shop-primary, which will serve the users.\n"
+         "First the operator copies shop to shop-primary, which will serve the traffic.\n"
          "That takes ten seconds.");
 }
 
 static void print_ready(const struct playground *p)
 {
     if (ui_has_page())
-        printf("\nReady. Watch and steer in a browser: %s\n", p->page);
+        printf("\nReady. Open the dashboard in a browser: %s\n", p->page);
     else
-        printf("\nReady. This program was built without its web page; `make ui` adds it.\n"
-               "Only the page's JSON API is at %s\n",
+        printf("\nReady. This binary was built without its dashboard; `make ui` adds it.\n"
+               "Only the dashboard's JSON API is available, at %s\n",
                p->page);
 }
 
 static void print_invitation(const struct playground *p)
 {
-    printf("\nIt is your turn. Deploy a version from another terminal:\n"
+    printf("\nNow deploy a version yourself, from another terminal:\n"
            "    coalmine playground --api-port %u --push shop:4\n"
            "    coalmine playground --api-port %u --push shop:5 --latency 900ms\n"
            "    coalmine playground --api-port %u --push shop:6 --errors 2%%\n"
@@ -225,9 +225,9 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
     if (step == 0)
         print_ready(p);
     if (outcome == SHOP_PROMOTED)
-        puts("Promoted: all users now get the new version.");
+        puts("Promoted: all traffic now goes to the new version.");
     if (outcome == SHOP_ROLLED_BACK)
-        puts("Rolled back: all users get the previous version again.");
+        puts("Rolled back: all traffic goes to the previous version again.");
     if (step == TOUR_LENGTH)
         print_invitation(p);
     if (step >= TOUR_LENGTH)

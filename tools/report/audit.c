@@ -214,7 +214,7 @@ static void add_gains(struct page *p)
     page_table(
         p, out,
         drawing_query(&p->d, "SELECT deployments, reason, names FROM audit_lacks ORDER BY rowid"),
-        lacks, 3, "Could not be judged", ROWS_MAX);
+        lacks, 3, "Could not be analysed", ROWS_MAX);
 }
 
 static void add_head(struct page *p)

@@ -107,9 +107,9 @@ static void explain_pods(struct strbuf *out, const struct spec *spec)
     if (spec->is_worker)
         strbuf_adds(out, "no Service: every pod works, from its start on");
     else if (spec->in_place)
-        strbuf_adds(out, "every ready pod has users, also during pre-rollout webhooks");
+        strbuf_adds(out, "every ready pod gets traffic, also during pre-rollout webhooks");
     else
-        strbuf_adds(out, "one Service selects the pods that get users");
+        strbuf_adds(out, "one Service selects the pods that get traffic");
     if (!pace_has_weights(spec)) {
         strbuf_addc(out, '\n');
         explain_peak(out, spec);
@@ -273,7 +273,7 @@ static void describe(struct text *t, const struct forecast *f, size_t n)
     add_hooks(t, f, tick, HOOK_CONFIRM_TRAFFIC_INCREASE, "gate");
     add_hooks(t, f, tick, HOOK_CONFIRM_PROMOTION, "gate");
     if (tick_says(f, tick, EVENT_WATCH))
-        add_item(t, tick->routed ? "watch begins" : "watch");
+        add_item(t, tick->routed ? "bake time begins" : "bake time");
     if (tick->mirror && !mirror_before)
         add_item(t, "traffic mirrored to the canary");
     if (!in_place)
@@ -396,7 +396,7 @@ static void add_warm_up(struct strbuf *out, const struct spec *spec)
 
     if (held_ms == 0 || spec->skip_analysis)
         return;
-    strbuf_addf(out, "for %s after %s, these metrics hold the step and fail no check: ",
+    strbuf_addf(out, "for %s after %s, these metrics block the step and fail no check: ",
                 duration_text(held_ms).text,
                 pace_warms_up_again(spec) ? "each step" : "the first step");
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
@@ -419,7 +419,7 @@ static void add_annotated(struct strbuf *out, const struct spec *spec)
                     "config is not protected: a rollback restores no ConfigMap and no Secret\n");
     add_manual_steps(out, spec);
     if (spec->watch_ms > 0 && !spec->skip_analysis)
-        strbuf_adds(out, "during the watch the first failed check rolls back\n");
+        strbuf_adds(out, "during the bake time, the first failed check rolls back\n");
     add_warm_up(out, spec);
     if (spec->quick_revert_ms > 0)
         strbuf_addf(out, "a revert within %s of the promotion needs no analysis\n",
@@ -527,7 +527,7 @@ static void add_bads(struct strbuf *out, const struct spec *spec, const struct f
             continue;
         strbuf_adds(
             out,
-            "(a judged metric may need more checks to be sure: coalmine sweep tells how many)\n");
+            "(a statistical test may need more checks to decide; coalmine sweep says how many)\n");
         break;
     }
 }

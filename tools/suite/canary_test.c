@@ -569,7 +569,7 @@ void suite_test_canary(struct player *p, struct test_case *c)
         c->mismatches += c->outcome == CASE_FAILED;
     } else if (c->outcome == CASE_UNREADABLE || c->outcome == CASE_BROKEN) {
         strbuf_clear(&c->summary);
-        strbuf_adds(&c->summary, "cannot be played");
+        strbuf_adds(&c->summary, "cannot be simulated");
     }
     scenario_file_close(&first);
     json_free(t.excused);

@@ -49,7 +49,7 @@ static const char *unlike_canary(enum rule_id rule)
         return "its queries do not single out the new version under Argo";
     if (rule == CM908)
         return "one of its metrics cannot fail under Argo";
-    return rule == CM910 ? "its new version gets no users under Argo" : NULL;
+    return rule == CM910 ? "its new version gets no traffic under Argo" : NULL;
 }
 
 static void take_finding(struct arena *arena, struct test_case *c, const struct finding *f)

@@ -158,7 +158,7 @@ static void print_junit_failure(const struct test_case *c)
         fputs("the file has errors", stdout);
     else
         printf("the scenario %s",
-               c->outcome == CASE_UNREADABLE ? "cannot be read" : "could not be played");
+               c->outcome == CASE_UNREADABLE ? "cannot be read" : "could not be run");
     fputs("\">", stdout);
     print_quoted(quote_markup, strbuf_str(&c->report));
     printf("</%s>", kind);
