@@ -126,9 +126,9 @@ void claim_at_once(struct claiming *c)
 {
     if (c->spec->rolls_back_at_once &&
         never(c, users_stay_after_failure(MOVE_LAST_CHANCE),
-              "users can stay after the check that uses up the threshold"))
+              "traffic can stay after the check that uses up the threshold"))
         claim_say(c, "the check that uses up the threshold %s in the same tick",
-                  c->spec->in_place ? "begins the rollback" : "takes all users back");
+                  c->spec->in_place ? "begins the rollback" : "takes all traffic back");
 }
 
 static ms_t length_of_step(const struct spec *s, int32_t weight)
@@ -219,12 +219,12 @@ void claim_watch(struct claiming *c)
     c->claim->value = least_ms;
     if (least_ms < c->spec->watch_ms) {
         claim_refute(c, &q, 0);
-        claim_say(c, "the old version can be replaced after a watch of only %t", least_ms);
+        claim_say(c, "the old version can be replaced after a bake time of only %t", least_ms);
     } else if (never(c, users_stay_after_failure(MOVE_WATCHED),
-                     "users can stay after a failed check of the watch")) {
+                     "traffic can stay after a failed check in the bake time")) {
         c->claim->value -= shortened_by(c);
         claim_say(c,
-                  "the old version stands by for %t with all users on the new one, and one "
+                  "the old version stands by for %t with all traffic on the new one, and one "
                   "failed check brings it back",
                   c->claim->value);
         if (c->claim->value < least_ms)

@@ -123,7 +123,7 @@ static const char *breach_of_turns(struct couple *c, const struct move *m, int w
     if ((c->running[0] && c->running[1]) || (starts && !is(other, F_STARTING) && !c->stopped[!who]))
         return "more releases can be under way than the limit allows";
     if (is(now, F_WAITING) && !is(other, F_IN_PROGRESS) && !(m->facts & MOVE_TROUBLE))
-        return "a release can wait although its turn is free";
+        return "a release can wait in the queue although a slot is free";
     return NULL;
 }
 
@@ -407,5 +407,5 @@ void claim_turns(struct claiming *c)
         claim_of_couple(
             c, false,
             "with a limit of 1, only one of two such releases moves at a time, and neither "
-            "waits while the turn is free");
+            "waits while the slot is free");
 }

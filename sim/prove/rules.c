@@ -233,8 +233,8 @@ static bool starts_by_itself(const struct move *m)
 /* clang-format off */
 const struct prove_rule prove_rules[] = {
     {"clock-runs", STAYS | MOVE_TICK, MOVE_PASSED | MOVE_FAILED | MOVE_PRIMARY_DOWN | MOVE_CALL_FAILED | MOVE_FORCED | MOVE_WAS_REVERTED | MOVE_AWAITS_STEP, sets_clock_back,
-     "only a complete check sets back the time that users have gone without one",
-     "the time that users have gone without a check can start again without one"},
+     "only a complete check resets the time that traffic has gone unchecked",
+     "the time that traffic has gone unchecked can be reset without a check"},
     {"checked-steps", 0, BY_OTHERS | MOVE_PASSED | MOVE_FORCED | MOVE_PRIMARY_DOWN, advances_unchecked,
      "after its first step, a release only advances on a passed check",
      "a release can advance without a passed check"},
@@ -251,20 +251,20 @@ const struct prove_rule prove_rules[] = {
      "a release that stands still names its wait, which has a deadline or is for a person, a window or other releases",
      "a release can stand still without a deadline, and without saying what it waits for"},
     {"users-follow-pods", MOVE_TICK | MOVE_WAS_ANALYSED, MOVE_MISHAP | MOVE_WAS_PAUSED, leaves_users_without_pods,
-     "users leave a side without ready pods at the next tick",
-     "users can stay on a side without ready pods while the other side has some"},
+     "traffic leaves a side without ready pods at the next tick",
+     "traffic can stay on a side without ready pods while the other side has some"},
     {"pods-first", 0, BY_OTHERS | MOVE_CALL_FAILED, sends_users_to_no_pods,
-     "a side has pods before it gets users, and keeps them while it has users",
-     "users can be sent from a side that serves to one without ready pods"},
+     "a side has pods before it gets traffic, and keeps them while it has traffic",
+     "traffic can be sent from a side that serves to one without ready pods"},
     {"capacity-first", 0, BY_OTHERS | MOVE_CALL_FAILED | MOVE_OBJECT_REFUSED, moves_without_room,
-     "a planned move of users waits until their new side has the pods for them",
-     "users can be moved to a side with too few pods without need"},
+     "a planned traffic shift waits until the receiving side has enough pods",
+     "traffic can be shifted needlessly to a side with too few pods"},
     {"way-back", STAYS, BY_OTHERS | MOVE_CALL_FAILED | MOVE_PRIMARY_DOWN, stays_when_called_back,
-     "an abort or a rollback webhook takes users back at once",
-     "users can stay on the new version after an abort or a rollback webhook"},
+     "an abort or a rollback webhook takes the traffic back at once",
+     "traffic can stay on the new version after an abort or a rollback webhook"},
     {"rollback-switch", STAYS | MOVE_TICK, MOVE_CALL_FAILED | MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_FORCED | MOVE_CALLED_BACK, ignores_rollback_switch,
-     "rollback webhooks are asked at every tick while users are on the new version",
-     "users can be on the new version while its rollback webhooks are not asked"},
+     "rollback webhooks are called at every tick while the new version has traffic",
+     "the new version can have traffic while its rollback webhooks are not called"},
     {"gate-kept", MOVE_GATE_CLOSED, MOVE_PRIMARY_DOWN, exposes_more,
      "nothing advances past a closed gate",
      "a release can advance past a closed gate"},
@@ -294,8 +294,8 @@ const char *prove_rule_holds(const struct prove_rule *r, const struct spec *spec
     if (spec->in_place && r->is_broken == stays_when_called_back)
         return "an abort or a rollback webhook begins the rollback at once";
     if (spec->in_place && r->is_broken == sets_clock_back)
-        return "once checks have begun, only a complete one sets back the time that users have "
-               "gone without one";
+        return "once checks have begun, only a complete one resets the time that traffic has "
+               "gone unchecked";
     return r->holds;
 }
 

@@ -32,7 +32,7 @@ test_the_verdict_turns_at_each_bound() {
     says 'request-duration 501ms > max 500ms'
     exits 0 "$coalmine" simulate c.yaml --errors 0.5% --latency 499ms --rps 20
     says 'prod/shop: Succeeded'
-    does_not_say luck
+    does_not_say 'chance decides'
 }
 
 test_own_queries_see_the_release() {
@@ -60,12 +60,12 @@ test_the_odds_stand_beside_a_verdict_that_luck_decides() {
     local promoted swept
     canary >c.yaml
     exits 0 "$coalmine" simulate c.yaml --errors 5% --rps 0.3
-    tail -n 1 "$out" | grep -q '^? prod/shop: luck decides'
+    tail -n 1 "$out" | grep -q '^? prod/shop: chance decides'
     promoted=$("$coalmine" simulate c.yaml --errors 5% --rps 0.3 -o json | jq '.[0].odds.shop | .promoted / .runs')
     swept=$("$coalmine" sweep c.yaml --errors 5% --rps 0.3 -o json | jq '.cells[0].promote.p')
     jq -en "$promoted > 0.5 and ($promoted - $swept | fabs) < 0.05"
     exits 0 "$coalmine" simulate c.yaml --errors 5%
-    does_not_say luck
+    does_not_say 'chance decides'
 }
 
 test_a_rollback_webhook_does_not_decide() {

@@ -134,7 +134,7 @@ expect 2 'there are analysis.threshold, analysis.interval, rps, error-rate' w.db
 expect 2 'threshold has 2, 5, 10' w.db --only threshold=6 -o x.png
 expect 2 'must be KEY=VALUE' w.db --only threshold -o x.png
 expect 2 'either a run or a sweep' both.db --run good --picture curve -o x.png
-expect 2 'a page has all pictures' w.db --html --picture curve -o x.html
+expect 2 'an HTML report has all pictures' w.db --html --picture curve -o x.html
 expect 2 'must end in .html' w.db --html -o x.png
 expect 3 'no sweep 7' w.db --sweep 7 -o x.png
 expect 3 'holds runs and no sweep' run.db --picture curve -o x.png

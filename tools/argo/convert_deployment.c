@@ -79,7 +79,7 @@ static void leave_replicas_to_autoscaler(struct converting *v, cJSON *spec)
     json_remove(spec, "replicas");
     convert_tell(v, MISSING, (struct argo_at){v->r.autoscaler, v->r.autoscaler->root}, MOVE_HINT,
                  "Deployment %.80s has no replicas, so it starts with one pod: scale it to the "
-                 "pods that run now before it gets users",
+                 "pods that run now before it gets traffic",
                  v->target);
 }
 

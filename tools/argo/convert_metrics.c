@@ -178,11 +178,11 @@ static void name_aggregator(struct converting *v, const struct carried *c)
 
     if (!*aggregator || strcmp(aggregator, "last") == 0)
         convert_tell(v, NOTE, at, NULL,
-                     "a Canary judges the mean of the interval's points, and not the last one");
+                     "a Canary evaluates the mean of the interval's points, and not the last one");
     else if (strcmp(aggregator, "avg") != 0)
         convert_tell(v, LOST, at,
                      "add .rollup(…) to the query, and set the bound for one of its points",
-                     "a Canary judges the mean of the interval's points, and not their %.40s: the "
+                     "a Canary evaluates the mean of the interval's points, not their %.40s: the "
                      "bound now means something else",
                      aggregator);
 }

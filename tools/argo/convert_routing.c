@@ -403,6 +403,6 @@ void convert_routing(struct converting *v)
                  argo_text(node_at(v->r.routing, "apisix", "route", "name", NULL)));
     else if (convert_has_router(v))
         convert_tell(v, MISSING, at_router(v), "'coalmine render' prints them",
-                     "the Canary writes its own objects for %s: send your users through those",
+                     "the Canary writes its own objects for %s: send your traffic through those",
                      v->provider);
 }

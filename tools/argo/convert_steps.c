@@ -348,7 +348,7 @@ static void write_weights(struct converting *v, const struct ladder *l)
     }
     if (l->rungs[0].waiting)
         convert_tell(v, LOST, convert_at(v, l->rungs[0].waiting),
-                     "a confirm-rollout webhook can hold the release before it starts",
+                     "a confirm-rollout webhook can block the release before it starts",
                      "the Canary waits for a person at its first weight, and not before it");
     build_set(v->analysis, "stepWeights", weights);
     build_set(v->annotations, ANNOTATION_PREFIX "step-lengths", build_given(strbuf_str(&lengths)));

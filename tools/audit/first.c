@@ -80,7 +80,7 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
         draft.why_not = app.judging.why_none;
     else if (app.judging.metrics == METRICS_NONE)
         draft.why_not = (struct why_not){
-            OBSTACLE_NO_SERVER, "its metrics must be chosen from its series; give --prometheus URL"};
+            OBSTACLE_NO_SERVER, "its series are needed to choose metrics; give --prometheus URL"};
     if (!draft.why_not.text) {
         app_write(&app, &yaml);
         draft.yaml = arena_strdup(d->all.arena, strbuf_str(&yaml));

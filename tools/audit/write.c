@@ -278,8 +278,8 @@ static bool write_lacks(FILE *out, const struct audit *a)
     if (count == 0)
         return true;
     gains_each_lack(a, add_lack, &lines);
-    fprintf(out, "%zu Deployment%s could not be analysed; -o wide says what would help:\n%s\n", count,
-            count == 1 ? "" : "s", strbuf_str(&lines));
+    fprintf(out, "%zu Deployment%s could not be analysed; -o wide says what would help:\n%s\n",
+            count, count == 1 ? "" : "s", strbuf_str(&lines));
     ok = !lines.failed;
     strbuf_release(&lines);
     return ok;

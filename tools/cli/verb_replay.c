@@ -222,13 +222,13 @@ static int look_ahead(struct job *j, sqlite3 *db)
         return EXIT_INPUT;
     }
     if (!j->json && r.starts)
-        printf("✗ with this program %llu of %llu Canaries would start a release\n",
+        printf("✗ with this binary %llu of %llu Canaries would start a release\n",
                (unsigned long long)r.starts, (unsigned long long)r.canaries);
     else if (!j->json && j->other_version && r.canaries)
-        printf("✓ with this program none of %llu Canaries would start a release\n",
+        printf("✓ with this binary none of %llu Canaries would start a release\n",
                (unsigned long long)r.canaries);
     if (j->other_version && r.unhashed + r.undecided > 0)
-        fprintf(stderr, "%s: of %llu Canaries the record holds too little to be sure\n", j->file,
+        fprintf(stderr, "%s: of %llu Canaries the record contains too little to be sure\n", j->file,
                 (unsigned long long)(r.unhashed > r.undecided ? r.unhashed : r.undecided));
     return r.starts ? EXIT_NO : EXIT_YES;
 }

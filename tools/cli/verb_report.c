@@ -340,7 +340,7 @@ static int write_page(struct report *r)
     else if (rc < 0)
         rc = failed(r, rc);
     if (rc == 0 && !artist.draw)
-        fputs("coalmine report: the page was written without pictures, because gnuplot is not "
+        fputs("coalmine report: the report was written without pictures, because gnuplot is not "
               "installed\n",
               stderr);
     strbuf_release(&page);
@@ -358,11 +358,11 @@ static int read_format(struct report *r)
         return usage_error(r->args, "--output=FILE is missing");
     r->html = args_has(r->args, "html") || ends_with(r->out, ".html");
     if (r->html && args_has(r->args, "picture"))
-        return usage_error(r->args, "a page has all pictures, so leave out --picture");
+        return usage_error(r->args, "an HTML report has all pictures, so leave out --picture");
     if (r->html)
         return ends_with(r->out, ".html") || ends_with(r->out, ".htm")
                    ? 0
-                   : usage_error(r->args, "--output=%s: a page must end in .html", r->out);
+                   : usage_error(r->args, "--output=%s: an HTML report must end in .html", r->out);
     for (int i = 0; i < 3; i++)
         if (ends_with(r->out, endings[i])) {
             r->format = (enum picture_format)i;

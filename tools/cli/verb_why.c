@@ -218,7 +218,7 @@ static int print_all(struct job *j)
     char error[600] = "";
 
     if (j->form == WHY_MARKDOWN || j->form == WHY_HTML)
-        return usage_error(j->args, "--output=%s: a page is about one Canary: NAMESPACE/NAME",
+        return usage_error(j->args, "--output=%s: a report is about one Canary: NAMESPACE/NAME",
                            args_get(j->args, "output", ""));
     if (releases_read(j->flight.db, &j->flight.choice, keep_last, j, error, sizeof(error)) != 0 ||
         j->failed)

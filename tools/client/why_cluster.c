@@ -119,7 +119,7 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
     if (kube && canary == NULL && error.reason == KUBE_NOT_FOUND)
         fprintf(
             stderr,
-            "hint: coalmine status -n %s names Deployments that a deleted Canary has left blocked\n",
+            "hint: coalmine status -n %s names Deployments that a deleted Canary left blocked\n",
             c->ns);
     json_free(canary);
     kube_client_free(kube);

@@ -393,7 +393,7 @@ static void add_sum(struct strbuf *out, const struct corpus *c)
                 c->changes[CORPUS_COSTS] == 1 ? "s" : "", c->changes[CORPUS_SAME],
                 c->changes[CORPUS_SAME] == 1 ? "s" : "");
     if (c->changes[CORPUS_UNKNOWN] > 0)
-        strbuf_addf(out, ", and %zu cannot be played with both policies",
+        strbuf_addf(out, ", and %zu cannot be simulated with both policies",
                     c->changes[CORPUS_UNKNOWN]);
     if (c->others > 0)
         strbuf_addf(out, ". %zu %s of other Canaries %s left out", c->others,
@@ -485,7 +485,7 @@ void corpus_write_markdown(struct strbuf *out, const struct corpus *c, size_t ro
     left_out = 0;
     for (size_t i = 0; i < c->count; i++)
         if (c->rows[i].change == CORPUS_UNKNOWN) {
-            strbuf_adds(&piece, "\nNot played: ");
+            strbuf_adds(&piece, "\nNot simulated: ");
             add_name(&piece, &c->rows[i], quote_markdown_code);
             strbuf_adds(&piece, ", ");
             add_why(&piece, &c->rows[i]);

@@ -44,13 +44,13 @@ void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
     for (const struct whatif_metric *m = after->metrics.first; m; m = m->next)
         if (m->why_not && was_modelled(before, m->name))
             losses_add(l, false,
-                       arena_printf(after->arena, "metric %s can no longer be judged: %s", m->name,
-                                    m->why_not));
+                       arena_printf(after->arena, "metric %s can no longer be evaluated: %s",
+                                    m->name, m->why_not));
     for (const struct whatif_flaw *f = after->metrics.flaws; f; f = f->next)
         if (!had_flaw(before, f->brief))
             losses_add(l, true, arena_printf(after->arena, "there is a new mistake: %s", f->brief));
     if (l->count == 0 && whatif_is_blind(after, false) && !whatif_is_blind(before, false))
-        losses_add(l, false, "no metric that can be judged sees errors any more");
+        losses_add(l, false, "no metric that can be evaluated sees errors any more");
 }
 
 static struct whatif_plan with_few_runs(const struct whatif_setup *s)

@@ -180,7 +180,7 @@ static void find_in_one_release(struct diff_pair *p, struct scenario_options opt
         return;
     losses_add(&p->losses, !is.assumes,
                arena_printf(p->b.setup.arena, "a version that %s is no longer stopped%s", does,
-                            is.assumes ? " by a metric that can be judged" : ""));
+                            is.assumes ? " by a metric that can be evaluated" : ""));
 }
 
 int diff_find_losses(struct diff_pair *p, const struct scenario_options *options,

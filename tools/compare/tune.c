@@ -253,7 +253,7 @@ static void add_evidence(struct strbuf *out, const struct tuning *t, const struc
     add_verdicts(out, t, true, b);
     strbuf_adds(out, "#     ");
     if (b->rolled_back > 0)
-        strbuf_addf(out, "typically %s after its fault meets users, ",
+        strbuf_addf(out, "typically %s after its fault first gets traffic, ",
                     whatif_duration(took, sizeof took, b->detection.median_s));
     strbuf_addf(out, "%.1f %s requests\n",
                 tune_is_for_latency(&t->objective) ? b->requests_mean : b->bad_mean, harm_name(t));

@@ -173,7 +173,7 @@ static void on_outcome(void *ctx, const struct replay_outcome *o)
     fputs(strbuf_str(&j->lines), stdout);
     strbuf_clear(&j->lines);
     if (j->group)
-        printf("  played alone: the other members of group %s may still have taken it back\n",
+        printf("  replayed alone: the other members of group %s may still have rolled it back\n",
                j->group);
     j->group = NULL;
     if (j->quiet)

@@ -208,7 +208,7 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
     share_add_words(&p->d, &text, weight_max, (double)INFINITY);
     page_fact(out, "highest share", strbuf_str(&text));
     if (drawing_next(&p->d, st))
-        add_fact_time(out, "as if it had served all users for", st, 0);
+        add_fact_time(out, "as if it had served all traffic for", st, 0);
     sqlite3_finalize(st);
     strbuf_release(&text);
 }
@@ -235,7 +235,7 @@ static void add_facts(struct page *p)
         add_fact_time(out, "first failed check after", st, 5);
         add_fact_time(out, "from there to the end", st, 6);
         if (!by_pods)
-            add_fact_time(out, "as if it had served all users for", st, 7);
+            add_fact_time(out, "as if it had served all traffic for", st, 7);
         page_fact(out, "profile", sql_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
@@ -390,7 +390,7 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     add_tables(&p);
     page_figure(&p, page_slot(&p, "timeline"), draw_timeline, &of,
                 "Timeline of the release: phases, share of the traffic on the new version, each "
-                "metric against its bounds, webhooks, warnings and alerts. The tables below hold "
+                "metric against its bounds, webhooks, warnings and alerts. The tables below give "
                 "the same figures.",
                 "Phases, share of the traffic, metrics against their bounds (the shaded side is "
                 "forbidden), webhooks, warnings and alerts. Round marks: the check passed; "

@@ -292,7 +292,7 @@ static void add_tables(struct sweep_page *s)
 
     page_table(&s->p, page_slot(&s->p, "ranking"), query_pair(s, sql_ranking), ranking, 7,
                "In brackets: where the true share lies, 95% sure. Times are medians; that of a "
-               "rollback counts from when the fault first meets users",
+               "rollback counts from when the fault first gets traffic",
                ROWS_MAX);
     page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front, 7,
                "The settings on the line, by their numbers in the picture", ROWS_MAX);
@@ -338,7 +338,7 @@ static void add_pictures(struct sweep_page *s)
     add_picture(
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "
-        "failed requests. The table of settings holds the same figures.",
+        "failed requests. The table of settings gives the same figures.",
         "Lighter is better. Failed requests: those of the new version before the verdict.",
         "With a frame");
     if (settings_count(s->sweep) > 1)

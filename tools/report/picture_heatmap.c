@@ -54,7 +54,7 @@ static bool choose_axes(struct heatmap *h)
         return true;
     drawing_fail(&h->d, -ENOENT,
                  "a heat map needs two parameters with more than one value each, and they must "
-                 "not be held with --only: --set, --rps or --errors of coalmine sweep");
+                 "not be fixed with --only: --set, --rps or --errors of coalmine sweep");
     return false;
 }
 

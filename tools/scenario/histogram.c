@@ -46,7 +46,7 @@ static int add(struct buckets *b, uint32_t line, double bound, double count)
         return 0;
     }
     if (bound <= 0)
-        return count > 0 ? wrong(b, line, "a bucket with a bound of 0 or less contains requests", NULL) : 0;
+        return count > 0 ? wrong(b, line, "a bucket up to 0 or less has requests", NULL) : 0;
     while (i < b->count && b->bounds[i] < bound)
         i++;
     if (i < b->count && b->bounds[i] <= bound) {

@@ -534,7 +534,7 @@ static void test_releases(struct trial *t)
     if (count_judged(t, true) > 0 || broken_latency(t))
         test_bad(t);
     else
-        t->test->idle = t->readings->count > 0 ? "none of its metrics can be judged"
+        t->test->idle = t->readings->count > 0 ? "none of its metrics can be evaluated"
                                                : "it has no metric; init --prometheus finds some";
 }
 

@@ -176,8 +176,8 @@ static void hold_to_bounds(const struct asking *a)
         reading_is_to_blame(&reading, q->known && q->known->latency.count > 0, value, is_too_high))
         blame(a, QUIRK_ALWAYS_FAILS, "fails a healthy release",
               arena_printf(a->f->arena,
-                           "a healthy release has the value %.4g, which is %s %g, so it is played "
-                           "as failing every check",
+                           "a healthy release has the value %.4g, which is %s %g, so it is "
+                           "simulated as failing every check",
                            value, is_too_high ? "above" : "below", is_too_high ? b.max : b.min));
 }
 

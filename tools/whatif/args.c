@@ -550,7 +550,7 @@ static int read_canary(struct whatif_setup *s, const struct args *args, const ch
         rc = add_canary(s, args, other, &options);
     }
     if (rc == 0 && s->plan.other_errors && s->source.other_count == 0)
-        return usage_error(args, "--group-error-rate: the files hold no other member of a group");
+        return usage_error(args, "--group-error-rate: the files have no other member of a group");
     if (!want.name && manifests_canary(&s->manifests, NULL, 1 + s->source.other_count))
         fprintf(stderr, "coalmine %s: several Canaries: %s is taken; --name takes another\n",
                 args->verb->name, document_name(doc));
@@ -758,7 +758,7 @@ const char *whatif_why(int rc)
     return rc == -E2BIG ? "too many metrics (more than 6), states or members for what-if"
            : rc == -ENOTSUP
                ? "a Mann-Whitney judge whose window does not divide the interval, which "
-                 "what-if does not play"
+                 "cannot be simulated"
            : rc == -ENODATA ? "no release fits into the history and the Canary's window"
            : rc == -EINVAL  ? "a changed Canary that is not valid"
                             : "no memory left";

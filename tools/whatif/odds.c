@@ -41,7 +41,7 @@ bool odds_matter(const struct odds *o, enum phase verdict)
 void odds_say(struct strbuf *out, const struct odds *o)
 {
     strbuf_addf(out,
-                "luck decides: with random requests, %llu of %llu such releases are promoted and "
+                "chance decides: with random requests, %llu of %llu such releases are promoted and "
                 "%llu are rolled back",
                 (unsigned long long)o->promoted, (unsigned long long)o->runs,
                 (unsigned long long)o->rolled_back);

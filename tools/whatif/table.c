@@ -116,7 +116,7 @@ static void write_reasons(struct strbuf *out, const struct whatif_result *result
         if (told >> f & 1 && f >= EXACT_UNSTEADY)
             strbuf_addf(out, "`exact` is empty: %s\n", exact_flaw_text((enum exact_flaw)f));
         else if (told >> f & 1)
-            strbuf_addf(out, "* `exact` does not hold here, go by P(rollback): %s\n",
+            strbuf_addf(out, "* `exact` does not apply here, so use P(rollback): %s\n",
                         exact_flaw_text((enum exact_flaw)f));
 }
 

@@ -111,5 +111,5 @@ spec:
 # hint: a load test gives a quiet service some requests
 # in.yaml:38:7: lost: .spec.metrics[2]: metric ping is left out: a metric of a Canary is a number from a metrics server
 # hint: run the test as a webhook (docs/reference/load-tester.md)
-# in.yaml:41:1: missing: Deployment cart has no replicas, so it starts with one pod: scale it to the pods that run now before it gets users
+# in.yaml:41:1: missing: Deployment cart has no replicas, so it starts with one pod: scale it to the pods that run now before it gets traffic
 # hint: follow the steps of docs/migrate/from-argo.md, and do not apply all at once

@@ -200,7 +200,7 @@ static bool is_inverted(struct check *c, const struct argo_metric *m, struct ans
         return false;
     argo_find_at(
         c, CM917, argo_member(m->at, has_failure ? "failureCondition" : "successCondition"),
-        has_failure ? "failureCondition says when the metric fails" : "turn the comparison round",
+        has_failure ? "failureCondition says when the metric fails" : "reverse the comparison",
         "a version %s fails this metric, and the worst one passes",
         is_latency ? "that answers at once" : "without errors");
     return true;

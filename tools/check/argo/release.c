@@ -348,7 +348,7 @@ static void stops_nothing(struct check *c, const struct argo_rollout *r)
     const size_t index = c->count;
 
     if (!all_are_dry_runs(r))
-        argo_find_at(c, CM908, r->analyses->at, "mend one of the metrics that this rule names",
+        argo_find_at(c, CM908, r->analyses->at, "fix one of the metrics that this rule names",
                      "no metric of %.80s can fail", r->object->name);
     else if (!decides_beside_analyses(r))
         argo_find_at(c, CM908, argo_member(r->analyses->at, "dryRun"),

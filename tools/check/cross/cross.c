@@ -181,7 +181,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
                       ".spec.targetRef.name",
                       "use RollingUpdate, or annotate the Canary with coalmine.dev/weight-by: pods",
                       check_text(p->c,
-                                 "Deployment %s has strategy Recreate, and its users have nowhere "
+                                 "Deployment %s has strategy Recreate, and its traffic has nowhere "
                                  "to go while the primary restarts",
                                  cross_text(p->x, r->name)));
     check_split(p, cd, r, o);

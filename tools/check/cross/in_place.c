@@ -93,7 +93,7 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
         p->c, check_rules[CM762].severity, CM762, cd->seat.file, r->line, r->col, TARGET_PATH, NULL,
         check_text(
             p->c,
-            "the pods read %s: an edit of it is not judged, and a rollback does not restore it",
+            "the pods read %s: an edit of it is not analysed, and a rollback does not restore it",
             config));
     if (check_options(p->c)->whole_cluster) /* the annotations of configs are not read there */
         return;
@@ -102,8 +102,8 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
                       g->by_kustomize ? ".generatorOptions.annotations" : ".metadata.annotations",
                       KEEP_CONFIG_HINT "; or " IN_PLACE_HINT,
                       check_text(p->c,
-                                 "%s has a generated name, so the next push would delete it while "
-                                 "the old pods of Canary %s need it",
+                                 "%s has a generated name, so the next deploy would delete it "
+                                 "while the old pods of Canary %s need it",
                                  config, cross_text(p->x, cd->name)));
     else if (g == NULL && config_name_is_generated(name))
         check_find_at(
@@ -176,7 +176,7 @@ static void check_port(struct pass *p, const struct canary_record *cd)
                       "before you move the port, name it in the pods, and then in targetPort",
                       check_text(p->c,
                                  "Service %s calls port %s by number, so Canary %s cannot protect "
-                                 "a push that moves the port",
+                                 "a deploy that changes the port",
                                  cross_text(p->x, o->name), port, cross_text(p->x, cd->name)));
 }
 

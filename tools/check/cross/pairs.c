@@ -230,7 +230,8 @@ static void check_chosen(struct pass *p, const struct chosen *a, const struct ch
         ".spec.targetRef.name",
         "give the selector and the pods of each a label that tells them apart, such as "
         "app.kubernetes.io/instance",
-        check_text(p->c, "the selector of %s fits the pods of %s: one would get the other's users",
+        check_text(p->c,
+                   "the selector of %s fits the pods of %s: one would get the other's traffic",
                    cross_text(p->x, a->canary->target), cross_text(p->x, b->canary->target)));
 }
 

@@ -106,7 +106,7 @@ static void check_replicas(struct pass *p, const struct canary_record *cd,
             ".spec.replicas",
             "leave the number to the autoscaler; read coalmine check --explain CM765 first",
             check_text(p->c,
-                       "Deployment %s sets replicas beside %s %s, so a push may reset the number "
+                       "Deployment %s sets replicas beside %s %s, so a deploy may reset the number "
                        "of pods just as Canary %s starts a release",
                        cross_text(p->x, o->name), cross_kind_word(scaler->kind),
                        cross_text(p->x, scaler->name), cross_text(p->x, cd->name)));

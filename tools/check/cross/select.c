@@ -351,8 +351,8 @@ static void check_sizer(struct pass *p, const struct canary_record *cd)
         check_find_at(p->c, check_rules[CM725].severity, CM725, s->seat.file, s->line, s->col,
                       ".spec.targetRef.name", check_text(p->c, "add a copy for %s-primary", target),
                       check_text(p->c,
-                                 "VerticalPodAutoscaler %s sizes %s, but Canary %s moves its users "
-                                 "to %s-primary",
+                                 "VerticalPodAutoscaler %s sizes %s, but Canary %s moves its "
+                                 "traffic to %s-primary",
                                  cross_text(p->x, s->name), target, cross_text(p->x, cd->name),
                                  target));
 }

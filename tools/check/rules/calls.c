@@ -129,8 +129,9 @@ static void chat(struct check *c, const struct call *call)
             c, CM516, call->url, CALL_PATH(".url"),
             "name an AlertProvider under spec.analysis.alerts",
             strcmp(call->type, "event") == 0 || strcmp(call->type, "rollback") == 0
-                ? "a chat refuses what a hook sends: no message arrives"
-                : "a chat refuses what a hook sends: no message arrives, and the hook fails");
+                ? "a chat service rejects the webhook's payload: no message arrives"
+                : "a chat service rejects the webhook's payload: no message arrives, and the "
+                  "hook fails");
 }
 
 /* One of the words begins in the text, and not just because the application is about it. */

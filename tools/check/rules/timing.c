@@ -136,7 +136,7 @@ static void window(struct check *c, const struct canary_view *v, const struct no
         return;
     if (ms < 10000)
         check_find(c, CM202, n, WINDOW_PATH, "write 30s or more",
-                   "a window of %s holds hardly any request", n->text);
+                   "a window of %s contains hardly any requests", n->text);
     else if (ms < 2 * scrape &&
              (builtin(&v->said.spec.analysis.metrics[i]) || node_get(metric, "query")))
         check_find(

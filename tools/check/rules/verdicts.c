@@ -94,8 +94,8 @@ static bool watch(struct check *c, const struct canary_view *v, const struct met
                check_text(c, ".metadata.annotations.%s", key),
                check_text(c, "add " JUDGE_ANNOTATIONS ".%s: consecutive k=2%s", m->name,
                           check_options(c)->rps > 0 ? "" : ", or give the real rate with --rps"),
-               "one failed check of the watch rolls back: at %g requests a second and %.2g%% of "
-               "errors, chance does that to about %.0f%% of the good releases",
+               "one failed check in the bake time rolls back: at %g requests a second and %.2g%% "
+               "of errors, chance does that to about %.0f%% of the good releases",
                rps, (100 - b.min) / 2, 100 * lost);
     return true;
 }

@@ -140,6 +140,16 @@ static const struct {
     {"seconds leave no time", "seconds are over before they begin"},
     {"the query returns a", "the query answers a"},
     {"this comment is not a known suppression", "the comment asks for nothing we know"},
+    {"an edit of it is not analysed", "an edit of it is not judged"},
+    {"the next deploy would delete it", "the next push would delete it"},
+    {"a deploy that changes the port", "a push that moves the port"},
+    {"so a deploy may reset", "so a push may reset"},
+    {"its traffic has nowhere", "its users have nowhere"},
+    {"the other's traffic", "the other's users"},
+    {"moves its traffic", "moves its users"},
+    {"check in the bake time", "check of the watch"},
+    {"a chat service rejects the webhook's payload", "a chat refuses what a hook sends"},
+    {"contains hardly any requests", "holds hardly any request"},
 };
 /* What is needed and has no value is missing; it was of the wrong type. */
 static const char *const nulls[] = {
