@@ -17,7 +17,7 @@ test_a_sound_rollout_passes_and_says_how() {
     exits 0 "$coalmine" test --argo --require-expect r.yaml "$root/docs/checks/base.yaml"
     says 'Rollout prod/shop: promotes a healthy release; stops 50% errors and 5% errors'
     says "simulated as the Canary that 'convert' makes"
-    says 'not judged: r.yaml:7: a Canary has no rollbackWindow'
+    says 'not evaluated: r.yaml:7: a Canary has no rollbackWindow'
     says '1 Canary, 1 Rollout'
 }
 
@@ -64,7 +64,7 @@ test_an_error_concerns_only_the_rollouts_that_use_the_template() {
 test_a_lost_metric_may_stop_what_the_others_miss() {
     rollout 's/5\.\./4../; s/^  metrics:/&\n    - {name: smoke, successCondition: result, provider: {web: {url: "http:\/\/shop-canary\/"}}}/'
     exits 0 "$coalmine" test --argo r.yaml
-    says 'errors not judged, because metric smoke was not converted'
+    says 'errors not evaluated, because metric smoke was not converted'
     does_not_say 'lets through'
     exits 1 "$coalmine" test --argo --require-expect r.yaml
 }
@@ -77,7 +77,7 @@ test_what_only_the_canary_would_stop_is_not_judged() {
     rollout 's/service="{{args.service}}"/namespace="prod"/'
     exits 0 "$coalmine" test --argo r.yaml
     says 'not tested, because its queries do not single out the new version under Argo [CM905]; '
-    does_not_say 'not judged'
+    does_not_say 'not evaluated'
     does_not_say 'healthy service'
 }
 

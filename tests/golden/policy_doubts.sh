@@ -61,14 +61,14 @@ test_a_doubt_does_not_hide_a_certain_mistake() {
 }
 test_each_claim_has_its_own_doubt() {
     policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
-    tested 0 'stops 10x latency; errors not judged, because metric errors'
+    tested 0 'stops 10x latency; errors not evaluated, because metric errors'
     tested 1 '--require-expect needs' --require-expect
     policy errors 'max: 1' "$(errors "$new")" latency 'max: 0.001' "$(latency "$new")" # no latency is assumed to be so low
-    tested 0 'stops 50% errors and 5% errors; latency not judged' --require-expect
+    tested 0 'stops 50% errors and 5% errors; latency not evaluated' --require-expect
 }
 test_a_failed_query_stops_nothing() {
     policy share 'max: 2' "sum by (code) (rate(http_requests_total{$new}[1m])) / sum by (code) (rate(http_requests_total{$new}[1m]))"
-    tested 0 'errors not judged, because metric share cannot be read'
+    tested 0 'errors not evaluated, because metric share cannot be read'
     finds CM419
 }
 test_listed_statuses_are_real() {
@@ -153,7 +153,7 @@ test_a_metric_of_both_versions_stops_nothing() {
         tested 1 'not tested' --require-expect
     done
     policy errors 'max: 1' "$(errors 'namespace="prod"')" latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'stops 10x latency; errors not judged, because metric errors counts the primary too' --require-expect
+    tested 1 'stops 10x latency; errors not evaluated, because metric errors counts the primary too' --require-expect
     policy whole 'max: 1' "$(errors 'namespace="prod"')" errors 'max: 1' "$(errors "$new")"
     tested 0 'stops 50% errors and 5% errors' --require-expect
     policy errors 'max: 30' "$(errors 'namespace="prod"')"

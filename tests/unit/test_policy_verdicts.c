@@ -328,7 +328,7 @@ static const char *difference(struct http_client *http, const struct policy *p, 
         if (said && strcmp(said, promotes[i] ? "promoted" : "rolled-back") != 0)
             return arena_printf(arena, "%s is not %s in a cluster", releases[i].name, said);
         if (!said && code == 0 &&
-            !(p->may_doubt && (strstr(line, "not judged") || strstr(line, "not tested"))))
+            !(p->may_doubt && (strstr(line, "not evaluated") || strstr(line, "not tested"))))
             return arena_printf(arena, "%s has no verdict", releases[i].name);
     }
     if (code != 0 && promotes[0] && !(promotes[1] && promotes[3]))

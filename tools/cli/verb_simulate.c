@@ -100,7 +100,8 @@ static void add_not_known(struct strbuf *out, const struct doubted_metric *d)
     strbuf_addf(out, "? %s/%s: not known: a cluster may %s, because metric ", d->ns, d->canary,
                 d->mixes_versions ? "promote it" : "roll it back");
     quote_line(out, d->name);
-    strbuf_adds(out, d->mixes_versions ? " counts the primary too [CM413]\n" : " was not judged\n");
+    strbuf_adds(out,
+                d->mixes_versions ? " counts the primary too [CM413]\n" : " was not evaluated\n");
 }
 
 /* What may overturn a verdict: below it, or as the last member of the JSON object. */

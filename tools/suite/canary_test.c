@@ -389,7 +389,8 @@ static const struct metric_reading *broken_latency(const struct trial *t)
 static void add_doubt(struct strbuf *line, const char *claim, struct doubt doubt)
 {
     if (doubt.metric)
-        strbuf_addf(line, "; %s not judged, because metric %s %s", claim, doubt.metric, doubt.how);
+        strbuf_addf(line, "; %s not evaluated, because metric %s %s", claim, doubt.metric,
+                    doubt.how);
 }
 
 static void summarize(struct trial *t)
@@ -398,7 +399,7 @@ static void summarize(struct trial *t)
 
     strbuf_adds(line, "promotes a healthy release");
     if (t->doubts[RELEASE_HEALTHY].metric)
-        strbuf_adds(line, " if the metrics that were not judged pass");
+        strbuf_adds(line, " if the metrics that were not evaluated pass");
     else if (assumes_load(t))
         strbuf_adds(line, " if something sends it requests");
     add_releases(line, t, END_ROLLED_BACK, "stops");

@@ -150,7 +150,7 @@ void rollout_prepare(struct suite *s, struct test_case *c, const struct argo_mad
         return;
     }
     for (const char *line = made->losses; *line; line = line_end(line))
-        suite_note(c, "not judged: %.*s", (int)strcspn(line, "\n"), line);
+        suite_note(c, "not evaluated: %.*s", (int)strcspn(line, "\n"), line);
     if (json_count(made->objects) > 1)
         add_objects(s, c, made);
     else
