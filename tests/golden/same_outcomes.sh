@@ -58,7 +58,7 @@ draw() { # SEED: writes canary.json and perhaps .coalmine.yaml, and sets the opt
     blue-green) steps='"iterations": 4' ;;
     mirror) steps='"iterations": 4, "mirror": true' ;;
     a-b) steps='"iterations": 4, "match": [{"headers": {"x-beta": {"exact": "yes"}}}]' ;;
-    pods) steps='"stepWeights": [20, 50]' provider=kubernetes annotations='"coalmine.dev/weight-by": "pods", ' ;;
+    pods) steps='"stepWeights": [20, 50]' provider=kubernetes annotations='"coalmine.dev/weight-by": "pods", "coalmine.dev/replicas": "10", ' ;;
     in-place) steps='"stepWeights": [20, 50]' provider=kubernetes annotations='"coalmine.dev/in-place": "true", ' ;;
     esac
     pick interval 10s 30s 1m 1m 2m
