@@ -17,7 +17,8 @@ static void prepare_restart(struct tick *t)
     /* The new revision has not earned this share, so it starts over when the primary is back. */
     if (keeps_users && pace_has_weights(t->s) && deviates(t->s, USERS_FOLLOW_PODS))
         memory(t)->stands_in = true;
-    save = prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0, 0, 0);
+    save = prepare_sync(t, PHASE_PROGRESSING, keeps_users ? t->r->canary : 0,
+                        PLANTED(INHERIT_FAILURES) ? t->r->status.failed_checks : 0, 0);
     save->begins = true;
     save->memory.primary_ahead |= has(t, F_PROMOTING | F_FINALISING); /* if only by its configs */
     keep_due_until_stored(t, was_due);

@@ -19,7 +19,7 @@ void forget_release(struct tick *t)
 
     note_primary_ahead(t);
     *m = (struct release_memory){
-        .paused = m->paused,
+        .paused = m->paused && !PLANTED(DEPLOY_ENDS_PAUSE),
         .primary_lost = m->primary_lost,
         .primary_ahead = m->primary_ahead,
         .retrying = m->retrying,
