@@ -409,8 +409,8 @@ static void ask_for_load(struct converting *v, const struct ladder *l)
         convert_tell(v, NOTE, c->source->at,
                      "add a webhook that sends requests to its Service NAME-canary "
                      "(docs/reference/load-tester.md)",
-                     "the Canary needs a load test: it checks the new version before that has "
-                     "users, and rolls every release back if nothing calls it");
+                     "the Canary needs a load test: it checks the new version before that gets "
+                     "traffic, and rolls every release back if nothing calls it");
 }
 
 void convert_steps(struct converting *v)

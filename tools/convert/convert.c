@@ -436,7 +436,7 @@ static void ask_for_load(struct rewriting *r)
         load_of(to).reach == LOAD_IS_ABSENT)
         convert_say_at(r, MISSING, r->analysis, ".spec.analysis",
                        "the Canary needs a load test: it now checks the new version before that "
-                       "has users, and rolls every release back if nothing calls it",
+                       "gets traffic, and rolls every release back if nothing calls it",
                        "add a webhook that sends requests to its Service NAME-canary "
                        "(docs/reference/load-tester.md)");
 }

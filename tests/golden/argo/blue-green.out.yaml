@@ -102,7 +102,7 @@ spec:
 # in.yaml:30:7: note: .spec.metrics[0]: the interval is 1m, so that the first check has data: Argo lets an empty answer pass
 # in.yaml:30:7: note: .spec.metrics[0]: one crash of a new pod now rolls back, too
 # hint: to prevent that, set the annotation coalmine.dev/restarts: ignore
-# in.yaml:30:7: note: .spec.metrics[0]: the Canary needs a load test: it checks the new version before that has users, and rolls every release back if nothing calls it
+# in.yaml:30:7: note: .spec.metrics[0]: the Canary needs a load test: it checks the new version before that gets traffic, and rolls every release back if nothing calls it
 # hint: add a webhook that sends requests to its Service NAME-canary (docs/reference/load-tester.md)
 # in.yaml:31:17: lost: .spec.metrics[0].interval: a Canary has one interval for all steps and metrics: it measures every 1m
 # in.yaml:33:25: lost: .spec.metrics[0].successCondition: a check without data now fails
