@@ -299,6 +299,8 @@ static void store_status(struct world *w, const struct save *save)
     status_apply(&w->stored, save, w->spec, saved_target(w, save), saved_configs(w, save),
                  w->now_ms);
     traffic_follow(&w->traffic, &before, &w->stored, &save->memory);
+    if (deviates(w->spec, RELEASE_RECORD)) /* the operator keeps the trail in that record */
+        trail_follow(&w->trail, &before);
 }
 
 /* As the operator decides it (adapters/operator/ask/stale_pods.c). */
@@ -524,6 +526,8 @@ static bool is_reverted(const struct world *w, bool is_copied)
 {
     const struct status *st = &w->stored;
 
+    if (is_copied && trail_is_reverted_by(&w->trail, st))
+        return false;
     return !phase_is_at_rest(st->phase) && w->target == st->promoted &&
            w->configs == (is_copied ? w->configs_before : w->primary_configs) &&
            (w->target != st->applied || w->configs != st->configs);

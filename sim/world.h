@@ -6,6 +6,7 @@
 #define COALMINE_SIM_WORLD_H
 
 #include "engine/hurry.h"
+#include "engine/version_trail.h"
 #include "sim/run.h"
 #include "sim/sets.h"
 
@@ -56,6 +57,7 @@ struct world {
     struct release_memory memory;
     revision_t target, configs, primary_configs;
     revision_t configs_before; /* those of the primary before its last promotion */
+    struct version_trail trail;
     revision_t first_configs;  /* those with which its pod template was promoted */
     struct side primary, canary;
     struct world_in_place in_place;

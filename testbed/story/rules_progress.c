@@ -149,8 +149,7 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
 static void judge_turn(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     struct progress *p = &w->progress;
-    const bool promotes_revert =
-        a->quick_revert_ms > 0 && strcmp(w->seen.version[SIDE_PRIMARY], p->earlier_image) == 0;
+    const bool promotes_revert = strcmp(w->seen.version[SIDE_PRIMARY], p->earlier_image) == 0;
     const bool is_due = is_turned_back(w) && is_promoting(&w->seen) && p->unsettled == 1 &&
                         !promotes_revert &&
                         strcmp(w->seen.version[SIDE_PRIMARY], w->seen.version[SIDE_CANARY]) != 0;

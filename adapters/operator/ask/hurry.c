@@ -33,8 +33,9 @@ static bool read_version(struct op_tick *t, struct hurry_facts *f, bool is_copie
     f->configs = t->spec->tracks_configs ? configs_revision(configs) : stored->configs;
     if (is_under_way(stored) && (f->target != stored->applied || f->configs != stored->configs) &&
         (is_copied ? earlier_version_is_back(t, f->target) : f->target == stored->promoted))
-        f->is_revert = is_copied ? workload_had_configs(&r.workload, configs)
-                                 : !workload_copies_differ(&r.workload, configs);
+        f->is_revert = is_copied
+                           ? workload_had_configs(&r.workload, configs) && !release_is_revert(t)
+                           : !workload_copies_differ(&r.workload, configs);
     json_free(configs);
     return true;
 }

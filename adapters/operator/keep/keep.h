@@ -118,6 +118,8 @@ void release_keep(struct op_tick *t);
 const char *release_change(struct op_tick *t, bool begins);
 /* A hash of the images of the primary's containers, in any order; 0 = unknown. */
 uint32_t release_primary_images(struct op_tick *t);
+/* Does the release under way bring back the version before production's? */
+bool release_is_revert(struct op_tick *t);
 
 /* Tell the group what the target is now, even if this Canary cannot release it yet. */
 void group_saw_target(struct op_tick *t);
