@@ -36,7 +36,7 @@ struct release_memory memory_of(const cJSON *canary, const cJSON *state);
 /* The stored memory. Without a current record, pause and abort come from the condition Steered. */
 struct release_memory memory_read(const cJSON *canary);
 
-/* The condition that stores pause and abort; see keep/steered.c. */
+/* The condition that stores pause and abort; see keep/command_condition.c. */
 #define STEERED_TYPE "Steered"
 const char *steered_reason(const struct release_memory *memory);
 

@@ -32,7 +32,7 @@ void story_read_readings(struct story_reader *s, const struct node *n, struct st
 void story_read_timeline(struct story_reader *s, const struct node *root);
 void story_read_expect(struct story_reader *s, const struct node *n);
 
-/* traits.c: what the rules have to allow for in this story (enum story_trait). */
+/* exemptions.c: what the rules have to allow for in this story (enum story_trait). */
 unsigned story_traits(const struct story *story);
 
 #endif

@@ -110,7 +110,7 @@ static inline bool story_has(const struct stage *s, unsigned traits)
 }
 /* The same for what has happened in this release, or still lasts. In a plan, all of it lasts. */
 bool release_has(const struct stage *s, unsigned traits);
-/* traits.c */
+/* exemptions.c */
 unsigned story_traits_of(const struct story *story, const struct story_event *e);
 /* Can the timed rules say when the operator should have acted? */
 static inline bool is_prompt(const struct stage *s)
@@ -151,7 +151,7 @@ const struct watched *stage_in_place(const struct stage *s, const char *target);
 void processes_start(struct stage *s);
 void processes_stop(struct stage *s, ms_t grace_ms);
 
-/* rest.c: after the last deed of a life that heals. */
+/* settle.c: after the last deed of a life that heals. */
 void rest_await(struct stage *s);
 
 /* deeds.c: what is there before the operator; an event happens. */

@@ -56,7 +56,8 @@ struct audit {
 int audit_read_cluster(struct audit *a, const struct args *args);
 /* Spool its Deployments and what stands around them. */
 int audit_read_applications(struct audit *a, const struct args *args);
-/* Spool and count the Canary that `init` would write for each Deployment without one (first.c). */
+/* Spool and count the Canary that `init` would write for each Deployment without one
+ * (draft_canary.c). */
 int audit_add_first_canaries(struct audit *a, const struct args *args);
 /* Has the spool failed? */
 int audit_check_spool(const struct audit *a);

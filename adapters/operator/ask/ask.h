@@ -23,7 +23,7 @@
 
 struct ask_op {
     struct claim *claims[CLAIM_BUCKETS]; /* see claims.c */
-    struct fleet fleet;                  /* groups and turns; see loop/others.c */
+    struct fleet fleet;                  /* groups and turns; see loop/groups.c */
     int64_t stuck_look_ms;               /* when to look for stuck releases again */
     struct token_store *tokens;          /* tokens that clouds gave to metric providers */
     bool old_kuma;                       /* the last result of mesh_is_old_kuma() */
@@ -84,7 +84,7 @@ struct crash_look {
 
 /* Was the target pushed, or has it lost ready pods, since the last look? */
 bool target_has_news(struct op_tick *t);
-/* Have changes of the target wake the Canary, and those of what belongs to it (follow.c). */
+/* Have changes of the target wake the Canary, and those of what belongs to it (wake_ups.c). */
 void target_follow(struct op_tick *t, const struct status *status);
 
 /* hurry.c: After a run of any kind, update ask_job.hurry. */
@@ -212,7 +212,7 @@ void routes_watch(struct op_tick *t);
 /* give_back.c: Give back what the Canary had before an edit, and note in the annotation what it has
  * now. */
 void managed_objects_update(struct op_tick *t);
-/* review.c: Report what keeps users from getting what the status says. */
+/* routed_condition.c: Report what keeps users from getting what the status says. */
 void routes_review(struct op_tick *t);
 /* waiting_edits.c: Report edits that wait for a promotion. */
 void waiting_edits_review(struct op_tick *t);

@@ -129,7 +129,7 @@ int services_bridge(struct op_tick *t, cJSON *promoted, struct strbuf *reterr_te
 perform_one perform_services;
 perform_one perform_apex;
 
-/* ---- review.c ---- */
+/* ---- routed_condition.c ---- */
 
 /* Fail `plan` if the Canary's route would take requests from another route without its filters. */
 int refuse_opening(struct op_tick *t, struct object_plan *plan);

@@ -141,7 +141,7 @@ void last_check_put(struct op_tick *t, cJSON *status);
 /* After the tick, write its check if the status does not have it yet. */
 void last_check_keep(struct op_tick *t);
 
-/* ---- the condition Steered: steered.c ---- */
+/* ---- the condition Steered: command_condition.c ---- */
 
 /* Note that the command with this command_hash() was answered, and ask whether one was. */
 void steered_answer(struct job *j, uint32_t hash);

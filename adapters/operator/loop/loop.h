@@ -129,7 +129,7 @@ void queue_free(struct controller *o);
 
 struct loop_op {
     struct queue queue;
-    void *shared; /* groups and namespaces, as a tree of tsearch(); see others.c */
+    void *shared; /* groups and namespaces, as a tree of tsearch(); see groups.c */
     struct lease *lease;
     struct kube_client *lease_kube; /* for the Lease alone, with shorter time-outs than `o.kube` */
     uint64_t lease_task, schedule_task;
@@ -192,7 +192,7 @@ void mend_run(struct job *j);
 void react_run(struct job *j, bool before_tick);
 void mend_tick(struct op_tick *t);
 
-/* ---- groups and limits: others.c ---- */
+/* ---- groups and limits: groups.c ---- */
 
 /* Call this whenever the watch shows the Canary, because its group may have changed. */
 void others_seen(struct job *j, const cJSON *canary);

@@ -23,7 +23,7 @@ static inline bool argo_has_variable(const char *text)
 /* refused.c: what Argo does not accept. */
 void argo_refused_rollout(struct check *c, const struct argo_rollout *r);
 void argo_refused_analysis(struct check *c, const struct argo_analysis *a);
-/* around.c: the Services, the routes and the autoscaler of a Rollout. */
+/* related_objects.c: the Services, the routes and the autoscaler of a Rollout. */
 void argo_rules_around(struct check *c, const struct argo_objects *all,
                        const struct argo_rollout *r);
 /* metrics.c: what conditions make of the answers. `r` is NULL for a template that no Rollout uses.

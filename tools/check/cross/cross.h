@@ -4,8 +4,9 @@
  * Objects keep their trees, and rules read those. Names are interned, so that records compare them
  * as numbers. Private to this folder.
  *
- * What a reference means is asked of near.c and elsewhere.c alone. Two things are never mistakes:
- * an object of another cluster (adapters/manifest/objects.h), and one that somebody else may bring.
+ * What a reference means is asked of references.c and other_folders.c alone. Two things are never
+ * mistakes: an object of another cluster (adapters/manifest/objects.h), and one that somebody else
+ * may bring.
  */
 #ifndef COALMINE_CHECK_CROSS_CROSS_H
 #define COALMINE_CHECK_CROSS_CROSS_H
@@ -202,7 +203,7 @@ struct cross {
     struct array routes, gateways, extensions;
     struct array bringers;     /* namespaces in which others make objects, as names; 0 = any */
     struct objects set;        /* `objects`, filed by cross_file_objects(); no name is added then */
-    struct array canary_homes; /* of elsewhere.c, after the last file */
+    struct array canary_homes; /* of other_folders.c, after the last file */
     struct array uses;         /* of used.c, after the last file */
     const struct check *check; /* with `set`: it has the names of the files */
     bool open;                 /* a chart was left out: any object may come from it */
@@ -237,7 +238,7 @@ const char *cross_text(const struct cross *x, uint32_t name);
 /* The offset of a name that is kept, or UINT32_MAX. */
 uint32_t cross_known_name(const struct cross *x, const char *s);
 
-/* ---- near.c: what a reference means ---- */
+/* ---- references.c: what a reference means ---- */
 
 /* The name of the first `len` bytes of a place; UINT32_MAX = no document was read there. */
 uint32_t cross_known_place(const struct cross *x, const char *place, size_t len);
@@ -281,7 +282,7 @@ const char *cross_full_name(struct pass *p, uint32_t ns, uint32_t name);
 const char *cross_kind_word(enum object_kind kind);
 bool cross_is_mistyped(const char *a, const char *b);
 
-/* ---- elsewhere.c: folders below and beside a Canary ---- */
+/* ---- other_folders.c: folders below and beside a Canary ---- */
 
 void cross_index_folders(struct cross *x);
 /* The Canary's target, or NULL. */

@@ -2,7 +2,7 @@
  * Finds the records that may concern a Canary, without reading all of them.
  *
  * One application in a thousand folders has a thousand records under each key. But a record belongs
- * only to the nearest Canaries of a target (elsewhere.c). Its anchor is the deepest folder that
+ * only to the nearest Canaries of a target (other_folders.c). Its anchor is the deepest folder that
  * holds both the record and such a Canary. So a Canary needs only the records that are anchored
  * above it, or above its workload.
  */
