@@ -75,7 +75,7 @@ static struct happened *fault_of(struct stage *s, const struct http_request *req
         struct happened *h = &s->past[i];
         const struct story_fault *f = &h->event->fault;
 
-        if (h->event->deed == DEED_FAIL && (f->times < 0 || h->met < f->times) &&
+        if (h->event->action == ACTION_FAIL && (f->times < 0 || h->met < f->times) &&
             (f->for_ms == MS_NEVER || stage_now(s) < h->at_ms + f->for_ms) && concerns(f, req))
             return h;
     }
@@ -218,7 +218,7 @@ struct story_reading answers_reading(const struct stage *s, const char *metric,
     for (size_t i = s->past_count; i-- > 0 && found == NULL;) {
         const struct story_event *e = s->past[i].event;
 
-        for (size_t k = 0; e->deed == DEED_METRICS && k < e->count; k++) {
+        for (size_t k = 0; e->action == ACTION_METRICS && k < e->count; k++) {
             const struct story_reading *r = &e->readings[k];
 
             if (strcmp(r->metric, metric) == 0 && (r->version  ? strcmp(r->version, version) == 0
@@ -421,10 +421,10 @@ struct story_answer answers_hook(const struct stage *s, const char *name)
     for (size_t i = s->past_count; i-- > 0;) {
         const struct story_event *e = s->past[i].event;
 
-        if ((e->deed == DEED_OPEN || e->deed == DEED_CLOSE) && strcmp(e->text, name) == 0)
-            return e->deed == DEED_OPEN ? (struct story_answer){name, 200, "ok", 0}
-                                        : (struct story_answer){name, 403, "closed", 0};
-        for (size_t k = 0; e->deed == DEED_HOOK && k < e->count; k++) {
+        if ((e->action == ACTION_OPEN || e->action == ACTION_CLOSE) && strcmp(e->text, name) == 0)
+            return e->action == ACTION_OPEN ? (struct story_answer){name, 200, "ok", 0}
+                                            : (struct story_answer){name, 403, "closed", 0};
+        for (size_t k = 0; e->action == ACTION_HOOK && k < e->count; k++) {
             if (strcmp(e->answers[k].name, name) == 0)
                 return e->answers[k];
         }
@@ -446,7 +446,7 @@ static void await(struct stage *s, const char *hook, bool to_api)
 
     for (size_t i = 0; i < s->awaited_count; i++) {
         if (is_due(&s->awaited[i], hook, to_api))
-            deeds_do(s, s->awaited[i].event);
+            actions_do(s, s->awaited[i].event);
         else
             s->awaited[left++] = s->awaited[i];
     }

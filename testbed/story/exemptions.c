@@ -35,7 +35,7 @@ static unsigned of_object(const struct node *object)
 static bool was_deployed(const struct story *story, const struct story_event *e)
 {
     for (size_t i = 0; i < story->event_count && &story->events[i] != e; i++) {
-        if (story->events[i].deed == DEED_DEPLOY && strcmp(story->events[i].text, e->text) == 0)
+        if (story->events[i].action == ACTION_DEPLOY && strcmp(story->events[i].text, e->text) == 0)
             return true;
     }
     return strcmp(e->text, "v1") == 0;
@@ -52,48 +52,48 @@ static bool are_values_by_version(const struct story_event *e)
 
 unsigned story_traits_of(const struct story *story, const struct story_event *e)
 {
-    switch (e->deed) {
-    case DEED_DEPLOY:
+    switch (e->action) {
+    case ACTION_DEPLOY:
         return was_deployed(story, e) ? REVERTS : 0;
-    case DEED_APPLY:
+    case ACTION_APPLY:
         return of_object(e->object);
-    case DEED_PODS:
+    case ACTION_PODS:
         return PODS_FALL;
-    case DEED_SCALE:
+    case ACTION_SCALE:
         return e->sides[SIDE_PRIMARY] == 0 || e->sides[SIDE_CANARY] == 0 ? PODS_FALL : 0;
-    case DEED_COMMAND:
+    case ACTION_COMMAND:
         return of_command(e->text);
-    case DEED_METRICS:
+    case ACTION_METRICS:
         return are_values_by_version(e) ? 0 : ANSWERS_VARY;
-    case DEED_OPEN:
-    case DEED_CLOSE:
-    case DEED_HOOK:
+    case ACTION_OPEN:
+    case ACTION_CLOSE:
+    case ACTION_HOOK:
         return ANSWERS_VARY;
-    case DEED_FAIL:
+    case ACTION_FAIL:
         return strcmp(e->fault.plural, "events") == 0 ? EVENTS_REFUSED : 0;
-    case DEED_RESTART:
+    case ACTION_RESTART:
         return e->value && e->value->kind == NODE_MAP ? BY_HAND : 0;
-    case DEED_DELETE:
+    case ACTION_DELETE:
         return e->text ? BY_HAND : 0;
-    case DEED_UNDO:
+    case ACTION_UNDO:
         return e->sides[SIDE_PRIMARY] > 0 ? BY_HAND : REVERTS;
-    case DEED_EDIT:
-    case DEED_ROUTES:
-    case DEED_REPLACE:
+    case ACTION_EDIT:
+    case ACTION_ROUTES:
+    case ACTION_REPLACE:
         return BY_HAND;
-    case DEED_AWAY:
+    case ACTION_AWAY:
         return ANSWERS_VARY; /* a deadline may pass without a check */
-    case DEED_GUARD:
-    case DEED_SYNC:
-    case DEED_QUOTA:
-    case DEED_TRAFFIC:
-    case DEED_LOAD:
-    case DEED_SUSPEND:
-    case DEED_NOTE:
-    case DEED_COUNT:
-    case DEED_REVERT:
-    case DEED_CLOCK:
-    case DEED_HEAL:
+    case ACTION_GUARD:
+    case ACTION_SYNC:
+    case ACTION_QUOTA:
+    case ACTION_TRAFFIC:
+    case ACTION_LOAD:
+    case ACTION_SUSPEND:
+    case ACTION_NOTE:
+    case ACTION_COUNT:
+    case ACTION_REVERT:
+    case ACTION_CLOCK:
+    case ACTION_HEAL:
         break;
     }
     return 0;

@@ -20,7 +20,7 @@ static const struct happened *deploy_of(const struct stage *s, const struct watc
     for (size_t i = 0; n > 0 && i < s->past_count; i++) {
         const struct story_event *e = s->past[i].event;
 
-        if (e->deed == DEED_DEPLOY && e->text && strcmp(e->text, s->past[i].version) != 0 &&
+        if (e->action == ACTION_DEPLOY && e->text && strcmp(e->text, s->past[i].version) != 0 &&
             strcmp(stage_canary_name(s, e->canary), w->name) == 0 && --n == 0)
             return &s->past[i];
     }

@@ -241,7 +241,7 @@ static void run_timeline(void *arg)
         if (story->events[i].during || story->events[i].request)
             s->awaited[s->awaited_count++] = (struct awaited){&story->events[i], 0};
         else
-            deeds_do(s, &story->events[i]);
+            actions_do(s, &story->events[i]);
     }
     if (story->heals)
         rest_await(s);
@@ -263,7 +263,7 @@ static int64_t pod_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
     (void)otherwise;
     if (s->story->broken && strcmp(version_of_pod(pod), s->story->broken) == 0)
         return -1;
-    if (deeds_has_room(s, json_str_or(metadata, "name", "")) && !facts_missing_configs(s, pod))
+    if (actions_has_room(s, json_str_or(metadata, "name", "")) && !facts_missing_configs(s, pod))
         return s->story->startup_ms;
     kube_time_parse(json_str_or(metadata, "creationTimestamp", ""), &born_ms);
     return simkube_now(s->k) - born_ms + CROWDED_MS;
@@ -356,7 +356,7 @@ struct stage *stage_open(struct swarm *from, const struct story *story, struct a
         stage_close(s);
         return NULL;
     }
-    deeds_install(s);
+    actions_install(s);
     watch_start(s);
     return s;
 }

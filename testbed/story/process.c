@@ -41,15 +41,15 @@ static bool is_change(const struct http_request *req, const struct http_response
 }
 
 /* A Canary that is being deleted is not replaced: that would only take its finalizer away. */
-static void do_deeds_of_cut(struct stage *s)
+static void do_actions_of_cut(struct stage *s)
 {
     for (size_t i = 0; i < s->story->cut.count; i++) {
         const struct story_event *e = &s->story->cut.events[i];
         const cJSON *canary = stage_canary(s, e->canary);
 
-        if (e->deed != DEED_REPLACE ||
+        if (e->action != ACTION_REPLACE ||
             (canary && !json_at(canary, "metadata", "deletionTimestamp", NULL)))
-            deeds_do(s, e);
+            actions_do(s, e);
     }
 }
 
@@ -107,7 +107,7 @@ static int perform(void *self, const struct http_request *req, struct http_respo
         code = -ECANCELED;
     }
     if (is_cut)
-        do_deeds_of_cut(s);
+        do_actions_of_cut(s);
     return code;
 }
 

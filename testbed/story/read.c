@@ -8,17 +8,17 @@
 #define REST_MS 600000             /* how long a life goes on that does not say so */
 #define LIFE_MS_MAX (7 * 86400000) /* of virtual time */
 
-const char *story_deed_name(enum story_deed deed)
+const char *story_action_name(enum story_action action)
 {
     static const char *const names[] = {
-#define NAME(id, name) [DEED_##id] = name,
-        STORY_DEEDS(NAME)
+#define NAME(id, name) [ACTION_##id] = name,
+        STORY_ACTIONS(NAME)
 #undef NAME
-            [DEED_REVERT] = "revert",
-        [DEED_CLOCK] = "clock",
-        [DEED_HEAL] = "heal",
+            [ACTION_REVERT] = "revert",
+        [ACTION_CLOCK] = "clock",
+        [ACTION_HEAL] = "heal",
     };
-    return names[deed];
+    return names[action];
 }
 
 /* A line that begins with `life:`, wherever comments leave it. */

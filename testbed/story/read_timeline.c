@@ -225,126 +225,126 @@ static void read_sync(struct story_reader *s, const struct node *entry, struct s
         field_duration(&s->r, pauses->u.list.items[i], &sync->pauses_ms[i]);
 }
 
-static void read_deed(struct story_reader *s, const struct node *entry, const struct node *n,
-                      struct story_event *e)
+static void read_action(struct story_reader *s, const struct node *entry, const struct node *n,
+                        struct story_event *e)
 {
     e->value = n;
-    switch (e->deed) {
-    case DEED_DEPLOY:
-    case DEED_NOTE:
+    switch (e->action) {
+    case ACTION_DEPLOY:
+    case ACTION_NOTE:
         field_text(&s->r, n, &e->text);
         break;
-    case DEED_EDIT:
+    case ACTION_EDIT:
         e->object = field_is_map(&s->r, n) ? n : NULL;
         break;
-    case DEED_APPLY:
+    case ACTION_APPLY:
         e->object = story_is_object(s, n) ? n : NULL;
         break;
-    case DEED_SYNC:
+    case ACTION_SYNC:
         e->object = story_is_object(s, n) ? n : NULL;
         read_sync(s, entry, &e->sync);
         break;
-    case DEED_SUSPEND:
+    case ACTION_SUSPEND:
         field_bool(&s->r, n, &e->flag);
         break;
-    case DEED_PODS:
+    case ACTION_PODS:
         read_sides(s, n, 1000, true, e);
         break;
-    case DEED_SCALE:
+    case ACTION_SCALE:
         if (n->kind == NODE_MAP)
             read_sides(s, n, 1000, false, e);
         else
             field_int(&s->r, n, 0, 1000, &e->sides[SIDE_CANARY]);
         break;
-    case DEED_ROUTES:
+    case ACTION_ROUTES:
         read_sides(s, n, 100, false, e);
         break;
-    case DEED_OPEN:
-    case DEED_CLOSE:
+    case ACTION_OPEN:
+    case ACTION_CLOSE:
         story_name(s, n, &s->hooks, "webhook", &e->text);
         break;
-    case DEED_HOOK:
+    case ACTION_HOOK:
         story_read_answers(s, n, e);
         break;
-    case DEED_METRICS:
+    case ACTION_METRICS:
         story_read_readings(s, n, e);
         break;
-    case DEED_COMMAND:
+    case ACTION_COMMAND:
         read_command(s, entry, n, e);
         break;
-    case DEED_FAIL:
+    case ACTION_FAIL:
         read_fault(s, entry, n, &e->fault);
         break;
-    case DEED_DELETE:
+    case ACTION_DELETE:
         read_deletion(s, n, e);
         break;
-    case DEED_REPLACE:
+    case ACTION_REPLACE:
         read_true(s, n);
         break;
-    case DEED_QUOTA:
+    case ACTION_QUOTA:
         field_int(&s->r, n, 0, 1000, &e->quota);
         break;
-    case DEED_TRAFFIC:
+    case ACTION_TRAFFIC:
         field_int(&s->r, n, 0, STORY_TRAFFIC_MAX, &e->traffic);
         if (s->story->traffic == 0)
             field_error(&s->r, n, "add `world: {traffic: 600}`", "the life begins without traffic");
         break;
-    case DEED_LOAD:
+    case ACTION_LOAD:
         field_int(&s->r, n, 1, 50, &e->load);
         if (s->story->load == 0)
             field_error(&s->r, n, "add `world: {load: 4}`", "the life begins without a load");
         break;
-    case DEED_UNDO:
+    case ACTION_UNDO:
         read_undo(s, n, e);
         break;
-    case DEED_AWAY:
+    case ACTION_AWAY:
         field_duration(&s->r, n, &e->away_ms);
         break;
-    case DEED_GUARD:
+    case ACTION_GUARD:
         read_guard(s, n, e);
         break;
-    case DEED_RESTART:
+    case ACTION_RESTART:
         if (n->kind == NODE_MAP)
             story_read_options(s, n, &e->options);
         else
             read_true(s, n);
         break;
-    case DEED_COUNT:
-    case DEED_REVERT:
-    case DEED_CLOCK:
-    case DEED_HEAL:
+    case ACTION_COUNT:
+    case ACTION_REVERT:
+    case ACTION_CLOCK:
+    case ACTION_HEAL:
         break;
     }
 }
 
-/* What an entry may hold beside its deed; `of` is the deed that it belongs to. */
+/* What an entry may hold beside its action; `of` is the action that it belongs to. */
 static const struct {
     const char *name;
-    enum story_deed of;
+    enum story_action of;
 } members[] = {
-    {"at", DEED_COUNT},      {"canary", DEED_COUNT},   {"during", DEED_COUNT},
-    {"request", DEED_COUNT},
-    {"seen", DEED_COMMAND},  {"status", DEED_FAIL},    {"times", DEED_FAIL},
-    {"for", DEED_FAIL},      {"retryAfter", DEED_FAIL}, {"holds", DEED_FAIL},
-    {"by", DEED_SYNC},       {"pauses", DEED_SYNC},    {"until", DEED_SYNC},
+    {"at", ACTION_COUNT},      {"canary", ACTION_COUNT}, {"during", ACTION_COUNT},
+    {"request", ACTION_COUNT}, {"seen", ACTION_COMMAND}, {"status", ACTION_FAIL},
+    {"times", ACTION_FAIL},    {"for", ACTION_FAIL},     {"retryAfter", ACTION_FAIL},
+    {"holds", ACTION_FAIL},    {"by", ACTION_SYNC},      {"pauses", ACTION_SYNC},
+    {"until", ACTION_SYNC},
 };
 enum { MEMBER_COUNT = sizeof(members) / sizeof(members[0]) };
 
 /* The member that says what happens; NULL after saying what is wrong. */
-static const struct member *find_deed(struct story_reader *s, const struct node *entry,
-                                      enum story_deed *ret_deed)
+static const struct member *find_action(struct story_reader *s, const struct node *entry,
+                                        enum story_action *ret_action)
 {
-    const char *names[DEED_COUNT + MEMBER_COUNT + 1] = {NULL};
+    const char *names[ACTION_COUNT + MEMBER_COUNT + 1] = {NULL};
     const struct member *found = NULL;
     size_t errors = s->r.diags->errors;
 
-    for (int i = 0; i < DEED_COUNT; i++)
-        names[i] = story_deed_name((enum story_deed)i);
+    for (int i = 0; i < ACTION_COUNT; i++)
+        names[i] = story_action_name((enum story_action)i);
     for (size_t i = 0; i < MEMBER_COUNT; i++)
-        names[DEED_COUNT + i] = members[i].name;
+        names[ACTION_COUNT + i] = members[i].name;
     if (!field_map(&s->r, entry, names) || s->r.diags->errors > errors)
         return NULL;
-    for (int i = 0; i < DEED_COUNT; i++) {
+    for (int i = 0; i < ACTION_COUNT; i++) {
         const struct member *m = node_member(entry, names[i]);
 
         if (m && found) {
@@ -354,7 +354,7 @@ static const struct member *find_deed(struct story_reader *s, const struct node 
         }
         if (m) {
             found = m;
-            *ret_deed = (enum story_deed)i;
+            *ret_action = (enum story_action)i;
         }
     }
     if (found == NULL)
@@ -362,27 +362,28 @@ static const struct member *find_deed(struct story_reader *s, const struct node 
     return found;
 }
 
-static void check_members(struct story_reader *s, const struct node *entry, enum story_deed deed)
+static void check_members(struct story_reader *s, const struct node *entry,
+                          enum story_action action)
 {
     for (size_t i = 0; i < MEMBER_COUNT; i++) {
         const struct member *m = node_member(entry, members[i].name);
 
-        if (m && members[i].of != DEED_COUNT && members[i].of != deed)
+        if (m && members[i].of != ACTION_COUNT && members[i].of != action)
             field_key_error(&s->r, m, NULL, "%s belongs to %s, not to %s", m->key,
-                            story_deed_name(members[i].of), story_deed_name(deed));
+                            story_action_name(members[i].of), story_action_name(action));
     }
 }
 
 static void read_entry(struct story_reader *s, const struct node *entry, struct story_event *e)
 {
-    const struct member *m = find_deed(s, entry, &e->deed);
+    const struct member *m = find_action(s, entry, &e->action);
 
     if (m == NULL)
         return;
     e->line = entry->line;
     e->sides[SIDE_PRIMARY] = e->sides[SIDE_CANARY] = -1;
     e->options = (struct story_options){.flagger = -1, .config_tracking = -1, .max_rollouts = -1};
-    check_members(s, entry, e->deed);
+    check_members(s, entry, e->action);
     if (node_get(entry, "at") == NULL)
         field_error(&s->r, entry, "add `at: 5m`", "the entry has no time");
     field_duration(&s->r, node_get(entry, "at"), &e->at_ms);
@@ -394,22 +395,22 @@ static void read_entry(struct story_reader *s, const struct node *entry, struct 
     if (e->during && e->request)
         field_error(&s->r, entry, NULL, "during and request in one entry");
     field_enter(&s->r, m->key);
-    read_deed(s, entry, m->value, e);
+    read_action(s, entry, m->value, e);
     field_leave(&s->r);
 }
 
 /* What holds from the beginning is an event at 0. */
 static void read_first(struct story_reader *s, const struct node *root, const char *name,
-                       enum story_deed deed, struct story_event *e)
+                       enum story_action action, struct story_event *e)
 {
     const struct node *n = node_get(root, name);
 
     if (n == NULL)
         return;
     field_enter(&s->r, name);
-    e->deed = deed;
+    e->action = action;
     e->line = n->line;
-    read_deed(s, root, n, e);
+    read_action(s, root, n, e);
     field_leave(&s->r);
     s->story->event_count++;
 }
@@ -437,8 +438,8 @@ void story_read_timeline(struct story_reader *s, const struct node *root)
         arena_alloc(s->r.arena, ((is_list ? list->u.list.count : 0) + 2) * sizeof(*story->events));
     if (story->events == NULL)
         return;
-    read_first(s, root, "hooks", DEED_HOOK, &story->events[story->event_count]);
-    read_first(s, root, "metrics", DEED_METRICS, &story->events[story->event_count]);
+    read_first(s, root, "hooks", ACTION_HOOK, &story->events[story->event_count]);
+    read_first(s, root, "metrics", ACTION_METRICS, &story->events[story->event_count]);
     field_enter(&s->r, "timeline");
     for (size_t i = 0; is_list && i < list->u.list.count; i++) {
         field_enter_index(&s->r, i);

@@ -76,7 +76,7 @@ void commands_note_target(const struct stage *s, struct watched *w)
 
 static bool is_command(const struct story_event *e, const char *command)
 {
-    return e->deed == DEED_COMMAND && strcmp(e->text, command) == 0;
+    return e->action == ACTION_COMMAND && strcmp(e->text, command) == 0;
 }
 
 static const char *command_of(const cJSON *canary)
@@ -93,17 +93,17 @@ void commands_event(const struct stage *s, struct watched *w, const struct story
         w->written.asked_ms = stage_now(s);
         w->written.obeyed = false;
     }
-    if (e->deed == DEED_REPLACE && !e->forced)
+    if (e->action == ACTION_REPLACE && !e->forced)
         w->written.wiped_out = *command_of(stage_canary(s, w->name)) != '\0';
     /* a target that comes back is a release anew */
-    again = again || (e->deed == DEED_REPLACE && e->forced) ||
-            (e->deed == DEED_EDIT && node_get(e->object, "targetRef")) ||
+    again = again || (e->action == ACTION_REPLACE && e->forced) ||
+            (e->action == ACTION_EDIT && node_get(e->object, "targetRef")) ||
             node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL);
     for (size_t i = 0; again && i < w->written.version_count; i++)
         w->written.versions[i].aborted = false;
-    if (e->deed == DEED_DEPLOY && e->text && (pushed = version_called(w, e->text)) != NULL)
+    if (e->action == ACTION_DEPLOY && e->text && (pushed = version_called(w, e->text)) != NULL)
         pushed->aborted = false;
-    if (e->deed == DEED_UNDO && (w->is_in_place || e->sides[SIDE_CANARY] == 1) &&
+    if (e->action == ACTION_UNDO && (w->is_in_place || e->sides[SIDE_CANARY] == 1) &&
         (pushed = version_called(w, undo_version(s, w->target))) != NULL)
         pushed->aborted = false;
 }

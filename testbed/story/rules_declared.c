@@ -213,17 +213,17 @@ void declared_event(const struct stage *s, struct watched *w, const struct story
         node_str(node_at(e->object, "metadata", "annotations", "coalmine.dev/replicas", NULL));
     const bool writes_workload = node_is(node_get(e->object, "kind"), "Deployment");
     const bool is_pushed = is_rest(w->seen.phase) && !w->seen.alike &&
-                           happened_between(s, DEED_DEPLOY, stage_now(s) - PUSH_MS, stage_now(s));
+                           happened_between(s, ACTION_DEPLOY, stage_now(s) - PUSH_MS, stage_now(s));
 
     note_minimum(s, w, e);
     if (annotation &&
         strcmp(annotation, json_text(annotations_of(s, w), "coalmine.dev/replicas")) != 0)
         f->scaled_by_hand = false;
-    if (e->deed == DEED_SCALE && (e->sides[SIDE_PRIMARY] >= 0 || e->if_there))
+    if (e->action == ACTION_SCALE && (e->sides[SIDE_PRIMARY] >= 0 || e->if_there))
         f->scaled_by_hand = true;
-    if (e->deed == DEED_SCALE && is_pushed && !e->if_there)
+    if (e->action == ACTION_SCALE && is_pushed && !e->if_there)
         f->pushed_replicas = e->sides[SIDE_CANARY];
-    else if (e->deed == DEED_SCALE || e->deed == DEED_DEPLOY || e->deed == DEED_UNDO ||
+    else if (e->action == ACTION_SCALE || e->action == ACTION_DEPLOY || e->action == ACTION_UNDO ||
              writes_workload)
         f->pushed_replicas = 0;
 }

@@ -39,7 +39,7 @@ static bool may_be_alone(const struct stage *s, const struct watched *w)
 {
     const struct story *story = s->story;
     bool alone = is_led_by_stranger(s, w) || story->end_count >= (size_t)story->operators ||
-                 has_happened(s, DEED_RESTART);
+                 has_happened(s, ACTION_RESTART);
 
     for (size_t i = 0; i < story->end_count; i++)
         alone = alone || story->ends[i].how != END_DEPOSED;
@@ -102,7 +102,7 @@ static bool is_back_on_primary(const struct stage *s, const struct watched *w, c
         weight = 0; /* a worker has no route: its work goes to the pods that run */
     if (weight == 0 && said == 0 &&
         (pods_asked_of(stage_workload(s, w->target)) == 0 ||
-         happened_between(s, DEED_SCALE, w->written.ended_ms, stage_now(s))))
+         happened_between(s, ACTION_SCALE, w->written.ended_ms, stage_now(s))))
         return true;
     /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
     has_left = weight == 0 && sides_run_alike(s, w) && release_has(s, PODS_FALL);

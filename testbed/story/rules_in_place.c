@@ -150,7 +150,7 @@ static void note_kept_version(const struct stage *s, struct watched *w, const st
     if (is_against)
         f->objected |= bit_of(w, o->deployment);
     f->may_be_kept = (f->objected & bit_of(w, o->deployment)) || strcmp(phase, "Waiting") == 0 ||
-                     is_halted(s, w) || has_happened(s, DEED_COMMAND) || f->leaving_pods.now > 0;
+                     is_halted(s, w) || has_happened(s, ACTION_COMMAND) || f->leaving_pods.now > 0;
     (void)snprintf(f->kept_version, sizeof f->kept_version, "%s",
                    is_against && f->pushed_ms < f->judged_ms ? f->pushed_version : "");
 }

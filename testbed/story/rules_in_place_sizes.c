@@ -85,8 +85,8 @@ static bool pods_have_just_gone(const struct stage *s)
 {
     const ms_t now_ms = stage_now(s), from_ms = now_ms - in_place_lag_ms(s);
 
-    return happened_between(s, DEED_PODS, from_ms, now_ms) ||
-           happened_between(s, DEED_DELETE, from_ms, now_ms);
+    return happened_between(s, ACTION_PODS, from_ms, now_ms) ||
+           happened_between(s, ACTION_DELETE, from_ms, now_ms);
 }
 
 /* A worker's unpromoted pods stop at once. A server's stop after a minute, if any other serves. */

@@ -48,7 +48,7 @@ static bool may_wait_to_begin(const struct stage *s, const struct watched *w)
 
     return asked_has_hook(&a, "confirm-rollout") || has_gate(s, &a, "rollback", true) ||
            s->options.max_rollouts > 0 || json_get(annotations_of(s, w), "coalmine.dev/window") ||
-           happened_between(s, DEED_COMMAND, w->in_place.pushed_ms - TICK_MS, stage_now(s));
+           happened_between(s, ACTION_COMMAND, w->in_place.pushed_ms - TICK_MS, stage_now(s));
 }
 
 static void note_condition(const struct stage *s, struct watched *w, const struct owned_sets *o)
@@ -101,7 +101,7 @@ static ms_t free_since_ms(const struct stage *s)
 
         if (h->met > 0 && f->for_ms != MS_NEVER && strcmp(f->plural, "events") != 0)
             since_ms = longer_ms(since_ms, h->at_ms + f->for_ms);
-        if (h->event->deed == DEED_GUARD) /* no watch tells of its return */
+        if (h->event->action == ACTION_GUARD) /* no watch tells of its return */
             since_ms = longer_ms(since_ms, h->at_ms + SLACK_MS);
     }
     return since_ms;

@@ -100,13 +100,14 @@ bool is_blocked(const struct stage *s);
 bool primary_is_frozen(const struct stage *s);
 /* Does the server refuse every change of the routes but that of their weights? */
 bool only_weights_change(const struct stage *s);
-bool has_happened(const struct stage *s, enum story_deed deed);
-bool happened_between(const struct stage *s, enum story_deed deed, ms_t from_ms, ms_t to_ms);
+bool has_happened(const struct stage *s, enum story_action action);
+bool happened_between(const struct stage *s, enum story_action action, ms_t from_ms, ms_t to_ms);
 /*
- * Did the operator restart before a tick could follow this deed? After a replaced manifest, a
- * command that it has not carried out is then lost. After foreign routes, it does not know who wrote them.
+ * Did the operator restart before a tick could follow this action? After a replaced manifest, a
+ * command that it has not carried out is then lost. After foreign routes, it does not know who
+ * wrote them.
  */
-bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed deed);
+bool restart_hid(const struct stage *s, const struct watched *w, enum story_action action);
 /* Is it paused or suspended? */
 bool is_halted(const struct stage *s, const struct watched *w);
 /* Was a request refused without which no users come back? */

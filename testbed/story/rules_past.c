@@ -29,7 +29,7 @@ static bool fault_lasts(const struct stage *s, const struct happened *h)
 static bool limits_pods(const struct stage *s, const struct happened *h, enum story_side side)
 {
     for (const struct happened *later = h + 1; later < s->past + s->past_count; later++) {
-        if (later->event->deed == DEED_PODS && later->event->sides[side] >= 0 &&
+        if (later->event->action == ACTION_PODS && later->event->sides[side] >= 0 &&
             !later->event->canary && !h->event->canary)
             return false;
     }
@@ -40,14 +40,15 @@ static bool lasts(const struct stage *s, const struct watched *w, const struct h
 {
     const struct story_event *e = h->event;
 
-    if (e->deed == DEED_FAIL)
+    if (e->action == ACTION_FAIL)
         return fault_lasts(s, h);
-    if (e->deed == DEED_PODS)
+    if (e->action == ACTION_PODS)
         return limits_pods(s, h, SIDE_PRIMARY) || limits_pods(s, h, SIDE_CANARY);
-    return e->deed == DEED_QUOTA || (e->deed == DEED_SYNC && stage_now(s) < e->sync.until_ms) ||
-           (e->deed == DEED_DELETE && w->lacked) ||
-           (e->deed == DEED_RESTART && e->options.mesh_provider) ||
-           (e->deed == DEED_EDIT &&
+    return e->action == ACTION_QUOTA ||
+           (e->action == ACTION_SYNC && stage_now(s) < e->sync.until_ms) ||
+           (e->action == ACTION_DELETE && w->lacked) ||
+           (e->action == ACTION_RESTART && e->options.mesh_provider) ||
+           (e->action == ACTION_EDIT &&
             (node_get(e->object, "provider") || node_get(e->object, "targetRef")));
 }
 
@@ -73,7 +74,7 @@ void past_follow_phase(struct stage *s, const struct watched *w)
 /* The i-th event of the past, or a note in its place once it is over. */
 static const struct story_event *event_at(const struct stage *s, size_t i)
 {
-    static const struct story_event note = {.deed = DEED_NOTE};
+    static const struct story_event note = {.action = ACTION_NOTE};
 
     return s->past[i].is_over ? &note : s->past[i].event;
 }
@@ -119,8 +120,8 @@ int64_t lost_ticks(const struct stage *s)
         const struct story_fault *f = &event_at(s, i)->fault;
 
         count += is_of_routes(f) && f->times >= 0 ? s->past[i].met : 0;
-        count -= s->past[i].is_over &&
-                 (s->past[i].event->deed == DEED_RESTART || s->past[i].event->deed == DEED_AWAY);
+        count -= s->past[i].is_over && (s->past[i].event->action == ACTION_RESTART ||
+                                        s->past[i].event->action == ACTION_AWAY);
     }
     return count > 0 ? count : 0;
 }
@@ -162,34 +163,34 @@ bool only_weights_change(const struct stage *s)
     return false;
 }
 
-bool has_happened(const struct stage *s, enum story_deed deed)
+bool has_happened(const struct stage *s, enum story_action action)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (event_at(s, i)->deed == deed)
+        if (event_at(s, i)->action == action)
             return true;
     }
     return false;
 }
 
-bool happened_between(const struct stage *s, enum story_deed deed, ms_t from_ms, ms_t to_ms)
+bool happened_between(const struct stage *s, enum story_action action, ms_t from_ms, ms_t to_ms)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (s->past[i].event->deed == deed && s->past[i].at_ms >= from_ms &&
+        if (s->past[i].event->action == action && s->past[i].at_ms >= from_ms &&
             s->past[i].at_ms <= to_ms)
             return true;
     }
     return false;
 }
 
-bool restart_hid(const struct stage *s, const struct watched *w, enum story_deed deed)
+bool restart_hid(const struct stage *s, const struct watched *w, enum story_action action)
 {
     ms_t next_tick_ms = asked_by(s, w).interval_ms + PATIENCE_MS; /* a tick may wait */
 
     for (size_t i = 0; i < s->past_count; i++) {
         ms_t at_ms = s->past[i].at_ms;
 
-        if (event_at(s, i)->deed == deed &&
-            happened_between(s, DEED_RESTART, at_ms - SLACK_MS, at_ms + next_tick_ms))
+        if (event_at(s, i)->action == action &&
+            happened_between(s, ACTION_RESTART, at_ms - SLACK_MS, at_ms + next_tick_ms))
             return true;
     }
     return false;
@@ -215,7 +216,7 @@ bool is_hindered(const struct stage *s)
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_event *e = event_at(s, i);
 
-        if (e->fault.holds || e->deed == DEED_EDIT || (e->deed == DEED_APPLY && e->object))
+        if (e->fault.holds || e->action == ACTION_EDIT || (e->action == ACTION_APPLY && e->object))
             return true;
     }
     return false;
@@ -224,18 +225,18 @@ bool is_hindered(const struct stage *s)
 /* Crashes end by themselves, and rules_pods.c notes that they may fail a check. */
 static bool is_plain_event(const struct story_event *e)
 {
-    const struct node *kind = e->deed == DEED_APPLY ? node_get(e->object, "kind") : NULL;
+    const struct node *kind = e->action == ACTION_APPLY ? node_get(e->object, "kind") : NULL;
 
-    if (e->deed == DEED_PODS)
+    if (e->action == ACTION_PODS)
         return e->sides[SIDE_PRIMARY] < 0 && e->sides[SIDE_CANARY] < 0;
-    if (e->deed == DEED_SCALE)
+    if (e->action == ACTION_SCALE)
         return e->sides[SIDE_PRIMARY] != 0 && e->sides[SIDE_CANARY] != 0;
-    if (e->deed == DEED_APPLY)
+    if (e->action == ACTION_APPLY)
         return story_is_config(e->object) || node_is(kind, "HorizontalPodAutoscaler");
-    if (e->deed == DEED_COMMAND)
+    if (e->action == ACTION_COMMAND)
         return strcmp(e->text, "approve") == 0;
-    return e->deed == DEED_DEPLOY || e->deed == DEED_METRICS || e->deed == DEED_NOTE ||
-           e->deed == DEED_HOOK || e->deed == DEED_LOAD;
+    return e->action == ACTION_DEPLOY || e->action == ACTION_METRICS || e->action == ACTION_NOTE ||
+           e->action == ACTION_HOOK || e->action == ACTION_LOAD;
 }
 
 bool is_plain(const struct stage *s)
@@ -249,8 +250,8 @@ bool is_plain(const struct stage *s)
 
 bool is_disturbed(const struct stage *s)
 {
-    return has_happened(s, DEED_PODS) || has_happened(s, DEED_SCALE) ||
-           has_happened(s, DEED_ROUTES);
+    return has_happened(s, ACTION_PODS) || has_happened(s, ACTION_SCALE) ||
+           has_happened(s, ACTION_ROUTES);
 }
 
 bool is_analysing(const struct seen *seen)

@@ -101,9 +101,9 @@ static void lose_command(const struct stage *s, struct watched *w, const struct 
 {
     struct steering *before = &w->before_command;
 
-    if (e->deed == DEED_RESTART)
+    if (e->action == ACTION_RESTART)
         w->restarted_ms = stage_now(s);
-    if (e->deed == DEED_REPLACE &&
+    if (e->action == ACTION_REPLACE &&
         (!before->taken || json_get(annotations_of(s, w), COMMAND_ANNOTATION)))
         before->wiped_out = true;
     if (before->command == NULL || !before->wiped_out || stage_now(s) > w->restarted_ms + SLACK_MS)
@@ -138,7 +138,7 @@ static void hear_annotation(const struct stage *s, struct watched *w, const stru
         return;
     }
     w->before_command.command = NULL; /* the next refusal is not for an earlier command */
-    if (w->annotation_taken || !restart_hid(s, w, DEED_REPLACE))
+    if (w->annotation_taken || !restart_hid(s, w, ACTION_REPLACE))
         return;
     /* No process may know of the first time. */
     w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].vouched = true;
@@ -164,23 +164,23 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
     progress_event(s, w, e);
     pods_event(w, e);
     declared_event(s, w, e);
-    if (e->deed == DEED_RESTART && e->options.config_tracking >= 0)
+    if (e->action == ACTION_RESTART && e->options.config_tracking >= 0)
         adopt(s, w, e->options.config_tracking);
-    if (e->deed == DEED_RESTART || e->deed == DEED_AWAY)
+    if (e->action == ACTION_RESTART || e->action == ACTION_AWAY)
         w->waiting_ms = 0; /* the clock of a release without users is not stored */
-    if (e->deed == DEED_RESTART || e->deed == DEED_REPLACE)
+    if (e->action == ACTION_RESTART || e->action == ACTION_REPLACE)
         lose_command(s, w, e);
-    if (e->deed == DEED_COMMAND)
+    if (e->action == ACTION_COMMAND)
         hear_command(w, e, stage_now(s));
     if (node_at(e->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
         hear_annotation(s, w, e);
-    if (e->deed == DEED_SCALE && e->sides[SIDE_PRIMARY] >= 0)
+    if (e->action == ACTION_SCALE && e->sides[SIDE_PRIMARY] >= 0)
         w->scaled = e->sides[SIDE_PRIMARY] != w->promoted_pods;
-    if (e->deed == DEED_DELETE || (e->deed == DEED_UNDO && e->sides[SIDE_CANARY] > 0))
+    if (e->action == ACTION_DELETE || (e->action == ACTION_UNDO && e->sides[SIDE_CANARY] > 0))
         w->again = true;
-    if (e->deed == DEED_DEPLOY)
+    if (e->action == ACTION_DEPLOY)
         w->aborted[0] = '\0';
-    if (e->deed == DEED_EDIT)
+    if (e->action == ACTION_EDIT)
         w->edited_ms = stage_now(s);
 }
 

@@ -86,7 +86,7 @@ static void judge_step(struct stage *s, const struct watched *w, const struct se
 /* A restart or an eviction may fail a check, and a Job must not. */
 void pods_event(struct watched *w, const struct story_event *e)
 {
-    w->pods.suspect |= e->deed == DEED_PODS && e->sides[SIDE_CANARY] <= PODS_CRASH &&
+    w->pods.suspect |= e->action == ACTION_PODS && e->sides[SIDE_CANARY] <= PODS_CRASH &&
                        e->sides[SIDE_CANARY] != PODS_JOB;
 }
 

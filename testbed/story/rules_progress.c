@@ -289,21 +289,22 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
 {
     struct progress *p = &w->progress;
 
-    if (e->deed == DEED_COMMAND && strcmp(e->text, "abort") == 0)
+    if (e->action == ACTION_COMMAND && strcmp(e->text, "abort") == 0)
         p->aborted = true;
-    if (e->deed == DEED_COMMAND && strcmp(e->text, "retry") == 0)
+    if (e->action == ACTION_COMMAND && strcmp(e->text, "retry") == 0)
         p->aborted = false;
-    if (e->deed == DEED_COMMAND && strcmp(e->text, "approve") == 0) {
+    if (e->action == ACTION_COMMAND && strcmp(e->text, "approve") == 0) {
         struct asked a = asked_by(s, w);
 
         p->approved |= is_at_manual_step(s, w, &a) &&
                        (w->seen.users.ready[SIDE_PRIMARY] > 0 || waits_for_approval(s, w));
         w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].approved = true;
     }
-    if (e->deed == DEED_RESTART || e->deed == DEED_COMMAND)
+    if (e->action == ACTION_RESTART || e->action == ACTION_COMMAND)
         p->standing_ms = 0;
-    if (e->deed != DEED_PODS || e->sides[SIDE_CANARY] != PODS_CRASH || !is_analysing(&w->seen) ||
-        w->seen.users.ready[SIDE_CANARY] == 0 || !p->seen_ready || is_halted(s, w) ||
+    if (e->action != ACTION_PODS || e->sides[SIDE_CANARY] != PODS_CRASH ||
+        !is_analysing(&w->seen) || w->seen.users.ready[SIDE_CANARY] == 0 || !p->seen_ready ||
+        is_halted(s, w) ||
         (p->crashes > 0 && stage_now(s) < p->crashed_ms + asked_by(s, w).interval_ms))
         return;
     p->crashes++;

@@ -168,7 +168,7 @@ static void judge_new_pod(struct stage *s, const struct watched *w, const struct
 static bool is_undisturbed(const struct stage *s, const struct watched *w)
 {
     return !w->replicas.disturbed && !release_has(s, PODS_FALL | BY_HAND) &&
-           !has_happened(s, DEED_FAIL) && !is_autoscaled(s, w);
+           !has_happened(s, ACTION_FAIL) && !is_autoscaled(s, w);
 }
 
 static void judge_pods_of_release(struct stage *s, struct watched *w, const struct seen *now,
@@ -361,7 +361,7 @@ void replicas_time(struct stage *s, struct watched *w, ms_t ms)
 {
     struct replica_facts *r = &w->replicas;
     const bool can_act = is_prompt(s) && w->seen.there && !is_halted(s, w) && !w->cannot_run &&
-                         lost_ticks(s) == 0 && !has_happened(s, DEED_FAIL) &&
+                         lost_ticks(s) == 0 && !has_happened(s, ACTION_FAIL) &&
                          !release_has(s, BY_HAND);
     ms_t ticks_ms;
 

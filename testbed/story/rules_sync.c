@@ -66,7 +66,7 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
     if (!is_installed(now) && write_is_operators(write))
         judge_takeover(s, w, now);
     judge_diverged(s, w, write);
-    if (!has_happened(s, DEED_SYNC) || !is_installed(now))
+    if (!has_happened(s, ACTION_SYNC) || !is_installed(now))
         return;
     if (changes(write, "services", w->service, "selector"))
         u->selector = !write_is_operators(write);
@@ -103,7 +103,7 @@ void sync_at_rest(struct stage *s, const struct watched *w)
     const cJSON *status = json_get(stage_canary(s, w->name), "status");
     const char *reason = reason_in(stage_canary(s, w->name));
     bool failed = strcmp(json_text(status, "phase"), "Failed") == 0, alike = sides_run_alike(s, w);
-    bool is_right = strcmp(reason, "Promoted") == 0 && (alike || !has_happened(s, DEED_UNDO));
+    bool is_right = strcmp(reason, "Promoted") == 0 && (alike || !has_happened(s, ACTION_UNDO));
     struct deviations deviations = story_deviations(&s->options);
 
     if (strcmp(reason, "Diverged") == 0)

@@ -144,7 +144,7 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
 static bool has_left_mesh(const struct stage *s)
 {
     for (size_t i = 0; i < s->past_count; i++) {
-        if (s->past[i].event->deed == DEED_RESTART && s->past[i].event->options.mesh_provider)
+        if (s->past[i].event->action == ACTION_RESTART && s->past[i].event->options.mesh_provider)
             return true;
     }
     return false;
@@ -181,7 +181,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     count_time(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
     w->misled = w->misled && lost;
     /* No watch tells of routes that were changed between two processes. */
-    at_once = w->misled && !restart_hid(s, w, DEED_ROUTES);
+    at_once = w->misled && !restart_hid(s, w, ACTION_ROUTES);
     /* A watch tells of a canary that falls, even while a tick waits. */
     at_once |= u->ready[SIDE_CANARY] == 0 && is_analysing(&w->seen) && s->processes == 1 &&
                is_prompt(s) && !w->cannot_run && !w->undone.selector;
@@ -240,9 +240,9 @@ static void judge_primary(struct stage *s, struct watched *w, const struct asked
         w->checked[i].vouched = true;
     else
         rule_broken(s,
-                    s->watched_count > 1            ? RULE_SHARING
-                    : has_happened(s, DEED_COMMAND) ? RULE_WORD
-                                                    : RULE_RELEASES,
+                    s->watched_count > 1              ? RULE_SHARING
+                    : has_happened(s, ACTION_COMMAND) ? RULE_WORD
+                                                      : RULE_RELEASES,
                     w, "what runs as the primary has not passed its checks");
 }
 
@@ -258,7 +258,7 @@ static bool clocks_run(const struct stage *s)
 /* In the last `ms`, was there no operator, or no Deployment that it could release in place? */
 static bool is_out_of_reach(const struct stage *s, const struct watched *w, ms_t ms)
 {
-    if (stage_now(s) - ms < s->back_ms && has_happened(s, DEED_AWAY))
+    if (stage_now(s) - ms < s->back_ms && has_happened(s, ACTION_AWAY))
         return true;
     return w->is_in_place && (w->in_place.stands_still || w->written.gone);
 }

@@ -117,7 +117,7 @@ static bool follows_pods(const struct watched *w, const struct seen *now)
 static void judge_word(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     struct asked a = asked_by(s, w);
-    bool is_undo = foreign && happened_between(s, DEED_UNDO, stage_now(s) - 1, stage_now(s) + 1);
+    bool is_undo = foreign && happened_between(s, ACTION_UNDO, stage_now(s) - 1, stage_now(s) + 1);
     bool is_takeover =
         w->in_place.was_opened && w->written.installed == now->revision[SIDE_PRIMARY];
     bool promoted = w->seen.revision[SIDE_PRIMARY] && !is_undo && !is_takeover &&
@@ -131,7 +131,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
                          ? json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0)
                          : share;
     /* Users leave a primary without pods also during a pause. The server may put that off. */
-    bool late = share == 100 && met_refusal(s) && has_happened(s, DEED_PODS);
+    bool late = share == 100 && met_refusal(s) && has_happened(s, ACTION_PODS);
     bool advanced = share > w->seen.users.share[SIDE_CANARY] && !foreign && !late &&
                     now->users.ready[SIDE_PRIMARY] > 0 && !follows_pods(w, now);
 
@@ -241,7 +241,7 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
     bool promotes = strcmp(w->seen.phase, "Promoting") == 0,
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
-                  !has_happened(s, DEED_COMMAND) && !has_gate(s, &a, "rollback", true) &&
+                  !has_happened(s, ACTION_COMMAND) && !has_gate(s, &a, "rollback", true) &&
                   !*group_of(s, w) && !was_refused(s) && !gateway_refuses(s, w) &&
                   !has_gathered_in_vain(w, &a);
     ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
@@ -347,7 +347,7 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
     w->abort_due_ms = LONG_AGO;
     if (!obeyed && met_refusal(s))
         return; /* the verdict may be a minute old */
-    if (!obeyed && happened_between(s, DEED_PODS, stage_now(s) - TICK_MS, stage_now(s)))
+    if (!obeyed && happened_between(s, ACTION_PODS, stage_now(s) - TICK_MS, stage_now(s)))
         return; /* the pods came after this tick had looked at them */
     /* A promotion may fail because the primary does not get ready. A release may also fail just
      * after its target was reverted, or be a revert that repairs the primary. */
@@ -436,7 +436,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         if (w->began_needing > 0 && w->began_needing < a.checks)
             a.checks = w->began_needing; /* an edit may come too late to add steps */
         w->needed = a.checks + (is_disturbed(s) ? 0 : a.more_checks);
-        if (restart_hid(s, w, DEED_ROUTES))
+        if (restart_hid(s, w, ACTION_ROUTES))
             w->needed--; /* a new process takes somebody's step for one whose save was lost */
         if (stage_now(s) < w->tracked_ms + TICK_MS && w->needed > 0)
             w->needed--; /* the old process's last check was counted for the tracked revision */

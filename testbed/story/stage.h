@@ -129,7 +129,7 @@ int stage_ask(struct stage *s, const char *method, const char *path, const char 
 const cJSON *stage_canary(const struct stage *s, const char *name);
 const char *stage_canary_name(const struct stage *s, const char *name);
 const char *stage_target(const cJSON *canary);
-/* The workload that deeds and metrics mean. */
+/* The workload that actions and metrics mean. */
 const char *stage_subject(const struct stage *s, const cJSON *canary);
 /* The workload of that name, or NULL. In place, TARGET-primary means the stable ReplicaSet. */
 const cJSON *stage_workload(const struct stage *s, const char *name);
@@ -151,14 +151,14 @@ const struct watched *stage_in_place(const struct stage *s, const char *target);
 void processes_start(struct stage *s);
 void processes_stop(struct stage *s, ms_t grace_ms);
 
-/* settle.c: after the last deed of a life that heals. */
+/* settle.c: after the last action of a life that heals. */
 void rest_await(struct stage *s);
 
-/* deeds.c: what is there before the operator; an event happens. */
-void deeds_install(struct stage *s);
-void deeds_do(struct stage *s, const struct story_event *e);
-void deeds_path(const struct stage *s, const struct resource *r, const char *name,
-                struct strbuf *out);
+/* actions.c: what is there before the operator; an event happens. */
+void actions_install(struct stage *s);
+void actions_do(struct stage *s, const struct story_event *e);
+void actions_path(const struct stage *s, const struct resource *r, const char *name,
+                  struct strbuf *out);
 /* sync.c: a deploy tool applies the event's object, now and whenever the cluster differs. */
 void sync_begin(struct stage *s, const struct story_event *e);
 /* undo.c: as `kubectl rollout undo` of this side. */
@@ -168,7 +168,7 @@ const char *undo_version(const struct stage *s, const char *target);
 /* A pod of the Deployment NAME is called NAME-….-…; SIDES = it is another's. */
 enum story_side side_of_pod_name(const char *pod, const char *target);
 /* May one more pod of this one's side get ready? */
-bool deeds_has_room(const struct stage *s, const char *pod);
+bool actions_has_room(const struct stage *s, const char *pod);
 
 /* answers.c: metric servers, webhooks, chats; and requests that the API server turns away. */
 struct story_answer answers_hook(const struct stage *s, const char *name);

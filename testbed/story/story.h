@@ -21,7 +21,7 @@
 #define STORY_NAME "podinfo"
 
 /* What happens: X(enumerator, its word in the file). */
-#define STORY_DEEDS(X)                                                                             \
+#define STORY_ACTIONS(X)                                                                           \
     X(DEPLOY, "deploy")                                                                            \
     X(EDIT, "edit")                                                                                \
     X(APPLY, "apply")                                                                              \
@@ -47,16 +47,16 @@
     X(GUARD, "guard")                                                                              \
     X(NOTE, "note")
 
-enum story_deed {
-#define STORY_DEED(id, name) DEED_##id,
-    STORY_DEEDS(STORY_DEED)
-#undef STORY_DEED
-        DEED_COUNT, /* of those that a file can say; the others come from plans */
-    DEED_REVERT,    /* the target becomes what the primary runs */
-    DEED_CLOCK,     /* the operator's clock jumps */
-    DEED_HEAL       /* the faults of chance stop, and no process dies any more */
+enum story_action {
+#define STORY_ACTION(id, name) ACTION_##id,
+    STORY_ACTIONS(STORY_ACTION)
+#undef STORY_ACTION
+        ACTION_COUNT, /* of those that a file can say; the others come from plans */
+    ACTION_REVERT,    /* the target becomes what the primary runs */
+    ACTION_CLOCK,     /* the operator's clock jumps */
+    ACTION_HEAL       /* the faults of chance stop, and no process dies any more */
 };
-const char *story_deed_name(enum story_deed deed);
+const char *story_action_name(enum story_action action);
 
 enum story_side { SIDE_PRIMARY, SIDE_CANARY, SIDES };
 
@@ -122,9 +122,9 @@ struct story_event {
     const char *during; /* a webhook: when it is next called from then on; NULL = at that time */
     int64_t request;    /* or: with the operator's n-th request from then on; 0 = at that time */
     const char *canary; /* NULL = the only one, or the first */
-    enum story_deed deed;
+    enum story_action action;
     uint32_t line;
-    const struct node *value;  /* of the deed, as it was written */
+    const struct node *value;  /* of the action, as it was written */
     const struct node *object; /* edit, apply: a merge patch; NULL = none */
     const char *text;          /* deploy, command, open, close, delete, guard, note */
     const char *seen;          /* command: the version its sender saw; NULL = what runs then */
@@ -258,7 +258,8 @@ struct story {
     struct story_end ends[STORY_ENDS_MAX]; /* of the first processes */
     size_t end_count;
     struct story_faults faults;
-    /* The operator dies right after its n-th change (from 1; 0 = never), and these deeds follow. */
+    /* The operator dies right after its n-th change (from 1; 0 = never), and these actions follow.
+     */
     struct {
         uint64_t change;
         const struct story_event *events;
@@ -266,10 +267,11 @@ struct story {
     } cut;
     ms_t latency_ms, collector_ms; /* of the API server and the garbage collector; 0 = as usual */
     int64_t utilisation;           /* that autoscalers see; 0 = none */
-    const char *target; /* that deeds and metrics mean, whatever targetRef says; NULL = that one */
+    const char
+        *target; /* that actions and metrics mean, whatever targetRef says; NULL = that one */
     bool has_delays;    /* nobody can say when the operator should have acted, until it heals */
-    /* It has a DEED_HEAL, goes on until the Canary rests, and ends at the first broken rule. A deed
-     * that the API server refuses is no mistake. */
+    /* It has a ACTION_HEAL, goes on until the Canary rests, and ends at the first broken rule. An
+     * action that the API server refuses is no mistake. */
     bool heals;
     bool reports_writes; /* story_follow() gives a MOMENT_STATE even if only pods have changed */
 };
@@ -334,12 +336,12 @@ int story_play(struct swarm *from, const struct story *story, story_tell *tell, 
 
 /* Something that belongs into the timeline of a Canary. It is borrowed for the call. */
 struct story_moment {
-    enum { MOMENT_DEED, MOMENT_SAID, MOMENT_STATE, MOMENT_HOOK } kind;
+    enum { MOMENT_ACTION, MOMENT_SAID, MOMENT_STATE, MOMENT_HOOK } kind;
     ms_t at_ms;
     size_t canary; /* counted from 0 ... */
     const char *name;
     size_t canary_count;             /* ... among so many */
-    const struct story_event *event; /* MOMENT_DEED */
+    const struct story_event *event; /* MOMENT_ACTION */
     const char *
         text; /* MOMENT_SAID: what the operator logs about it; MOMENT_HOOK: the URL that it calls */
     /* How things stand. MOMENT_STATE says that one of these has changed. */

@@ -42,7 +42,7 @@ static void apply(const struct tool *t, bool on_server)
 {
     struct strbuf path = STRBUF_INIT;
 
-    deeds_path(t->stage, t->kind, t->name, &path);
+    actions_path(t->stage, t->kind, t->name, &path);
     strbuf_addf(&path, "?fieldManager=%s%s", t->event->sync.manager,
                 on_server ? "&force=true" : "");
     t->stage->line = t->event->line;

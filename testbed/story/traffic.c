@@ -56,7 +56,7 @@ int64_t traffic_requests(const struct stage *s, const struct watched *w, enum st
     for (size_t i = s->past_count; i-- > 0 && to_ms > from_ms;) {
         const struct happened *h = &s->past[i];
 
-        if (h->event->deed != DEED_TRAFFIC)
+        if (h->event->action != ACTION_TRAFFIC)
             continue;
         count += requests_between(s, w, side, h->event->traffic,
                                   (struct stretch){most(h->at_ms, from_ms), to_ms});

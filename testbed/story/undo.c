@@ -70,7 +70,7 @@ void undo_rollout(struct stage *s, const char *target, enum story_side side)
     undone = build_own(build_copy(h.deployment));
     build_set(json_get(undone, "metadata"), "annotations", annotations);
     build_set(json_get(undone, "spec"), "template", template);
-    deeds_path(s, &RESOURCE_DEPLOYMENT, json_text(json_get(undone, "metadata"), "name"), &path);
+    actions_path(s, &RESOURCE_DEPLOYMENT, json_text(json_get(undone, "metadata"), "name"), &path);
     stage_ask(s, "PUT", strbuf_str(&path), NULL, undone);
     strbuf_release(&path);
     json_free(undone);

@@ -298,10 +298,10 @@ void watch_event(struct stage *s, const struct story_event *e)
         bool meant = strcmp(w->name, stage_canary_name(s, e->canary)) == 0;
 
         pass(s, w);
-        if (meant || e->deed == DEED_RESTART || e->deed == DEED_AWAY)
+        if (meant || e->action == ACTION_RESTART || e->action == ACTION_AWAY)
             rules_event(s, w, e);
         if (meant)
-            report(s, w, (struct story_moment){.kind = MOMENT_DEED, .event = e});
+            report(s, w, (struct story_moment){.kind = MOMENT_ACTION, .event = e});
     }
 }
 

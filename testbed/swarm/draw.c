@@ -198,16 +198,16 @@ static void write_line(const struct draft *d, const struct draft_line *l, struct
     /* An undo of the target alone would leave the Canary with a port that it does not have. */
     const bool reverts = d->port != PORT_NONE && strcmp(l->text, "undo: canary") == 0;
     const char *text = reverts ? "deploy: v1" : l->text;
-    const char *deed = d->port != PORT_NONE ? strstr(text, deploy) : NULL;
-    int version = deed ? (int)strtol(deed + strlen(deploy), NULL, 10) : 0;
+    const char *action = d->port != PORT_NONE ? strstr(text, deploy) : NULL;
+    int version = action ? (int)strtol(action + strlen(deploy), NULL, 10) : 0;
 
     strbuf_addf(out, "- {at: %lldms, %s}\n", (long long)l->at_ms, text);
-    if (deed == NULL)
+    if (action == NULL)
         return;
-    strbuf_addf(out, "- {at: %lldms, %.*sapply: ", (long long)l->at_ms, (int)(deed - text), text);
+    strbuf_addf(out, "- {at: %lldms, %.*sapply: ", (long long)l->at_ms, (int)(action - text), text);
     write_deployment(d, version, out);
     strbuf_addf(out, "}\n- {at: %lldms, %.*sedit: {service: {targetPort: %d}}}\n",
-                (long long)l->at_ms, (int)(deed - text), text, 8080 + version);
+                (long long)l->at_ms, (int)(action - text), text, 8080 + version);
 }
 
 /* The Service and the route by which the app is reached before the Canary comes. */

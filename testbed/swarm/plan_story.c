@@ -219,18 +219,18 @@ static void add_objects(struct teller *t)
 
 /* ---- acts ---- */
 
-static struct story_event *happen(struct teller *t, enum story_deed deed, const char *text)
+static struct story_event *happen(struct teller *t, enum story_action action, const char *text)
 {
     struct story_event *e = &t->story->events[t->story->event_count++];
 
     assert(t->story->event_count <= EVENTS_MAX);
-    *e = (struct story_event){.at_ms = t->at_ms, .deed = deed, .text = text, .sides = {-1, -1}};
+    *e = (struct story_event){.at_ms = t->at_ms, .action = action, .text = text, .sides = {-1, -1}};
     return e;
 }
 
 static void patch(struct teller *t, const struct node *object)
 {
-    struct story_event *e = happen(t, DEED_APPLY, NULL);
+    struct story_event *e = happen(t, ACTION_APPLY, NULL);
 
     e->object = object;
     e->if_there = true;
@@ -238,7 +238,7 @@ static void patch(struct teller *t, const struct node *object)
 
 static void edit(struct teller *t, const struct node *spec)
 {
-    happen(t, DEED_EDIT, NULL)->object = spec;
+    happen(t, ACTION_EDIT, NULL)->object = spec;
 }
 
 static void fails(struct teller *t, const char *version, const char *config)
@@ -263,7 +263,7 @@ static void release(struct teller *t, bool bad)
                    t->image % 2
                        ? "maxReplicas: 4, behavior: {scaleDown: {stabilizationWindowSeconds: 60}}"
                        : "maxReplicas: 3, behavior: null"));
-    happen(t, DEED_DEPLOY, version);
+    happen(t, ACTION_DEPLOY, version);
 }
 
 static void configure(struct teller *t, bool bad)
@@ -277,8 +277,8 @@ static void configure(struct teller *t, bool bad)
         patch(t, config_map(t));
         return;
     }
-    happen(t, DEED_APPLY, NULL)->object = config_map(t);
-    happen(t, DEED_DEPLOY, NULL)->config = config_name(t);
+    happen(t, ACTION_APPLY, NULL)->object = config_map(t);
+    happen(t, ACTION_DEPLOY, NULL)->config = config_name(t);
 }
 
 static void touch_routes(struct teller *t)
@@ -296,7 +296,7 @@ static void touch_routes(struct teller *t)
 
 static struct story_event *command(struct teller *t, enum swarm_act act)
 {
-    struct story_event *e = happen(t, DEED_COMMAND, swarm_act_name(act));
+    struct story_event *e = happen(t, ACTION_COMMAND, swarm_act_name(act));
 
     e->forced = true;
     return e;
@@ -304,7 +304,7 @@ static struct story_event *command(struct teller *t, enum swarm_act act)
 
 static void answer(struct teller *t, const struct story_answer *answers, size_t count)
 {
-    struct story_event *e = happen(t, DEED_HOOK, NULL);
+    struct story_event *e = happen(t, ACTION_HOOK, NULL);
 
     e->answers = answers;
     e->count = count;
@@ -328,7 +328,7 @@ static void set_gates(struct teller *t, bool open)
 
 static void set_pods(struct teller *t, int64_t primary, int64_t canary)
 {
-    struct story_event *e = happen(t, DEED_PODS, NULL);
+    struct story_event *e = happen(t, ACTION_PODS, NULL);
 
     e->sides[SIDE_PRIMARY] = primary;
     e->sides[SIDE_CANARY] = canary;
@@ -342,12 +342,12 @@ static void uninstall(struct teller *t, int64_t order)
 
     for (const char *c = orders[order]; *c; c++) {
         if (*c == '0') {
-            happen(t, DEED_DELETE, NULL);
+            happen(t, ACTION_DELETE, NULL);
         } else if (*c == '1') {
-            happen(t, DEED_DELETE, arena_printf(t->arena, "%s/podinfo", kind_of(t->plan)));
+            happen(t, ACTION_DELETE, arena_printf(t->arena, "%s/podinfo", kind_of(t->plan)));
         } else {
-            happen(t, DEED_DELETE, arena_printf(t->arena, "ConfigMap/%s", config_name(t)));
-            happen(t, DEED_DELETE, "HorizontalPodAutoscaler/podinfo");
+            happen(t, ACTION_DELETE, arena_printf(t->arena, "ConfigMap/%s", config_name(t)));
+            happen(t, ACTION_DELETE, "HorizontalPodAutoscaler/podinfo");
         }
         t->at_ms += t->plan->latency * 3;
     }
@@ -368,10 +368,10 @@ static void add_act(struct teller *t, enum swarm_act act, int64_t value)
         configure(t, act == ACT_BAD_CONFIG);
         break;
     case ACT_REVERT:
-        happen(t, DEED_REVERT, NULL);
+        happen(t, ACTION_REVERT, NULL);
         break;
     case ACT_SCALE:
-        e = happen(t, DEED_SCALE, NULL);
+        e = happen(t, ACTION_SCALE, NULL);
         e->sides[SIDE_CANARY] = p->daemonset ? -1 : value;
         e->if_there = true;
         break;
@@ -401,14 +401,14 @@ static void add_act(struct teller *t, enum swarm_act act, int64_t value)
         break;
     case ACT_SUSPEND:
     case ACT_UNSUSPEND:
-        happen(t, DEED_SUSPEND, NULL)->flag = act == ACT_SUSPEND;
+        happen(t, ACTION_SUSPEND, NULL)->flag = act == ACT_SUSPEND;
         break;
     case ACT_CLOSE_GATES:
     case ACT_OPEN_GATES:
         set_gates(t, act == ACT_OPEN_GATES);
         break;
     case ACT_CALL_BACK:
-        happen(t, DEED_OPEN, "rollback");
+        happen(t, ACTION_OPEN, "rollback");
         break;
     case ACT_UNREADY:
         set_pods(t, value ? -1 : 0, value ? 0 : -1);
@@ -417,30 +417,30 @@ static void add_act(struct teller *t, enum swarm_act act, int64_t value)
         set_pods(t, PODS_ALL, PODS_ALL);
         break;
     case ACT_CLOCK:
-        happen(t, DEED_CLOCK, NULL)->jump_ms = value;
+        happen(t, ACTION_CLOCK, NULL)->jump_ms = value;
         break;
     case ACT_REPLACE:
-        e = happen(t, DEED_REPLACE, NULL);
+        e = happen(t, ACTION_REPLACE, NULL);
         e->object = t->canary;
         e->forced = true;
         break;
     case ACT_DELETE:
-        happen(t, DEED_DELETE, NULL);
+        happen(t, ACTION_DELETE, NULL);
         break;
     case ACT_UNINSTALL:
         uninstall(t, value);
         break;
     case ACT_UNDO:
-        happen(t, DEED_UNDO, NULL)->sides[SIDE_CANARY] = 1;
+        happen(t, ACTION_UNDO, NULL)->sides[SIDE_CANARY] = 1;
         break;
     case ACT_IDLE:
-        happen(t, DEED_SCALE, NULL)->sides[SIDE_CANARY] = value ? 0 : p->replicas;
+        happen(t, ACTION_SCALE, NULL)->sides[SIDE_CANARY] = value ? 0 : p->replicas;
         break;
     case ACT_GUARD:
-        happen(t, DEED_GUARD, (const char *[]){"back", "gone", "bypass"}[value]);
+        happen(t, ACTION_GUARD, (const char *[]){"back", "gone", "bypass"}[value]);
         break;
     case ACT_DELETE_SET:
-        happen(t, DEED_DELETE, value ? "ReplicaSet/canary" : "ReplicaSet/primary");
+        happen(t, ACTION_DELETE, value ? "ReplicaSet/canary" : "ReplicaSet/primary");
         break;
     case ACT_COUNT:
         break;
@@ -464,7 +464,7 @@ static void heal(struct teller *t)
 
     if (t->at_ms < t->plan->faulty)
         t->at_ms = t->plan->faulty;
-    happen(t, DEED_HEAL, NULL);
+    happen(t, ACTION_HEAL, NULL);
     for (size_t i = 0; i < sizeof(undone) / sizeof(undone[0]); i++) {
         if (swarm_plan_has(t->plan, undone[i].was))
             add_act(t, undone[i].then, 0);
@@ -475,7 +475,7 @@ static void heal(struct teller *t)
 static void add_timeline(struct teller *t)
 {
     const struct swarm_plan *p = t->plan;
-    struct story_event *readings = happen(t, DEED_METRICS, NULL);
+    struct story_event *readings = happen(t, ACTION_METRICS, NULL);
 
     set_gates(t, true);
     if (p->command && p->command_request > 0)

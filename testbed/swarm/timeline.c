@@ -72,7 +72,7 @@ static void close_blocks(struct follower *f, ms_t until_ms)
     }
 }
 
-static void add_deed(struct follower *f, const struct story_moment *m)
+static void add_action(struct follower *f, const struct story_moment *m)
 {
     struct timeline_block b = block_of(f, m->canary, m->at_ms);
     struct strbuf *line = timeline_line(&f->timeline, &b);
@@ -80,7 +80,7 @@ static void add_deed(struct follower *f, const struct story_moment *m)
     char *text = cJSON_IsString(value) ? NULL : json_print(value);
 
     timeline_ink(&f->timeline, line, INK_BOLD);
-    strbuf_addf(line, "▶ %s ", story_deed_name(m->event->deed));
+    strbuf_addf(line, "▶ %s ", story_action_name(m->event->action));
     quote_line(line, cJSON_IsString(value) ? value->valuestring : text ? text : "");
     timeline_ink(&f->timeline, line, INK_NONE);
     timeline_block_end(&f->timeline, &b);
@@ -121,9 +121,9 @@ static void on_moment(void *ctx, const struct story_moment *m)
     f->count = m->canary_count;
     t = &f->tracks[m->canary];
     snprintf(t->name, sizeof t->name, "%s", m->name);
-    close_blocks(f, m->kind == MOMENT_DEED ? m->at_ms : m->at_ms - BLOCK_MS);
-    if (m->kind == MOMENT_DEED) {
-        add_deed(f, m);
+    close_blocks(f, m->kind == MOMENT_ACTION ? m->at_ms : m->at_ms - BLOCK_MS);
+    if (m->kind == MOMENT_ACTION) {
+        add_action(f, m);
         return;
     }
     if (!t->open)
@@ -181,7 +181,7 @@ static int play(struct swarm *from, struct story *story, const struct scenario_o
     free(f->tracks);
     if (code != 0 || f->timeline.out->failed)
         return EXIT_WORLD;
-    if (result.wrong_count > 0) /* the API server has refused an object or a deed */
+    if (result.wrong_count > 0) /* the API server has refused an object or an action */
         swarm_print_wrongs(stderr, story->file, &result);
     return result.wrong_count > 0 ? EXIT_INPUT : EXIT_YES;
 }

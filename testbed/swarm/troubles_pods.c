@@ -4,8 +4,8 @@
 /* Jobs and another Deployment have the target's label, and both versions restart now and then. */
 void trouble_harmless_pods(struct draft *d)
 {
-    static const char *const deeds[] = {"canary: job", "canary: job", "canary: exit",
-                                        "canary: crash-one, primary: crash-one"};
+    static const char *const actions[] = {"canary: job", "canary: job", "canary: exit",
+                                          "canary: crash-one, primary: crash-one"};
     int64_t at = draft_under_way(d);
 
     d->calm = d->good = false;
@@ -18,9 +18,9 @@ void trouble_harmless_pods(struct draft *d)
     if (draft_chance(d, 20))
         draft_item(&d->annotations, "coalmine.dev/restarts: ignore");
     for (int64_t times = draft_between(d, 1, 5); times > 0; times--) {
-        const char *deed = deeds[draft_between(d, 0, 3)];
+        const char *action = actions[draft_between(d, 0, 3)];
 
-        draft_happen(d, at, "pods: {%s}", deed);
+        draft_happen(d, at, "pods: {%s}", action);
         at += draft_between(d, 20000, 120000);
     }
 }

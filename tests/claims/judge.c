@@ -330,19 +330,19 @@ static void deployed(struct judge *j, const char *version)
 
 static void done_to_it(struct judge *j, const struct story_event *e)
 {
-    if (e->deed == DEED_DEPLOY)
+    if (e->action == ACTION_DEPLOY)
         deployed(j, e->text);
-    else if (e->deed == DEED_COMMAND)
+    else if (e->action == ACTION_COMMAND)
         j->happened |= EXCEPT(COMMAND) | (strcmp(e->text, "promote") == 0 ? EXCEPT(PROMOTE) : 0);
-    else if (e->deed == DEED_RESTART || e->deed == DEED_FAIL)
+    else if (e->action == ACTION_RESTART || e->action == ACTION_FAIL)
         j->happened |= EXCEPT(CALLS);
-    else if (e->deed == DEED_PODS)
+    else if (e->action == ACTION_PODS)
         j->happened |= EXCEPT(PODS) | (e->sides[SIDE_PRIMARY] == 0 ? EXCEPT(PRIMARY_DOWN) : 0);
-    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_UNREAD)
+    else if (e->action == ACTION_METRICS && j->plot->fault == FAULT_UNREAD)
         j->happened |= EXCEPT(METRICS);
-    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_STARVES)
+    else if (e->action == ACTION_METRICS && j->plot->fault == FAULT_STARVES)
         j->happened |= EXCEPT(FEW_REQUESTS);
-    else if (e->deed == DEED_METRICS && j->plot->fault == FAULT_BLINKS)
+    else if (e->action == ACTION_METRICS && j->plot->fault == FAULT_BLINKS)
         j->happened |= EXCEPT(METRICS) | EXCEPT(FEW_REQUESTS);
 }
 
@@ -364,7 +364,7 @@ static void see(struct judge *j, const struct story_moment *m)
         rules_see_rival(j, m);
         return;
     }
-    if (m->kind == MOMENT_DEED)
+    if (m->kind == MOMENT_ACTION)
         done_to_it(j, m->event);
     rules_see(j, m);
     if (m->kind == MOMENT_SAID)

@@ -230,14 +230,14 @@ static void done_to_it(struct judge *j, const struct story_moment *m)
 {
     const struct story_event *e = m->event;
 
-    if (e->deed == DEED_DEPLOY) {
+    if (e->action == ACTION_DEPLOY) {
         j->may_start = true;
         j->owes_repair = strcmp(e->text, "v1") == 0 && strcmp(m->primary_version, "v1") != 0 &&
                          strcmp(m->phase, "Failed") == 0 && j->plot->fault == FAULT_NONE &&
                          !spec_has_manual_steps(j->spec);
-    } else if (e->deed == DEED_PODS && e->sides[SIDE_CANARY] >= 0) {
+    } else if (e->action == ACTION_PODS && e->sides[SIDE_CANARY] >= 0) {
         j->limits_new_pods = e->sides[SIDE_CANARY] != PODS_ALL;
-    } else if (e->deed == DEED_COMMAND) {
+    } else if (e->action == ACTION_COMMAND) {
         j->paused = false;
         judge_hold(j, ATTACK_COMMAND, true, "", 0); /* the bench's own rule judges the answer */
         if (strcmp(e->text, "abort") == 0 && j->share > 0 && is_judged(j))
@@ -323,7 +323,7 @@ void rules_see(struct judge *j, const struct story_moment *m)
     follow(j, &j->own, &j->rival, m);
     if (j->now_ms < j->plot->deploy_ms)
         return;
-    if (m->kind == MOMENT_DEED)
+    if (m->kind == MOMENT_ACTION)
         done_to_it(j, m);
     else if (m->kind == MOMENT_SAID)
         said(j, m);

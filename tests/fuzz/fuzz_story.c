@@ -17,11 +17,11 @@ static void hold(const struct story *s)
     for (size_t i = 0; i < s->event_count; i++) {
         const struct story_event *e = &s->events[i];
 
-        if ((unsigned)e->deed >= DEED_COUNT || e->at_ms > s->until_ms ||
+        if ((unsigned)e->action >= ACTION_COUNT || e->at_ms > s->until_ms ||
             (i > 0 && e->at_ms < s->events[i - 1].at_ms))
             abort();
-        if ((e->deed == DEED_FAIL) != (e->fault.plural != NULL) ||
-            ((e->deed == DEED_EDIT || e->deed == DEED_APPLY) && e->object == NULL))
+        if ((e->action == ACTION_FAIL) != (e->fault.plural != NULL) ||
+            ((e->action == ACTION_EDIT || e->action == ACTION_APPLY) && e->object == NULL))
             abort();
     }
     for (size_t i = 0; i < s->expectation_count; i++) {

@@ -154,17 +154,17 @@ static void play(struct stage *s, const struct move *m)
 {
     static const struct story_reading good = {
         .metric = "request-success-rate", .value = 100, .requests = -1};
-    static const struct story_event fall = {.deed = DEED_PODS, .sides = {0, -1}};
+    static const struct story_event fall = {.action = ACTION_PODS, .sides = {0, -1}};
 
     for (; m->kind != THE_END; m++) {
         if (m->kind == SECONDS)
             simkube_advance(s->k, simkube_now(s->k) + (ms_t)m->seconds * 1000);
         else if (m->kind == PUSH_V2)
-            deeds_do(s, &s->story->events[0]);
+            actions_do(s, &s->story->events[0]);
         else if (m->kind == STABLE_FALLS)
-            deeds_do(s, &fall);
+            actions_do(s, &fall);
         else if (m->kind == SAY_PAUSE)
-            watch_event(s, &(struct story_event){.deed = DEED_COMMAND, .text = "pause"});
+            watch_event(s, &(struct story_event){.action = ACTION_COMMAND, .text = "pause"});
         else if (m->kind == GOOD_CHECK)
             watch_heard(s, STORY_NAME, &good);
         else
@@ -184,7 +184,7 @@ START_TEST(a_rule_that_is_broken_is_seen)
 
     diags_init(&diags, arena);
     ck_assert_int_eq(story_read(arena, &diags, "-", life, strlen(life), &story), 0);
-    story.cut.count = 1; /* room for a deed that is not in the timeline */
+    story.cut.count = 1; /* room for an action that is not in the timeline */
     s = stage_open(from, &story, (struct audience){0}, &result);
     ck_assert_ptr_nonnull(s);
     play(s, takeover);

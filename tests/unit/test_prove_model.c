@@ -22,7 +22,7 @@ static const char *profile_for(int seed)
 
 static void draw_mishap(struct rng *rng, struct strbuf *out)
 {
-    static const char *const deeds[] = {
+    static const char *const actions[] = {
         "deploy: v3",     "config: c2",     "restart: true",  "command: promote",
         "command: abort", "command: retry", "command: pause", "routes: {primary: 0, canary: 100}"};
     static const char *const writes[] = {"save",    "save",     "routes-set", "routes-set",
@@ -35,7 +35,7 @@ static void draw_mishap(struct rng *rng, struct strbuf *out)
     unsigned kind = (unsigned)rng_below(rng, 4), when = (unsigned)rng_below(rng, 600);
 
     if (kind < 2) {
-        strbuf_addf(out, "  - {at: %us, %s}\n", when + 1, PICK(rng, deeds));
+        strbuf_addf(out, "  - {at: %us, %s}\n", when + 1, PICK(rng, actions));
         return;
     }
     strbuf_addf(out, "  - {at: 0s, fail: %s, calls: %u",

@@ -53,11 +53,11 @@ static void hear(void *ctx, const struct story_moment *m)
     ck_assert_uint_lt(m->canary, CANARIES_MAX);
     snprintf(o->names[m->canary], sizeof o->names[0], "%s", m->name);
     o->canary_count = m->canary_count;
-    if (m->kind == MOMENT_DEED && m->event->deed == DEED_REPLACE)
+    if (m->kind == MOMENT_ACTION && m->event->action == ACTION_REPLACE)
         o->lost_command |=
             json_at(m->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL) != NULL;
     snprintf(line, sizeof line, "\n%s %s\n", m->name, m->primary_version);
-    if (m->kind == MOMENT_DEED && m->event->deed == DEED_COMMAND)
+    if (m->kind == MOMENT_ACTION && m->event->action == ACTION_COMMAND)
         o->is_by_request = m->event->request > 0;
     if (m->kind == MOMENT_SAID && o->is_by_request && strstr(m->text, "abort asked for"))
         snprintf(o->before_abort, sizeof o->before_abort, "%s", line);
@@ -103,10 +103,10 @@ static bool promotes_more(const struct outcome *a, const struct outcome *than)
 static size_t events_of_cut(const struct outcome *whole, struct story_event *ret)
 {
     ret[0] =
-        (struct story_event){.deed = DEED_RESTART,
+        (struct story_event){.action = ACTION_RESTART,
                              .options = {.flagger = -1, .config_tracking = -1, .max_rollouts = -1}};
     for (size_t i = 0; i < whole->canary_count; i++)
-        ret[1 + i] = (struct story_event){.deed = DEED_REPLACE, .canary = whole->names[i]};
+        ret[1 + i] = (struct story_event){.action = ACTION_REPLACE, .canary = whole->names[i]};
     return 1 + whole->canary_count;
 }
 
@@ -156,7 +156,7 @@ static void print_line(void *ctx, const char *line)
 static bool is_default_profile(const struct story *story)
 {
     for (size_t i = 0; i < story->event_count; i++) {
-        if (story->events[i].deed == DEED_RESTART && story->events[i].options.flagger > 0)
+        if (story->events[i].action == ACTION_RESTART && story->events[i].options.flagger > 0)
             return false;
     }
     return story->options.flagger <= 0;

@@ -68,17 +68,17 @@ static void draw_in_place(struct rng *r, struct timeline *t)
 
 static void draw_entries(struct rng *r, struct timeline *t)
 {
-    static const char *const deeds[] = {"note: nothing",  "deploy: v3",       "deploy: v1",
-                                        "command: abort", "command: promote", "restart: true"};
-    /* The deed comes between two ticks. In place, these count from the push. */
+    static const char *const actions[] = {"note: nothing",  "deploy: v3",       "deploy: v1",
+                                          "command: abort", "command: promote", "restart: true"};
+    /* The action comes between two ticks. In place, these count from the push. */
     const int after_s = t->in_place ? RELEASE_S - INTERVAL_S / 2 : RELEASE_S;
     const int at_s = after_s + between(r, 1, 4) * INTERVAL_S + between(r, 0, 5);
-    const int deed = between(r, 0, COUNT(deeds) - 1);
+    const int action = between(r, 0, COUNT(actions) - 1);
 
     strbuf_addf(&t->entries, "[{at: %ds, deploy: v2}, {at: %ds, %s}]", RELEASE_S, at_s,
-                deeds[deed]);
+                actions[action]);
     /* A new process starts its own intervals, and a promote may leave pods less time to start. */
-    t->moves_ticks |= strstr(deeds[deed], "restart") || strstr(deeds[deed], "promote");
+    t->moves_ticks |= strstr(actions[action], "restart") || strstr(actions[action], "promote");
 }
 
 static struct timeline draw(uint64_t seed)

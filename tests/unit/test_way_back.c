@@ -58,7 +58,7 @@ static uint64_t changes_before_revert(struct swarm *from, struct story story)
 START_TEST(a_revert_survives_a_kill_after_any_write)
 {
     static const struct story_event restart = {
-        .deed = DEED_RESTART,
+        .action = ACTION_RESTART,
         .options = {.flagger = -1, .config_tracking = -1, .max_rollouts = -1}};
     struct arena *arena = arena_new(0);
     struct story story = read_life(arena, lives[_i]);

@@ -1,4 +1,4 @@
-/* What people and nature do to the cluster while a story is played. */
+/* What people and faults do to the cluster during a life. */
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,8 +25,8 @@ static void folder_of(const struct resource *r, const char *ns, struct strbuf *o
     strbuf_addf(out, "/%s", r->plural);
 }
 
-void deeds_path(const struct stage *s, const struct resource *r, const char *name,
-                struct strbuf *out)
+void actions_path(const struct stage *s, const struct resource *r, const char *name,
+                  struct strbuf *out)
 {
     folder_of(r, story_namespace_of(s->k, r->group, r->plural, name), out);
     strbuf_addf(out, "/%s", name);
@@ -55,7 +55,7 @@ static void apply(struct stage *s, const cJSON *object, bool if_there)
 
     if (r->cluster_scoped ? simkube_get(s->k, r->group, r->plural, NULL, name)
                           : story_get(s->k, r->group, r->plural, name)) {
-        deeds_path(s, r, name, &path);
+        actions_path(s, r, name, &path);
         stage_ask(s, "PATCH", strbuf_str(&path), MERGE, object);
     } else if (!if_there) {
         add_namespace(s, ns);
@@ -78,7 +78,7 @@ static void patch(struct stage *s, const struct resource *r, const char *name, c
 {
     struct strbuf path = STRBUF_INIT;
 
-    deeds_path(s, r, name, &path);
+    actions_path(s, r, name, &path);
     stage_ask(s, "PATCH", strbuf_str(&path), MERGE, patch);
     strbuf_release(&path);
     json_free(patch);
@@ -130,7 +130,7 @@ static cJSON *canary(const struct story *story)
                         "metadata", metadata(STORY_NAME), "spec", spec, NULL);
 }
 
-void deeds_install(struct stage *s)
+void actions_install(struct stage *s)
 {
     const struct story *story = s->story;
     cJSON *own[2];
@@ -199,14 +199,14 @@ static int64_t room_of(const struct stage *s, const char *name, enum story_side 
     for (size_t i = s->past_count; i-- > 0;) {
         const struct story_event *e = s->past[i].event;
 
-        if (e->deed == DEED_PODS && !e->if_there && e->sides[side] >= 0 &&
+        if (e->action == ACTION_PODS && !e->if_there && e->sides[side] >= 0 &&
             strcmp(stage_canary_name(s, e->canary), name) == 0)
             return e->sides[side];
     }
     return PODS_ALL;
 }
 
-bool deeds_has_room(const struct stage *s, const char *pod)
+bool actions_has_room(const struct stage *s, const char *pod)
 {
     for (size_t i = 0; i < s->watched_count; i++) {
         const char *name = s->watched[i].name;
@@ -249,7 +249,7 @@ static void restart_pods(void *arg)
 
     task_sleep(c->stage->tasks, BACK_OFF_MS);
     for (size_t i = 0; i < c->pods.count; i++) {
-        if (deeds_has_room(c->stage, c->pods.names[i]))
+        if (actions_has_room(c->stage, c->pods.names[i]))
             (void)simkube_set_pod_ready(
                 c->stage->k, story_namespace_of(c->stage->k, "", "pods", c->pods.names[i]),
                 c->pods.names[i], true);
@@ -388,7 +388,7 @@ static void lead(struct stage *s, const cJSON *canary, const struct story_event 
         cJSON *routes = build_copy(story_get(s->k, kinds[i]->group, kinds[i]->plural, service));
         struct strbuf path = STRBUF_INIT;
 
-        deeds_path(s, kinds[i], service, &path);
+        actions_path(s, kinds[i], service, &path);
         if (routes && users_lead(routes, service, share))
             stage_ask(s, "PUT", strbuf_str(&path), NULL, routes);
         strbuf_release(&path);
@@ -407,7 +407,7 @@ static void replace(struct stage *s, const char *name)
     json_remove(meta, "finalizers");
     json_remove(annotations, "coalmine.dev/state");
     json_remove(annotations, "coalmine.dev/command");
-    deeds_path(s, &RESOURCE_CANARY, name, &path);
+    actions_path(s, &RESOURCE_CANARY, name, &path);
     stage_ask(s, "PUT", strbuf_str(&path), NULL, canary);
     strbuf_release(&path);
     json_free(canary);
@@ -440,7 +440,7 @@ static void delete(struct stage *s, const char *name, const char *what)
     struct strbuf path = STRBUF_INIT;
 
     if (slash == NULL) {
-        deeds_path(s, &RESOURCE_CANARY, name, &path);
+        actions_path(s, &RESOURCE_CANARY, name, &path);
     } else {
         const struct resource *r = story_kind(what, (size_t)(slash - what));
         const char *object = name_to_delete(s, name, what);
@@ -448,7 +448,7 @@ static void delete(struct stage *s, const char *name, const char *what)
         if (object == NULL)
             return;
         remember_config(s, what, story_get(s->k, r->group, r->plural, object));
-        deeds_path(s, r, object, &path);
+        actions_path(s, r, object, &path);
     }
     stage_ask(s, "DELETE", strbuf_str(&path), NULL, NULL);
     strbuf_release(&path);
@@ -582,7 +582,7 @@ static cJSON *spec_patch(const char *name, cJSON *value)
     return build_object("spec", name ? build_object(name, value, NULL) : value, NULL);
 }
 
-void deeds_do(struct stage *s, const struct story_event *e)
+void actions_do(struct stage *s, const struct story_event *e)
 {
     const char *name = stage_canary_name(s, e->canary);
     const cJSON *canary = stage_canary(s, name);
@@ -592,30 +592,31 @@ void deeds_do(struct stage *s, const struct story_event *e)
     snprintf(now.version, sizeof(now.version), "%s", stage_version(s, target));
     release_read(canary, now.release);
     now.traits = s->story->heals ? 0 : story_traits_of(s->story, e) & s->story->traits;
-    stage_tell(s, "%s%s%s", story_deed_name(e->deed), e->text ? " " : "", e->text ? e->text : "");
+    stage_tell(s, "%s%s%s", story_action_name(e->action), e->text ? " " : "",
+               e->text ? e->text : "");
     watch_event(s, e);
     s->line = e->line;
     s->past[s->past_count++] = now;
-    switch (e->deed) {
-    case DEED_DEPLOY:
+    switch (e->action) {
+    case ACTION_DEPLOY:
         deploy(s, target, e->text, e->config);
         break;
-    case DEED_REVERT:
+    case ACTION_REVERT:
         revert(s, target);
         break;
-    case DEED_EDIT:
+    case ACTION_EDIT:
         patch(s, &RESOURCE_CANARY, name, spec_patch(NULL, node_to_json(e->object)));
         break;
-    case DEED_APPLY:
+    case ACTION_APPLY:
         apply_node(s, e->object, e->if_there);
         break;
-    case DEED_SYNC:
+    case ACTION_SYNC:
         sync_begin(s, e);
         break;
-    case DEED_SUSPEND:
+    case ACTION_SUSPEND:
         patch(s, &RESOURCE_CANARY, name, spec_patch("suspend", build_bool(e->flag)));
         break;
-    case DEED_PODS:
+    case ACTION_PODS:
         for (int i = 0; i < SIDES; i++) {
             if (e->sides[i] >= 0)
                 set_pods(s, target, (enum story_side)i, e->sides[i]);
@@ -627,68 +628,68 @@ void deeds_do(struct stage *s, const struct story_event *e)
                 crash(s, target, (enum story_side)i, e->sides[i]);
         }
         break;
-    case DEED_SCALE:
+    case ACTION_SCALE:
         scale(s, target, e);
         break;
-    case DEED_COMMAND:
+    case ACTION_COMMAND:
         if (e->forced)
             annotate(s, name, e->text);
         else
             spawn_command(s, e);
         break;
-    case DEED_ROUTES:
+    case ACTION_ROUTES:
         lead(s, canary, e);
         break;
-    case DEED_DELETE:
+    case ACTION_DELETE:
         delete(s, name, e->text);
         break;
-    case DEED_REPLACE:
+    case ACTION_REPLACE:
         if (e->forced)
             recreate(s, e);
         else
             replace(s, name);
         break;
-    case DEED_QUOTA:
+    case ACTION_QUOTA:
         set_quota(s, e->quota);
         break;
-    case DEED_TRAFFIC: /* traffic.c reads it from the past */
+    case ACTION_TRAFFIC: /* traffic.c reads it from the past */
         break;
-    case DEED_LOAD:
+    case ACTION_LOAD:
         s->load = e->load;
         s->load_ms = stage_now(s);
         break;
-    case DEED_UNDO:
+    case ACTION_UNDO:
         undo_rollout(s, target, e->sides[SIDE_PRIMARY] > 0 ? SIDE_PRIMARY : SIDE_CANARY);
         break;
-    case DEED_CLOCK:
+    case ACTION_CLOCK:
         simworld_jump_clock(s->world, e->jump_ms);
         break;
-    case DEED_HEAL:
+    case ACTION_HEAL:
         simkube_set_faults(s->k, NULL);
         s->healed = true;
         s->awaited_count = 0;
         break;
-    case DEED_RESTART:
+    case ACTION_RESTART:
         restart(s, &e->options);
         break;
-    case DEED_AWAY:
+    case ACTION_AWAY:
         s->back_ms = stage_now(s) + e->away_ms;
         restart(s, &e->options);
         break;
-    case DEED_GUARD:
+    case ACTION_GUARD:
         assert(e->text);
         if (strcmp(e->text, "bypass") == 0)
             bypass_guard(s, target);
         else
             set_guard(s, strcmp(e->text, "back") == 0);
         break;
-    case DEED_OPEN: /* the newest of these is what answers.c goes by */
-    case DEED_CLOSE:
-    case DEED_HOOK:
-    case DEED_METRICS:
-    case DEED_FAIL:
-    case DEED_NOTE:
-    case DEED_COUNT:
+    case ACTION_OPEN: /* the newest of these is what answers.c goes by */
+    case ACTION_CLOSE:
+    case ACTION_HOOK:
+    case ACTION_METRICS:
+    case ACTION_FAIL:
+    case ACTION_NOTE:
+    case ACTION_COUNT:
         break;
     }
 }
