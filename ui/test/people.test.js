@@ -77,8 +77,11 @@ test("see the true share of a step by pods, and approve it", async () => {
   });
   await page.getByText("step 1 of 2").waitFor();
   await page.getByText(/^to come: 27% \(manual\), the promotion$/).waitFor();
+  // Found and measured in one step, because a button may be drawn anew in between.
   const places = () =>
-    page.locator(".act > button").evaluateAll((all) => all.map((b) => `${b.querySelector("b").textContent} ${b.offsetLeft}`));
+    page.evaluate(() =>
+      [...document.querySelectorAll(".act > button")].map((b) => `${b.querySelector("b").textContent} ${b.offsetLeft}`),
+    );
   const before = await places();
   await page.getByRole("button", { name: "Approve" }).click();
   await page.getByRole("textbox", { name: /Reason/ }).fill("the dashboards look good");
@@ -236,7 +239,8 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.getByText(/Rolled back after/).waitFor(); // as it was measured
   await page.getByRole("columnheader", { name: "would have been" }).waitFor();
   await page.getByRole("slider", { name: /errors/ }).press("Home");
-  await page.getByText(/Promoted after/).waitFor();
+  // One failed check rolls it back, and the first may come before the first scrape. So chance decides.
+  await page.getByText(/The release below has average requests, and is promoted after/).waitFor();
   await page.getByRole("slider", { name: /errors/ }).press("End");
   await page.getByText(/Rolled back after/).waitFor();
 
