@@ -116,7 +116,7 @@ kill "$server"
 wait
 holds 'a second run needs no server' ". == $(jq -c '.canaries |= .[:1] | .notModelled = 0' first.json)" built-in.yaml --name shop --prometheus "$address" "${past[@]}"
 holds 'nor does a colleague' ".canaries[0] == $(jq -c '.canaries[0]' first.json)" built-in.yaml --history history.db
-says 'nor does sweep' 0 'healthy *4\.[0-9]%' sweep template.yaml --history history.db --runs 2000
+says 'nor does sweep' 0 'promoted *4\.[0-9]%' sweep template.yaml --history history.db --runs 2000
 says 'a server that is down is told once' 4 'shop/shop: request failed' audit built-in.yaml --prometheus "$address" --refresh
 
 victoria-metrics -storageDataPath=victoria -httpListenAddr="127.0.0.1:$port" -search.maxPointsPerTimeseries=250 -httpAuth.username=ann -httpAuth.password=sesame >server.log 2>&1 &
