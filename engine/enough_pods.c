@@ -77,6 +77,16 @@ int64_t pods_for_load(const struct spec *s, const struct pods_facts *f, int32_t 
     return both > all ? both : all;
 }
 
+/* If the load has grown, the primary may have more pods now than it had for all traffic. */
+static int64_t pods_for_all(const struct pods_facts *f)
+{
+    const struct side_pods *primary = &f->counts.primary;
+
+    if (f->split || !is_sized_by_load(primary) || PLANTED(IGNORE_GROWN_LOAD))
+        return f->served_all;
+    return most(f->served_all, least(primary->ready, primary->wanted));
+}
+
 static void need_by_pods(const struct spec *s, const struct pods_facts *f, struct pods_move *m)
 {
     if (pod_split_need(f->split, s->is_worker, pods_are_handed_back(f), m) && m->to_canary &&
@@ -103,7 +113,7 @@ struct pods_move pods_need(const struct spec *s, struct pods_facts *f, int32_t c
     m.may_shrink = serves_at_once;
     pods_count_ready(&m, n);
     if (m.to_canary) {
-        m.all = f->served_all;
+        m.all = f->served_all = pods_for_all(f);
         if (!is_test || pods_canary_has_all(s, f, canary_next))
             m.needed = canary_needs(f, canary_next);
     } else if (n->primary.wanted > 0 || f->phase == PHASE_PROMOTING) {
