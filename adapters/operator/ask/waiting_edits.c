@@ -204,6 +204,8 @@ void waiting_edits_review(struct op_tick *t)
     /* A paused tick ends before its set-up. But in an incident, production needs more pods. */
     if (may_raise)
         write_or_warn(t, scaler_raise_bounds);
+    if (may_raise && !is_under_way(stored) && stored->canary_weight == 0)
+        lower_minimum(t, false, false); /* it was raised for the return of the traffic */
     requests_init(t, &r);
     r.workload.object = newest(t); /* this tick may have ended a release */
     d = difference_in_settings(&r.workload, !is_under_way(stored) && stored->canary_weight == 0);
