@@ -225,14 +225,19 @@ bool actions_has_room(const struct stage *s, const char *pod)
     return true;
 }
 
-/* Those beyond the first `room` fail; with room for all each gets ready. */
+static bool can_start(const struct stage *s, const char *pod)
+{
+    return !facts_missing_configs(s, story_get(s->k, "", "pods", pod));
+}
+
+/* Those beyond the first `room` fail; with room for all, each that has its configs gets ready. */
 static void set_pods(struct stage *s, const char *target, enum story_side side, int64_t room)
 {
     struct pod_list list = {.stage = s, .target = target, .side = side};
 
     simkube_each(s->k, "", "pods", NULL, add_pod, &list);
     for (size_t i = 0; i < list.count; i++) {
-        if (room == PODS_ALL || (int64_t)i >= room)
+        if (room == PODS_ALL ? can_start(s, list.names[i]) : (int64_t)i >= room)
             (void)simkube_set_pod_ready(s->k, story_namespace_of(s->k, "", "pods", list.names[i]),
                                         list.names[i], room == PODS_ALL);
     }
@@ -591,7 +596,7 @@ void actions_do(struct stage *s, const struct story_event *e)
 
     snprintf(now.version, sizeof(now.version), "%s", stage_version(s, target));
     release_read(canary, now.release);
-    now.traits = s->story->heals ? 0 : story_traits_of(s->story, e) & s->story->traits;
+    now.traits = story_traits_of(s->story, e) & s->story->traits;
     stage_tell(s, "%s%s%s", story_action_name(e->action), e->text ? " " : "",
                e->text ? e->text : "");
     watch_event(s, e);

@@ -1,4 +1,4 @@
-/* What happens in a written life that a rule has to allow for. */
+/* What happens in a life that a rule has to allow for. */
 #include <string.h>
 
 #include "testbed/story/read.h"
@@ -35,7 +35,10 @@ static unsigned of_object(const struct node *object)
 static bool was_deployed(const struct story *story, const struct story_event *e)
 {
     for (size_t i = 0; i < story->event_count && &story->events[i] != e; i++) {
-        if (story->events[i].action == ACTION_DEPLOY && strcmp(story->events[i].text, e->text) == 0)
+        const struct story_event *earlier = &story->events[i];
+
+        if (earlier->action == ACTION_DEPLOY && earlier->text &&
+            strcmp(earlier->text, e->text) == 0)
             return true;
     }
     return strcmp(e->text, "v1") == 0;
@@ -54,7 +57,9 @@ unsigned story_traits_of(const struct story *story, const struct story_event *e)
 {
     switch (e->action) {
     case ACTION_DEPLOY:
-        return was_deployed(story, e) ? REVERTS : 0;
+        return e->text && was_deployed(story, e) ? REVERTS : 0;
+    case ACTION_REVERT:
+        return REVERTS;
     case ACTION_APPLY:
         return of_object(e->object);
     case ACTION_PODS:
@@ -68,13 +73,13 @@ unsigned story_traits_of(const struct story *story, const struct story_event *e)
     case ACTION_OPEN:
     case ACTION_CLOSE:
     case ACTION_HOOK:
-        return ANSWERS_VARY;
+        return ANSWERS_VARY | CALLS_BACK;
     case ACTION_FAIL:
         return strcmp(e->fault.plural, "events") == 0 ? EVENTS_REFUSED : 0;
     case ACTION_RESTART:
         return e->value && e->value->kind == NODE_MAP ? BY_HAND : 0;
-    case ACTION_DELETE:
-        return e->text ? BY_HAND : 0;
+    case ACTION_DELETE: /* a plan also deletes ReplicaSets */
+        return e->text ? BY_HAND | (story->heals ? PODS_FALL : 0) : 0;
     case ACTION_UNDO:
         return e->sides[SIDE_PRIMARY] > 0 ? BY_HAND : REVERTS;
     case ACTION_EDIT:
@@ -91,7 +96,6 @@ unsigned story_traits_of(const struct story *story, const struct story_event *e)
     case ACTION_SUSPEND:
     case ACTION_NOTE:
     case ACTION_COUNT:
-    case ACTION_REVERT:
     case ACTION_CLOCK:
     case ACTION_HEAL:
         break;

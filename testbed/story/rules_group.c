@@ -7,10 +7,12 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
     size_t i = checked_index(other, other->seen.revision[SIDE_CANARY]);
     struct asked a = asked_by(s, other);
 
-    /* rules_fleet.c judges what may follow a failure. Edited configs wait after an abort. */
+    /* rules_fleet.c judges what may follow a failure. Edited configs wait after an abort, and a
+     * reverted member releases its own alone. */
     if (strcmp(other->seen.phase, "Failed") == 0 &&
         other->progress.moved_ms < w->progress.began_ms &&
-        (other->pushed_ms < other->progress.moved_ms || other->progress.aborted))
+        (other->pushed_ms < other->progress.moved_ms || other->progress.aborted ||
+         w->progress.withdrawn))
         return false;
     return other->seen.there && !other->seen.alike && !primary_is_unused(other) &&
            other->pushed_ms < w->progress.began_ms + TICK_MS && a.metrics && !a.skips &&

@@ -125,10 +125,9 @@ static bool is_within_wave(const struct resizing *r, const struct asked *a, size
 {
     const int64_t replicas = r->replicas.most;
     const int64_t stopped = least(replicas - in_place_floor(r->sets, replicas), replicas / 4);
-    /* With delays, the rules do not follow commands, so any of them may have been a promote. */
-    const bool is_promoted =
-        r->watched->checked[version].by_hand ||
-        (r->stage->story->has_delays && has_happened(r->stage, ACTION_COMMAND));
+    /* With delays, the rules do not know which version a promote has meant. */
+    const bool is_promoted = r->watched->checked[version].by_hand ||
+                             (r->stage->story->has_delays && release_has(r->stage, PROMOTES));
 
     return (is_promoted || may_be_quick_revert(r->watched, a)) &&
            r->size <= surge_of(r->sets, replicas) + stopped;

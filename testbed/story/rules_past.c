@@ -18,6 +18,8 @@ bool serves_new(const struct seen *seen)
 
 /* ---- an excuse ends with its release ---- */
 
+#define LASTING (OTHER_TARGET | OTHER_PROVIDER | CLOCK_JUMPS)
+
 static bool fault_lasts(const struct stage *s, const struct happened *h)
 {
     const struct story_fault *f = &h->event->fault;
@@ -45,6 +47,7 @@ static bool lasts(const struct stage *s, const struct watched *w, const struct h
     if (e->action == ACTION_PODS)
         return limits_pods(s, h, SIDE_PRIMARY) || limits_pods(s, h, SIDE_CANARY);
     return e->action == ACTION_QUOTA ||
+           (e->action == ACTION_COMMAND && json_get(annotations_of(s, w), COMMAND_ANNOTATION)) ||
            (e->action == ACTION_SYNC && stage_now(s) < e->sync.until_ms) ||
            (e->action == ACTION_DELETE && w->lacked) ||
            (e->action == ACTION_RESTART && e->options.mesh_provider) ||
@@ -81,7 +84,7 @@ static const struct story_event *event_at(const struct stage *s, size_t i)
 
 bool release_has(const struct stage *s, unsigned traits)
 {
-    unsigned has = s->story->heals ? s->story->traits : s->story->broken ? PODS_FALL : 0;
+    unsigned has = (s->story->traits & LASTING) | (s->story->broken ? PODS_FALL : 0);
 
     for (size_t i = 0; i < s->past_count; i++)
         has |= s->past[i].is_over ? 0 : s->past[i].traits;

@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "engine/enough_pods.h"
+#include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
 /* Steps by pods lend some to the canary. The primary's note says: "WHOLE.KEPT. ...". */
@@ -89,10 +90,12 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
         w->served =
             lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
-    else if (now->known && s->load_ms > 0 && !now->fixed && s->load > (int64_t)w->served &&
+    else if (now->known && s->load_ms > 0 && !now->fixed &&
              stage_scaler(s, w->name, SIDE_PRIMARY) &&
              (int64_t)(now->ready[SIDE_PRIMARY] + now->ready[SIDE_CANARY]) >= s->load)
-        w->served = (size_t)s->load; /* the load has grown since one side had all users */
+        /* The load may have grown since one side had all users. */
+        w->served = (size_t)most(most((int64_t)w->served, s->load),
+                                 (int64_t)lasting_pods(w, seen, SIDE_PRIMARY));
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
         w->served > (size_t)seen->wanted[SIDE_PRIMARY])
         w->served = (size_t)seen->wanted[SIDE_PRIMARY]; /* the Canary's number was lowered */
@@ -114,10 +117,15 @@ static bool follows_pods(const struct watched *w, const struct seen *now)
            (now->users.fixed && now->users.ready[SIDE_PRIMARY] < w->seen.users.ready[SIDE_PRIMARY]);
 }
 
+static bool is_undone(const struct stage *s, bool foreign)
+{
+    return foreign && happened_between(s, ACTION_UNDO, stage_now(s) - 1, stage_now(s) + 1);
+}
+
 static void judge_word(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     struct asked a = asked_by(s, w);
-    bool is_undo = foreign && happened_between(s, ACTION_UNDO, stage_now(s) - 1, stage_now(s) + 1);
+    bool is_undo = is_undone(s, foreign);
     bool is_takeover =
         w->in_place.was_opened && w->written.installed == now->revision[SIDE_PRIMARY];
     bool promoted = w->seen.revision[SIDE_PRIMARY] && !is_undo && !is_takeover &&
@@ -413,14 +421,14 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         w->unseen =
             w->paused_ms != MS_NEVER && !adopted && now->revision[SIDE_CANARY] != w->paused_on;
         w->waiting_ms = 0;
-        w->pushed_ms = stage_now(s);
         w->rolled = w->rolled || !is_rest(w->seen.phase);
         w->abort_due_ms = LONG_AGO; /* the abort was for the version before */
         w->called_back = w->called_back && !is_rest(w->seen.phase);
         if (strcmp(w->aborted, now->version[SIDE_PRIMARY]) == 0)
             w->aborted[0] = '\0'; /* the primary runs that version, so new configs are a release */
     }
-    if (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] && w->rolled)
+    if (w->rolled && (now->users.ready[SIDE_CANARY] > w->seen.users.ready[SIDE_CANARY] ||
+                      now->wanted[SIDE_CANARY] > w->seen.wanted[SIDE_CANARY]))
         w->waiting_ms = 0; /* a Deployment counts its deadline from its last progress */
     if (w->paused_ms == MS_NEVER && now->users.share[SIDE_CANARY] == 0)
         w->unseen = false; /* it starts like any other release */
@@ -430,7 +438,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
     if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY]) {
         struct asked a = asked_by(s, w);
 
-        w->promoted_ms = 0;
+        if (!is_undone(s, is_foreign(write))) /* an undo gives a promotion no new deadline */
+            w->promoted_ms = 0;
         w->overwritten = true;
         w->pause_may_last &= w->in_place.was_opened; /* without the guard, nobody has promoted */
         if (w->began_needing > 0 && w->began_needing < a.checks)

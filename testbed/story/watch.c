@@ -281,6 +281,8 @@ static void on_write(void *ctx, const struct simkube_write *write)
             replicas_change(s, w, &now, write);
             sync_change(s, w, &now, write);
         }
+        if (now.there && now.revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY])
+            w->pushed_ms = stage_now(s);
         w->seen = now;
         if (starts_or_ends)
             past_follow_phase(s, w);

@@ -41,6 +41,7 @@ struct draft {
     bool watches, long_step;
     bool by_pods, worker, no_surge; /* weights are shares of the pods; it has no Service */
     bool in_place;
+    bool is_scaled_up;              /* the primary, before the release */
     bool has_quota;                 /* that only just allows a rolling update */
     bool recreates;                 /* the strategy of its Deployment */
     bool manual;                    /* a step waits for a person */

@@ -215,6 +215,7 @@ static void production_scaled_up(struct draft *d)
     int64_t at = draft_between(d, 3 * d->interval_s, d->release_s) * 1000;
     int pods = draft_number(d, 3, 20), said = draft_number(d, 1, 5);
 
+    d->is_scaled_up = true;
     draft_happen(d, at, "scale: {primary: %d}", pods);
     draft_happen(d, d->release_s * 1000 + 999, "scale: %d", said);
 }

@@ -68,6 +68,6 @@ void draw_quota(struct draft *d)
 {
     int64_t surge = d->no_surge && d->replicas > 1 ? 0 : (d->replicas + 3) / 4;
 
-    if (d->has_quota && d->calm && !d->watches && !d->other && !d->autoscaled)
+    if (d->has_quota && d->calm && !d->watches && !d->other && !d->autoscaled && !d->is_scaled_up)
         draft_happen(d, d->release_s * 1000 - 1, "quota: %d", (int)(d->replicas + surge));
 }

@@ -444,6 +444,31 @@ static void break_checks(struct court *c)
     promote(c);
 }
 
+static void set_phase(struct court *c, const char *phase)
+{
+    char patch[80];
+
+    snprintf(patch, sizeof(patch), "{\"status\":{\"phase\":\"%s\"}}", phase);
+    ck_assert_int_eq(say(c, "admin", "PATCH", CANARY "/podinfo/status", patch), 200);
+}
+
+/* The command belongs to the release before, so it excuses no missing check. */
+static void break_checks_after_a_promote(struct court *c)
+{
+    static const struct story_event command = {
+        .action = ACTION_COMMAND, .text = "promote", .forced = true};
+
+    c->story.traits = COMMANDS | PROMOTES;
+    set_phase(c, "Progressing");
+    actions_do(c->stage, &command);
+    edit(c, "{\"metadata\":{\"annotations\":null}}");
+    set_phase(c, "Succeeded");
+    simkube_advance(c->k, simkube_now(c->k) + 60000);
+    push_and_check(c, 1, 100);
+    set_phase(c, "Progressing");
+    promote(c);
+}
+
 static void break_bad(struct court *c)
 {
     push_and_check(c, 9, 50);
@@ -636,6 +661,7 @@ static const struct crime {
     {break_service, "no Service loses its pods"},
     {break_status, "the status says what the routes do"},
     {break_checks, "promoted only after its checks passed"},
+    {break_checks_after_a_promote, "promoted only after its checks passed"},
     {break_bad, "promoted only after its checks passed"},
     {break_gate, "promoted only after its checks passed"},
     {break_hold, "promoted only after its checks passed"},
