@@ -103,6 +103,7 @@ CHECK_SCRIPTS := \
 	scripts/procedures.pl \
 	scripts/purity.sh \
 	tests/claims/check.sh \
+	tests/claims/overclaims.sh \
 	tests/cluster/compare_test.sh \
 	tests/docs/check.pl \
 	tests/docs/commands.sh \
@@ -116,6 +117,7 @@ CHECK_SCRIPTS := \
 	tests/mesh/verdicts.sh \
 	tests/plants/check.sh \
 	tests/proofs/check.sh \
+	tests/proofs/small.sh \
 	tests/swarm/check.sh \
 	tests/web/login.sh \
 	tests/web/page.sh \
@@ -123,7 +125,8 @@ CHECK_SCRIPTS := \
 SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,replaced story_rules git git_revert failing_reads operator_groups old_copies prove_model same_verdicts)
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
-LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh $(SLOW_SUITES) tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/swarm/check.sh
+LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/claims/overclaims.sh $(SLOW_SUITES) \
+	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/swarm/check.sh
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
