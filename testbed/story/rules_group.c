@@ -29,7 +29,7 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
         w->progress.prepared = 0;
     if (!is_analysing(&w->seen) && is_analysing(now))
         w->progress.began_ms = stage_now(s);
-    if (!*group_of(s, w) || !w->seen.revision[SIDE_PRIMARY] ||
+    if (!*group_of(s, w) || !w->seen.revision[SIDE_PRIMARY] || w->seen.alike ||
         now->revision[SIDE_PRIMARY] == w->seen.revision[SIDE_PRIMARY])
         return;
     a = asked_by(s, w);
@@ -46,12 +46,12 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
     }
 }
 
-/* A process that dies or is refused may not have stored the yes, and a failed check ends the tick.
- */
+/* A process that dies or is refused may not have stored the yes, and a check that does not pass
+ * ends the tick. */
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes)
 {
     if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && lost_ticks(s) == 0 &&
-        !was_refused(s) && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&
+        !was_refused(s) && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 && !w->unread &&
         w->progress.prepared >= asked_count_hooks(s, w, "pre-rollout"))
         rule_broken(s, RULE_TOGETHER, w,
                     "a pre-rollout webhook is called again while the group waits");

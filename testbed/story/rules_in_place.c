@@ -149,8 +149,10 @@ static void note_kept_version(const struct stage *s, struct watched *w, const st
         f->judged_ms = stage_now(s);
     if (is_against)
         f->objected |= bit_of(w, o->deployment);
-    f->may_be_kept = (f->objected & bit_of(w, o->deployment)) || strcmp(phase, "Waiting") == 0 ||
-                     is_halted(s, w) || has_happened(s, ACTION_COMMAND) || f->leaving_pods.now > 0;
+    f->may_be_kept =
+        (f->objected & bit_of(w, o->deployment)) || strcmp(phase, "Waiting") == 0 ||
+        is_halted(s, w) || has_happened(s, ACTION_COMMAND) || f->leaving_pods.now > 0 ||
+        strcmp(json_text(condition_find(status, "Held"), "reason"), "TargetPaused") == 0;
     (void)snprintf(f->kept_version, sizeof f->kept_version, "%s",
                    is_against && f->pushed_ms < f->judged_ms ? f->pushed_version : "");
 }
@@ -270,10 +272,10 @@ static void note_config(const struct stage *s, struct watched *w, const struct s
     if (config_of(s, f) != f->config_now) {
         f->config_now = config_of(s, f);
         f->edited_ms = stage_now(s);
-        f->started_with_edit = false;
     }
-    f->started_with_edit |= ready_pods_of(write->after) > ready_pods_of(write->before) &&
-                            strcmp(owned_set_hash(write->after), f->config_reader) == 0;
+    if (ready_pods_of(write->after) > ready_pods_of(write->before) &&
+        strcmp(owned_set_hash(write->after), f->config_reader) == 0)
+        f->started_ms = stage_now(s);
     note(s, &f->config_changed, (*f->config_name || *f->secret_name) && config_of(s, f) != f->config);
 }
 

@@ -50,7 +50,7 @@ struct in_place_facts {
     uint64_t config;                       /* ... and their values when it became stable */
     uint64_t config_now;
     ms_t edited_ms;         /* when they last changed */
-    bool started_with_edit; /* a pod of that version has become ready since */
+    ms_t started_ms;        /* when a pod of that version last became ready */
     uint64_t objected;      /* by the index of a version: it was rejected or gated in some try */
     struct recent replicas, weight, config_changed, leaving_pods;
     /* None of the stable version's pods is ready, and nothing holds the version on trial back. */

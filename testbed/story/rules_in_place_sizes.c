@@ -177,7 +177,9 @@ static void judge_starts(const struct resizing *r)
 static void judge_config(const struct resizing *r)
 {
     const struct in_place_facts *f = &r->watched->in_place;
-    const bool is_proven = f->started_with_edit && f->edited_ms + WITH_PUSH_MS < f->pushed_ms;
+    /* Kubernetes gives the start of a pod in whole seconds. */
+    const bool is_proven =
+        f->started_ms + 2000 > f->edited_ms && f->edited_ms + WITH_PUSH_MS < f->pushed_ms;
 
     if (f->was_opened && owned_set_serving(r->stage->k, r->before) <= r->size)
         return; /* only a pod goes that had just been started for the rollback */

@@ -93,6 +93,9 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
             strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0;
     if (share == 0 || now->alike)
         w->progress.inherited = false;
+    if (share != was)
+        w->progress.has_returned_some =
+            share < was && share > 0 && (w->progress.inherited || w->called_back);
     if (foreign || !w->seen.users.known || now->users.fixed || w->led_astray ||
         (share == was && now->users.share[SIDE_PRIMARY] == w->seen.users.share[SIDE_PRIMARY]))
         return;
@@ -116,7 +119,9 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
     bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
                     u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),
          can_move = serves_new(&w->seen) && !was_refused(s) && !u->fixed && !w->cannot_run;
-    ms_t most = SLACK_MS + (lost_ticks(s) > 0 ? a->interval_ms : 0);
+    /* Those who fit move at once, and the rest within a minute. */
+    ms_t most = SLACK_MS + (lost_ticks(s) > 0 ? a->interval_ms : 0) +
+                (w->progress.has_returned_some ? PATIENCE_MS : 0);
 
     count_time(&w->progress.inherited_ms,
                w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);

@@ -71,6 +71,8 @@ bool asked_has_hook(const struct asked *a, const char *type);
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
 /* May a webhook fail a check, or roll the release back? */
 bool hooks_may_fail(const struct stage *s, const struct asked *a);
+/* For how long the webhooks take together. */
+ms_t hooks_take_ms(const struct stage *s, const struct asked *a);
 
 /* ---- good, bad or unclear: rules_verdict.c ---- */
 

@@ -160,3 +160,12 @@ bool hooks_may_fail(const struct stage *s, const struct asked *a)
     return has_gate(s, a, "pre-rollout", false) || has_gate(s, a, "rollout", false) ||
            has_gate(s, a, "rollback", true);
 }
+
+ms_t hooks_take_ms(const struct stage *s, const struct asked *a)
+{
+    ms_t sum_ms = 0;
+
+    for (const cJSON *hook = a->webhooks ? a->webhooks->child : NULL; hook; hook = hook->next)
+        sum_ms += answers_hook(s, json_text(hook, "name")).takes_ms;
+    return sum_ms;
+}

@@ -8,16 +8,6 @@
 
 #define SLOW_MS 200 /* of a request; with more, a tick takes longer than SLACK_MS */
 
-/* For how long the webhooks take together. */
-static ms_t hooks_take_ms(const struct stage *s, const struct asked *a)
-{
-    ms_t sum_ms = 0;
-
-    for (const cJSON *hook = a->webhooks ? a->webhooks->child : NULL; hook; hook = hook->next)
-        sum_ms += answers_hook(s, json_text(hook, "name")).takes_ms;
-    return sum_ms;
-}
-
 /* For how long users may be on a version that fails: until `threshold` checks have, or one check
  * during the watch. */
 static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)

@@ -132,7 +132,8 @@ static void count_check(struct stage *s, struct watched *w, const struct asked *
     if (c->bad >= most(a->threshold, 1) && is_undisturbed(s))
         rule_broken(s, RULE_THRESHOLD, w, "a version is checked again after %d bad checks",
                     (int)c->bad);
-    if (must_fail && now_ms > w->pushed_ms + TICK_MS) { /* or it was for the version before */
+    /* A check that began before the deploy was for the version before. */
+    if (must_fail && now_ms > w->pushed_ms + TICK_MS + hooks_take_ms(s, a)) {
         c->bad++;
         c->bad_ms = now_ms;
     }

@@ -5,7 +5,6 @@
 
 #include "adapters/base/json_build.h"
 #include "engine/enough_pods.h"
-#include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
 /* Steps by pods lend some to the canary. The primary's note says: "WHOLE.KEPT. ...". */
@@ -90,12 +89,10 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
         w->served =
             lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
-    else if (now->known && s->load_ms > 0 && !now->fixed &&
+    else if (now->known && s->load_ms > 0 && !now->fixed && s->load > (int64_t)w->served &&
              stage_scaler(s, w->name, SIDE_PRIMARY) &&
              (int64_t)(now->ready[SIDE_PRIMARY] + now->ready[SIDE_CANARY]) >= s->load)
-        /* The load may have grown since one side had all users. */
-        w->served = (size_t)most(most((int64_t)w->served, s->load),
-                                 (int64_t)lasting_pods(w, seen, SIDE_PRIMARY));
+        w->served = (size_t)s->load; /* the load has grown since one side had all users */
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
         w->served > (size_t)seen->wanted[SIDE_PRIMARY])
         w->served = (size_t)seen->wanted[SIDE_PRIMARY]; /* the Canary's number was lowered */

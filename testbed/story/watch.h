@@ -74,6 +74,7 @@ struct progress {
     ms_t kept_ms;                /* users who are called back have not gone where there is room */
     ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
     bool pushed_while_down, inherited;
+    bool has_returned_some; /* the last move took a part of the users off the canary */
     bool approved; /* a person has approved the step that the release is at */
     bool aborted; /* a person has said abort since the last retry, or deploy at rest */
     /* Of the target's revision: */
