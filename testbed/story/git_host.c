@@ -115,7 +115,7 @@ void git_at_end(struct stage *s, const struct watched *w)
                    w->checks.bad >= asked_by(s, w).threshold;
 
     if (is_owed && !was_pushed_while_installing(s, w) && w->progress.reverted != head_of(s, w) &&
-        !release_has(s, BY_HAND | COMMANDS | PODS_FALL) && !was_refused(s))
+        !release_has(s, BY_HAND | COMMANDS | PODS_FALL) && !refusals_of(s).any)
         rule_broken(s, RULE_REVERT, w, "its checks have failed, and no revert is requested");
 }
 

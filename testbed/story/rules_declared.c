@@ -10,19 +10,14 @@
 
 #define PUSH_MS 1000 /* what is applied within this time comes with the same commit */
 
-static const cJSON *status_condition(const struct stage *s, const struct watched *w, const char *type)
-{
-    return condition_find(json_get(stage_canary(s, w->name), "status"), type);
-}
-
 static bool in_sync_says(const struct stage *s, const struct watched *w, const char *reason)
 {
-    return strcmp(json_text(status_condition(s, w, "InSync"), "reason"), reason) == 0;
+    return strcmp(json_text(condition_find(status_of(s, w), "InSync"), "reason"), reason) == 0;
 }
 
 static bool is_said_to_wait(const struct stage *s, const struct watched *w, const char *field)
 {
-    return strstr(json_text(status_condition(s, w, "Scaled"), "message"), field) != NULL;
+    return strstr(json_text(condition_find(status_of(s, w), "Scaled"), "message"), field) != NULL;
 }
 
 /* ---- the template and its configs ---- */
@@ -278,7 +273,7 @@ void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms
         json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
     const bool may_wait = f->gap == scaler_bounds ? is_suspended : is_halted(s, w);
 
-    count_time(&f->gap_ms, f->gap && !may_wait && !is_refusing(s), false, ms);
+    count_time(&f->gap_ms, f->gap && !may_wait && !refusals_of(s).go_on, false, ms);
     if (f->gap_ms > GRACE_MS + (2 + lost_ticks(s)) * a->interval_ms)
         rule_broken(s, RULE_DECLARED, w, "production lacks the %s, and the status does not say why",
                     f->gap);

@@ -114,7 +114,7 @@ static bool is_back_on_primary(const struct stage *s, const struct watched *w, c
 
 static void judge_rest(struct stage *s, struct watched *w, const char *end)
 {
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     const char *phase = json_text(status, "phase");
     struct asked a = asked_by(s, w);
     const enum quality quality = quality_of_release(s, w, &a);
@@ -159,7 +159,7 @@ static void add_side(const struct stage *s, const struct watched *w, enum story_
 
 void rules_describe(const struct stage *s, const struct watched *w, struct strbuf *out)
 {
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
 
     if (w->written.gone) {
         strbuf_addf(out, "deleted, target x%lld",
@@ -196,8 +196,8 @@ static bool has_come_to_rest(const struct stage *s, const struct watched *w)
         return true;
     last_ms = longer_ms(last_ms, s->back_ms);
     if (w->is_in_place && w->written.gone)
-        return !is_refusing(s) && stage_now(s) > last_ms + GRACE_MS;
-    return (w->written.gone || is_rest(w->seen.phase)) && !is_halted(s, w) && !was_refused(s) &&
+        return !refusals_of(s).go_on && stage_now(s) > last_ms + GRACE_MS;
+    return (w->written.gone || is_rest(w->seen.phase)) && !is_halted(s, w) && !refusals_of(s).any &&
            !release_has(s, BY_HAND | PODS_FALL) && s->watched_count == 1 &&
            stage_now(s) >
                longer_ms(last_ms, w->written.ended_ms) + 2 * asked_by(s, w).interval_ms + GRACE_MS;

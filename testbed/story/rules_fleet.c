@@ -75,7 +75,7 @@ static bool waits_only_for_a_turn(const struct stage *s, const struct watched *w
                                   const struct asked *a)
 {
     return s->options.max_rollouts > 0 && strcmp(w->seen.phase, "Waiting") == 0 &&
-           !is_halted(s, w) && !w->cannot_run && !is_refusing(s) &&
+           !is_halted(s, w) && !w->cannot_run && !refusals_of(s).go_on &&
            !asked_has_hook(a, "confirm-rollout") &&
            !json_get(annotations_of(s, w), "coalmine.dev/window");
 }

@@ -50,9 +50,11 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
  * ends the tick. */
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes)
 {
+    const struct asked a = asked_by(s, w);
+
     if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && lost_ticks(s) == 0 &&
-        !was_refused(s) && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 && !w->unread &&
-        w->progress.prepared >= asked_count_hooks(s, w, "pre-rollout"))
+        !refusals_of(s).any && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&
+        !w->unread && w->progress.prepared >= asked_count_hooks(&a, "pre-rollout"))
         rule_broken(s, RULE_TOGETHER, w,
                     "a pre-rollout webhook is called again while the group waits");
     w->progress.prepared += says_yes;

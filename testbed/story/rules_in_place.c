@@ -15,7 +15,7 @@
 
 ms_t in_place_lag_ms(const struct stage *s)
 {
-    return s->story->has_delays || met_refusal(s) ? GRACE_MS : LOOK_MS;
+    return s->story->has_delays || refusals_of(s).were_met ? GRACE_MS : LOOK_MS;
 }
 
 struct recent recent_of(const struct stage *s, struct recent r)
@@ -60,7 +60,7 @@ bool in_place_was_let_through(struct watched *w, const cJSON *workload)
 /* The weight in the status, or -1 if no version is being judged. */
 static int64_t weight_of(const struct stage *s, const struct watched *w)
 {
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     const char *phase = json_text(status, "phase");
     bool judges = strcmp(phase, "Progressing") == 0 || strcmp(phase, "WaitingPromotion") == 0;
 
@@ -136,7 +136,7 @@ static bool waits_at_manual_step(const cJSON *status)
 static void note_kept_version(const struct stage *s, struct watched *w, const struct owned_sets *o)
 {
     struct in_place_facts *f = &w->in_place;
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     const char *phase = json_text(status, "phase");
     bool is_against;
 
@@ -169,7 +169,7 @@ static void note_push(const struct stage *s, struct watched *w, const struct own
                               (int64_t)w->seen.users.ready[SIDE_PRIMARY] == o->replicas &&
                               in_place_is_at_rest(s, w);
     }
-    if (owned_set_size(o->newest) > 0 || f->stands_still || is_halted(s, w) || is_refusing(s))
+    if (owned_set_size(o->newest) > 0 || f->stands_still || is_halted(s, w) || refusals_of(s).go_on)
         f->awaits_first_pod = false;
 }
 

@@ -1,5 +1,4 @@
 /* The rules for a write that changes the size of a ReplicaSet, while its Deployment is held. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -20,25 +19,15 @@ struct resizing {
 
 /* ---- the Deployment's budget ---- */
 
-/* `rounding` is added to the hundredths of a pod. */
-static int64_t budget_of(const struct owned_sets *o, const char *name, int64_t replicas,
-                         int64_t rounding)
-{
-    const cJSON *update = json_at(o->deployment, "spec", "strategy", "rollingUpdate", NULL);
-    const char *percent = json_str(update, name);
-
-    return percent ? (strtoll(percent, NULL, 10) * replicas + rounding) / 100
-                   : json_int(update, name, 0);
-}
-
 static int64_t surge_of(const struct owned_sets *o, int64_t replicas)
 {
-    return budget_of(o, "maxSurge", replicas, 99);
+    return rolling_budget(o->deployment, "maxSurge", replicas, 99);
 }
 
 int64_t in_place_floor(const struct owned_sets *o, int64_t replicas)
 {
-    return replicas - most(budget_of(o, "maxUnavailable", replicas, 0), surge_of(o, replicas) == 0);
+    return replicas - most(rolling_budget(o->deployment, "maxUnavailable", replicas, 0),
+                           surge_of(o, replicas) == 0);
 }
 
 /* In an outage the version on trial may get all pods, unless a gate has to allow each step. */

@@ -1,5 +1,4 @@
 /* What must not last in a release in place, and how its Deployment is left. */
-#include <stdio.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -22,15 +21,6 @@ static const struct {
     [LAPSE_WRONG_SERVICE] = {RULE_SERVES,    TICK_MS,      "the canary's Service does not select the new pods"},
 };
 /* clang-format on */
-
-static const cJSON *object_of(const struct stage *s, const char *plural, const char *name,
-                              const char *end)
-{
-    char joined[100];
-
-    (void)snprintf(joined, sizeof joined, "%s%s", name, end);
-    return story_get(s->k, "", plural, joined);
-}
 
 bool in_place_is_at_rest(const struct stage *s, const struct watched *w)
 {
@@ -55,7 +45,7 @@ static void note_condition(const struct stage *s, struct watched *w, const struc
 {
     struct in_place_facts *f = &w->in_place;
     const char *says = story_rollout_status(o->deployment);
-    const char *phase = json_text(json_get(stage_canary(s, w->name), "status"), "phase");
+    const char *phase = json_text(status_of(s, w), "phase");
     bool is_rejected = strcmp(phase, "Failed") == 0 && f->pushed_ms + TICK_MS < w->written.ended_ms;
     int64_t available = json_int(json_get(o->newest, "status"), "availableReplicas", 0);
     bool is_held = o->canary && o->wanted[SIDE_PRIMARY] > 0;
@@ -73,7 +63,7 @@ void in_place_note_lapses(const struct stage *s, struct watched *w, const struct
 {
     struct in_place_facts *f = &w->in_place;
     const cJSON *stable = owned_stable_set(s->k, w->target);
-    const cJSON *service = object_of(s, "services", w->service, "-canary");
+    const cJSON *service = stage_object(s, "services", w->service, "-canary");
     const int64_t serving = owned_set_serving(s->k, stable);
 
     f->awaits_first_pod = f->awaits_first_pod && !may_wait_to_begin(s, w);
@@ -112,8 +102,8 @@ void in_place_rules_time(struct stage *s, struct watched *w, ms_t ms)
 {
     struct in_place_facts *f = &w->in_place;
     const ms_t up_ms = stage_now(s) - free_since_ms(s) - TICK_MS;
-    const bool can_act = !f->stands_still && !w->written.gone && up_ms > 0 && !is_refusing(s);
-    const ms_t excused_ms = (met_refusal(s) ? PATIENCE_MS * lost_ticks(s) + TICK_MS : 0) +
+    const bool can_act = !f->stands_still && !w->written.gone && up_ms > 0 && !refusals_of(s).go_on;
+    const ms_t excused_ms = (refusals_of(s).were_met ? PATIENCE_MS * lost_ticks(s) + TICK_MS : 0) +
                             (is_prompt(s) ? 0 : SLACK_MS);
 
     if (*f->rejected_version && strcmp(f->rejected_version, f->pushed_version) != 0 &&
@@ -152,9 +142,9 @@ void in_place_rules_deleted(struct stage *s, struct watched *w)
     }
     if (has_marks)
         rule_broken(s, RULE_LEFT, w, "an annotation or a label is left");
-    if (object_of(s, "podtemplates", w->target, "-stable") ||
-        object_of(s, "podtemplates", w->target, "-stable-next") ||
-        object_of(s, "services", w->service, "-canary"))
+    if (stage_object(s, "podtemplates", w->target, "-stable") ||
+        stage_object(s, "podtemplates", w->target, "-stable-next") ||
+        stage_object(s, "services", w->service, "-canary"))
         rule_broken(s, RULE_LEFT, w, "the PodTemplate or the canary's Service is left");
     if (o.wanted[SIDE_PRIMARY] + o.wanted[SIDE_CANARY] < o.replicas && !was_used_since)
         rule_broken(s, RULE_GIVEN_BACK, w, "%s lacks pods", w->target);

@@ -100,7 +100,7 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         (share == was && now->users.share[SIDE_PRIMARY] == w->seen.users.share[SIDE_PRIMARY]))
         return;
     a = asked_by(s, w);
-    if (!was_refused(s)) {
+    if (!refusals_of(s).any) {
         judge_move(s, w, now, &a);
         judge_changed_load(s, w, now);
     }
@@ -118,7 +118,7 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
     int fitting = a->matches ? 100 : u->share[SIDE_PRIMARY] + u->share[SIDE_CANARY] / 2;
     bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
                     u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),
-         can_move = serves_new(&w->seen) && !was_refused(s) && !u->fixed && !w->cannot_run;
+         can_move = serves_new(&w->seen) && !refusals_of(s).any && !u->fixed && !w->cannot_run;
     /* Those who fit move at once, and the rest within a minute. */
     ms_t most = SLACK_MS + (lost_ticks(s) > 0 ? a->interval_ms : 0) +
                 (w->progress.has_returned_some ? PATIENCE_MS : 0);

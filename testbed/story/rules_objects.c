@@ -30,6 +30,15 @@ bool name_is_joined(const char *name, const char *begin, const char *end)
     return len > 0 && strncmp(name, begin, len) == 0 && strcmp(name + len, end) == 0;
 }
 
+const cJSON *stage_object(const struct stage *s, const char *plural, const char *name,
+                          const char *end)
+{
+    char joined[300];
+
+    (void)snprintf(joined, sizeof joined, "%s%s", name, end);
+    return story_get(s->k, "", plural, joined);
+}
+
 static const cJSON *owner_of(const cJSON *object)
 {
     return cJSON_GetArrayItem(json_at(object, "metadata", "ownerReferences", NULL), 0);

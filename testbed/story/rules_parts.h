@@ -60,12 +60,13 @@ struct asked {
 };
 
 const cJSON *annotations_of(const struct stage *s, const struct watched *w);
+const cJSON *status_of(const struct stage *s, const struct watched *w);
 struct asked asked_by(const struct stage *s, const struct watched *w);
 bool reading_is_bad(const struct story_reading *r, const cJSON *metric);
 const char *asked_metric_name(const cJSON *metric);
 bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric);
 bool asked_no_mesh(const struct stage *s, const cJSON *canary);
-unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type);
+unsigned asked_count_hooks(const struct asked *a, const char *type);
 bool asked_has_hook(const struct asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
@@ -92,16 +93,18 @@ bool is_rest(const char *phase);
 bool primary_can_serve(const struct seen *seen);
 /* Users are on a version that is not the primary's. */
 bool serves_new(const struct seen *seen);
-/* Has a request been refused that users may depend on? */
-bool met_refusal(const struct stage *s);
+/* The faults of this release that turn requests away, except those for Events. */
+struct refusals {
+    bool any;
+    bool were_met;       /* by a request that users may depend on */
+    bool go_on;          /* one refuses every request of its kind, and is not over ... */
+    bool freeze_primary; /* ... those for the primary */
+    bool block_moves;    /* ... others, so users cannot be moved */
+    bool spare_weights;  /* one refuses every change of the routes but that of their weights */
+};
+struct refusals refusals_of(const struct stage *s);
 /* Restarts, and refusals that pass. Each may have taken a tick. Lasting ones excuse nothing. */
 int64_t lost_ticks(const struct stage *s);
-/* Can users not be moved just now? A frozen primary keeps nobody from going back. */
-bool is_blocked(const struct stage *s);
-/* Does the server turn away the requests for the primary just now? */
-bool primary_is_frozen(const struct stage *s);
-/* Does the server refuse every change of the routes but that of their weights? */
-bool only_weights_change(const struct stage *s);
 bool has_happened(const struct stage *s, enum story_action action);
 bool happened_between(const struct stage *s, enum story_action action, ms_t from_ms, ms_t to_ms);
 /*
@@ -112,15 +115,15 @@ bool happened_between(const struct stage *s, enum story_action action, ms_t from
 bool restart_hid(const struct stage *s, const struct watched *w, enum story_action action);
 /* Is it paused or suspended? */
 bool is_halted(const struct stage *s, const struct watched *w);
-/* Was a request refused without which no users come back? */
-bool was_refused(const struct stage *s);
 /* Can it be that no check is made? Then the clock of those without one ends the release. */
 bool is_hindered(const struct stage *s);
 /* Has nothing happened but releases, configs, scaling, restarts of pods, and what metrics say? */
 bool is_plain(const struct stage *s);
 /* Have pods fallen, or has somebody else moved users? Then steps and the watch may be skipped. */
 bool is_disturbed(const struct stage *s);
-bool is_analysing(const struct seen *seen);
+bool is_taking_over(const struct seen *seen);
+bool is_progressing(const struct seen *seen);
+bool is_analysing(const struct seen *seen); /* that, and the sides run different versions */
 bool is_promoting(const struct seen *seen);
 const char *group_of(const struct stage *s, const struct watched *w);
 /* Is `other` another member of the group of `w`? */
@@ -136,8 +139,6 @@ void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);
 /* A clock runs, stands, or else goes back to 0. */
 void count_time(ms_t *clock, bool runs, bool stands, ms_t ms);
-/* Does the API server turn away some request for as long as a fault lasts? */
-bool is_refusing(const struct stage *s);
 
 /* ---- for rules_time, rules_change, rules_event and rules_hook ---- */
 
@@ -153,6 +154,9 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
 void replicas_time(struct stage *s, struct watched *w, ms_t ms);
 void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
                      const struct simkube_write *write);
+/* maxSurge or maxUnavailable in pods. `rounding` is added to the hundredths of a pod. */
+int64_t rolling_budget(const cJSON *deployment, const char *name, int64_t replicas,
+                       int64_t rounding);
 /* May the operator lower production to this number? */
 bool replicas_were_asked_for(const struct stage *s, const struct watched *w, int64_t pods);
 void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign);
@@ -181,6 +185,9 @@ bool write_is_operators(const struct simkube_write *write);
 bool write_is_workload(const struct simkube_write *write);
 bool write_is_status(const struct simkube_write *write); /* of a Canary */
 bool name_is_joined(const char *name, const char *begin, const char *end);
+/* The object of the core group that is called `name` + `end`, or NULL. */
+const cJSON *stage_object(const struct stage *s, const char *plural, const char *name,
+                          const char *end);
 /* Has the target the strategy Recreate? */
 bool recreates_pods(const struct stage *s, const struct watched *w);
 bool has_other_owner(const cJSON *object, const cJSON *canary);

@@ -99,20 +99,27 @@ static bool is_of_routes(const struct story_fault *f)
     return f->plural && strcmp(f->plural, "events") != 0;
 }
 
-static bool is_of_primary(const struct story_fault *f)
+struct refusals refusals_of(const struct stage *s)
 {
-    return f->name && strcmp(f->plural, "deployments") == 0 && strstr(f->name, "-primary");
-}
+    struct refusals r = {0};
 
-bool met_refusal(const struct stage *s)
-{
     for (size_t i = 0; i < s->past_count; i++) {
         const struct story_fault *f = &event_at(s, i)->fault;
+        const bool is_of_primary =
+            f->name && strcmp(f->plural, "deployments") == 0 && strstr(f->name, "-primary");
+        bool goes_on;
 
-        if (is_of_routes(f) && (f->times >= 0 || !is_of_primary(f)) && s->past[i].met > 0)
-            return true;
+        r.spare_weights |= f->holds != NULL;
+        if (!is_of_routes(f))
+            continue;
+        goes_on = f->times < 0 && fault_lasts(s, &s->past[i]);
+        r.any = true;
+        r.were_met |= (f->times >= 0 || !is_of_primary) && s->past[i].met > 0;
+        r.go_on |= goes_on;
+        r.freeze_primary |= goes_on && is_of_primary;
+        r.block_moves |= goes_on && !is_of_primary && f->holds == NULL;
     }
-    return false;
+    return r;
 }
 
 int64_t lost_ticks(const struct stage *s)
@@ -127,43 +134,6 @@ int64_t lost_ticks(const struct stage *s)
                                         s->past[i].event->action == ACTION_AWAY);
     }
     return count > 0 ? count : 0;
-}
-
-/* Is this a fault that refuses every request of its kind, and is it not over yet? */
-static bool still_refuses(const struct stage *s, const struct happened *h)
-{
-    const struct story_fault *f = &h->event->fault;
-
-    return is_of_routes(f) && f->times < 0 && fault_lasts(s, h);
-}
-
-bool is_blocked(const struct stage *s)
-{
-    for (size_t i = 0; i < s->past_count; i++) {
-        const struct story_fault *f = &event_at(s, i)->fault;
-
-        if (still_refuses(s, &s->past[i]) && !is_of_primary(f) && f->holds == NULL)
-            return true;
-    }
-    return false;
-}
-
-bool primary_is_frozen(const struct stage *s)
-{
-    for (size_t i = 0; i < s->past_count; i++) {
-        if (still_refuses(s, &s->past[i]) && is_of_primary(&event_at(s, i)->fault))
-            return true;
-    }
-    return false;
-}
-
-bool only_weights_change(const struct stage *s)
-{
-    for (size_t i = 0; i < s->past_count; i++) {
-        if (event_at(s, i)->fault.holds)
-            return true;
-    }
-    return false;
 }
 
 bool has_happened(const struct stage *s, enum story_action action)
@@ -203,15 +173,6 @@ bool is_halted(const struct stage *s, const struct watched *w)
 {
     return w->paused_ms != MS_NEVER || w->pause_may_last ||
            json_bool(json_get(stage_canary(s, w->name), "spec"), "suspend", false);
-}
-
-bool was_refused(const struct stage *s)
-{
-    for (size_t i = 0; i < s->past_count; i++) {
-        if (is_of_routes(&event_at(s, i)->fault))
-            return true;
-    }
-    return false;
 }
 
 bool is_hindered(const struct stage *s)
@@ -257,10 +218,19 @@ bool is_disturbed(const struct stage *s)
            has_happened(s, ACTION_ROUTES);
 }
 
+bool is_taking_over(const struct seen *seen)
+{
+    return *seen->phase == '\0' || strcmp(seen->phase, "Initializing") == 0;
+}
+
+bool is_progressing(const struct seen *seen)
+{
+    return strcmp(seen->phase, "Progressing") == 0 || strcmp(seen->phase, "WaitingPromotion") == 0;
+}
+
 bool is_analysing(const struct seen *seen)
 {
-    return !seen->alike && (strcmp(seen->phase, "Progressing") == 0 ||
-                            strcmp(seen->phase, "WaitingPromotion") == 0);
+    return !seen->alike && is_progressing(seen);
 }
 
 bool is_promoting(const struct seen *seen)
@@ -327,15 +297,6 @@ void count_time(ms_t *clock, bool runs, bool stands, ms_t ms)
         *clock += ms;
     else if (!stands)
         *clock = 0;
-}
-
-bool is_refusing(const struct stage *s)
-{
-    for (size_t i = 0; i < s->past_count; i++) {
-        if (still_refuses(s, &s->past[i]))
-            return true;
-    }
-    return false;
 }
 
 bool primary_can_serve(const struct seen *seen)

@@ -6,11 +6,6 @@
 #include "engine/hash.h"
 #include "testbed/story/rules_parts.h"
 
-static int64_t status_number(const struct stage *s, const struct watched *w, const char *name)
-{
-    return json_int(json_get(stage_canary(s, w->name), "status"), name, 0);
-}
-
 /* ---- pods remember the config that they started with ---- */
 
 static uint64_t config_now(const struct stage *s, const struct watched *w)
@@ -113,14 +108,14 @@ void pods_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
     const struct users *u = &w->seen.users;
     const ms_t most_ms = SLACK_MS + lost_ticks(s) * a->interval_ms;
     const bool is_rejected = strcmp(w->seen.phase, "Failed") == 0 && !w->seen.alike &&
-                             status_number(s, w, "canaryWeight") == 0;
+                             json_int(status_of(s, w), "canaryWeight", 0) == 0;
 
     count_time(&w->pods.rejected_ms,
                u->work && is_rejected && u->ready[SIDE_CANARY] > 0 && u->ready[SIDE_PRIMARY] > 0 &&
                    !awaits_successor(s, w),
                false, ms);
     count_time(&w->pods.left_out_ms, u->left_out > 0, false, ms);
-    if (was_refused(s))
+    if (refusals_of(s).any)
         return;
     if (w->pods.rejected_ms > most_ms)
         rule_broken(s, RULE_JUDGED, w, "a rejected worker takes work");

@@ -16,7 +16,7 @@ static bool has_annotation(const struct stage *s, const struct watched *w, const
 
 static bool is_at_manual_step(const struct stage *s, const struct watched *w, const struct asked *a)
 {
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     int64_t weight = json_int(status, "canaryWeight", 0);
 
     if (a->manual_weight == 0 || !is_analysing(&w->seen))
@@ -30,7 +30,7 @@ static bool is_at_manual_step(const struct stage *s, const struct watched *w, co
 
 static bool waits_for_approval(const struct stage *s, const struct watched *w)
 {
-    const cJSON *release = condition_find(json_get(stage_canary(s, w->name), "status"), "Release");
+    const cJSON *release = condition_find(status_of(s, w), "Release");
 
     return strstr(json_text(release, "message"), "approval") != NULL;
 }
@@ -39,7 +39,7 @@ static bool waits_for_approval(const struct stage *s, const struct watched *w)
 static bool waits_for_somebody(const struct stage *s, const struct watched *w,
                                const struct asked *a)
 {
-    return is_halted(s, w) || w->cannot_run || is_refusing(s) ||
+    return is_halted(s, w) || w->cannot_run || refusals_of(s).go_on ||
            (is_at_manual_step(s, w, a) && !w->progress.approved) ||
            (w->progress.aborted && is_in(&w->seen, "Failed")) || fleet_lacks_partner(s, w) ||
            has_gate(s, a, "confirm-rollout", false) ||
@@ -112,8 +112,8 @@ static void judge_repair(struct stage *s, struct watched *w, const struct asked 
 static bool only_metrics_decide(const struct stage *s, const struct watched *w,
                                 const struct asked *a)
 {
-    return !release_has(s, PODS_FALL | COMMANDS | BY_HAND) && !was_refused(s) && !*group_of(s, w) &&
-           !asked_has_hook(a, "rollout") && !asked_has_hook(a, "pre-rollout") &&
+    return !release_has(s, PODS_FALL | COMMANDS | BY_HAND) && !refusals_of(s).any &&
+           !*group_of(s, w) && !asked_has_hook(a, "rollout") && !asked_has_hook(a, "pre-rollout") &&
            !asked_has_hook(a, "rollback") && s->story->startup_ms < a->deadline_ms &&
            s->story->traffic == 0;
 }
@@ -136,7 +136,7 @@ static void judge_second_try(struct stage *s, struct watched *w, const struct as
 static void note_readiness(const struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     const struct users *u = &w->seen.users;
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     struct progress *p = &w->progress;
 
     count_time(&p->ready_ms, u->ready[SIDE_CANARY] > 0, false, ms);

@@ -82,7 +82,7 @@ static bool relieves_failed_version(const struct simkube_write *write)
 static bool revert_may_be_released(const struct stage *s, const struct watched *w)
 {
     return release_has(s, REVERTS) && (stage_now(s) <= w->pushed_ms + TICK_MS || !is_prompt(s) ||
-                                     was_refused(s) || release_has(s, PODS_FALL));
+                                       refusals_of(s).any || release_has(s, PODS_FALL));
 }
 
 static void judge_phase(struct stage *s, struct watched *w, const struct simkube_write *write)

@@ -14,12 +14,6 @@
 
 /* ---- what is so ---- */
 
-/* Also when both sides run the same version, after a revert or the copy. */
-static bool is_progressing(const struct seen *seen)
-{
-    return strcmp(seen->phase, "Progressing") == 0 || strcmp(seen->phase, "WaitingPromotion") == 0;
-}
-
 static bool splits_pods(const struct stage *s, const struct watched *w)
 {
     return !s->options.flagger &&
@@ -113,20 +107,14 @@ int64_t serving_pods(const struct stage *s, const struct watched *w, const struc
 
 /* ---- the budget ---- */
 
-static const cJSON *strategy_of(const struct stage *s, const struct watched *w)
+int64_t rolling_budget(const cJSON *deployment, const char *name, int64_t replicas,
+                       int64_t rounding)
 {
-    return json_at(stage_workload(s, w->target), "spec", "strategy", NULL);
-}
+    const cJSON *update = json_at(deployment, "spec", "strategy", "rollingUpdate", NULL);
+    const char *percent = json_str(update, name);
 
-static int64_t amount_of(const struct stage *s, const struct watched *w, const char *name,
-                         int64_t rounding)
-{
-    const cJSON *rolling = json_get(strategy_of(s, w), "rollingUpdate");
-    const char *percent = json_str(rolling, name);
-
-    if (percent == NULL)
-        return json_int(rolling, name, 0);
-    return (strtoll(percent, NULL, 10) * w->replicas.whole + rounding) / 100;
+    return percent ? (strtoll(percent, NULL, 10) * replicas + rounding) / 100
+                   : json_int(update, name, 0);
 }
 
 static bool has_budget(const struct stage *s, const struct watched *w)
@@ -134,14 +122,14 @@ static bool has_budget(const struct stage *s, const struct watched *w)
     const struct asked a = asked_by(s, w);
 
     return splits_pods(s, w) && a.last_step > 0 && a.last_step < 100 && !a.watches &&
-           json_get(strategy_of(s, w), "rollingUpdate") != NULL;
+           json_at(stage_workload(s, w->target), "spec", "strategy", "rollingUpdate", NULL);
 }
 
 static void judge_budget(struct stage *s, struct watched *w, const struct seen *now)
 {
     const int64_t whole = w->replicas.whole;
-    int64_t surge = amount_of(s, w, "maxSurge", 99);
-    int64_t unavailable = amount_of(s, w, "maxUnavailable", 0);
+    int64_t surge = rolling_budget(stage_workload(s, w->target), "maxSurge", whole, 99);
+    int64_t unavailable = rolling_budget(stage_workload(s, w->target), "maxUnavailable", whole, 0);
 
     if (surge == 0 && whole <= 1)
         surge = 1;
@@ -353,7 +341,8 @@ static bool lacks_replicas(const struct stage *s, const struct watched *w)
         u->ready[SIDE_PRIMARY] > 0)
         return seen->wanted[SIDE_CANARY] < w->replicas.whole;
     /* Without a surge, the primary gives up its pods before the canary's are ready. */
-    return u->share[SIDE_CANARY] == 0 && amount_of(s, w, "maxSurge", 99) > 0 &&
+    return u->share[SIDE_CANARY] == 0 &&
+           rolling_budget(stage_workload(s, w->target), "maxSurge", w->replicas.whole, 99) > 0 &&
            seen->wanted[SIDE_PRIMARY] < w->replicas.whole;
 }
 

@@ -1,5 +1,4 @@
 /* Rules for the operator's writes of routes, and of what must agree with them. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,25 +13,18 @@ static size_t ready_pods(const struct stage *s, const char *target, enum story_s
     return labels ? story_ready_pods(s->k, labels) : 0;
 }
 
-static const cJSON *service_selector(const struct stage *s, const char *service, const char *end)
-{
-    char name[300];
-
-    snprintf(name, sizeof(name), "%s%s", service, end);
-    return json_at(story_get(s->k, "", "services", name), "spec", "selector", NULL);
-}
-
 /* Another target has pods of its own while no Service selects them. They are no canary then. */
 static size_t ready_on(const struct stage *s, const struct watched *w, enum story_side side)
 {
     size_t count = ready_pods(s, w->target, side);
-    const cJSON *other;
+    const cJSON *other, *service;
 
     if (!*w->other_target)
         return count;
     other = json_at(stage_side(s, w->other_target, SIDE_CANARY), "spec", "selector", "matchLabels",
                     NULL);
-    if (side == SIDE_PRIMARY || json_equal(service_selector(s, w->service, "-canary"), other))
+    service = stage_object(s, "services", w->service, "-canary");
+    if (side == SIDE_PRIMARY || json_equal(json_at(service, "spec", "selector", NULL), other))
         count += ready_pods(s, w->other_target, side);
     return count;
 }
@@ -139,16 +131,11 @@ static void judge_cookies(struct stage *s, const struct watched *w, const cJSON 
     free(text);
 }
 
-static const char *annotation_of(struct stage *s, const struct watched *w, const char *key)
-{
-    return json_text(json_at(stage_canary(s, w->name), "metadata", "annotations", NULL), key);
-}
-
 static void judge_filters(struct stage *s, const struct watched *w, const cJSON *routes)
 {
     const cJSON *rule;
 
-    if (strchr(annotation_of(s, w, "coalmine.dev/route-filters"), '/') == NULL)
+    if (strchr(json_text(annotations_of(s, w), "coalmine.dev/route-filters"), '/') == NULL)
         return;
     cJSON_ArrayForEach(rule, json_at(routes, "spec", "rules", NULL))
     {
@@ -164,7 +151,7 @@ static void judge_testers(struct stage *s, const struct watched *w, const cJSON 
     cJSON *only_first;
     int share;
 
-    if (*annotation_of(s, w, "coalmine.dev/testers") == '\0')
+    if (*json_text(annotations_of(s, w), "coalmine.dev/testers") == '\0')
         return;
     only_first = build_object("spec", build_copy(cJSON_GetArrayItem(rules, 0)), NULL);
     share = users_in_object(only_first, w->service).weight;

@@ -1,5 +1,4 @@
 /* What served before still serves: ports, other people's Services, hosts and autoscalers. */
-#include <stdio.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -104,12 +103,9 @@ static void judge_each_pod(struct stage *s, const struct watched *w)
     static const char *const ends[] = {"", "-primary"};
 
     for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
-        const cJSON *service;
-        char name[100];
+        const cJSON *service = stage_object(s, "services", w->service, ends[i]);
         int port;
 
-        snprintf(name, sizeof(name), "%s%s", w->service, ends[i]);
-        service = story_get(s->k, "", "services", name);
         /* Without a mesh, a switch selects the target alone. Its template is the user's to name. */
         port = selects(service,
                        json_at(stage_side(s, w->target, SIDE_CANARY), "spec", "template", NULL))
@@ -117,16 +113,8 @@ static void judge_each_pod(struct stage *s, const struct watched *w)
                    : deaf_port(s, service, only_some_listen);
         if (port != 0)
             rule_broken(s, RULE_SERVES, w, "port %d of %s leads to pods that listen on another one",
-                        port, name);
+                        port, object_name(service));
     }
-}
-
-static int deaf_port_of(const struct stage *s, const struct watched *w, const char *end)
-{
-    char name[100];
-
-    snprintf(name, sizeof(name), "%s%s", w->service, end);
-    return deaf_port(s, story_get(s->k, "", "services", name), none_listens);
 }
 
 static void judge_service(struct stage *s, const struct watched *w,
@@ -148,7 +136,7 @@ static void judge_deaf_time(struct stage *s, const struct watched *w)
 {
     ms_t since_ms = w->written.deaf_ms;
 
-    if (since_ms != MS_NEVER && is_prompt(s) && !was_refused(s) &&
+    if (since_ms != MS_NEVER && is_prompt(s) && !refusals_of(s).any &&
         stage_now(s) - since_ms > SLACK_MS + lost_ticks(s) * asked_by(s, w).interval_ms)
         rule_broken(s, RULE_SERVES, w, "the pods listen on another port than their Service says");
 }
@@ -156,7 +144,8 @@ static void judge_deaf_time(struct stage *s, const struct watched *w)
 static void note_deaf(struct stage *s, struct watched *w)
 {
     judge_deaf_time(s, w);
-    if (deaf_port_of(s, w, "") == 0 && deaf_port_of(s, w, "-primary") == 0)
+    if (deaf_port(s, stage_object(s, "services", w->service, ""), none_listens) == 0 &&
+        deaf_port(s, stage_object(s, "services", w->service, "-primary"), none_listens) == 0)
         w->written.deaf_ms = MS_NEVER;
     else if (w->written.deaf_ms == MS_NEVER)
         w->written.deaf_ms = stage_now(s);
@@ -231,11 +220,6 @@ static void judge_hosts(struct stage *s, const struct watched *w, const struct s
         rule_broken(s, RULE_SERVES, w, "the takeover of %s loses %s", write->resource, lost);
 }
 
-static bool is_taking_over(const struct watched *w)
-{
-    return *w->seen.phase == '\0' || strcmp(w->seen.phase, "Initializing") == 0;
-}
-
 /* ---- autoscalers ---- */
 
 static bool scales_primary(const struct watched *w, const cJSON *scaler)
@@ -288,9 +272,9 @@ static void judge_operator(struct stage *s, const struct watched *w,
     else if (strcmp(write->resource, "horizontalpodautoscalers") == 0 &&
              scales_primary(w, write->before) && !is_made_by_canary(write->before))
         rule_broken(s, RULE_SERVES, w, "%s is overwritten, and no Canary made it", write->name);
-    else if (is_taking_over(w) && write_is_workload(write))
+    else if (is_taking_over(&w->seen) && write_is_workload(write))
         judge_scaling(s, w, write);
-    else if (is_taking_over(w) && users_are_routed_by(write->resource) && write->after)
+    else if (is_taking_over(&w->seen) && users_are_routed_by(write->resource) && write->after)
         judge_hosts(s, w, write);
 }
 
@@ -305,7 +289,7 @@ void serving_write(struct stage *s, struct watched *w, const struct simkube_writ
     if (!story_has(s, BY_HAND) ||
         (strcmp(write->resource, "services") != 0 && strcmp(write->resource, "pods") != 0))
         return;
-    if (is_taking_over(w)) /* until then, the Service is its owner's */
+    if (is_taking_over(&w->seen)) /* until then, the Service is its owner's */
         return;
     judge_each_pod(s, w);
     if (is_prompt(s))

@@ -22,6 +22,11 @@ const cJSON *annotations_of(const struct stage *s, const struct watched *w)
     return json_at(stage_canary(s, w->name), "metadata", "annotations", NULL);
 }
 
+const cJSON *status_of(const struct stage *s, const struct watched *w)
+{
+    return json_get(stage_canary(s, w->name), "status");
+}
+
 /* So many checks fit into a length of time. */
 static unsigned checks_in(ms_t length_ms, const struct asked *a)
 {
@@ -120,26 +125,18 @@ bool is_only_observed(const struct stage *s, const struct watched *w, const cJSO
     return false;
 }
 
-unsigned asked_count_hooks(const struct stage *s, const struct watched *w, const char *type)
+unsigned asked_count_hooks(const struct asked *a, const char *type)
 {
-    const cJSON *hook;
     unsigned count = 0;
 
-    cJSON_ArrayForEach(hook, asked_by(s, w).webhooks) count +=
-        strcmp(json_text(hook, "type"), type) == 0;
+    for (const cJSON *hook = a->webhooks ? a->webhooks->child : NULL; hook; hook = hook->next)
+        count += strcmp(json_str_or(hook, "type", "rollout"), type) == 0;
     return count;
 }
 
 bool asked_has_hook(const struct asked *a, const char *type)
 {
-    const cJSON *hook;
-
-    cJSON_ArrayForEach(hook, a->webhooks)
-    {
-        if (strcmp(json_str_or(hook, "type", "rollout"), type) == 0)
-            return true;
-    }
-    return false;
+    return asked_count_hooks(a, type) > 0;
 }
 
 bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open)

@@ -18,16 +18,6 @@ static bool changes(const struct simkube_write *write, const char *resource, con
                        json_at(write->after, "spec", member, NULL));
 }
 
-static bool is_installed(const struct seen *seen)
-{
-    return *seen->phase != '\0' && strcmp(seen->phase, "Initializing") != 0;
-}
-
-static int64_t status_weight(const struct stage *s, const struct watched *w)
-{
-    return json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0);
-}
-
 /* Half of the pods are too few for any service. */
 static void judge_takeover(struct stage *s, const struct watched *w, const struct seen *now)
 {
@@ -63,14 +53,15 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
     struct undone *u = &w->undone;
     bool grows = now->wanted[SIDE_CANARY] > w->seen.wanted[SIDE_CANARY];
 
-    if (!is_installed(now) && write_is_operators(write))
+    if (is_taking_over(now) && write_is_operators(write))
         judge_takeover(s, w, now);
     judge_diverged(s, w, write);
-    if (!has_happened(s, ACTION_SYNC) || !is_installed(now))
+    if (!has_happened(s, ACTION_SYNC) || is_taking_over(now))
         return;
     if (changes(write, "services", w->service, "selector"))
         u->selector = !write_is_operators(write);
-    if (status_weight(s, w) == 100) /* the tool's selector is the right one now */
+    if (json_int(status_of(s, w), "canaryWeight", 0) ==
+        100) /* the tool's selector is the right one now */
         u->selector = false;
     if (now->users.work && changes(write, "deployments", w->target, "replicas"))
         u->worker = grows && !write_is_operators(write);
@@ -80,7 +71,7 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
 static bool has_free_hands(const struct stage *s, const struct watched *w)
 {
     return is_prompt(s) && w->seen.there && !is_halted(s, w) && !w->cannot_run &&
-           lost_ticks(s) == 0 && !was_refused(s) && w->seen.users.ready[SIDE_PRIMARY] > 0;
+           lost_ticks(s) == 0 && !refusals_of(s).any && w->seen.users.ready[SIDE_PRIMARY] > 0;
 }
 
 void sync_time(struct stage *s, struct watched *w, ms_t ms)
@@ -100,7 +91,7 @@ void sync_time(struct stage *s, struct watched *w, ms_t ms)
 /* A failed promotion leaves both sides alike, and is still no success. */
 void sync_at_rest(struct stage *s, const struct watched *w)
 {
-    const cJSON *status = json_get(stage_canary(s, w->name), "status");
+    const cJSON *status = status_of(s, w);
     const char *reason = reason_in(stage_canary(s, w->name));
     bool failed = strcmp(json_text(status, "phase"), "Failed") == 0, alike = sides_run_alike(s, w);
     bool is_right = strcmp(reason, "Promoted") == 0 && (alike || !has_happened(s, ACTION_UNDO));

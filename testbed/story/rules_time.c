@@ -25,7 +25,7 @@ static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const
 static ms_t excused_ms(const struct stage *s, const struct watched *w)
 {
     return (w->short_ms < PATIENCE_MS ? w->short_ms : PATIENCE_MS) +
-           (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS;
+           (refusals_of(s).were_met ? PATIENCE_MS : 0) + SLACK_MS;
 }
 
 /* Would users who return have to wait for pods of the primary? */
@@ -54,8 +54,8 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
 {
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
                !w->in_place.only_leaving_serve && !primary_is_unused(w),
-         stands = new && (is_halted(s, w) || is_blocked(s) || awaits_successor(s, w)),
-         refused = was_refused(s);
+         stands = new && (is_halted(s, w) || refusals_of(s).block_moves || awaits_successor(s, w)),
+         refused = refusals_of(s).any;
     /* A worker keeps its share through a push. The new version's checks begin with its own pods. */
     const bool is_replaced = w->seen.users.work && w->seen.updates[SIDE_CANARY];
     ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
@@ -68,7 +68,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
                new && !stands && !is_replaced && s->story->traffic == 0 &&
                    quality_of_metrics(s, w, a) == QUALITY_BAD,
                stands, ms);
-    count_time(&w->unseen_ms, new && w->unseen && !is_blocked(s), false, ms);
+    count_time(&w->unseen_ms, new && w->unseen && !refusals_of(s).block_moves, false, ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
     if (w->checks.may_wait) /* so has the wait for requests; then empty answers fail checks */
@@ -86,7 +86,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
 /* By pods, the end of a rollback is a write to the primary. The canary has no pods by then. */
 static bool end_is_refused(const struct stage *s, const struct watched *w)
 {
-    return w->has_no_mesh && w->seen.wanted[SIDE_CANARY] == 0 && primary_is_frozen(s);
+    return w->has_no_mesh && w->seen.wanted[SIDE_CANARY] == 0 && refusals_of(s).freeze_primary;
 }
 
 /* A person wants the release back, or its switch does, whether it has users or not. */
@@ -100,7 +100,8 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
      * may pods that fall during the watch. */
     int64_t ticks = serves_new(&w->seen) ? 1 : 1 + lost_ticks(s) + (a->watches && is_disturbed(s));
 
-    count_time(&w->unwanted_ms, (called || switched) && !is_blocked(s) && !end_is_refused(s, w),
+    count_time(&w->unwanted_ms,
+               (called || switched) && !refusals_of(s).block_moves && !end_is_refused(s, w),
                called || switched, ms);
     if (w->unwanted_ms > ticks * a->interval_ms + excused_ms(s, w))
         rule_broken(s, RULE_WAY_BACK, w, "a release goes on that was called back");
@@ -111,7 +112,7 @@ static void judge_way_back(struct stage *s, struct watched *w, const struct aske
 static bool promote_is_refused(const struct stage *s, struct watched *w)
 {
     return w->checked[checked_index(w, w->seen.revision[SIDE_CANARY])].by_hand &&
-           w->seen.users.ready[SIDE_CANARY] > 0 && was_refused(s);
+           w->seen.users.ready[SIDE_CANARY] > 0 && refusals_of(s).any;
 }
 
 /* A release that has no users yet, and lacks pods: it gets them in time, or is given up. */
@@ -119,8 +120,8 @@ static void judge_waiting(struct stage *s, struct watched *w, const struct asked
 {
     bool waits = strcmp(w->seen.phase, "Progressing") == 0 && !serves_new(&w->seen) &&
                  w->seen.lacks_pods && !w->seen.alike && w->seen.users.ready[SIDE_PRIMARY] > 0,
-         stands = waits && (is_halted(s, w) || is_blocked(s) || only_weights_change(s) ||
-                            promote_is_refused(s, w));
+         stands = waits && (is_halted(s, w) || refusals_of(s).block_moves ||
+                            refusals_of(s).spare_weights || promote_is_refused(s, w));
     ms_t deadline_ms;
 
     w->rolled = w->rolled || w->seen.updates[SIDE_CANARY];
@@ -155,7 +156,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
                       (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten) ||
                       (rests && w->cannot_run);
     /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
-    bool unmatched = (u->share[SIDE_CANARY] == 100 && only_weights_change(s)) || has_left_mesh(s);
+    bool unmatched =
+        (u->share[SIDE_CANARY] == 100 && refusals_of(s).spare_weights) || has_left_mesh(s);
 
     for (int i = 0; i < SIDES; i++) {
         enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
@@ -167,8 +169,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     }
     lost &= !primary_is_unused(w); /* before the takeover, the Service is its owner's */
     lost |= u->is_cut_off && u->share[SIDE_CANARY] == 100 && u->ready[SIDE_CANARY] > 0 &&
-            !was_refused(s);
-    count_time(&w->nowhere_ms, lost && !is_blocked(s), lost, ms);
+            !refusals_of(s).any;
+    count_time(&w->nowhere_ms, lost && !refusals_of(s).block_moves, lost, ms);
     w->misled = w->misled && lost;
     /* No watch tells of routes that were changed between two processes. */
     at_once = w->misled && !restart_hid(s, w, ACTION_ROUTES);
@@ -176,7 +178,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     at_once |= u->ready[SIDE_CANARY] == 0 && is_analysing(&w->seen) && s->processes == 1 &&
                is_prompt(s) && !w->cannot_run && !w->undone.selector;
     if (w->nowhere_ms >
-        (at_once ? 0 : a->interval_ms) + (met_refusal(s) ? PATIENCE_MS : 0) + SLACK_MS)
+        (at_once ? 0 : a->interval_ms) + (refusals_of(s).were_met ? PATIENCE_MS : 0) + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
     if (lost && rests && same && s->watched_count > 1 && !w->misled && !w->undone.selector &&
@@ -189,9 +191,8 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
 /* Pods give a share that differs from the weight of the step. */
 static int64_t weight_reached(const struct stage *s, const struct watched *w)
 {
-    return w->has_no_mesh
-               ? json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0)
-               : w->seen.users.share[SIDE_CANARY];
+    return w->has_no_mesh ? json_int(status_of(s, w), "canaryWeight", 0)
+                          : w->seen.users.share[SIDE_CANARY];
 }
 
 /* Has another member of its group taken fewer steps, though it has more to take? */

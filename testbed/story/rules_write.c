@@ -23,12 +23,10 @@ static int64_t pods_with_lent(const cJSON *primary)
 static void judge_pods(struct stage *s, struct watched *w, const struct simkube_write *write)
 {
     const char *target = stage_target(stage_canary(s, w->name));
-    size_t len = strlen(target);
     int64_t was = pods_with_lent(write->before), now = pods_with_lent(write->after);
 
-    if (strcmp(write->resource, "deployments") != 0 || strncmp(write->name, target, len) != 0 ||
-        strcmp(write->name + len, "-primary") != 0 ||
-        strncmp(write->user, "coalmine-", strlen("coalmine-")) != 0)
+    if (strcmp(write->resource, "deployments") != 0 ||
+        !name_is_joined(write->name, target, "-primary") || !write_is_operators(write))
         return;
     if (write->verb == SIMKUBE_UPDATED && now < was && !replicas_were_asked_for(s, w, now))
         rule_broken(s, RULE_REPLICAS, w,
@@ -77,8 +75,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
     /* Users whom somebody leads to an idle canary say nothing about the load. */
     bool stray = w->led_astray || (foreign && is_led_astray(was, seen));
 
-    if (was->known && !foreign && !stray && !was_refused(s) &&
-        !now->fixed && now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
+    if (was->known && !foreign && !stray && !refusals_of(s).any && !now->fixed &&
+        now->share[SIDE_CANARY] < was->share[SIDE_CANARY] &&
         now->ready[SIDE_PRIMARY] * 10 < needed * 9 && !is_relief && seen->wanted[SIDE_CANARY] > 0 &&
         w->awaited_ms < PATIENCE_MS - SLACK_MS)
         rule_broken(s, RULE_ENOUGH, w,
@@ -132,11 +130,10 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
                                 w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].by_hand);
     int share = now->users.share[SIDE_CANARY];
     /* Few pods round a share up, so it may exceed a maxWeight that nobody has lowered. */
-    int64_t weight = now->users.fixed || now->users.work
-                         ? json_int(json_get(stage_canary(s, w->name), "status"), "canaryWeight", 0)
-                         : share;
+    int64_t weight =
+        now->users.fixed || now->users.work ? json_int(status_of(s, w), "canaryWeight", 0) : share;
     /* Users leave a primary without pods also during a pause. The server may put that off. */
-    bool late = share == 100 && met_refusal(s) && has_happened(s, ACTION_PODS);
+    bool late = share == 100 && refusals_of(s).were_met && has_happened(s, ACTION_PODS);
     bool advanced = share > w->seen.users.share[SIDE_CANARY] && !foreign && !late &&
                     now->users.ready[SIDE_PRIMARY] > 0 && !follows_pods(w, now);
 
@@ -157,7 +154,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
         rule_broken(s, RULE_WORD, w,
                     "an aborted version is promoted, and nobody has released it again");
     if (promoted && !by_hand && w->lowered &&
-        stage_now(s) > w->edited_ms + TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
+        stage_now(s) > w->edited_ms + TICK_MS + (refusals_of(s).were_met ? PATIENCE_MS : 0))
         rule_broken(s, RULE_RELEASES, w, "an edit of the Canary promotes");
 }
 
@@ -247,7 +244,7 @@ static void judge_deadline(struct stage *s, struct watched *w, const struct seen
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
                   !has_happened(s, ACTION_COMMAND) && !has_gate(s, &a, "rollback", true) &&
-                  !*group_of(s, w) && !was_refused(s) && !gateway_refuses(s, w) &&
+                  !*group_of(s, w) && !refusals_of(s).any && !gateway_refuses(s, w) &&
                   !has_gathered_in_vain(w, &a);
     ms_t had_ms = promotes ? w->promoted_ms : stage_now(s) - w->started_ms;
 
@@ -317,7 +314,7 @@ static void judge_group(struct stage *s, struct watched *w, const struct seen *n
          advances = now->users.share[SIDE_CANARY] > w->seen.users.share[SIDE_CANARY] && !foreign &&
                     now->users.ready[SIDE_PRIMARY] > 0 && !now->alike && !follows_pods(w, now);
 
-    if (advances && w->ahead_ms > TICK_MS + (met_refusal(s) ? PATIENCE_MS : 0))
+    if (advances && w->ahead_ms > TICK_MS + (refusals_of(s).were_met ? PATIENCE_MS : 0))
         rule_broken(s, RULE_SHARING, w, "a member of a group leaves another one behind");
     for (size_t i = 0; fails && i < s->watched_count; i++) {
         struct watched *other = &s->watched[i];
@@ -350,7 +347,7 @@ static void judge_abort(struct stage *s, struct watched *w, const struct seen *n
     if (obeyed)
         snprintf(w->aborted, sizeof(w->aborted), "%s", w->started);
     w->abort_due_ms = LONG_AGO;
-    if (!obeyed && met_refusal(s))
+    if (!obeyed && refusals_of(s).were_met)
         return; /* the verdict may be a minute old */
     if (!obeyed && happened_between(s, ACTION_PODS, stage_now(s) - TICK_MS, stage_now(s)))
         return; /* the pods came after this tick had looked at them */

@@ -108,7 +108,7 @@ static inline bool story_has(const struct stage *s, unsigned traits)
 {
     return (s->story->traits & traits) != 0;
 }
-/* The same for what has happened in this release, or still lasts. In a plan, all of it lasts. */
+/* The same for what has happened in this release, or still lasts. */
 bool release_has(const struct stage *s, unsigned traits);
 /* exemptions.c */
 unsigned story_traits_of(const struct story *story, const struct story_event *e);
