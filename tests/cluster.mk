@@ -4,14 +4,14 @@ $(BUILD)/cluster/%: $(BUILD)/obj/tests/cluster/%.o $(LIBS)
 	@mkdir -p $(@D)
 	$(LINK) $< $(LIBS) $(LDLIBS_ALL)
 
-# the long ones first, and alone the one that keeps the API server busy
+# The long ones come first. many.sh keeps the API server busy, and kustomize.sh tries the ClusterRole that helm.sh installs and removes.
 LONG_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kills leaders release providers targets)
-LONELY_DRIVE := tests/cluster/drives/many.sh
+LONELY_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kustomize many)
 # installs two charts for the whole cluster, as users do
 LAST_DRIVE := tests/cluster/drives/migrate.sh
 # gitops.sh and the drives that send requests to pods are played on a network of their own
-CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVE) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/testers.sh %/from-argo.sh %/gitops.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
-	-- $(LONELY_DRIVE) -- $(LAST_DRIVE)
+CLUSTER_DRIVES = $(LONG_DRIVES) $(filter-out $(LONG_DRIVES) $(LONELY_DRIVES) $(LAST_DRIVE) %/traffic.sh %/shares.sh %/leave-nginx.sh %/route-filters.sh %/testers.sh %/from-argo.sh %/gitops.sh,$(sort $(wildcard tests/cluster/drives/*.sh))) \
+	$(foreach drive,$(LONELY_DRIVES) $(LAST_DRIVE),-- $(drive))
 
 .PHONY: cluster-programs cluster-check cluster-measure release-check
 cluster-programs: $(BUILD)/calls $(BUILD)/coalmine $(CLUSTER_BINS)
