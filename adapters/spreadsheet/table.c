@@ -456,7 +456,7 @@ static struct table_start start_of(const struct reading *r)
     struct cell_time chosen, other;
 
     if (r->first.kind == TIME_ELAPSED || r->first.hourless)
-        return (struct table_start){START_UNKNOWN};
+        return (struct table_start){.kind = START_UNKNOWN};
     start.kind = r->first.kind == TIME_CLOCK ? START_TIME_OF_DAY
                  : r->first.zoned            ? START_UTC
                                              : START_LOCAL;
