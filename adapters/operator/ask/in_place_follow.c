@@ -120,6 +120,8 @@ static void plan_restore(struct op_tick *t, const struct replica_sets *s, struct
 /* Without the guard, Kubernetes would undo each size, and pods would start and stop for ever. */
 static void plan_sizes(struct op_tick *t, const struct replica_sets *s, struct object_plan *plan)
 {
+    if (is_restored(t, s)) /* it was adopted just now, and a new size would remove its label */
+        return;
     if (s->stable_hash == NULL) {
         if (!s->awaits_adoption) /* it may be the stable one, for which the others are held */
             sets_plan_unmark(s, plan);
