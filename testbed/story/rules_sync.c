@@ -60,9 +60,8 @@ void sync_change(struct stage *s, struct watched *w, const struct seen *now,
         return;
     if (changes(write, "services", w->service, "selector"))
         u->selector = !write_is_operators(write);
-    if (json_int(status_of(s, w), "canaryWeight", 0) ==
-        100) /* the tool's selector is the right one now */
-        u->selector = false;
+    if (json_int(status_of(s, w), "canaryWeight", 0) == 100)
+        u->selector = false; /* the tool's selector is the right one now */
     if (now->users.work && changes(write, "deployments", w->target, "replicas"))
         u->worker = grows && !write_is_operators(write);
 }
