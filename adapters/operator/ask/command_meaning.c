@@ -236,9 +236,14 @@ bool command_leaves_push(struct op_tick *t, const struct queued_command *w)
 {
     const cJSON *in_sync = condition_find(json_get(newest(t), "status"), "InSync");
     struct releases r = releases_shown(t);
+    char meant[RELEASE_NAME_SIZE];
 
+    memcpy(meant, w->release, sizeof meant);
+    /* Edited configs start no release of an aborted version, so the abort cannot wait for one. */
+    if (deviates(t->spec, KEEP_WORD) && r.status.applied != r.status.promoted)
+        meant[strcspn(meant, ".")] = '\0';
     if (w->command != COMMAND_ABORT || r.status.phase != PHASE_FAILED ||
-        release_fits(w->release, r.shown) || strcmp(json_text(in_sync, "reason"), "Pending") != 0)
+        release_fits(meant, r.shown) || strcmp(json_text(in_sync, "reason"), "Pending") != 0)
         return false;
     read_target(t, &r);
     return means_next_push(w->release, &r);
