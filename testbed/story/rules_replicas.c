@@ -228,6 +228,8 @@ bool replicas_were_asked_for(const struct stage *s, const struct watched *w, int
 {
     if (primary_is_unused(w) && pods == w->seen.wanted[SIDE_CANARY])
         return true; /* it follows the target, which still serves with the manifest's number */
+    if (w->replicas.was_resized && pods > 1 && pods == s->story->replicas)
+        return true; /* the manifest's first number; `enough` says how long a person's one lasts */
     return pods == declared_pods(s, w) || is_autoscaled(s, w) ||
            (pods < 64 && (w->replicas.lower_numbers & UINT64_C(1) << pods));
 }
