@@ -105,6 +105,7 @@ CHECK_SCRIPTS := \
 	tests/claims/check.sh \
 	tests/claims/overclaims.sh \
 	tests/cluster/compare_test.sh \
+	tests/cluster/crds_test.sh \
 	tests/docs/check.pl \
 	tests/docs/commands.sh \
 	tests/docs/examples.pl \

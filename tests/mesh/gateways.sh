@@ -7,7 +7,7 @@ providers='istio, gatewayapi, contour'
 
 fetch_gateways() {
     image envoy "$ENVOY"
-    tests/cluster/crds istio gateway contour >"$NODE/crds" || skip "the CRDs' Go modules are not to be had"
+    tests/cluster/crds istio gateway contour >"$NODE/crds" || exit 1
 }
 start_istiod() {
     must kubectl create namespace istio-system

@@ -8,7 +8,7 @@ providers='gatewayapi, traefik'
 fetch_gateways() {
     from_conda traefik=3.6
     image traefik "$(command -v traefik)"
-    tests/cluster/crds gateway traefik >"$NODE/crds" || skip "the CRDs' Go modules are not to be had"
+    tests/cluster/crds gateway traefik >"$NODE/crds" || exit 1
 }
 start_gateways() { must kubectl apply -f tests/node/traefik.yaml; }
 await_gateways() { running traefik traefik; }
