@@ -140,8 +140,10 @@ RUN_TESTS = BUILD=$(BUILD) tests/run $(filter $(TESTS),$(LONGEST)) $(TESTS) --wa
 SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,attack proofs plants-proved plants tests/test_flight)
 check check-all: all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS)
 # Tests that try every call or seed take every seventh, and no test downloads a program.
+# The list of what that leaves out goes to a file; `make check LEFT_OUT=` prints it.
+LEFT_OUT = $(BUILD)/left-out.txt
 check:
-	@SAMPLE_STEP=7 NO_DOWNLOADS=1 $(RUN_TESTS)
+	@LEFT_OUT=$(LEFT_OUT) SLOWEST=$${SLOWEST:-0} SAMPLE_STEP=7 NO_DOWNLOADS=1 $(RUN_TESTS)
 check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
 # The suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.

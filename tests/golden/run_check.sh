@@ -26,6 +26,8 @@ program sampled 'echo "left out: most seeds"; echo done'
 says 0 '^in part  ./sampled: left out most seeds$' ./sampled ./absent
 says 0 '^skipped  ./absent: no server$' ./sampled ./absent
 says 0 'make check-all' ./sampled
+LEFT_OUT=list says 0 '^1 skipped, and 1 ran only some of their cases; list says why$' ./sampled ./absent
+{ grep -q 'no server' list && ! grep -q 'no server' out; } || { echo 'FAILED - the list did not go to its file'; failed=1; }
 says 0 '^ +[0-9]+ s +[0-9]+ s of CPU  ./good$' ./good ./absent
 
 # None of these ends before all three have begun, and there is one place.
