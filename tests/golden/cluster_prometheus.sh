@@ -44,6 +44,13 @@ test_the_chart_of_victoria_metrics_is_found() {
     says 'asking the Prometheus of Service shop/vms-victoria-metrics-single-server'
 }
 
+test_in_place_mode_without_a_counter_gets_three_ways_out() {
+    init_beside prometheus 'selector: {component: prometheus}, ports: [{port: 9090}]' 200 '{"status": "success", "data": {"result": []}}'
+    exits 0 "$coalmine" init shop/web --kubeconfig kubeconfig --in-place
+    tr -s ' \n' ' ' <"$err" >"$out"
+    says 'export a counter from the application, add a smoke test with --load-tester URL, or leave out --in-place'
+}
+
 test_a_refusal_of_the_mesh_needs_a_port_forward() {
     init_beside prometheus 'selector: {component: prometheus}, ports: [{name: admin-http, port: 9090}]' 403 ''
     says 'kubectl -n shop port-forward service/prometheus 9090:9090'

@@ -144,6 +144,10 @@ for name in plain worker istio gateway nginx linkerd; do
     "$coalmine" init --in-place "$apps/$name.yaml" >canary.yaml 2>advice
     init_passes canary.yaml advice || fail "init --in-place $name.yaml"
 done
+for name in istio gateway nginx linkerd; do
+    run 0 init --in-place "$apps/$name.yaml" && says 'if your proxy balances' && never_says 'keep their connections'
+done
+run 0 init --in-place "$apps/plain.yaml" && says 'keep their connections'
 sed '1i# Source: shop/templates/app.yaml' app.yaml >chart.yaml
 run 0 init --in-place chart.yaml && says templates/canary.yaml && never_says "$about_the_copy"
 sed 's/replicas: 10/strategy: {type: Recreate}/' app.yaml >recreate.yaml && run 3 init --in-place recreate.yaml && says 'Recreate.*-primary copy'
@@ -152,7 +156,7 @@ run 2 init --in-place app.yaml --provider istio && says 'cannot have a router'
 
 # ---- the other verbs ----
 
-run 0 render good.yaml app.yaml --step 2 && says 'name: web-canary' 'pod-template-hash: HASH' 'app: store'
+run 0 render good.yaml app.yaml --step 2 && says 'name: web-canary' 'pod-template-hash: HASH' 'app: store' && never_says "(\"\"|''):"
 [ "$(grep -c '^kind:' out)" = 1 ] || fail 'one object'
 run 1 render good.yaml --provider istio && says 'cannot have a router'
 run 1 convert good.yaml --provider istio && says 'is not converted' 'provider: kubernetes'
