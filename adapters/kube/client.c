@@ -222,7 +222,7 @@ static bool guard_refuses(const struct kube_client *c, const struct api_call *ca
 }
 
 /* The parts of a request that only this file knows: address, identity, credentials. */
-#define GROUPS_MAX 60u /* of a user in whose name is asked; the others do not count */
+#define GROUPS_MAX IMPERSONATION_HEADERS_MAX /* further groups of `as_user` do not count */
 struct wire {
     struct http_header headers[5 + GROUPS_MAX];
     char *groups; /* what the last headers point into */
@@ -252,12 +252,26 @@ static void hide_credential(const struct wire *w, struct kube_error *e)
     }
 }
 
+static void note_unauthorized(struct kube_client *c, const struct wire *w, struct kube_error *e)
+{
+    const char *hint = kube_config_unauthorized_hint(c->config);
+    size_t len = strlen(e->message);
+
+    kube_config_unauthorized(c->config, strbuf_str(&w->authorization));
+    if (hint)
+        snprintf(e->message + len, sizeof e->message - len, ": %s", hint);
+}
+
 static bool add_identity(const struct kube_client *c, struct wire *w)
 {
+    const struct impersonation *as = kube_config_impersonation(c->config);
     char *rest = NULL;
 
-    if (!c->as_user)
+    if (!c->as_user) {
+        for (size_t i = 0; i < as->count; i++)
+            w->headers[w->req.header_count++] = as->headers[i];
         return true;
+    }
     w->headers[w->req.header_count++] = (struct http_header){"Impersonate-User", c->as_user};
     w->groups = strdup(c->as_groups ? c->as_groups : "");
     for (char *group = w->groups ? strtok_r(w->groups, ",", &rest) : NULL;
@@ -331,7 +345,7 @@ static int send_once(struct kube_client *c, const struct api_call *call, struct 
                          http_response_header(ret, "Retry-After"), call->path, reterr);
         r = kube_reason_errno(reterr->reason);
         if (ret->status == 401)
-            kube_config_unauthorized(c->config, strbuf_str(&w.authorization));
+            note_unauthorized(c, &w, reterr);
     }
     if (r != 0)
         hide_credential(&w, reterr);
@@ -660,7 +674,7 @@ int kube_stream(struct kube_client *c, const struct resource *r, const char *pat
                          http_response_header(&resp, "Retry-After"), path_and_query, reterr);
         result = kube_reason_errno(reterr->reason);
         if (resp.status == 401)
-            kube_config_unauthorized(c->config, strbuf_str(&w.authorization));
+            note_unauthorized(c, &w, reterr);
     }
     if (result != 0)
         hide_credential(&w, reterr);

@@ -18,14 +18,17 @@
 #define FILES_LOOK_MS 20000
 #define EXEC_LEEWAY_MS 10000
 #define SERVICE_ACCOUNT "/var/run/secrets/kubernetes.io/serviceaccount"
+#define REFRESH_HINT "any request of kubectl with this context refreshes it"
 
 struct kube_config {
     struct arena *arena;
-    const char *server, *ns, *proxy_url;
+    const char *server, *ns, *proxy_url, *context;
     bool in_cluster;
     struct http_tls tls;
     const char *token, *token_file;
+    bool is_id_token;
     const char *username, *password;
+    struct impersonation as;
     struct exec_plugin *exec; /* NULL = none */
     /* what was read or run last */
     struct arena *token_arena;
@@ -331,7 +334,7 @@ static void add_authority(struct loader *l, cJSON *cluster)
 }
 
 /* KUBERNETES_EXEC_INFO: what the plugin may know about the cluster. */
-static const char *exec_info(struct loader *l, const char *api_version, bool with_cluster)
+static const char *exec_info(struct loader *l, const struct exec_plugin *p, bool with_cluster)
 {
     const struct kube_config *c = l->config;
     const char *proxy = c->proxy_url ? c->proxy_url
@@ -344,7 +347,7 @@ static const char *exec_info(struct loader *l, const char *api_version, bool wit
     char *text;
 
     json_set_str(info, "kind", "ExecCredential");
-    json_set_str(info, "apiVersion", api_version);
+    json_set_str(info, "apiVersion", p->api_version);
     spec = json_child_object(info, "spec");
     if (with_cluster && c->server) {
         cluster = json_child_object(spec, "cluster");
@@ -359,7 +362,7 @@ static const char *exec_info(struct loader *l, const char *api_version, bool wit
         if (l->exec_config)
             cJSON_AddItemToObject(cluster, "config", node_to_json(l->exec_config));
     }
-    json_set_bool(spec, "interactive", false);
+    json_set_bool(spec, "interactive", p->interactive);
     text = json_print(info);
     out = text ? arena_strdup(c->arena, text) : "";
     free(text);
@@ -389,23 +392,55 @@ static void load_exec(struct loader *l, const struct file *f, const struct node 
         complain_at(
             l, f, exec, ".exec.apiVersion",
             "expected client.authentication.k8s.io/v1 or client.authentication.k8s.io/v1beta1");
-    if (mode && strcmp(mode, "Always") == 0)
+    p->interactive = l->source->has_terminal && !(mode && strcmp(mode, "Never") == 0);
+    if (mode && strcmp(mode, "Always") == 0 && !p->interactive)
         complain_at(l, f, exec, ".exec.interactiveMode",
-                    "Always: a plugin that needs a terminal cannot be used here");
+                    l->source->as_kubectl ? "Always: the plugin needs a terminal as standard input"
+                                          : "Always: the operator has no terminal for a plugin");
     if (!p->command || !p->api_version)
         return;
     p->argv = exec_arguments(l, exec, p->command);
-    p->envp =
-        exec_environment(l, f, node_get(exec, "env"),
-                         exec_info(l, p->api_version, bool_of(l, f, exec, "provideClusterInfo")));
+    p->envp = exec_environment(l, f, node_get(exec, "env"),
+                               exec_info(l, p, bool_of(l, f, exec, "provideClusterInfo")));
     if (p->argv && p->envp)
         l->config->exec = p;
+}
+
+/* kubectl also refreshes the id-token, and writes the new one into the file. We only send it. */
+static void load_auth_provider(struct loader *l, const struct file *f, const struct node *provider)
+{
+    struct kube_config *c = l->config;
+    const char *name = string_of(l, f, provider, "name");
+
+    if (!name || strcmp(name, "oidc") != 0) {
+        complain_at(l, f, provider, ".auth-provider",
+                    arena_printf(l->diags->arena,
+                                 "\"%s\" is not supported; expected oidc, or an exec plugin",
+                                 name ? name : ""));
+        return;
+    }
+    if (c->token || c->token_file)
+        return;
+    c->token = string_of(l, f, node_get(provider, "config"), "id-token");
+    c->is_id_token = true;
+    if (!c->token)
+        complain_at(l, f, provider, ".auth-provider", "oidc has no id-token; " REFRESH_HINT);
+}
+
+static bool is_given(const struct node *n)
+{
+    return n && n->kind != NODE_NULL;
 }
 
 static void load_user(struct loader *l, const struct file *f, const struct node *user)
 {
     struct kube_config *c = l->config;
+    const struct node *wrong = NULL;
+    const char *error = impersonation_read(&c->as, c->arena, user, &wrong);
 
+    if (error)
+        complain_at(l, f, wrong, NULL,
+                    arena_printf(l->diags->arena, "cannot impersonate: %s", error));
     c->tls.cert_pem = pem_of(l, f, user, "client-certificate-data");
     if (!c->tls.cert_pem)
         c->tls.cert_file = path_of(l, f, user, "client-certificate");
@@ -420,11 +455,10 @@ static void load_user(struct loader *l, const struct file *f, const struct node 
     c->token_file = path_of(l, f, user, "tokenFile");
     c->username = string_of(l, f, user, "username");
     c->password = string_of(l, f, user, "password");
-    if (node_get(user, "exec"))
+    if (is_given(node_get(user, "exec")))
         load_exec(l, f, node_get(user, "exec"));
-    if (node_get(user, "auth-provider"))
-        complain_at(l, f, node_get(user, "auth-provider"), ".auth-provider",
-                    "auth providers are gone since Kubernetes 1.26; use an exec plugin");
+    if (is_given(node_get(user, "auth-provider")))
+        load_auth_provider(l, f, node_get(user, "auth-provider"));
 }
 
 static const char *current_context(struct loader *l)
@@ -441,6 +475,51 @@ static const char *current_context(struct loader *l)
     return NULL;
 }
 
+static bool is_in_pod(const struct kube_config_source *s)
+{
+    return s->service_host && *s->service_host;
+}
+
+static const char *service_account_file(struct loader *l, const char *name)
+{
+    const char *folder = l->source->service_account;
+
+    return arena_printf(l->config->arena, "%s/%s", folder ? folder : SERVICE_ACCOUNT, name);
+}
+
+/* NULL if no service account is mounted. */
+static const char *pod_namespace(struct loader *l)
+{
+    const struct kube_config_source *s = l->source;
+    struct arena *a = l->config->arena;
+    const char *bytes;
+    size_t len;
+
+    if (file_read(a, service_account_file(l, "namespace"), 256, &bytes, &len) != 0)
+        return NULL;
+    if (s->as_kubectl && s->pod_namespace && *s->pod_namespace)
+        return arena_strdup(a, s->pod_namespace);
+    return arena_strndup(a, bytes, strcspn(bytes, "\n") < len ? strcspn(bytes, "\n") : len);
+}
+
+static int load_in_cluster(struct loader *l)
+{
+    const struct kube_config_source *s = l->source;
+    struct kube_config *c = l->config;
+    bool v6 = strchr(s->service_host, ':') != NULL;
+
+    c->in_cluster = true;
+    c->server = arena_printf(c->arena, v6 ? "https://[%s]:%s" : "https://%s:%s", s->service_host,
+                             s->service_port ? s->service_port : "443");
+    if (s->master)
+        c->server = without_end_slash(c->arena, s->master);
+    c->tls.ca_file = service_account_file(l, "ca.crt");
+    c->token_file = service_account_file(l, "token");
+    if (!c->ns)
+        c->ns = pod_namespace(l);
+    return 0;
+}
+
 static int load_context(struct loader *l)
 {
     struct kube_config *c = l->config;
@@ -450,12 +529,21 @@ static int load_context(struct loader *l)
     const struct node *n;
 
     if (name && !context)
-        complain_at(l, l->file_count ? &l->files[0] : NULL, NULL, ".current-context",
+        complain_at(l, l->file_count ? &l->files[0] : NULL, NULL,
+                    l->source->context ? "--context" : ".current-context",
                     arena_printf(l->diags->arena, "context \"%s\" does not exist", name));
     if (context) {
+        c->context = arena_strdup(c->arena, name);
         c->ns = string_of(l, f, context, "namespace");
         cluster = string_of(l, f, context, "cluster");
         user = string_of(l, f, context, "user");
+    }
+    /* In a pod, kubectl takes what the context leaves open from the pod. */
+    if (l->source->as_kubectl && is_in_pod(l->source) && l->diags->errors == 0) {
+        if (!cluster && !user)
+            return load_in_cluster(l);
+        if (!c->ns)
+            c->ns = pod_namespace(l);
     }
     if (cluster) {
         n = find_entry(l, "clusters", "cluster", cluster, &f);
@@ -481,28 +569,6 @@ static int load_context(struct loader *l)
     return l->diags->errors > 0 ? -EINVAL : 0;
 }
 
-static int load_in_cluster(struct loader *l)
-{
-    const struct kube_config_source *s = l->source;
-    const char *folder = s->service_account ? s->service_account : SERVICE_ACCOUNT;
-    struct kube_config *c = l->config;
-    const char *bytes;
-    size_t len;
-    bool v6 = strchr(s->service_host, ':') != NULL;
-
-    c->in_cluster = true;
-    c->server = arena_printf(c->arena, v6 ? "https://[%s]:%s" : "https://%s:%s", s->service_host,
-                             s->service_port ? s->service_port : "443");
-    if (s->master)
-        c->server = without_end_slash(c->arena, s->master);
-    c->tls.ca_file = arena_printf(c->arena, "%s/ca.crt", folder);
-    c->token_file = arena_printf(c->arena, "%s/token", folder);
-    if (file_read(c->arena, arena_printf(c->arena, "%s/namespace", folder), 256, &bytes, &len) == 0)
-        c->ns =
-            arena_strndup(c->arena, bytes, strcspn(bytes, "\n") < len ? strcspn(bytes, "\n") : len);
-    return 0;
-}
-
 static int load(struct loader *l)
 {
     const struct kube_config_source *s = l->source;
@@ -512,15 +578,15 @@ static int load(struct loader *l)
         r = read_file_into(l, s->path, false);
     else if (s->path_list && *s->path_list)
         r = read_list(l, s->path_list);
-    else if (s->service_host && *s->service_host)
+    else if (is_in_pod(s) && !s->as_kubectl)
         return load_in_cluster(l);
     else if (s->home && *s->home)
         r = read_file_into(l, arena_printf(l->config->arena, "%s/.kube/config", s->home), true);
     if (r != 0)
         return r;
-    if (l->file_count > 0)
+    if (l->file_count > 0 || (s->as_kubectl && s->context))
         return load_context(l);
-    if (s->service_host && *s->service_host)
+    if (is_in_pod(s))
         return load_in_cluster(l);
     if (!s->master)
         return -ENOENT;
@@ -590,6 +656,21 @@ const char *kube_config_server(const struct kube_config *c)
 const char *kube_config_namespace(const struct kube_config *c)
 {
     return c->ns && *c->ns ? c->ns : "default";
+}
+
+const char *kube_config_context(const struct kube_config *c)
+{
+    return c->context;
+}
+
+const struct impersonation *kube_config_impersonation(const struct kube_config *c)
+{
+    return &c->as;
+}
+
+const char *kube_config_unauthorized_hint(const struct kube_config *c)
+{
+    return c->is_id_token ? "the kubeconfig's id-token may have expired; " REFRESH_HINT : NULL;
 }
 
 const char *kube_config_proxy_url(const struct kube_config *c)

@@ -17,6 +17,7 @@
 #include "adapters/base/diag.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/http/http.h"
+#include "adapters/kube/impersonation.h"
 
 /* Where to look; all borrowed for the call except `environment`. Library code reads no environment:
  * main hands it in. */
@@ -38,14 +39,18 @@ struct kube_config_source {
     /* Is told what an exec plugin wrote to its standard error; NULL = that is ours. */
     void (*hear_plugin)(void *ctx, const char *text);
     void *hear_ctx;
+    bool as_kubectl;           /* choose the cluster and the namespace by kubectl's rules */
+    const char *pod_namespace; /* $POD_NAMESPACE, for `as_kubectl` */
+    bool has_terminal;         /* standard input is a terminal, and an exec plugin may use it */
 };
 
 struct kube_config;
 
 /*
- * Order: `path`, `path_list`, in-cluster (when service_host is set), `home`. Everything wrong in
- * the files is added to `diags`. Returns 0, -ENOENT when there is nothing to read, -EINVAL after
- * adding diags, -EACCES and other reading errors (with a diag), or -ENOMEM.
+ * Order: `path`, `path_list`, in-cluster (when service_host is set), `home`. With `as_kubectl`,
+ * in-cluster comes last. Everything wrong in the files is added to `diags`. Returns 0, -ENOENT when
+ * there is nothing to read, -EINVAL after adding diags, -EACCES and other reading errors (with a
+ * diag), or -ENOMEM.
  */
 int kube_config_load(const struct kube_config_source *source, struct diags *diags,
                      struct kube_config **ret_config);
@@ -59,6 +64,12 @@ void kube_config_free(struct kube_config *c);
 const char *kube_config_server(const struct kube_config *c);
 /* The context's or service account's namespace, or "default". */
 const char *kube_config_namespace(const struct kube_config *c);
+/* The name of the context in use, or NULL. */
+const char *kube_config_context(const struct kube_config *c);
+/* The headers that every request needs beside Authorization. */
+const struct impersonation *kube_config_impersonation(const struct kube_config *c);
+/* What the user can do about a 401, or NULL. */
+const char *kube_config_unauthorized_hint(const struct kube_config *c);
 /* NULL, or the cluster's proxy-url. */
 const char *kube_config_proxy_url(const struct kube_config *c);
 /* The service account of a pod: its API server is next door, and reached without a proxy. */

@@ -105,7 +105,8 @@ static int start(const struct exec_plugin *p, pid_t *ret_pid, int *ret_fd, int *
     sigfillset(&all);
     posix_spawn_file_actions_init(&actions);
     posix_spawnattr_init(&attributes);
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
+    if (!p->interactive)
+        posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&actions, fds[1], 1);
     if (errors[1] >= 0)
         posix_spawn_file_actions_adddup2(&actions, errors[1], 2);
@@ -159,10 +160,9 @@ int exec_doze(const struct clock *clock)
 }
 
 /* Until it has ended: 0 with its wait status, or -Exxx after killing it. */
-static int await(pid_t pid, int fd, int errors, const struct clock *clock, struct strbuf *out,
-                 struct strbuf *said, int *ret_status)
+static int await(pid_t pid, int fd, int errors, const struct clock *clock, int64_t due_ms,
+                 struct strbuf *out, struct strbuf *said, int *ret_status)
 {
-    int64_t due_ms = clock->mono_ms(clock->self) + RUN_MS_MAX;
     int r = 0;
 
     for (;;) {
@@ -205,6 +205,7 @@ static int cannot_start(const struct exec_plugin *p, int error, char *reterr, si
 int exec_plugin_run(const struct exec_plugin *p, const struct clock *clock,
                     struct exec_credential *ret, char *reterr, size_t reterr_size)
 {
+    int64_t due_ms = p->interactive ? INT64_MAX : clock->mono_ms(clock->self) + RUN_MS_MAX;
     struct strbuf out = STRBUF_INIT, said = STRBUF_INIT;
     char text[384];
     pid_t pid = -1;
@@ -213,7 +214,7 @@ int exec_plugin_run(const struct exec_plugin *p, const struct clock *clock,
     r = start(p, &pid, &fd, &errors);
     if (r != 0)
         return cannot_start(p, r, reterr, reterr_size);
-    r = await(pid, fd, errors, clock, &out, &said, &status);
+    r = await(pid, fd, errors, clock, due_ms, &out, &said, &status);
     close(fd);
     if (errors >= 0)
         close(errors);

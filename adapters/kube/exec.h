@@ -6,6 +6,7 @@
 #ifndef COALMINE_KUBE_EXEC_H
 #define COALMINE_KUBE_EXEC_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,6 +21,7 @@ struct exec_plugin {
     const char *install_hint; /* or NULL */
     void (*hear)(void *ctx, const char *text); /* gets its standard error; NULL = that is ours */
     void *hear_ctx;
+    bool interactive; /* it gets our standard input, and has no time limit */
 };
 
 /* What it said; owned texts, each may be NULL. */

@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "adapters/kube/config.h"
@@ -44,6 +45,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(kube_config_server(config));
         assert(kube_config_namespace(config)[0]);
         assert(kube_config_tls(config));
+        for (size_t i = 0; i < kube_config_impersonation(config)->count; i++) {
+            const struct http_header *h = &kube_config_impersonation(config)->headers[i];
+
+            assert(!strpbrk(h->name, ":\r\n") && !strpbrk(h->value, "\r\n"));
+        }
     } else {
         assert(r == -ENOENT || r == -ENOMEM || diags.errors > 0);
     }

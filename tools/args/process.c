@@ -113,6 +113,9 @@ struct kube_config_source kube_source(const struct args *args, const struct http
         .service_port = getenv("KUBERNETES_SERVICE_PORT"),
         .environment = environ,
         .proxies = proxies,
+        .as_kubectl = true,
+        .pod_namespace = getenv("POD_NAMESPACE"),
+        .has_terminal = isatty(STDIN_FILENO),
     };
 }
 

@@ -18,7 +18,7 @@ const char *user_of_environment(struct arena *arena);
 /* Where kubectl looks for a cluster, --kubeconfig and --context included. */
 struct kube_config_source kube_source(const struct args *args, const struct http_options *proxies);
 /*
- * The cluster of --kubeconfig and --context, of $KUBECONFIG, of the pod or of ~/.kube/config. NULL
+ * The cluster of --kubeconfig and --context, of $KUBECONFIG, of ~/.kube/config or of the pod. NULL
  * when there is none: why is on stderr.
  */
 struct kube_config *config_of_environment(const struct args *args, struct arena *arena,

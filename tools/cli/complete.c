@@ -8,7 +8,7 @@
 #include "engine/deviation.h"
 
 /* Shell commands that print what the cluster or the kubeconfig has. Each gives up soon. */
-#define ROLLOUTS "timeout 2 coalmine status --output name 2>/dev/null"
+#define ROLLOUTS "timeout 2 coalmine status --output name </dev/null 2>/dev/null"
 #define NAMESPACES ROLLOUTS " | cut -d/ -f1 | sort -u"
 #define CONTEXTS "kubectl config get-contexts --output name 2>/dev/null"
 

@@ -335,6 +335,8 @@ static struct kube_config *load_config(struct process *p, const char *path)
 
     source.path = *path ? path : NULL;
     source.master = args_get(p->args, "master", NULL);
+    source.as_kubectl = false; /* an operator serves the cluster of its pod */
+    source.has_terminal = false;
     source.hear_plugin = hear_plugin;
     source.hear_ctx = p;
     diags_init(&diags, p->arena);

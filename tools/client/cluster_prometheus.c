@@ -140,7 +140,8 @@ static int perform(void *self, const struct http_request *request,
 {
     const struct cluster_prometheus *p = self;
     struct kube_config *config = p->cluster.config;
-    struct http_header headers[2];
+    const struct impersonation *as = kube_config_impersonation(config);
+    struct http_header headers[2 + IMPERSONATION_HEADERS_MAX];
     struct http_request through = {.method = request->method,
                                    .url = request->url,
                                    .headers = headers,
@@ -161,6 +162,8 @@ static int perform(void *self, const struct http_request *request,
     if (credential.len > 0)
         headers[through.header_count++] =
             (struct http_header){"Authorization", strbuf_str(&credential)};
+    for (size_t i = 0; i < as->count; i++)
+        headers[through.header_count++] = as->headers[i];
     if (request->body)
         headers[through.header_count++] =
             (struct http_header){"Content-Type", "application/x-www-form-urlencoded"};
