@@ -11,26 +11,55 @@
 
 /* ---- made ready once ---- */
 
+/* Mark more bounds, evenly spaced, until a run has as many as it can keep apart. */
+static void spread_bounds(uint32_t bound_count, bool *wanted)
+{
+    uint32_t others = 0, room;
+
+    for (uint32_t b = 0; b < bound_count; b++)
+        others += !wanted[b];
+    room = MODEL_BUCKETS - 1 - (bound_count - others);
+    for (uint32_t b = 0, due = 0; b < bound_count; b++) {
+        due += wanted[b] ? 0 : room;
+        if (due >= others) {
+            wanted[b] = true;
+            due -= others;
+        }
+    }
+}
+
 /*
  * Whether a quantile is above a bound depends only on the bucket that holds the bound, so the other
- * buckets are merged. Judges that compare values need more of them, and a mean needs all.
+ * buckets are merged. Judges that compare values need more of them, and a mean needs all. If a
+ * run cannot hold all, those metrics get a coarser histogram of the same range.
  */
 static void choose_bounds(struct whatif_case *c)
 {
     const struct history *h = c->model.history;
     const struct policy *p = c->policy;
-    bool wanted[HISTORY_BOUNDS_MAX] = {false};
+    bool wanted[HISTORY_BOUNDS_MAX] = {false}, is_coarser = false;
 
     for (uint32_t i = 0; i < p->metric_count; i++) {
         const struct policy_metric *m = &p->metrics[i];
         uint32_t reach = m->judged || m->bounds.has_min ? MODEL_BUCKETS / 2 - 1 : 1, above = 0;
 
         reach = policy_is_mean(m->quantile) ? HISTORY_BOUNDS_MAX : reach;
+        if (metric_is_latency(m) && reach > 1 && h->bound_count >= MODEL_BUCKETS) {
+            is_coarser = true;
+            reach = 1;
+        }
         while (above < h->bound_count && h->bounds_ms[above] <= metric_bound_ms(m))
             above++;
         for (uint32_t b = 0; metric_is_latency(m) && b < h->bound_count; b++)
             wanted[b] = wanted[b] || (b + reach >= above && b < above + reach);
+        /* A duration is cut to whole milliseconds, so a bound of 447.4 does not exceed 447. */
+        while (above < h->bound_count && h->bounds_ms[above] < metric_bound_ms(m) + 1)
+            above++;
+        if (metric_is_latency(m) && above < h->bound_count)
+            wanted[above] = true;
     }
+    if (is_coarser)
+        spread_bounds(h->bound_count, wanted);
     c->bucket_count = 1;
     for (uint32_t b = 0; b < h->bound_count && c->bucket_count < MODEL_BUCKETS; b++)
         if (wanted[b])

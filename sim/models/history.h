@@ -9,7 +9,7 @@
 #include "engine/units.h"
 
 #define HISTORY_GAP UINT32_MAX /* in place of the requests of a slot without data */
-#define HISTORY_BOUNDS_MAX 64
+#define HISTORY_BOUNDS_MAX 512 /* Micrometer exports 68 by default */
 #define HISTORY_SLOTS_MAX 600000u /* more than a year of minutes */
 
 enum history_column {

@@ -21,7 +21,7 @@
 extern const double model_bucket_bounds[MODEL_BUCKETS - 1];
 
 /* A recorded distribution of latency: straight lines between the bounds of its buckets. */
-#define MODEL_HISTOGRAM_MAX 64
+#define MODEL_HISTOGRAM_MAX 512
 struct model_histogram {
     uint32_t count;
     double bounds_ms[MODEL_HISTOGRAM_MAX]; /* growing, above 0 */

@@ -146,13 +146,13 @@ test_init_admits_that_it_has_not_tried_the_right_name() {
 test_the_refusal_of_one_query_is_survived_and_quoted() {
     application web
     init_behind_proxy 0 400 avg_over_time
-    says 'status 503: this query is not allowed'
+    says 'status 500: this query is not allowed'
     init_behind_proxy 1 400 'count without'
     says 'kind: Canary'
-    says 'status 503: this query is not allowed'
+    says 'status 500: this query is not allowed'
     does_not_say 'has no label'
     init_behind_proxy 4 400 query
-    says 'status 503: this query is not allowed'
+    says 'status 500: this query is not allowed'
 }
 
 run_cases

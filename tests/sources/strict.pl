@@ -1,7 +1,7 @@
 #!/usr/bin/env perl
 # Makes a Prometheus as strict as hosted stores: each selector must name a metric, and a request line may have 8 KiB.
 #   strict.pl PORT SERVER [STATUS [PATTERN]]
-# STATUS is the answer to a selector without a name. A request that matches PATTERN gets 503, in the form of the clouds.
+# STATUS is the answer to a selector without a name. A request that matches PATTERN gets 500, in the form of the clouds.
 use strict;
 use warnings;
 use IO::Socket::INET;
@@ -15,7 +15,7 @@ sub answer {
     my $query = "$path$form" =~ tr/+/ /r =~ s/%(..)/chr hex $1/ger =~ s/"[^"]*"/""/gr;
     return refusal(414, 'the address is too long') if length $path > 8192;
     return refusal($status // 400, 'each selector must name a metric') if $query =~ /(?<!\w)\{/;
-    return "HTTP/1.0 503 Refused\r\n\r\n" . '{"error":{"message":"this query is not allowed"}}' if $pattern && $query =~ $pattern;
+    return "HTTP/1.0 500 Refused\r\n\r\n" . '{"error":{"message":"this query is not allowed"}}' if $pattern && $query =~ $pattern;
     open my $curl, '-|', qw(curl -sig --http1.0 --noproxy *), $form ? ('--data-binary', $form) : (), "$server$path" or die "curl: $!";
     return <$curl>;
 }

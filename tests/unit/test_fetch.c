@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "tools/audit/fetch.h"
-#include "tools/audit/matrix.h"
+#include "adapters/metrics/matrix.h"
 #include "tests/support/suite.h"
 
 #define DAY_MS INT64_C(86400000)

@@ -208,14 +208,15 @@ static void expect_sample(const char *query, const cJSON *all, const struct prom
 
 static struct prometheus server_of(struct http_client *http)
 {
-    return (struct prometheus){prometheus_wait(arena, http), http, clock_real(), end_s * 1000};
+    return (struct prometheus){prometheus_wait(arena, http), http, clock_real(),
+                               .at_ms = end_s * 1000};
 }
 
 START_TEST(drawn_queries_give_what_prometheus_gives)
 {
     const struct promql_data data = {select_series, NULL};
     struct http_client *http = http_client_curl_new();
-    const struct prometheus server = server_of(http);
+    struct prometheus server = server_of(http);
     int with_values = 0, refused = 0;
 
     for (uint32_t seed = 0; seed < QUERIES; seed++) {
@@ -245,7 +246,7 @@ END_TEST
 START_TEST(a_count_sees_first_errors_a_restart_and_a_lone_sample)
 {
     struct http_client *http = http_client_curl_new();
-    const struct prometheus server = server_of(http);
+    struct prometheus server = server_of(http);
     const char *why = NULL;
     const cJSON *all =
         prometheus_ask(&server, arena, promql_count(arena, "young", "1m"), NULL, &why);

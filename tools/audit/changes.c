@@ -127,19 +127,26 @@ static void add_error_bounds(struct listing *l, uint32_t metric, const struct bu
             add_bound(l, metric, is_min, bound, metric_of_errors(kind, 1, tried[i]));
 }
 
-/* A histogram can only tell its own bounds apart (CM314). */
+/*
+ * A histogram can only tell its own bounds apart (CM314). The next two are tried. Those of a fine
+ * histogram add little, so some more follow, up to 2.5 times today's bound.
+ */
 static void add_latency_bounds(struct listing *l, uint32_t metric)
 {
     const struct history *h = l->setup->plan.model.history;
-    double unit_ms = l->options.kinds[metric] == POLICY_LATENCY_S ? 1000 : 1;
+    double unit_ms = l->options.kinds[metric] == POLICY_LATENCY_S ? 1000 : 1, last_ms = 0;
     struct threshold_range b;
 
     metric_bounds(&l->spec->analysis.metrics[metric], &b);
-    for (uint32_t i = 0, added = 0; b.has_max && i + 1 < h->bound_count && added < 2; i++)
-        if (h->bounds_ms[i] > b.max * unit_ms) {
-            add_bound(l, metric, false, b.max, h->bounds_ms[i] / unit_ms);
+    for (uint32_t i = 0, added = 0; b.has_max && i + 1 < h->bound_count; i++) {
+        const double ms = h->bounds_ms[i], today_ms = b.max * unit_ms;
+
+        if (ms > today_ms && (added < 2 || (ms >= 1.3 * last_ms && ms <= 2.5 * today_ms))) {
+            add_bound(l, metric, false, b.max, ms / unit_ms);
+            last_ms = ms;
             added++;
         }
+    }
 }
 
 /* ---- times and steps ---- */

@@ -5,15 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/metrics/matrix.h"
+#include "adapters/metrics/retry.h"
 #include "engine/num.h"
-#include "tools/audit/matrix.h"
 
 #define PIECE_POINTS 10000u /* Prometheus answers 11,000 at most */
 #define PIECE_BUCKETS 2880u /* a histogram has many series */
 #define PIECE_MIN_MS 3600000
-#define RETRIES 3
-#define RETRY_MS 1000
-#define RETRY_AFTER_MAX_S 60
 #define TIMEOUT_MS 60000
 
 /* ---- answers ---- */
@@ -106,27 +104,20 @@ static const char *without_query(struct arena *arena, const char *error)
 
 enum piece_end { PIECE_READ, PIECE_TOO_LARGE, PIECE_LATER, PIECE_FAILED };
 
-/* Prometheus answers 503 both while it starts and when a query has taken too long. */
-static enum piece_end end_of_refusal(int status, const char *text)
+static enum piece_end end_of_refusal(const struct http_response *r)
 {
-    if (status == 429 || status == 502 || (status == 503 && !strstr(text, "time")))
+    if (retry_is_asked_for(r))
         return PIECE_LATER;
-    return status == 400 || status == 413 || status == 422 || status >= 500 ? PIECE_TOO_LARGE
-                                                                            : PIECE_FAILED;
+    if (r->status == 400 || r->status == 413 || r->status == 422 || r->status >= 500)
+        return PIECE_TOO_LARGE;
+    return PIECE_FAILED;
 }
 
-static ms_t retry_after_ms(const struct http_response *r)
-{
-    const char *text = http_response_header(r, "Retry-After");
-    double seconds;
-
-    if (!text || !num_parse(text, strlen(text), &seconds) || !(seconds > 0))
-        return 0;
-    return (ms_t)(1000 * (seconds < RETRY_AFTER_MAX_S ? seconds : RETRY_AFTER_MAX_S));
-}
-
-/* After each request the server is left alone for half of the time that it took. */
-static enum piece_end ask_piece(struct fetching *f, const char *query)
+/*
+ * After each request the server is left alone for half of the time that it took. With PIECE_LATER,
+ * the wait for the next attempt is over too.
+ */
+static enum piece_end ask_piece(struct fetching *f, const char *query, int retries)
 {
     const struct clock *clock = f->server->clock;
     const struct metric_range range = {f->first_ms + f->from * f->step_ms,
@@ -140,7 +131,6 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
     took_ms = clock->mono_ms(clock->self) - began_ms;
     f->server->answered = f->server->answered || !f->error;
     f->server->is_down = f->error != NULL;
-    f->retry_after_ms = 0;
     if (f->error) {
         f->error = without_query(f->arena, f->error);
         end = !f->server->answered    ? PIECE_FAILED
@@ -151,9 +141,8 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
         end = PIECE_TOO_LARGE;
     } else if (r.status >= 300) {
         f->error = refusal_of(f->arena, &r);
-        end = end_of_refusal(r.status, r.body);
+        end = end_of_refusal(&r);
         f->server->is_down = end == PIECE_LATER;
-        f->retry_after_ms = retry_after_ms(&r);
     } else {
         f->error = matrix_read(r.body, r.body_len, on_sample, f);
         if (f->error && http_response_is_page(&r))
@@ -162,6 +151,8 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
             keep_series(f, &r);
         end = f->error ? PIECE_FAILED : PIECE_READ;
     }
+    if (end == PIECE_LATER && !retry_wait(clock, &r, retries))
+        end = PIECE_FAILED;
     http_response_release(&r);
     clock->sleep_ms(clock->self, took_ms / 2);
     return end;
@@ -174,7 +165,6 @@ static enum piece_end ask_piece(struct fetching *f, const char *query)
 int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query kind, uint32_t from,
                       uint32_t to)
 {
-    const struct clock *clock = f->server->clock;
     uint32_t *accepted = &f->server->accepted[kind];
     uint32_t piece = kind == FETCH_BUCKETS ? PIECE_BUCKETS : PIECE_POINTS;
     int retries = 0;
@@ -187,23 +177,22 @@ int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query ki
         enum piece_end end;
 
         f->to = to - f->from > piece ? f->from + piece : to;
-        end = ask_piece(f, query);
+        end = ask_piece(f, query, retries);
         if (end == PIECE_READ) {
             f->from = f->to;
             retries = 0;
         } else if (end == PIECE_TOO_LARGE && f->to - f->from > 1 &&
                    (f->to - f->from) * f->step_ms > PIECE_MIN_MS) {
             piece = *accepted = (f->to - f->from) / 2;
-        } else if (end == PIECE_LATER && retries < RETRIES) {
-            ms_t wait_ms = (ms_t)RETRY_MS << retries++;
-
-            clock->sleep_ms(clock->self, wait_ms > f->retry_after_ms ? wait_ms : f->retry_after_ms);
+        } else if (end == PIECE_LATER) {
+            retries++;
         } else {
             return -EIO;
         }
     }
     if (f->rc == -E2BIG)
-        f->error = "its histogram has more than 64 buckets";
+        f->error =
+            arena_printf(f->arena, "its histogram has more than %d buckets", HISTORY_BOUNDS_MAX);
     return f->rc == -E2BIG ? -ENODATA : f->rc;
 }
 

@@ -25,7 +25,6 @@ struct fetching {
     uint32_t row_count, last_row;
     cJSON *series;       /* if it is set, it gets the series of the answers, and the rows do not */
     uint32_t from, to;   /* the piece that is being read */
-    ms_t retry_after_ms; /* as the last answer has asked; or 0 */
     int rc;
 };
 

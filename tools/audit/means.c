@@ -33,17 +33,15 @@ static struct groups usual_spread(void)
     return g;
 }
 
-static struct groups recorded_spread(const struct history *h, uint32_t slot)
+static void read_spread(const struct history *h, uint32_t slot, struct groups *g)
 {
-    struct groups g = {.count = h->bound_count + 1};
-
-    for (uint32_t b = 0; b < g.count; b++) {
-        g.requests[b] = history_column(h, HISTORY_TIMED + b)[slot];
+    g->count = h->bound_count + 1;
+    for (uint32_t b = 0; b < g->count; b++) {
+        g->requests[b] = history_column(h, HISTORY_TIMED + b)[slot];
         if (b < h->bound_count)
-            g.requests[b] -= history_column(h, HISTORY_SLOWER + b)[slot];
-        g.ms[b] = history_middle_ms(h->bounds_ms, h->bound_count, b);
+            g->requests[b] -= history_column(h, HISTORY_SLOWER + b)[slot];
+        g->ms[b] = history_middle_ms(h->bounds_ms, h->bound_count, b);
     }
-    return g;
 }
 
 /* Make the groups whole numbers that add up to `n`, and stretch their times to the mean. */
@@ -139,7 +137,10 @@ int means_spread(struct history *h, const float *counts, const float *sums, doub
         history_column(&spread, HISTORY_REQUESTS)[i] = n;
         if (n == HISTORY_GAP || n == 0 || isnan(sums[i]))
             continue;
-        g = history_column(h, HISTORY_TIMED)[i] > 0 ? recorded_spread(h, i) : usual;
+        if (history_column(h, HISTORY_TIMED)[i] > 0)
+            read_spread(h, i, &g);
+        else
+            g = usual;
         fit(&g, n, (double)sums[i] / (double)counts[i] * unit_ms);
         place(&spread, i, &g);
     }

@@ -539,7 +539,7 @@ static int write_with_prometheus(struct init *in, const struct object *deploymen
     return rc;
 }
 
-/* If the server that was found fails, the Canary is written as if there were none. */
+/* If the server that was found fails for good, the Canary is written as if there were none. */
 static int write_in_cluster(struct init *in, const struct object *deployment,
                             const struct app_wishes *wishes)
 {
@@ -557,7 +557,7 @@ static int write_in_cluster(struct init *in, const struct object *deployment,
     if (server.provider)
         rc = write_canary(in, deployment, &asked);
     cluster_prometheus_close(&found);
-    return rc == EXIT_WORLD ? write_canary(in, deployment, wishes) : rc;
+    return rc == EXIT_WORLD && !server.is_unavailable ? write_canary(in, deployment, wishes) : rc;
 }
 
 /* A Canary that is written anew releases as before, unless an option says otherwise. */

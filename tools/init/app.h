@@ -24,7 +24,7 @@ enum tool { TOOL_UNKNOWN, TOOL_HELM, TOOL_KUSTOMIZE, TOOL_ARGO_CD };
 /* What the user has said; each may be NULL. */
 struct app_wishes {
     const char *ns, *provider, *gateway, *metrics_server, *load_tester;
-    const struct prometheus *prometheus; /* is asked which series count the requests */
+    struct prometheus *prometheus;       /* is asked which series count the requests */
     const char *prometheus_address;      /* of that server, if the operator can use it too */
     const char *metrics_label;           /* NAME=VALUE: the cluster, in a store of several */
     const struct server_login *login;    /* that server needs one, though it may be empty */
@@ -110,7 +110,7 @@ struct app {
 int app_find(struct app *ret_app, const struct objects *all, const struct object *deployment,
              const struct app_wishes *wishes, const char **reterr);
 /* Set app->judging to queries that have values on this server. Returns as above. */
-int app_discover(struct app *app, const struct prometheus *server, const char **reterr);
+int app_discover(struct app *app, struct prometheus *server, const char **reterr);
 /* Will the operator write a route in the place of app->route? */
 bool app_replaces_route(const struct app *app);
 /* Has that route the name of the one that the operator writes? */

@@ -68,7 +68,7 @@ static bool is_refusal(const struct search *s, const char *error)
     const char *unused;
 
     return is_invalid_query(error) ||
-           (text_starts(error, "status ") &&
+           (text_starts(error, "status ") && !s->server->is_unavailable &&
             prometheus_ask(s->server, s->app->all->arena, "vector(1)", NULL, &unused) != NULL);
 }
 
@@ -123,6 +123,17 @@ const cJSON *search_ask_range(struct search *s, struct arena *arena, const char 
                               const struct metric_range *range)
 {
     return ask(s, arena, query, duration_text(range->step_ms).text, range);
+}
+
+const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
+                              const struct metric_range *range)
+{
+    struct search trial = *s;
+    const cJSON *series = search_ask_range(&trial, arena, query, range);
+
+    if (s->server->is_unavailable || text_starts(trial.error, "status "))
+        s->error = trial.error;
+    return series;
 }
 
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value)

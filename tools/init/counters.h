@@ -7,7 +7,7 @@
 /* Questions to Prometheus about one application. After a failure, nothing more is asked. */
 struct search {
     const struct app *app;
-    const struct prometheus *server;
+    struct prometheus *server;
     const char *ns;        /* of the application; NULL until the files or the series tell */
     const char *error;     /* of the server, or NULL */
     bool saw_pods;         /* Prometheus has some series that its pods export */
@@ -29,6 +29,9 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
 /* A range, with its step as the interval; NULL if it is refused. The large answer is in `arena`. */
 const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
+                              const struct metric_range *range);
+/* The same for a query that init can do without. A refusal or a timeout leaves no trace in `s`. */
+const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
 
 enum { COUNTERS_MAX = 12 };

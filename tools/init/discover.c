@@ -338,7 +338,7 @@ static void search(struct search *s, struct judging *j)
         j->why_none = why_none(s, &own);
 }
 
-int app_discover(struct app *app, const struct prometheus *server, const char **reterr)
+int app_discover(struct app *app, struct prometheus *server, const char **reterr)
 {
     const struct judging expected = app->judging;
     struct search s = {.app = app, .server = server, .ns = app->ns};

@@ -36,10 +36,10 @@ static void ask_slots(struct search *s, const struct requests *r, const char *su
     const char *query =
         arena_printf(arena, "sum(increase(%s[{{ interval }}]))",
                      prometheus_selector(arena, r->duration, suffix, r->duration_matchers));
-    struct search trial = *s; /* if the days are too much for the server, today's mean must do */
 
-    prometheus_values(cJSON_GetArrayItem(search_ask_range(&trial, scratch, query, &range), 0),
-                      &range, ret_values);
+    /* If the days are too much for the server, today's mean must do. */
+    prometheus_values(cJSON_GetArrayItem(search_try_range(s, scratch, query, &range), 0), &range,
+                      ret_values);
     arena_free(scratch);
 }
 

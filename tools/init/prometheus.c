@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "adapters/base/json.h"
+#include "adapters/metrics/matrix.h"
+#include "adapters/metrics/retry.h"
 #include "engine/num.h"
 
 enum { TIMEOUT_MS = 30000, STEP_MS = 60000, REASON_MAX = 300 };
@@ -23,8 +25,7 @@ static const char *reason_in(struct arena *arena, const struct http_response *re
                          response->body_len < REASON_MAX ? response->body_len : REASON_MAX);
 }
 
-/* The server's text goes to a terminal, as one line. */
-static const char *printable(struct arena *arena, const char *text)
+const char *prometheus_printable(struct arena *arena, const char *text)
 {
     char *copy = arena_printf(arena, "%.*s", REASON_MAX, text);
     size_t len = 0;
@@ -57,7 +58,8 @@ static const cJSON *list_of(struct arena *arena, const struct http_response *res
         return series;
     reason = reason_in(arena, response, answer);
     *reterr = arena_printf(arena, "status %d: %s", response->status,
-                           reason ? printable(arena, reason) : "this is not an answer of Prometheus");
+                           reason ? prometheus_printable(arena, reason)
+                                  : "this is not an answer of Prometheus");
     return NULL;
 }
 
@@ -69,38 +71,61 @@ struct metric_range prometheus_last(const struct prometheus *server, int count, 
     return (struct metric_range){at_ms - (count - 1) * step_ms, at_ms, step_ms};
 }
 
-const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
+/* Without a query, this asks for the names. Returns NULL, or why there is no response. */
+static const char *request(struct prometheus *server, struct arena *arena, const char *query,
+                           const struct metric_range *range, struct http_response *ret_response)
+{
+    const struct clock *clock = server->clock;
+
+    for (int retries = 0;; retries++) {
+        const int64_t deadline_ms = clock->mono_ms(clock->self) + TIMEOUT_MS;
+        const char *why =
+            query ? metric_provider_range_response(server->provider, server->http, clock, query,
+                                                   range, TIMEOUT_MS, arena, ret_response)
+                  : metric_provider_names_response(server->provider, server->http, clock,
+                                                   TIMEOUT_MS, arena, ret_response);
+        const bool is_lost =
+            why && server->has_answered && clock->mono_ms(clock->self) < deadline_ms;
+        const bool is_busy = !why && retry_is_asked_for(ret_response);
+
+        server->has_answered = server->has_answered || !why;
+        server->is_unavailable = is_lost || (is_busy && ret_response->status == 429);
+        if (!(is_lost || is_busy) || !retry_wait(clock, ret_response, retries))
+            return why;
+        http_response_release(ret_response);
+    }
+}
+
+static const cJSON *ask_list(struct prometheus *server, struct arena *arena, const char *query,
+                             const struct metric_range *range, const char **reterr)
+{
+    struct http_response response;
+    const cJSON *list = NULL;
+    const char *why = request(server, arena, query, range, &response);
+
+    if (why) {
+        *reterr = why;
+    } else if (response.status == 200 && matrix_is_partial(response.body, response.body_len)) {
+        server->is_unavailable = true;
+        *reterr = MATRIX_PARTIAL_WORDS;
+    } else {
+        list = list_of(arena, &response, query ? "result" : NULL, reterr);
+    }
+    http_response_release(&response);
+    return list;
+}
+
+const cJSON *prometheus_ask(struct prometheus *server, struct arena *arena, const char *query,
                             const struct metric_range *range, const char **reterr)
 {
     const struct metric_range instant = prometheus_last(server, 1, STEP_MS);
-    struct http_response response;
-    const cJSON *series = NULL;
-    const char *why =
-        metric_provider_range_response(server->provider, server->http, server->clock, query,
-                                       range ? range : &instant, TIMEOUT_MS, arena, &response);
 
-    if (why)
-        *reterr = why;
-    else
-        series = list_of(arena, &response, "result", reterr);
-    http_response_release(&response);
-    return series;
+    return ask_list(server, arena, query, range ? range : &instant, reterr);
 }
 
-const cJSON *prometheus_names(const struct prometheus *server, struct arena *arena,
-                              const char **reterr)
+const cJSON *prometheus_names(struct prometheus *server, struct arena *arena, const char **reterr)
 {
-    struct http_response response;
-    const cJSON *names = NULL;
-    const char *why = metric_provider_names_response(server->provider, server->http, server->clock,
-                                                     TIMEOUT_MS, arena, &response);
-
-    if (why)
-        *reterr = why;
-    else
-        names = list_of(arena, &response, NULL, reterr);
-    http_response_release(&response);
-    return names;
+    return ask_list(server, arena, NULL, NULL, reterr);
 }
 
 static bool value_of(const cJSON *sample, double *ret_value)

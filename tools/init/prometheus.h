@@ -10,6 +10,9 @@ struct prometheus {
     const struct http_client *http;
     const struct clock *clock;
     int64_t at_ms; /* ask as of this time, since 1970; 0 = now */
+    bool has_answered;
+    /* The last request was throttled, lost or answered in part, so its query is not to blame. */
+    bool is_unavailable;
 };
 
 /* So many moments, of which the last one is now. */
@@ -17,18 +20,20 @@ struct metric_range prometheus_last(const struct prometheus *server, int count, 
 /*
  * The series that a query returns, as an array that lives as long as `arena`. Each has its labels
  * under "metric". Without `range` it asks about now. NULL with *reterr if the server fails.
+ * A busy server is asked again, and a partial answer is a failure.
  */
-const cJSON *prometheus_ask(const struct prometheus *server, struct arena *arena, const char *query,
+const cJSON *prometheus_ask(struct prometheus *server, struct arena *arena, const char *query,
                             const struct metric_range *range, const char **reterr);
 /* The names of all metrics, as an array of strings; or NULL with *reterr. */
-const cJSON *prometheus_names(const struct prometheus *server, struct arena *arena,
-                              const char **reterr);
+const cJSON *prometheus_names(struct prometheus *server, struct arena *arena, const char **reterr);
 /* The value of one such series. False if it is NULL, or has no finite value. */
 bool prometheus_value(const cJSON *series, double *ret_value);
 /* Its value at each moment of the range; -1 where it has none. `series` may be NULL. */
 void prometheus_values(const cJSON *series, const struct metric_range *range, double *ret_values);
 /* A label of one such series, or NULL. */
 const char *prometheus_label(const cJSON *series, const char *name);
+/* A text of the server as one short line, fit for a terminal. */
+const char *prometheus_printable(struct arena *arena, const char *text);
 
 /* A native histogram has no fixed buckets. This query cuts `sum` into series with a label `le`. */
 void prometheus_add_native_buckets(struct strbuf *out, const char *sum, double unit_ms);

@@ -9,7 +9,7 @@
 #include "tools/init/counters.h"
 #include "tools/scenario/known_series.h"
 
-enum { VALUES_MAX = 12, BUCKETS_MAX = 64 };
+enum { VALUES_MAX = 12, BUCKETS_MAX = HISTORY_BOUNDS_MAX + 1 };
 
 /* A list of texts in the order of the alphabet, or of numbers. Each may have a list of its own. */
 struct entry {
@@ -145,11 +145,14 @@ static void write_names(struct strbuf *out, const struct entry *names, const str
 
 /* ---- the usual traffic ---- */
 
-/* A server without native histograms refuses one way to ask. The copy of `s` forgets that. */
-static bool ask(struct search s, const char *query, double *ret_value)
+/* A server without native histograms refuses one way to ask, so refusals are not kept. */
+static bool ask(struct search *s, const char *query, double *ret_value)
 {
-    return prometheus_value(cJSON_GetArrayItem(search_ask(&s, query, s.app->judging.past), 0),
-                            ret_value);
+    const struct search_gaps before = s->gaps;
+    const bool has_value = search_value(s, query, s->app->judging.past, ret_value);
+
+    s->gaps = before;
+    return has_value;
 }
 
 static const char *rate_of(struct arena *arena, const char *name, const char *suffix,
@@ -175,7 +178,7 @@ static double whole_ms(const struct requests *r, double value)
     return ms < 1 ? 1 : ms;
 }
 
-static bool write_percentiles(const struct search *s, const struct requests *r, const char *suffix,
+static bool write_percentiles(struct search *s, const struct requests *r, const char *suffix,
                               struct strbuf *out)
 {
     static const int percents[] = {50, 90, 95, 99};
@@ -184,7 +187,7 @@ static bool write_percentiles(const struct search *s, const struct requests *r, 
     double values[4];
 
     for (size_t i = 0; i < 4; i++)
-        if (!ask(*s, arena_printf(arena, "histogram_quantile(0.%d, %s)", percents[i], rate),
+        if (!ask(s, arena_printf(arena, "histogram_quantile(0.%d, %s)", percents[i], rate),
                  &values[i]))
             return false;
     strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p95: %.0fms, p99: %.0fms}\n",
@@ -193,7 +196,7 @@ static bool write_percentiles(const struct search *s, const struct requests *r, 
     return true;
 }
 
-static void write_latency(const struct search *s, const struct requests *r, struct strbuf *out)
+static void write_latency(struct search *s, const struct requests *r, struct strbuf *out)
 {
     struct arena *arena = s->app->all->arena;
     const char *matchers = duration_matchers_of(r);
@@ -203,7 +206,7 @@ static void write_latency(const struct search *s, const struct requests *r, stru
     if (!r->duration || (!r->is_mean && (write_percentiles(s, r, "_bucket", out) ||
                                          write_percentiles(s, r, "", out))))
         return;
-    if (ask(*s,
+    if (ask(s,
             arena_printf(arena, "%s / %s", rate_of(arena, r->duration, "_sum", matchers),
                          rate_of(arena, r->duration, "_count", matchers)),
             &mean))
@@ -249,12 +252,12 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
         *reterr = s.error ? s.error : "its series have no sample in the last five minutes";
         return s.error ? -EIO : -ENOENT;
     }
-    *reterr = s.gaps.refusal;
     write_head(app, out);
     write_requests(&app->judging.traffic, out);
     write_latency(&s, chosen, out);
     write_names(out, &names, chosen);
-    return 0;
+    *reterr = s.error ? s.error : s.gaps.refusal;
+    return s.error ? -EIO : 0;
 }
 
 static bool has_only_series(const struct documents *docs)

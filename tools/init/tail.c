@@ -45,8 +45,7 @@ static const cJSON *ask_buckets(struct search *s, struct arena *arena, const str
                                 struct metric_range range)
 {
     const char *query = buckets_query(s->app->all->arena, r);
-    struct search trial = *s;
-    const cJSON *answer = search_ask_range(&trial, arena, query, &range);
+    const cJSON *answer = search_try_range(s, arena, query, &range);
 
     range.start_ms = range.end_ms - (SLOTS_AN_HOUR - 1) * range.step_ms;
     return answer ? answer : search_ask_range(s, arena, query, &range);
@@ -144,7 +143,7 @@ static void measure(struct tail *t, const struct bucket *buckets, const struct b
 
     while (newest > 0 && all->counts[newest] <= 0)
         newest--;
-    for (const struct bucket *b = buckets; b < all && t->count < TAIL_BOUNDS_MAX; b++) {
+    for (const struct bucket *b = buckets; b < all && t->count < HISTORY_BOUNDS_MAX; b++) {
         struct tail_bound *bound = &t->bounds[t->count];
 
         if (!has_requests(b, all, newest))

@@ -5,13 +5,15 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "sim/models/history.h"
+
 struct requests;
 struct search;
 
 #define DURATION_MIN_MS 100.0 /* a lower bound would fail on a pod that is still warming up */
 #define DURATION_ROOM 1.5     /* a version may be this much slower, and still pass */
 
-enum { TAIL_BOUNDS_MAX = 96, TAIL_PERCENTILES = 3 };
+enum { TAIL_PERCENTILES = 3 };
 
 /* Those that a Canary may judge, the highest first. */
 extern const int tail_percentiles[TAIL_PERCENTILES];
@@ -23,7 +25,7 @@ struct tail {
         double slower_lately; /* in the last hour, or in as many hours as bring enough requests */
         /* The share of the time in which each percentile was above it, and not by chance. */
         double broken[TAIL_PERCENTILES];
-    } bounds[TAIL_BOUNDS_MAX]; /* the finite ones, growing */
+    } bounds[HISTORY_BOUNDS_MAX]; /* the finite ones, growing */
     size_t count;
 };
 

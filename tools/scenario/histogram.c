@@ -54,7 +54,7 @@ static int add(struct buckets *b, uint32_t line, double bound, double count)
         return 0;
     }
     if (b->count == MODEL_HISTOGRAM_MAX)
-        return wrong(b, line, "too many buckets", "at most 64 bounds are read");
+        return wrong(b, line, "too many buckets", "at most 512 bounds are read");
     memmove(&b->bounds[i + 1], &b->bounds[i], (b->count - i) * sizeof(double));
     memmove(&b->counts[i + 1], &b->counts[i], (b->count - i) * sizeof(double));
     b->bounds[i] = bound;

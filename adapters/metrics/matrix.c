@@ -1,4 +1,4 @@
-#include "tools/audit/matrix.h"
+#include "adapters/metrics/matrix.h"
 
 #include <math.h>
 #include <string.h>
@@ -175,23 +175,37 @@ static bool read_warnings(struct reader *r)
     return !r->s.failed;
 }
 
+/* A reader without `on_sample` skips the data. */
+static bool read_answer(struct reader *r)
+{
+    struct json_token name, value;
+    bool ok = opens(r, TOKEN_OBJECT);
+
+    for (bool first = true; ok && json_scan_member(&r->s, first, &name); first = false) {
+        if (is(&name, "data") && r->on_sample) {
+            ok = read_data(r);
+        } else if (is(&name, "warnings")) {
+            ok = read_warnings(r);
+        } else {
+            ok = skip(r, 0, &value);
+            r->is_partial |= ok && is(&name, "isPartial") && value.kind == TOKEN_TRUE;
+        }
+    }
+    return ok && !r->s.failed && json_scan_end(&r->s);
+}
+
 const char *matrix_read(const char *text, size_t len, matrix_on_sample *on_sample, void *ctx)
 {
     struct reader r = {.s = {.at = text, .end = text + len, .lax = true}, on_sample, ctx, 0, 0};
-    struct json_token name, value;
-    bool ok = opens(&r, TOKEN_OBJECT);
 
-    for (bool first = true; ok && json_scan_member(&r.s, first, &name); first = false) {
-        if (is(&name, "data")) {
-            ok = read_data(&r);
-        } else if (is(&name, "warnings")) {
-            ok = read_warnings(&r);
-        } else {
-            ok = skip(&r, 0, &value);
-            r.is_partial |= ok && is(&name, "isPartial") && value.kind == TOKEN_TRUE;
-        }
-    }
-    if (!ok || r.s.failed || !json_scan_end(&r.s) || !r.is_matrix)
+    if (!read_answer(&r) || !r.is_matrix)
         return "this is not Prometheus' answer to a range query";
-    return r.is_partial ? "the server could not reach all of its storage" : NULL;
+    return r.is_partial ? MATRIX_PARTIAL_WORDS : NULL;
+}
+
+bool matrix_is_partial(const char *text, size_t len)
+{
+    struct reader r = {.s = {.at = text, .end = text + len, .lax = true}};
+
+    return read_answer(&r) && r.is_partial;
 }

@@ -1,0 +1,15 @@
+/* adapters/metrics/retry.h — when the CLI repeats a request to a metric store. */
+#ifndef COALMINE_METRICS_RETRY_H
+#define COALMINE_METRICS_RETRY_H
+
+#include "adapters/metrics/provider.h"
+
+/* Does this response tell the client to ask again later? */
+bool retry_is_asked_for(const struct http_response *response);
+/*
+ * Sleep before the next attempt, for at least the Retry-After of `response`, which may be empty.
+ * Returns false at once if `retries`, the number of repeats so far, has reached the limit.
+ */
+bool retry_wait(const struct clock *clock, const struct http_response *response, int retries);
+
+#endif
