@@ -67,7 +67,7 @@ test_the_charts_prometheus_takes_the_annotated_port_and_drops_our_labels() {
     local pod=__meta_kubernetes_pod address
     command -v promtool >/dev/null || return 0
     for address in '[2001:db8::7]' 192.0.2.7; do # promtool only applies the rules, and connects to nothing
-        sed -e '/job_name: envoy/,$d' -e "s|kubernetes_sd_configs:.*|static_configs: [{targets: ['$address:8080'], labels: {${pod}_label_app: web, \
+        sed -e '/fallback_scrape_protocol/d; /job_name: envoy/,$d' -e "s|kubernetes_sd_configs:.*|static_configs: [{targets: ['$address:8080'], labels: {${pod}_label_app: web, \
 ${pod}_label_coalmine_dev_serves: web, ${pod}_annotation_prometheus_io_scrape: 'true', ${pod}_annotation_prometheus_io_port: '9797'}}]|" \
             "$root/charts/coalmine/files/prometheus.yml" >prometheus.yml
         exits 0 promtool check service-discovery --timeout 1s prometheus.yml kubernetes-pods

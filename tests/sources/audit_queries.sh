@@ -118,7 +118,9 @@ metadata: {name: ledger}
 spec: {selector: {app: ledger}, ports: [{name: http, port: 80, targetPort: http}]}
 Y
 says 'a missing namespace is named' 3 'give it with -n' audit app.yaml "${past[@]}"
-says 'a Deployment learns what it would gain' 0 'shop/ledger 17,999 → ' audit app.yaml -n shop "${past[@]}"
+says 'a Deployment learns what it would gain' 0 'shop/ledger' audit app.yaml -n shop "${past[@]}"
+# A range of Prometheus 3 leaves out its first moment, which costs one request here.
+grep -qE 'shop/ledger +17,99[89] → ' out || { echo "FAILED the requests that fail today: $(cat out)"; failed=1; }
 "$coalmine" audit app.yaml -n shop --history history.db --runs 400 -o json >first.json
 jq -e '.canaries[0] | .firstCanary and .fine and .rolledBackSeconds > 0 and .failedRequests < 600' first.json >/dev/null ||
     { echo "FAILED the first Canary, from the kept file: $(cat first.json)"; failed=1; }
@@ -126,12 +128,12 @@ kill "$server"
 wait
 
 # Native histograms, which Prometheus has since 2.40, count the requests and tell their latency.
-if prometheus --help 2>&1 | grep -q native-histograms; then
+if has_native_histograms; then
     prometheus --config.file=prometheus.yaml --storage.tsdb.path=native --web.listen-address="127.0.0.1:$port" \
         --web.enable-remote-write-receiver --enable-feature=native-histograms >server.log 2>&1 &
     server=$!
     until_true curl -fs "$address/-/ready"
-    perl "$OLDPWD/tests/sources/native.pl" $end | curl -fs -H 'Content-Encoding: snappy' --data-binary @- "$address/api/v1/write"
+    perl "$OLDPWD/tests/sources/native.pl" $end | remote_write
     canary native "$own" "$good"
     sed -i -E 's/http_requests_total/http_request_duration_seconds/g; s/sum\(rate\([^)]*\)\)/histogram_count(&)/g' canary.yaml
     cat >>canary.yaml <<'Y'

@@ -32,6 +32,13 @@ until_true() {
     exit 1
 }
 
+has_native_histograms() { # since Prometheus 2.40
+    ! prometheus --version 2>&1 | grep -qE ', version 2\.[1-3]?[0-9]\.'
+}
+remote_write() { # the request is on standard input
+    curl -fsS -H 'Content-Type: application/x-protobuf' -H 'Content-Encoding: snappy' --data-binary @- "$address/api/v1/write"
+}
+
 # template PROVIDER QUERY [SECRET_PAIRS]: template.yaml and canary.yaml, whose metric wants 50 at least; without pairs the Secret is missing
 template() {
     cat >"$dir/template.yaml" <<Y

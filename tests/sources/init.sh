@@ -306,15 +306,14 @@ smoke "$address/no-such-page" || fail "the smoke test of a version without that 
 ! smoke "http://127.0.0.1:$(tests/cluster/free_port)/" || fail 'the smoke test passes without an answer'
 
 # A native histogram. Prometheus takes no samples that are older than its blocks, so it starts anew.
-if prometheus --help 2>&1 | grep -q native-histograms; then
+if has_native_histograms; then
     kill "$server"
     wait "$server"
     prometheus --web.enable-remote-write-receiver --enable-feature=native-histograms \
         --config.file="$dir/prometheus.yaml" --storage.tsdb.path="$dir/native" --web.listen-address="127.0.0.1:$port" >"$dir/server.log" 2>&1 &
     server=$!
     until_true curl -fs "$address/-/ready"
-    perl tests/sources/native.pl $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items |
-        curl -fs -H 'Content-Encoding: snappy' --data-binary @- "$address/api/v1/write"
+    perl tests/sources/native.pl $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items | remote_write
     init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 400'
     strictly audits # its query of the buckets is too long for an address
 fi

@@ -1,6 +1,10 @@
 {{- if .Values.prometheus.install }}
 {{- $name := print (include "coalmine.fullname" .) "-prometheus" }}
 {{- $config := .Files.Get "files/prometheus.yml" }}
+{{- if not (regexMatch ":(latest|v?[3-9]([.@-]|$))" .Values.prometheus.image) }}
+{{- /* The image may be Prometheus 2, which would not start. */}}
+{{- $config = regexReplaceAll " *fallback_scrape_protocol:.*\n" $config "" }}
+{{- end }}
 {{- if not .Values.prometheus.scrapeKubelets }}
 {{- /* That job is the last. */}}
 {{- $config = splitList "- job_name: kubernetes-cadvisor" $config | first }}
