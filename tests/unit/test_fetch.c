@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "tools/audit/fetch.h"
+#include "tools/init/prometheus.h"
 #include "adapters/metrics/matrix.h"
 #include "tests/support/suite.h"
 
@@ -182,6 +183,30 @@ START_TEST(a_server_that_stays_busy_counts_as_down)
 }
 END_TEST
 
+static const struct {
+    int count, status;
+    bool gets_answer, is_unavailable;
+    int slept_s;
+} refusals_of_init[] = {
+    {3, 429, true, false, 1 + 2 + 4},  {4, 429, false, true, 1 + 2 + 4}, {1, 502, true, false, 1},
+    {4, 503, false, false, 1 + 2 + 4}, {1, 422, false, false, 0},
+};
+
+START_TEST(init_waits_for_a_busy_server_too)
+{
+    const struct metric_provider_spec spec = {.type = "prometheus", .address = "http://p.invalid"};
+    struct prometheus p = {metric_provider_new(arena, &spec, &error), &http, &fake_clock,
+                           .at_ms = server.until_ms};
+
+    refuse_from_the_third(refusals_of_init[_i].count, refusals_of_init[_i].status, "no");
+    fake.bad_from = 1;
+    ck_assert_int_eq(prometheus_ask(&p, arena, "all", NULL, &error) != NULL,
+                     refusals_of_init[_i].gets_answer);
+    ck_assert_int_eq(p.is_unavailable, refusals_of_init[_i].is_unavailable);
+    ck_assert_int_eq(fake.slept_ms / 1000, refusals_of_init[_i].slept_s);
+}
+END_TEST
+
 START_TEST(a_login_page_is_named)
 {
     refuse_from_the_third(1, 200, "<!DOCTYPE html><html><body>Sign in</body></html>");
@@ -265,6 +290,7 @@ static const struct test tests[] = {
     TEST(checks_get_todays_scrape_interval_from_a_store_that_thins_old_samples),
     TEST(hours_in_which_new_pods_wait_for_their_first_request_count),
     TEST_EACH(the_scrape_interval_is_found, scrapes_s),
+    TEST_EACH(init_waits_for_a_busy_server_too, refusals_of_init),
 };
 
 int main(void)

@@ -211,6 +211,21 @@ static bool has_name(const struct names *names, const char *text)
     return false;
 }
 
+/* `ns_label` may be NULL. */
+static const char *matchers_of_pods(const struct app *app, const char *pod_label,
+                                    const char *ns_label)
+{
+    struct arena *arena = app->all->arena;
+    const char *pods = arena_printf(
+        arena, "%s=~\"%s\"", prometheus_quoted(arena, pod_label),
+        app->wishes->in_place ? "{{ pods }}" : requests_pod_pattern(app->deployment->name));
+
+    if (ns_label == NULL)
+        return pods;
+    return arena_printf(arena, "%s=\"{{ namespace }}\", %s", prometheus_quoted(arena, ns_label),
+                        pods);
+}
+
 static void meet_name(struct search *s, struct names *names, const struct pod_label *labels,
                       const cJSON *series)
 {
@@ -219,7 +234,6 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
     const char *undotted = without_dots(arena, name);
     const char *label = namespace_label(series, labels);
     const char *ns = label ? prometheus_label(series, label) : NULL;
-    struct name *added;
 
     if (!namespaces_fit(ns, s->ns)) {
         s->saw_namesakes = s->app->ns == NULL;
@@ -229,21 +243,16 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
     s->saw_pods = s->saw_pods || (name && !is_about_any_pod(name));
     s->runtime = s->runtime ? s->runtime : runtime_of_series(name);
     s->saw_target_info = s->saw_target_info || text_is(name, "target_info");
+    if (text_is(name, "up") && s->up == NULL)
+        s->up = prometheus_selector(arena, name, "", matchers_of_pods(s->app, labels->pod, label));
     if (!undotted || !rank_of_name(s->app, undotted) || names->count == NAMES_MAX ||
         has_name(names, name))
         return;
-    added = &names->items[names->count++];
-    *added = (struct name){
-        name,
-        arena_printf(arena, "%s=~\"%s\"", prometheus_quoted(arena, labels->pod),
-                     s->app->wishes->in_place ? "{{ pods }}"
-                                              : requests_pod_pattern(s->app->deployment->name)),
-        rank_of_name(s->app, undotted), undotted,
+    names->items[names->count++] = (struct name){
+        name, matchers_of_pods(s->app, labels->pod, label), rank_of_name(s->app, undotted),
+        undotted,
         series_words_join(arena, series_label_word(arena, "namespace", or_default(label, "none")),
                           series_label_word(arena, "pod", labels->pod))};
-    if (label)
-        added->matchers = arena_printf(arena, "%s=\"{{ namespace }}\", %s",
-                                       prometheus_quoted(arena, label), added->matchers);
 }
 
 static int compare_names(const void *left, const void *right)
@@ -327,9 +336,11 @@ static void find_names_one_by_one(struct search *s, struct names *names)
     s->gaps.names = count;
     s->gaps.names_skipped = count > NAMES_ASKED_MAX ? count - NAMES_ASKED_MAX : 0;
     qsort(likely, count, sizeof *likely, compare_names);
-    for (size_t k = 0; k < HOSTED_LABELS && names->count == 0; k++)
+    for (size_t k = 0; k < HOSTED_LABELS && names->count == 0; k++) {
+        find_names_by(s, names, &pod_labels_tried[k], "up");
         for (size_t i = 0; i < count && i < NAMES_ASKED_MAX; i++)
             find_names_by(s, names, &pod_labels_tried[k], likely[i].text);
+    }
 }
 
 static void find_names(struct search *s, struct names *names)
@@ -569,4 +580,16 @@ const char *counters_without_pod(struct search *s)
         }
     }
     return NULL;
+}
+
+const char *counters_failing_job(struct search *s)
+{
+    struct arena *arena = s->app->all->arena;
+    const cJSON *job;
+
+    if (s->up == NULL)
+        return NULL;
+    job = cJSON_GetArrayItem(
+        search_ask(s, arena_printf(arena, "max by (job) (%s) == 0", s->up), ""), 0);
+    return job ? prometheus_printable(arena, or_default(prometheus_label(job, "job"), "")) : NULL;
 }

@@ -17,6 +17,7 @@ struct search {
     const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
     const char *runtime;   /* of its pods, see runtime_of_series(); or NULL */
+    const char *up;        /* the selector of its pods' series `up`; or NULL */
     bool saw_namesakes; /* such pods run in several namespaces, and nobody has said which counts */
 };
 
@@ -43,5 +44,7 @@ struct counters {
 void counters_find(struct search *s, struct counters *ret_counters);
 /* The selector of a counter of its requests whose series name its Service and no pod; or NULL. */
 const char *counters_without_pod(struct search *s);
+/* The name of a job that fails to scrape every pod of the application; or NULL. */
+const char *counters_failing_job(struct search *s);
 
 #endif

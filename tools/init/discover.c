@@ -47,6 +47,17 @@ static const struct window *shortest_window(struct search *s, const struct reque
     return NULL;
 }
 
+/* A series that does not fill the window seems to have fewer scrapes and requests than it has. */
+static bool is_younger_than(struct search *s, const struct requests *r, const char *window)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *query = arena_printf(arena, "max(count_over_time(%s[5m] offset {{ interval }}))",
+                                     prometheus_selector(arena, r->counter, "", r->matchers));
+    const cJSON *before = search_ask(s, query, window);
+
+    return before != NULL && cJSON_GetArraySize(before) == 0;
+}
+
 /* The bound allows twice today's errors, unless today's version is broken. */
 static int success_min(double success)
 {
@@ -131,6 +142,14 @@ static bool try_requests(struct search *s, const struct requests *found, const s
                          "%s has fewer than two samples in the last five minutes: let "
                          "Prometheus scrape it more often, or wait for that",
                          r.counter);
+        return false;
+    }
+    if (is_younger_than(s, &trial, window->text)) {
+        j->why_none = (struct why_not){
+            OBSTACLE_LITTLE_DATA, arena_printf(s->app->all->arena,
+                                               "%s is too young to tell the scrape interval and "
+                                               "the traffic: run init again in five minutes",
+                                               r.counter)};
         return false;
     }
     j->requests = r;
@@ -259,7 +278,7 @@ static struct why_not why_none(struct search *s, const struct counters *own)
             OBSTACLE_NO_USERS,
             arena_printf(arena,
                          "%s has counted no real request in the last 3 days: send some, "
-                         "wait for two scrapes, and run init again",
+                         "wait five minutes, and run init again",
                          own->items[0].counter)};
     if (s->gaps.names_skipped > 0)
         return (struct why_not){OBSTACLE_OTHER,
@@ -305,6 +324,22 @@ static struct why_not why_none(struct search *s, const struct counters *own)
                      name, s->ns ? " in namespace " : "", s->ns ? s->ns : "")};
 }
 
+/* A failing scrape explains missing samples, but no fault of the series that do arrive. */
+static void blame_failing_scrape(struct search *s, struct why_not *why)
+{
+    const bool lacks_samples =
+        why->obstacle == OBSTACLE_NO_COUNTER || why->obstacle == OBSTACLE_NO_PROXY ||
+        (why->obstacle == OBSTACLE_OTHER && !s->saw_namesakes && !s->gaps.refusal);
+    const char *job = lacks_samples ? counters_failing_job(s) : NULL;
+
+    if (job != NULL)
+        *why = (struct why_not){OBSTACLE_NOT_SCRAPED,
+                                arena_printf(s->app->all->arena,
+                                             "every scrape of its pods by the job \"%s\" fails: "
+                                             "the page /targets of Prometheus says why",
+                                             job)};
+}
+
 static void try_candidates(struct search *s, const struct counters *own, const struct past *past,
                            struct judging *j)
 {
@@ -336,6 +371,7 @@ static void search(struct search *s, struct judging *j)
             s->app->all->arena, "none of its requests has %s: check that label", j->cluster);
     if (j->why_none.text == NULL)
         j->why_none = why_none(s, &own);
+    blame_failing_scrape(s, &j->why_none);
 }
 
 int app_discover(struct app *app, struct prometheus *server, const char **reterr)
@@ -349,10 +385,15 @@ int app_discover(struct app *app, struct prometheus *server, const char **reterr
     if (app->measures_primary)
         search(&s, j);
     if (!j->tried && !j->which_cluster && !s.error) {
+        const struct why_not of_primary = j->why_none;
+        const bool saw_primary = s.saw_pods || of_primary.obstacle == OBSTACLE_LITTLE_DATA;
+
         app->measures_primary = false;
         *j = expected;
         s = (struct search){.app = app, .server = server, .ns = app->ns};
         search(&s, j);
+        if (j->why_none.text && saw_primary && !s.saw_pods)
+            j->why_none = of_primary;
     }
     j->gaps = s.gaps;
     if (s.error || j->which_cluster) {

@@ -24,6 +24,14 @@ static const char *rate_of(struct arena *arena, const struct requests *r, const 
                         prometheus_selector(arena, r->counter, "", matchers));
 }
 
+/* A window in which the series began has too low a rate, and is left out. */
+static const char *mean_of_hour(struct arena *arena, const struct requests *r, const char *rate)
+{
+    return arena_printf(
+        arena, "avg_over_time((%s and count(%s offset {{ interval }}))[1h:{{ interval }}])", rate,
+        prometheus_selector(arena, r->counter, "", r->matchers));
+}
+
 static bool ask_week(struct search *s, const char *rate, const struct metric_range *week,
                      double *ret_rates)
 {
@@ -133,10 +141,8 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
     find_days(t);
     find_weekend(t, week.start_ms);
     if (!t->has_days)
-        t->is_known =
-            search_value(s, arena_printf(arena, "avg_over_time((%s)[1h:{{ interval }}])", rate),
-                         window, &t->usual) ||
-            search_value(s, rate, window, &t->usual);
+        t->is_known = search_value(s, mean_of_hour(arena, trial, rate), window, &t->usual) ||
+                      search_value(s, rate, window, &t->usual);
     find_probes(s, trial, t);
     if (!t->has_days)
         t->quiet = t->probes + traffic_users(t, t->usual) / 5;
