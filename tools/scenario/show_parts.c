@@ -95,6 +95,17 @@ bool part_is_assumed(const struct scenario_run *run, const struct row *check)
     return !metric_is_success_rate(m) && !metric_is_duration(m) && !m->is_refusal_rate;
 }
 
+bool part_is_failure(const struct row *row)
+{
+    if (row->kind == ROW_CHECK)
+        return !row->spec->analysis.metrics[row->u.check.index].observe_only &&
+               row->u.check.verdict != VERDICT_PASS && row->u.check.verdict != VERDICT_WAIT;
+    /* The view failed_checks names the same Events. */
+    return row->kind == ROW_EVENT &&
+           (row->u.note.id == EVENT_PRE_FAIL || row->u.note.id == EVENT_RO_FAIL ||
+            row->u.note.id == EVENT_CRASHED);
+}
+
 const char *part_metric(const struct row *row)
 {
     const struct analysis_spec *an = &row->spec->analysis;

@@ -1,6 +1,6 @@
 /*
  * tools/scenario/show_parts.h — pieces of lines that traces (show.c) and timelines
- * (show_timeline.c, timeline.c) share. Private to them.
+ * (show_timeline.c, timeline.c) share. Private to tools/scenario.
  */
 #ifndef COALMINE_SCENARIO_SHOW_PARTS_H
 #define COALMINE_SCENARIO_SHOW_PARTS_H
@@ -21,6 +21,8 @@ void part_message(struct strbuf *out, const struct row *row);
 
 /* Is it the check of a query of the user's own, for which the run has no source? */
 bool part_is_assumed(const struct scenario_run *run, const struct row *check);
+/* Is it a check, or an Event about a webhook or a crash, that counts against the release? */
+bool part_is_failure(const struct row *row);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
 const char *part_phase(uint8_t phase); /* "-" = none */

@@ -352,22 +352,11 @@ static void note_ending(struct counts *own, const struct row *event)
     }
 }
 
-static bool is_failure(const struct row *row)
-{
-    if (row->kind == ROW_CHECK)
-        return !is_observed(row) && row->u.check.verdict != VERDICT_PASS &&
-               row->u.check.verdict != VERDICT_WAIT;
-    /* The view failed_checks names the same Events. */
-    return row->kind == ROW_EVENT &&
-           (row->u.note.id == EVENT_PRE_FAIL || row->u.note.id == EVENT_RO_FAIL ||
-            row->u.note.id == EVENT_CRASHED);
-}
-
 static bool is_check(const struct row *row)
 {
     if (row->kind == ROW_HOOK)
         return row->spec->analysis.hooks[row->u.hook.index].type == HOOK_ROLLOUT;
-    return row->kind == ROW_CHECK ? !is_observed(row) : is_failure(row);
+    return row->kind == ROW_CHECK ? !is_observed(row) : part_is_failure(row);
 }
 
 /* Of all Canaries, in one pass; NULL when memory is out. */
@@ -384,7 +373,7 @@ static struct counts *count_checks(const struct canvas *c)
             own->checks += own->checks == 0 || row->tick != own->checked;
             own->checked = row->tick;
         }
-        if (is_failure(row)) {
+        if (part_is_failure(row)) {
             own->failed += own->failed == 0 || row->tick != own->failed_in;
             own->failed_in = row->tick;
         }

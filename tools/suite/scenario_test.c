@@ -5,6 +5,7 @@
 
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
+#include "tools/scenario/endings.h"
 #include "tools/scenario/exports.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/wordings.h"
@@ -58,6 +59,23 @@ static void note_warnings(struct test_case *c, const struct scenario *s,
     strbuf_release(&lines);
 }
 
+/* The summary describes the first run, and names each later run that ends differently. */
+static void add_to_summary(struct test_case *c, const struct scenario_run *run,
+                           const struct record *record, const struct canary_result *results)
+{
+    struct strbuf ending = STRBUF_INIT;
+
+    endings_say(&ending, run, record, results);
+    if (c->runs == 0) {
+        strbuf_adds(&c->summary, strbuf_str(&ending));
+        c->first_ending_len = ending.len;
+    } else if (ending.len != c->first_ending_len ||
+               strncmp(strbuf_str(&c->summary), strbuf_str(&ending), ending.len) != 0) {
+        strbuf_addf(&c->summary, " [%s: %s]", run->label, strbuf_str(&ending));
+    }
+    strbuf_release(&ending);
+}
+
 static bool play_run(struct player *p, struct test_case *c, const struct scenario_file *f,
                      const struct scenario_run *run, struct trace *trace)
 {
@@ -71,6 +89,7 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
     report_mismatches(c, run, &mismatches);
     if (!c->idle)
         c->idle = scenario_idle(run, &p->record);
+    add_to_summary(c, run, &p->record, results);
     c->runs++;
     c->expectations += run->expect_count;
     if (trace) {

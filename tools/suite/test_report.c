@@ -15,7 +15,7 @@ static void print_quoted(void (*quote)(struct strbuf *b, const char *s), const c
     strbuf_release(&b);
 }
 
-/* Does one line say what came of it? */
+/* A scenario has a summary too, but TAP and JUnit know it by its path alone. */
 static bool has_summary(const struct test_case *c)
 {
     return c->canary || c->is_left_out;
@@ -53,6 +53,17 @@ static void print_lines(const char *prefix, const char *text)
     }
 }
 
+static void print_summary(const struct test_case *c)
+{
+    static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
+
+    printf("%-6s ", is_skipped(c) ? "-" : marks[c->outcome]);
+    print_name(quote_line, c);
+    fputs(": ", stdout);
+    print_quoted(quote_line, strbuf_str(&c->summary));
+    putchar('\n');
+}
+
 static void print_scenario(const struct test_case *c)
 {
     struct strbuf prefix = STRBUF_INIT;
@@ -61,8 +72,12 @@ static void print_scenario(const struct test_case *c)
         printf("%s ", c->outcome == CASE_FAILED ? "FAILED" : "ERROR ");
         print_quoted(quote_line, c->path);
         printf("\n%s\n", strbuf_str(&c->report));
-    } else if (c->report.len > 0) {
-        fputs(strbuf_str(&c->report), stderr); /* warnings */
+    } else {
+        print_summary(c);
+        if (c->report.len > 0) { /* warnings */
+            (void)fflush(stdout);
+            fputs(strbuf_str(&c->report), stderr);
+        }
     }
     strbuf_adds(&prefix, "note: ");
     quote_line(&prefix, c->path);
@@ -75,13 +90,7 @@ static void print_scenario(const struct test_case *c)
 
 static void print_canary(const struct test_case *c)
 {
-    static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
-
-    printf("%-6s ", is_skipped(c) ? "-" : marks[c->outcome]);
-    print_name(quote_line, c);
-    fputs(": ", stdout);
-    print_quoted(quote_line, strbuf_str(&c->summary));
-    putchar('\n');
+    print_summary(c);
     print_lines("       note: ", strbuf_str(&c->notes));
     if (c->report.len > 0)
         printf("%s\n", strbuf_str(&c->report));
@@ -290,6 +299,8 @@ static void report_json(const struct suite *s, const struct totals *t,
             strbuf_addf(&b, ",\"note\":\"%s\"", c->idle);
         if (c->canary)
             add_json_canary(&b, c);
+        else if (c->summary.len > 0)
+            add_json_text(&b, "summary", strbuf_str(&c->summary));
         add_json_notes(&b, strbuf_str(&c->notes));
         if (c->outcome != CASE_PASSED) {
             strbuf_adds(&b, ",\"report\":");

@@ -39,6 +39,8 @@ struct test_case {
     struct strbuf report; /* what is wrong, as text */
     const char *idle;     /* why it says little, NULL = it does not */
     struct strbuf notes;  /* a line each */
+    struct strbuf summary;   /* how the releases ended, in one line */
+    size_t first_ending_len; /* of the part of `summary` about a scenario's first run */
     uint32_t runs, expectations, mismatches;
     struct played_canary *played; /* by a scenario */
     size_t played_count;
@@ -48,7 +50,6 @@ struct test_case {
     bool has_scenario; /* it may judge what the four releases of this Canary leave open */
     bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
-    struct strbuf summary;         /* what it does with the releases, in one line */
     struct rollout_test *rollout;  /* if `canary` is an Argo Rollout */
     enum release_end ends[RELEASE_COUNT];
 };

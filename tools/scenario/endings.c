@@ -1,0 +1,195 @@
+/* Finds the cause of each rollback in a record, and words how the releases ended. */
+#include "tools/scenario/endings.h"
+
+#include "tools/scenario/show_parts.h"
+
+#define PHRASES_MAX 4 /* of rollbacks, and as many of other endings */
+
+static const struct trigger {
+    enum event_id event;
+    bool follows_checks; /* a failed check explains it better than `words` */
+    const char *words;
+} triggers[] = {
+    {EVENT_RB_THRESHOLD, true, "too many checks failed"},
+    {EVENT_RB_WATCH, true, "a check failed during the bake time"},
+    {EVENT_RB_DISASTER, true, "far too many requests failed"},
+    {EVENT_RB_UNREAD, true, "its metrics could not be read"},
+    {EVENT_RB_UNJUDGED, true, "no check was completed in time"},
+    {EVENT_RB_MANUAL, false, "a webhook asked for it"},
+    {EVENT_RB_DEADLINE, false, "the progress deadline passed"},
+    {EVENT_RB_REFUSED, false, "the gateway refused its route"},
+    {EVENT_RB_GROUP, false, "another member of its group failed"},
+    {EVENT_ABORTED, false, "it was aborted"},
+    {EVENT_PROMO_FAILED, false, "the primary did not become ready"},
+};
+
+static bool is_event(const struct row *row, enum event_id id)
+{
+    return row && row->kind == ROW_EVENT && row->u.note.id == id;
+}
+
+static const struct trigger *trigger_of(const struct row *row)
+{
+    for (size_t i = 0; i < sizeof triggers / sizeof *triggers; i++)
+        if (is_event(row, triggers[i].event))
+            return &triggers[i];
+    return NULL;
+}
+
+/* A check that only waits can explain a timeout, but it does not count towards the threshold. */
+static bool explains(const struct row *row, const struct row *trigger)
+{
+    const bool is_timeout =
+        is_event(trigger, EVENT_RB_UNJUDGED) || is_event(trigger, EVENT_RB_UNREAD);
+
+    if (row->kind == ROW_CHECK && row->u.check.verdict == VERDICT_WAIT)
+        return is_timeout && !row->spec->analysis.metrics[row->u.check.index].observe_only;
+    if (!part_is_failure(row) && !is_event(row, EVENT_M_NOTHING))
+        return false;
+    return !is_timeout || (row->kind == ROW_CHECK && !row->u.check.has_value);
+}
+
+/* The rows arrive newest first. */
+static void note_row(struct rollback *r, const struct row *row)
+{
+    const struct trigger *trigger = trigger_of(r->trigger);
+
+    if (!trigger && trigger_of(row))
+        r->trigger = row;
+    if (!r->breach && row->kind == ROW_CHECK && part_is_failure(row) && row->u.check.has_value)
+        r->breach = row;
+    if (!r->failure && trigger && trigger->follows_checks && explains(row, r->trigger))
+        r->failure = row;
+    if (!r->error && is_event(row, EVENT_RAW))
+        r->error = row;
+    if (!r->hook && row->kind == ROW_HOOK && is_event(r->trigger, EVENT_RB_MANUAL))
+        r->hook = row;
+}
+
+bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback)
+{
+    const struct row *end = &record->rows[index];
+
+    if (end->kind != ROW_ROLLOUT_END || end->u.rollout_end.result != ROLLOUT_FAILED)
+        return false;
+    *ret_rollback = (struct rollback){0};
+    for (size_t i = index; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary != end->canary)
+            continue;
+        if (row->kind == ROW_ROLLOUT)
+            break;
+        note_row(ret_rollback, row);
+    }
+    return true;
+}
+
+static void say_check(struct strbuf *out, const struct row *row)
+{
+    const struct check_row *c = &row->u.check;
+
+    strbuf_adds(out, part_metric(row));
+    if (c->verdict == VERDICT_ERROR) {
+        strbuf_adds(out, " could not be read");
+    } else if (!c->has_value) {
+        strbuf_adds(out, " had no value");
+    } else if (c->verdict == VERDICT_WAIT) {
+        strbuf_adds(out, c->event == EVENT_M_WAIT ? " had too few requests" : " got no verdict");
+    } else {
+        strbuf_adds(out, c->event == EVENT_M_JUDGED ? " failed its statistical test at " : " was ");
+        part_value(out, c, c->value, false);
+    }
+    if (c->has_bound) {
+        strbuf_adds(out, c->has_min && c->bound <= c->min ? " (min " : " (max ");
+        part_value(out, c, c->bound, true);
+        strbuf_addc(out, ')');
+    }
+}
+
+static void say_failure(struct strbuf *out, const struct row *row)
+{
+    if (row->kind == ROW_CHECK)
+        say_check(out, row);
+    else if (is_event(row, EVENT_CRASHED))
+        strbuf_adds(out, "a new pod crashed");
+    else if (is_event(row, EVENT_M_NOTHING))
+        strbuf_adds(out, "a metric has no query");
+    else
+        strbuf_addf(out, "webhook %s failed", row->spec->analysis.hooks[row->u.note.index].name);
+}
+
+static void say_rollback(struct strbuf *out, const struct rollback *r)
+{
+    const struct trigger *trigger = trigger_of(r->trigger);
+
+    strbuf_adds(out, !trigger || trigger->event == EVENT_PROMO_FAILED ? "failed" : "rolled back");
+    if (!trigger && r->error) {
+        strbuf_adds(out, ": ");
+        show_message(out, r->error);
+    }
+    if (!trigger)
+        return;
+    strbuf_adds(out, " because ");
+    if (r->failure && r->breach && r->breach < r->failure) {
+        say_check(out, r->breach);
+        strbuf_adds(out, " and then ");
+    }
+    if (r->failure)
+        say_failure(out, r->failure);
+    else if (r->hook)
+        strbuf_addf(out, "webhook %s asked for it", part_hook(r->hook));
+    else
+        strbuf_adds(out, trigger->words);
+}
+
+struct phrases {
+    struct strbuf *out;
+    const struct scenario_run *run;
+    size_t rollbacks, others, left_out;
+};
+
+/* Returns false if the line has no room for another phrase of the kind that `count` counts. */
+static bool begin_phrase(struct phrases *p, size_t *count, uint32_t canary)
+{
+    if (*count == PHRASES_MAX) {
+        p->left_out++;
+        return false;
+    }
+    if (p->rollbacks + p->others > 0)
+        strbuf_adds(p->out, "; ");
+    if (p->run->plan.canary_count > 1)
+        strbuf_addf(p->out, "%s ", p->run->plan.canaries[canary].specs[0]->name);
+    ++*count;
+    return true;
+}
+
+void endings_say(struct strbuf *out, const struct scenario_run *run, const struct record *record,
+                 const struct canary_result *results)
+{
+    static const char *const words[] = {[ROLLOUT_SUCCEEDED] = "promoted",
+                                        [ROLLOUT_CANCELLED] = "cancelled",
+                                        [ROLLOUT_SUPERSEDED] = "superseded",
+                                        [ROLLOUT_GONE] = "deleted"};
+    struct phrases p = {.out = out, .run = run};
+
+    for (size_t i = 0; i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+        struct rollback rollback;
+
+        if (rollback_at(record, i, &rollback)) {
+            if (begin_phrase(&p, &p.rollbacks, row->canary))
+                say_rollback(out, &rollback);
+        } else if (row->kind == ROW_ROLLOUT_END && begin_phrase(&p, &p.others, row->canary)) {
+            strbuf_adds(out, words[row->u.rollout_end.result]);
+        }
+    }
+    for (uint32_t i = 0; i < run->plan.canary_count; i++)
+        if (!results[i].gone && !phase_is_at_rest(results[i].status.phase) &&
+            begin_phrase(&p, &p.others, i))
+            strbuf_addf(out, "still %s", part_phase(results[i].status.phase));
+    if (p.rollbacks + p.others == 0)
+        strbuf_adds(out, "no release");
+    if (p.left_out > 0)
+        strbuf_addf(out, "; and %zu more", p.left_out);
+}
