@@ -53,7 +53,7 @@ test_in_place_mode_without_a_counter_gets_three_ways_out() {
 
 test_a_refusal_of_the_mesh_needs_a_port_forward() {
     init_beside prometheus 'selector: {component: prometheus}, ports: [{name: admin-http, port: 9090}]' 403 ''
-    says 'kubectl -n shop port-forward service/prometheus 9090:9090'
+    says 'kubectl --kubeconfig kubeconfig -n shop port-forward service/prometheus 9090:9090'
     does_not_say services/proxy
 }
 

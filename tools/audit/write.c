@@ -4,6 +4,7 @@
 #include "tools/audit/gains.h"
 #include "adapters/base/quote.h"
 #include "engine/duration.h"
+#include "tools/args/offered_commands.h"
 
 #define WRAP 100
 
@@ -311,9 +312,10 @@ static void write_next_step(FILE *out, const struct audit *a)
 {
     const bool names_server = a->past.kind != PAST_TYPICAL && !a->past.asking.anonymous;
 
-    fprintf(out, "Nothing was changed. To write a Canary: coalmine init %s%s\n",
-            a->of_cluster ? "--cluster NAMESPACE/NAME" : "FILES --name NAME",
-            names_server ? " --prometheus URL" : "");
+    offered_printf(out, a->past.args,
+                   "Nothing was changed. To write a Canary: coalmine init %s%s\n",
+                   a->of_cluster ? "--cluster NAMESPACE/NAME" : "FILES --name NAME",
+                   names_server ? " --prometheus URL" : "");
 }
 
 /* Canaries that do not exist yet are held to the budget only if the reader has asked for that. */

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "tools/args/process.h"
+#include "tools/args/offered_commands.h"
 #include "tools/args/rollout_args.h"
 #include "adapters/base/arena.h"
 #include "adapters/base/json_build.h"
@@ -28,16 +29,18 @@ static struct command_order order_of(const struct args *args, struct arena *aren
                                   .now_ms = clock->wall_ms(clock->self)};
 }
 
-static void print_json(const char *ns, const char *name, const char *command,
-                       const struct command_answer *a)
+static void print_json(const struct args *args, const char *ns, const char *name,
+                       const char *command, const struct command_answer *a)
 {
     cJSON *object = build_object("namespace", build_str(ns), "name", build_str(name), "asked",
                                  build_str(command), "answered", build_bool(a->answered), "refused",
                                  build_bool(a->refused), "phase", build_str(a->phase), "said",
                                  build_str(a->said), "taken", build_bool(a->taken), "images",
                                  build_given(a->images), NULL);
-    char *text = json_print(object);
+    char *text;
 
+    offered_edit_json(object, cluster_options_of(args));
+    text = json_print(object);
     puts(text ? text : "");
     free(text);
     json_free(object);
@@ -61,8 +64,8 @@ static const char *outcome_of(const struct command_answer *a)
     return "asked for, but no operator has answered; it waits in the Canary until one does";
 }
 
-static void print_text(const char *ns, const char *name, const char *command,
-                       const struct command_answer *a)
+static void print_text(const struct args *args, const char *ns, const char *name,
+                       const char *command, const struct command_answer *a)
 {
     struct strbuf line = STRBUF_INIT;
 
@@ -79,7 +82,7 @@ static void print_text(const char *ns, const char *name, const char *command,
         strbuf_addf(&line, "\n%s applies to the version ", command);
         quote_line(&line, a->images);
     }
-    puts(strbuf_str(&line));
+    offered_printf(stdout, args, "%s\n", strbuf_str(&line));
     strbuf_release(&line);
 }
 
@@ -90,9 +93,9 @@ static void advise_if_unanswered(const struct command_sent *sent, const struct a
     struct strbuf advice = STRBUF_INIT;
 
     if (is_unanswered && strcmp(sent->order->command, "abort") == 0)
-        abort_advice_add(sent, args, &advice);
+        abort_advice_add(sent, &advice);
     (void)fflush(stdout);
-    (void)fputs(strbuf_str(&advice), stderr);
+    offered_printf(stderr, args, "%s", strbuf_str(&advice));
     strbuf_release(&advice);
 }
 
@@ -119,7 +122,7 @@ static int send_command(const struct args *args, struct arena *arena, const char
 
     if (!command_patience(args, &patience_ms))
         return EXIT_USAGE;
-    outlook = command_check(kube, ns, name, &order, &target);
+    outlook = command_check(args, kube, ns, name, &order, &target);
     if (outlook == COMMAND_POINTLESS)
         return EXIT_NO;
     if (*target.revision && order.release == NULL)
@@ -137,9 +140,9 @@ static int send_command(const struct args *args, struct arena *arena, const char
     else if (strcmp(order.command, "promote") != 0)
         answer.images = NULL;
     if (strcmp(args_get(args, "output", "text"), "json") == 0)
-        print_json(ns, name, order.command, &answer);
+        print_json(args, ns, name, order.command, &answer);
     else
-        print_text(ns, name, order.command, &answer);
+        print_text(args, ns, name, order.command, &answer);
     advise_if_unanswered(&sent, args, &answer);
     if (outlook == COMMAND_MAY_FIT && answer.refused)
         return EXIT_NO; /* there was nothing to do */

@@ -7,6 +7,7 @@
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
 #include "tools/args/login_args.h"
+#include "tools/args/offered_commands.h"
 #include "tools/args/process.h"
 #include "tools/args/rollout_args.h"
 #include "tools/cli/verbs.h"
@@ -382,10 +383,10 @@ static void add_findings(struct init *in, const struct app *app, const struct st
 }
 
 /* Print a part of standard error after an empty line, and clear it. */
-static void print_section(struct strbuf *text)
+static void print_section(const struct args *args, struct strbuf *text)
 {
     if (text->len > 0)
-        fprintf(stderr, "\n%s", strbuf_str(text));
+        offered_printf(stderr, args, "\n%s", strbuf_str(text));
     strbuf_clear(text);
 }
 
@@ -397,21 +398,21 @@ static int print_advice(struct init *in, const struct app *app, const struct str
     bool has_warnings;
 
     app_summary(app, &text);
-    fputs(strbuf_str(&text), stderr);
+    offered_printf(stderr, in->args, "%s", strbuf_str(&text));
     strbuf_clear(&text);
     app_advise(app, notes, &warnings);
     add_findings(in, app, rendered, notes, &warnings);
-    print_section(notes);
+    print_section(in->args, notes);
     app_chart_values(app, &text);
-    print_section(&text);
+    print_section(in->args, &text);
     if (!app->former)
         app_install_steps(app, &text);
-    print_section(&text);
+    print_section(in->args, &text);
     has_warnings = warnings.len > 0;
     if (has_warnings)
         strbuf_adds(&warnings, "Deal with the warnings and errors before you apply the Canary.\n");
     app_warn_if_blind(app, &warnings);
-    print_section(&warnings);
+    print_section(in->args, &warnings);
     strbuf_release(&text);
     strbuf_release(&warnings);
     return has_warnings ? EXIT_NO : EXIT_YES;

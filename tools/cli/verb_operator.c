@@ -563,7 +563,7 @@ static void check_start(void *arg)
 {
     struct process *p = arg;
 
-    if (operator_check_cluster(p->op, p->kube)) {
+    if (operator_check_cluster(p->op, p->kube, p->args)) {
         /* Without the option there may be no Prometheus at all. */
         if (*args_get(p->args, "metrics-server", ""))
             operator_check_metrics(p->op, &p->options);

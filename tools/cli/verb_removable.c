@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "adapters/base/json_build.h"
+#include "tools/args/offered_commands.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/cluster_reader.h"
 #include "tools/client/held_deployments.h"
@@ -16,17 +17,18 @@ static bool on_canary(void *ctx, cJSON *canary)
         if (is_first)
             puts("Canaries release in place, and without Coalmine a rejected version would roll "
                  "out. Delete them first:");
-        printf("  kubectl -n %s delete canary/%s\n", json_text(metadata, "namespace"),
-               json_text(metadata, "name"));
+        offered_printf(stdout, held->args, "  kubectl -n %s delete canary/%s\n",
+                       json_text(metadata, "namespace"), json_text(metadata, "name"));
     }
     json_free(canary);
     return true;
 }
 
 /* A paused Deployment does not stop an uninstall, because its pause needs no policy. */
-static int ask(struct kube_client *client, const char *ns)
+static int ask(struct kube_client *client, const struct args *args)
 {
-    struct held_search held = {.ns = ns, .out = stdout};
+    const char *ns = args_get(args, "namespace", NULL);
+    struct held_search held = {.ns = ns, .out = stdout, .args = args};
     struct kube_error error;
     const int rc = kube_list(client, &RESOURCE_CANARY, ns, &(struct kube_list_options){0},
                              on_canary, &held, NULL, &error);
@@ -52,7 +54,7 @@ static int run(const struct args *args)
     int rc = EXIT_INPUT;
 
     if (cluster_reader_open(&reader, args))
-        rc = ask(reader.client, args_get(args, "namespace", NULL));
+        rc = ask(reader.client, args);
     cluster_reader_close(&reader);
     return rc;
 }

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "tools/args/process.h"
+#include "tools/args/offered_commands.h"
 #include "tools/args/profile.h"
 #include "tools/args/rollout_args.h"
 #include "adapters/base/json_build.h"
@@ -217,11 +218,11 @@ static void print_screen(const struct view *v, const struct strbuf *out,
         printf("%s… more without -w\n", form->color ? "\033[0m" : "");
 }
 
-static void print(const struct view *v, const cJSON *answer, bool whole,
-                  const struct status_form *form)
+static void print(const struct view *v, cJSON *answer, bool whole, const struct status_form *form)
 {
     struct strbuf out = STRBUF_INIT;
 
+    offered_edit_json(answer, cluster_options_of(v->args));
     if (strcmp(args_get(v->args, "output", "text"), "json") == 0) {
         json_add_to(&out, answer);
         strbuf_addc(&out, '\n');
@@ -272,7 +273,8 @@ static cJSON *read_with_gates(struct view *v, int64_t now_ms)
 /* A watch would list all Deployments at each change. A user may lack the right to read them. */
 static void name_held_deployments(struct view *v)
 {
-    struct held_search held = {.ns = v->ns, .name = v->rollout.name, .out = stderr};
+    struct held_search held = {
+        .ns = v->ns, .name = v->rollout.name, .out = stderr, .args = v->args};
     const struct kube_entry *entry;
     struct kube_error unused;
 

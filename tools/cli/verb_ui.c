@@ -1,5 +1,6 @@
 /* coalmine ui: the page for people, with the rights of whoever starts it. */
 #include <errno.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -119,6 +120,23 @@ static int read_files(struct page *p)
     return rc;
 }
 
+/*
+ * Commands are pasted into another terminal, which has its own directory and environment. NULL for
+ * the default file, and for a list of files, which --kubeconfig does not take.
+ */
+static const char *absolute_kubeconfig(const struct page *p)
+{
+    const struct kube_config_source source = kube_source(p->args, NULL);
+    const char *path = source.path && *source.path ? source.path : source.path_list;
+    char folder[PATH_MAX];
+
+    if (path == NULL || access(path, R_OK) != 0)
+        return NULL;
+    if (*path == '/' || getcwd(folder, sizeof folder) == NULL)
+        return path;
+    return arena_printf(p->arena, "%s/%s", folder, path);
+}
+
 static bool open_cluster(struct page *p)
 {
     p->proxies = proxies_of_environment();
@@ -127,6 +145,8 @@ static bool open_cluster(struct page *p)
     p->config = config_of_environment(p->args, p->arena, &p->proxies);
     if (!p->config)
         return false;
+    p->options.cluster =
+        (struct cluster_options){absolute_kubeconfig(p), kube_config_context(p->config)};
     p->http = loop_http_new(p->loop, &p->proxies);
     p->kube = p->http ? kube_client_new(p->config, p->http, loop_clock(p->loop), NULL) : NULL;
     return p->kube != NULL;

@@ -6,6 +6,7 @@
 #include "tools/args/flight_args.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
+#include "tools/args/offered_commands.h"
 #include "tools/client/why_cluster.h"
 #include "tools/files/inputs.h"
 #include "adapters/flight/releases.h"
@@ -155,6 +156,15 @@ static int failed(const struct job *j, const char *error)
     return EXIT_INPUT;
 }
 
+/* A report is for other readers, who have their own kubeconfigs. */
+static void print_out(const struct job *j)
+{
+    if (j->form == WHY_TEXT)
+        offered_printf(stdout, j->args, "%s", strbuf_str(&j->out));
+    else
+        fputs(strbuf_str(&j->out), stdout);
+}
+
 static int print_one(struct job *j)
 {
     char error[600] = "";
@@ -176,7 +186,7 @@ static int print_one(struct job *j)
     if (rc != EXIT_YES)
         return rc;
     why_print(j->why, j->form, next_command(j), &j->out);
-    fputs(strbuf_str(&j->out), stdout);
+    print_out(j);
     hint_at_rollback(j);
     return EXIT_YES;
 }
@@ -227,7 +237,7 @@ static int print_all(struct job *j)
         fprintf(stderr, "%s: error: no release in it\n", j->flight.file);
         return EXIT_INPUT;
     }
-    fputs(strbuf_str(&j->out), stdout);
+    print_out(j);
     return EXIT_YES;
 }
 

@@ -11,7 +11,6 @@
 
 struct advice {
     const struct command_sent *sent;
-    const struct args *args;
     const struct outlook *outlook;
     struct strbuf commands; /* empty if something could not be read */
 };
@@ -37,22 +36,11 @@ static void add_word(struct advice *a, const char *word)
     quote_shell(&a->commands, word ? word : "");
 }
 
-static void add_option_if_given(struct advice *a, const char *name)
-{
-    if (!args_has(a->args, name))
-        return;
-    strbuf_addf(&a->commands, " --%s", name);
-    add_word(a, args_get(a->args, name, ""));
-}
-
 /* Begins a line such as: kubectl -n shop scale deployment/web-primary */
 static void begin_command(struct advice *a, const char *verb, const char *kind, const char *name,
                           const char *suffix)
 {
-    strbuf_adds(&a->commands, "\n  kubectl");
-    add_option_if_given(a, "kubeconfig");
-    add_option_if_given(a, "context");
-    strbuf_adds(&a->commands, " -n");
+    strbuf_adds(&a->commands, "\n  kubectl -n");
     add_word(a, a->sent->ns);
     strbuf_addf(&a->commands, " %s", verb);
     add_word(a, arena_printf(a->sent->arena, "%s/%s%s", kind, name, suffix));
@@ -153,12 +141,12 @@ static void add_advice(struct advice *a, struct strbuf *out)
         strbuf_adds(out, "If the operator is down, see " PAGE "\n");
 }
 
-void abort_advice_add(const struct command_sent *sent, const struct args *args, struct strbuf *out)
+void abort_advice_add(const struct command_sent *sent, struct strbuf *out)
 {
     const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
                                             .now_ms = sent->order->now_ms};
     struct outlook o = {0};
-    struct advice a = {.sent = sent, .args = args, .outlook = &o, .commands = STRBUF_INIT};
+    struct advice a = {.sent = sent, .outlook = &o, .commands = STRBUF_INIT};
     cJSON *canary = read_object(&a, &RESOURCE_CANARY, sent->name, "");
 
     if (canary != NULL && outlook_read(&o, &options, canary, NULL) == 0 &&

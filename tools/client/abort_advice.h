@@ -7,8 +7,8 @@
 
 /*
  * Add the commands for the Canary's mode as whole lines, or else the page that has them. It adds
- * nothing if the new version has no traffic. `args` tell which cluster kubectl must use.
+ * nothing if the new version has no traffic.
  */
-void abort_advice_add(const struct command_sent *sent, const struct args *args, struct strbuf *out);
+void abort_advice_add(const struct command_sent *sent, struct strbuf *out);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/words.h"
+#include "tools/args/offered_commands.h"
 
 #define GIVE_ONE "; name a server with --prometheus URL"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
@@ -216,13 +217,14 @@ static const char *try_server(struct cluster_prometheus *p, const struct server 
 
 /* ---- the whole ---- */
 
-static void say_several(const struct servers *all, const char *verb)
+static void say_several(const struct servers *all, const struct args *args)
 {
     fprintf(stderr,
-            "coalmine %s: the cluster has several servers for metrics, so none was asked:\n", verb);
+            "coalmine %s: the cluster has several servers for metrics, so none was asked:\n",
+            args->verb->name);
     for (size_t i = 0; i < all->count; i++)
-        fprintf(stderr, "    kubectl -n %s port-forward service/%s 9090:%d\n", all->items[i].ns,
-                all->items[i].name, all->items[i].port);
+        offered_printf(stderr, args, "    kubectl -n %s port-forward service/%s 9090:%d\n",
+                       all->items[i].ns, all->items[i].name, all->items[i].port);
     fputs("hint: run one of these, and add --prometheus http://localhost:9090\n", stderr);
 }
 
@@ -258,14 +260,15 @@ bool cluster_prometheus_open(struct cluster_prometheus *p, const struct args *ar
         fprintf(stderr, "coalmine %s: the cluster has no Service of a Prometheus" GIVE_ONE "\n",
                 verb);
     if (all.count > 1)
-        say_several(&all, verb);
+        say_several(&all, args);
     if (all.count != 1)
         return false;
     why = try_server(p, s, arena);
     if (why)
-        fprintf(stderr,
-                "coalmine %s: cannot ask Service %s/%s through the API server: %s" GIVE_ONE "\n",
-                verb, s->ns, s->name, why);
+        offered_printf(stderr, args,
+                       "coalmine %s: cannot ask Service %s/%s through the API server: %s" GIVE_ONE
+                       "\n",
+                       verb, s->ns, s->name, why);
     else
         fprintf(stderr,
                 "coalmine %s: asking the Prometheus of Service %s/%s, through the API server\n",

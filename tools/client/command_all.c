@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/args/offered_commands.h"
 #include "tools/args/process.h"
 #include "adapters/base/json_build.h"
 #include "adapters/http/loop.h"
@@ -105,8 +106,10 @@ static int print_tally(const struct args *args, const struct tally *o)
         if (sent > 0 && o->all_answered)
             puts("the operator has answered all of them");
         else if (sent > 0)
-            printf("no answer has been seen from %zu of them; `coalmine status` shows which\n",
-                   open > 0 ? open : sent);
+            offered_printf(
+                stdout, args,
+                "no answer has been seen from %zu of them; `coalmine status` shows which\n",
+                open > 0 ? open : sent);
     }
     if (!o->listed || count_of(o, PAUSE_FAILED) > 0 || (args_has(args, "wait") && !o->all_answered))
         return EXIT_WORLD;

@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "tools/args/offered_commands.h"
 #include "tools/ui/actions.h"
 
 #define IN_SYNC_LAG_MS 1500 /* the operator notices a push within this time */
@@ -56,17 +57,17 @@ static bool push_may_wait(struct kube_client *kube, const struct outlook *o, enu
     return operator_notices_push(kube, o);
 }
 
-static void say_why_not(const struct outlook *o, enum action action)
+static void say_why_not(const struct args *args, const struct outlook *o, enum action action)
 {
     const struct spec *spec = &o->canary.spec;
 
-    fprintf(stderr, "coalmine: %s/%s: %s %s: %s%s\n%s.\n", spec->ns, spec->name,
-            spec->suspend ? "cannot" : "there is nothing to", action_name(action),
-            action_why_not(o),
-            action == ACTION_APPROVE && phase_moves(o->status.phase) && !spec->suspend
-                ? ", and does not wait at a manual step"
-                : "",
-            action_instead(o, action));
+    offered_printf(stderr, args, "coalmine: %s/%s: %s %s: %s%s\n%s.\n", spec->ns, spec->name,
+                   spec->suspend ? "cannot" : "there is nothing to", action_name(action),
+                   action_why_not(o),
+                   action == ACTION_APPROVE && phase_moves(o->status.phase) && !spec->suspend
+                       ? ", and does not wait at a manual step"
+                       : "",
+                   action_instead(o, action));
 }
 
 static bool must_name_revision(const struct outlook *o, const struct command_order *order,
@@ -87,8 +88,9 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
     return true;
 }
 
-static enum command_outlook check_action(struct kube_client *kube, const struct outlook *o,
-                                         enum action action, const struct command_order *order,
+static enum command_outlook check_action(const struct args *args, struct kube_client *kube,
+                                         const struct outlook *o, enum action action,
+                                         const struct command_order *order,
                                          const struct target_version *target)
 {
     const bool means_target = action == ACTION_PROMOTE || action == ACTION_ABORT;
@@ -99,11 +101,12 @@ static enum command_outlook check_action(struct kube_client *kube, const struct 
         return COMMAND_FITS;
     if (means_target && push_may_wait(kube, o, action, target->revision))
         return COMMAND_MAY_FIT;
-    say_why_not(o, action);
+    say_why_not(args, o, action);
     return COMMAND_POINTLESS;
 }
 
-enum command_outlook command_check(struct kube_client *kube, const char *ns, const char *name,
+enum command_outlook command_check(const struct args *args, struct kube_client *kube,
+                                   const char *ns, const char *name,
                                    const struct command_order *order,
                                    struct target_version *ret_target)
 {
@@ -123,7 +126,7 @@ enum command_outlook command_check(struct kube_client *kube, const char *ns, con
     /* A command that waits may change the phase. */
     if (!json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) &&
         outlook_read(&o, &options, canary, NULL) == 0 && !o.invalid)
-        result = check_action(kube, &o, action, order, ret_target);
+        result = check_action(args, kube, &o, action, order, ret_target);
     outlook_release(&o);
     json_free(canary);
     return result;

@@ -4,6 +4,7 @@
 
 #include "adapters/operator/operator.h"
 #include "adapters/operator/target_version.h"
+#include "tools/args/args.h"
 
 enum command_outlook {
     COMMAND_FITS,
@@ -11,7 +12,8 @@ enum command_outlook {
     COMMAND_POINTLESS /* stderr has said why, and what works instead */
 };
 /* Whatever cannot be read is left to the operator. For promote and abort, this reads the target. */
-enum command_outlook command_check(struct kube_client *kube, const char *ns, const char *name,
+enum command_outlook command_check(const struct args *args, struct kube_client *kube,
+                                   const char *ns, const char *name,
                                    const struct command_order *order,
                                    struct target_version *ret_target);
 

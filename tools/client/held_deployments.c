@@ -4,6 +4,7 @@
 #include "adapters/base/object.h"
 #include "adapters/manifest/in_place.h"
 #include "adapters/operator/stored.h"
+#include "tools/args/offered_commands.h"
 
 static const char *namespace_of(const cJSON *object)
 {
@@ -31,8 +32,8 @@ static void print_one(struct held_search *search, const cJSON *deployment)
     const char *hash = marked_hash(deployment);
 
     if (hash) {
-        (void)fprintf(
-            search->out,
+        offered_printf(
+            search->out, search->args,
             "Deployment %s/%s is still blocked although its Canary is gone, so a deploy "
             "starts no pods. "
             "Apply the Canary again, or roll out the version that the Deployment names, "
@@ -42,8 +43,8 @@ static void print_one(struct held_search *search, const cJSON *deployment)
         search->needs_policies = true;
     }
     if (deployment_left_paused(deployment))
-        (void)fprintf(
-            search->out,
+        offered_printf(
+            search->out, search->args,
             "Deployment %s/%s was left paused when its Canary was deleted. Deploy another "
             "version while Coalmine is installed, or roll out the one that was blocked:\n"
             "  kubectl -n %s rollout resume deploy/%s\n",

@@ -6,10 +6,12 @@
 #include <stdio.h>
 
 #include "adapters/kube/client.h"
+#include "tools/args/args.h"
 
 struct held_search {
     const char *ns, *name; /* NULL = all */
     FILE *out;
+    const struct args *args;
     cJSON *targets;      /* see held_note_canary() */
     bool needs_policies; /* the result: only the admission policies hold one of them */
 };

@@ -6,6 +6,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/metrics/provider.h"
+#include "tools/args/offered_commands.h"
 
 #define MINOR_VERSION_MIN 26 /* as kubeVersion in the chart */
 #define CRD_HINT "install it with: kubectl apply --server-side -f crds/"
@@ -49,7 +50,8 @@ static bool serves(const cJSON *group, const char *kind)
     return false;
 }
 
-static bool check_crds(const struct controller *op, struct kube_client *kube)
+static bool check_crds(const struct controller *op, struct kube_client *kube,
+                       const struct args *args)
 {
     static const char *const optional[] = {"MetricTemplate", "AlertProvider", NULL};
     struct kube_error error;
@@ -57,21 +59,26 @@ static bool check_crds(const struct controller *op, struct kube_client *kube)
     bool unknown = kube_get_path(kube, "/apis/flagger.app/v1beta1", &group, &error) != 0 &&
                    error.reason != KUBE_NOT_FOUND;
     bool has_canaries = serves(group, "Canary");
+    struct strbuf hint = STRBUF_INIT;
 
+    offered_add(&hint, cluster_options_of(args), CRD_HINT);
     if (!has_canaries)
         fprintf(stderr, "coalmine operator: Canary CRD is not registered: %s\n",
-                unknown ? error.message : CRD_HINT);
+                unknown ? error.message : strbuf_str(&hint));
     for (const char *const *kind = optional; has_canaries && *kind; kind++) {
         if (!serves(group, *kind))
-            say(op, LEVEL_WARN, build_text("%s CRD is not registered: " CRD_HINT, *kind));
+            say(op, LEVEL_WARN,
+                build_text("%s CRD is not registered: %s", *kind, strbuf_str(&hint)));
     }
+    strbuf_release(&hint);
     json_free(group);
     return has_canaries;
 }
 
-bool operator_check_cluster(const struct controller *op, struct kube_client *kube)
+bool operator_check_cluster(const struct controller *op, struct kube_client *kube,
+                            const struct args *args)
 {
-    return check_version(op, kube) && check_crds(op, kube);
+    return check_version(op, kube) && check_crds(op, kube, args);
 }
 
 void operator_check_metrics(const struct controller *op, const struct operator_options *o)

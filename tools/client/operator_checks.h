@@ -4,9 +4,11 @@
 #define COALMINE_CLIENT_OPERATOR_CHECKS_H
 
 #include "adapters/operator/operator.h"
+#include "tools/args/args.h"
 
 /* Kubernetes' version and the three CRDs. False if the operator cannot work at all. */
-bool operator_check_cluster(const struct controller *op, struct kube_client *kube);
+bool operator_check_cluster(const struct controller *op, struct kube_client *kube,
+                            const struct args *args);
 /* Warns if the metrics server does not answer. */
 void operator_check_metrics(const struct controller *op, const struct operator_options *o);
 

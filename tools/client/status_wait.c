@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "tools/args/offered_commands.h"
 #include "tools/args/prove_args.h"
 #include "tools/client/cluster_reader.h"
 #include "tools/client/command_answer.h"
@@ -45,7 +46,7 @@ static void note(struct wait *w, const char *sentence)
     add_subject(&line, w);
     strbuf_adds(&line, ": ");
     quote_line(&line, sentence);
-    fprintf(stderr, "%s\n", strbuf_str(&line));
+    offered_printf(stderr, w->args, "%s\n", strbuf_str(&line));
     strbuf_release(&line);
 }
 
@@ -135,14 +136,16 @@ static void print_verdict(const struct wait *w)
                          build_str(strbuf_str(&w->sentence)), "images",
                          build_str(w->awaited.version.images), NULL);
 
+        offered_edit_json(object, cluster_options_of(w->args));
         json_add_to(&out, object);
+        puts(strbuf_str(&out));
         json_free(object);
     } else {
         add_subject(&out, w);
         strbuf_addf(&out, " %s%s", texts[w->verdict], w->sentence.len ? ": " : "");
         quote_line(&out, strbuf_str(&w->sentence));
+        offered_printf(stdout, w->args, "%s\n", strbuf_str(&out));
     }
-    puts(strbuf_str(&out));
     strbuf_release(&out);
 }
 

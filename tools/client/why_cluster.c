@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "tools/args/offered_commands.h"
 #include "tools/args/process.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
@@ -78,7 +79,9 @@ static int print(const struct args *args, struct arena *arena, struct kube_clien
                               build_str(phase), "why", build_str(last.message), "change",
                               build_str(change), "waits", build_str(wait), "serving",
                               build_copy(serving), NULL);
+        offered_edit_json(answer, cluster_options_of(args));
         json_add_to(&out, answer);
+        puts(strbuf_str(&out));
         json_free(answer);
     } else {
         strbuf_addf(&out, "%s/%s is %s: ", c->ns, c->name, phase);
@@ -90,10 +93,10 @@ static int print(const struct args *args, struct arena *arena, struct kube_clien
         add_line(&out, "Change: ", change);
         for (const cJSON *line = serving ? serving->child : NULL; line; line = line->next)
             add_line(&out, line == serving->child ? "\n" : "", line->valuestring);
+        offered_printf(stdout, args, "%s\n", strbuf_str(&out));
     }
-    puts(strbuf_str(&out));
     if (last.warning) /* else no check has failed, and there is nothing more to explain */
-        fprintf(stderr, "hint: %s\n", record_advice(arena, kube, c->ns, c->name));
+        offered_printf(stderr, args, "hint: %s\n", record_advice(arena, kube, c->ns, c->name));
     json_free(serving);
     strbuf_release(&out);
     last_check_release(&last);
@@ -117,8 +120,8 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
     else if (kube)
         fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
     if (kube && canary == NULL && error.reason == KUBE_NOT_FOUND)
-        fprintf(
-            stderr,
+        offered_printf(
+            stderr, args,
             "hint: coalmine status -n %s names Deployments that a deleted Canary left blocked\n",
             c->ns);
     json_free(canary);

@@ -104,6 +104,7 @@ static void answer_json(struct asked *a, int status, cJSON *value)
 
     if (a->ui->o.hides_secrets)
         hide_in_answer(value, a->canary, &a->ui->o.canary);
+    offered_edit_json(value, a->ui->o.cluster);
     json_add_to(&json, value);
     strbuf_addc(&json, '\n');
     json_free(value);
@@ -172,6 +173,17 @@ static cJSON *find_members(struct asked *a)
     return members_build(&a->outlook, &options, &source);
 }
 
+static cJSON *build_kubectl(const struct ui *ui)
+{
+    struct strbuf options = STRBUF_INIT;
+    cJSON *command;
+
+    cluster_options_add(&options, ui->o.cluster);
+    command = build_strf("kubectl%s", strbuf_str(&options));
+    strbuf_release(&options);
+    return command;
+}
+
 static void run_detail(void *arg)
 {
     struct asked *a = arg;
@@ -189,6 +201,7 @@ static void run_detail(void *arg)
     json_free(pods);
     build_set(detail, "members", members);
     build_set(detail, "now", build_time(ui_now_ms(a->ui)));
+    build_set(detail, "kubectl", build_kubectl(a->ui));
     add_past(a, detail);
     answer_json(a, 200, detail);
     done(a);

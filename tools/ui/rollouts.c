@@ -156,6 +156,7 @@ const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry)
 
         if (ui->o.hides_secrets)
             hide_in_answer(built, canary, &ui->o.canary);
+        offered_edit_json(built, ui->o.cluster);
         json_add_to(&json, built);
         json_free(built);
         row = rows_keep(&ui->rows, entry->ns, entry->name, &json, row_ends(ui, &o));

@@ -128,7 +128,8 @@ static void answer_about(struct ui *ui, struct ui_user *user, struct server_call
         json_free(cluster);
         cluster = build_object("server",
                                build_str(ui->o.kube ? kube_client_server(ui->o.kube) : ui->o.title),
-                               "namespace", build_text_or_null(ui->o.ns), NULL);
+                               "namespace", build_text_or_null(ui->o.ns), "context",
+                               build_str(ui->o.cluster.context), NULL);
     }
     about = build_object("version", build_str(COALMINE_VERSION), "cluster", cluster, "user",
                          build_text_or_null(user->limited ? user->name : ui->o.user), "readOnly",

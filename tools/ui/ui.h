@@ -12,6 +12,7 @@
 #include "adapters/http/server.h"
 #include "adapters/kube/client.h"
 #include "adapters/manifest/canary.h"
+#include "tools/args/offered_commands.h"
 
 /* A file of the command line, for the editor. */
 struct ui_file {
@@ -26,6 +27,7 @@ struct ui_file {
 struct ui_options {
     struct loop *loop;
     struct kube_client *kube; /* NULL: there is no cluster, and play alone */
+    struct cluster_options cluster; /* for the commands that the dashboard offers */
     /* Which gates are open is asked at their URLs with this client; NULL = through `kube`. */
     struct http_client *web;
     bool calls_nobody;        /* do not ask that at all */

@@ -162,6 +162,8 @@ export interface Action {
 }
 export interface Rollout extends Row {
   now: string;
+  /** The start of a kubectl command for this cluster. */
+  kubectl: string;
   version: string;
   provider: string | null;
   strategy: string | null;
@@ -196,7 +198,7 @@ export interface Rollout extends Row {
 }
 export interface About {
   version: string;
-  cluster: { server: string; namespace: string | null } | null;
+  cluster: { server: string; namespace: string | null; context?: string } | null;
   user: string | null;
   readOnly: boolean;
   record: boolean;

@@ -46,6 +46,11 @@ function Head({ about, at }: { about?: About | null; at: string }) {
           {old ? "not live" : connection[state]}
         </span>
       )}
+      {about?.cluster?.context && (
+        <span class="context">
+          context <bdi>{about.cluster.context}</bdi>
+        </span>
+      )}
       {about?.cluster && (
         <span class="server">
           {about.cluster.server.replace(/^https?:\/\//, "")}

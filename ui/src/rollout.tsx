@@ -409,7 +409,7 @@ function setImages(r: One, wanted: Images, has: Images) {
   const images = Object.entries(wanted ?? {}).filter(([container, image]) => has?.[container] && has[container] !== image);
   if (images.length === 0 || !r.target) return null;
   const workload = r.target.toLowerCase().replace(" ", "/");
-  return `kubectl -n ${r.namespace} set image ${workload} ${images.map((pair) => pair.join("=")).join(" ")}`;
+  return `${r.kubectl} -n ${r.namespace} set image ${workload} ${images.map((pair) => pair.join("=")).join(" ")}`;
 }
 
 /** After a rollback: how to make the target name the version that serves. */

@@ -96,7 +96,7 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
   await page.getByText("Its last release was cancelled").waitFor();
   await page.getByRole("row", { name: /app:2 → app:3.*rolled back/ }).waitFor();
   await page.getByRole("row", { name: /app:1 → app:2.*promoted/ }).waitFor();
-  await page.getByText("kubectl -n prod set image deployment/pay c=shop/app:1").waitFor();
+  await page.getByText(`kubectl ${world.options} -n prod set image deployment/pay c=shop/app:1`).waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -125,7 +125,11 @@ test("after a rollback, the only command sets the images that serve", limit, asy
   const page = await tab(browser);
   await page.goto(world.page);
   await page.getByRole("link", { name: "pay", exact: true }).click();
-  await page.getByText("kubectl -n prod set image deployment/pay c=shop/app:2").waitFor();
+  await page.getByText(`kubectl ${world.options} -n prod set image deployment/pay c=shop/app:2`).waitFor();
+  await page
+    .getByRole("banner")
+    .getByText(/^context \w/)
+    .waitFor();
   assert.equal(await page.getByText("set image").count(), 1);
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });

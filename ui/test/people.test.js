@@ -109,6 +109,7 @@ async function textOf(page) {
   await page.getByRole("heading", { name: "Releases on record" }).waitFor();
   const text = (await page.locator("main").innerText()).replaceAll("\u00a0", " ");
   return text
+    .replaceAll(world.options, "OPTIONS")
     .replace(/(New revision detected! Scaling up .*)[^]*?(?=\nReleases on record)/, "$1")
     .replace(/\d\d? [A-Z][a-z]{2}, \d\d:\d\d/g, "DAY")
     .replace(/\d\d:\d\d:\d\d/g, "TIME")

@@ -104,6 +104,8 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     });
   return {
     folder,
+    /** The options that the dashboard puts into its commands. */
+    options: `--kubeconfig ${at("front")} --context ${/ current - context : (\S +) /.exec(readFileSync(at("front"), "utf8"))[1]}`,
     programs,
     ui,
     values,
@@ -111,7 +113,11 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     watches: () => [...around.watches].map((request) => request.url.split("?")[0]).sort(),
     patch,
     create: (path, body) =>
-      fetch(`${api}/${path}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) }),
+      fetch(`${api}/${path}`, {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body: JSON.stringify(body),
+      }),
     silence: around.silence,
     /** A verb of the command line: its exit code and its words. */
     async verb(...args) {
@@ -125,7 +131,17 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     release: (name, version, namespace = "prod") =>
       patch(`apis/apps/v1/namespaces/${namespace}/deployments/${name}`, {
         spec: {
-          template: { spec: { containers: [{ name: "c", image: `example/app:${version}`, ports: [{ containerPort: 8080 }] }] } },
+          template: {
+            spec: {
+              containers: [
+                {
+                  name: "c",
+                  image: `example/app:${version}`,
+                  ports: [{ containerPort: 8080 }],
+                },
+              ],
+            },
+          },
         },
       }),
     phase: async (name, namespace = "prod") =>
