@@ -144,7 +144,8 @@ include tests/fuzz.mk tests/tests.mk tests/cluster.mk
 BENCH_BINS = $(patsubst %.c,$(BUILD)/%,$(sort $(wildcard bench/bench_*.c)))
 $(BUILD)/bench/%: $(BUILD)/obj/bench/%.o $(LIBS)
 	@mkdir -p $(@D)
-	$(LINK) $< $(LIBS) $(LDLIBS_ALL)
+	$(LINK) $(filter %.o,$^) $(LIBS) $(LDLIBS_ALL)
+$(BUILD)/bench/bench_way_back: $(call obj,tests/support/traffic_log.c)
 $(BENCH_BINS): | $(BUILD)/bench/empty
 $(BUILD)/bench/empty: $(call obj,bench/empty.c)
 	@mkdir -p $(@D)

@@ -5,14 +5,10 @@
  * Deployment in the same cluster.
  */
 #include <stdlib.h>
-#include <string.h>
 
-#include "adapters/base/json_build.h"
-#include "adapters/workload/split.h"
+#include "adapters/base/strbuf.h"
 #include "bench/figure.h"
-#include "testbed/simkube/api.h"
-#include "testbed/story/namespaces.h"
-#include "testbed/story/story.h"
+#include "tests/support/traffic_log.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ROUTER_WANTED_S 155
@@ -65,66 +61,29 @@ static const struct situation {
 };
 
 struct recovery {
-    const struct way *way;
-    ms_t action_ms, half_ms, all_ms; /* until when more than half, or any, had v2 */
-    double share;
+    ms_t action_ms, half_ms, all_ms; /* until when more than half, or any, had v2 or no answer */
     ms_t step_ms, promotion_ms; /* when v2 got a quarter of the users, and began its promotion */
 };
 
-struct pods {
-    const char *app;
-    bool need_label; /* by pods, only labelled ones have users */
-    int ready, broken;
-};
-
-static bool count_pod(void *ctx, const cJSON *pod)
+static struct recovery recovery_of(struct traffic_log *log, int action_s)
 {
-    struct pods *p = ctx;
-    const cJSON *metadata = json_get(pod, "metadata"), *labels = json_get(metadata, "labels");
-    const cJSON *container = cJSON_GetArrayItem(json_at(pod, "spec", "containers", NULL), 0);
-    const cJSON *ready = condition_find(json_get(pod, "status"), "Ready");
+    const unsigned broken = 1u << traffic_log_version(log, "v2") | 1u << NO_POD;
+    const struct traffic_state *last = traffic_log_last(log);
+    struct recovery r = {.action_ms = action_s * 1000LL,
+                         .promotion_ms = traffic_log_enters(log, PHASE_PROMOTING, 0)};
 
-    if (strcmp(json_text(labels, "app"), p->app) == 0 && !json_get(metadata, "deletionTimestamp") &&
-        strcmp(json_text(ready, "status"), "True") == 0 &&
-        (!p->need_label || json_get(labels, SERVES_LABEL))) {
-        p->ready++;
-        p->broken += strstr(json_text(container, "image"), ":v2") != NULL;
+    for (const struct traffic_state *s = log->states; s <= last; s++) {
+        const ms_t end_ms = s < last ? s[1].at_ms : MS_NEVER;
+        const double share = traffic_share(s, broken);
+
+        if (r.step_ms == 0 && s->at_ms > V2_S * 1000LL && share >= 25)
+            r.step_ms = s->at_ms;
+        if (share > 50)
+            r.half_ms = end_ms;
+        if (share > 0)
+            r.all_ms = end_ms;
     }
-    return true;
-}
-
-/* The part of this application's users who get v2, or no answer. */
-static double broken_part(const struct simkube *k, const char *app, bool need_label)
-{
-    struct pods p = {.app = app, .need_label = need_label};
-
-    simkube_each(k, "", "pods", STORY_NS, count_pod, &p);
-    return p.ready > 0 ? (double)p.broken / p.ready : 1;
-}
-
-static double broken_share(const struct way *way, const struct story_moment *m)
-{
-    const double canary = m->share / 100.0;
-
-    if (way == &ways[WAY_DEPLOYMENT] || way == &ways[WAY_IN_PLACE])
-        return broken_part(m->cluster, way == &ways[WAY_IN_PLACE] ? "podinfo" : "plain", false);
-    return canary * broken_part(m->cluster, "podinfo", way == &ways[WAY_BY_PODS] && canary < 1) +
-           (1 - canary) * broken_part(m->cluster, "podinfo-primary", false);
-}
-
-static void on_moment(void *ctx, const struct story_moment *m)
-{
-    struct recovery *r = ctx;
-
-    if (r->step_ms == 0 && m->at_ms > V2_S * 1000LL && r->share >= 0.25)
-        r->step_ms = m->at_ms;
-    if (r->promotion_ms == 0 && strcmp(m->phase, "Promoting") == 0)
-        r->promotion_ms = m->at_ms;
-    if (r->share > 0.5)
-        r->half_ms = m->at_ms;
-    if (r->share > 0)
-        r->all_ms = m->at_ms;
-    r->share = broken_share(r->way, m);
+    return r;
 }
 
 static void add_deploy(struct strbuf *life, const struct way *way, int at_s, const char *version)
@@ -144,10 +103,7 @@ static void add_trouble(struct strbuf *life, const struct way *way, enum trouble
                         int action_s)
 {
     if (trouble == V2_HAS_A_CONFIG)
-        strbuf_addf(life,
-                    "- {at: %ds, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: "
-                    "settings}, data: {color: blue}}}\n",
-                    V2_S);
+        life_add_config_edit(life, V2_S, "c1");
     if (trouble == A_FIX_FAILS) {
         add_deploy(life, way, action_s - FIX_S, "v3");
         strbuf_addf(life, "- {at: %ds, command: promote}\n", action_s - FIX_S + 3);
@@ -159,11 +115,7 @@ static void add_trouble(struct strbuf *life, const struct way *way, enum trouble
 static void add_objects_of_trouble(struct strbuf *life, enum trouble trouble)
 {
     if (trouble == V2_HAS_A_CONFIG)
-        strbuf_adds(life, "--- {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
-                          "{color: red}}\n"
-                          "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
-                          "spec: {template: {spec: {containers: [{name: podinfo, image: "
-                          "'podinfo:v1', envFrom: [{configMapRef: {name: settings}}]}]}}}}\n");
+        strbuf_adds(life, life_config_objects);
     if (trouble == TIGHT_QUOTA)
         strbuf_adds(life,
                     "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: "
@@ -201,38 +153,33 @@ static void write_life(struct strbuf *life, const struct way *way, const struct 
     if (s->command && way != &ways[WAY_DEPLOYMENT])
         strbuf_addf(life, "- {at: %ds, command: %s}\n", action_s + (s->deploy ? 3 : 0), s->command);
     add_objects_of_trouble(life, s->trouble);
+    if (way == &ways[WAY_DEPLOYMENT])
+        life_add_service(life, "plain");
+    if (way == &ways[WAY_IN_PLACE])
+        life_add_service(life, STORY_NAME);
     strbuf_addf(life,
                 "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, "
                 "annotations: {%scoalmine.dev/quick-revert: %s}}}\n",
                 way->annotations, s->quick_revert);
 }
 
-static void give_up(const struct way *way, const struct situation *s, const char *why)
-{
-    (void)fprintf(stderr, "bench_way_back: %s, %s: %s\n", way->name, s->name, why);
-    exit(4);
-}
-
 static struct recovery play(struct swarm *from, const struct way *way, const struct situation *s,
                             int action_s)
 {
-    struct recovery r = {.way = way, .action_ms = action_s * 1000LL};
+    const char *service = way == &ways[WAY_DEPLOYMENT] ? "plain" : STORY_NAME;
     struct strbuf life = STRBUF_INIT;
-    struct arena *arena = arena_new(0);
-    struct story_result result;
-    struct story story;
-    struct diags diags;
+    struct traffic_log *log;
+    struct recovery r;
 
     write_life(&life, way, s, action_s);
-    diags_init(&diags, arena);
-    if (story_read(arena, &diags, s->name, strbuf_str(&life), life.len, &story) != 0)
-        give_up(way, s, "the life cannot be read");
-    story.reports_writes = true;
-    if (story_follow(from, &story, on_moment, &r, &result) != 0 ||
-        (r.share > 0 && (s->deploy || s->command)))
-        give_up(way, s, "the broken version stays");
-    diags_release(&diags);
-    arena_free(arena);
+    log = traffic_log_of_life(from, strbuf_str(&life), service, false);
+    r = recovery_of(log, action_s);
+    if (r.all_ms == MS_NEVER && (s->deploy || s->command)) {
+        (void)fprintf(stderr, "bench_way_back: %s, %s: the broken version stays\n", way->name,
+                      s->name);
+        exit(4);
+    }
+    traffic_log_free(log);
     strbuf_release(&life);
     return r;
 }

@@ -94,6 +94,18 @@ ATTACK_PARTS := $(addprefix attack-,0 1 2 3 4 5 6 7 8 9)
 attack: $(ATTACK_PARTS)
 $(ATTACK_PARTS): attack-%: $(BUILD)/attack ; @$< 10 $*00 $*99
 
+# ---- every short sequence of deploys and commands (tests/sequences/README.md) ---------------------------------
+$(BUILD)/sequences: $(call obj,$(wildcard tests/sequences/*.c) tests/support/traffic_log.c tests/support/policies.c) $(LIBS)
+	$(LINK) $^ $(LDLIBS_ALL)
+# The large set takes about ten minutes of one core, which make -j shares out.
+SEQUENCE_PARTS := $(addprefix sequences-,1 2 3 4 5 6 7 8)
+.PHONY: sequences $(SEQUENCE_PARTS)
+$(SEQUENCE_PARTS): sequences-%: $(BUILD)/sequences ; @$< --large --part $*/8 >$(BUILD)/$@.tsv
+sequences: $(SEQUENCE_PARTS)
+	@LC_ALL=C sort $(^:%=$(BUILD)/%.tsv) >$(BUILD)/sequences.tsv
+	@cut -f 5- $(BUILD)/sequences.tsv | tr '\t' '\n' | grep . | sort | uniq -c
+	@wc -l $(BUILD)/sequences.tsv
+
 # ---- make check ------------------------------------------------------------------------------------------
 CHECK_SCRIPTS := \
 	$(sort $(wildcard tests/conformance/*.sh tests/golden/*.sh tests/simkube/*.sh)) \
@@ -119,6 +131,7 @@ CHECK_SCRIPTS := \
 	tests/plants/check.sh \
 	tests/proofs/check.sh \
 	tests/proofs/small.sh \
+	tests/sequences/check.sh \
 	tests/swarm/check.sh \
 	tests/web/login.sh \
 	tests/web/page.sh \
@@ -127,7 +140,7 @@ SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,replaced story_rules git git_rev
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/claims/overclaims.sh $(SLOW_SUITES) \
-	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/swarm/check.sh
+	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/sequences/check.sh tests/swarm/check.sh
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
@@ -137,7 +150,7 @@ WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silen
 TESTS = $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
 RUN_TESTS = BUILD=$(BUILD) tests/run $(filter $(TESTS),$(LONGEST)) $(TESTS) --waiting $(filter $(TESTS),$(WAITING))
 # what the scripts call
-SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,attack proofs plants-proved plants tests/test_flight)
+SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,attack proofs plants-proved plants sequences tests/test_flight)
 check check-all: all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS)
 # Tests that try every call or seed take every seventh, and no test downloads a program.
 # The list of what that leaves out goes to a file; `make check LEFT_OUT=` prints it.

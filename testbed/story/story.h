@@ -273,7 +273,7 @@ struct story {
     /* It has a ACTION_HEAL, goes on until the Canary rests, and ends at the first broken rule. An
      * action that the API server refuses is no mistake. */
     bool heals;
-    bool reports_writes; /* story_follow() gives a MOMENT_STATE even if only pods have changed */
+    bool reports_writes; /* story_follow() also gives a MOMENT_STATE with each `write` */
 };
 
 struct resource;
@@ -353,6 +353,7 @@ struct story_moment {
     const char *primary_version;
     const cJSON *object; /* the Canary; NULL = it is gone */
     const struct simkube *cluster;
+    const struct simkube_write *write; /* see story.reports_writes; or NULL */
 };
 /* Like story_play, but it reports moments instead of the lines of a trace. */
 int story_follow(struct swarm *from, const struct story *story,

@@ -265,7 +265,9 @@ static void on_write(void *ctx, const struct simkube_write *write)
             return;
     }
     tell_write(s, write);
-    if (!follows_users(s) && !may_be_release(write) && !s->story->reports_writes)
+    if (s->story->reports_writes)
+        report(s, s->watched, (struct story_moment){.kind = MOMENT_STATE, .write = write});
+    if (!follows_users(s) && !may_be_release(write))
         return;
     for (size_t i = 0; i < s->watched_count; i++) {
         struct watched *w = &s->watched[i];
@@ -287,7 +289,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
         if (starts_or_ends)
             past_follow_phase(s, w);
         traffic_note_share(s, w);
-        if (changed || s->story->reports_writes)
+        if (changed)
             report(s, w, (struct story_moment){.kind = MOMENT_STATE});
     }
     facts_look_at_nevers(s);

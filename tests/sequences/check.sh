@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# The small set of sequences gives the rows of table.tsv. With --update, print what has changed and rewrite that file.
+set -u
+table=tests/sequences/table.tsv
+step=${SAMPLE_STEP:-1}
+[ "${1-}" != --update ] || step=1
+[ "$step" = 1 ] || echo "left out: all but one sequence in $step"
+rows=$(mktemp)
+trap 'rm -f "$rows"' EXIT
+
+"${BUILD:-build}/sequences" --part "1/$step" >"$rows"
+status=$?
+[ "$status" -le 1 ] || exit "$status"
+if ! tests/sequences/compare "$table" "$rows" || { [ "$step" = 1 ] && ! diff "$table" "$rows"; }; then
+    if [ "${1-}" != --update ]; then
+        echo "FAILED: the rows differ from $table. If that is intended, run $0 --update, and explain each worse row in the commit."
+        exit 1
+    fi
+    cat "$rows" >"$table"
+fi
