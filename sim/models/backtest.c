@@ -8,6 +8,8 @@
 
 #define GOLDEN UINT32_C(2654435769) /* 2^32 over the golden ratio */
 #define USUAL_STRIDE 13             /* so few slots tell what is usual */
+#define RECENT_SLOTS 5              /* of an incident: a load test looks back so far ... */
+#define RECENT_REQUESTS 1000        /* ... or until it has so many recorded requests */
 
 /* ---- made ready once ---- */
 
@@ -226,6 +228,24 @@ static uint64_t thin(struct rng *rng, uint32_t bucket_count, double share, struc
 }
 
 /*
+ * The share of an ordinary slot. What is usual in an incident includes its later minutes, so the
+ * share is at most that of the last few slots.
+ */
+static double ordinary_share(const struct whatif_case *c, uint32_t slot, uint32_t mark)
+{
+    const struct history *h = c->model.incident;
+    double hits = 0, all = 0;
+
+    for (uint32_t ago = 0; h && ago <= slot && ago < RECENT_SLOTS && all < RECENT_REQUESTS; ago++) {
+        const double n = history_column(h, HISTORY_REQUESTS)[slot - ago];
+
+        hits += n * share_of(c, h, slot - ago, mark, c->model.slowdown);
+        all += n;
+    }
+    return hits < c->usual[mark] * all ? hits / all : c->usual[mark];
+}
+
+/*
  * A load test is in no record. It fails as the service did, but one failure among a few recorded
  * requests says nothing about thousands, so ordinary slots give it the usual shares.
  */
@@ -239,7 +259,7 @@ static uint64_t add_load(const struct whatif_case *c, struct rng *rng, uint32_t 
         double share = share_of(c, answers_of(c), slot, mark, c->model.slowdown);
         uint64_t hit;
 
-        share = is_unusual(share, recorded, c->usual[mark]) ? share : c->usual[mark];
+        share = is_unusual(share, recorded, c->usual[mark]) ? share : ordinary_share(c, slot, mark);
         hit = stat_binomial(rng, left, before > 0 ? share / before : 0);
         if (mark == 0) {
             cell->failed += hit;
