@@ -41,7 +41,7 @@ expect 2 '--generate: ' "${incident[@]}" --generate
 expect 2 '--since: ' "${incident[@]}" --history a.db --since 2d
 expect 2 "'noon' is no time" "${incident[@]}" --history a.db --incident noon
 expect 0 'This history is generated' "${incident[@]}" --name checkout --db a.db
-expect 1 'Each of the 6 Canaries counts' "${incident[@]}" --history a.db
+expect 1 'The exit code leaves out 1 of the 6 Canaries' "${incident[@]}" --history a.db
 [ "$(sqlite3 a.db 'SELECT count(*) FROM audit_canaries')" = 6 ] || fail 'an incident has replaced the audit'
 "$coalmine" "${incident[@]}" --history a.db -o json >incident.json
 "$coalmine" "${incident[@]}" --history a.db -o json --threads 1 | cmp -s - incident.json || fail 'an incident differs on one thread'

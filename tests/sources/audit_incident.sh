@@ -11,15 +11,15 @@ at() { # MINUTES [FORMAT]: so long after the beginning
     date -u -d "@$((begin + 60 * $1))" "+${2:-%FT%TZ}"
 }
 
-# service NAME RPM ERRORS SLOW: the last three are expressions of awk in `m`, the minutes since the beginning.
+# service NAME RPM ERRORS SLOW [POD]: RPM, ERRORS and SLOW are expressions of awk in `m`, the minutes since the beginning.
 # It is scraped every 30 s, unless RPM is negative. Requests take at most 100 ms, and the share SLOW takes 1 to 2.5 s.
-# The service `app` counts its own requests and has no primary; Istio counts those of the others.
+# Services named app... count their own requests and have no primary. Istio counts those of the others: of NAME-primary, or with POD of NAME itself.
 service() {
-    awk -v name="$1" -v begin="$begin" -v now="$now" 'BEGIN {
+    awk -v name="$1" -v pod="${5-}" -v begin="$begin" -v now="$now" 'BEGIN {
         split("- - 0.05 0.1 0.25 0.5 1 2.5 +Inf", le)
-        is_app = name == "app"
-        who = is_app ? "namespace=\"shop\",pod=\"app-5d4f8b7c9-x2k4p\"" : \
-            "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"" name "-primary\""
+        is_app = name ~ /^app/
+        who = is_app ? "namespace=\"shop\",pod=\"" name "-" pod "\"" : \
+            "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"" name (pod ? "\",pod=\"" name "-" pod : "-primary") "\""
         for (i = 1; i <= (is_app ? 11 : 9); i++) {
             if (i <= 2)
                 series = (is_app ? "http_requests_total{" who ",code" : "istio_requests_total{" who ",response_code") "=\"" (i == 1 ? 200 : 503) "\"}"
@@ -40,9 +40,10 @@ service() {
     }'
 }
 during='m > 0 && m < 20'
+old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
 {
     service broken 6000 "$during ? 0.3 : 0.001" 0
-    service app 6000 "$during ? 0.3 : 0.001" 0
+    service app 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
     service mild 6000 "$during ? 0.005 : 0.001" 0
     service borderline 600 "$during ? 0.012 : 0" 0
     service brief 6000 'm > 0 && m < 2 ? 0.3 : 0.001' 0
@@ -52,6 +53,23 @@ during='m > 0 && m < 20'
     service deserted 'm > 10 && m < 20 ? 0 : 6000' "$during ? 0.3 : 0.001" 0
     service stormed "$during ? 60000 : 6000" "$during ? 0.3 : 0.001" 0
     service unending 6000 'm > 0 ? 0.3 : 0.001' 0
+    service late 6000 'm > 10 && m < 50 ? 0.08 : 0.001' 0
+    # A Canary has rolled one release back, and promoted its fix.
+    service caught 6000 0.001 0
+    service caught 'm > 0 && m < 6 ? 600 : -1' 0.3 0 $new-aaaaa
+    service caught 'm > 30 && m < 36 ? 600 : -1' 0 0 $fix-aaaaa
+    service promoted 6000 'm > 8 && m < 30 ? 0.05 : 0.001' 0
+    service promoted 'm > 0 && m < 8 ? 600 : -1' 0.05 0 $new-aaaaa
+    # A rolling update is stuck at one pod. An autoscaler and a revert add old pods.
+    for name in stuck appstuck; do
+        service $name 3000 0.001 0 $old-aaaaa
+        service $name 'm > 1 ? 3000 : -1' 0.001 0 $old-bbbbb
+        service $name 'm > 15 ? 3000 : -1' 0.001 0 $old-ccccc
+        service $name "$during ? 600 : -1" 0.05 0 $new-aaaaa
+    done
+    # The old pods begin to fail, and a new version ends that.
+    service fixed 'm < 20 ? 6000 : -1' 'm > 0 ? 0.3 : 0.001' 0 $old-aaaaa
+    service fixed 'm > 19 ? 6000 : -1' 0.001 0 $fix-aaaaa
     echo '# EOF'
 } >"$work/history"
 exits 0 promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$work/history" "$work/data"
@@ -209,6 +227,88 @@ test_a_time_that_is_off_is_pointed_out() {
     says 'too little data of the hour before'
 }
 
+test_a_doubt_stands_directly_under_the_answer() {
+    canary broken
+    replay 1 "${fetch[@]}" --incident "$(at -10)"
+    says 'would have promoted this release. The service only became worse'
+}
+
+test_a_time_after_the_incident_gives_no_answer() {
+    canary broken
+    for minutes in 30 60 70; do
+        replay 3 "${fetch[@]}" --incident "$(at $minutes)"
+        says "the service became worse at $(at 0 '%F %R') UTC"
+        has '.stopped == null and .whyNotCode == "worseBefore" and .rollback == null'
+    done
+}
+
+test_a_load_test_sees_no_errors_before_they_began() {
+    local load='webhooks: [{name: load, url: "http://tester/", metadata: {cmd: "hey -z 1m -q 10 -c 2 http://late-canary.shop/"}}]'
+    canary late "$errors" "maxWeight: 50, stepWeight: 10, $load"
+    replay 1 "${fetch[@]}"
+    has '.promotion.p == 1'
+    canary late "$errors" "maxWeight: 50, stepWeight: 2, $load"
+    replay 0 "${fetch[@]}"
+    has '.rollback.medianSeconds > 720'
+}
+
+test_a_release_that_was_rolled_back_is_read_from_the_target() {
+    canary caught
+    replay 0 "${fetch[@]}"
+    says "behaves as the target did from $(at 1 '%F %R')" # a rate needs two scrapes
+    has ".incident | .source == \"target\" and .end == \"versionGone\" and .to <= \"$(at 7)\" and (.during.errors - 0.3 | fabs) < 0.005"
+    cp json fetched
+    replay 0 --history history.db
+    cmp json fetched
+    replay 0 --history history.db --incident "$(at -10)..50m"
+    says "only got its first request at $(at 1 '%F %R')"
+    has '.incident.during.errors > 0.29'
+    replay 1 --history history.db --incident "$(at 30)"
+    has '.incident | .source == "target" and .during.errors == 0'
+    replay 1 --history history.db --incident "$(at 60)"
+    says "An earlier release of the target got its first request at $(at 31 '%F %R')"
+}
+
+test_a_promoted_version_is_followed_to_the_primary() {
+    canary promoted
+    replay 0 "${fetch[@]}"
+    says 'behaves as the target and then the primary did'
+    has ".rollback.weight == 10 and .incident.to >= \"$(at 30)\" and .incident.to <= \"$(at 31)\""
+}
+
+test_a_rolling_update_is_read_from_the_new_pods_alone() {
+    canary stuck
+    replay 0 "${fetch[@]}"
+    says "behaves as the pods of ReplicaSet stuck-$new did"
+    has '.incident | .source == "replicaSet" and (.during.errors - 0.05 | fabs) < 0.002'
+    rm canary.yaml
+    deployment appstuck
+    for options in '' --queries --in-place; do
+        # shellcheck disable=SC2086 # none, or one word
+        exits 0 "$coalmine" init app.yaml "${fetch[@]}" $options
+        cp "$out" canary.yaml
+        replay 0 "${fetch[@]}"
+        has ".incident | .replicaSet == \"appstuck-$new\" and (.during.errors - 0.05 | fabs) < 0.002"
+    done
+}
+
+test_the_fix_is_not_taken_for_the_new_version() {
+    canary fixed
+    replay 0 "${fetch[@]}"
+    says 'behaves as the whole service did'
+    has '.incident.source == "service"'
+}
+
+test_a_history_without_versions_needs_no_new_fetch() {
+    canary promoted
+    replay 0 "${fetch[@]}"
+    sqlite3 history.db "DELETE FROM histories WHERE queries LIKE 'new version%'; UPDATE history_notes SET json = json_remove(json, '\$.versions')"
+    replay 1 --history history.db
+    says 'behaves as the whole service did'
+    says 'with --refresh looks for them'
+    replay 0 "${fetch[@]}" --refresh
+}
+
 test_only_the_time_around_the_incident_is_fetched() {
     canary broken
     local before
@@ -244,9 +344,9 @@ test_the_history_of_an_ordinary_audit_answers_too() {
     has '.rollback.medianSeconds == 240 and (.incident.during.failed - 36000 | fabs) < 200'
 }
 
-deployment() {
+deployment() { # [NAME]
     cat >app.yaml <<END
-{apiVersion: apps/v1, kind: Deployment, metadata: {name: app, namespace: shop}, spec: {replicas: 4, selector: {matchLabels: {app: app}},
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: ${1:-app}, namespace: shop}, spec: {replicas: 4, selector: {matchLabels: {app: app}},
   template: {metadata: {labels: {app: app}}, spec: {containers: [{name: app, image: app, ports: [{name: http, containerPort: 8080}]}]}}}}
 END
 }

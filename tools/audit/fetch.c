@@ -341,27 +341,86 @@ static void lay_out(struct fetching *f, const struct scrapes *s, struct history 
     f->first_ms = h->start_ms + h->step_ms;
 }
 
+/* The selector that tells whether there are any requests. */
+static const char *main_selector(const struct primary_series *s)
+{
+    return s->all ? s->all : s->succeeded ? s->succeeded : s->buckets;
+}
+
+static const struct metric_provider *main_provider(const struct fetch_request *request)
+{
+    return request->of_errors ? request->of_errors : request->of_latency;
+}
+
+/* Release the history in any case. */
+static int fetch_counts(struct fetching *f, const struct fetch_request *request,
+                        const struct plan *plan, struct history *h)
+{
+    int rc;
+
+    lay_out(f, &plan->scrapes, h);
+    f->provider = request->of_latency;
+    rc = fetch_latency(f, plan, h);
+    f->provider = request->of_errors;
+    return rc == 0 && (plan->series->all || plan->series->succeeded) ? fetch_counters(f, plan, h)
+                                                                     : rc;
+}
+
+static int fetch_version(struct fetching *f, const struct fetch_request *request,
+                         const struct plan *plan, const char *replica_set)
+{
+    struct recorded_version v = {.replica_set = replica_set};
+    const int rc = arena_failed(f->arena) ? -ENOMEM : fetch_counts(f, request, plan, &v.history);
+
+    if (rc == 0 && history_sum(&v.history, 0, v.history.count).requests > 0)
+        request->versions->items[request->versions->count++] = v;
+    else
+        history_release(&v.history);
+    return rc;
+}
+
+/* Beside a primary, the target is a new version. So is a new ReplicaSet of whatever serves. */
+static int fetch_versions(struct fetching *f, const struct fetch_request *request,
+                          const struct plan *service)
+{
+    const struct primary_series *all = request->series;
+    const bool target_serves = request->incident_ms < service->origin.target_until_ms;
+    const char *selector = main_selector(all);
+    struct plan plan = {.series = request->of_canary, .scrapes = service->scrapes};
+    struct replica_sets sets = {0};
+    int rc = 0;
+
+    if (!target_serves && *plan.series->key)
+        rc = fetch_version(f, request, &plan, "");
+    f->provider = main_provider(request);
+    if (rc == 0 && !all->spec->runs_per_node)
+        rc = replica_sets_ask(f, request,
+                              target_serves ? series_of_target(f->arena, all, selector) : selector,
+                              &sets);
+    plan.origin.target_until_ms = target_serves ? MS_NEVER : 0;
+    for (uint32_t i = 0; rc == 0 && i < sets.count; i++) {
+        const struct primary_series pods = series_narrowed(f->arena, all, sets.items[i].matcher);
+
+        plan.series = &pods;
+        rc = fetch_version(f, request, &plan, sets.items[i].name);
+    }
+    return rc;
+}
+
 int fetch_history(struct fetch_server *server, const struct fetch_request *request,
                   struct arena *arena, struct history *ret_history, const char **reterr)
 {
-    const struct primary_series *series = request->series;
-    struct fetching f = {server, arena,
-                         .provider = request->of_errors ? request->of_errors : request->of_latency};
-    const char *counted = series->all ? series->all : series->succeeded;
-    struct plan plan = {.series = series};
+    struct fetching f = {server, arena, .provider = main_provider(request)};
+    struct plan plan = {.series = request->series};
     struct history h = {0};
-    int rc = find_origin(&f, counted ? counted : series->buckets, &plan);
+    int rc = find_origin(&f, main_selector(request->series), &plan);
 
     if (rc == 0) {
         find_kind(&f);
-        lay_out(&f, &plan.scrapes, &h);
-        f.provider = request->of_latency;
+        rc = fetch_counts(&f, request, &plan, &h);
     }
-    if (rc == 0)
-        rc = fetch_latency(&f, &plan, &h);
-    f.provider = request->of_errors;
-    if (rc == 0 && counted)
-        rc = fetch_counters(&f, &plan, &h);
+    if (rc == 0 && request->versions)
+        rc = fetch_versions(&f, request, &plan);
     if (rc == 0)
         fill_idle_gaps(&h);
     if (rc == 0 && request->survey)

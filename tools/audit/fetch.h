@@ -3,6 +3,7 @@
 #define COALMINE_AUDIT_FETCH_H
 
 #include "tools/audit/series.h"
+#include "tools/audit/versions.h"
 #include "adapters/metrics/provider.h"
 
 enum fetch_query { FETCH_PROBE, FETCH_COUNTER, FETCH_BUCKETS, FETCH_QUERIES };
@@ -21,6 +22,9 @@ struct fetch_request {
     const struct primary_series *series;
     const struct metric_provider *of_errors, *of_latency; /* they bring the credentials */
     cJSON *survey; /* gets what the server says about the queries as they are written; or NULL */
+    struct recorded_versions *versions; /* gets those around `incident_ms`; or NULL */
+    ms_t incident_ms;
+    const struct primary_series *of_canary; /* with `versions`, as series_of_canary() */
 };
 
 /*

@@ -62,4 +62,14 @@ struct origin {
 int survey_ask(struct fetching *f, const struct fetch_request *request, const struct origin *origin,
                const struct history *h);
 
+struct replica_sets {
+    uint32_t count;
+    struct replica_set {
+        const char *name, *matcher; /* the matcher selects its pods */
+    } items[REPLICA_SETS_MAX];
+};
+/* Those among the selector's series that began near the incident (replica_sets.c). */
+int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
+                     struct replica_sets *ret_sets);
+
 #endif

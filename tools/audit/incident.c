@@ -138,35 +138,79 @@ static bool make_old_version(struct whatif_setup *s, const struct incident *x, s
     return true;
 }
 
-/* Copy the columns [first, end). Where the first of them counts nothing, take the whole incident.
+/*
+ * Copy the columns [first, end) of the slots `part`. A slot in which the first of them counts
+ * nothing gets the sum of the slots `alike`.
  */
-static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct history *to)
+static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct slots part,
+                         struct slots alike, struct history *to)
 {
     const struct history *h = x->history;
-    const struct slots during = x->period.during;
-    const uint64_t divisor = 1 + incident_period_sum(h, during, first) / INT32_MAX;
+    const uint64_t divisor = 1 + incident_period_sum(h, alike, first) / INT32_MAX;
 
     for (uint32_t column = first; column < end; column++) {
-        const uint32_t whole = (uint32_t)(incident_period_sum(h, during, column) / divisor);
+        const uint32_t whole = (uint32_t)(incident_period_sum(h, alike, column) / divisor);
 
-        for (uint32_t i = during.first; i < during.end; i++) {
+        for (uint32_t i = part.first; i < part.end; i++) {
             const bool is_empty = history_column(h, HISTORY_REQUESTS)[i] == HISTORY_GAP ||
                                   history_column(h, first)[i] == 0;
 
-            history_column(to, column)[i - during.first] =
+            history_column(to, column)[i - x->period.during.first] =
                 is_empty ? whole : history_column(h, column)[i];
         }
     }
 }
 
+static void copy_slots(const struct incident *x, struct slots part, struct slots alike,
+                       struct history *to)
+{
+    copy_columns(x, HISTORY_REQUESTS, HISTORY_TIMED, part, alike, to);
+    copy_columns(x, HISTORY_TIMED, history_column_count(to), part, alike, to);
+}
+
+/* Empty slots before the fault began are filled with healthy requests. */
 static bool make_new_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
 {
+    const struct incident_period *p = &x->period;
+    const struct slots late = {incident_period_worse(x->history, p).first, p->during.end};
+
     *ret = *x->history;
-    if (!allocate(s->arena, ret, x->period.during.end - x->period.during.first))
+    if (!allocate(s->arena, ret, p->during.end - p->during.first))
         return false;
-    copy_columns(x, HISTORY_REQUESTS, HISTORY_TIMED, ret);
-    copy_columns(x, HISTORY_TIMED, history_column_count(ret), ret);
+    copy_slots(x, (struct slots){p->during.first, late.first},
+               (struct slots){p->before.first, late.first}, ret);
+    copy_slots(x, late, late, ret);
     return true;
+}
+
+static struct history *copy_history(struct arena *arena, const struct history *h)
+{
+    struct history *copy = arena_alloc(arena, sizeof *copy);
+
+    if (!copy)
+        return NULL;
+    *copy = *h;
+    if (!allocate(arena, copy, h->count))
+        return NULL;
+    memcpy(copy->values, h->values, (size_t)h->count * history_column_count(h) * sizeof *h->values);
+    return copy;
+}
+
+/* Turn from the whole service to the new version, if it has series. False: memory is out. */
+static bool use_own_series(struct whatif_setup *s, struct incident *x)
+{
+    struct history *own;
+
+    x->service_worse_ms = x->period.worse_ms;
+    x->deploys = versions_find_deploys(s->versions, x->history, &x->period);
+    if (!x->deploys.suspect.version)
+        return true;
+    own = copy_history(s->arena, x->history);
+    if (own && versions_follow(&x->deploys.suspect, own, &x->period))
+        x->history = own;
+    else
+        x->deploys.suspect.version = NULL;
+    return own != NULL;
 }
 
 /* ---- the replays ---- */
@@ -252,6 +296,11 @@ static int replay(const struct budget *budget, struct whatif_setup *s, struct in
     return 0;
 }
 
+static bool is_plain_no(const struct incident *x)
+{
+    return x->is_caught ? !x->spares_healthy : x->rollback.share < INCIDENT_RARE;
+}
+
 /* `before` and `after` stand around the time. */
 static const char *text_with_time(struct arena *arena, const struct incident *x, const char *before,
                                   ms_t at_ms, const char *after)
@@ -282,6 +331,9 @@ struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
     note_lacks(s, series, x->time->from_ms);
     if (h) {
         x->history = h;
+        if (!use_own_series(s, x))
+            return (struct why_not){OBSTACLE_OTHER, "out of memory"};
+        x->earlier_ms = incident_period_earlier(x->history, &x->period);
         x->before = measure(x, x->period.before, series->of_errors || s->is_generated);
         x->during = measure(x, x->period.during, series->of_errors || s->is_generated);
     }
@@ -292,5 +344,13 @@ struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
                                                ", and Coalmine cannot tell a crash from missing "
                                                "data")};
     rc = replay(&a->budget, s, x);
+    if (rc == 0 && x->earlier_ms > 0 && is_plain_no(x)) {
+        x->is_replayed = false;
+        return (struct why_not){OBSTACLE_WORSE_BEFORE,
+                                text_with_time(s->arena, x,
+                                               "the hour before is clearly worse than the "
+                                               "incident; the service became worse at",
+                                               x->earlier_ms, "")};
+    }
     return (struct why_not){OBSTACLE_OTHER, rc == 0 ? NULL : whatif_why(rc)};
 }

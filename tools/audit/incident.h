@@ -3,7 +3,9 @@
 #define COALMINE_AUDIT_INCIDENT_H
 
 #include "tools/audit/audit.h"
-#include "tools/audit/incident_period.h"
+#include "tools/audit/versions.h"
+
+#define INCIDENT_RARE 0.05 /* so few replays do not decide the answer */
 
 /* What the service did in some time. NaN = the history does not tell. */
 struct incident_figures {
@@ -26,6 +28,10 @@ struct incident {
     const struct incident_time *time;
     const struct history *history; /* NULL = no metric reads one, so there is no period either */
     struct incident_period period;
+    /* With a suspect, the history and the period are that version's from its first request on. */
+    struct deploys deploys;
+    ms_t service_worse_ms; /* the worse_ms of the whole service */
+    ms_t earlier_ms;       /* as incident_period_earlier() */
     struct incident_figures before, during;
     double quantile;                           /* of the latency, or POLICY_MEAN */
     double allowed_errors, allowed_latency_ms; /* by the Canary's bounds; NaN = it has none */
@@ -44,8 +50,17 @@ struct incident {
 struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
                                const struct primary_series *series, struct incident *ret_incident);
 
+/* Has the service, or the new version, become worse within the replayed period? */
+static inline bool incident_is_seen(const struct incident *x)
+{
+    return x->history && x->period.worse_ms > 0 &&
+           x->period.worse_ms < incident_slot_ms(x->history, x->period.during.end);
+}
+
 /* ---- what is said (incident_write.c) ---- */
 
+/* Whose requests were replayed: "the whole service", "the target" */
+void incident_add_source(struct strbuf *out, const struct incident *x);
 /* Spool the result of an entry. False: memory is out. */
 bool incident_describe(const struct audit *a, const struct audit_entry *e,
                        const struct whatif_setup *s, const struct incident *incident);

@@ -14,6 +14,7 @@
 struct signal {
     const uint32_t *hits, *all;
     double limit; /* a share above it is worse than usual */
+    double margin; /* a share that differs by less does not matter */
 };
 
 struct search {
@@ -71,12 +72,19 @@ static double share_without_outliers(const struct history *h, const struct signa
 static void add_signal(struct search *x, struct slots before, uint32_t hits, uint32_t all,
                        double margin)
 {
-    struct signal s = {history_column(x->h, hits), history_column(x->h, all), 1};
+    struct signal s = {history_column(x->h, hits), history_column(x->h, all), 1, margin};
 
     s.limit = share_without_outliers(x->h, &s, before, 1);
     for (int round = 0; round < 3; round++)
         s.limit = 2 * share_without_outliers(x->h, &s, before, s.limit) + margin;
     x->signals[x->signal_count++] = s;
+}
+
+static void add_signals(struct search *x, struct slots usual)
+{
+    add_signal(x, usual, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
+    for (uint32_t b = 0; b < x->h->bound_count; b++)
+        add_signal(x, usual, HISTORY_SLOWER + b, HISTORY_TIMED, 0.01);
 }
 
 /*
@@ -133,6 +141,77 @@ static bool is_bad_slot(const struct search *x, uint32_t slot)
                              x->signals[i].limit))
             return true;
     return false;
+}
+
+struct slots incident_period_worse(const struct history *h, const struct incident_period *p)
+{
+    const uint32_t first = p->worse_ms > incident_slot_ms(h, p->during.first)
+                               ? slots_of(h, p->worse_ms - h->start_ms)
+                               : p->during.first;
+    const uint32_t end = least(p->worse_end, p->during.end);
+
+    return first < end ? (struct slots){first, end} : p->during;
+}
+
+/* ---- an incident before FROM ---- */
+
+struct tally {
+    double hits, all;
+};
+
+static struct tally tally_of(const struct history *h, const struct signal *s, struct slots slots)
+{
+    struct tally t = {0};
+
+    for (uint32_t i = slots.first; i < slots.end; i++) {
+        t.hits += has_data(h, i) ? s->hits[i] : 0;
+        t.all += has_data(h, i) ? s->all[i] : 0;
+    }
+    return t;
+}
+
+/* A few requests without a hit do not prove a share of 0, so `b` gets one more hit. */
+static bool is_clearly_worse(const struct signal *s, struct tally a, struct tally b)
+{
+    return b.all > 0 && is_clearly_above(a.hits, a.all, 2 * (b.hits + 1) / b.all + s->margin);
+}
+
+/* The first slot of the stretch with the most hits in `before`. It may begin earlier. */
+static uint32_t find_worst(const struct history *h, const struct signal *s, struct slots before)
+{
+    struct slots in = {before.first - least(before.first, slots_of(h, INCIDENT_BEFORE_MS)),
+                       before.end};
+    uint32_t worst = before.first;
+    double most = 0;
+
+    while (in.first < in.end) {
+        const struct slots found = find_stretch(h, s, in);
+        const struct slots part = {found.first > before.first ? found.first : before.first,
+                                   found.end};
+        const double hits = tally_of(h, s, part).hits;
+
+        worst = hits > most ? found.first : worst;
+        most = hits > most ? hits : most;
+        in.first = found.end;
+    }
+    return worst;
+}
+
+ms_t incident_period_earlier(const struct history *h, const struct incident_period *p)
+{
+    struct search x = {.h = h};
+    ms_t earlier_ms = 0;
+
+    add_signals(&x, p->during);
+    for (const struct signal *s = x.signals; s < x.signals + x.signal_count; s++) {
+        const struct tally before = tally_of(h, s, p->before), during = tally_of(h, s, p->during);
+
+        if (is_clearly_worse(s, during, before)) /* such as a slowdown after a burst of errors */
+            return 0;
+        if (earlier_ms == 0 && is_clearly_worse(s, before, during))
+            earlier_ms = incident_slot_ms(h, find_worst(h, s, p->before));
+    }
+    return earlier_ms;
 }
 
 /* ---- requests that vanish ---- */
@@ -212,9 +291,7 @@ bool incident_period_find(const struct history *h, const struct incident_time *t
     if (before.slots * h->step_ms < BEFORE_LEAST_MS || before.requests == 0)
         return false;
 
-    add_signal(&x, p.before, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
-    for (uint32_t b = 0; b < h->bound_count; b++)
-        add_signal(&x, p.before, HISTORY_SLOWER + b, HISTORY_TIMED, 0.01);
+    add_signals(&x, p.before);
     worse = find_worse(&x, after);
     find_end(h, time, worse, after, &p);
     if (worse.first < worse.end) {
@@ -222,6 +299,7 @@ bool incident_period_find(const struct history *h, const struct incident_time *t
                is_bad_slot(&x, worse.first - 1))
             worse.first--;
         p.worse_ms = incident_slot_ms(h, worse.first);
+        p.worse_end = worse.end;
     }
     p.vanished_ms = find_vanishing(h, &p, time->to_ms > 0 ? p.during.end : after.end);
     *ret_period = p;

@@ -12,8 +12,9 @@
 enum incident_end {
     INCIDENT_END_GIVEN,
     INCIDENT_END_RECOVERY,
-    INCIDENT_END_OF_DATA, /* it goes on behind the time that was looked at */
-    INCIDENT_END_ASSUMED, /* nothing is clearly worse than before, so it is an hour long */
+    INCIDENT_END_OF_DATA,      /* it goes on behind the time that was looked at */
+    INCIDENT_END_ASSUMED,      /* nothing is clearly worse than before, so it is an hour long */
+    INCIDENT_END_VERSION_GONE, /* the new version got no more requests */
 };
 
 /* Slots of a history. */
@@ -25,12 +26,17 @@ struct incident_period {
     struct slots before, during;
     enum incident_end end;
     ms_t worse_ms;    /* when the service became clearly worse, which may not be FROM; 0 = never */
+    uint32_t worse_end; /* the slot in which it was normal again */
     ms_t vanished_ms; /* when its requests vanished; 0 = they did not */
 };
 
 /* Returns false if the history lacks the time of FROM, or has hardly any data before it. */
 bool incident_period_find(const struct history *h, const struct incident_time *time,
                           struct incident_period *ret_period);
+/* The slots of `during` that are worse than usual, or all of them if none is. */
+struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
+/* If the hour before is clearly worse than the incident, when its worst stretch began; or 0. */
+ms_t incident_period_earlier(const struct history *h, const struct incident_period *p);
 /* The sum of a column over the slots that have data. */
 uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column);
 

@@ -10,7 +10,7 @@
 #include "tools/audit/incident.h"
 
 #define WRAP 100
-#define RARE 0.05                       /* so few replays do not decide the answer */
+#define FEW_REQUESTS 100
 #define OFF_MS (3 * CALENDAR_MINUTE_MS) /* FROM may be off by less without a remark */
 
 struct subject {
@@ -72,7 +72,7 @@ static void add_answer(struct strbuf *out, const struct subject *of, const char 
         strbuf_addf(out, "No: %s rolls this release back, but it also stops ", name);
         add_percent(out, 1 - x->healthy_promoted);
         strbuf_adds(out, " of the healthy ones.");
-    } else if (x->rollback.share >= RARE) {
+    } else if (x->rollback.share >= INCIDENT_RARE) {
         strbuf_addf(out, "Not reliably: %s rolls this release back with a chance of ", name);
         add_percent(out, x->rollback.share);
         strbuf_addf(out, ", and %g%% is required.", 100 * of->audit->budget.catch_share);
@@ -125,7 +125,7 @@ static void add_outcome(struct strbuf *out, const struct subject *of)
     const struct incident *x = of->x;
     const struct incident_rollback *back = &x->rollback;
 
-    if (back->share >= RARE || (x->is_caught && back->share > 0)) {
+    if (back->share >= INCIDENT_RARE || (x->is_caught && back->share > 0)) {
         add_share_of_replays(out, of, "rolled back", back->share);
         strbuf_addf(out, ", typically %s after its first traffic and ",
                     duration_text(back->median_ms).text);
@@ -212,40 +212,121 @@ static void add_table(struct strbuf *out, const struct incident *x)
 
 /* ---- the period ---- */
 
-static void add_period(struct strbuf *out, const struct incident *x)
+void incident_add_source(struct strbuf *out, const struct incident *x)
+{
+    const struct deploy *d = &x->deploys.suspect;
+
+    if (!d->version)
+        strbuf_adds(out, "the whole service");
+    else if (!version_is_target(d->version))
+        strbuf_addf(out, "the pods of ReplicaSet %s", d->version->replica_set);
+    else if (x->period.during.end > d->served.end)
+        strbuf_adds(out, "the target and then the primary");
+    else
+        strbuf_adds(out, "the target");
+}
+
+static void add_period(struct strbuf *out, const struct subject *of)
 {
     static const char *const ends[] = {
         [INCIDENT_END_GIVEN] = "",
         [INCIDENT_END_RECOVERY] = ", when it recovered",
         [INCIDENT_END_OF_DATA] = "; the incident went on after that",
         [INCIDENT_END_ASSUMED] = "",
+        [INCIDENT_END_VERSION_GONE] = ", when that version got its last request",
     };
+    const struct incident *x = of->x;
 
-    strbuf_adds(out, "The new version behaves as the service did from ");
+    strbuf_adds(out, "The new version behaves as ");
+    incident_add_source(out, x);
+    strbuf_adds(out, " did from ");
     incident_time_add_period(out, x->time, from_ms(x), to_ms(x));
     strbuf_addf(out, "%s.", ends[x->period.end]);
-    if (x->rollback.share < RARE || x->rollback.median_ms > to_ms(x) - from_ms(x))
+    if (x->rollback.share < INCIDENT_RARE || x->rollback.median_ms > to_ms(x) - from_ms(x))
         strbuf_adds(out, " Those minutes repeat until the release ends.");
+    if (of->setup->is_generated)
+        strbuf_adds(out, " This history is generated.");
+    else if (!of->setup->versions)
+        strbuf_adds(out, " This history was fetched without the new version's own series; "
+                         "--prometheus with --refresh looks for them.");
+}
+
+/* ---- doubts; each is a line of its own ---- */
+
+#define TRY_THAT_TIME ". If the release began then, give that time to --incident."
+
+static void add_doubt(struct strbuf *out, const char *text)
+{
+    quote_wrapped(out, "", text, WRAP);
+    strbuf_addc(out, '\n');
+}
+
+/* `before` and `after` stand around the time. */
+static void add_doubt_at(struct strbuf *out, const struct incident *x, const char *before,
+                         ms_t at_ms, const char *after)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    strbuf_addf(&text, "%s ", before);
+    incident_time_add(&text, x->time, at_ms);
+    strbuf_adds(&text, after);
+    add_lines(out, "", &text);
 }
 
 /* A FROM that is off, or in another zone, gives a right answer to the wrong question. */
-static void add_doubts(struct strbuf *out, const struct incident *x)
+static void add_service_doubts(struct strbuf *out, const struct incident *x)
 {
     const ms_t worse_ms = x->period.worse_ms;
-    const bool is_unseen = worse_ms == 0 || worse_ms >= to_ms(x);
 
-    if (is_unseen)
-        strbuf_adds(out, " In that time, the history shows nothing clearly worse than in the hour "
-                         "before. Either the Canary's metrics cannot see this incident, or the "
-                         "time or its zone is wrong.");
-    if (worse_ms > 0 && (worse_ms >= from_ms(x) + OFF_MS || worse_ms <= from_ms(x) - OFF_MS)) {
-        strbuf_addf(out, " The service %s at ",
-                    worse_ms > from_ms(x) ? "only became worse" : "had already become worse");
-        incident_time_add(out, x->time, worse_ms);
-        strbuf_adds(out, ". If the release began then, give that time to --incident.");
-    }
+    if (!incident_is_seen(x) && x->deploys.ended.version)
+        add_doubt_at(out, x, "An earlier release of the target got its first request at",
+                     incident_slot_ms(x->history, x->deploys.ended.served.first),
+                     ". To replay that one, give that time to --incident.");
+    else if (worse_ms >= from_ms(x) + OFF_MS)
+        add_doubt_at(out, x, "The service only became worse at", worse_ms, TRY_THAT_TIME);
+    else if (worse_ms > 0 && worse_ms <= from_ms(x) - OFF_MS)
+        add_doubt_at(out, x, "The service had already become worse at", worse_ms, TRY_THAT_TIME);
+    else if (x->rollback.share < INCIDENT_RARE &&
+             (x->during.errors > x->allowed_errors || x->during.latency_ms > x->allowed_latency_ms))
+        add_doubt(out, "The incident as a whole breaks a bound. If a rolling update brought the "
+                       "new version in slowly, its first minutes look milder than it was; give a "
+                       "later time to --incident.");
+}
+
+static void add_version_doubts(struct strbuf *out, const struct incident *x)
+{
+    const ms_t began_ms = incident_slot_ms(x->history, x->deploys.suspect.served.first);
+
+    if (began_ms >= x->time->from_ms + OFF_MS)
+        add_doubt_at(out, x, "The new version only got its first request at", began_ms,
+                     ", so the replay begins then.");
+    if (began_ms <= from_ms(x) - OFF_MS)
+        add_doubt_at(out, x, "The new version had already served since", began_ms,
+                     ". To replay its first minutes too, give that time to --incident.");
+    if (incident_is_seen(x) && x->period.worse_ms >= from_ms(x) + OFF_MS)
+        add_doubt_at(out, x, "The new version only became worse at", x->period.worse_ms, ".");
+    if (!incident_is_seen(x) && x->service_worse_ms > 0)
+        add_doubt_at(out, x, "The whole service became worse at", x->service_worse_ms,
+                     ". If another release began then, give that time to --incident.");
+}
+
+static void add_doubts(struct strbuf *out, const struct incident *x)
+{
+    if (x->earlier_ms > 0)
+        add_doubt_at(out, x, "The hour before is clearly worse than the incident, beginning at",
+                     x->earlier_ms, TRY_THAT_TIME);
+    else if (!incident_is_seen(x))
+        add_doubt(out, "The replayed minutes show nothing clearly worse than the hour before. "
+                       "Either the Canary's metrics cannot see this incident, or the time or its "
+                       "zone is wrong.");
+    if (x->deploys.suspect.version)
+        add_version_doubts(out, x);
+    else
+        add_service_doubts(out, x);
+    if (x->during.requests < FEW_REQUESTS)
+        strbuf_addf(out, "The replay rests on fewer than %d recorded requests.\n", FEW_REQUESTS);
     if (x->before.data_ms < INCIDENT_BEFORE_MS * 3 / 4)
-        strbuf_addf(out, " Only %s of the hour before have data.",
+        strbuf_addf(out, "Only %s of the hour before have data.\n",
                     duration_text(x->before.data_ms).text);
 }
 
@@ -300,6 +381,11 @@ static void add_text(struct strbuf *out, const struct subject *of, const char *n
     if (x->is_replayed && !x->is_caught && lacks_a_metric(of->setup->plan.notes))
         strbuf_adds(&text, " A metric that could not be replayed might still have stopped it.");
     add_lines(out, "", &text);
+    if (of->entry->canary.why_not.obstacle == OBSTACLE_WORSE_BEFORE)
+        add_doubt(out, "If the release began then, give that time to --incident. A time without a "
+                       "zone is in UTC.");
+    if (x->is_replayed && x->history)
+        add_doubts(out, x);
     if (x->is_replayed) {
         strbuf_addc(out, '\n');
         add_outcome(&text, of);
@@ -310,9 +396,7 @@ static void add_text(struct strbuf *out, const struct subject *of, const char *n
     strbuf_addc(out, '\n');
     add_table(out, x);
     if (x->is_replayed) {
-        add_period(&text, x);
-        add_doubts(&text, x);
-        strbuf_adds(&text, of->setup->is_generated ? " This history is generated." : "");
+        add_period(&text, of);
     } else if (x->period.vanished_ms > 0) {
         add_vanishing_hint(&text, x);
     } else {
@@ -363,12 +447,20 @@ static void add_incident_json(struct strbuf *out, const struct incident *x)
     static const char *const ends[] = {[INCIDENT_END_GIVEN] = "given",
                                        [INCIDENT_END_RECOVERY] = "recovery",
                                        [INCIDENT_END_OF_DATA] = "endOfData",
-                                       [INCIDENT_END_ASSUMED] = "assumed"};
+                                       [INCIDENT_END_ASSUMED] = "assumed",
+                                       [INCIDENT_END_VERSION_GONE] = "versionGone"};
+    const struct recorded_version *v = x->deploys.suspect.version;
 
     add_time(out, ",\"incident\":{\"from\":", from_ms(x));
     add_time(out, ",\"to\":", to_ms(x));
     add_string(out, ",\"end\":", ends[x->period.end]);
     add_time(out, ",\"worseFrom\":", x->period.worse_ms);
+    add_time(out, ",\"worseBefore\":", x->earlier_ms);
+    add_string(out, ",\"source\":",
+               !v                     ? "service"
+               : version_is_target(v) ? "target"
+                                      : "replicaSet");
+    add_string(out, ",\"replicaSet\":", v ? or_default(v->replica_set, NULL) : NULL);
     add_time(out, ",\"requestsVanish\":", x->period.vanished_ms);
     add_number(out,
                ",\"latencyQuantile\":", policy_is_mean(x->quantile) ? (double)NAN : x->quantile);
@@ -433,14 +525,12 @@ bool incident_describe(const struct audit *a, const struct audit_entry *e,
     const char *name = e->canary.has_namesake
                            ? arena_printf(s->arena, "%s (%s)", e->name, e->canary.doc->file)
                            : e->name;
-    const bool is_affected = incident->history && incident->period.end != INCIDENT_END_ASSUMED &&
-                             incident->period.worse_ms > 0;
     /* The services that had an incident come first. */
-    struct audit_result r = {.number = e->number,
-                             .verdict = is_affected || incident->period.vanished_ms > 0
-                                            ? VERDICT_OVER
-                                        : incident->is_replayed ? VERDICT_FINE
-                                                                : VERDICT_NOT_MODELLED};
+    struct audit_result r = {
+        .number = e->number,
+        .verdict = incident_is_seen(incident) || incident->period.vanished_ms > 0 ? VERDICT_OVER
+                   : incident->is_replayed                                        ? VERDICT_FINE
+                                           : VERDICT_NOT_MODELLED};
     struct strbuf texts[RESULT_TEXTS] = {STRBUF_INIT};
     bool ok = true;
 
@@ -482,9 +572,15 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 void incident_write_text(FILE *out, const struct audit *a, bool wide)
 {
     struct writing w = {out, wide ? RESULT_DETAILS : RESULT_REMARKS};
+    const size_t uncounted = a->totals.unmodelled - a->totals.vanished - a->totals.worse_before;
 
     spool_each_result(a->spool, write_result, &w);
-    if (a->count > 1)
+    if (a->count > 1 && uncounted > 0 && uncounted < a->count)
+        fprintf(out,
+                "\nThe exit code leaves out %zu of the %zu Canaries, which cannot be replayed; "
+                "--name chooses one.\n",
+                uncounted, a->count);
+    else if (a->count > 1)
         fprintf(out, "\nEach of the %zu Canaries counts for the exit code; --name chooses one.\n",
                 a->count);
 }

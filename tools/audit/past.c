@@ -9,6 +9,7 @@
 #include "tools/args/flight_args.h"
 #include "tools/args/process.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/http/url_text.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/store/history.h"
@@ -306,6 +307,7 @@ static int fetch(struct past *p, struct whatif_setup *s, const struct primary_se
 {
     const struct metric_spec *metrics[] = {series->of_errors, series->of_latency};
     const struct metric_provider *providers[] = {NULL, NULL};
+    const struct primary_series of_canary = series_of_canary(s, series);
     struct manifests files = s->manifests;
     int rc = 0;
 
@@ -320,19 +322,50 @@ static int fetch(struct past *p, struct whatif_setup *s, const struct primary_se
     p->asking.spec = NULL;
     if (rc != 0)
         return rc;
+    if (past_has_incident(p) && (s->versions = versions_new(s->arena)) == NULL)
+        return -ENOMEM;
     return fetch_history(&p->server,
-                         &(struct fetch_request){series, providers[0], providers[1], survey},
+                         &(struct fetch_request){series, providers[0], providers[1], survey,
+                                                 s->versions, p->incident.from_ms, &of_canary},
                          s->arena, ret_history, reterr);
 }
 
+static struct history_label label_of_version(struct arena *arena, struct history_label label,
+                                             const char *own_key, const char *replica_set)
+{
+    label.queries = or_abort(
+        arena_printf(arena, "new version: %s\n%s", or_default(replica_set, "target"), own_key));
+    return label;
+}
+
+static int put_versions(sqlite3 *db, const struct whatif_setup *s,
+                        const struct history_label *service, const char *own_key, cJSON *survey)
+{
+    cJSON *names = build_list(NULL);
+    int rc = 0;
+
+    for (uint32_t i = 0; rc == 0 && i < s->versions->count; i++) {
+        const struct recorded_version *v = &s->versions->items[i];
+        const struct history_label label =
+            label_of_version(s->arena, *service, own_key, v->replica_set);
+
+        build_append(names, build_str(v->replica_set));
+        rc = history_put(db, &label, &v->history);
+    }
+    build_set(survey, "versions", names);
+    return rc;
+}
+
 /* `h` is NULL if there is no history; the survey then says why. */
-static int keep(struct past *p, const struct history_label *label, const struct history *h,
-                const char *own_key, const cJSON *survey)
+static int keep(struct past *p, const struct whatif_setup *s, const struct history_label *label,
+                const struct history *h, const char *own_key, cJSON *survey)
 {
     sqlite3 *db = store_database(p->store);
+    int rc = h && s->versions ? put_versions(db, s, label, own_key, survey) : 0;
     char *text = json_print(survey);
-    int rc = text ? 0 : -ENOMEM;
 
+    if (!text)
+        rc = -ENOMEM;
     if (rc == 0 && h)
         rc = history_put(db, label, h);
     if (rc == 0 && p->kind == PAST_FETCHED)
@@ -376,7 +409,7 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
         build_set(survey, "whyNotCode", build_str(obstacle_code(reterr->obstacle)));
     }
     if ((rc == 0 || rc == -ENODATA) &&
-        keep(p, &label, rc == 0 ? &h : NULL, series->own_key, survey) != 0) {
+        keep(p, s, &label, rc == 0 ? &h : NULL, series->own_key, survey) != 0) {
         reterr->obstacle = OBSTACLE_OTHER;
         reterr->text =
             arena_printf(s->arena, "%s: %s", p->path,
@@ -429,10 +462,37 @@ int past_end_adding(struct past *p)
     return rc;
 }
 
+/* `names` is the survey's list. Returns 0, -EINVAL or -ENOMEM. */
+static int load_versions(sqlite3 *db, struct whatif_setup *s, const struct history_label *service,
+                         const char *own_key, const cJSON *names)
+{
+    struct recorded_versions *all = s->versions = versions_new(s->arena);
+
+    if (!all)
+        return -ENOMEM;
+    for (const cJSON *n = names->child; n && all->count <= REPLICA_SETS_MAX; n = n->next) {
+        const char *name = or_abort(arena_strdup(s->arena, or_default(n->valuestring, "")));
+        struct history_label label = label_of_version(s->arena, *service, own_key, name);
+        struct history h;
+        const int rc = history_get(db, s->arena, &label, true, &h);
+
+        if (rc != 0)
+            return rc == -ENOMEM ? rc : -EINVAL;
+        all->items[all->count++] = (struct recorded_version){name, h};
+        if (h.start_ms != s->history.start_ms || h.step_ms != s->history.step_ms ||
+            h.count != s->history.count)
+            return -EINVAL;
+    }
+    return 0;
+}
+
 /* Under the lock. Returns as history_get; `*ret_survey` may be set in any case. */
 static int load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                 struct history_label *ret_label, cJSON **ret_survey)
 {
+    const cJSON *versions;
+    int rc;
+
     *ret_label = label_to_keep(p, s, series);
     if (past_has_incident(p) && p->kind == PAST_FILED) { /* any history of that time will do */
         const struct history_label any = label_of(s, series);
@@ -443,7 +503,10 @@ static int load(struct past *p, struct whatif_setup *s, const struct primary_ser
         ret_label->canary = name ? name : ret_label->canary;
     }
     *ret_survey = survey_of(p->db, s, ret_label, series);
-    return history_get(p->db, s->arena, ret_label, true, &s->history);
+    versions = json_get(*ret_survey, "versions");
+    s->versions = NULL;
+    rc = history_get(p->db, s->arena, ret_label, true, &s->history);
+    return rc == 0 && versions ? load_versions(p->db, s, ret_label, series->own_key, versions) : rc;
 }
 
 static const char *why_not_loaded(const struct past *p, struct arena *arena, int rc,

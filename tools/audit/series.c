@@ -65,7 +65,7 @@ static const char *selector_of(struct arena *arena, const struct spec *spec, con
  * and all revisions together are the service.
  */
 static int render_builtin(struct arena *arena, const struct spec *spec, const struct metric_spec *m,
-                          const char **ret_query, const char **reterr)
+                          bool of_canary, const char **ret_query, const char **reterr)
 {
     const struct builtin *b = builtin_of(spec);
     struct metric_model model = metric_model_of(arena, spec, m);
@@ -75,8 +75,8 @@ static int render_builtin(struct arena *arena, const struct spec *spec, const st
     if (by_revision)
         model.route = arena_printf(arena, "%s-[0-9]+", spec->target_name);
     return builtin_render_part(b, metric_is_duration(m) ? BUILTIN_DURATION : BUILTIN_RATE,
-                               !by_revision && !builtin_counts_both(b), &model, arena, ret_query,
-                               reterr);
+                               !of_canary && !by_revision && !builtin_counts_both(b), &model, arena,
+                               ret_query, reterr);
 }
 
 static bool has_matcher(const struct promql_tree *series, const struct promql_matcher *wanted)
@@ -114,7 +114,7 @@ static const char *buckets_beside(struct arena *arena, const char *count)
 
 /* Returns NULL, or why its past cannot be had. */
 static const char *add_metric(struct primary_series *all, const struct whatif_setup *s,
-                              const struct spec *spec, uint32_t index)
+                              const struct spec *spec, uint32_t index, bool of_canary)
 {
     const struct metric_spec *m = &spec->analysis.metrics[index];
     const struct whatif_metric *known = whatif_find_metric(&s->metrics, spec, m->name);
@@ -123,9 +123,11 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
     const char *requests, *succeeded, *failed;
     struct query_meaning q, of_own;
 
+    if (of_canary)
+        query = own;
     if (metric_is_success_rate(m) || metric_is_duration(m)) {
         own = NULL;
-        if (render_builtin(s->arena, spec, m, &query, &why) != 0)
+        if (render_builtin(s->arena, spec, m, of_canary, &query, &why) != 0)
             return why;
     }
     if (!query)
@@ -182,7 +184,7 @@ static const char *or_empty(const char *text)
 }
 
 static struct primary_series list_series(const struct whatif_setup *s, const struct spec *spec,
-                                         bool with_means, const char **ret_why_not)
+                                         bool with_means, bool of_canary, const char **ret_why_not)
 {
     struct primary_series all = {.spec = &s->source.canary.spec, .key = "", .own_key = ""};
     struct policy_options o;
@@ -192,7 +194,7 @@ static struct primary_series list_series(const struct whatif_setup *s, const str
     for (int means = 0; means <= with_means; means++)
         for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
             if (o.kinds[i] != POLICY_PASSES && policy_is_mean(o.quantiles[i]) == means)
-                ret_why_not[i] = add_metric(&all, s, spec, i);
+                ret_why_not[i] = add_metric(&all, s, spec, i, of_canary);
     if (!all.of_errors && !all.buckets)
         return all;
     all.key =
@@ -208,7 +210,7 @@ struct primary_series series_of_primary(struct whatif_setup *s)
 {
     const struct spec *spec = &s->source.canary.spec;
     const char *why_not[POLICY_METRICS_MAX] = {NULL};
-    const struct primary_series all = list_series(s, spec, true, why_not);
+    const struct primary_series all = list_series(s, spec, true, false, why_not);
 
     for (uint32_t i = 0; i < POLICY_METRICS_MAX; i++)
         if (why_not[i])
@@ -223,7 +225,42 @@ struct primary_series series_variant(const struct whatif_setup *s, unsigned vari
 
     if (variant & SERIES_OF_OTHER_PROFILE)
         spec.deviations = deviates(&spec, CURRENT_SERIES) ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT;
-    return list_series(s, &spec, !(variant & SERIES_WITHOUT_MEANS), why_not);
+    return list_series(s, &spec, !(variant & SERIES_WITHOUT_MEANS), false, why_not);
+}
+
+static bool tells_apart(const char *of_canary, const char *of_primary)
+{
+    return of_primary ? of_canary && strcmp(of_canary, of_primary) != 0 : !of_canary;
+}
+
+struct primary_series series_of_canary(const struct whatif_setup *s,
+                                       const struct primary_series *primary)
+{
+    const char *why_not[POLICY_METRICS_MAX];
+    struct primary_series own = list_series(s, primary->spec, true, true, why_not);
+
+    if (primary->spec->in_place || !tells_apart(own.all, primary->all) ||
+        !tells_apart(own.succeeded, primary->succeeded) ||
+        !tells_apart(own.failed, primary->failed) || !tells_apart(own.buckets, primary->buckets))
+        own.key = "";
+    return own;
+}
+
+struct primary_series series_narrowed(struct arena *arena, const struct primary_series *series,
+                                      const char *matcher)
+{
+    struct primary_series s = *series;
+    const char **selectors[] = {&s.all, &s.succeeded, &s.failed, &s.buckets, &s.sum, &s.spread};
+
+    for (size_t i = 0; i < sizeof selectors / sizeof *selectors; i++) {
+        const char *text = *selectors[i], *brace = text ? strrchr(text, '}') : NULL;
+
+        if (brace)
+            *selectors[i] = arena_printf(arena, "%.*s,%s}", (int)(brace - text), text, matcher);
+        else if (text)
+            *selectors[i] = arena_printf(arena, "%s{%s}", text, matcher);
+    }
+    return s;
 }
 
 /* Does the name of the target or of its Service end at `at`? Skipper writes `_` for `-`. */

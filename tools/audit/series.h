@@ -37,6 +37,12 @@ struct primary_series series_of_primary(struct whatif_setup *s);
  */
 enum { SERIES_WITHOUT_MEANS = 1, SERIES_OF_OTHER_PROFILE = 2, SERIES_VARIANTS = 4 };
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
+/* The same series of the new version. The key is "" unless each differs from the primary's. */
+struct primary_series series_of_canary(const struct whatif_setup *s,
+                                       const struct primary_series *primary);
+/* The same with one more matcher in each selector. */
+struct primary_series series_narrowed(struct arena *arena, const struct primary_series *series,
+                                      const char *matcher);
 /* A selector of the primary, turned to the workload that served before it; NULL stays NULL. */
 const char *series_of_target(struct arena *arena, const struct primary_series *series,
                              const char *selector);

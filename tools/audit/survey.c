@@ -8,6 +8,7 @@
  *   requests, buckets  {selector, matched, instead}: of the new version; `instead` has matched
  *   missingLabel       the label that tells failures apart is on no series; statusLabel is
  *   missedStatus       failures that the query counts as successes, such as code="503"
+ *   versions           of an incident: the ReplicaSets that have a history; "" = the target
  *   unanswered         why the server did not tell
  */
 #include <errno.h>

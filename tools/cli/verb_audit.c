@@ -151,7 +151,9 @@ static int answer_incident(const struct audit *a, const struct args *args)
         return a->code;
     if (a->totals.vanished > 0 || a->totals.unmodelled == a->count)
         return EXIT_INPUT;
-    return a->totals.over > 0 ? EXIT_NO : EXIT_YES;
+    if (a->totals.over > 0)
+        return EXIT_NO;
+    return a->totals.worse_before > 0 ? EXIT_INPUT : EXIT_YES;
 }
 
 static int run(const struct args *args)

@@ -17,7 +17,8 @@
     X(NO_SERVER,   "noServer",        "no Prometheus was asked") \
     X(NO_CANARY,   "unsuitable",      "it cannot have a Canary") \
     X(LITTLE_DATA, "littleData",      "there is too little data") \
-    X(VANISHED,    "requestsVanish",  "the requests vanish during the incident")
+    X(VANISHED,    "requestsVanish",  "the requests vanish during the incident") \
+    X(WORSE_BEFORE, "worseBefore",    "the hour before is worse than the incident")
 
 enum obstacle {
 #define OBSTACLE_ID(name, code, words) OBSTACLE_##name,

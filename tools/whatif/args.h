@@ -70,6 +70,7 @@ struct whatif_setup {
     bool follows_release; /* as in struct whatif_usual */
     double other_errors;
     struct history history; /* the model's, if it was read for this setup */
+    struct recorded_versions *versions; /* around an incident; NULL = none were asked for */
     double mean_rps;
     bool is_generated;     /* ... and is not of a real service */
     bool is_typical;       /* nobody has asked for one, so it is that of a typical service */

@@ -1,0 +1,111 @@
+/* Find the ReplicaSets that were deployed around an incident, by the names of their pods. */
+#include <errno.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/exporters.h"
+#include "tools/audit/fetching.h"
+
+#define POD_SUFFIX "[0-9a-z]{5}"
+#define PREFIX_LABEL "coalmine_pod_prefix"
+
+/* The label by which the selector picks pods, or NULL. */
+static const char *label_of_pods(struct arena *arena, const char *selector, const char *target)
+{
+    const struct promql_tree *t = promql_tree(arena, selector, strlen(selector));
+
+    for (const struct promql_matcher *m = t ? t->matchers : NULL; m; m = m->next)
+        if (is_same_text(m->op, "=~") && starts_with(m->value, target) && strpbrk(m->value, "[*+"))
+            return m->label;
+    return NULL;
+}
+
+/* A gateway's series name the gateway's pods, so the pattern asks for the target's name. */
+static const char *prefixes_query(const struct fetching *f, const char *selector, const char *label,
+                                  const char *target)
+{
+    return arena_printf(f->arena,
+                        "count by (" PREFIX_LABEL ") (label_replace(count_over_time(%s[%llds]), "
+                        "\"" PREFIX_LABEL "\", \"$1\", \"%s\", "
+                        "\"(%s-(?:primary-)?[0-9a-z]+-?)" POD_SUFFIX "\"))",
+                        selector, fetching_whole_step_s(f), label, target);
+}
+
+/* NULL if the series has none that can stand in a query. */
+static const char *prefix_of(const cJSON *series)
+{
+    const char *prefix = json_text(json_get(series, "metric"), PREFIX_LABEL);
+
+    return *prefix && !prefix[strspn(prefix, "abcdefghijklmnopqrstuvwxyz0123456789.-")] ? prefix
+                                                                                        : NULL;
+}
+
+/* Each prefix with its first moment, in seconds. The pieces of an answer come in order. */
+static void add_beginnings(cJSON *beginnings, const cJSON *all)
+{
+    for (const cJSON *series = all->child; series; series = series->next) {
+        const cJSON *at = cJSON_GetArrayItem(cJSON_GetArrayItem(json_get(series, "values"), 0), 0);
+        const char *prefix = prefix_of(series);
+
+        if (prefix && cJSON_IsNumber(at) && !json_get(beginnings, prefix))
+            build_set(beginnings, prefix, build_copy(at));
+    }
+}
+
+/* A ReplicaSet that was there from the start is old, however many pods it gains. */
+static cJSON *nearest_new(const struct fetching *f, const cJSON *beginnings, ms_t incident_ms)
+{
+    double least_ms = 2 * INCIDENT_BEFORE_MS;
+    cJSON *nearest = NULL;
+
+    for (cJSON *b = beginnings->child; b; b = b->next) {
+        const double after_ms = 1000 * b->valuedouble - (double)incident_ms;
+        const double distance_ms = after_ms < 0 ? -after_ms : after_ms;
+
+        if (1000 * b->valuedouble > (double)(f->first_ms + f->step_ms) && distance_ms < least_ms) {
+            least_ms = distance_ms;
+            nearest = b;
+        }
+    }
+    return nearest;
+}
+
+static struct replica_set replica_set_of(struct arena *arena, const char *label, const char *prefix)
+{
+    const char *quote = strpbrk(label, "./- ") ? "\"" : "";
+    const size_t len = strlen(prefix);
+
+    return (struct replica_set){
+        arena_strndup(arena, prefix, len - (prefix[len - 1] == '-')),
+        arena_printf(arena, "%s%s%s=~\"%s" POD_SUFFIX "\"", quote, label, quote, prefix)};
+}
+
+int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
+                     struct replica_sets *ret_sets)
+{
+    const char *target = request->series->spec->target_name, *label = NULL;
+    const char *const labels[] = {label_of_pods(f->arena, selector, target), "pod", LIBRARY_POD};
+    cJSON *beginnings = build_object(NULL), *next;
+    int rc = 0;
+
+    ret_sets->count = 0;
+    fetching_use_probes(f);
+    for (size_t i = 0; rc == 0 && !beginnings->child && i < sizeof labels / sizeof *labels; i++) {
+        if (!labels[i])
+            continue;
+        label = labels[i];
+        f->series = build_list(NULL);
+        rc = fetching_ask(f, prefixes_query(f, selector, label, target), FETCH_PROBE);
+        add_beginnings(beginnings, f->series);
+        json_free(f->series);
+        f->series = NULL;
+    }
+    while (label && ret_sets->count < REPLICA_SETS_MAX &&
+           (next = nearest_new(f, beginnings, request->incident_ms)) != NULL) {
+        ret_sets->items[ret_sets->count++] = replica_set_of(f->arena, label, next->string);
+        json_free(cJSON_DetachItemViaPointer(beginnings, next));
+    }
+    json_free(beginnings);
+    return arena_failed(f->arena) ? -ENOMEM : rc;
+}
