@@ -375,12 +375,8 @@ static int read_value(struct reading *r, struct table *t, const struct cell *c, 
     else if (!cell_number(&number, r->decimal, ret_value))
         return table_fail_number(r, r->rows.line, c);
     t->has_units = t->has_units || factor > 0;
-    /* Round to nanoseconds, or 1.001 s would be a little less than 1001 ms. */
-    if (factor > 0 && r->form->unit == TABLE_MILLISECONDS) {
-        *ret_value *= factor;
-        if (*ret_value > 0 && *ret_value < 1e9)
-            *ret_value = (double)(int64_t)(*ret_value * 1e6 + 0.5) / 1e6;
-    }
+    if (factor > 0 && r->form->unit == TABLE_MILLISECONDS)
+        *ret_value = table_convert(*ret_value, factor);
     return 0;
 }
 

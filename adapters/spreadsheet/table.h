@@ -15,6 +15,10 @@
 
 /* The unit of the values, where the caller knows it. A cell may then have a unit too. */
 enum table_unit { TABLE_NO_UNIT, TABLE_PERCENT, TABLE_MILLISECONDS };
+/* How many of `unit` a word such as "%" or "s" means; 0 if it is no such unit. */
+double table_unit_factor(enum table_unit unit, const char *word, size_t len);
+/* Multiplies, and rounds to six decimals. Otherwise 1.001 s would be less than 1001 ms. */
+double table_convert(double value, double factor);
 
 /* What the caller is looking for. */
 struct table_form {

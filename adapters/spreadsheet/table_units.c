@@ -34,16 +34,27 @@ static double seconds_of(const struct cell *word)
     return table_unit_of(word);
 }
 
+double table_unit_factor(enum table_unit unit, const char *word, size_t len)
+{
+    const struct cell cell = {word, len, 0};
+
+    if (unit == TABLE_PERCENT)
+        return cell_is(&cell, "%") ? 1 : 0;
+    return unit == TABLE_MILLISECONDS ? 1000 * seconds_of(&cell) : 0;
+}
+
+double table_convert(double value, double factor)
+{
+    value *= factor;
+    return value > 0 && value < 1e9 ? (double)(int64_t)(value * 1e6 + 0.5) / 1e6 : value;
+}
+
 struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor)
 {
     struct cell number;
     const struct cell unit = cell_unit(c, &number);
-    double factor = 0;
+    const double factor = number.len > 0 ? table_unit_factor(r->form->unit, unit.s, unit.len) : 0;
 
-    if (number.len > 0 && r->form->unit == TABLE_PERCENT && cell_is(&unit, "%"))
-        factor = 1;
-    if (number.len > 0 && r->form->unit == TABLE_MILLISECONDS)
-        factor = 1000 * seconds_of(&unit);
     if (ret_factor)
         *ret_factor = factor;
     return factor > 0 ? number : *c;

@@ -24,6 +24,7 @@ test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
         old_scenarios "$release"
         (cd "$release" && "$coalmine" test . >"$out" 2>"$err") || true
         says ', 0 unreadable'
+        does_not_say 'a cause that it does not state'
         sed -n 's|^FAILED \(\./\)\{0,1\}||p' "$out" | only_exceptions_fail "$release" yaml
     done
 }

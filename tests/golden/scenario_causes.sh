@@ -51,4 +51,129 @@ test_the_line_covers_every_release_and_run() {
     passes 'still Progressing [flagger-1.44: rolled back because request-success-rate could not be read]'
 }
 
+is_doubted() { # WARNING
+    exits 0 "$coalmine" test s.yaml
+    says 'warning: '
+    says "$1"
+    exits 0 "$coalmine" simulate s.yaml
+    says "$1"
+    exits 1 "$coalmine" test --require-expect s.yaml
+    says 'its rollback has a cause that it does not state'
+    says "$1"
+}
+errors='versions: {v2: {errors: 3%}}'
+breach='rolled back because request-success-rate was 97.00% (min 99%)'
+
+test_values_that_are_missing_by_accident_do_not_pass() {
+    local source
+    for source in '100 97 97' '100 100 _ 97' '{versions: {v1: 97}}' '{during: [{to: 3m, is: 97}]}'; do
+        rate 80 "$source"
+        is_doubted 'State values for the whole release'
+    done
+    scenario 80 "model: {$errors}"
+    is_doubted 'The model has no traffic'
+    judge='threshold gather=100 max-wait=10m' scenario 80 "model: {$errors}"
+    is_doubted 'The model has no traffic'
+    steps='iterations: 5' scenario 80 "model: {requests: 50, $errors}"
+    is_doubted 'The new version gets no requests'
+    steps='iterations: 5' scenario 99 "model: {requests: 50, load: 10, $errors}"
+    passes "$breach"
+}
+
+test_stated_gaps_pass() {
+    local text gap='rolled back because request-success-rate had no value'
+    for text in none '[100, none]' '100 100 _x20 100' '100 stale' NaN .nan; do
+        rate 99 "$text"
+        passes "$gap"
+    done
+    for text in "requests: 0, $errors" "requests: 50, load: 0, $errors" 'requests: 50'; do
+        steps='iterations: 5' scenario 99 "model: {$text}"
+        passes "$gap"
+    done
+    for text in 'checks: {request-success-rate: {none: 3}}' 'events: [/no values found/]'; do
+        expect=$text rate 99 '100 100'
+        passes "$gap"
+    done
+}
+
+test_a_rollback_webhook_needs_a_stated_answer() {
+    local hook=rollback
+    rate 80 97
+    is_doubted 'hooks: {stop: closed}'
+    rate 80 97 'hooks: {stop: {at: {3m: open}}}'
+    is_doubted 'answered 200 by default'
+    rate 99 97 'hooks: {stop: closed}'
+    passes "$breach"
+    rate 80 97 'hooks: {stop: [closed, open]}'
+    passes 'rolled back because webhook stop asked for it'
+    scenario 80
+    passes 'rolled back because webhook stop asked for it'
+}
+
+test_fractions_do_not_pass_but_outages_do() {
+    local source
+    for source in 0.97 '1 1 0.97x20' '[100, 0.97]' '[0.99, 0]'; do
+        rate 80 "$source"
+        is_doubted 'write them in percent'
+    done
+    for source in 0.5% '[30, 0.5]' '[100, 0, 0.5]'; do
+        rate 80 "$source"
+        passes 'rolled back because request-success-rate was 0.50% (min 80%)'
+    done
+    rate 80 0
+    passes 'rolled back because request-success-rate was 0.00% (min 80%)'
+}
+
+test_values_may_have_the_unit_of_their_metric() {
+    local source
+    for source in 97% '97 %' '100% 97%x20' '[100%, 97%]' '{versions: {v2: 97%}}' '99%-0.5%x9'; do
+        rate 99 "$source"
+        passes "$breach"
+    done
+    for source in 1.001s 1001ms '220ms 1001msx9' '[220 ms, 1001000µs]'; do
+        scenario 99 "metrics: {request-duration: $source}"
+        passes 'rolled back because request-duration was 1.001s (max 500ms)'
+    done
+    rate 99 220ms
+    exits 3 "$coalmine" test s.yaml
+    says 'expected a percentage'
+    rate 99 97%
+    sed -i 's/name: request-success-rate,/& query: up,/; s/request-success-rate/mine/' s.yaml
+    exits 3 "$coalmine" test s.yaml
+    says 'write the number that its query returns'
+}
+
+test_plain_values_feed_a_metric_that_counts_requests() {
+    local judge='threshold gather=100 max-wait=10m disaster=50'
+    expect='phase: Failed, checks: {request-success-rate: {fail: 3, wait: 0}}' rate 99 97
+    passes "$breach"
+    says 'assumed that every check has enough requests'
+    expect='checks: {request-success-rate: 1}' rate 99 20
+    passes 'rolled back because request-success-rate was 20.00% (min 99%)'
+    rate 99 100 'model: {requests: 0.5}' # 30 requests in ten minutes, at a weight of 10%
+    passes 'rolled back because request-success-rate had too few requests'
+    does_not_say 'enough requests'
+    rate 99 '[few, 97]'
+    exits 3 "$coalmine" test s.yaml
+}
+
+test_scenarios_in_a_list_get_a_message() {
+    local key
+    rate 99 97
+    for key in '' tests:; do
+        { echo "$key" && sed '1s/^/- /; 2,$s/^/  /' s.yaml; } >list.yaml
+        exits 0 "$coalmine" test .
+        says 'list.yaml:1: scenarios in a list cannot be run'
+        exits 1 "$coalmine" test --require-expect .
+        exits 1 "$coalmine" test --require-expect s.yaml list.yaml
+        exits 0 "$coalmine" simulate .
+        says 'give each scenario its own file'
+        exits 3 "$coalmine" test list.yaml
+        says 'give each scenario its own file'
+    done
+    echo 'tests: [{name: of another tool, expect: {status: 200}}]' >list.yaml
+    exits 0 "$coalmine" test --require-expect .
+    does_not_say list.yaml
+}
+
 run_cases

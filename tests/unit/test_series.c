@@ -44,21 +44,21 @@ START_TEST(notation_means_what_promtool_makes_of_it)
 {
     const struct notation *n = &notations[_i];
     struct arena *arena = arena_new(0);
-    const struct series_sample *samples = NULL;
+    struct series_values got;
     struct series_error error;
     double last = 0, sum = 0;
-    size_t count = 0, present = 0;
+    size_t present = 0;
 
-    ck_assert_msg(series_parse(arena, n->text, strlen(n->text), &samples, &count, &error) == 0,
+    ck_assert_msg(series_parse(arena, n->text, strlen(n->text), TABLE_NO_UNIT, &got, &error) == 0,
                   "%s was refused", n->text);
-    for (size_t i = 0; i < count; i++)
-        if (samples[i].present) {
+    for (size_t i = 0; i < got.count; i++)
+        if (got.samples[i].present) {
             present++;
-            last = samples[i].value;
-            sum += samples[i].value;
+            last = got.samples[i].value;
+            sum += got.samples[i].value;
         }
-    ck_assert_msg(count == n->count && present == n->present, "%s: %zu samples, %zu present",
-                  n->text, count, present);
+    ck_assert_msg(got.count == n->count && present == n->present, "%s: %zu samples, %zu present",
+                  n->text, got.count, present);
     ck_assert_msg(last <= n->last && last >= n->last, "%s: last is %.17g", n->text, last);
     ck_assert_msg(sum <= n->sum && sum >= n->sum, "%s: sum is %.17g", n->text, sum);
     arena_free(arena);
@@ -79,11 +79,10 @@ START_TEST(what_promtool_refuses_is_refused_with_its_place)
 {
     const struct refused *r = &refused[_i];
     struct arena *arena = arena_new(0);
-    const struct series_sample *samples;
+    struct series_values got;
     struct series_error error = {0};
-    size_t count;
 
-    ck_assert_msg(series_parse(arena, r->text, strlen(r->text), &samples, &count, &error) != 0,
+    ck_assert_msg(series_parse(arena, r->text, strlen(r->text), TABLE_NO_UNIT, &got, &error) != 0,
                   "%s was accepted", r->text);
     ck_assert_msg(error.col == r->col, "%s: column %u, want %u (%s)", r->text, error.col, r->col,
                   error.what);
@@ -95,14 +94,14 @@ END_TEST
 START_TEST(special_values_keep_their_meaning)
 {
     struct arena *arena = arena_new(0);
-    const struct series_sample *samples;
+    struct series_values got;
     struct series_error error;
-    size_t count;
 
-    ck_assert_int_eq(series_parse(arena, "NaN Inf -inf +INF", 17, &samples, &count, &error), 0);
-    ck_assert_uint_eq(count, 4);
-    ck_assert(num_is_nan(samples[0].value) && samples[0].present);
-    ck_assert(samples[1].value > 1e308 && samples[2].value < -1e308 && samples[3].value > 1e308);
+    ck_assert_int_eq(series_parse(arena, "NaN Inf -inf +INF", 17, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_uint_eq(got.count, 4);
+    ck_assert(num_is_nan(got.samples[0].value) && got.samples[0].present);
+    ck_assert(got.samples[1].value > 1e308 && got.samples[2].value < -1e308 &&
+              got.samples[3].value > 1e308);
     arena_free(arena);
 }
 END_TEST

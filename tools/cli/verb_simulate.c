@@ -12,6 +12,7 @@
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/named_paths.h"
+#include "tools/scenario/objects.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/timeline.h"
 #include "tools/whatif/odds.h"
@@ -338,6 +339,9 @@ static int simulate_canaries(struct simulation *x, const char *path)
 
 static int simulate_file(struct simulation *x, const char *path, enum input_kind kind)
 {
+    if (kind == INPUT_LIST)
+        fprintf(stderr, "coalmine simulate: %s: " SCENARIO_LIST_FAULT "; " SCENARIO_LIST_HINT "\n",
+                path);
     if (kind != INPUT_SCENARIO)
         return simulate_canaries(x, path);
     return x->described.is_given ? pass_over_scenario(x, path) : simulate_scenario(x, path);

@@ -50,8 +50,10 @@ static void note_object(void *ctx, const struct document *doc)
 {
     enum input_kind *kind = ctx;
 
-    if (*kind != INPUT_CANARIES)
-        *kind = is_meant_as_canary(doc) ? INPUT_CANARIES : INPUT_OBJECTS;
+    if (is_meant_as_canary(doc))
+        *kind = INPUT_CANARIES;
+    else if (*kind == INPUT_FOREIGN)
+        *kind = INPUT_OBJECTS;
 }
 
 static enum input_kind kind_of_documents(const char *path, const struct documents *docs,
@@ -62,6 +64,8 @@ static enum input_kind kind_of_documents(const char *path, const struct document
     for (size_t i = 0; i < docs->count; i++) {
         if (is_meant_as_scenario(docs->items[i].root, given != IN_A_FOLDER))
             return INPUT_SCENARIO;
+        if (kind != INPUT_CANARIES && is_list_of_scenarios(docs->items[i].root))
+            kind = INPUT_LIST;
         document_each_object(docs->items[i], note_object, &kind);
     }
     if (has_other_document(docs))
@@ -121,7 +125,7 @@ enum input_kind input_kind_of(const struct args *args, const char *path)
         arena ? kind_of_file(arena, path, named ? if_named : IN_A_FOLDER) : INPUT_SCENARIO;
 
     arena_free(arena);
-    if (kind == INPUT_SCENARIO && !named && is_below_manifests(args, path))
+    if ((kind == INPUT_SCENARIO || kind == INPUT_LIST) && !named && is_below_manifests(args, path))
         return INPUT_FOREIGN;
     return kind;
 }

@@ -11,6 +11,7 @@ enum input_kind {
     INPUT_SCENARIO, /* or meant as one, so that its mistakes must be told */
     INPUT_CANARIES, /* objects, with a Canary among them */
     INPUT_OBJECTS,  /* other objects of Kubernetes */
+    INPUT_LIST,     /* scenarios in a list, which are left out with a message */
     INPUT_FOREIGN,  /* a file of another program, met in a folder */
 };
 

@@ -157,3 +157,26 @@ bool is_meant_as_scenario(const struct node *root, bool is_named)
     return has_key_like(root, "expect", 2) || has_key_like(root, "timeline", 2) ||
            node_at(root, "model", "versions", NULL);
 }
+
+static bool lists_scenario(const struct node *list)
+{
+    const struct node *item;
+
+    for (size_t i = 0; (item = node_item(list, i)) != NULL; i++)
+        if ((node_get(item, "expect") || node_get(item, "timeline") || node_get(item, "runs")) &&
+            is_meant_as_scenario(item, false))
+            return true;
+    return false;
+}
+
+bool is_list_of_scenarios(const struct node *root)
+{
+    for (size_t i = 0; root->kind == NODE_MAP && !is_object(root) && i < root->u.map.count; i++) {
+        const struct member *m = &root->u.map.members[i];
+
+        /* A misspelt `runs` gets a better message as an unknown field. */
+        if (!nearest_name(m->key, m->key_len, scenario_keys) && lists_scenario(m->value))
+            return true;
+    }
+    return lists_scenario(root);
+}

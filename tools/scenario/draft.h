@@ -6,6 +6,7 @@
 #include "tools/scenario/known_series.h"
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/scenario.h"
+#include "tools/scenario/stated.h"
 
 /* A list in the arena that grows by doubling; holes are never freed. */
 struct grow {
@@ -49,6 +50,7 @@ struct canary_draft {
     bool sought_series;
     bool has_made_up_namespace;
     struct metric_readings readings;
+    struct stated stated;
     ms_t born_ms;
 };
 
@@ -74,7 +76,7 @@ struct loader {
     ms_t zone_ms;        /* in which it was written, east of UTC */
     struct grow regexes; /* struct pattern * */
     struct grow exports; /* struct metric_export * */
-    const char *metric;  /* whose source is being read */
+    struct stated_metric *metric; /* whose source is being read */
     bool of_primary;     /* that source is for the primary */
     bool specs_said;     /* what is wrong with the Canaries has been reported */
 };

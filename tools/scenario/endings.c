@@ -53,12 +53,15 @@ static bool explains(const struct row *row, const struct row *trigger)
 static void note_row(struct rollback *r, const struct row *row)
 {
     const struct trigger *trigger = trigger_of(r->trigger);
+    /* If several metrics of one tick lack a value, the first of them is named. */
+    const bool seeks_failure =
+        !r->failure || (r->failure != r->breach && r->failure->tick == row->tick);
 
     if (!trigger && trigger_of(row))
         r->trigger = row;
     if (!r->breach && row->kind == ROW_CHECK && part_is_failure(row) && row->u.check.has_value)
         r->breach = row;
-    if (!r->failure && trigger && trigger->follows_checks && explains(row, r->trigger))
+    if (seeks_failure && trigger && trigger->follows_checks && explains(row, r->trigger))
         r->failure = row;
     if (!r->error && is_event(row, EVENT_RAW))
         r->error = row;

@@ -660,6 +660,18 @@ void scenario_judge(const struct scenario_run *run, const struct record *record,
     }
 }
 
+bool scenario_expects_event(const struct scenario_run *run, const struct row *event)
+{
+    for (uint32_t i = 0; i < run->expect_count; i++) {
+        const struct expectation *e = &run->expects[i];
+
+        for (uint32_t k = 0; e->kind == EXPECT_EVENTS && k < e->count; k++)
+            if (e->canary == event->canary && row_matched(&e->events[k].matcher, event))
+                return true;
+    }
+    return false;
+}
+
 const char *scenario_idle(const struct scenario_run *run, const struct record *record)
 {
     bool deploys = false;

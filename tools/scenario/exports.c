@@ -159,18 +159,22 @@ static struct usage usage_of(const struct metric_export *e, const struct record 
     return u;
 }
 
-static void tell_each(struct strbuf *out, const struct scenario *s, const struct record *record,
-                      void (*tell)(struct strbuf *out, const struct usage *u))
+/* Returns whether `tell` has returned true for any file. */
+static bool tell_each(struct strbuf *out, const struct scenario *s, const struct record *record,
+                      bool (*tell)(struct strbuf *out, const struct usage *u))
 {
+    bool any = false;
+
     for (size_t i = 0; i < s->export_count; i++) {
         const struct usage u = usage_of(s->exports[i], record);
 
         if (!u.is_used)
             out->failed = true;
         else if (u.metric)
-            tell(out, &u);
+            any = tell(out, &u) || any;
         free(u.is_used);
     }
+    return any;
 }
 
 /* ---- rows ---- */
@@ -246,7 +250,19 @@ static void tell_missed_rows(struct strbuf *out, const struct usage *u)
     strbuf_addc(out, '\n');
 }
 
-static void tell_rows(struct strbuf *out, const struct usage *u)
+/* An export usually includes the recovery after a revert, which the bad version never had. */
+static void tell_recovery(struct strbuf *out, const struct usage *u)
+{
+    struct stretch s;
+
+    if (u->was_rolled_back || !u->has_failed || !next_stretch(u, u->first, &s) || s.last >= u->last)
+        return;
+    strbuf_adds(out, "  the rows recover after ");
+    add_time(out, u->export, s.last);
+    strbuf_adds(out, "; if a revert did that, delete the later rows and set lookback: 24h\n");
+}
+
+static bool tell_rows(struct strbuf *out, const struct usage *u)
 {
     const struct metric_export *e = u->export;
 
@@ -271,11 +287,13 @@ static void tell_rows(struct strbuf *out, const struct usage *u)
         strbuf_addc(out, '\n');
     }
     tell_missed_rows(out, u);
+    tell_recovery(out, u);
+    return true;
 }
 
 void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record)
 {
-    tell_each(out, s, record, tell_rows);
+    (void)tell_each(out, s, record, tell_rows);
 }
 
 /* ---- warnings ---- */
@@ -297,18 +315,39 @@ static void count_values(const struct samples *all, size_t *ret_small, size_t *r
     }
 }
 
-static void warn_of_scale(struct strbuf *out, const struct usage *u)
+/* The service was healthy before the deploy, so such a file has some other quantity. */
+static bool fails_before_the_clock_too(const struct usage *u)
+{
+    const struct metric_points *m = &u->export->source;
+    struct stretch s;
+    size_t values = 0;
+
+    for (size_t row = 0; row < m->count; row++)
+        values += !num_is_nan(m->points[row].value);
+    return next_stretch(u, 0, &s) && s.count == values &&
+           m->start_ms + m->points[s.first].at_ms < 0;
+}
+
+/* Returns true if the file would fail any sensible bound. */
+static bool warn_of_scale(struct strbuf *out, const struct usage *u)
 {
     const struct threshold_range b = bounds_of(u);
+    const bool has_decided = u->was_rolled_back && u->has_failed && !u->metric->observe_only;
+    const bool always_fails = has_decided && fails_before_the_clock_too(u);
     size_t small, large;
 
     count_values(&u->export->samples, &small, &large);
-    if (u->was_rolled_back && u->has_failed && b.has_min && b.min > 1 && b.min <= 100 &&
-        small > 0 && large == 0) {
+    if (has_decided && b.has_min && b.min > 1 && b.min <= 100 && small > 0 && large == 0) {
         begin_warning(out, u);
         strbuf_adds(out, "no value is above 1, but the metric needs at least ");
         strbuf_add_float(out, b.min);
         strbuf_adds(out, ". If these are shares, write them in percent: 99.9 for 0.999\n");
+        return always_fails || min_is_percentage(b.min);
+    }
+    if (always_fails) {
+        begin_warning(out, u);
+        strbuf_adds(out, "every row is out of bounds, even before clock. The file may have another "
+                         "quantity or unit than the metric, such as errors instead of successes\n");
     }
     if (u->export->unit == TABLE_MILLISECONDS && !u->export->samples.has_units && u->count > 0 &&
         b.has_max && b.max >= 10 && small > large) {
@@ -316,6 +355,7 @@ static void warn_of_scale(struct strbuf *out, const struct usage *u)
         strbuf_adds(out, "most values are read as 1 ms or less. If these are seconds, write them "
                          "in milliseconds: 230 for 0.23\n");
     }
+    return always_fails;
 }
 
 static void warn_of_missing_value(struct strbuf *out, const struct usage *u)
@@ -343,14 +383,16 @@ static void warn_of_missing_value(struct strbuf *out, const struct usage *u)
     strbuf_addc(out, '\n');
 }
 
-static void warn(struct strbuf *out, const struct usage *u)
+static bool warn(struct strbuf *out, const struct usage *u)
 {
-    warn_of_scale(out, u);
+    const bool is_misread = warn_of_scale(out, u);
+
     if (u->was_rolled_back && u->lacked_value && !u->metric->observe_only)
         warn_of_missing_value(out, u);
+    return is_misread;
 }
 
-void exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record)
+bool exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record)
 {
-    tell_each(out, s, record, warn);
+    return tell_each(out, s, record, warn);
 }

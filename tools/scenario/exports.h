@@ -32,7 +32,16 @@ void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms);
 
 /* Adds lines that say which rows the run used, and which rows out of bounds it did not. */
 void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record);
-/* Adds a line for each file whose form, and not its service, may have decided the release. */
-void exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record);
+/*
+ * Adds a line for each file whose form, and not its service, may have decided the release. Returns
+ * true if a file with the wrong scale or quantity has caused a rollback.
+ */
+bool exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record);
+
+/* Under such a minimum, a value of at most 1 is more likely a fraction than a measurement. */
+static inline bool min_is_percentage(double min)
+{
+    return min >= 50 && min <= 100;
+}
 
 #endif

@@ -25,6 +25,10 @@ const struct node *scenario_root(const struct documents *docs);
 bool is_meant_as_scenario(const struct node *root, bool is_named);
 /* Is it so like a scenario that the user must be told if it is left out? */
 bool may_be_scenario(const struct node *root);
+/* Does it hold scenarios in a list, at its top or under a key such as promtool's `tests`? */
+bool is_list_of_scenarios(const struct node *root);
+#define SCENARIO_LIST_FAULT "scenarios in a list cannot be run"
+#define SCENARIO_LIST_HINT "give each scenario its own file, with its fields at the top level"
 /* The lines that Helm prints before its manifests, such as `Pulled:`. */
 bool is_helm_preamble(const struct node *root);
 /* Call `take` for the document's object, or for each one of a List. */

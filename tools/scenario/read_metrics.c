@@ -3,6 +3,8 @@
 
 #include "tools/scenario/draft.h"
 #include "tools/scenario/exports.h"
+#include "engine/least.h"
+#include "engine/num.h"
 #include "sim/verdict.h"
 
 #define LOOKBACK_MS 300000 /* how long a sample of a file counts, as in Prometheus */
@@ -41,21 +43,68 @@ static const struct metric_source *failing(struct loader *l, enum outcome outcom
     return &m->source;
 }
 
-static const struct metric_source *notation(struct loader *l, const struct node *n, ms_t start,
-                                            ms_t interval)
+/* Only the unit of a built-in metric is known. A query of the user's own may return anything. */
+static enum table_unit unit_of(const struct canary_draft *c, const char *name)
+{
+    for (uint32_t i = 0; c->spec && i < c->spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &c->spec->analysis.metrics[i];
+
+        if (strcmp(m->name, name) != 0)
+            continue;
+        if (m->is_refusal_rate) /* its query is not the user's */
+            return TABLE_PERCENT;
+        if (m->template_name || (m->query && *m->query))
+            continue;
+        if (metric_is_success_rate(m))
+            return TABLE_PERCENT;
+        if (metric_is_duration(m))
+            return TABLE_MILLISECONDS;
+    }
+    return TABLE_NO_UNIT;
+}
+
+/* A source has gaps before `until_ms`. If it ends with a gap, that gap lasts. */
+static void state_gaps(struct loader *l, ms_t until_ms, bool is_last)
+{
+    if (!l->of_primary)
+        l->metric->gaps_until_ms = is_last ? MS_NEVER : most(l->metric->gaps_until_ms, until_ms);
+}
+
+static const struct metric_source *number(struct loader *l, double value)
+{
+    stated_add_number(l->metric, value);
+    if (num_is_nan(value))
+        state_gaps(l, 0, true);
+    return constant(l, value);
+}
+
+/* An `interval` of 0 means a bare text. There, 97% is a constant, as 97 is. */
+static const struct metric_source *notation(struct loader *l, const struct canary_draft *c,
+                                            const struct node *n, ms_t start, ms_t interval)
 {
     struct metric_series *m = arena_alloc(l->arena, sizeof *m);
-    const struct series_sample *samples;
     struct series_error error = {0};
-    size_t count;
+    struct series_values got;
 
     if (!m)
         return NULL;
-    if (series_parse(l->arena, n->text, n->text_len, &samples, &count, &error) != 0) {
+    if (series_parse(l->arena, n->text, n->text_len, unit_of(c, l->metric->name), &got, &error) !=
+        0) {
         series_diag(l, n, &error, NULL);
         return NULL;
     }
-    metric_series_init(m, samples, count, start, interval);
+    if (interval == 0 && got.count == 1 && got.has_units)
+        return constant(l, got.samples[0].value);
+    metric_series_init(m, got.samples, got.count, start, interval);
+    for (size_t i = 0; i < got.count; i++) {
+        const ms_t end_ms =
+            start + least((ms_t)i + 1, (MS_NEVER - start) / m->interval_ms) * m->interval_ms;
+
+        if (!got.samples[i].present || num_is_nan(got.samples[i].value))
+            state_gaps(l, end_ms, i + 1 == got.count);
+        else if (!got.has_units)
+            stated_add_number(l->metric, got.samples[i].value);
+    }
     return &m->source;
 }
 
@@ -183,22 +232,6 @@ static const char *const source_fields[SOURCE_NONE] = {[SOURCE_SERIES] = "series
                                                        [SOURCE_SIDES] = "canary",
                                                        [SOURCE_ERROR] = "error"};
 
-/* Only the unit of a built-in metric is known. A query of the user's own may return anything. */
-static enum table_unit unit_of(const struct canary_draft *c, const char *name)
-{
-    for (uint32_t i = 0; c->spec && i < c->spec->analysis.metric_count; i++) {
-        const struct metric_spec *m = &c->spec->analysis.metrics[i];
-
-        if (strcmp(m->name, name) != 0 || m->template_name || (m->query && *m->query))
-            continue;
-        if (metric_is_success_rate(m))
-            return TABLE_PERCENT;
-        if (metric_is_duration(m))
-            return TABLE_MILLISECONDS;
-    }
-    return TABLE_NO_UNIT;
-}
-
 /* A file of samples: SOURCE_CSV, SOURCE_PROMETHEUS or SOURCE_OPENMETRICS. */
 static const struct metric_source *read_points(struct loader *l, const struct canary_draft *c,
                                                const struct node *n, enum source_kind kind,
@@ -218,10 +251,10 @@ static const struct metric_source *read_points(struct loader *l, const struct ca
         return NULL;
     *e = (struct metric_export){.path = path,
                                 .node = n,
-                                .metric = l->metric,
+                                .metric = l->metric->name,
                                 .canary = (uint16_t)(c - draft_at(l, 0)),
                                 .of_primary = l->of_primary,
-                                .unit = unit_of(c, l->metric)};
+                                .unit = unit_of(c, l->metric->name)};
     if (kind != SOURCE_PROMETHEUS && node_get(map, "name"))
         field_text(&l->r, node_get(map, "name"), &selector);
     field_duration(&l->r, node_get(map, "lookback"), &lookback);
@@ -239,6 +272,11 @@ static const struct metric_source *read_points(struct loader *l, const struct ca
     metric_points_init(&e->source, e->samples.points, e->samples.count, lookback);
     field_duration(&l->r, node_get(map, "start"), &e->source.start_ms);
     export_align(e, node_get(map, "start") ? 0 : l->clock_ms, l->zone_ms);
+    l->metric->has_export = true;
+    for (size_t i = 0; i < e->samples.count; i++)
+        if (num_is_nan(e->samples.points[i].value))
+            state_gaps(l, e->source.start_ms + e->samples.points[i].at_ms + lookback,
+                       i + 1 == e->samples.count);
     slot = grow_add(l->arena, &l->exports, sizeof(struct metric_export *));
     if (slot)
         *slot = e;
@@ -283,6 +321,7 @@ static const struct metric_source *read_model_source(struct loader *l, struct ca
     field_share(&l->r, node_get(map, "quantile"), &quantile);
     field_choice(&l->r, node_get(map, "of"), sides, "side", &side);
     traffic_metric_init(m, c->model, (enum model_value)kind);
+    l->metric->has_model = true;
     m->quantile = quantile;
     m->primary = side == 1;
     return &m->source;
@@ -354,7 +393,7 @@ static const struct metric_source *read_source_of(struct loader *l, struct canar
     switch (kind) {
     case SOURCE_SERIES:
         if (v->kind != NODE_MAP && v->kind != NODE_LIST && v->kind != NODE_NULL)
-            return notation(l, v, start, interval);
+            return notation(l, c, v, start, interval);
         field_error(&l->r, v, NULL, "expected series notation");
         return NULL;
     case SOURCE_CHECKS:
@@ -415,17 +454,20 @@ static const struct metric_source *read_source(struct loader *l, struct canary_d
     switch (n->kind) {
     case NODE_INT:
         if (strchr(n->text, 'x')) /* 0x10: eleven zeros here, whatever it is to YAML */
-            return notation(l, n, 0, 60000);
-        return constant(l, (double)n->u.integer);
+            return notation(l, c, n, 0, 0);
+        return number(l, (double)n->u.integer);
     case NODE_FLOAT:
-        return constant(l, n->u.number);
+        return number(l, n->u.number);
     case NODE_STRING:
-        if (strcmp(n->text, "none") == 0)
+        if (strcmp(n->text, "none") == 0) {
+            state_gaps(l, 0, true);
             return failing(l, OUTCOME_NO_VALUE, CAUSE_QUERY, NULL);
+        }
+        l->metric->has_few |= strcmp(n->text, verdicts[WANTED_TOO_FEW]) == 0;
         for (enum wanted_verdict wanted = WANTED_GOOD; wanted <= WANTED_DISASTER; wanted++)
             if (strcmp(n->text, verdicts[wanted]) == 0)
                 return verdict_source(wanted);
-        return notation(l, n, 0, 60000);
+        return notation(l, c, n, 0, 0);
     case NODE_LIST:
         return read_checks(l, c, n);
     case NODE_MAP:
@@ -466,8 +508,12 @@ void read_metrics(struct loader *l, struct canary_draft *c, const struct node *n
             const struct member *m = &n->u.map.members[i];
             const struct metric_source *source;
 
+            l->metric = arena_alloc(l->arena, sizeof *l->metric);
+            if (!l->metric)
+                break;
+            *l->metric = (struct stated_metric){.name = m->key, .next = c->stated.metrics};
+            c->stated.metrics = l->metric;
             field_enter(&l->r, m->key);
-            l->metric = m->key;
             source = read_source(l, c, m->value);
             /* a source that could not be read is bound all the same: it was named */
             bind_source(l, c, m->key,

@@ -318,6 +318,8 @@ void read_model(struct loader *l, struct canary_draft *c, const struct node *n)
             t->scrape_ms = 1000;
         }
         c->model = t;
+        c->stated.has_versions = node_get(n, "versions") != NULL;
+        c->stated.has_zero_load = node_get(n, "load") && t->load_per_second <= 0;
         c->assumes_scrape = !c->healthy && !node_get(n, "scrape");
     }
     field_leave(&l->r);

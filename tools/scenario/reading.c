@@ -289,15 +289,55 @@ static bool differs_from_model(struct reader trial)
     return s->reads_time && fabs(s->first->unit_ms - trial.q.meaning.measures.series_unit_ms) > 1;
 }
 
-/* A judge that its source cannot feed would wait, or pass, for ever. */
-static void check_judge(struct loader *l, const struct canary_draft *c, const struct metric_spec *m)
+/* Values without a model of the traffic. Each is taken to come from enough requests. */
+struct busy_source {
+    struct metric_source source;
+    const struct metric_source *values;
+};
+#define SPARE_REQUESTS 1000 /* beyond the minimum, so that a disaster has enough errors */
+
+static void evaluate_busy(const struct metric_source *self, const struct metric_query *q,
+                          struct answer *out)
 {
-    const struct metric_source *source = bound_source(c, m->name);
+    const struct metric_source *values = ((const struct busy_source *)self)->values;
+
+    values->evaluate(values, q, out);
+    if (out->outcome == OUTCOME_OK && out->canary_requests == 0)
+        out->canary_requests =
+            q->spec->analysis.metrics[q->index].judge.min_samples + SPARE_REQUESTS;
+}
+
+/*
+ * Finds requests for a judge that only counts them. The simulator takes them from the model, and
+ * gives a healthy metric enough. Returns false if that would override the source `few`.
+ */
+static bool supply_requests(const struct reader *r, const struct metric_source *values)
+{
+    const struct stated_metric *stated = stated_find(&r->c->stated, r->m->name);
+    struct busy_source *busy;
+
+    if (stated && stated->has_few)
+        return false;
+    if (values && !r->c->model && (busy = arena_alloc(r->l->arena, sizeof *busy)) != NULL) {
+        *busy = (struct busy_source){{evaluate_busy, true, values->sides}, values};
+        bind_source(r->l, r->c, r->m->name, &busy->source);
+        r->reading->assumes_requests = true;
+    }
+    return true;
+}
+
+/* A judge that its source cannot feed would wait, or pass, for ever. */
+static void check_judge(const struct reader *r)
+{
+    struct loader *l = r->l;
+    const struct metric_spec *m = r->m;
+    const struct metric_source *source = bound_source(r->c, m->name);
     const struct node *at = node_get(node_get(l->root, "metrics"), m->name);
     unsigned inputs = judge_inputs(&m->judge);
 
     at = at ? at : metrics_node(l);
-    if ((inputs & (INPUT_REQUESTS | INPUT_COUNTS)) != 0 && !(source && source->counts))
+    if ((inputs & INPUT_REQUESTS) != 0 && !(source && source->counts) &&
+        ((inputs & INPUT_COUNTS) != 0 || !supply_requests(r, source)))
         field_error(&l->r, at,
                     "give the metric values from a `model:`, such as {model: success-rate}",
                     "the judge of metric %s needs counts of requests and errors, which this source "
@@ -351,7 +391,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
                     (m->series && c->model && items[i].how == READ_BUILTIN);
         guesses_version = guesses_version || r.guesses_version;
         if (!l->scenario->manifest_only && items[i].how != READ_ASSUMED)
-            check_judge(l, c, m);
+            check_judge(&r);
     }
     c->readings = (struct metric_readings){items, an->metric_count,
                                            evaluates ? assumption_of(l, c, guesses_version) : NULL,

@@ -25,6 +25,7 @@ struct metric_reading {
     const char *why; /* READ_ASSUMED: the reason */
     bool has_query;  /* of the user's own */
     bool lacks_template;
+    bool assumes_requests; /* its judge counts requests, and the scenario has no model of them */
     const struct document *template; /* or NULL */
     const char *idle_words;          /* see struct selections */
     /* READ_ASSUMED: what it is meant for, and what it may notice in a cluster. */

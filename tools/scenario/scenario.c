@@ -9,6 +9,7 @@
 #include "adapters/base/time.h"
 #include "adapters/manifest/canary.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/objects.h"
 #include "engine/calendar.h"
 #include "engine/pace.h"
 
@@ -412,9 +413,9 @@ static void keep_canaries(struct loader *l)
     struct scenario_canary *kept = arena_alloc(l->arena, l->canaries.count * sizeof *kept);
 
     for (size_t i = 0; kept && i < l->canaries.count; i++)
-        kept[i] = (struct scenario_canary){draft_at(l, i)->file, draft_at(l, i)->object,
-                                           draft_at(l, i)->readings,
-                                           draft_at(l, i)->assumes_scrape, draft_at(l, i)->healthy};
+        kept[i] = (struct scenario_canary){draft_at(l, i)->file,     draft_at(l, i)->object,
+                                           draft_at(l, i)->readings, draft_at(l, i)->assumes_scrape,
+                                           draft_at(l, i)->healthy,  &draft_at(l, i)->stated};
     l->scenario->canaries = kept;
     l->scenario->canary_count = kept ? (uint32_t)l->canaries.count : 0;
 }
@@ -633,6 +634,10 @@ static const char *hint_without_canary(const struct documents *docs)
 
 static void read_scenario(struct loader *l, const struct documents *docs)
 {
+    if (l->root && is_list_of_scenarios(l->root)) {
+        field_error(&l->r, l->root, SCENARIO_LIST_HINT, SCENARIO_LIST_FAULT);
+        return;
+    }
     if (l->root && !field_map(&l->r, l->root, scenario_keys))
         return;
     read_head(l, l->root);

@@ -155,6 +155,7 @@ struct scenario {
         struct metric_readings readings;
         bool assumes_scrape;                   /* it has a model that states no scrape interval */
         const struct healthy_service *healthy; /* with options.healthy */
+        const struct stated *stated;           /* see stated.h */
     } * canaries;
     uint32_t canary_count;
     uint16_t replaced; /* index of the Canary that options.canary stands in for */
@@ -191,6 +192,9 @@ struct mismatches {
 /* What was expected and did not happen, into `out` (texts in its arena). */
 void scenario_judge(const struct scenario_run *run, const struct record *record,
                     const struct canary_result *results, struct mismatches *out);
+
+/* Does an entry of `expect.events` match this Event? */
+bool scenario_expects_event(const struct scenario_run *run, const struct row *event);
 
 /*
  * Why a run that met its expectations says little: it has none, or nothing came of what it deployed

@@ -13,6 +13,8 @@ struct series_reader {
     size_t len, at;
     struct series_sample *samples;
     size_t count, cap;
+    enum table_unit unit;
+    bool has_units;
     struct series_error *error;
 };
 
@@ -97,6 +99,34 @@ static bool number_value(const char *s, size_t len, double *ret_value)
     return num_parse(s, len, ret_value);
 }
 
+/* Reads the unit, if any, behind the number that begins at `start`, and converts `value`. */
+static int read_unit(struct series_reader *r, size_t start, double *value)
+{
+    static const char *const expected[] = {
+        [TABLE_NO_UNIT] = "this metric's unit is unknown; write the number that its query returns",
+        [TABLE_PERCENT] = "expected a percentage, such as 97 or 97%",
+        [TABLE_MILLISECONDS] = "expected a duration, such as 220ms or 1.2s"};
+    const size_t from = r->at + (peek(r) == ' ');
+    const char *word = r->text + from;
+    size_t len = 0;
+    double factor;
+
+    while (from + len < r->len && word[len] != 'x' &&
+           (is_alpha(word[len]) || word[len] == '%' || word[len] & 0x80))
+        len++;
+    factor = table_unit_factor(r->unit, word, len);
+    if (factor > 0) {
+        *value = table_convert(*value, factor);
+        r->at = from + len;
+        r->has_units = true;
+        return 0;
+    }
+    if (table_unit_factor(TABLE_PERCENT, word, len) > 0 ||
+        table_unit_factor(TABLE_MILLISECONDS, word, len) > 0)
+        return fail_at(r, start, expected[r->unit]);
+    return peek(r) != 'x' && is_alpha(peek(r)) ? fail_at(r, start, "bad number") : 0;
+}
+
 /* NUMBER of the grammar, without a sign: digits, Inf or NaN. */
 static int read_number(struct series_reader *r, double *ret_value)
 {
@@ -125,11 +155,9 @@ static int read_number(struct series_reader *r, double *ret_value)
             r->at++;
         skip_digits(r);
     }
-    if (peek(r) != 'x' && (is_alpha(peek(r)) || is_digit(peek(r))))
-        return fail_at(r, start, "bad number");
     if (!number_value(r->text + start, r->at - start, ret_value))
         return fail_at(r, start, "bad number");
-    return 0;
+    return read_unit(r, start, ret_value);
 }
 
 static int read_signed(struct series_reader *r, double *ret_value)
@@ -214,11 +242,11 @@ static int read_item(struct series_reader *r)
     return read_values(r);
 }
 
-int series_parse(struct arena *arena, const char *text, size_t len,
-                 const struct series_sample **ret_samples, size_t *ret_count,
-                 struct series_error *reterr_error)
+int series_parse(struct arena *arena, const char *text, size_t len, enum table_unit unit,
+                 struct series_values *ret_values, struct series_error *reterr_error)
 {
-    struct series_reader r = {.arena = arena, .text = text, .len = len, .error = reterr_error};
+    struct series_reader r = {
+        .arena = arena, .text = text, .len = len, .unit = unit, .error = reterr_error};
 
     for (;;) {
         int rc;
@@ -233,7 +261,6 @@ int series_parse(struct arena *arena, const char *text, size_t len,
         if (r.at < len && !is_space(peek(&r)))
             return fail_at(&r, r.at, "expected a blank between values");
     }
-    *ret_samples = r.samples;
-    *ret_count = r.count;
+    *ret_values = (struct series_values){r.samples, r.count, r.has_units};
     return 0;
 }

@@ -19,15 +19,21 @@ struct series_error {
     const char *what; /* in the arena */
 };
 
+struct series_values {
+    const struct series_sample *samples;
+    size_t count;
+    bool has_units; /* a number was written with its unit */
+};
+
 /*
  * promtool's notation: numbers, `_` for no value, `stale`; `AxN` is N+1 times A, `A+BxN` and
  * `A-BxN` count in steps, `_xN` is N gaps. Source:
  * https://prometheus.io/docs/prometheus/latest/configuration/unit_testing_rules/ and the grammar of
  * promql/parser. Histograms ({{…}}) are refused. Returns 0, -EINVAL with *reterr_error, or -ENOMEM.
+ * If `unit` is known, a number may have a unit too: `97%x20`, `220ms 1.2s`.
  */
-int series_parse(struct arena *arena, const char *text, size_t len,
-                 const struct series_sample **ret_samples, size_t *ret_count,
-                 struct series_error *reterr_error);
+int series_parse(struct arena *arena, const char *text, size_t len, enum table_unit unit,
+                 struct series_values *ret_values, struct series_error *reterr_error);
 
 /* The contents of a file. */
 struct samples {

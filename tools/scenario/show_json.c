@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/record.h"
-#include "tools/scenario/exports.h"
+#include "tools/scenario/stated.h"
 #include "tools/scenario/show.h"
 #include "engine/num.h"
 #include "engine/render.h"
@@ -291,12 +291,13 @@ static void put_assumed(struct strbuf *out, const struct scenario *s)
     strbuf_adds(out, any ? "]" : "");
 }
 
-/* The key is there only if the form of a file of samples may have decided the release. */
-static void put_warnings(struct strbuf *out, const struct scenario *s, const struct record *record)
+/* The key is there only if a verdict may have a cause that the scenario does not state. */
+static void put_warnings(struct strbuf *out, const struct scenario *s,
+                         const struct scenario_run *run, const struct record *record)
 {
     struct strbuf lines = STRBUF_INIT;
 
-    exports_warn(&lines, s, record);
+    (void)stated_warn(&lines, s, run, record);
     if (lines.len > 0)
         key(out, "warnings");
     for (size_t at = 0, len = 0; at < lines.len; at += len + 1) {
@@ -329,7 +330,7 @@ void show_json(struct strbuf *out, const struct scenario *s, const struct scenar
     strbuf_addc(out, ']');
     put_healthy(out, s);
     put_assumed(out, s);
-    put_warnings(out, s, record);
+    put_warnings(out, s, run, record);
     key(out, "rows");
     strbuf_addc(out, '[');
     for (size_t i = 0; i < record->count; i++)

@@ -6,6 +6,7 @@
 #include "adapters/flight/pod_words.h"
 #include "tools/scenario/exports.h"
 #include "tools/scenario/show_parts.h"
+#include "tools/scenario/stated.h"
 #include "tools/scenario/timeline.h"
 #include "engine/duration.h"
 #include "engine/pod_split.h"
@@ -478,7 +479,7 @@ void show_timeline(struct strbuf *out, const struct scenario *s, const struct sc
     for (uint32_t i = 0; i < run->plan.canary_count; i++)
         add_summary(&c, (uint16_t)i, &results[i], &counts[i]);
     exports_tell_rows(out, s, record);
-    exports_warn(out, s, record);
+    (void)stated_warn(out, s, run, record);
     free(c.routes);
     free(counts);
 }

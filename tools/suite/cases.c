@@ -4,6 +4,7 @@
 #include "adapters/base/pattern.h"
 #include "adapters/base/workers.h"
 #include "tools/files/scenario_inputs.h"
+#include "tools/scenario/objects.h"
 #include "tools/suite/search.h"
 
 struct test_case *search_add_case(struct search *x, const char *path)
@@ -39,6 +40,19 @@ static int by_path(const void *a, const void *b)
     return strcmp(x->path, y->path);
 }
 
+static void leave_list_out(struct search *x, const char *path)
+{
+    struct test_case *c = search_add_case(x, path);
+
+    if (!c)
+        return;
+    c->is_manifest = c->is_left_out = true;
+    c->line = 1;
+    c->outcome = x->suite->strict ? CASE_FAILED : CASE_PASSED;
+    strbuf_adds(&c->summary, SCENARIO_LIST_FAULT);
+    suite_note(c, SCENARIO_LIST_HINT);
+}
+
 static void add_scenarios(struct search *x)
 {
     struct suite *s = x->suite;
@@ -51,9 +65,11 @@ static void add_scenarios(struct search *x)
             (void)search_add_case(x, path);
             continue;
         }
+        if (kind == INPUT_LIST)
+            leave_list_out(x, path);
         x->others[x->other_count++] = path;
         x->reads_canaries = x->reads_canaries || kind == INPUT_CANARIES;
-        s->left_out += kind != INPUT_CANARIES;
+        s->left_out += kind != INPUT_CANARIES && kind != INPUT_LIST;
     }
     x->reads_canaries =
         x->reads_canaries || x->other_count == x->in.count || args_has(s->args, "argo");

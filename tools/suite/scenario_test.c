@@ -6,8 +6,8 @@
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
 #include "tools/scenario/endings.h"
-#include "tools/scenario/exports.h"
 #include "tools/scenario/show.h"
+#include "tools/scenario/stated.h"
 #include "tools/scenario/wordings.h"
 #include "tools/suite/test_suite.h"
 
@@ -49,11 +49,12 @@ bool suite_play(struct player *p, const struct scenario_run *run, struct canary_
 
 /* A test that expects a rollback may pass for the wrong reason. */
 static void note_warnings(struct test_case *c, const struct scenario *s,
-                          const struct record *record)
+                          const struct scenario_run *run, const struct record *record)
 {
     struct strbuf lines = STRBUF_INIT;
 
-    exports_warn(&lines, s, record);
+    if (stated_warn(&lines, s, run, record) && !c->idle)
+        c->idle = "its rollback has a cause that it does not state";
     for (const char *line = strbuf_str(&lines); *line; line = line_end(line))
         suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
     strbuf_release(&lines);
@@ -103,7 +104,7 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
         strbuf_adds(&c->report, "\n");
         show_timeline(&c->report, f->scenario, run, &p->record, results, false);
     } else {
-        note_warnings(c, f->scenario, &p->record);
+        note_warnings(c, f->scenario, run, &p->record);
     }
     return true;
 }
@@ -136,6 +137,9 @@ void suite_note_readings(struct test_case *c, const struct metric_readings *read
         else if (m->how == READ_NAMED_SOURCE && m->has_query)
             suite_note(c, "the query of metric %s was not read: the scenario names its values",
                        m->name);
+        if (m->assumes_requests)
+            suite_note(c, "assumed that every check has enough requests; `model: {requests: N}` "
+                          "states the real rate");
         for (const char *line = m->idle_words; line && *line; line = line_end(line))
             suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
     }

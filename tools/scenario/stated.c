@@ -1,0 +1,194 @@
+/*
+ * Compares the cause of each rollback with what the scenario states. A test that expects a rollback
+ * is worthless if missing values, a default answer or a wrong scale bring it about at any bound.
+ */
+#include "tools/scenario/stated.h"
+
+#include <string.h>
+
+#include "adapters/base/quote.h"
+#include "engine/duration.h"
+#include "tools/scenario/endings.h"
+#include "tools/scenario/exports.h"
+#include "tools/scenario/show_parts.h"
+
+void stated_add_number(struct stated_metric *m, double value)
+{
+    m->has_zero = m->has_zero || value <= 0;
+    m->has_fraction = m->has_fraction || (value > 0 && value <= 1);
+    if (value > 1 && (m->least_above_one <= 0 || value < m->least_above_one))
+        m->least_above_one = value;
+}
+
+const struct stated_metric *stated_find(const struct stated *stated, const char *metric)
+{
+    const struct stated_metric *m = stated->metrics;
+
+    while (m && strcmp(m->name, metric) != 0)
+        m = m->next;
+    return m;
+}
+
+/* One rollback, and what is known about its Canary. */
+struct inquiry {
+    const struct scenario_run *run;
+    const struct record *record;
+    const struct canary_plan *plan;
+    const struct stated *stated;
+    struct rollback rollback;
+};
+
+static ms_t time_of(const struct inquiry *q, const struct row *row)
+{
+    return row->at_ms - q->record->info.epoch_ms;
+}
+
+/* Does `expect` name an Event of this kind from the tick of `cause`? */
+static bool expects_event(const struct inquiry *q, const struct row *cause, unsigned id)
+{
+    for (const struct row *row = cause; row <= q->rollback.trigger; row++)
+        if (row->canary == cause->canary && row->kind == ROW_EVENT && row->u.note.id == id)
+            return scenario_expects_event(q->run, row);
+    return false;
+}
+
+/* ---- missing values ---- */
+
+static bool expects_gap(const struct inquiry *q, const struct row *check)
+{
+    for (uint32_t i = 0; i < q->run->expect_count; i++) {
+        const struct expectation *e = &q->run->expects[i];
+
+        if (e->kind == EXPECT_CHECKS && e->canary == check->canary &&
+            e->verdicts[check->u.check.verdict] > 0)
+            return true;
+    }
+    return expects_event(q, check, check->u.check.event);
+}
+
+static bool states_no_traffic(const struct inquiry *q, ms_t until_ms)
+{
+    const struct traffic_model *users = q->plan->users;
+
+    for (uint32_t i = 0; users && i < users->rate_count; i++)
+        if (users->rates[i].per_second <= 0 && users->rates[i].at_ms <= until_ms)
+            return true;
+    return q->stated->has_zero_load;
+}
+
+static const char *remedy_of_gap(const struct inquiry *q, const struct row *check,
+                                 const struct stated_metric *m)
+{
+    if (m && m->has_export)
+        return "Its file must cover the whole release";
+    if (m && !m->has_model)
+        return "State values for the whole release, as in 97x60 or [100, 97], or a gap as none";
+    if (q->plan->users && q->plan->users->rate_count == 0)
+        return "The model has no traffic; add `requests: 100` to it";
+    if (load_is_needed(check->spec))
+        return "The new version gets no requests; add a load test to the Canary, or `load: 10` to "
+               "the model";
+    return "Check its query, and that its interval covers two scrapes";
+}
+
+static bool say_gap(struct strbuf *out, const struct inquiry *q)
+{
+    const struct row *check = q->rollback.failure;
+    const struct stated_metric *m;
+
+    if (!check || check->kind != ROW_CHECK || check->u.check.has_value ||
+        check->u.check.verdict == VERDICT_ERROR || expects_gap(q, check))
+        return false;
+    m = stated_find(q->stated, part_metric(check));
+    if (m && time_of(q, check) < m->gaps_until_ms)
+        return false;
+    if ((!m || m->has_model) && states_no_traffic(q, time_of(q, check)))
+        return false;
+    strbuf_addf(out, "no value broke a bound, but %s had no value at %s. %s", part_metric(check),
+                duration_text(time_of(q, check)).text, remedy_of_gap(q, check, m));
+    return true;
+}
+
+/* ---- rollback webhooks ---- */
+
+static bool states_answer(const struct inquiry *q, const struct row *call)
+{
+    for (uint32_t i = 0; i < q->plan->hook_count; i++) {
+        const struct hook_plan *h = &q->plan->hooks[i];
+
+        if (strcmp(h->name, part_hook(call)) == 0)
+            return call->u.hook.call <= h->call_count ||
+                   (h->change_count > 0 && h->changes[0].at_ms <= time_of(q, call));
+    }
+    return false;
+}
+
+static bool say_default_answer(struct strbuf *out, const struct inquiry *q)
+{
+    const struct row *call = q->rollback.hook;
+
+    if (!call || states_answer(q, call) || expects_event(q, call, EVENT_RBH_YES) ||
+        expects_event(q, call, EVENT_RB_MANUAL))
+        return false;
+    strbuf_addf(out,
+                "no value broke a bound, but the rollback webhook answered 200 by default. Add "
+                "`hooks: {%s: closed}`",
+                part_hook(call));
+    return true;
+}
+
+/* ---- fractions ---- */
+
+static bool say_fraction(struct strbuf *out, const struct inquiry *q)
+{
+    const struct check_row *c = &q->rollback.breach->u.check;
+    const struct stated_metric *m = stated_find(q->stated, part_metric(q->rollback.breach));
+
+    if (!m || !m->has_fraction || !c->has_min || !min_is_percentage(c->min) || c->value > 1)
+        return false;
+    if (m->least_above_one > 0 && (m->has_zero || m->least_above_one < c->min))
+        return false; /* other failing values show that the author describes an outage */
+    strbuf_addf(out, "no failing value of %s is above 1, but the metric needs at least ", m->name);
+    strbuf_add_float(out, c->min);
+    strbuf_adds(out, ". If these are shares, write them in percent: 97 for 0.97");
+    return true;
+}
+
+static bool say_cause(struct strbuf *out, const struct inquiry *q)
+{
+    if (!q->stated->metrics && !q->stated->has_versions)
+        return false;
+    if (q->rollback.breach)
+        return q->rollback.failure && say_fraction(out, q);
+    return say_gap(out, q) || say_default_answer(out, q);
+}
+
+bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
+                 const struct record *record)
+{
+    struct inquiry q = {.run = run, .record = record};
+    struct strbuf line = STRBUF_INIT;
+    bool is_unstated = exports_warn(out, s, record);
+
+    for (size_t i = 0; i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+
+        /* A Canary with a healthy service belongs to a scenario that a command has written. */
+        if (row->canary >= s->canary_count || s->canaries[row->canary].healthy ||
+            !rollback_at(record, i, &q.rollback))
+            continue;
+        q.plan = &run->plan.canaries[row->canary];
+        q.stated = s->canaries[row->canary].stated;
+        strbuf_clear(&line);
+        strbuf_adds(&line, "warning: ");
+        if (s->canary_count > 1)
+            strbuf_addf(&line, "%s: ", row->spec->name);
+        if (!say_cause(&line, &q))
+            continue;
+        quote_line(out, strbuf_str(&line));
+        strbuf_addc(out, '\n');
+        is_unstated = true;
+    }
+    strbuf_release(&line);
+    return is_unstated;
+}

@@ -1,0 +1,40 @@
+/*
+ * tools/scenario/stated.h — what the author of a scenario has written about a Canary's metrics, and
+ * warnings about rollbacks that have another cause.
+ */
+#ifndef COALMINE_SCENARIO_STATED_H
+#define COALMINE_SCENARIO_STATED_H
+
+#include "adapters/base/strbuf.h"
+#include "tools/scenario/scenario.h"
+
+/* The sources of one entry under `metrics`, taken together. */
+struct stated_metric {
+    const char *name;
+    ms_t gaps_until_ms; /* before this scenario time, a missing value is intended */
+    bool has_few;       /* the source `few` */
+    bool has_export, has_model;
+    /* These describe the numbers without a unit in the scenario file itself. */
+    bool has_fraction, has_zero;
+    double least_above_one; /* 0 = there is none */
+    struct stated_metric *next;
+};
+
+struct stated {
+    struct stated_metric *metrics;
+    bool has_versions;  /* the model describes errors or latency */
+    bool has_zero_load; /* `load: 0` */
+};
+
+void stated_add_number(struct stated_metric *m, double value);
+/* Returns NULL if the scenario names no source for this metric. */
+const struct stated_metric *stated_find(const struct stated *stated, const char *metric);
+
+/*
+ * Adds a line "warning: …" for each doubt about a verdict, those of exports_warn() included.
+ * Returns true if a release was rolled back for a cause that the scenario does not state.
+ */
+bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
+                 const struct record *record);
+
+#endif
