@@ -374,8 +374,9 @@ static int read_value(struct reading *r, struct table *t, const struct cell *c, 
         num_parse("NaN", 3, ret_value);
     else if (!cell_number(&number, r->decimal, ret_value))
         return table_fail_number(r, r->rows.line, c);
+    factor = factor > 0 ? factor : r->columns.value_factor;
     t->has_units = t->has_units || factor > 0;
-    if (factor > 0 && r->form->unit == TABLE_MILLISECONDS)
+    if (factor > (r->form->unit == TABLE_PERCENT ? 1 : 0))
         *ret_value = table_convert(*ret_value, factor);
     return 0;
 }
@@ -559,6 +560,7 @@ static int read_with(char separator, struct table *t, struct arena *arena,
     if (rc == 0)
         rc = read_rows(&r, t);
     t->unit = r.columns.unit;
+    t->doubt = r.columns.doubt;
     if (rc == 0 && r.columns.names > 0) {
         const struct cell name = cell_at(&r.header, r.columns.value);
 

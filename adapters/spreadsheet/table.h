@@ -55,7 +55,9 @@ struct table {
     size_t count;
     double unit; /* seconds in one of the keys, as the name of their column ends; 0 = unsaid */
     struct table_start start;
-    bool has_units;  /* a value was written with its unit */
+    bool has_units; /* the values or the name of their column state a unit */
+    /* If plain numbers were preferred to a column with the form's unit, a warning; else NULL. */
+    const char *doubt;
     double period_s; /* 60 if the values are called "requests per minute"; 0 = unsaid */
 };
 struct table_error {

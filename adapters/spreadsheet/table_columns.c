@@ -14,6 +14,7 @@ struct column_kind {
     uint32_t elapsed;                         /* of the moments: 90s, 480ms */
     uint32_t values;                          /* numbers, and those with the unit of the form */
     bool grows;                               /* numbers, elapsed: each is greater than the last */
+    bool exceeds_one;                         /* a number is clearly above 1 */
     double last;
 };
 
@@ -28,6 +29,16 @@ static bool is_epoch(double seconds)
     return seconds > 1.4e9 && seconds < 2.5e9;
 }
 
+#define SHARE_MAX 1.01 /* rounding may leave a share a little above 1 */
+
+/* The decimal sign is not known yet, and 0,999 also reads as 999. */
+static bool is_share_with_comma(const struct cell *c)
+{
+    double number;
+
+    return cell_number(c, ',', &number) && number <= SHARE_MAX;
+}
+
 static void note_cell(const struct reading *r, struct column_kind *k, const struct cell *c)
 {
     struct cell_time t;
@@ -38,6 +49,7 @@ static void note_cell(const struct reading *r, struct column_kind *k, const stru
     if (cell_is_number(c, &number)) {
         k->grows = k->numbers == 0 || (k->grows && number > k->last);
         k->epochs += is_epoch(number) || is_epoch(number / 1000);
+        k->exceeds_one = k->exceeds_one || (number > SHARE_MAX && !is_share_with_comma(c));
         k->last = number;
         k->numbers++;
         k->values++;
@@ -195,18 +207,18 @@ static int no_such_column(struct reading *r)
                                    near ? "?" : ""));
 }
 
-/* No name says it: the only other one that holds numbers. */
-static int find_values(struct reading *r, const struct survey *s)
+/* The first two columns that may hold the values; COLUMN_NONE where there are fewer. */
+struct candidates {
+    uint32_t first, second;
+};
+
+static struct candidates find_candidates(struct reading *r, const struct survey *s, bool with_units)
 {
     uint32_t found = COLUMN_NONE, second = COLUMN_NONE;
 
-    if (r->columns.value != COLUMN_NONE && (r->columns.names > 0 || !r->form->column))
-        return 0;
-    if (r->form->column)
-        return no_such_column(r);
     for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
-        const bool has_values =
-            s->columns[i].filled > 0 && s->columns[i].values == s->columns[i].filled;
+        const struct column_kind *k = &s->columns[i];
+        const bool has_values = k->filled > 0 && (with_units ? k->values : k->numbers) == k->filled;
 
         if (!has_values || i == r->columns.key || i == r->columns.clock)
             continue;
@@ -218,10 +230,41 @@ static int find_values(struct reading *r, const struct survey *s)
         second = found;
         found = i;
     }
-    if (second != COLUMN_NONE)
-        return two_columns(r, "values", found, second, r->form->values[0]);
-    r->columns.value = found != COLUMN_NONE ? found : r->columns.key == 0 ? 1 : 0;
+    return (struct candidates){found, second};
+}
+
+/* Unless a name says it, the values are in the only other column of numbers. */
+static int find_values(struct reading *r, const struct survey *s)
+{
+    const struct candidates all = find_candidates(r, s, true), plain = find_candidates(r, s, false);
+
+    if (r->columns.value != COLUMN_NONE && (r->columns.names > 0 || !r->form->column))
+        return 0;
+    if (r->form->column)
+        return no_such_column(r);
+    if (all.second == COLUMN_NONE) {
+        r->columns.value = all.first != COLUMN_NONE ? all.first : r->columns.key == 0;
+        return 0;
+    }
+    /* The only column without a unit comes first, because users' scenarios rely on that. */
+    if (plain.first < all.first || plain.first == COLUMN_NONE || plain.second != COLUMN_NONE)
+        return two_columns(r, "values", all.first, all.second, r->form->values[0]);
+    r->columns.value = plain.first;
+    r->columns.doubt = arena_printf(r->arena, "the values are read from column %s, not from %s",
+                                    name_of(r, plain.first),
+                                    name_of(r, all.first == plain.first ? all.second : all.first));
     return 0;
+}
+
+static void find_value_unit(struct reading *r, const struct survey *s)
+{
+    const struct cell name = cell_at(&r->header, r->columns.value);
+    const double factor = table_factor_of(r->form->unit, &name);
+    /* People call percentages a ratio too. */
+    const bool is_percent =
+        r->form->unit == TABLE_PERCENT && s->columns[r->columns.value].exceeds_one;
+
+    r->columns.value_factor = is_percent && factor > 1 ? 1 : factor;
 }
 
 int table_find_columns(struct reading *r)
@@ -240,5 +283,9 @@ int table_find_columns(struct reading *r)
         if (r->columns.unit <= 0)
             r->columns.unit = table_unit_of(&name);
     }
-    return rc == 0 ? find_values(r, &s) : rc;
+    if (rc == 0)
+        rc = find_values(r, &s);
+    if (rc == 0 && r->columns.names > 0)
+        find_value_unit(r, &s);
+    return rc;
 }

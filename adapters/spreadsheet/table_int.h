@@ -14,6 +14,8 @@ struct columns {
     uint32_t names;      /* cells of the header; 0 = there is none */
     bool key_named;      /* the header says which one holds the keys */
     double unit;         /* seconds in one of what the header says times are in; 0 = it does not */
+    double value_factor; /* see table_factor_of() */
+    const char *doubt;   /* see struct table */
 };
 
 /* One way to read a table: with one separator. */
@@ -63,6 +65,8 @@ struct cell cell_unit(const struct cell *c, struct cell *ret_number);
 struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor);
 /* Is it a number, with or without such a unit? */
 bool table_is_value(const struct reading *r, const struct cell *c);
+/* How many of `unit` the name of a column says that its numbers mean; 0 = it does not say. */
+double table_factor_of(enum table_unit unit, const struct cell *name);
 /* The seconds of "per minute", "/5min" or "rpm" in the name of a column; 0 = it has none. */
 double table_period_of(const struct cell *name);
 

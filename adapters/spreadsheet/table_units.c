@@ -120,3 +120,73 @@ double table_period_of(const struct cell *name)
     }
     return 0;
 }
+
+static double percent_factor_of(const struct cell *name)
+{
+    double factor = 0;
+
+    for (size_t at = 0; at < name->len;) {
+        const struct cell word = next_word(name, &at);
+
+        if (cell_is(&word, "percent"))
+            return 1;
+        if (cell_is(&word, "ratio") || cell_is(&word, "fraction"))
+            factor = 100;
+    }
+    return memchr(name->s, '%', name->len) ? 1 : factor;
+}
+
+static bool is_word_byte(char c)
+{
+    return is_letter(c) || is_digit(c) || c & 0x80;
+}
+
+/* A unit stands in brackets or at the end. "5 s" is a window, "req/s" a rate, "web-us" a region. */
+static bool stands_as_unit(const struct cell *name, const struct cell *word,
+                           const struct cell *previous)
+{
+    const char *end = word->s + word->len, *before = word->s > name->s ? word->s - 1 : " ";
+    const bool is_last = end == name->s + name->len || *end == '{';
+    const bool is_vague = cell_is(word, "s") || cell_is(word, "us") || cell_is(word, "ns");
+    double number;
+
+    if ((is_vague && is_capital(*word->s)) || cell_is(previous, "by") || cell_is(previous, "per"))
+        return false;
+    if (!is_last)
+        return (*end == ')' || *end == ']') &&
+               (*before == '(' || *before == '[' || cell_is(previous, "in"));
+    if (*before == '/' || (*before == ' ' && cell_is_number(previous, &number)))
+        return false;
+    return !is_vague || *before == '_' || cell_is(previous, "in");
+}
+
+static double duration_factor_of(const struct cell *name)
+{
+    struct cell previous = {.s = ""};
+    double factor = 0;
+
+    if (memchr(name->s, '*', name->len)) /* a query that converts its series */
+        return 0;
+    for (size_t at = 0; at < name->len; at++) {
+        struct cell word = {name->s + at, 0, 0};
+        double seconds;
+
+        for (; at < name->len && is_word_byte(name->s[at]); at++)
+            word.len++;
+        if (word.len == 0)
+            continue;
+        seconds = table_unit_of(&word);
+        /* Longer units mean something else, as in "latency (min)" and "p99, last hour". */
+        if (seconds > 0 && seconds <= 1 && stands_as_unit(name, &word, &previous))
+            factor = 1000 * seconds;
+        previous = word;
+    }
+    return factor;
+}
+
+double table_factor_of(enum table_unit unit, const struct cell *name)
+{
+    if (unit == TABLE_PERCENT)
+        return percent_factor_of(name);
+    return unit == TABLE_MILLISECONDS ? duration_factor_of(name) : 0;
+}

@@ -132,6 +132,109 @@ test_shares_and_seconds_get_a_warning_even_if_the_test_passes() {
     says 'If these are seconds'
 }
 
+test_a_file_that_fails_any_bound_is_no_test() {
+    rates 0.9990 0.93
+    scenario Failed ''
+    exits 1 "$coalmine" test --require-expect s.yaml
+    rates 0.1% 6.9%
+    scenario Failed 2026-03-04T14:30:00Z
+    passes
+    says 'every row is out of bounds, even before clock'
+    exits 1 "$coalmine" test --require-expect s.yaml
+    scenario Failed 2026-03-04T14:00:00Z # the file may hold nothing but an outage
+    exits 0 "$coalmine" test --require-expect s.yaml
+    rates 99.9 0.5
+    scenario Failed 2026-03-04T14:30:00Z
+    exits 0 "$coalmine" test --require-expect s.yaml
+    scenario Failed 2026-03-04T14:59:00Z
+    exits 1 "$coalmine" test --require-expect s.yaml
+    says 'the rows end at'
+}
+
+column() { # NAME GOOD BAD
+    { echo "Time;$1" && separator=';' rows '2026-03-04 14:MM:00' "$2" "$3"; } >export.csv
+    passes
+}
+
+test_the_name_of_a_column_may_state_its_unit() {
+    local name
+    scenario Failed 2026-03-04T14:30:00Z request-duration 'max: 500'
+    for name in 'p99 (seconds)' 'p99 [s] of web' 'p99 in s' 'p99 sec' latencySeconds p99_s 'duration_seconds{le=1}'; do
+        column "$name" 0.23 2.5
+        says '✗ request-duration 2.5s'
+    done
+    for name in 'p99 (ms)' 'latency (min)' web-us 'p99 (US)' 'max by (ns)' 'p99 [30s]' 'p99 over 30 seconds' '1000 * p99_seconds'; do
+        column "$name" 230 2500
+        says '✗ request-duration 2.5s'
+    done
+    column 'p99 (µs)' 230000 2500000
+    says '✗ request-duration 2.5s'
+    column 'p99 (s)' '230 ms' '2500 ms'
+    says '✗ request-duration 2.5s'
+    scenario Failed 2026-03-04T14:30:00Z
+    column success_ratio 0,999 0,93
+    says '93.00% < min 99%'
+    column 'Success ratio' 99.9 93
+    says '93.00% < min 99%'
+}
+
+test_the_only_column_without_a_unit_has_the_values() {
+    scenario Failed 2026-03-04T14:30:00Z
+    column 'Success;CPU' '99.9;40%' '93;45%'
+    says '93.00% < min 99%'
+    says 'read from column "Success", not from "CPU"'
+    exits 0 "$coalmine" test --require-expect s.yaml
+    scenario Failed 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, name: Success}'
+    column 'Success;CPU' '99.9%;40' '93%;45'
+    says '93.00% < min 99%'
+    does_not_say warning
+}
+
+test_rows_that_recover_during_the_release_are_named() {
+    rates 99.9 20
+    scenario Failed 2026-03-04T14:47:00Z
+    exits 1 "$coalmine" test s.yaml
+    says 'the rows recover after 2026-03-04T14:49:00Z'
+    sed -i '/14:5.:00/d' export.csv
+    scenario Failed 2026-03-04T14:47:00Z request-success-rate 'min: 99' '{csv: export.csv, lookback: 24h}'
+    passes
+    does_not_say warning
+}
+
+# The annotations and metrics are those that init writes when it has asked a Prometheus.
+test_an_export_tests_a_canary_that_gathers_requests() {
+    local mode
+    rates 99.9% 93%
+    for mode in istio= 'kubernetes=coalmine.dev/weight-by: pods' 'kubernetes=coalmine.dev/in-place: "true"'; do
+        cat >s.yaml <<END
+clock: 2026-03-04T14:30:00Z
+canary:
+  provider: ${mode%=*}
+  annotations:
+    ${mode#*=}
+    coalmine.dev/series: istio
+    coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=1h disaster=50
+    coalmine.dev/judge.request-duration: threshold gather=100 max-wait=1h
+    coalmine.dev/judge.request-4xx-rate: threshold gather=100 max-wait=1h
+  analysis:
+    interval: 1m
+    threshold: 3
+    stepWeights: [10, 25, 50]
+    metrics:
+      - {name: request-success-rate, thresholdRange: {min: 99}}
+      - {name: request-duration, thresholdRange: {max: 1000}}
+      - {name: request-4xx-rate, thresholdRange: {max: 25}}
+metrics: {request-success-rate: {csv: export.csv}, request-4xx-rate: 2%}
+expect: {phase: Failed}
+END
+        exits 0 "$coalmine" test --require-expect s.yaml
+        says 'rolled back because request-success-rate was 93.00% (min 99%)'
+        sed -i 's/min: 99/min: 90/' s.yaml
+        exits 1 "$coalmine" test s.yaml
+        says 'phase is Succeeded'
+    done
+}
+
 test_a_rollback_for_lack_of_rows_gets_a_warning() {
     { echo time,value && printf '2026-03-04 %s:00:00,99.9\n' 13 14 15; } >export.csv
     scenario Failed 2026-03-04T14:30:00Z

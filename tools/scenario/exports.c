@@ -387,6 +387,11 @@ static bool warn(struct strbuf *out, const struct usage *u)
 {
     const bool is_misread = warn_of_scale(out, u);
 
+    if (u->export->samples.doubt) {
+        begin_warning(out, u);
+        quote_line(out, u->export->samples.doubt);
+        strbuf_adds(out, ". Choose the column with {csv: FILE, name: COLUMN}\n");
+    }
     if (u->was_rolled_back && u->lacked_value && !u->metric->observe_only)
         warn_of_missing_value(out, u);
     return is_misread;

@@ -40,7 +40,8 @@ struct samples {
     const struct metric_point *points;
     size_t count; /* at least 1 */
     struct table_start start;
-    bool has_units; /* a value was written with its unit */
+    bool has_units;    /* the file states the unit of its values */
+    const char *doubt; /* about the choice of the column, or NULL */
 };
 
 /*
