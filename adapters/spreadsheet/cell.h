@@ -47,6 +47,7 @@ struct cell_time {
     bool brief;     /* 10:00 alone: ten hours, or ten minutes */
     bool hourless;  /* 59:30.0: a spreadsheet has left the hours out */
     bool date_only; /* 2026-03-04 */
+    bool yearless;  /* Mar 4 10:00, which is put into 2000 */
     bool ordered;   /* a date whose numbers depend on the order */
 };
 bool cell_time(const struct cell *c, char decimal, enum date_order order,

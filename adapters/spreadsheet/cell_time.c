@@ -9,6 +9,7 @@
 
 struct reader {
     const char *s, *end;
+    bool has_late_year; /* the date has read its year from behind the time of day */
 };
 
 static bool take(struct reader *r, char c)
@@ -144,11 +145,21 @@ static bool is_named_zone(const struct reader *r, uint32_t *ret_named)
     return true;
 }
 
-/* Z, UTC, +01:00, +0100, +01, GMT+0100, or nothing */
+/* Go prints the zone's name behind its offset. */
+static void take_abbreviation(struct reader *r)
+{
+    struct reader at = *r;
+    uint32_t unused;
+
+    if (!take_word(r, " utc") && take(&at, ' ') && is_named_zone(&at, &unused))
+        r->s = r->end;
+}
+
+/* Z, UTC, +01:00, +0100, +01, GMT+0100, UTC+1, +0100 CET, or nothing */
 static bool take_zone(struct reader *r, double *ret_seconds, bool *ret_zoned)
 {
     int hours, minutes = 0;
-    bool minus;
+    bool minus, names_utc;
 
     *ret_seconds = 0;
     while (take(r, ' '))
@@ -156,7 +167,8 @@ static bool take_zone(struct reader *r, double *ret_seconds, bool *ret_zoned)
     if (r->s == r->end)
         return true;
     *ret_zoned = true;
-    if (take_word(r, "z") || take_word(r, "utc") || take_word(r, "gmt")) {
+    names_utc = take_word(r, "z") || take_word(r, "utc") || take_word(r, "gmt");
+    if (names_utc) {
         take_zone_name(r);
         if (r->s == r->end)
             return true;
@@ -165,14 +177,16 @@ static bool take_zone(struct reader *r, double *ret_seconds, bool *ret_zoned)
     if (!minus && *r->s != '+')
         return false;
     r->s++;
-    if (r->end - r->s < 2 || !is_digit(r->s[0]) || !is_digit(r->s[1]))
+    if (r->end - r->s >= 2 && is_digit(r->s[0]) && is_digit(r->s[1])) {
+        hours = (r->s[0] - '0') * 10 + (r->s[1] - '0');
+        r->s += 2;
+    } else if (!names_utc || !take_int(r, 1, 1, &hours)) {
         return false;
-    hours = (r->s[0] - '0') * 10 + (r->s[1] - '0');
-    r->s += 2;
+    }
     take(r, ':');
     if (r->s < r->end && is_digit(*r->s) && !take_int(r, 2, 2, &minutes))
         return false;
-    take_word(r, " utc"); /* as Go prints it */
+    take_abbreviation(r);
     take_zone_name(r);
     *ret_seconds = (hours * 3600.0 + minutes * 60.0) * (minus ? -1 : 1);
     return r->s == r->end && hours < 24 && minutes < 60;
@@ -205,14 +219,21 @@ static void take_weekday(struct reader *r)
     }
 }
 
-/* 10:00 where the year could be, as in "Mar 4 10:00:00" of system logs: any leap year will do */
-static bool is_left_out(const struct reader *r, int *ret_year)
+/*
+ * Is there a time of day in place of the year? Git and Helm print the year behind it. System logs
+ * print none, and *ret_year is then 0.
+ */
+static bool clock_comes_first(const struct reader *r, int *ret_year)
 {
     struct reader at = *r;
-    int hour;
+    bool full, hourless;
+    double seconds;
 
-    *ret_year = 2000;
-    return take_int(&at, 1, 2, &hour) && take(&at, ':');
+    if (!take_clock(&at, ':', &seconds, &full, &hourless))
+        return false;
+    if (!take(&at, ' ') || !take_int(&at, 4, 4, ret_year))
+        *ret_year = 0;
+    return true;
 }
 
 /* 4 Mar 2026, 4-Mar-26, 04/Mar/2026, Mar 4, 2026, Wed Mar 04 2026, and Mar 4 before a clock time */
@@ -243,7 +264,8 @@ static bool take_named_date(struct reader *r, int *ret_year, int *ret_month, int
             return false;
     }
     *ret_month = month + 1;
-    if (month < 12 && is_left_out(r, ret_year)) {
+    if (month < 12 && clock_comes_first(r, ret_year)) {
+        r->has_late_year = *ret_year > 0;
         r->s--; /* the blank before the time */
         return true;
     }
@@ -286,7 +308,8 @@ static bool take_date(struct reader *r, enum date_order order, struct cell_time 
 
     if (take_named_date(&named, &year, &month, &day)) {
         *r = named;
-        return to_days(year, month, day, ret_days);
+        t->yearless = year == 0;
+        return to_days(t->yearless ? 2000 : year, month, day, ret_days); /* a leap year */
     }
     if (!take_int(r, 1, 4, &part[0]) || r->s == r->end)
         return false;
@@ -354,7 +377,7 @@ static bool compact(struct reader *r, struct cell_time *out)
 
 static bool dated(const struct cell *c, enum date_order order, struct cell_time *out)
 {
-    struct reader r = {c->s, c->s + c->len}, again;
+    struct reader r = {.s = c->s, .end = c->s + c->len}, again;
     double clock = 0, zone;
     int64_t days;
     bool full, hourless = false;
@@ -380,6 +403,8 @@ static bool dated(const struct cell *c, enum date_order order, struct cell_time 
         if (hourless || clock > 86400)
             return false;
     }
+    if (r.has_late_year)
+        r.s += strlen(" 2026");
     again = r;
     if (!take_zone(&r, &zone, &out->zoned)) {
         out->zoned = false;
@@ -397,7 +422,7 @@ bool cell_time(const struct cell *c, char decimal, enum date_order order,
                struct cell_time *ret_time)
 {
     struct cell_time t = {.kind = TIME_ELAPSED};
-    struct reader r = {c->s, c->s + c->len}, digits = r;
+    struct reader r = {.s = c->s, .end = c->s + c->len}, digits = r;
     bool full = false;
     int64_t ns;
 

@@ -51,6 +51,26 @@ test_every_way_to_write_a_date_meets_the_clock() {
     says 'from 2026-03-04T14:32:00+01:00'
 }
 
+test_the_clock_accepts_dates_as_other_tools_print_them() {
+    local clock
+    rows 2026-03-04T14:MM:00Z 99.9 93 >export.csv
+    for clock in '2026-03-04 14:30:00' 'Wed Mar  4 14:30:00 2026' 'Mar 4, 2026 2:30 PM' 1772634600; do
+        scenario Failed "$clock"
+        passes
+        says 'from 2026-03-04T14:32:00Z'
+    done
+    for clock in 'Wed Mar 4 15:30:00 2026 +0100' '2026-03-04 15:30 UTC+1' '4.3.2026 15:30 CET'; do
+        scenario Failed "$clock"
+        passes
+        says 'from 2026-03-04T15:32:00+01:00'
+    done
+    for clock in 'Mar 4 14:30=lacks the year' 'yesterday 14:30=is no time' '03/04/2026 14:30=two days' '2026-03-04 14:30-14:50=a period'; do
+        scenario Failed "${clock%=*}"
+        exits 3 "$coalmine" test s.yaml
+        says "${clock#*=}"
+    done
+}
+
 test_answers_of_prometheus_meet_the_clock() {
     rows MM 99.9 93 | awk -F, '{ print "ok", $2, 1772632800 + 60 * $1 }' >open.txt # from 14:00 UTC
     awk 'NR == 1 { print "{} =>" } { print $2, "@[" $3 "]" }' open.txt >range.txt

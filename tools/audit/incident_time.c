@@ -7,143 +7,49 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/time.h"
 #include "adapters/base/words.h"
-#include "adapters/manifest/zone.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/spreadsheet/cell.h"
+#include "adapters/spreadsheet/table.h"
+#include "tools/scenario/typed_date.h"
 
-#define HOUR_MS (60 * CALENDAR_MINUTE_MS)
 #define EARLIEST_S 1e9 /* in 2001 */
-#define LATEST_S 1e11
-#define TEXT_MAX 200
-
-/* One side of FROM..TO. */
-struct side {
-    char *text; /* without its zone */
-    bool has_zone;
-    bool is_period; /* what looks like its zone is a second time of day */
-    struct zone zone;
-};
-
-static struct cell cell_of(const char *text)
-{
-    return (struct cell){.s = text, .len = strlen(text)};
-}
-
-static char *trim(char *text)
-{
-    size_t len = strlen(text);
-
-    while (len > 0 && text[len - 1] == ' ')
-        text[--len] = '\0';
-    return text + strspn(text, " ");
-}
-
-/* ---- zones ---- */
-
-/* CST, IST and BST are missing because each names several zones. */
-static bool read_abbreviation(const char *text, ms_t *ret_offset_ms)
-{
-    static const struct {
-        const char *name;
-        int hours;
-    } zones[] = {{"WET", 0},  {"WEST", 1}, {"CET", 1},   {"CEST", 2}, {"EET", 2},  {"EEST", 3},
-                 {"JST", 9},  {"EST", -5}, {"EDT", -4},  {"CDT", -5}, {"MST", -7}, {"MDT", -6},
-                 {"PST", -8}, {"PDT", -7}, {"AEST", 10}, {"AEDT", 11}};
-
-    for (size_t i = 0; i < sizeof zones / sizeof *zones; i++)
-        if (strcasecmp(text, zones[i].name) == 0) {
-            *ret_offset_ms = zones[i].hours * HOUR_MS;
-            return true;
-        }
-    return false;
-}
-
-/* Z, UTC, +01:00, GMT+0100, CET or Europe/Berlin. */
-static bool read_zone(struct arena *arena, const char *text, struct zone *ret_zone)
-{
-    const char *midnight = arena_printf(arena, "1970-01-01 00:00 %s", text);
-    const struct cell cell = cell_of(midnight ? midnight : "");
-    struct cell_time t;
-
-    *ret_zone = (struct zone){.name = ""};
-    if (cell_time(&cell, '.', MONTH_FIRST, &t) && t.zoned) {
-        ret_zone->first_offset_ms = (ms_t)(-1000 * t.seconds);
-        return true;
-    }
-    if (read_abbreviation(text, &ret_zone->first_offset_ms))
-        return true;
-    return is_letter(*text) && strchr(text, '/') && zone_load(arena, text, ret_zone) == 0;
-}
-
-/* 09:30-10:00 is a period, although it looks like a time in Hawaii. */
-static bool looks_like_period(const char *text, const char *zone)
-{
-    const char *colon = strchr(text, ':');
-
-    if (*zone != '-' || strlen(zone) != strlen("-10:00") || colon + strlen(":30") != zone ||
-        colon - text < 1)
-        return false;
-    while (colon > text && is_digit(colon[-1]))
-        colon--;
-    return (colon == text || colon[-1] == ' ') &&
-           strtol(colon, NULL, 10) <= strtol(zone + 1, NULL, 10);
-}
-
-/* The zone stands behind the time of day. */
-static void split_zone(struct arena *arena, char *text, struct side *ret_side)
-{
-    char *colon = strchr(text, ':');
-
-    *ret_side = (struct side){.text = text, .zone.name = ""};
-    for (char *at = colon; at && *at; at++) {
-        const char *name = is_digit(*at) || *at == ' ' ? NULL : arena_strdup(arena, at);
-        struct zone zone;
-
-        if (name && (is_digit(at[-1]) || at[-1] == ' ') && read_zone(arena, name, &zone)) {
-            *ret_side = (struct side){text, true, looks_like_period(text, at), zone};
-            *at = '\0';
-            break;
-        }
-    }
-    ret_side->text = trim(text);
-}
-
-static ms_t to_utc(const struct zone *zone, ms_t local_ms)
-{
-    return local_ms - zone_offset_ms(zone, local_ms - zone_offset_ms(zone, local_ms));
-}
+#define EXAMPLES "'2026-03-03 14:30', 'Tuesday 14:30 +01:00' or '3h ago', and a period as FROM..TO"
 
 /* ---- times ---- */
 
-/* 90m or 1h30m, and nothing behind it; else 0. */
-static ms_t read_span(const char *text)
+/* "3 hours" or "20 min"; else 0. */
+static ms_t read_span_in_words(const char *text, size_t len)
 {
-    const size_t len = strlen(text);
+    const size_t digits = strspn(text, "0123456789");
 
+    if (digits == 0 || digits > 6 || digits >= len || text[digits] != ' ')
+        return 0;
+    return strtol(text, NULL, 10) *
+           (ms_t)table_unit_factor(TABLE_MILLISECONDS, text + digits + 1, len - digits - 1);
+}
+
+/* The first `len` bytes as 90m, 1h30m or 3 hours; else 0. */
+static ms_t read_span(const char *text, size_t len)
+{
     return len > 0 && is_letter(text[len - 1]) && strspn(text, "0123456789smhdw") == len
                ? query_span_ms(text)
-               : 0;
+               : read_span_in_words(text, len);
 }
 
 /* now, now-3h as in Grafana, and 3h ago. */
-static bool read_ago(char *text, ms_t *ret_ms)
+static bool read_ago(const char *text, ms_t *ret_ms)
 {
     *ret_ms = 0;
-    if (starts_with(text, "now-")) {
-        *ret_ms = read_span(text + strlen("now-"));
-    } else if (ends_with(text, " ago")) {
-        char *end = text + strlen(text) - strlen(" ago");
-
-        *end = '\0';
-        *ret_ms = read_span(text);
-        *end = ' ';
-    }
+    if (starts_with(text, "now-"))
+        *ret_ms = read_span(text + strlen("now-"), strlen(text) - strlen("now-"));
+    else if (ends_with(text, " ago"))
+        *ret_ms = read_span(text, strlen(text) - strlen(" ago"));
     return *ret_ms > 0 || strcmp(text, "now") == 0;
 }
 
 static bool read_clock(const char *text, ms_t *ret_ms)
 {
-    const struct cell cell = cell_of(text);
+    const struct cell cell = {.s = text, .len = strlen(text)};
     struct cell_time t;
 
     if (!cell_time(&cell, '.', MONTH_FIRST, &t) || t.kind != TIME_CLOCK || t.hourless ||
@@ -181,52 +87,7 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
     return days_ago >= 0;
 }
 
-/* cell_time() puts a date without a year into 2000. It means the last such day. */
-static ms_t in_last_year(ms_t local_ms, ms_t local_now_ms)
-{
-    char date[KUBE_TIME_MAX], now[KUBE_TIME_MAX];
-    const long month = strtol(kube_time_format(date, local_ms) + strlen("2000-"), NULL, 10);
-    const long day = strtol(date + strlen("2000-01-"), NULL, 10);
-    long year = strtol(kube_time_format(now, local_now_ms), NULL, 10);
-    const ms_t clock_ms = local_ms % CALENDAR_DAY_MS;
-
-    year -= days_from_date(year, month, day) * CALENDAR_DAY_MS > local_now_ms;
-    return days_from_date(year, month, day) * CALENDAR_DAY_MS + clock_ms;
-}
-
-static const char *read_date(struct arena *arena, const struct side *side, ms_t local_now_ms,
-                             ms_t *ret_ms)
-{
-    const double year_2000_s = (double)days_from_date(2000, 1, 1) * 86400;
-    const struct cell cell = cell_of(side->text);
-    struct cell_time t, other;
-    bool lacks_year;
-
-    if (!cell_is_time(&cell, &t) || t.kind != TIME_DATED || t.seconds < year_2000_s ||
-        t.seconds > LATEST_S)
-        return arena_printf(arena,
-                            "'%s' is no time; write '2026-03-03 14:30', 'Tuesday 14:30 +01:00' "
-                            "or '3h ago', and a period as FROM..TO",
-                            side->text);
-    lacks_year = t.seconds < year_2000_s + 366 * 86400.0;
-    if (t.named)
-        return "that time zone is unknown or ambiguous; write +01:00 or Europe/Berlin";
-    if (t.date_only)
-        return arena_printf(arena, "'%s' lacks the time of day, as in '%s 14:30'", side->text,
-                            side->text);
-    if (t.ordered && cell_time(&cell, '.', DAY_FIRST, &other) &&
-        (ms_t)other.seconds != (ms_t)t.seconds)
-        return arena_printf(arena, "'%s' can mean two days; write the date as 2026-03-04",
-                            side->text);
-    *ret_ms = (ms_t)(1000 * t.seconds);
-    if (lacks_year)
-        *ret_ms = in_last_year(*ret_ms, local_now_ms);
-    if (!t.zoned)
-        *ret_ms = to_utc(&side->zone, *ret_ms);
-    return NULL;
-}
-
-static const char *read_moment(struct arena *arena, const struct side *side, ms_t now_ms,
+static const char *read_moment(struct arena *arena, const struct typed_date *side, ms_t now_ms,
                                ms_t *ret_ms)
 {
     const ms_t local_now_ms = now_ms + zone_offset_ms(&side->zone, now_ms);
@@ -235,17 +96,18 @@ static const char *read_moment(struct arena *arena, const struct side *side, ms_
     if (read_ago(side->text, &ms))
         *ret_ms = now_ms - ms;
     else if (read_recent(side->text, local_now_ms, &ms))
-        *ret_ms = to_utc(&side->zone, ms);
+        *ret_ms = typed_date_to_utc(side, ms);
     else
-        return read_date(arena, side, local_now_ms, ret_ms);
+        return typed_date_read(arena, side, now_ms, EXAMPLES, ret_ms);
     return NULL;
 }
 
 /* TO may also be a length, or the next time after FROM that the clock shows. */
-static const char *read_end(struct arena *arena, const struct side *side, ms_t now_ms,
+static const char *read_end(struct arena *arena, const struct typed_date *side, ms_t now_ms,
                             struct incident_time *t)
 {
-    const ms_t span_ms = read_span(side->text + (*side->text == '+'));
+    const char *span = side->text + (*side->text == '+');
+    const ms_t span_ms = read_span(span, strlen(span));
     const ms_t local_ms = t->from_ms + zone_offset_ms(&side->zone, t->from_ms);
     ms_t clock_ms;
 
@@ -253,30 +115,64 @@ static const char *read_end(struct arena *arena, const struct side *side, ms_t n
         t->to_ms = t->from_ms + span_ms;
     } else if (read_clock(side->text, &clock_ms)) {
         clock_ms += local_ms - local_ms % CALENDAR_DAY_MS;
-        t->to_ms = to_utc(&side->zone, clock_ms + (clock_ms < local_ms ? CALENDAR_DAY_MS : 0));
+        t->to_ms = typed_date_to_utc(side, clock_ms + (clock_ms < local_ms ? CALENDAR_DAY_MS : 0));
     } else {
         return read_moment(arena, side, now_ms, &t->to_ms);
     }
     return NULL;
 }
 
+static bool has_am_or_pm(const char *text)
+{
+    const char *colon = strchr(text, ':');
+
+    return colon && strpbrk(colon, "mM");
+}
+
+/* Could this time of day be on the 12-hour clock, with its AM or PM left out? */
+static bool may_lack_am_or_pm(const char *text)
+{
+    const char *at = strchr(text, ':');
+    long hour;
+
+    while (at && at > text && is_digit(at[-1]))
+        at--;
+    hour = at ? strtol(at, NULL, 10) : 0;
+    return hour >= 1 && hour <= 12 && !has_am_or_pm(text);
+}
+
+/* 2:02..2:15 PM may last 13 minutes, or twelve hours more. 11:50..12:10 PM has no shorter reading.
+ */
+static bool has_shorter_reading(const char *from, const char *to, const struct incident_time *t)
+{
+    return t->to_ms - t->from_ms > CALENDAR_DAY_MS / 2 &&
+           ((has_am_or_pm(from) && may_lack_am_or_pm(to)) ||
+            (has_am_or_pm(to) && may_lack_am_or_pm(from)));
+}
+
+static void split_period(struct arena *arena, const char *text, struct typed_date *ret_from,
+                         struct typed_date *ret_to)
+{
+    const char *sign = strstr(text, "..") ? ".." : " to ", *at = strstr(text, sign);
+    const char *end = at ? at + strlen(sign) : "";
+
+    *ret_from = typed_date_split(arena, text, at ? (size_t)(at - text) : strlen(text));
+    *ret_to = typed_date_split(arena, end, strlen(end));
+}
+
 const char *incident_time_read(struct arena *arena, const char *text, ms_t now_ms,
                                struct incident_time *ret_time)
 {
-    char *copy = arena_strdup(arena, text), *dots = copy ? strstr(copy, "..") : NULL;
-    char nothing[] = "";
     struct incident_time t = {0};
-    struct side from, to;
+    struct typed_date from, to;
     const char *wrong;
 
-    if (!copy || strlen(copy) > TEXT_MAX)
-        return copy ? "that is too long for a time" : "out of memory";
-    if (dots)
-        *dots = '\0';
-    split_zone(arena, trim(copy), &from);
-    split_zone(arena, dots ? trim(dots + 2) : nothing, &to);
-    if (from.is_period)
-        return "write a period with two dots, as in '2026-03-03 14:30..14:50'";
+    if (strlen(text) > TYPED_DATE_MAX)
+        return "that is too long for a time";
+    split_period(arena, text, &from, &to);
+    if (from.may_be_period)
+        return "the dash may begin an end or a time zone; write a period with two dots, as in "
+               "'14:30..14:50', and a zone as in '14:30 UTC-5'";
     from.zone = from.has_zone ? from.zone : to.zone;
     to.zone = to.has_zone ? to.zone : from.zone;
     wrong = read_moment(arena, &from, now_ms, &t.from_ms);
@@ -293,6 +189,8 @@ const char *incident_time_read(struct arena *arena, const char *text, ms_t now_m
         return or_no_memory(wrong);
     if (*to.text && t.to_ms <= t.from_ms)
         return "the end must come after the beginning";
+    if (has_shorter_reading(from.text, to.text, &t))
+        return "only one of the times has AM or PM; add it to both, or use the 24-hour clock";
     if (t.to_ms - t.from_ms > INCIDENT_MAX_MS)
         return "an incident may last 7 days at most";
     t.offset_ms = zone_offset_ms(&from.zone, t.from_ms);

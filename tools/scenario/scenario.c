@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/time.h"
 #include "adapters/manifest/canary.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/objects.h"
+#include "tools/scenario/typed_date.h"
 #include "engine/calendar.h"
 #include "engine/pace.h"
 
@@ -466,20 +466,26 @@ static const char *base_name(struct arena *arena, const char *file)
     return dot && dot > base ? arena_strndup(arena, base, (size_t)(dot - base)) : base;
 }
 
+/* Returns NULL, or what is wrong. */
+static const char *set_clock(struct loader *l, const char *text)
+{
+    const struct typed_date date = typed_date_split(l->arena, text, strlen(text));
+    const char *wrong =
+        typed_date_read(l->arena, &date, 0, "a date such as 2026-03-27 15:50 +01:00", &l->clock_ms);
+
+    if (date.may_be_period)
+        return "this looks like a period; write one time, and its zone as in 15:50 UTC-5";
+    l->zone_ms = zone_offset_ms(&date.zone, l->clock_ms);
+    return wrong || l->clock_ms > 0 ? wrong : "expected a date after 1970";
+}
+
 static void read_clock(struct loader *l, const struct node *n)
 {
-    const char *text = NULL;
-    char local[KUBE_TIME_MAX];
-    ms_t local_ms;
+    const char *text, *wrong;
 
     field_enter(&l->r, "clock");
-    if (n && field_text(&l->r, n, &text) &&
-        !(kube_time_parse(text, &l->clock_ms) && l->clock_ms > 0))
-        field_error(&l->r, n, "write 2026-03-27T15:50:00+01:00",
-                    "'%.60s' is not a date and time after 1970", text);
-    (void)snprintf(local, sizeof local, "%.19sZ", text ? text : "");
-    if (l->clock_ms > 0 && kube_time_parse(local, &local_ms))
-        l->zone_ms = local_ms - l->clock_ms / 1000 * 1000;
+    if (field_text(&l->r, n, &text) && (wrong = set_clock(l, text)) != NULL)
+        field_error(&l->r, n, NULL, "%s", wrong);
     field_leave(&l->r);
 }
 

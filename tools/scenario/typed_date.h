@@ -1,0 +1,28 @@
+/* tools/scenario/typed_date.h — the one reader of dates that people type: `clock` and --incident.
+ */
+#ifndef COALMINE_SCENARIO_TYPED_DATE_H
+#define COALMINE_SCENARIO_TYPED_DATE_H
+
+#include "adapters/base/arena.h"
+#include "engine/calendar.h"
+
+#define TYPED_DATE_MAX 200 /* bytes */
+
+struct typed_date {
+    const char *text; /* without its zone, and without blanks around it */
+    bool has_zone;
+    bool may_be_period; /* a dash and a second time of day follow, as in 09:30-10:00 */
+    struct zone zone;   /* UTC if none was typed */
+};
+
+/* Splits the zone off the first `len` bytes. The text is empty if memory is out. */
+struct typed_date typed_date_split(struct arena *arena, const char *text, size_t len);
+ms_t typed_date_to_utc(const struct typed_date *date, ms_t local_ms);
+/*
+ * Reads a date with a time of day. Without a year it means the last such day, or is refused if
+ * `now_ms` is 0. Returns NULL, or what is wrong. `examples` are offered for a text that is no date.
+ */
+const char *typed_date_read(struct arena *arena, const struct typed_date *date, ms_t now_ms,
+                            const char *examples, ms_t *ret_ms);
+
+#endif
