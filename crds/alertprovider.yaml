@@ -1,4 +1,4 @@
-# AlertProvider: a chat channel that hears about rollouts.
+# AlertProvider: a destination for notifications about releases.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -24,7 +24,7 @@ spec:
         - {name: Type, type: string, jsonPath: .spec.type}
       schema:
         openAPIV3Schema:
-          description: A chat channel that Canaries send their alerts to.
+          description: A destination for notifications about releases, such as a Slack channel.
           type: object
           required: [spec]
           properties:
@@ -35,14 +35,14 @@ spec:
             metadata:
               type: object
             spec:
-              description: The chat and its address. Set `type`, and either `address` or `secretRef`.
+              description: The messaging service and its address. Set `type`, and either `address` or `secretRef`.
               type: object
               oneOf:
                 - required: [type, address]
                 - required: [type, secretRef]
               properties:
                 type:
-                  description: The kind of chat.
+                  description: The messaging service.
                   type: string
                   enum: [slack, msteams, discord, rocket, gchat]
                 channel:
@@ -52,13 +52,13 @@ spec:
                   description: "The sender's name. Default: `flagger`."
                   type: string
                 address:
-                  description: The chat's incoming webhook URL. Anyone who knows it can post, so prefer `secretRef`.
+                  description: The incoming webhook URL. Anyone who knows it can post, so prefer `secretRef`.
                   type: string
                 proxy:
-                  description: The address of an HTTP proxy for the requests to the chat.
+                  description: The address of an HTTP proxy to send the notifications through.
                   type: string
                 secretRef:
-                  description: The Secret with the key `address`, and `token` if the chat needs one.
+                  description: The Secret with the key `address`, and `token` if the service needs one.
                   type: object
                   required: [name]
                   properties:

@@ -1,4 +1,4 @@
-# Canary: how a new version of one workload reaches its users.
+# Canary: the release policy of one workload.
 # This file is installed in clusters and is also what `coalmine check` enforces (embedded at build).
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -35,7 +35,7 @@ spec:
         - {name: Sync, type: string, jsonPath: '.status.conditions[?(@.type=="InSync")].reason'}
       schema:
         openAPIV3Schema:
-          description: "How a new version of one workload reaches its users: step by step, with checks, and back again if it fails."
+          description: The release policy of one workload. A new version gets traffic in steps, and is rolled back if it fails its checks.
           type: object
           required: [spec]
           properties:
@@ -46,7 +46,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: The workload to release, how traffic reaches it, and how a new version is judged.
+              description: The workload to release, how traffic reaches it, and how a new version is analysed.
               type: object
               required: [targetRef, analysis]
               properties:
@@ -114,15 +114,15 @@ spec:
                       additionalProperties:
                         type: string
                     primaryScalerReplicas:
-                      description: Other replica bounds for the primary's autoscaler.
+                      description: Replica bounds for the primary's autoscaler, if they differ from the target's.
                       type: object
                       properties:
                         minReplicas:
-                          description: "The fewest pods of the primary. Default: as in the target's autoscaler."
+                          description: "The primary's minimum number of pods. Default: as in the target's autoscaler."
                           type: integer
                           minimum: 1
                         maxReplicas:
-                          description: "The most pods of the primary. Default: as in the target's autoscaler."
+                          description: "The primary's maximum number of pods. Default: as in the target's autoscaler."
                           type: integer
                           minimum: 1
                 ingressRef:
@@ -214,7 +214,7 @@ spec:
                       items:
                         type: string
                     hosts:
-                      description: The host names that the route answers to.
+                      description: The host names that the route serves.
                       type: array
                       items:
                         type: string
@@ -227,7 +227,7 @@ spec:
                       description: Create a delegate VirtualService, which has no hosts and gateways (Istio).
                       type: boolean
                     match:
-                      description: "The requests that the route takes. A request must meet all conditions of one entry. Default: all requests."
+                      description: "The requests that the route matches. A request must meet all conditions of one entry. Default: all requests."
                       type: array
                       items:
                         type: object
@@ -235,10 +235,10 @@ spec:
                           name:
                             description: A name for this entry (Istio).
                             type: string
-                          uri: &matchOrEmpty
-                            description: A condition on the request's path, scheme, method or host, as the field's name says. Set one of `exact`, `prefix` and `regex`.
+                          uri:
+                            description: A condition on the request's path. Set one of `exact`, `prefix` and `regex`.
                             type: object
-                            properties:
+                            properties: &comparisons
                               exact:
                                 description: The value must equal this text.
                                 type: string
@@ -248,7 +248,7 @@ spec:
                               regex:
                                 description: The value must match this RE2 expression.
                                 type: string
-                            oneOf:
+                            oneOf: &atMostOne
                               - not:
                                   anyOf:
                                     - required: [exact]
@@ -257,15 +257,37 @@ spec:
                               - required: [exact]
                               - required: [prefix]
                               - required: [regex]
-                          scheme: *matchOrEmpty
-                          method: *matchOrEmpty
-                          authority: *matchOrEmpty
-                          headers: &matchMap
-                            description: Conditions by the name of a header or query parameter. A request must meet them all; under `withoutHeaders` it must not meet them.
+                          scheme:
+                            description: A condition on the request's scheme. Set one of `exact`, `prefix` and `regex`.
                             type: object
-                            additionalProperties: *matchOrEmpty
-                          withoutHeaders: *matchMap
-                          queryParams: *matchMap
+                            properties: *comparisons
+                            oneOf: *atMostOne
+                          method:
+                            description: A condition on the request's method. Set one of `exact`, `prefix` and `regex`.
+                            type: object
+                            properties: *comparisons
+                            oneOf: *atMostOne
+                          authority:
+                            description: A condition on the request's host. Set one of `exact`, `prefix` and `regex`.
+                            type: object
+                            properties: *comparisons
+                            oneOf: *atMostOne
+                          headers:
+                            description: Conditions on headers, by name. A request must meet them all.
+                            type: object
+                            additionalProperties: &valueCondition
+                              description: A condition on the value. Set one of `exact`, `prefix` and `regex`.
+                              type: object
+                              properties: *comparisons
+                              oneOf: *atMostOne
+                          withoutHeaders:
+                            description: Conditions on headers that a request must not meet, by name.
+                            type: object
+                            additionalProperties: *valueCondition
+                          queryParams: &queryParams
+                            description: Conditions on query parameters, by name. A request must meet them all.
+                            type: object
+                            additionalProperties: *valueCondition
                           ignoreUriCase:
                             description: Compare the path without regard to case (Istio).
                             type: boolean
@@ -316,10 +338,10 @@ spec:
                       description: Headers that the route adds, sets or removes.
                       type: object
                       properties:
-                        request: &headerOperations
-                          description: Changes to the headers of each request or response, as the field's name says.
+                        request:
+                          description: Changes to the headers of each request.
                           type: object
-                          properties:
+                          properties: &headerOperations
                             add:
                               description: Values to append to these headers.
                               type: object
@@ -333,7 +355,10 @@ spec:
                               type: array
                               items:
                                 type: string
-                        response: *headerOperations
+                        response:
+                          description: Changes to the headers of each response.
+                          type: object
+                          properties: *headerOperations
                     mirror:
                       description: Backends that always get a copy of every request (Gateway API). To mirror to the canary, use `analysis.mirror`.
                       type: array
@@ -579,17 +604,17 @@ spec:
                               description: How long the first ejection lasts.
                               type: string
                             interval:
-                              description: The time between two searches for failing pods.
+                              description: How often Istio looks for failing pods.
                               type: string
                             consecutive5xxErrors:
-                              description: How many 5xx answers in a row eject a pod.
+                              description: How many 5xx responses in a row eject a pod.
                               type: integer
                             consecutiveErrors:
                               description: Deprecated by Istio; use `consecutive5xxErrors`.
                               type: integer
                               format: int32
                             consecutiveGatewayErrors:
-                              description: How many answers 502, 503 or 504 in a row eject a pod.
+                              description: How many 502, 503 or 504 responses in a row eject a pod.
                               type: integer
                               format: int32
                             consecutiveLocalOriginFailures:
@@ -605,18 +630,18 @@ spec:
                               type: integer
                               format: int32
                             splitExternalLocalOriginErrors:
-                              description: Count connection failures separately from error answers.
+                              description: Count connection failures separately from error responses.
                               type: boolean
                         tls:
                           description: TLS for the connections to the pods.
                           type: object
                           properties:
                             mode:
-                              description: The kind of TLS.
+                              description: The TLS mode.
                               type: string
                               enum: [DISABLE, SIMPLE, MUTUAL, ISTIO_MUTUAL]
                             caCertificates:
-                              description: The proxy's file of trusted authorities.
+                              description: The proxy's file with the trusted CA certificates.
                               type: string
                             clientCertificate:
                               description: The proxy's file with the client certificate.
@@ -628,13 +653,13 @@ spec:
                               description: The server name that the proxy sends.
                               type: string
                             subjectAltNames:
-                              description: The names of which the server's certificate must have one.
+                              description: The server's certificate must have one of these names.
                               type: array
                               items: {type: string}
-                    apex: &serviceMetadata
-                      description: Extra labels and annotations for one of the three Services. `apex` is the Service that clients call; with most providers the route gets them too.
+                    apex:
+                      description: Extra labels and annotations for the Service that clients call. With most providers, the route gets them too.
                       type: object
-                      properties:
+                      properties: &serviceMetadata
                         labels:
                           description: The labels to add.
                           type: object
@@ -643,10 +668,16 @@ spec:
                           description: The annotations to add.
                           type: object
                           additionalProperties: {type: string}
-                    primary: *serviceMetadata
-                    canary: *serviceMetadata
+                    primary:
+                      description: Extra labels and annotations for the Service `NAME-primary`.
+                      type: object
+                      properties: *serviceMetadata
+                    canary:
+                      description: Extra labels and annotations for the Service `NAME-canary`.
+                      type: object
+                      properties: *serviceMetadata
                     unmanagedMetadata:
-                      description: Labels and annotations that other programs set on the Services, and that the operator must leave alone.
+                      description: Labels and annotations that other controllers set on the Services, and that the operator must leave alone.
                       type: object
                       properties:
                         labels:
@@ -664,10 +695,10 @@ spec:
                   description: When the Canary is deleted, scale the target up and restore its Service and route before the primary is removed.
                   type: boolean
                 suspend:
-                  description: Start no release, and stop a running one where it is, until this is false again.
+                  description: Start no release, and pause a running one, until this is false again.
                   type: boolean
                 analysis:
-                  description: How fast traffic moves, and what must hold at every step. Set `interval`, `threshold`, and exactly one of `stepWeight`, `stepWeights` and `iterations`.
+                  description: How fast traffic moves, and what is checked at every step. Set `interval`, `threshold`, and exactly one of `stepWeight`, `stepWeights` and `iterations`.
                   type: object
                   properties:
                     interval:
@@ -695,7 +726,7 @@ spec:
                       description: How many checks a blue/green release or an A/B test must pass.
                       type: integer
                     mirror:
-                      description: Send the canary copies of real requests before it gets users. Its answers are discarded.
+                      description: Send the canary copies of real requests before it gets traffic. Its responses are discarded.
                       type: boolean
                     mirrorWeight:
                       description: "The percentage of the requests to copy (Istio). Default: 100."
@@ -735,13 +766,13 @@ spec:
                                 - required: [prefix]
                                 - required: [suffix]
                                 - required: [regex]
-                          queryParams: *matchMap
+                          queryParams: *queryParams
                           sourceLabels:
                             description: Labels that the calling pod must have (Istio).
                             type: object
                             additionalProperties: {type: string}
                     metrics:
-                      description: What each check measures. One metric that is out of bounds fails the check, and none passes without a value.
+                      description: What each check measures. A check passes only if every metric has a value within its bounds.
                       type: array
                       items:
                         type: object
@@ -788,7 +819,7 @@ spec:
                             additionalProperties:
                               type: string
                     alerts:
-                      description: "The chats that hear about this Canary's releases. Default: the operator's own Slack or Teams, if it has one."
+                      description: "Where notifications about this Canary's releases go. Default: the operator's own Slack or Teams, if it has one."
                       type: array
                       items:
                         type: object
@@ -802,7 +833,7 @@ spec:
                             type: string
                             enum: ["", info, warn, error]
                           providerRef:
-                            description: The AlertProvider that names the chat.
+                            description: The AlertProvider that receives the notifications.
                             type: object
                             required: [name]
                             properties:
@@ -843,7 +874,7 @@ spec:
                             description: "How many more attempts follow a connection failure, a 429 or a 5xx. Default: 0."
                             type: integer
                           muteAlert:
-                            description: Send no alert when this gate holds the release.
+                            description: Send no notification when this gate blocks the release.
                             type: boolean
                           disableTLS:
                             description: Do not verify the server's certificate.
@@ -892,7 +923,7 @@ spec:
                     - required: [interval, threshold, stepWeight]
                     - required: [interval, threshold, stepWeights]
             status:
-              description: Where the release stands. The operator writes it.
+              description: The state of the release. The operator writes it.
               type: object
               properties:
                 phase:
@@ -945,7 +976,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: "`Promoted` is True after a promotion, False after a rollback, and Unknown during a release. `Routed` appears while something is wrong with the route. The operator keeps its own notes in the other conditions."
+                  description: "`Promoted` is True after a promotion, False after a rollback, and Unknown during a release. `InSync` is True when production runs what you deployed and nothing is pending; use it for health checks. `Routed` appears while something is wrong with the route. The other conditions hold details and the operator's own state."
                   type: array
                   items:
                     type: object

@@ -86,5 +86,5 @@ spec:
                       description: Do not verify the server's certificate.
                       type: boolean
                 query:
-                  description: The query, as a Go template. It may use `{{ name }}`, `{{ namespace }}`, `{{ target }}`, `{{ service }}`, `{{ ingress }}`, `{{ route }}`, `{{ interval }}` and `{{ variables.NAME }}`. Coalmine adds `{{ pods }}`, and `{{ hash }}` for a release in place.
+                  description: The query, as a Go template. It may use `{{ name }}`, `{{ namespace }}`, `{{ target }}`, `{{ service }}`, `{{ ingress }}`, `{{ route }}`, `{{ interval }}` and `{{ variables.NAME }}`. Coalmine adds `{{ pods }}`, and `{{ hash }}` in in-place mode.
                   type: string

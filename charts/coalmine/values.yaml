@@ -1,54 +1,56 @@
-# Every value of Flagger's chart is understood here, under its name: a values file written for Flagger can be given as it is.
+# This chart accepts every value of Flagger's chart, so you can use a values file for Flagger unchanged.
 
 image:
   # If you build the image yourself, name your registry here (docs/start/install.md).
   repository: ghcr.io/coalmine-dev/coalmine
-  # Empty = the version that this chart is made for.
+  # Empty = the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   # Name of the Secret for a private registry; `pullSecrets` takes several.
   pullSecret: ""
   pullSecrets: []
 
-# ---- what the operator does ------------------------------------------------------------------------------------------
+# ---- Operator --------------------------------------------------------------------------------------------------------
 
-# Provider of Canaries that name none; empty = istio.
+# The provider for Canaries that do not set spec.provider. Empty = istio.
 meshProvider: ""
-# Whose objects the operator may touch besides the workloads:
-# istio, gatewayapi, appmesh, smi, contour, gloo, nginx, skipper, traefik, kuma, apisix, knative; the metric sources
-# externalmetrics and keptn; or [all], or [none].
+# The providers that the operator gets RBAC permissions for: istio, gatewayapi, appmesh, smi, contour, gloo, nginx, skipper,
+# traefik, kuma, apisix, knative, and the metric sources externalmetrics and keptn. You can also write [all] or [none].
 # Unset = istio, gatewayapi, and the one that meshProvider needs.
 providers:
+# The address of your Prometheus.
 metricsServer: http://prometheus:9090
-# For that server alone, never for an address in a Canary or MetricTemplate.
+# Credentials for metricsServer. They are never sent to an address from a Canary or MetricTemplate.
 metricsServerAuth:
-  # Such as {X-Scope-OrgID: shop}. They are visible in the pod's arguments.
+  # Extra headers, such as {X-Scope-OrgID: shop}. They are visible in the pod's arguments.
   headers: {}
   # A Secret with a bearer token under the key `token`.
   tokenSecret: ""
-  # Or a file in the pod, such as /var/run/secrets/kubernetes.io/serviceaccount/token.
+  # A file in the pod with a bearer token, such as /var/run/secrets/kubernetes.io/serviceaccount/token.
   tokenFile: ""
 # Watch this namespace only, with permissions in this namespace only; empty = all.
 namespace: ""
-# default or flagger-1.44
+# Keep `default`, or set `flagger-1.44` to get Flagger's behaviour during a migration.
 profile: default
 # debug, info, warning, error
 logLevel: info
-# With more than one replica one leads and the others wait: leaderElection must be on. Unset = leaderElection.replicaCount, or 1.
+# The number of operator pods. More than one needs leaderElection. Unset = leaderElection.replicaCount, or 1.
 replicas:
-# true, or {enabled: true, replicaCount: 2} as in Flagger's chart. Unset = false.
+# Let only one replica work at a time. Set true, or {enabled: true, replicaCount: 2} as in Flagger's chart. Unset = false.
 leaderElection:
+# The cluster's name in notifications.
 clusterName: ""
-# How many rollouts may be under way at once; the others take turns. 0 = any number.
+# How many releases may run at once. The others wait in a queue. 0 = no limit.
 maxRollouts: 0
-# The same in each namespace: a number, or a list such as "2,shop=5".
+# How many releases may run at once in each namespace: a number, or a list such as "2,shop=5".
 maxRolloutsPerNamespace: ""
-# KEDA ScaledObjects as autoscalers; so with `providers: [all]`.
+# Grant RBAC permissions for KEDA's ScaledObjects. Also enabled by `providers: [all]`.
 keda: false
-# Read and copy Secrets and ConfigMaps that targets refer to: true or false, or {enabled: true} as in Flagger's chart. Unset = true.
+# Release and roll back the ConfigMaps and Secrets that a workload uses. The operator reads and copies them for that.
+# Set true or false, or {enabled: true} as in Flagger's chart. Unset = true.
 configTracking:
-# Delete copies of Secrets and ConfigMaps that primaries have left behind, for which the operator may delete both kinds. false: they stay
-# until their Canary goes.
+# Delete the copies of ConfigMaps and Secrets that a primary no longer uses. This grants the permission to delete both kinds.
+# With false, the copies stay until their Canary is deleted.
 dropCopies: true
 # Read pods, to see why a new version fails: a crash, too little memory, an image that cannot be pulled.
 readPods: true
@@ -56,21 +58,21 @@ readPods: true
 labelPods: true
 # Refuse references to metric templates, alert providers and upstreams of other namespaces.
 noCrossNamespaceRefs: false
-# The API server runs the admission plugin OwnerReferencesPermissionEnforcement (OpenShift does): the owner of a copied ConfigMap or
-# Secret is only changed by whoever may delete it. With dropCopies the operator may anyway.
+# Set this if the API server runs the admission plugin OwnerReferencesPermissionEnforcement, as OpenShift does. It grants the
+# permission to delete ConfigMaps and Secrets, which that plugin requires for changing a copy's owner. dropCopies grants it too.
 ownerReferencesEnforced: false
-# Labels by which pods of a workload are told, comma-separated; empty = app,name,app.kubernetes.io/name
+# Labels that select a workload's pods, comma-separated. Empty = app,name,app.kubernetes.io/name
 selectorLabels: ""
-# Prefixes of labels and annotations that the primary gets too, comma-separated; * = all
+# Copy labels and annotations with these prefixes to the primary, comma-separated. * = all
 includeLabelPrefix: ""
 # Prefix of the annotations of ingress-nginx; empty = nginx.ingress.kubernetes.io
 ingressAnnotationsPrefix: ""
-# Class of Contour's HTTPProxies.
+# The ingress class of Contour's HTTPProxies.
 ingressClass: ""
 # Requests to the API server per second, and in a burst; empty = 100 and 250.
 kubeconfigQPS: ""
 kubeconfigBurst: ""
-# Taken and without effect; --ticks in extraArgs bounds the work at one time.
+# Ignored; accepted for compatibility with Flagger. To limit concurrent reconciliations, put --ticks into extraArgs.
 threadiness: ""
 # Any other option of `coalmine operator`.
 extraArgs: []
@@ -92,7 +94,7 @@ record:
 # and changes nothing.
 ui:
   enabled: false
-  # Names under which browsers reach it, besides localhost.
+  # The host names that browsers use for the dashboard, besides localhost.
   hosts: []
   login:
     # An authenticating proxy that forwards requests to http://127.0.0.1:4871; its port must be named `ui`. Then each user
@@ -104,31 +106,31 @@ ui:
     users: []
     groups: []
 
-# A validating webhook that refuses Canaries with errors, and those over a budget of harm (docs/whatif/prove.md).
+# A validating webhook. It refuses Canaries that have errors or exceed the limits below (docs/whatif/prove.md).
 admission:
   enabled: false
   # Refuse nothing, and give the reasons as warnings.
   warnOnly: false
-  # The budget, as for `coalmine prove`: 30, 5m, 1h. Empty = no limit.
+  # The limits of `coalmine prove --max-weight`, `--gone-within` and `--done-within`, such as 30, 5m and 1h. Empty = no limit.
   maxWeight: ""
   goneWithin: ""
   doneWithin: ""
   namespaceSelector: {}
-  # An issuer of cert-manager for its certificate. Empty = Helm makes one.
+  # A cert-manager issuer for the webhook's certificate. Empty = Helm generates the certificate.
   issuerRef: {}
   replicas: 1
   resources:
     requests: {cpu: 100m, memory: 32Mi}
     limits: {memory: 512Mi}
 
-# The mesh's objects live in another cluster: a Secret with the kubeconfig for it.
+# If the mesh's control plane is in another cluster, name a Secret with that cluster's kubeconfig.
 controlplane:
   kubeconfig:
     secretName: ""
     key: kubeconfig
 
-# ---- whom it tells ---------------------------------------------------------------------------------------------------
-# Addresses are kept in a Secret, not in the Deployment.
+# ---- Notifications ---------------------------------------------------------------------------------------------------
+# The chart stores these URLs in a Secret, not in the Deployment.
 
 slack:
   user: flagger
@@ -138,13 +140,13 @@ slack:
 msteams:
   url: ""
   proxyUrl: ""
-# Gets every event.
+# A URL that receives the events of all Canaries.
 eventWebhook: ""
-# Secret with the keys of environment variables (SLACK_URL, MSTEAMS_URL, EVENT_WEBHOOK_URL, ...).
+# A Secret whose keys become environment variables, such as SLACK_URL, MSTEAMS_URL and EVENT_WEBHOOK_URL.
 envSecret: ""
 env: []
 
-# ---- permissions -----------------------------------------------------------------------------------------------------
+# ---- Permissions -----------------------------------------------------------------------------------------------------
 
 serviceAccount:
   create: true
@@ -155,17 +157,17 @@ rbac:
   create: true
   # Add Canaries, MetricTemplates and AlertProviders to the cluster's roles `edit` and `admin`, and Canaries to `view`.
   userRoles: false
-  # Kubernetes has no PodSecurityPolicy any more: only false is taken.
+  # Must be false, because Kubernetes has removed PodSecurityPolicy.
   pspEnabled: false
-# Let the release own the CRDs, so that an upgrade changes them. Needs `helm install --skip-crds`, for helm installs them by itself otherwise.
+# Manage the CRDs as part of the Helm release, so that upgrades update them. Install with --skip-crds, or Helm creates them first.
 crd:
   create: false
-# Let the operator ask the Prometheus of Linkerd's viz extension.
+# Allow the operator to query the Prometheus of Linkerd's viz extension.
 linkerdAuthPolicy:
   create: false
   namespace: linkerd-viz
 
-# ---- the pod ---------------------------------------------------------------------------------------------------------
+# ---- Pod -------------------------------------------------------------------------------------------------------------
 
 nameOverride: ""
 fullnameOverride: ""
@@ -193,7 +195,7 @@ resources:
   limits: {memory: 128Mi}
 nodeSelector: {}
 tolerations: []
-# Templates are filled in.
+# You can use Helm templates in this value.
 affinity:
   podAntiAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:
@@ -209,15 +211,15 @@ additionalVolumeMounts: []
 podDisruptionBudget:
   enabled: false
   minAvailable: 1
-# Who may reach the operator's port (metrics and probes): a list of NetworkPolicy peers; empty = everybody. No other port is open.
+# Restrict access to the operator's port for metrics and probes, and close all others. `from` lists NetworkPolicy peers; empty = all.
 networkPolicy:
   enabled: false
   from: []
 
-# ---- watching the operator -------------------------------------------------------------------------------------------
+# ---- Monitoring ------------------------------------------------------------------------------------------------------
 
-# For the Prometheus operator. Empty namespaces = that of the release. The alerts and dashboards below need honorLabels: true; without it,
-# the label `namespace` names the operator's namespace instead of the Canary's.
+# Monitors for the Prometheus operator. An empty namespace means the Helm release's. The alerts and dashboards below need
+# honorLabels: true. Without it, the label `namespace` names the operator's namespace instead of the Canary's.
 podMonitor:
   enabled: false
   namespace: ""
@@ -247,7 +249,7 @@ prometheus:
   image: docker.io/prom/prometheus:v3.5.0
   pullSecret: ""
   retention: 2h
-  # The containers' CPU and memory. That needs access to nodes/proxy, which GKE Autopilot and AKS Automatic deny.
+  # Collect the containers' CPU and memory usage. That needs access to nodes/proxy, which GKE Autopilot and AKS Automatic deny.
   scrapeKubelets: true
   # On OpenShift, set this runAsUser to null too.
   securityContext:

@@ -1,4 +1,4 @@
-# podinfo, an application that can be told to fail. A new tag, message or fault is a new version, and starts a rollout.
+# podinfo is a demo application that can fail on request. Changing its tag, message or faults starts a release.
 image:
   repository: ghcr.io/stefanprodan/podinfo
   tag: 6.1.3
@@ -7,13 +7,13 @@ image:
 message: Hello from the first version
 color: "#34577c"
 faults:
-  # Answer one request in three with an error, or late.
+  # `error` fails one request in three, and `delay` slows the responses.
   error: false
   delay: false
   # Never become ready.
   unready: false
 
-# With a Canary: the pods that the primary starts with.
+# The number of pods. With a Canary, the primary starts with this number.
 replicas: 2
 hpa:
   enabled: false
@@ -24,19 +24,20 @@ resources:
   requests: {cpu: 50m, memory: 32Mi}
 podAnnotations: {}
 
-# With provider nginx or skipper: the host of the Ingress that leads to the application. With these, contour and traefik, which count what
-# passes them: where the load tester finds the ingress controller.
+# `host` is the host of the application's Ingress, for providers nginx and skipper.
+# `address` is the ingress controller's. With nginx, skipper, contour and traefik, the load tester must send its requests
+# there, because the metrics count only requests that pass the controller.
 ingress:
   host: demo.example.com
   address: http://ingress-nginx-controller.ingress-nginx/
 
 canary:
   enabled: true
-  # Empty = the operator's own.
+  # Empty = the operator's meshProvider.
   provider: ""
   # How long a release waits for its pods.
   progressDeadlineSeconds: 60
-  # More of spec.service, such as {gateways: [istio-system/public], hosts: [demo.example.com]} or {gatewayRefs: [...]}.
+  # Extra fields of spec.service, such as {gateways: [istio-system/public], hosts: [demo.example.com]} or {gatewayRefs: [...]}.
   service: {}
   # spec.analysis. Every value can be changed on its own: --set canary.analysis.stepWeight=25
   analysis:

@@ -1,23 +1,23 @@
-# Every value of Flagger's chart for its load tester is understood here, under its name.
+# This chart accepts every value of Flagger's load tester chart.
 #
-# The load tester runs the commands that it is sent, and asks nobody who he is. So only the operator reaches it (networkPolicy), and its
-# account has no permissions (rbac), until you say otherwise.
+# By default, the load tester runs any command that it receives, without authentication. For that reason, only the operator can
+# reach it (networkPolicy), and its ServiceAccount has no permissions (rbac).
 
 image:
   # If you build the image yourself, name your registry here (docs/start/install.md).
   repository: ghcr.io/coalmine-dev/coalmine-loadtester
-  # Empty = the version that this chart is made for.
+  # Empty = the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecret: ""
-# Gates are kept in memory: with more than one replica each has its own.
+# Gates are kept in memory, so replicas do not share them.
 replicaCount: 1
 # debug, info, warning, error
 logLevel: info
 cmd:
   # The longest time that a command may run.
   timeout: 1h
-  # Serve only Canaries whose namespace this is found in. The caller writes the namespace himself: this tidies, it does not protect.
+  # Serve only Canaries whose namespace matches this expression. This is no protection, because a caller can claim any namespace.
   namespaceRegexp: ""
 env: []
 
@@ -25,16 +25,16 @@ service:
   type: ClusterIP
   port: 80
 
-# Who may reach it: pods of the operator, and the NetworkPolicy peers in `from`. Needs a cluster network that enforces policies.
+# Allow access only from the operator's pods and the NetworkPolicy peers in `from`. Your cluster network must enforce policies.
 networkPolicy:
   enabled: true
-  # Namespace of the operator; empty = any, and then a pod of anybody who gives it the operator's label.
+  # The operator's namespace. If it is empty, any pod with the operator's label has access, from any namespace.
   operatorNamespace: ""
   # app.kubernetes.io/name of the operator's pods
   operators: [coalmine, flagger]
   from: []
 
-# Rights for hooks that call kubectl or helm. Whoever reaches the load tester has them too.
+# RBAC permissions for webhooks that run kubectl or helm. Anyone who can reach the load tester can use them.
 rbac:
   create: false
   # cluster = a ClusterRole; otherwise a Role in the namespace of the release
@@ -42,7 +42,7 @@ rbac:
   # For example [{apiGroups: [""], resources: [pods], verbs: [get, list]}]
   rules: []
   serviceAccountAnnotations: {}
-# An existing account to use instead.
+# An existing ServiceAccount to use instead.
 serviceAccountName: ""
 
 nameOverride: ""
@@ -69,14 +69,13 @@ resources:
 nodeSelector: {}
 tolerations: []
 affinity: {}
-# /tmp is writable without more.
+# Extra volumes. /tmp is already writable.
 volumes: []
 volumeMounts: []
 podDisruptionBudget:
   enabled: false
   minAvailable: 1
 
-# A way in for meshes.
 # App Mesh, API v1beta1: the name of the mesh, and the virtual services that tests call.
 meshName: ""
 backends: []
@@ -84,7 +83,7 @@ backends: []
 appmesh:
   enabled: false
   backends: [podinfo, podinfo-canary]
-# Istio, for tests that come from outside the cluster. Everybody who reaches the gateway may then run commands.
+# Expose the load tester through Istio, for callers outside the cluster. Anyone who can reach the gateway can then run commands.
 istio:
   enabled: false
   host: loadtester.example.com

@@ -1,5 +1,5 @@
 #!/bin/sh
-# .git/hooks/pre-commit, without any framework: when something under deploy/ is committed, check and test all of it as the commit will have it.
+# .git/hooks/pre-commit, without any framework: if a commit changes deploy/, check and test the staged version of the whole folder.
 set -eu
 git diff --cached --quiet -- deploy .coalmine.yaml && exit 0
 tree=$(mktemp -d)

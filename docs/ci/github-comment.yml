@@ -1,7 +1,7 @@
-# .github/workflows/canary-comment.yml: one comment under a pull request says what its Canaries mean for releases: how soon they are promoted,
-# what a bad one costs, and which recorded releases would have ended differently. Later pushes rewrite it. COALMINE_REPOSITORY is a variable of
-# yours: where to clone from. scenarios/ (releases that coalmine test plays) and flight.db (a copy of production's record, made by
-# coalmine replay --copy-to) count where they are there.
+# .github/workflows/canary-comment.yml: comments on a pull request with the effect of its Canary changes, and updates the comment at each push.
+# It shows how long a release takes, what a bad version costs, and which recorded releases would have ended differently.
+# Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from. If they exist, the job also uses scenarios/
+# (for coalmine test) and flight.db (a copy of production's flight record, from coalmine replay --copy-to).
 name: canary comment
 on:
   pull_request:

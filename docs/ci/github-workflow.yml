@@ -1,5 +1,5 @@
-# .github/workflows/canaries.yml: findings become annotations of the pull request, ten of each kind; all of them stand in the summary of the
-# job and, where the repository has code scanning, among its alerts. COALMINE_REPOSITORY is a variable of yours: where to clone from.
+# .github/workflows/canaries.yml: annotates a pull request with up to ten findings of each kind. The job's summary lists all findings, and so
+# does code scanning if it is enabled. Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from.
 name: canaries
 on:
   pull_request:

@@ -1,5 +1,5 @@
-# .gitlab-ci.yml: findings become a test report of the merge request. The image is that of the Dockerfile here; GitLab starts a shell in it,
-# so its entrypoint has to go.
+# .gitlab-ci.yml: shows the findings as a test report of the merge request. Build the image from the Dockerfile in this folder.
+# The job clears the image's entrypoint, because GitLab needs to start a shell.
 canaries:
   stage: test
   image:

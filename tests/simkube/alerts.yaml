@@ -22,9 +22,9 @@ tests:
     alertname: RolloutStuck
     exp_alerts:
     - exp_labels: {name: gated, namespace: shop, canary: gated, severity: warning}
-      exp_annotations: {summary: shop/gated has been held up for two hours, description: "`coalmine status shop/gated` says what holds it."}
+      exp_annotations: {summary: Coalmine's release of shop/gated has been blocked for two hours; run coalmine status, description: "`coalmine status shop/gated` says what blocks it."}
     - exp_labels: {name: web, namespace: shop, canary: invalid, severity: warning}
-      exp_annotations: {summary: shop/web has been held up for two hours, description: "`coalmine status shop/invalid` says what holds it."}
+      exp_annotations: {summary: Coalmine's release of shop/web has been blocked for two hours; run coalmine status, description: "`coalmine status shop/invalid` says what blocks it."}
 - name: in Flagger's profile, a rollout that does not end, and one that does
   interval: 1m
   input_series:
@@ -37,7 +37,7 @@ tests:
     alertname: RolloutStuck
     exp_alerts:
     - exp_labels: {name: stuck, namespace: shop, severity: warning}
-      exp_annotations: {summary: shop/stuck has been held up for two hours, description: "`coalmine status shop/stuck` says what holds it."}
+      exp_annotations: {summary: Coalmine's release of shop/stuck has been blocked for two hours; run coalmine status, description: "`coalmine status shop/stuck` says what blocks it."}
 - name: the operator goes
   interval: 1m
   input_series:
@@ -48,7 +48,9 @@ tests:
     alertname: OperatorDown
     exp_alerts:
     - exp_labels: {severity: critical}
-      exp_annotations: {summary: "No operator runs, and no rollout moves"}
+      exp_annotations:
+        summary: "The Coalmine operator is down; check its pod and log"
+        description: "Releases make no progress, and traffic stays where it is."
 - name: an operator that is late, is refused, is blind, and loses ticks; and one that is well
   interval: 1m
   input_series:
@@ -67,20 +69,28 @@ tests:
     alertname: OperatorLate
     exp_alerts:
     - exp_labels: {instance: a, severity: warning}
-      exp_annotations: {summary: Rollouts are looked at 10s late}
+      exp_annotations:
+        summary: "Coalmine reconciles Canaries 10s late; raise --ticks or --kubeconfig-qps"
+        description: "Too many releases run at once, or the API server is slow. Checks and rollbacks are delayed."
   - eval_time: 35m
     alertname: ApiRefuses
     exp_alerts:
     - exp_labels: {instance: a, verb: update, severity: warning}
-      exp_annotations: {summary: "The API server refuses the operator's update requests, or does not answer"}
+      exp_annotations:
+        summary: "Coalmine's update requests to the API server fail; check the operator's log"
+        description: "The API server is failing, or the operator lacks RBAC permissions. The chart's value `providers` grants those for routes."
   - {eval_time: 34m, alertname: OperatorBlind, exp_alerts: []}
   - eval_time: 35m
     alertname: OperatorBlind
     exp_alerts:
     - exp_labels: {instance: a, severity: critical}
-      exp_annotations: {summary: "The operator has not seen its Canaries for a minute, and no release is noticed"}
+      exp_annotations:
+        summary: "Coalmine has been unable to watch its Canaries for a minute; check the operator's log"
+        description: "New releases go unnoticed. The cause may be the network or missing RBAC permissions."
   - eval_time: 35m
     alertname: FlightRecordLosesTicks
     exp_alerts:
     - exp_labels: {instance: a, severity: info}
-      exp_annotations: {summary: The flight record has gaps}
+      exp_annotations:
+        summary: "Coalmine's flight record has gaps; check its volume and --record-size"
+        description: "The disk is full or slow. Releases continue."

@@ -1,5 +1,5 @@
-# Alerts for Prometheus. The chart makes a PrometheusRule of them (prometheusRule.enabled); without the Prometheus operator, name this file
-# under rule_files. What each means and what to do: docs/operations/monitoring.md
+# Alerts for Prometheus. With prometheusRule.enabled, the chart installs them as a PrometheusRule. Without the Prometheus operator,
+# list this file under rule_files. docs/operations/monitoring.md explains each alert.
 groups:
 - name: coalmine
   rules:
@@ -11,9 +11,9 @@ groups:
         or (flagger_canary_status == 2 unless ignoring (canary, reason) coalmine_canary_in_sync))
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.name }} was rolled back"
+      summary: "Coalmine rolled back {{ $labels.namespace }}/{{ $labels.name }}; deploy a fix or revert"
       description: >-
-        `coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says why. Push a fix or revert.
+        `coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says why.
         If the old version failed too, run `coalmine retry` when that incident is over.
   - alert: RolloutStuck
     expr: |
@@ -25,33 +25,38 @@ groups:
     for: 2h
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.namespace }}/{{ $labels.name }} has been held up for two hours"
-      description: "`coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says what holds it."
+      summary: "Coalmine's release of {{ $labels.namespace }}/{{ $labels.name }} has been blocked for two hours; run coalmine status"
+      description: "`coalmine status {{ $labels.namespace }}/{{ or $labels.canary $labels.name }}` says what blocks it."
   - alert: OperatorDown
     expr: absent(flagger_info)
     for: 5m
     labels: {severity: critical}
     annotations:
-      summary: No operator runs, and no rollout moves
+      summary: "The Coalmine operator is down; check its pod and log"
+      description: "Releases make no progress, and traffic stays where it is."
   - alert: OperatorLate
     expr: sum by (job, instance) (rate(coalmine_tick_queue_seconds_sum[10m])) / sum by (job, instance) (rate(coalmine_tick_queue_seconds_count[10m])) > 5
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "Rollouts are looked at {{ $value | humanizeDuration }} late"
+      summary: "Coalmine reconciles Canaries {{ $value | humanizeDuration }} late; raise --ticks or --kubeconfig-qps"
+      description: "Too many releases run at once, or the API server is slow. Checks and rollbacks are delayed."
   - alert: ApiRefuses
     expr: sum by (job, instance, verb) (rate(coalmine_api_failures_total[10m])) > 0.1
     for: 10m
     labels: {severity: warning}
     annotations:
-      summary: "The API server refuses the operator's {{ $labels.verb }} requests, or does not answer"
+      summary: "Coalmine's {{ $labels.verb }} requests to the API server fail; check the operator's log"
+      description: "The API server is failing, or the operator lacks RBAC permissions. The chart's value `providers` grants those for routes."
   - alert: OperatorBlind
     expr: coalmine_blind_since_seconds > 0 and time() - coalmine_blind_since_seconds > 60
     labels: {severity: critical}
     annotations:
-      summary: The operator has not seen its Canaries for a minute, and no release is noticed
+      summary: "Coalmine has been unable to watch its Canaries for a minute; check the operator's log"
+      description: "New releases go unnoticed. The cause may be the network or missing RBAC permissions."
   - alert: FlightRecordLosesTicks
     expr: increase(coalmine_flight_dropped_total[10m]) > 0
     labels: {severity: info}
     annotations:
-      summary: The flight record has gaps
+      summary: "Coalmine's flight record has gaps; check its volume and --record-size"
+      description: "The disk is full or slow. Releases continue."
