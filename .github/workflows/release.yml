@@ -1,7 +1,7 @@
 # A tag v1.2.3 becomes a release: tarballs, packages, source, images for three architectures, charts, manifests, lists of contents, checksums.
 # Each step is a make target that a person can run, too (docs/start/install.md). All that is published is signed.
 # Every week the last release is built again, and the files that got a fix from Debian or Go are replaced.
-# A manual run is a rehearsal: it tests and builds everything, and publishes nothing. CONTRIBUTING.md lists the owner's steps.
+# A manual run is a rehearsal: it tests and builds everything, and publishes nothing. docs/design/packages.md lists the owner's steps.
 name: release
 on:
   push:
