@@ -105,7 +105,7 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
   return {
     folder,
     /** The options that the dashboard puts into its commands. */
-    options: `--kubeconfig ${at("front")} --context ${/ current - context : (\S +) /.exec(readFileSync(at("front"), "utf8"))[1]}`,
+    options: `--kubeconfig ${at("front")} --context ${/current-context: (\S+)/.exec(readFileSync(at("front"), "utf8"))[1]}`,
     programs,
     ui,
     values,
@@ -113,11 +113,7 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     watches: () => [...around.watches].map((request) => request.url.split("?")[0]).sort(),
     patch,
     create: (path, body) =>
-      fetch(`${api}/${path}`, {
-        method: "POST",
-        headers: { "Content-Type": "application/json" },
-        body: JSON.stringify(body),
-      }),
+      fetch(`${api}/${path}`, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) }),
     silence: around.silence,
     /** A verb of the command line: its exit code and its words. */
     async verb(...args) {
@@ -131,17 +127,7 @@ export async function start({ objects = [], operate = true, uiOptions = [], oper
     release: (name, version, namespace = "prod") =>
       patch(`apis/apps/v1/namespaces/${namespace}/deployments/${name}`, {
         spec: {
-          template: {
-            spec: {
-              containers: [
-                {
-                  name: "c",
-                  image: `example/app:${version}`,
-                  ports: [{ containerPort: 8080 }],
-                },
-              ],
-            },
-          },
+          template: { spec: { containers: [{ name: "c", image: `example/app:${version}`, ports: [{ containerPort: 8080 }] }] } },
         },
       }),
     phase: async (name, namespace = "prod") =>
