@@ -17,13 +17,14 @@ app() { # NAMESPACE ANNOTATIONS SPEC
     spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 10s, threshold: 1, stepWeights: [50]}, $3}}
 YAML
 }
-modes=(router pods worker place)
+modes=(router pods worker place later)
 {
     echo '{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: traefikservices.traefik.io}, spec: {group: traefik.io,
         scope: Namespaced, names: {plural: traefikservices, kind: TraefikService}, versions: [{name: v1alpha1, served: true, storage: true,
         schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}'
     app router '' 'provider: traefik, service: {port: 80}'
     app pods 'coalmine.dev/weight-by: pods' 'provider: kubernetes, service: {port: 80}'
+    app later 'coalmine.dev/weight-by: pods' 'provider: kubernetes, service: {port: 80}'
     app worker 'coalmine.dev/weight-by: pods' 'provider: kubernetes'
     app place 'coalmine.dev/in-place: "true"' 'provider: kubernetes, service: {port: 80}'
 } >"$work/objects.yaml"
@@ -122,6 +123,22 @@ test_6_the_operator_returns_and_ends_the_releases() {
     until_true prints app=web selector_of router web-canary
     until_true stands_at place 'Failed 0'
     equals "$(serving place)" '4 0'
+}
+
+test_7_with_an_operator_an_abort_shows_at_once_and_reports_its_result() {
+    start_operator
+    "$coalmine" status later/web --watch >screens &
+    watch=$!
+    trap 'kill "$operator" "$watch"' EXIT
+    until_true grep -q Progressing screens
+    exits 0 "$coalmine" pause later/web --wait # shows that the operator has started
+    exits 0 "$coalmine" abort later/web
+    says 'abort was carried out'
+    says 'the release is Failed'
+    exits 0 sed -n '/Progressing, rolling back/,$p' screens
+    says 'rolling back, the new version gets 0%'
+    says 'rolling back after an abort'
+    does_not_say 'Next,'
 }
 
 run_cases

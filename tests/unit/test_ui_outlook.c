@@ -14,6 +14,7 @@
 #include "tools/ui/pods.h"
 #include "adapters/workload/pod_status.h"
 #include "engine/enough_pods.h"
+#include "testbed/simkube/controllers.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -776,7 +777,7 @@ START_TEST(an_invalid_spec_is_the_worst_trouble_and_can_be_aborted)
 }
 END_TEST
 
-START_TEST(a_command_shows_from_when_it_is_overdue_until_it_is_obeyed)
+START_TEST(an_abort_shows_until_it_is_obeyed)
 {
     struct outlook o;
 
@@ -784,7 +785,8 @@ START_TEST(a_command_shows_from_when_it_is_overdue_until_it_is_obeyed)
     opworld_annotate(&w, "command",
                      "{\\\"command\\\":\\\"abort\\\",\\\"at\\\":\\\"2026-01-01T00:01:05Z\\\"}");
     look(&w, &o);
-    ck_assert_int_eq(o.holder.kind, HOLDER_NONE);
+    ck_assert_pstr_eq(o.holder.sentence, "an abort was just requested");
+    ck_assert(!o.holder.needs_person && o.next_ms == 0);
     w.now_ms = o.changes_ms - w.start_ms;
     outlook_release(&o);
     look(&w, &o);
@@ -858,6 +860,101 @@ START_TEST(abort_names_the_members_that_it_takes_back)
 }
 END_TEST
 
+/* ---- a rollback that has begun ---- */
+
+static const struct rollback_case {
+    const char *provider, *annotation, *value;
+    bool aborts;
+    int64_t event_burst;
+} rollback_cases[] = {
+    {"istio", .aborts = true},
+    {"istio", .aborts = false},
+    {"istio", .aborts = true, .event_burst = 1},
+    {"istio", .aborts = false, .event_burst = 1},
+    {"kubernetes", "weight-by", "pods", .aborts = true},
+    {"kubernetes", "weight-by", "pods", .aborts = false},
+    {"kubernetes", "in-place", "true", .aborts = true},
+    {"kubernetes", "in-place", "true", .aborts = false},
+};
+static const struct rollback_case *rollback_case;
+static int seconds_of_rollback;
+
+static int64_t start_slowly(void *ctx, const cJSON *pod, int64_t otherwise)
+{
+    (void)ctx;
+    (void)pod;
+    return otherwise + 20000;
+}
+
+static bool new_pods_have_traffic(struct opworld *v, const struct spec *spec)
+{
+    const cJSON *service = simkube_get(v->k, "", "services", "test", "podinfo");
+    const char *selected = json_text(json_at(service, "spec", "selector", NULL), "app");
+
+    if (spec->in_place || spec->weight_by_pods)
+        return strcmp(selected, "podinfo-primary") != 0;
+    return !opworld_said(v, "Canary failed");
+}
+
+/* The operator's log tells what it has done, even if its Events are filtered. */
+static void compare_rollback_with_log(struct opworld *v)
+{
+    struct outlook o;
+
+    look(v, &o);
+    ck_assert_int_eq(o.is_rolling_back,
+                     opworld_said(v, "Rolling back") && o.status.phase != PHASE_FAILED);
+    if (o.is_rolling_back) {
+        seconds_of_rollback++;
+        ck_assert_int_eq(o.holder.kind, HOLDER_ROLLBACK);
+        ck_assert(o.next_ms == 0 && !o.holder.needs_person);
+        ck_assert_int_eq(o.weight, new_pods_have_traffic(v, &o.canary.spec) ? 50 : 0);
+    }
+    outlook_release(&o);
+}
+
+static void end_the_release(struct opworld *v)
+{
+    if (rollback_case->aborts)
+        opworld_command(v, "abort");
+    else
+        v->metric = 98;
+}
+
+START_TEST(a_rollback_shows_from_its_first_second_to_its_last)
+{
+    static struct opworld_act acts[90];
+    struct outlook o;
+
+    rollback_case = &rollback_cases[_i];
+    seconds_of_rollback = 0;
+    w.metric = w.primary_metric = 100;
+    w.options.event_burst = rollback_case->event_burst;
+    opworld_install(&w, rollback_case->provider, "    stepWeights: [50]\n");
+    opworld_patch(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo",
+                  "{\"spec\":{\"replicas\":4}}");
+    opworld_annotate(&w, "step-lengths", "50=1h");
+    if (rollback_case->annotation)
+        opworld_annotate(&w, rollback_case->annotation, rollback_case->value);
+    opworld_run_for(&w, 60000);
+    simkube_set_world(w.k, &(struct simkube_world){.pod_start_ms = start_slowly});
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    for (int i = 0; i < COUNT(acts) - 1; i++)
+        acts[i] = (struct opworld_act){w.now_ms + 120500 + i * INT64_C(1000),
+                                       i == 3 ? end_the_release : compare_rollback_with_log};
+    w.acts = acts;
+    opworld_run_for(&w, 240000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
+    ck_assert_int_ge(seconds_of_rollback, rollback_case->annotation ? 20 : 4);
+
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 15000);
+    look(&w, &o);
+    ck_assert(o.status.phase == PHASE_PROGRESSING && !o.is_rolling_back);
+    outlook_release(&o);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("lives", .setup = setup, .teardown = teardown),
     TEST(a_lowered_bound_of_the_autoscaler_shows_at_rest),
@@ -866,6 +963,7 @@ static const struct test tests[] = {
     TEST_EACH(a_revert_that_is_not_quick_says_why, slow_reverts),
     TEST(an_observed_metric_shows_its_verdict_and_holds_nobody),
     TEST(a_rollback_that_is_due_happens),
+    TEST_EACH(a_rollback_shows_from_its_first_second_to_its_last, rollback_cases),
     TEST_EACH(it_is_told_who_holds_it, held),
     TEST(a_primary_that_was_just_made_is_told_in_plain_words),
     TEST(a_lost_alert_hides_nobody),
@@ -878,7 +976,7 @@ static const struct test tests[] = {
     TEST(flaggers_rollbacks_are_explained_too),
     TEST(silence_is_heard),
     TEST_EACH(an_invalid_spec_is_the_worst_trouble_and_can_be_aborted, mistakes),
-    TEST(a_command_shows_from_when_it_is_overdue_until_it_is_obeyed),
+    TEST(an_abort_shows_until_it_is_obeyed),
     TEST_TIMES(abort_names_the_members_that_it_takes_back, 2),
     TEST(a_tick_that_does_not_come_is_overdue),
     TEST(of_an_error_its_cause_is_told),

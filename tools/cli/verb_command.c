@@ -16,6 +16,7 @@
 #include "tools/client/command_answer.h"
 #include "tools/client/command_check.h"
 #include "tools/client/rollout_find.h"
+#include "tools/ui/outlook.h"
 #include "adapters/operator/operator.h"
 
 static struct command_order order_of(const struct args *args, struct arena *arena)
@@ -56,6 +57,8 @@ static const char *outcome_of(const struct command_answer *a)
         return "was refused";
     if (a->answered)
         return *a->said ? "was carried out" : "was answered";
+    if (a->rolls_back)
+        return "has begun";
     if (a->taken)
         return "has begun, but is not carried out yet";
     if (a->lacks_events)
@@ -74,7 +77,7 @@ static void print_text(const struct args *args, const char *ns, const char *name
     quote_line(&line, a->said);
     if (*a->phase) {
         strbuf_adds(&line, "\nthe release is ");
-        quote_line(&line, a->phase);
+        quote_line(&line, a->rolls_back ? "rolling back" : a->phase);
     }
     if (a->group && a->taken && !a->refused && strcmp(command, "abort") == 0)
         strbuf_addf(&line, "; the members of group %s that are under way go back, too", a->group);
@@ -108,6 +111,23 @@ static int exit_code_of(const struct command_answer *a)
     return a->answered || a->taken ? EXIT_YES : EXIT_WORLD;
 }
 
+/* The first wait is short, so that a user soon learns if the operator is down. */
+static struct command_answer await_answer(const struct args *args, const struct command_sent *sent,
+                                          int64_t patience_ms)
+{
+    struct command_answer a = command_await(sent, patience_ms);
+
+    if (a.answered || args_has(args, "timeout") || strcmp(sent->order->command, "abort") != 0)
+        return a;
+    if (a.taken || a.lacks_events)
+        a = command_await(sent, PODS_DRAIN_MS);
+    if (!a.rolls_back)
+        return a;
+    fprintf(stderr, "%s/%s is rolling back; waiting for its pods (Ctrl-C ends only the wait)\n",
+            sent->ns, sent->name);
+    return command_await(sent, ROLLBACK_MS_MAX - PODS_DRAIN_MS - patience_ms);
+}
+
 static int send_command(const struct args *args, struct arena *arena, const char *ns,
                         const char *name, struct kube_client *kube)
 {
@@ -133,7 +153,7 @@ static int send_command(const struct args *args, struct arena *arena, const char
         json_free(last_answer);
         return EXIT_WORLD;
     }
-    answer = command_await(&sent, patience_ms);
+    answer = await_answer(args, &sent, patience_ms);
     json_free(last_answer);
     if (*target.revision && (!order.release || release_fits(target.revision, order.release)))
         answer.images = target.images;

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "tools/args/prove_args.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
@@ -220,6 +221,7 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     a.group = group_name_of(arena, canary);
     read_events(sent, &a);
     a.is_replaced = !a.answered && !command_is_open(canary, order);
+    a.rolls_back = !a.answered && !a.is_replaced && starts_with(a.said, "Rolling back ");
     if (a.is_replaced)
         a.said = "another command has replaced it";
     if (a.taken && !a.refused && !strstr(a.said, "waits until its release begins"))

@@ -500,7 +500,9 @@ void status_print_one(struct strbuf *out, const cJSON *detail, const struct stat
 
     strbuf_addf(&line, "%s/%s: %s%s", json_text(detail, "namespace"), json_text(detail, "name"),
                 *json_text(detail, "phase") ? json_text(detail, "phase") : "New",
-                json_bool(detail, "paused", false) ? ", paused" : "");
+                json_bool(detail, "rollingBack", false) ? ", rolling back"
+                : json_bool(detail, "paused", false)    ? ", paused"
+                                                        : "");
     strbuf_adds(&line, ", the new version gets ");
     add_share(&line, detail, detail);
     if (json_int(rounds, "done", 0) > 0 && json_int(rounds, "done", 0) <= json_int(rounds, "of", 0))

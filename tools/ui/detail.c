@@ -165,7 +165,7 @@ static cJSON *build_actions(const struct outlook *o, const struct actor *who)
     bool allowed = may(who, o, ACTION_PROMOTE, 0); /* the same right for all of them */
     cJSON *list = build_list(NULL);
 
-    for (unsigned a = 0; a < ACTION_OPEN; a++)
+    for (unsigned a = 0; a < ACTION_OPEN && !o->is_rolling_back; a++)
         add_action(list, o, (enum action)a, allowed);
     for (uint32_t i = 0; i < o->canary.spec.analysis.hook_count && i < CHECKS_MAX; i++)
         if (action_fits(o, ACTION_OPEN, i))
@@ -314,8 +314,10 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
         build_set(row, "iterations",
                   build_object("done", build_int(o->status.iterations), "of",
                                build_int(spec->analysis.iterations), NULL));
-    build_set(row, "stay", build_stay(o));
-    build_set(row, "progress", build_progress(o));
+    if (!o->is_rolling_back) {
+        build_set(row, "stay", build_stay(o));
+        build_set(row, "progress", build_progress(o));
+    }
     build_set(row, "why", build_text_or_null(o->failure));
     build_set(row, "checks", build_checks(&tell));
     build_set(row, "course", build_course(o));

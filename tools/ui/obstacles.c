@@ -39,14 +39,18 @@ static void find_command(struct outlook *o, int64_t now_ms)
     const char *command =
         arena_printf(o->arena, "%.20s", json_str_or(wish, "command", "a command"));
     int64_t at_ms = 0;
+    const bool is_abort = strcmp(json_text(wish, "command"), "abort") == 0;
     bool taken;
 
     (void)kube_time_parse(json_text(wish, "at"), &at_ms);
     json_free(wish);
-    if (*text == '\0' || command == NULL)
+    if (*text == '\0' || command == NULL || (is_abort && o->is_rolling_back))
         return;
     if (at_ms <= now_ms + ANSWER_MS && now_ms < at_ms + ANSWER_MS) {
         o->changes_ms = at_ms + ANSWER_MS;
+        if (is_abort && phase_moves(o->status.phase))
+            o->holder = (struct holder){
+                .kind = HOLDER_COMMAND, .name = command, .sentence = "an abort was just requested"};
         return;
     }
     taken = is_taken(o, text, command, at_ms);
@@ -135,6 +139,8 @@ void obstacles_name_unseen_push(struct outlook *o, const char *images)
 {
     if (o->holder.kind == HOLDER_COMMAND)
         return; /* that says the same */
+    if (o->is_rolling_back)
+        return; /* the operator looks at the target after the rollback */
     o->holder = (struct holder){
         .kind = HOLDER_PERSON,
         .needs_person = true,

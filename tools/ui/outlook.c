@@ -374,8 +374,10 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     find_open_gates(o, options->gates);
     o->holder = holder_find(o, options->now_ms);
     o->failure = o->status.phase == PHASE_FAILED ? o->holder.sentence : NULL;
+    running_rollback_find(o, options->now_ms);
     obstacles_find(o, options->now_ms);
-    if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec) || o->invalid)
+    if (!phase_moves(o->status.phase) || !spec_is_playable(&o->canary.spec) || o->invalid ||
+        o->is_rolling_back)
         return 0;
     if (o->holder.kind != HOLDER_PERSON && o->holder.kind != HOLDER_COMMAND)
         o->next_ms = next_tick(o, options->now_ms);

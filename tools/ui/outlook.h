@@ -11,6 +11,7 @@
 #include "adapters/base/held.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/release_record.h"
+#include "engine/enough_pods.h"
 #include "tools/ui/canary_events.h"
 #include "tools/ui/open_gates.h"
 #include "sim/forecast.h"
@@ -25,8 +26,9 @@ enum holder_kind {
     HOLDER_WINDOW,
     HOLDER_GROUP,
     HOLDER_TURN,
-    HOLDER_SPEC,   /* it is invalid */
-    HOLDER_COMMAND /* nobody has obeyed it yet */
+    HOLDER_SPEC,    /* it is invalid */
+    HOLDER_COMMAND, /* nobody has obeyed it yet */
+    HOLDER_ROLLBACK
 };
 const char *holder_kind_name(enum holder_kind kind); /* "gate"; NULL for none */
 
@@ -60,6 +62,7 @@ struct outlook {
     const char *change;     /* "app:1 → app:2"; NULL = not known */
     bool cancelled;         /* the target of its newest release went back */
     bool is_quick_revert;   /* the release under way needs no analysis */
+    bool is_rolling_back;   /* a rollback has begun, and the phase is not Failed yet */
     bool in_sync;           /* target and primary agree, and nothing is pending */
     bool is_pending;        /* the target has changed, and its release has not begun */
     bool is_invalid;        /* the operator says so */
@@ -106,6 +109,10 @@ struct holder holder_of_record(const struct outlook *o);
 const char *failure_with_wait(const struct outlook *o, const char *failure);
 /* The time after which a running operator writes the status again; 0 = it need not. */
 int64_t record_due_ms(const struct outlook *o);
+/* A rollback waits for the old pods and drains the new ones. Its requests take some time too. */
+#define ROLLBACK_MS_MAX (PODS_WAIT_MS_MAX + PODS_DRAIN_MS + 10000)
+/* running_rollback.c: if a rollback has begun, make it the holder, and correct the weight. */
+void running_rollback_find(struct outlook *o, int64_t now_ms);
 /* obstacles.c: put a changed primary, an invalid spec or an open command in the place of o->holder.
  */
 void obstacles_find(struct outlook *o, int64_t now_ms);

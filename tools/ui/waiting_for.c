@@ -12,8 +12,8 @@
 
 const char *holder_kind_name(enum holder_kind kind)
 {
-    static const char *const names[] = {NULL,     "gate",  "hook", "metric", "pods",   "person",
-                                        "window", "group", "turn", "spec",   "command"};
+    static const char *const names[] = {NULL,     "gate",  "hook", "metric", "pods",    "person",
+                                        "window", "group", "turn", "spec",   "command", "rollback"};
 
     return names[kind];
 }
@@ -562,7 +562,7 @@ double outlook_trouble(const struct outlook *o)
         o->holder.failed_check || o->holder.kind == HOLDER_METRIC || o->waiting.what == FOR_CANARY;
     double failed, unread;
 
-    if (o->holder.is_stuck || o->invalid ||
+    if (o->holder.is_stuck || o->invalid || o->is_rolling_back ||
         (o->holder.kind == HOLDER_COMMAND && strcmp(o->holder.name, "abort") == 0))
         return 1;
     if (!phase_moves(o->status.phase) || !fails)

@@ -128,7 +128,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
           {live.problem ? "Your permissions cannot be checked right now." : "You do not have permission to change it."}
         </p>
       )}
-      {possible.some(({ gate }) => gate === null) && places.map(place)}
+      {(rollout.rollingBack || possible.some(({ gate }) => gate === null)) && places.map(place)}
       <WhatIf rollout={rollout} />
       {possible.filter(({ gate }) => gate !== null).map(button)}
       <p role="status" class="said" ref={status} tabIndex={-1}>

@@ -24,6 +24,8 @@ export interface Row {
   unreadChecks: number;
   unreadThreshold: number;
   paused: boolean;
+  /** A rollback has begun, and the phase is not Failed yet. */
+  rollingBack?: boolean;
   waits: string | null;
   needsPerson: boolean;
   /** How near a release that fails is to its rollback, up to 1; 0 = all is well. */

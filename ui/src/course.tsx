@@ -94,6 +94,7 @@ export function Course({ r, now }: { r: Rollout; now: number }) {
   if (weights.length === 0 || r.phase === "Initialized" || r.phase === "Initializing") return null;
   if (r.phase === "Waiting" && r.steps.length === 0) return null; // nothing has happened, and nothing is foreseen
   if (r.cancelled) weights.push({ at: Date.parse(r.since ?? r.now), weight: r.weight });
+  else if (r.rollingBack) weights.push({ at: Date.parse(r.now), weight: r.weight });
   else if (isPromoted(r.phase)) promote(r, weights);
   else if (r.phase === "Failed") dateRollback(r, weights);
   const foreseen = r.steps.map((s) => ({ at: Math.max(Date.parse(s.at), now), weight: s.weight, promoted: isPromoted(s.phase) }));

@@ -160,7 +160,7 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
         </small>
       </th>
       <td class="c-phase">
-        <Phase phase={row.phase} paused={row.paused} fails={row.trouble > 0} />
+        <Phase row={row} />
       </td>
       <td class="c-share">
         {hasRelease(row.phase) ? (

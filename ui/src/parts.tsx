@@ -1,5 +1,6 @@
 // Small pieces that several views share.
 import type { ComponentChildren } from "preact";
+import type { Row } from "./api";
 import { useLive } from "./live";
 import { isPromoted, percent, phaseMood, type Mood } from "./words";
 
@@ -19,13 +20,18 @@ export const Icon = ({ shape }: { shape: keyof typeof shapes }) => (
   </svg>
 );
 
-export const Phase = ({ phase, paused, fails }: { phase: string; paused?: boolean; fails?: boolean }) => (
-  <span class={`phase ${paused ? "wait" : fails ? "bad" : phaseMood(phase)}`}>
-    <Icon shape={paused ? "pause" : fails ? "warning" : phaseMood(phase)} />
-    {phase || "New"}
-    {paused && ", paused"}
-  </span>
-);
+export function Phase({ row }: { row: Row }) {
+  const paused = row.paused && !row.rollingBack;
+  const fails = row.trouble > 0;
+  return (
+    <span class={`phase ${paused ? "wait" : fails ? "bad" : phaseMood(row.phase)}`}>
+      <Icon shape={paused ? "pause" : fails ? "warning" : phaseMood(row.phase)} />
+      {phaseWords(row)}
+      {paused && ", paused"}
+    </span>
+  );
+}
+export const phaseWords = (row: Row) => (row.rollingBack ? "Rolling back" : row.phase || "New");
 
 const endings: Record<string, Mood> = { promoted: "good", "rolled back": "bad" };
 /** How a release ended, in the words of the flight record. */

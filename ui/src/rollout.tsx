@@ -19,7 +19,7 @@ import { Copy } from "./copy";
 import { Course, isCombined, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
 import { Pods, Serving } from "./pods";
-import { Ending, Fact, gist, Gist, hasRelease, Icon, Phase, sentence, Share, Unheard, Warning } from "./parts";
+import { Ending, Fact, gist, Gist, hasRelease, Icon, Phase, phaseWords, sentence, Share, Unheard, Warning } from "./parts";
 import {
   afterwards,
   ago,
@@ -127,7 +127,9 @@ function Facts({ r, now }: { r: Shown; now: number }) {
       {isUnderWay(r.phase) && hasRelease(r.phase) && !r.stay?.watch && (
         <Fact
           name="Failed checks"
-          note={r.failedChecks > 0 && (left > 0 ? `${left} more, and it is rolled back` : "it is being rolled back")}
+          note={
+            r.failedChecks > 0 && (left > 0 && !r.rollingBack ? `${left} more, and it is rolled back` : "it is being rolled back")
+          }
         >
           {r.failedChecks} of {r.threshold}
         </Fact>
@@ -159,7 +161,7 @@ function Facts({ r, now }: { r: Shown; now: number }) {
           {when(promotionAt, now)}
         </Fact>
       )}
-      {!r.next && r.since && (
+      {!r.next && !r.rollingBack && r.since && (
         <Fact name="Unchanged since" note={ago(r.since, now)}>
           {day(r.since)}
         </Fact>
@@ -191,7 +193,7 @@ function Members({ r }: { r: One }) {
                 </a>
               </th>
               <td data-label="phase">
-                <Phase phase={m.phase} paused={m.paused} fails={m.trouble > 0} />
+                <Phase row={m} />
               </td>
               <td data-label="new version gets" class="short">
                 {hasRelease(m.phase) ? percent(m.weight) : "–"}
@@ -555,8 +557,8 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
   const row = useLive().rows.get(idOf({ namespace, name }));
   const shown: Shown | undefined = r ?? row;
   useEffect(() => {
-    document.title = `${shown ? `${shown.phase} ${hasRelease(shown.phase) ? percent(shown.weight) : ""} · ` : ""}${name} · Coalmine`;
-  }, [name, shown?.phase, shown?.weight]);
+    document.title = `${shown ? `${phaseWords(shown)} ${hasRelease(shown.phase) ? percent(shown.weight) : ""} · ` : ""}${name} · Coalmine`;
+  }, [name, shown?.phase, shown?.rollingBack, shown?.weight]);
   return (
     <main id="main" tabIndex={-1} class="one">
       <p class="kicker">
@@ -565,7 +567,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
           ` · ${[r.strategy, r.inPlace ? "in-place mode" : r.provider && `on ${r.provider}`, r.target, r.testers && `testers send ${r.testers}`].filter(Boolean).join(" · ")}`}
       </p>
       <h1>
-        <bdi>{name}</bdi> {shown && <Phase phase={shown.phase} paused={shown.paused} fails={shown.trouble > 0} />}
+        <bdi>{name}</bdi> {shown && <Phase row={shown} />}
       </h1>
       {shown?.change && (
         <p class="change">

@@ -69,6 +69,27 @@ test("a member links the others, and Abort names those that it takes back", limi
   await page.getByRole("link", { name: "prod/web" }).waitFor();
 });
 
+test("a rollback shows before its phase is written", limit, async () => {
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("link", { name: "web", exact: true }).click();
+  await page.getByText("Next, if all goes well").waitFor();
+  const { uid } = (await world.get(path("web"))).metadata;
+  await world.create("api/v1/namespaces/prod/events", {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: "web.1" },
+    involvedObject: { kind: "Canary", namespace: "prod", name: "web", uid },
+    type: "Warning",
+    reason: "Synced",
+    message: "Canary failed! Scaling down web.prod",
+    lastTimestamp: new Date().toISOString(),
+  });
+  await page.getByRole("heading", { name: /web.*Rolling back/ }).waitFor();
+  assert.doesNotMatch(await page.locator("main").innerText(), /Next|to come|Promoted at/);
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
 test("a cancelled release is not called promoted, and earlier ones need no flight record", limit, async () => {
   const at = "2026-05-01T10:00:00Z";
   const release = (from, to, result) => ({
