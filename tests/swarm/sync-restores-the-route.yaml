@@ -10,4 +10,4 @@ timeline:
 until: 10m
 expect:
   primaryWeight: 100
-  event: list /spec in spec.driftDetection.ignore of the HelmRelease
+  event: list /spec in spec.driftDetection.ignore of the HelmRelease. That stops only drift correction. Every upgrade resets it until you remove the object from the chart

@@ -147,6 +147,15 @@ static const char *helm_remedy(enum watched_field field)
     return "remove the object from the chart";
 }
 
+/* An autoscaler has to stay in the chart, so only its drift correction can be ended. */
+static void add_helm_release_remedy(struct strbuf *out, enum watched_field field)
+{
+    strbuf_adds(out, " in spec.driftDetection.ignore of the HelmRelease");
+    if (field != FIELD_BOUNDS)
+        strbuf_addf(out, ". That stops only drift correction. Every upgrade resets it until you %s",
+                    helm_remedy(field));
+}
+
 static void add_remedy(struct strbuf *out, const struct rewrite *r, struct members m)
 {
     strbuf_adds(out, "To end this, ");
@@ -161,7 +170,7 @@ static void add_remedy(struct strbuf *out, const struct rewrite *r, struct membe
                     " in spec.ignore of the Kustomization (Flux 2.9 or newer), or annotate the "
                     "object in Git with kustomize.toolkit.fluxcd.io/ssa: IfNotPresent");
     else if (strcmp(r->manager, "helm-controller") == 0)
-        strbuf_adds(out, " in spec.driftDetection.ignore of the HelmRelease");
+        add_helm_release_remedy(out, r->field);
     else if (strncmp(r->manager, "argocd", strlen("argocd")) == 0)
         strbuf_adds(out, " in ignoreDifferences of the Application, with the sync option "
                          "RespectIgnoreDifferences=true");
