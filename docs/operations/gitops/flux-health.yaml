@@ -1,4 +1,4 @@
-# A health check for Flux. Merge it into the spec of your Kustomization.
+# A health check for Flux. Merge it into the spec of your Kustomization, or without `wait` into that of your HelmRelease.
 # Flux tries the expressions in this order, and waits while none of them is true.
 spec:
   wait: true
