@@ -10,6 +10,7 @@
 #include "adapters/base/quote.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
+#include "tools/paths/folders.h"
 #include "tools/paths/input.h"
 #include "tools/prove/policy.h"
 #include "tools/prove/prove_print.h"
@@ -104,20 +105,6 @@ static const char *story_path(struct proving *p, const char *folder, const struc
     return path;
 }
 
-/* As mkdir -p. False, with errno. */
-static bool make_folders(struct arena *arena, const char *folder)
-{
-    for (const char *end = folder; *end;) {
-        const char *part;
-
-        end += 1 + strcspn(end + 1, "/");
-        part = arena_printf(arena, "%.*s", (int)(end - folder), folder);
-        if (!part || (mkdir(part, 0777) != 0 && errno != EEXIST))
-            return false;
-    }
-    return true;
-}
-
 /* Returns the file's path, or NULL. */
 static const char *write_story(struct proving *p, const struct subject *s, const char *id,
                                const char *title, const struct prove_story *story)
@@ -131,7 +118,7 @@ static const char *write_story(struct proving *p, const struct subject *s, const
     do
         path = story_path(p, folder, &s->canary.spec, id);
     while (path && would_change_input(p, path, &text));
-    if (!path || !make_folders(p->manifests.arena, folder) || !file_write(path, &text)) {
+    if (!path || !folders_make(p->manifests.arena, folder) || !file_write(path, &text)) {
         fprintf(stderr, "coalmine prove: cannot write an example to %s: %s\n", folder,
                 strerror(errno));
         p->unknown = true;

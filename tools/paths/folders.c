@@ -1,3 +1,5 @@
+/* NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): for realpath */
+#define _XOPEN_SOURCE 700
 #include "tools/paths/folders.h"
 
 #include <dirent.h>
@@ -148,4 +150,54 @@ void folders_walk(const struct folder_walk *how, const char *folder)
     if (!w.arena || arena_failed(w.arena))
         how->on_error(how->ctx, folder, ENOMEM);
     arena_free(w.arena);
+}
+
+bool folders_make(struct arena *arena, const char *folder)
+{
+    for (const char *end = folder; *end;) {
+        const char *part;
+
+        end += 1 + strcspn(end + 1, "/");
+        part = arena_printf(arena, "%.*s", (int)(end - folder), folder);
+        if (!part || (mkdir(part, 0777) != 0 && errno != EEXIST))
+            return false;
+    }
+    return true;
+}
+
+const char *path_folder(struct arena *arena, const char *file)
+{
+    const char *slash = strrchr(file, '/');
+
+    return slash ? or_default(arena_strndup(arena, file, (size_t)(slash - file) + 1), "") : "./";
+}
+
+/* The absolute path with a slash at its end. NULL, with errno. */
+static const char *resolve(struct arena *arena, const char *path)
+{
+    char *real = realpath(path, NULL);
+    const char *made;
+
+    if (!real)
+        return NULL;
+    made = arena_printf(arena, "%s%s", real, real[1] ? "/" : "");
+    free(real);
+    return made;
+}
+
+const char *path_from(struct arena *arena, const char *folder, const char *path)
+{
+    const char *from = resolve(arena, folder), *to = from ? resolve(arena, path) : NULL;
+    size_t shared = 0;
+
+    if (!to)
+        return NULL;
+    for (size_t i = 0; from[i] && from[i] == to[i]; i++)
+        shared = from[i] == '/' ? i + 1 : shared;
+    to += shared;
+    for (const char *at = from + shared; to && *at; at++)
+        to = *at == '/' ? arena_printf(arena, "../%s", to) : to;
+    if (!to)
+        return NULL;
+    return *to ? arena_strndup(arena, to, strlen(to) - 1) : ".";
 }

@@ -1,46 +1,15 @@
-/* NOLINTNEXTLINE(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): for realpath */
-#define _XOPEN_SOURCE 700
 #include "tools/replay/scenario_refer.h"
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/flight/scenario_of.h"
-#include "adapters/manifest/place.h"
 #include "adapters/yaml/node.h"
 #include "tools/args/args.h"
-
-/* The absolute path with a slash at its end; NULL after telling why there is none. */
-static const char *resolve(struct arena *arena, const char *path)
-{
-    char *real = realpath(path, NULL);
-    const char *made = real ? arena_printf(arena, "%s%s", real, real[1] ? "/" : "") : NULL;
-
-    if (!real)
-        fprintf(stderr, "coalmine scenario: %s: %s\n", path, strerror(errno));
-    free(real);
-    return made;
-}
-
-/* The way from one resolved path to another. */
-static cJSON *way_between(const char *from, const char *to)
-{
-    struct strbuf way = STRBUF_INIT;
-    size_t shared = 0;
-    cJSON *made;
-
-    for (size_t i = 0; from[i] && from[i] == to[i]; i++)
-        shared = from[i] == '/' ? i + 1 : shared;
-    for (const char *at = from + shared; *at; at++)
-        strbuf_adds(&way, *at == '/' ? "../" : "");
-    strbuf_adds(&way, to + shared);
-    made = way.len > 0 ? build_strf("%.*s", (int)way.len - 1, strbuf_str(&way)) : build_str(".");
-    strbuf_release(&way);
-    return made;
-}
+#include "tools/paths/folders.h"
 
 static cJSON *parse(const struct strbuf *scenario, struct arena *arena)
 {
@@ -82,15 +51,20 @@ static void refer(cJSON *all, cJSON *path)
 int scenario_refer(struct strbuf *scenario, const char *file, const char *manifests,
                    struct arena *arena)
 {
-    const char *folder = arena_printf(arena, "%.*s%s", (int)place_of_file(file), file,
-                                      place_of_file(file) > 0 ? "/" : ".");
-    const char *from = folder ? resolve(arena, folder) : NULL;
-    const char *to = from ? resolve(arena, manifests) : NULL;
-    cJSON *all = to ? parse(scenario, arena) : NULL;
+    const char *folder = path_folder(arena, file);
+    const bool has_folder = access(folder, F_OK) == 0;
+    const char *path = has_folder ? path_from(arena, folder, manifests) : NULL;
+    cJSON *all;
 
+    if (!path) {
+        fprintf(stderr, "coalmine scenario: %s: %s\n", has_folder ? manifests : folder,
+                strerror(errno));
+        return has_folder ? EXIT_INPUT : EXIT_WORLD;
+    }
+    all = parse(scenario, arena);
     if (!all)
-        return from && !to ? EXIT_INPUT : EXIT_WORLD;
-    refer(all, way_between(from, to));
+        return EXIT_WORLD;
+    refer(all, build_str(path));
     strbuf_clear(scenario);
     scenario_print(all, scenario);
     return EXIT_YES;
