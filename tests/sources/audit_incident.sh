@@ -2,8 +2,8 @@
 # `audit --incident` replays what a real Prometheus has recorded.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-command -v promtool >/dev/null || skip 'no promtool'
-command -v prometheus >/dev/null || skip 'no prometheus'
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
 now=$(date +%s)
 begin=$((now / 60 * 60 - 5 * 3600)) # of all incidents
 
@@ -72,13 +72,7 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
     service fixed 'm > 19 ? 6000 : -1' 0.001 0 $fix-aaaaa
     echo '# EOF'
 } >"$work/history"
-exits 0 promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$work/history" "$work/data"
-address=127.0.0.1:$("$root/tests/cluster/free_port")
-echo "global: {query_log_file: $work/queries}" >"$work/prometheus.yaml"
-prometheus --config.file="$work/prometheus.yaml" --storage.tsdb.path="$work/data" --web.listen-address="$address" >"$work/server.log" 2>&1 &
-server=$!
-trap 'kill $server; wait; rm -rf "$work"' EXIT
-exits 0 curl -fs --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://$address/-/ready"
+serve_past "$work/history"
 fetch=(--prometheus "http://$address")
 
 errors='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}'
@@ -171,11 +165,13 @@ test_a_slowdown_needs_a_metric_of_latency() {
 
 test_a_canary_without_a_metric_of_errors_stops_none() {
     canary broken "$latency"
-    replay 1 "${fetch[@]}"
+    replay 1 "${fetch[@]}" --save tests/blind.yaml
+    says 'add a metric that sees the incident'
     says 'errors unknown unknown'
     does_not_say 'In the real incident'
     canary broken ''
-    replay 1 "${fetch[@]}"
+    replay 1 "${fetch[@]}" --save tests/empty.yaml
+    says 'nothing is saved'
     says 'would have promoted'
     says 'the error rate (no metric of the Canary asks for it'
 }
@@ -360,6 +356,47 @@ test_the_canaries_of_init_stop_it() {
         replay 0 "${fetch[@]}"
         has '.canary == "shop/app" and .rollback.p == 1 and .rollback.failedRequests < 3600 and (.incident.during.failed - 36000 | fabs) < 200'
     done
+}
+
+after_edit() { # EXIT SED: of the saved tests
+    sed -Ei.before "$2" canary.yaml
+    ! cmp -s canary.yaml canary.yaml.before || fail "$2 changes nothing"
+    exits "$1" "$coalmine" test --require-expect tests
+    mv canary.yaml.before canary.yaml
+}
+
+test_a_saved_incident_guards_the_canaries_of_init() {
+    deployment
+    for options in '' --queries --in-place '--provider istio'; do
+        # shellcheck disable=SC2086 # several words
+        exits 0 "$coalmine" init app.yaml "${fetch[@]}" $options
+        cp "$out" canary.yaml
+        rm -rf tests
+        replay 0 "${fetch[@]}" --save tests/outage.yaml
+        does_not_say warning
+        exits 0 "$coalmine" test --require-expect tests
+        says '2 passed'
+        after_edit 1 's/min: 99/min: 60/'
+        after_edit 1 's/threshold: 3/threshold: 30/'
+        after_edit 1 's/stepWeights: \[.*\]/stepWeights: [50, 75]/'
+        after_edit 0 's/min: 99/min: 99.5/; s/threshold: 3/threshold: 1/'
+    done
+}
+
+test_a_saved_slowdown_begins_when_the_real_one_did() {
+    canary slow
+    replay 1 "${fetch[@]}" --incident "$(at -10)" --save tests/slow.yaml
+    says 'a failing test'
+    # Half of the requests take 1 to 2.5 s, so the 99th percentile is 2.47 s.
+    after_edit 0 's/stepWeight: 10/stepWeight: 2/; s/max: 500/max: 2400/'
+    after_edit 1 's/stepWeight: 10/stepWeight: 2/; s/max: 500/max: 2500/'
+}
+
+test_a_saved_incident_has_the_errors_of_the_new_version() {
+    canary caught "$errors" 'iterations: 5, webhooks: [{name: load, url: "http://tester/", metadata: {cmd: "hey -z 1m -q 10 -c 2 http://caught-canary.shop/"}}]'
+    replay 0 "${fetch[@]}" --save tests/caught.yaml
+    after_edit 0 's/min: 99/min: 71/'
+    after_edit 1 's/min: 99/min: 69/'
 }
 
 test_a_deployment_needs_no_canary_yet() {

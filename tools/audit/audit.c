@@ -1,6 +1,6 @@
 #include "tools/audit/audit.h"
 #include "tools/audit/gains.h"
-#include "tools/audit/incident.h"
+#include "tools/audit/incident_save.h"
 
 #include <errno.h>
 #include <sqlite3.h>
@@ -323,6 +323,11 @@ static void judge_incident(void *ctx, size_t worker, size_t piece)
     e.canary.why_not = why;
     described = e.name && incident_describe(a, &e, &s, &incident);
     pthread_mutex_lock(&a->past.lock);
+    if (args_has(a->past.args, "save")) {
+        const int code = incident_save(a, &s, &incident, &a->saved);
+
+        a->code = code != 0 ? code : a->code;
+    }
     count(&a->totals, &e, &s);
     j->out_of_memory = j->out_of_memory || !described;
     show_progress("replaying", ++j->done, a->count);
@@ -354,5 +359,6 @@ void audit_release(struct audit *a)
     past_release(&a->past);
     store_close(a->store);
     spool_free(a->spool);
+    strbuf_release(&a->saved);
     arena_free(a->arena);
 }

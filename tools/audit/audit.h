@@ -47,6 +47,7 @@ struct audit {
     size_t object_count;                  /* that were read from it */
     struct audit_totals totals, existing; /* of all Canaries, and of those that exist */
     struct gain_totals gains;
+    struct strbuf saved; /* what --save has to say after the answer */
     bool has_budget; /* the user has given one */
     int code;        /* the exit code for what has gone wrong with single Canaries, or 0 */
 };

@@ -34,19 +34,19 @@ static void measure_latency(const struct history *h, struct slots slots, double 
     f->exceeds_buckets = (double)buckets[h->bound_count] > (1 - quantile) * (double)timed;
 }
 
-static struct incident_figures measure(const struct incident *x, struct slots slots,
-                                       bool has_errors)
+struct incident_figures incident_measure(const struct incident *x, const struct history *h,
+                                         struct slots slots)
 {
-    const struct history_sum sum = history_sum(x->history, slots.first, slots.end - slots.first);
+    const struct history_sum sum = history_sum(h, slots.first, slots.end - slots.first);
     struct incident_figures f = {.requests = sum.requests,
                                  .failed = sum.failed,
-                                 .data_ms = sum.slots * x->history->step_ms,
+                                 .data_ms = sum.slots * h->step_ms,
                                  .errors = (double)NAN,
                                  .latency_ms = (double)NAN};
 
-    if (has_errors && sum.requests > 0)
+    if (x->has_errors && sum.requests > 0)
         f.errors = (double)sum.failed / (double)sum.requests;
-    measure_latency(x->history, slots, x->quantile, &f);
+    measure_latency(h, slots, x->quantile, &f);
     return f;
 }
 
@@ -140,12 +140,12 @@ static bool make_old_version(struct whatif_setup *s, const struct incident *x, s
 
 /*
  * Copy the columns [first, end) of the slots `part`. A slot in which the first of them counts
- * nothing gets the sum of the slots `alike`.
+ * nothing gets the sum of the slots `alike`, without the bad slots of the hour before.
  */
 static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct slots part,
                          struct slots alike, struct history *to)
 {
-    const struct history *h = x->history;
+    const struct history *h = x->usual;
     const uint64_t divisor = 1 + incident_period_sum(h, alike, first) / INT32_MAX;
 
     for (uint32_t column = first; column < end; column++) {
@@ -211,6 +211,21 @@ static bool use_own_series(struct whatif_setup *s, struct incident *x)
     else
         x->deploys.suspect.version = NULL;
     return own != NULL;
+}
+
+/* False: memory is out. */
+static bool measure_periods(struct arena *arena, struct incident *x)
+{
+    struct history *usual = copy_history(arena, x->history);
+
+    if (!usual)
+        return false;
+    incident_period_drop_bad(usual, x->period.before);
+    x->usual = usual;
+    x->earlier_ms = incident_period_earlier(x->history, &x->period);
+    x->before = incident_measure(x, x->history, x->period.before);
+    x->during = incident_measure(x, x->history, x->period.during);
+    return true;
 }
 
 /* ---- the replays ---- */
@@ -329,14 +344,10 @@ struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
                                                x->time->from_ms, " to tell what is healthy")};
     read_bounds(s, x);
     note_lacks(s, series, x->time->from_ms);
-    if (h) {
-        x->history = h;
-        if (!use_own_series(s, x))
-            return (struct why_not){OBSTACLE_OTHER, "out of memory"};
-        x->earlier_ms = incident_period_earlier(x->history, &x->period);
-        x->before = measure(x, x->period.before, series->of_errors || s->is_generated);
-        x->during = measure(x, x->period.during, series->of_errors || s->is_generated);
-    }
+    x->history = h;
+    x->has_errors = series->of_errors || s->is_generated;
+    if (h && !(use_own_series(s, x) && measure_periods(s->arena, x)))
+        return (struct why_not){OBSTACLE_OTHER, "out of memory"};
     if (x->period.vanished_ms > 0)
         return (struct why_not){OBSTACLE_VANISHED,
                                 text_with_time(s->arena, x, "its requests vanish at",

@@ -32,6 +32,8 @@ struct incident {
     struct deploys deploys;
     ms_t service_worse_ms; /* the worse_ms of the whole service */
     ms_t earlier_ms;       /* as incident_period_earlier() */
+    const struct history *usual; /* the history without the bad slots of the hour before */
+    bool has_errors;             /* the history counts them */
     struct incident_figures before, during;
     double quantile;                           /* of the latency, or POLICY_MEAN */
     double allowed_errors, allowed_latency_ms; /* by the Canary's bounds; NaN = it has none */
@@ -50,6 +52,10 @@ struct incident {
 struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
                                const struct primary_series *series, struct incident *ret_incident);
 
+/* `h` is x->history or x->usual. */
+struct incident_figures incident_measure(const struct incident *x, const struct history *h,
+                                         struct slots slots);
+
 /* Has the service, or the new version, become worse within the replayed period? */
 static inline bool incident_is_seen(const struct incident *x)
 {
@@ -59,7 +65,7 @@ static inline bool incident_is_seen(const struct incident *x)
 
 /* ---- what is said (incident_write.c) ---- */
 
-/* Whose requests were replayed: "the whole service", "the target" */
+/* "the whole service did from 2026-03-03 14:30 to 14:50 UTC" */
 void incident_add_source(struct strbuf *out, const struct incident *x);
 /* Spool the result of an entry. False: memory is out. */
 bool incident_describe(const struct audit *a, const struct audit_entry *e,

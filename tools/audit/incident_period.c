@@ -143,6 +143,16 @@ static bool is_bad_slot(const struct search *x, uint32_t slot)
     return false;
 }
 
+void incident_period_drop_bad(struct history *h, struct slots slots)
+{
+    struct search x = {.h = h};
+
+    add_signals(&x, slots);
+    for (uint32_t i = slots.first; i < slots.end; i++)
+        if (is_bad_slot(&x, i))
+            history_column(h, HISTORY_REQUESTS)[i] = HISTORY_GAP;
+}
+
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p)
 {
     const uint32_t first = p->worse_ms > incident_slot_ms(h, p->during.first)

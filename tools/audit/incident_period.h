@@ -37,6 +37,8 @@ bool incident_period_find(const struct history *h, const struct incident_time *t
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
 /* If the hour before is clearly worse than the incident, when its worst stretch began; or 0. */
 ms_t incident_period_earlier(const struct history *h, const struct incident_period *p);
+/* Turn those of these slots into gaps that are clearly worse than the rest. */
+void incident_period_drop_bad(struct history *h, struct slots slots);
 /* The sum of a column over the slots that have data. */
 uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column);
 

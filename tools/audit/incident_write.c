@@ -224,6 +224,8 @@ void incident_add_source(struct strbuf *out, const struct incident *x)
         strbuf_adds(out, "the target and then the primary");
     else
         strbuf_adds(out, "the target");
+    strbuf_adds(out, " did from ");
+    incident_time_add_period(out, x->time, from_ms(x), to_ms(x));
 }
 
 static void add_period(struct strbuf *out, const struct subject *of)
@@ -239,8 +241,6 @@ static void add_period(struct strbuf *out, const struct subject *of)
 
     strbuf_adds(out, "The new version behaves as ");
     incident_add_source(out, x);
-    strbuf_adds(out, " did from ");
-    incident_time_add_period(out, x->time, from_ms(x), to_ms(x));
     strbuf_addf(out, "%s.", ends[x->period.end]);
     if (x->rollback.share < INCIDENT_RARE || x->rollback.median_ms > to_ms(x) - from_ms(x))
         strbuf_adds(out, " Those minutes repeat until the release ends.");

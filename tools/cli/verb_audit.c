@@ -2,7 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "tools/audit/incident.h"
+#include "tools/audit/incident_save.h"
 #include "tools/cli/verbs.h"
 #include "tools/init/clusters.h"
 
@@ -110,6 +110,21 @@ static int add_deployments(struct audit *a, const struct args *args)
     return EXIT_INPUT;
 }
 
+/* A scenario refers to one Canary, which must be in a file. */
+static int check_saved_canary(const struct audit *a, const struct args *args)
+{
+    if (a->count == 0 || args_has(args, "deployments"))
+        return usage_error(args,
+                           "--save needs a Canary in the files, and %s; `coalmine init` writes one "
+                           "for a Deployment",
+                           a->count == 0 ? "none was found" : "excludes --deployments");
+    if (a->count > 1)
+        return usage_error(
+            args, "--save needs one Canary, and the files have %zu; give --name, or fewer files",
+            a->count);
+    return 0;
+}
+
 static int open_db(struct audit *a, const char *path)
 {
     char error[512];
@@ -145,6 +160,8 @@ static int answer_incident(const struct audit *a, const struct args *args)
         incident_write_json(stdout, a);
     else
         incident_write_text(stdout, a, strcmp(form, "wide") == 0);
+    fflush(stdout);
+    fputs(strbuf_str(&a->saved), stderr);
     if (audit_check_spool(a) != 0)
         return EXIT_WORLD;
     if (a->code != 0)
@@ -158,12 +175,13 @@ static int answer_incident(const struct audit *a, const struct args *args)
 
 static int run(const struct args *args)
 {
-    const bool replays = args_has(args, "incident");
+    const bool replays = args_has(args, "incident"), saves = args_has(args, "save");
     struct audit a = {0};
     int64_t runs, seed, threads;
     int rc;
 
     if (!read_budget(args, &a.budget) || (replays && !read_incident_budget(args, &a.budget)) ||
+        (saves && !incident_save_check(args)) ||
         !args_int(args, "runs", 100, 1000000, 4000, &runs) ||
         !args_int(args, "seed", 0, INT64_MAX, 1, &seed) ||
         !args_int(args, "threads", 1, 1024, 0, &threads) ||
@@ -173,6 +191,8 @@ static int run(const struct args *args)
     a.runs = (uint32_t)runs;
     a.seed = (uint64_t)seed;
     rc = read_canaries(&a, args);
+    if (rc == 0 && saves)
+        rc = check_saved_canary(&a, args);
     if (rc == 0)
         rc = (a.of_cluster ? past_open_in_cluster : past_open)(&a.past, args, a.arena,
                                                                args_get(args, "db", NULL));
@@ -199,6 +219,7 @@ const struct verb verb_audit = {
     .options =
         (const struct option_spec[]){
             {.name = "incident", .value = "FROM[..TO]"},
+            {.name = "save", .value = "FILE"},
             {.name = "max-false-rollbacks", .value = "SHARE", .fallback = "2%"},
             {.name = "catch", .value = "ERRORS[@CHANCE]", .fallback = "5%@95%"},
             OUTPUT_OPTION("text|wide|json"),

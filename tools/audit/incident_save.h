@@ -1,0 +1,35 @@
+/* tools/audit/incident_save.h — `audit --incident --save`: a replayed incident as two scenarios. */
+#ifndef COALMINE_AUDIT_INCIDENT_SAVE_H
+#define COALMINE_AUDIT_INCIDENT_SAVE_H
+
+#include "tools/audit/incident.h"
+
+/* Can the command line's --save work? False after a usage error. */
+bool incident_save_check(const struct args *args);
+/*
+ * Write and run the scenario and its healthy control. What the user must know is added to `talk`.
+ * Returns 0, or an exit code if a file cannot be read or written.
+ */
+int incident_save(const struct audit *a, const struct whatif_setup *s, const struct incident *x,
+                  struct strbuf *talk);
+
+/* ---- the text (incident_scenario.c, incident_model.c) ---- */
+
+struct saved_incident {
+    const struct audit *audit;
+    const struct whatif_setup *setup;
+    const struct incident *x;
+    const char *folder;                       /* of both files; it exists */
+    const char *why_good[POLICY_METRICS_MAX]; /* by metric: why it always passes; or NULL */
+    bool limits_weight;                       /* a trial run was rolled back, with these steps: */
+    int32_t first_weight, top_weight;
+};
+
+void incident_add_scenario(struct strbuf *out, const struct saved_incident *saved);
+void incident_add_control(struct strbuf *out, const struct saved_incident *saved);
+/* The field `model`, with the hour before as every version. */
+void incident_add_healthy_model(struct strbuf *out, const struct saved_incident *saved);
+/* The lines that follow it for the version v2. */
+void incident_add_bad_version(struct strbuf *out, const struct saved_incident *saved);
+
+#endif
