@@ -207,6 +207,16 @@ static ms_t analysis_ends_ms(const struct traffic_log *log, ms_t after_ms)
     return MS_NEVER;
 }
 
+/* When do failed checks next begin a rollback? The phase changes only once its pods have drained.
+ */
+static ms_t rollback_begins_ms(const struct traffic_log *log, ms_t after_ms)
+{
+    for (const struct log_message *m = log->messages; m < log->messages + log->message_count; m++)
+        if (m->at_ms > after_ms && strstr(m->text, "failed checks threshold reached"))
+            return m->at_ms;
+    return MS_NEVER;
+}
+
 /* When does the Canary next come to rest, or begin another release? */
 static ms_t release_ends_ms(const struct traffic_log *log, ms_t after_ms)
 {
@@ -225,13 +235,16 @@ int run_moment_s(const struct sequence *s, const struct run *run, enum moment mo
     const struct traffic_log *log = run->log;
     const ms_t action_ms = last_action_s(s, run) * 1000LL;
     const ms_t promotion_ms = traffic_log_enters(log, PHASE_PROMOTING, action_ms);
+    const ms_t rollback_ms = rollback_begins_ms(log, action_ms);
     const int start_s = seconds_after(action_ms, 25);
     const int late_s = seconds_after(promotion_ms, s->startup_s + 15);
 
     if (moment == AT_START)
         return release_ends_ms(log, start_s * 1000LL) != MS_NEVER ? start_s : 0;
     if (moment == AT_ANALYSIS)
-        return seconds_after(analysis_ends_ms(log, action_ms + 60000), -15);
+        return seconds_after(least(analysis_ends_ms(log, action_ms + 60000), rollback_ms), -15);
+    if (moment == AT_ROLLBACK)
+        return seconds_after(rollback_ms, 10);
     if (moment == AT_PROMOTION)
         return seconds_after(promotion_ms, 10);
     if (moment == AT_LATE)

@@ -25,7 +25,8 @@ const struct action all_actions[ACTION_KINDS] = {
 /* clang-format on */
 
 static const char *const mode_names[MODES] = {"router", "pods", "inplace"};
-static const char *const moment_names[MOMENTS] = {"start", "analysis", "promotion", "late", "rest"};
+static const char *const moment_names[MOMENTS] = {"start",     "analysis", "rollback",
+                                                  "promotion", "late",     "rest"};
 
 struct sequence sequence_empty(enum mode mode, bool has_quick_revert, int pods, int startup_s)
 {
