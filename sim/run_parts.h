@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "engine/command_fit.h"
 #include "sim/evq.h"
 #include "sim/members.h"
 #include "sim/run.h"
@@ -21,6 +22,18 @@ enum {
     EV_PODS,     /* pods may have become ready */
     EV_REACT,    /* the operator sees that the target was pushed or has lost pods */
     EV_CALL,     /* its group wants something of it, or its turn has come */
+};
+
+/* A person's last command, and what run_commands.c must remember to know its release. */
+struct commands {
+    enum command last; /* COMMAND_NONE once it is obeyed or refused */
+    struct release_id meant;
+    bool waits_for_tick;       /* it has come during a tick that cannot be ended early */
+    bool is_deferred;          /* it waits for its release to begin */
+    struct release_id at_gate; /* the release that the last tick left waiting; or all zero */
+    ms_t unseen_until_ms;
+    bool has_replaced; /* the running release has replaced another one in its analysis */
+    ms_t replaced_ms;
 };
 
 /* One Canary under way. */
@@ -64,8 +77,7 @@ struct actor {
     int16_t lost;      /* percent of requests that meet no pod, as last reported */
     ms_t lost_since_ms;
     ms_t pods_ms;     /* when the next pods are expected, MS_NEVER = none */
-    revision_t waits; /* the release that the last tick left waiting at a gate; 0 = none */
-    ms_t unseen_until_ms;
+    struct commands commands;
     uint64_t news;          /* in place: what the last tick has seen, or was called for */
     struct hurry hurry;
     struct routes_row told; /* in place: the last ROW_ROUTES */
@@ -136,6 +148,16 @@ void actor_put_effect(struct sim *s, struct actor *a, const struct ask *ask,
                       const struct answer *answer);
 void actor_follow_step(struct sim *s, struct actor *a);
 void actor_follow_save(struct sim *s, struct actor *a, const struct answer *answer);
+
+/* ---- run_commands.c ---- */
+
+/* These two return whether the engine has just got a command, which needs a TICK_COMMAND. */
+bool commands_send(struct sim *s, struct actor *a, enum command command);
+bool commands_after_tick(struct sim *s, struct actor *a);
+void commands_before_tick(struct sim *s, struct actor *a);
+void commands_before_save(const struct sim *s, struct actor *a, const struct save *save);
+/* For hurry_facts.awaits_promote. */
+bool commands_await_promote(const struct actor *a);
 
 /* ---- run_ticks.c ---- */
 

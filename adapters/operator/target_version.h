@@ -8,6 +8,7 @@
 #include "adapters/kube/client.h"
 #include "adapters/operator/stored.h"
 #include "adapters/workload/workload.h"
+#include "engine/command_fit.h"
 
 struct target_version {
     char revision[WORKLOAD_HASH_SIZE]; /* as in lastAppliedSpec; "" = the target cannot be read */
@@ -24,12 +25,13 @@ bool target_version_is_unseen(const struct target_version *version, const cJSON 
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary);
 
+/* Convert a name that release_name() has made, or that a person has typed. */
+struct release_id release_id_of(const char *name);
+/* The facts that the Canary's status gives: all but `memory`, `is_unseen` and the target. */
+struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms);
 /* Is `meant` this release? A name without configs fits any configs. An unknown name fits too. */
 bool release_fits(const char *meant, const char *release);
-/*
- * Has a push replaced a running release so lately that a person may still mean the old one?
- * `target` names what the target has now.
- */
+/* promote_is_ambiguous() for a client. `target` names what the target has now. */
 bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms);
 /* The target as the operator saw it last, from a state (stored.h). */
 struct target_seen target_seen_read(const cJSON *state);

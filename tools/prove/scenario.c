@@ -260,6 +260,18 @@ static bool has_emergency(const struct prove_story *story)
     return false;
 }
 
+/* The prover gives a command to the engine at once, whichever release it would mean. */
+static bool has_command_and_deploy(const struct prove_story *story)
+{
+    bool has_command = false, has_deploy = false;
+
+    for (size_t i = 0; i < story->scene_count; i++) {
+        has_command |= story->scenes[i].cause == BY_ABORT || story->scenes[i].cause == BY_APPROVE;
+        has_deploy |= (story->scenes[i].facts & MOVE_NEW_VERSION) != 0;
+    }
+    return has_command && has_deploy;
+}
+
 void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, const char *title,
                        const struct prove_story *story)
 {
@@ -273,7 +285,9 @@ void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, c
     strbuf_addc(out, '\n');
     add_profile(&w);
     strbuf_addf(out, "world: {replicas: 4, startup: 0s%s%s}\n",
-                w.spec->in_place || has_emergency(story) ? ", regularTicks: true" : "",
+                w.spec->in_place || has_emergency(story) || has_command_and_deploy(story)
+                    ? ", regularTicks: true"
+                    : "",
                 w.spec->pods.recreates ? ", deployment: {strategy: Recreate}" : "");
     add_timeline(&w);
     w.heading = "metrics:\n";

@@ -14,6 +14,7 @@
 #include "adapters/operator/keep/keep.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/workload/pod_crashes.h"
+#include "engine/command_fit.h"
 #include "engine/fleet.h"
 #include "engine/hurry.h"
 
@@ -262,18 +263,12 @@ const struct job *shared_target_owner(const struct op_tick *t);
 
 /* ---- which release a command means: command_meaning.c ---- */
 
-/* These commands hold only for the very revision that the person saw, with its configs. */
-bool command_lets_release_go_on(enum command command);
 /* Say who has asked for it, and note in `w` which release it means. This happens once. */
 void command_acknowledge(struct op_tick *t, struct queued_command *w);
 /* A tick may wait minutes for pods. Tell of its rollback now, and acknowledge new commands. */
 void answer_before_wait(struct op_tick *t);
-enum command_fit {
-    FIT_NOW,
-    FIT_LATER, /* it means a push whose release has not begun */
-    FIT_NEVER  /* it would hit another release than it means */
-};
-enum command_fit command_fit_of(struct op_tick *t, struct queued_command *w);
+/* Ask command_fit(). The result is never FIT_NEEDS_TARGET. */
+struct command_decision command_decide(struct op_tick *t, struct queued_command *w);
 /* Has an abort ended only the release before the push that it means? */
 bool command_leaves_push(struct op_tick *t, const struct queued_command *w);
 

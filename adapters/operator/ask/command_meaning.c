@@ -1,9 +1,4 @@
-/*
- * Which release a command means, and whether the engine may have the command now.
- *
- * The engine obeys for the release that the status names. A command may mean a push that the status
- * does not name yet, and must never hit a push that came after it.
- */
+/* Reads which release a command names, and the facts that engine/command_fit.h decides by. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,15 +14,21 @@
 
 /* What the status names, and what the target has. A name is "" if it is not known. */
 struct releases {
-    struct status status;
+    struct command_facts facts;
     char shown[RELEASE_NAME_SIZE], target[RELEASE_NAME_SIZE];
 };
 
+static int64_t wall_ms(const struct op_tick *t)
+{
+    return t->op->o.clock->wall_ms(t->op->o.clock->self);
+}
+
 static struct releases releases_shown(struct op_tick *t)
 {
-    struct releases r = {0};
+    struct releases r = {.facts = command_facts_read(newest(t), wall_ms(t))};
 
-    status_read(newest(t), &r.status);
+    r.facts.memory = t->job->rollout->release.memory;
+    r.facts.is_unseen = r.facts.status.phase == PHASE_WAITING && waiting_is_unseen(t);
     release_read(newest(t), r.shown);
     return r;
 }
@@ -37,16 +38,8 @@ static void read_target(struct op_tick *t, struct releases *r)
     t->reads.past_caches++;
     (void)release_of_target(t, r->target);
     t->reads.past_caches--;
-}
-
-static int64_t wall_ms(const struct op_tick *t)
-{
-    return t->op->o.clock->wall_ms(t->op->o.clock->self);
-}
-
-bool command_lets_release_go_on(enum command command)
-{
-    return command == COMMAND_PROMOTE || command == COMMAND_APPROVE;
+    r->facts.target = release_id_of(r->target);
+    r->facts.has_read_target = true;
 }
 
 /* ---- a command for the target as it was when the command was sent ---- */
@@ -88,6 +81,19 @@ static void bind_to_target(struct op_tick *t, struct queued_command *w, const cJ
                  configs ? configs : (strchr(r->target, '.') ? ".none" : ""));
 }
 
+/* False unless an earlier process has accepted this command, and stored its release. */
+static bool bind_as_recorded(struct op_tick *t, struct queued_command *w)
+{
+    cJSON *record = release_record_parse(json_get(newest(t), "status"));
+    const char *release = json_text(record, "commandFor");
+    const bool is_recorded = *release && json_int(record, "command", -1) == command_hash(w->text);
+
+    if (is_recorded)
+        snprintf(w->release, sizeof w->release, "%s", release);
+    json_free(record);
+    return is_recorded;
+}
+
 /* False if a promote has to name its release. */
 static bool bind_release(struct op_tick *t, struct queued_command *w, const cJSON *parsed)
 {
@@ -96,13 +102,12 @@ static bool bind_release(struct op_tick *t, struct queued_command *w, const cJSO
     if (*json_text(parsed, "revision"))
         snprintf(w->release, sizeof w->release, "%s", json_text(parsed, "revision"));
     if (!json_get(parsed, "target") ||
-        (w->command != COMMAND_PROMOTE && w->command != COMMAND_ABORT))
+        (w->command != COMMAND_PROMOTE && w->command != COMMAND_ABORT) || bind_as_recorded(t, w))
         return true;
     read_target(t, &r);
     bind_to_target(t, w, parsed, &r);
-    return w->command == COMMAND_ABORT || t->job->rollout->release.memory.rolling_back ||
-           !release_fits(w->release, r.target) ||
-           !release_was_just_replaced(newest(t), r.target, wall_ms(t));
+    return w->command == COMMAND_ABORT || !release_fits(w->release, r.target) ||
+           !promote_is_ambiguous(&r.facts);
 }
 
 static void tell_asked(struct op_tick *t, enum command command, const cJSON *parsed)
@@ -171,80 +176,29 @@ void answer_before_wait(struct op_tick *t)
 
 /* ---- may the engine have it? ---- */
 
-/* Does the command mean a push that has come after the release under way? */
-static bool means_next_push(const char *meant, const struct releases *r)
+struct command_decision command_decide(struct op_tick *t, struct queued_command *w)
 {
-    return *r->target && release_fits(meant, r->target) && !release_fits(meant, r->shown);
-}
-
-/* An abort must not stop the revert that undoes this promotion. Only a promote ends a pause. */
-static enum command_fit fit_in_promotion(struct op_tick *t, const struct queued_command *w,
-                                         const char *meant, struct releases *r)
-{
-    const char *promoted = json_text(json_get(newest(t), "status"), "lastPromotedSpec");
-    const bool passes_pause = w->command == COMMAND_PROMOTE && spec_has_shortcuts(t->spec);
-    const bool is_halted =
-        t->spec->suspend || (t->job->rollout->release.memory.paused && !passes_pause);
-
-    if (w->command == COMMAND_APPROVE || release_fits(w->release, r->shown) || is_halted)
-        return FIT_NOW; /* the engine refuses it */
-    read_target(t, r);
-    if (!release_fits(meant, r->target))
-        return FIT_NEVER;
-    if (w->command == COMMAND_ABORT && release_fits(promoted, r->target))
-        return FIT_NOW;
-    return FIT_LATER;
-}
-
-/*
- * A command that names no release is bound here to the release under way, or at rest to the one
- * that came with it.
- */
-enum command_fit command_fit_of(struct op_tick *t, struct queued_command *w)
-{
+    const struct release_id named = release_id_of(w->release);
     struct releases r = releases_shown(t);
-    const enum phase phase = (enum phase)r.status.phase;
-    const bool started = phase == PHASE_PROGRESSING || phase == PHASE_WAITING_PROMOTION;
-    char meant[RELEASE_NAME_SIZE];
+    struct command_decision d = command_fit(t->spec, &r.facts, w->command, named);
 
-    memcpy(meant, w->release, sizeof meant);
-    if (!command_lets_release_go_on(w->command)) /* changed configs block no abort or retry */
-        meant[strcspn(meant, ".")] = '\0';
-    if (w->command == COMMAND_RETRY)
-        return phase == PHASE_FAILED && !release_fits(meant, r.shown) ? FIT_NEVER : FIT_NOW;
-    if (phase == PHASE_PROMOTING || phase == PHASE_FINALISING)
-        return fit_in_promotion(t, w, meant, &r);
-    if (w->command == COMMAND_ABORT && (started || !*meant) && release_fits(meant, r.shown))
-        return FIT_NOW;
-    if (!started && phase != PHASE_WAITING && !phase_is_at_rest(phase))
-        return FIT_NOW; /* the engine refuses it */
-    read_target(t, &r);
-    if (*w->release == '\0') {
-        memcpy(meant, is_under_way(&r.status) && *r.shown ? r.shown : r.target, sizeof meant);
-        memcpy(w->release, meant, sizeof meant);
+    if (d.fit == FIT_NEEDS_TARGET) {
+        read_target(t, &r);
+        d = command_fit(t->spec, &r.facts, w->command, named);
     }
-    if (started && means_next_push(meant, &r) && w->command != COMMAND_APPROVE)
-        return w->command == COMMAND_ABORT || t->spec->suspend ? FIT_NOW : FIT_LATER;
-    if (!release_fits(meant, r.target) || (started && !release_fits(meant, r.shown)))
-        return FIT_NEVER;
-    if (w->command == COMMAND_PROMOTE && phase == PHASE_WAITING && waiting_is_unseen(t))
-        return FIT_NEVER;
-    return FIT_NOW;
+    if (d.meant.target != named.target)
+        memcpy(w->release, release_id_equal(d.meant, r.facts.shown) ? r.shown : r.target,
+               sizeof w->release);
+    return d;
 }
 
 bool command_leaves_push(struct op_tick *t, const struct queued_command *w)
 {
-    const cJSON *in_sync = condition_find(json_get(newest(t), "status"), "InSync");
+    const struct release_id meant = release_id_of(w->release);
     struct releases r = releases_shown(t);
-    char meant[RELEASE_NAME_SIZE];
 
-    memcpy(meant, w->release, sizeof meant);
-    /* Edited configs start no release of an aborted version, so the abort cannot wait for one. */
-    if (deviates(t->spec, KEEP_WORD) && r.status.applied != r.status.promoted)
-        meant[strcspn(meant, ".")] = '\0';
-    if (w->command != COMMAND_ABORT || r.status.phase != PHASE_FAILED ||
-        release_fits(meant, r.shown) || strcmp(json_text(in_sync, "reason"), "Pending") != 0)
+    if (w->command != COMMAND_ABORT || abort_fit_again(t->spec, &r.facts, meant) == FIT_NEVER)
         return false;
     read_target(t, &r);
-    return means_next_push(w->release, &r);
+    return abort_fit_again(t->spec, &r.facts, meant) == FIT_LATER;
 }

@@ -10,8 +10,7 @@
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
 #include "adapters/manifest/salvage.h"
-
-#define JUST_REPLACED_MS 30000
+#include "engine/hash.h"
 
 struct target_seen target_seen_read(const cJSON *state)
 {
@@ -150,32 +149,49 @@ bool target_version_is_unseen(const struct target_version *version, const cJSON 
            held_read(status).reason == FOR_NOTHING;
 }
 
+struct release_id release_id_of(const char *name)
+{
+    const size_t len = strcspn(name, ".");
+
+    /* The target is hashed as text_revision() does it, so it can be compared with a status. */
+    return (struct release_id){.target = *name ? fnv1a_64(FNV1A_64_INIT, name, len) : 0,
+                               .configs = text_revision(name + len)};
+}
+
 bool release_fits(const char *meant, const char *release)
 {
-    size_t len = strlen(meant);
+    return release_id_fits(release_id_of(meant), release_id_of(release));
+}
 
-    return len == 0 || *release == '\0' ||
-           (strncmp(meant, release, len) == 0 && (release[len] == '\0' || release[len] == '.'));
+static ms_t replaced_ago_ms(const cJSON *status, int64_t now_ms)
+{
+    cJSON *record = release_record_parse(status);
+    const cJSON *before = cJSON_GetArrayItem(json_get(record, "earlier"), 0);
+    const bool has_replaced =
+        before && !json_get(before, "result") && !json_get(record, "replacedPromotion");
+    const ms_t ago_ms = has_replaced ? llabs(now_ms - json_time(record, "began")) : MS_NEVER;
+
+    json_free(record);
+    return ago_ms;
+}
+
+struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms)
+{
+    const cJSON *status = json_get(canary, "status");
+    struct command_facts f = {.replaced_ago_ms = replaced_ago_ms(status, now_ms)};
+    char shown[RELEASE_NAME_SIZE];
+
+    status_read(canary, &f.status);
+    release_read(canary, shown);
+    f.shown = release_id_of(shown);
+    f.is_pending = strcmp(json_text(condition_find(status, "InSync"), "reason"), "Pending") == 0;
+    return f;
 }
 
 bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms)
 {
-    char shown[RELEASE_NAME_SIZE];
-    const cJSON *before;
-    struct status s;
-    cJSON *record;
-    bool is_recent;
+    struct command_facts f = command_facts_read(canary, now_ms);
 
-    status_read(canary, &s);
-    if (!is_under_way(&s) || s.phase >= PHASE_PROMOTING)
-        return false;
-    release_read(canary, shown);
-    if (!release_fits(target, shown))
-        return true;
-    record = release_record_parse(json_get(canary, "status"));
-    before = cJSON_GetArrayItem(json_get(record, "earlier"), 0);
-    is_recent = before && !json_get(before, "result") &&
-                llabs(now_ms - json_time(record, "began")) < JUST_REPLACED_MS;
-    json_free(record);
-    return is_recent;
+    f.target = release_id_of(target);
+    return promote_is_ambiguous(&f);
 }
