@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/router/reach.h"
 
 #define SEPARATORS ", \t\r\n"
@@ -12,6 +13,12 @@ const struct auth_key auth_keys[] = {{"annotations", KONG_PLUGINS},
                                      {"labels", "istio.io/use-waypoint-namespace"},
                                      {"labels", "istio.io/ingress-use-waypoint"},
                                      {NULL, NULL}};
+
+bool kong_is_backend_setting(const char *name)
+{
+    return (starts_with(name, "konghq.com/") && strcmp(name, KONG_PLUGINS) != 0) ||
+           strcmp(name, "ingress.kubernetes.io/service-upstream") == 0;
+}
 
 void kong_plugins_add(cJSON *list, const char *value)
 {

@@ -17,6 +17,8 @@ struct auth_key {
 /* Ends with a NULL name. */
 extern const struct auth_key auth_keys[];
 
+/* Does this annotation of a Service tell Kong how to call it? Plugins do not count. */
+bool kong_is_backend_setting(const char *name);
 /* Append the names in a value of KONG_PLUGINS to the list, unless it has them. */
 void kong_plugins_add(cJSON *list, const char *value);
 /* Append the names of a list, as such a value. */

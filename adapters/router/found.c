@@ -6,8 +6,10 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/json_node.h"
+#include "adapters/router/live_route.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/router/service_protect.h"
+#include "engine/hash.h"
 
 #define KUBECTL_ANNOTATION "kubectl.kubernetes.io/last-applied-configuration"
 #define ISTIO_ANNOTATION "flagger.kubernetes.io/original-configuration" /* holds the spec alone */
@@ -70,9 +72,50 @@ static bool was_written(const struct call *c, const cJSON *live)
 {
     char *text = json_print(json_get(live, "spec"));
     bool found = text != NULL && strstr(text, c->names.primary) != NULL;
+    cJSON *note = found ? NULL : annotation_read(live, FOUND_ANNOTATION);
 
+    json_remove(note, "service"); /* the checksum saves nothing of the object */
+    found |= !json_is_empty(note);
+    json_free(note);
     free(text);
-    return found || json_get(marks_of(live, "annotations"), FOUND_ANNOTATION) != NULL;
+    return found;
+}
+
+/* A checksum of spec.service, or NULL. The name is left out, because it selects other objects. */
+static cJSON *service_checksum(const struct call *c)
+{
+    cJSON *service = build_copy(json_at(c->request->object, "spec", "service", NULL)), *checksum;
+    char *text;
+
+    if (service == NULL)
+        return NULL;
+    json_remove(service, "name");
+    text = or_abort(json_print_sorted(service));
+    checksum = build_strf("%08x", (unsigned)fnv1a_32_text(FNV1A_32_INIT, text));
+    free(text);
+    json_free(service);
+    return checksum;
+}
+
+static cJSON *saved_checksum(const cJSON *live)
+{
+    cJSON *found = annotation_read(live, FOUND_ANNOTATION);
+    cJSON *checksum = build_copy(json_get(found, "service"));
+
+    json_free(found);
+    return checksum;
+}
+
+enum service_change found_service_change(const struct call *c, const cJSON *live)
+{
+    cJSON *saved = saved_checksum(live), *now = service_checksum(c);
+    const enum service_change change = !saved || !now           ? SERVICE_UNKNOWN
+                                       : json_equal(saved, now) ? SERVICE_SAME
+                                                                : SERVICE_CHANGED;
+
+    json_free(saved);
+    json_free(now);
+    return change;
 }
 
 bool found_is_untouched(const struct call *c, const cJSON *live)
@@ -125,6 +168,8 @@ void found_note(const struct call *c, const cJSON *live, cJSON *spec, bool marke
     annotations_add_flux(others);
     found = build_object("spec", spec, "labels", replaced(marks_of(live, "labels"), labels),
                          "annotations", replaced(marks_of(live, "annotations"), others), NULL);
+    build_set(found, "service", service_checksum(c));
+    build_set(found, "service", saved_checksum(live)); /* a sync is no new takeover */
     if (json_is_empty(found))
         json_free(found);
     else
@@ -212,21 +257,6 @@ static cJSON *original_spec(const cJSON *live)
     return spec != NULL ? spec : annotation_read(live, ISTIO_ANNOTATION);
 }
 
-void found_ensure_original(cJSON *object)
-{
-    cJSON *original = original_spec(object), *found;
-
-    if (original == NULL) {
-        found = annotation_read(object, FOUND_ANNOTATION);
-        if (found == NULL)
-            found = build_object(NULL);
-        build_set(found, "spec", build_copy(json_get(object, "spec")));
-        annotation_write(build_child(build_child(object, "metadata"), "annotations"),
-                         FOUND_ANNOTATION, found);
-    }
-    json_free(original);
-}
-
 static cJSON *last_rule(const cJSON *spec, const char *list, const struct shape *shape)
 {
     const cJSON *rules = json_get(spec, list);
@@ -275,33 +305,86 @@ static bool leads_to(const cJSON *v, const char *service)
 }
 
 /* Lead what goes to the primary's Service to the apex Service, and nothing to the canary's. */
-static bool lead_to_apex(const struct call *c, cJSON *v)
+static void lead_to_apex(const struct call *c, cJSON *v)
 {
-    bool changed = false;
     cJSON *next;
 
     for (cJSON *m = v ? v->child : NULL; m; m = next) {
         next = m->next;
         if (leads_to(m, c->names.canary) && !leads_to(m, c->names.primary)) {
             json_free(cJSON_DetachItemViaPointer(v, m));
-            changed = true;
         } else if (names(m, c->names.primary)) {
             char *text = build_join(c->names.apex, m->valuestring + strlen(c->names.primary));
 
             if (!json_node_set_text(m, text))
                 abort();
             free(text);
-            changed = true;
         } else {
-            changed |= lead_to_apex(c, m);
+            lead_to_apex(c, m);
         }
     }
-    return changed;
+}
+
+/* The object as it was before the Canary, the caller's. */
+static cJSON *restored(struct call *c, const struct resource *r, const char *name,
+                       const cJSON *live)
+{
+    cJSON *spec = original_spec(live);
+    const bool was_saved = spec != NULL; /* earlier versions kept nothing */
+
+    if (!was_saved)
+        spec = build_copy(json_get(live, "spec"));
+    /* A spec from a backup leads to the primary too, whose Service goes now. */
+    if (leads_to(spec, c->names.primary) || (!was_saved && leads_to(spec, c->names.canary))) {
+        if (live_route_can_stay(c))
+            live_route_lead_to_service(c, spec);
+        else
+            lead_to_apex(c, spec);
+    } else if (!was_saved) {
+        plan_log(c->plan, "%s %s.%s original configuration not found, unable to revert", r->kind,
+                 name, c->ns);
+    }
+    return found_restore(build_copy(live), spec, false);
+}
+
+/* The labels and annotations of spec.service.apex stay too, because they may authenticate. */
+static cJSON *kept_live(const struct call *c, const cJSON *live)
+{
+    cJSON *object = build_copy(live), *found = annotation_read(live, FOUND_ANNOTATION);
+    cJSON *flux = build_object(NULL);
+
+    if (leads_to(json_get(live, "spec"), c->names.primary) ||
+        leads_to(json_get(live, "spec"), c->names.canary))
+        live_route_lead_to_service(c, json_get(object, "spec"));
+    annotations_add_flux(flux);
+    flux = replaced(json_get(found, "annotations"), flux);
+    restore_marks(object, "annotations", NULL, flux);
+    json_free(flux);
+    json_free(found);
+    return object;
+}
+
+/* Takes over `saved`, and returns it unless it is outdated. */
+static cJSON *saved_or_live(const struct call *c, const struct resource *r, cJSON *saved,
+                            const cJSON *live)
+{
+    const enum service_change change = found_service_change(c, live);
+    cJSON *kept;
+
+    if (change == SERVICE_SAME || !live_route_can_stay(c))
+        return saved;
+    kept = kept_live(c, live);
+    if (change == SERVICE_UNKNOWN && !live_route_differs(c, r, saved, kept)) {
+        json_free(kept);
+        return saved;
+    }
+    json_free(saved);
+    return kept;
 }
 
 int found_give_back(struct call *c, const struct resource *r, const char *name)
 {
-    cJSON *live = NULL, *spec;
+    cJSON *live = NULL;
     int code;
 
     if (!deviates(c->options, GIVE_BACK))
@@ -314,16 +397,8 @@ int found_give_back(struct call *c, const struct resource *r, const char *name)
     if (code != 0)
         return plan_fail(c->plan, code, "%s %s.%s get query error: %s", r->kind, name, c->ns,
                          plan_api_error(c->plan));
-    spec = original_spec(live);
-    if (spec == NULL) { /* an earlier version took it over and kept nothing */
-        spec = build_copy(json_get(live, "spec"));
-        if (!lead_to_apex(c, spec))
-            plan_log(c->plan, "%s %s.%s original configuration not found, unable to revert",
-                     r->kind, name, c->ns);
-    } else if (leads_to(spec, c->names.primary)) { /* as in a backup; that Service goes now */
-        (void)lead_to_apex(c, spec);
-    }
-    plan_write(c->plan, WRITE_PUT, r, name, found_restore(live, spec, false),
+    plan_write(c->plan, WRITE_PUT, r, name, saved_or_live(c, r, restored(c, r, name, live), live),
                "%s %s.%s update error: ", r->kind, name, c->ns);
+    json_free(live);
     return 0;
 }

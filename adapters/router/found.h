@@ -3,7 +3,8 @@
  * came is given back when it goes, and the marks of other programs stay.
  *
  * Private to adapters/router. Two annotations carry what the next call has to know:
- * coalmine.dev/found   what an update took from an object that had been there before the Canary
+ * coalmine.dev/found   what an update took from an object that had been there before the Canary,
+ *                      and a checksum of spec.service at that time
  * coalmine.dev/given   the labels and annotations that come from the Canary, so that they can go
  */
 #ifndef COALMINE_ROUTER_FOUND_H
@@ -39,8 +40,10 @@ void found_note_alone(const struct call *c, const cJSON *live, cJSON *object);
 cJSON *found_restore(cJSON *live, cJSON *spec, bool merges);
 /* What the note on an object says about its spec, the caller's; NULL where there is none. */
 cJSON *found_spec(const cJSON *live);
-/* If nothing on `object` says which spec it had before the Canary, note its present one. */
-void found_ensure_original(cJSON *object);
+
+/* Has spec.service changed since the takeover? Flagger and Coalmine 0.10 did not note that. */
+enum service_change { SERVICE_SAME, SERVICE_CHANGED, SERVICE_UNKNOWN };
+enum service_change found_service_change(const struct call *c, const cJSON *live);
 
 /*
  * The settings `names` of the last rule in `list` of the live spec, in the normal form of `rule`,

@@ -115,6 +115,31 @@ static cJSON *policy_as_known(const struct call *c, cJSON *spec)
     return spec;
 }
 
+static bool rule_is_generated(const cJSON *rule)
+{
+    return object_has_canary(rule) ||
+           json_at(rule, "metadata", "annotations", GIVEN_ANNOTATION, NULL);
+}
+
+/* Rules in a separate mesh cluster have no owner, so an annotation shows whose policy they hold. */
+static cJSON *with_mark(const struct call *c, cJSON *rule)
+{
+    if (deviates(c->options, LEAVE_OTHERS) && !c->options->set_owner_references &&
+        c->service->traffic_policy != NULL)
+        build_set(build_child(build_child(rule, "metadata"), "annotations"), GIVEN_ANNOTATION,
+                  build_str("{}"));
+    return rule;
+}
+
+static bool rule_needs_write(const struct call *c, const cJSON *live, const cJSON *spec)
+{
+    if (deviates(c->options, LEAVE_OTHERS) && !c->service->traffic_policy &&
+        !rule_is_generated(live))
+        return false;
+    return specs_differ_strictly(
+        c, build_copy(spec), policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec"))));
+}
+
 static int reconcile_destination_rule(struct call *c, const char *name)
 {
     cJSON *spec = policy_as_known(c, build_object("host", build_str(name), "trafficPolicy",
@@ -126,7 +151,8 @@ static int reconcile_destination_rule(struct call *c, const char *name)
     if (code == -ENOENT) {
         shape_encode(&rule_shape, spec);
         plan_write(c->plan, WRITE_POST, &RESOURCE_ISTIO_DESTINATION_RULE, name,
-                   call_new_object(c, &RESOURCE_ISTIO_DESTINATION_RULE, name, NULL, NULL, spec),
+                   with_mark(c, call_new_object(c, &RESOURCE_ISTIO_DESTINATION_RULE, name, NULL,
+                                                NULL, spec)),
                    "DestinationRule %s.%s create error: ", name, c->ns);
         return 0;
     }
@@ -135,12 +161,10 @@ static int reconcile_destination_rule(struct call *c, const char *name)
         return plan_fail(c->plan, code, "DestinationRule %s.%s get query error: %s", name, c->ns,
                          plan_api_error(c->plan));
     }
-    if (specs_differ_strictly(
-            c, build_copy(spec),
-            policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec"))))) {
+    if (rule_needs_write(c, live, spec)) {
         shape_encode(&rule_shape, spec);
         plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_DESTINATION_RULE, name,
-                   call_with_spec(c, &rule_shape, live, spec),
+                   with_mark(c, call_with_spec(c, &rule_shape, live, spec)),
                    "DestinationRule %s.%s update error: ", name, c->ns);
     } else {
         json_free(spec);

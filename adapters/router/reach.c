@@ -13,7 +13,7 @@
  * that it changes. In the Gateway API it has its `name`, and its ExtensionRefs as `filters`; `late`
  * marks one that follows another filter. A Canary has `headers` and `filters` once for all rules.
  * `plugins` are Kong's, from the annotations of a route; a Canary has them once too.
- * `mirrors` marks a Canary that copies requests.
+ * `mirrors` marks a Canary that copies requests. `parentPorts` lists the parents that name a port.
  * `kept` marks a kind of route that no Canary replaces; it has only backends, and in `guarded` a
  * reach for each host and path with middlewares of Traefik or plugins of Kong. `meshed` marks an
  * Ingress that is set up for a mesh. A Canary has `ref`, the route that it refers to, `nginx` with
@@ -88,6 +88,14 @@ static cJSON *reach_new(const char *kind, const char *ns)
                         "parents", build_list(NULL), "rules", build_list(NULL), NULL);
 }
 
+/* Takes over `item`. */
+static void add_to(cJSON *object, const char *list, cJSON *item)
+{
+    if (json_get(object, list) == NULL)
+        build_set(object, list, build_list(NULL));
+    build_append(json_get(object, list), item);
+}
+
 /* ---- hosts and parents ---- */
 
 static void add_istio_host(cJSON *reach, const char *host)
@@ -144,6 +152,9 @@ static void add_gateway_places(cJSON *reach, const cJSON *hosts, const cJSON *re
                      build_strf("%s %s/%s%s%s", kind,
                                 json_str_or(r, "namespace", json_text(reach, "ns")),
                                 json_text(r, "name"), *part ? "#" : "", part));
+        if (json_get(r, "port") != NULL)
+            add_to(reach, "parentPorts",
+                   build_strf("%s:%lld", json_text(r, "name"), (long long)json_int(r, "port", 0)));
     }
 }
 
@@ -168,14 +179,6 @@ static void add_matches(cJSON *reach, const cJSON *like, const struct route_matc
 {
     for (; m != NULL; m = m->next)
         add_rule(reach, like, path_form_key(m->form), m->path, when || m->when);
-}
-
-/* Takes over `item`. */
-static void add_to(cJSON *object, const char *list, cJSON *item)
-{
-    if (json_get(object, list) == NULL)
-        build_set(object, list, build_list(NULL));
-    build_append(json_get(object, list), item);
 }
 
 /* Takes over `service`. `port` is a number, a name, or "". */

@@ -61,6 +61,9 @@ struct reach_bypass {
     const char *effect; /* as in "ROUTE leads to Service NAME, so EFFECT" */
     const char *hint;   /* what to change */
 };
+#define REACH_KEEP_ROUTE                                                                           \
+    "keep that route, because a Canary serves each of its paths on all its gateways and hosts; "   \
+    "in-place mode includes the requests of every route"
 #define REACH_LEADS_TO " leads to Service "
 /*
  * Does `other` lead other requests straight to the Canary's Service? Proxies do not chain routes,

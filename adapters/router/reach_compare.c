@@ -5,6 +5,7 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/router/auth_metadata.h"
 #include "adapters/router/reach.h"
+#include "adapters/router/reach_cover.h"
 
 static bool is(const cJSON *object, const char *member, const char *text)
 {
@@ -23,44 +24,9 @@ static bool says(const cJSON *canary, const char *field)
     return json_bool(json_get(canary, "says"), field, false);
 }
 
-static bool host_covers(const char *wide, const char *host)
-{
-    size_t len = strlen(host), tail = strlen(wide) - 1;
-
-    return *wide == '*' ? len >= tail && strcmp(host + len - tail, wide + 1) == 0
-                        : strcmp(wide, host) == 0;
-}
-
-/* A parent without a listener stands for all of them. */
-static bool parent_covers(const char *wide, const char *parent)
-{
-    size_t len = strlen(wide);
-
-    return strncmp(wide, parent, len) == 0 && (parent[len] == '\0' || parent[len] == '#');
-}
-
 static bool is_conditional(const cJSON *rule)
 {
     return json_bool(rule, "when", false);
-}
-
-static bool has_all_paths(const cJSON *rule)
-{
-    return is(rule, "form", "prefix") && is(rule, "path", "/");
-}
-
-static bool has_same_path(const cJSON *a, const cJSON *b)
-{
-    return is(a, "form", json_text(b, "form")) && is(a, "path", json_text(b, "path"));
-}
-
-static bool path_covers(const cJSON *wide, const cJSON *rule)
-{
-    const char *prefix = json_text(wide, "path");
-
-    if (has_same_path(wide, rule) || is(rule, "form", "tcp") || !is(wide, "form", "prefix"))
-        return has_same_path(wide, rule);
-    return has_all_paths(wide) || strncmp(json_text(rule, "path"), prefix, strlen(prefix)) == 0;
 }
 
 /* ---- a takeover ---- */
@@ -88,6 +54,15 @@ static const char *first_missing(const struct loss *l, const char *list,
     return NULL;
 }
 
+/* A Canary at another gateway would publish there whatever it takes from the route. */
+static void advise_adding(const struct loss *l, const char *hint)
+{
+    strbuf_adds(l->instead, reach_adds_gateway(l->canary, l->found)
+                                ? "the Canary has another gateway, so give the route another name, "
+                                  "or give the Canary only the route's gateways"
+                                : hint);
+}
+
 static bool loses_place(const struct loss *l)
 {
     bool istio = is(l->found, "kind", "VirtualService");
@@ -100,15 +75,16 @@ static bool loses_place(const struct loss *l)
         strbuf_adds(l->instead, "set spec.service.delegation");
     } else if (host != NULL) {
         strbuf_addf(l->what, "serves the host %s", host);
-        strbuf_adds(l->instead, "add it to spec.service.hosts, or take it out of the route");
+        advise_adding(l, "add it to spec.service.hosts, or take it out of the route");
     } else if (parent != NULL) {
         strbuf_addf(l->what, "is attached to %s", parent);
-        strbuf_addf(l->instead, "add that to spec.service.%s, or take it out of the route",
-                    istio ? "gateways" : "gatewayRefs");
+        advise_adding(l, istio
+                             ? "add that to spec.service.gateways, or take it out of the route"
+                             : "add that to spec.service.gatewayRefs, or take it out of the route");
     } else if (!istio && first && !says(l->canary, "hosts") && *first->valuestring != 0 &&
                strcmp(first->valuestring, "*") != 0) {
         strbuf_addf(l->what, "is limited to the host %s", first->valuestring);
-        strbuf_adds(l->instead, "add it to spec.service.hosts");
+        advise_adding(l, "add it to spec.service.hosts");
     }
     return l->what->len > 0;
 }
@@ -246,9 +222,10 @@ static bool loses_rule(const struct loss *l, const cJSON *rule)
         strbuf_adds(l->instead, "set spec.service.port to that, or " SPLIT_IT);
     } else if (!is_taken(l, rule)) {
         strbuf_addf(l->what, "serves %s", path);
-        strbuf_adds(l->instead, is(rule, "form", "tcp")
-                                    ? "set spec.service.appProtocol to TCP"
-                                    : "add it to spec.service.match, or " SPLIT_IT);
+        if (is(rule, "form", "tcp"))
+            strbuf_adds(l->instead, "set spec.service.appProtocol to TCP");
+        else
+            advise_adding(l, "add it to spec.service.match, or " SPLIT_IT);
     } else if (says(l->canary, "plugins") && loses_plugin(l, rule)) {
         return true; /* the route keeps its annotation unless the Canary gives another value */
     } else if (!loses_protection(l, rule, "") &&
@@ -268,7 +245,7 @@ static bool loses_limit(const struct loss *l)
     if (first == NULL || says(l->canary, "match"))
         return false;
     for (const cJSON *rule = first; rule != NULL; rule = rule->next) {
-        if ((has_all_paths(rule) && !is_conditional(rule)) || is(rule, "form", "tcp"))
+        if ((rule_has_all_paths(rule) && !is_conditional(rule)) || is(rule, "form", "tcp"))
             return false;
     }
     strbuf_addf(l->what, "is limited to %s%s", is_conditional(first) ? "some requests for " : "",
@@ -310,23 +287,9 @@ bool reach_is_at_gateway(const cJSON *reach)
 {
     const cJSON *parent = is_istio(reach) ? NULL : first_of(reach, "parents");
 
-    while (parent != NULL && (strncmp(parent->valuestring, "Service ", strlen("Service ")) == 0 ||
-                              strcmp(parent->valuestring, "mesh") == 0))
+    while (parent != NULL && parent_is_mesh(parent->valuestring))
         parent = parent->next;
     return parent != NULL;
-}
-
-static bool leads_to_app(const cJSON *rule, const cJSON *own)
-{
-    const char *name = json_text(own, "name");
-    const size_t len = strlen(name);
-
-    for (const cJSON *s = first_of(rule, "services"); s != NULL; s = s->next) {
-        if (strncmp(s->valuestring, name, len) == 0 && s->valuestring[len] == '.' &&
-            is(own, "ns", s->valuestring + len + 1))
-            return true;
-    }
-    return false;
 }
 
 enum overlap {
@@ -353,18 +316,6 @@ static enum overlap overlap_of(const cJSON *other, const cJSON *own, const char 
     return found;
 }
 
-/* The Gateway API compares whole parts of a path, and ignores a slash at the end of a prefix. */
-static bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio)
-{
-    const char *prefix = json_text(wide, "path"), *path = json_text(rule, "path");
-    size_t len = strlen(prefix);
-
-    if (istio || !is(wide, "form", "prefix"))
-        return path_covers(wide, rule);
-    len -= len > 0 && prefix[len - 1] == '/';
-    return strncmp(path, prefix, len) == 0 && (path[len] == '\0' || path[len] == '/');
-}
-
 /*
  * May `own` get a request that `other` matches? `by_path` says that the more exact match wins. Age
  * is never relied on, and proxies differ in the rank of regular expressions.
@@ -378,7 +329,7 @@ static bool rule_takes(const cJSON *own, const cJSON *other, bool istio, bool by
         return false;
     if (is(own, "form", "regex") || is(other, "form", "regex"))
         return true;
-    if (!by_path || (istio && (!has_all_paths(own) || is_conditional(own))))
+    if (!by_path || (istio && (!rule_has_all_paths(own) || is_conditional(own))))
         return is_wider || is_narrower;
     if (is_wider && is_narrower)
         return is_conditional(own) || !is_conditional(other);
@@ -400,7 +351,7 @@ static const cJSON *next_taken(const cJSON *other, const cJSON *own, const cJSON
     if (hosts == OVERLAP_NONE || parents == OVERLAP_NONE || is_istio(other) != is_istio(own))
         return NULL;
     for (rule = rule ? rule->next : first_of(other, "rules"); rule != NULL; rule = rule->next) {
-        for (const cJSON *mine = leads_to_app(rule, own) ? first_of(own, "rules") : NULL;
+        for (const cJSON *mine = rule_leads_to_app(rule, own) ? first_of(own, "rules") : NULL;
              mine != NULL; mine = mine->next) {
             if (in_mesh || rule_takes(mine, rule, is_istio(own), by_path))
                 return rule;
@@ -459,7 +410,7 @@ static bool has_protected_rule(const cJSON *other, const cJSON *own)
     const struct loss l = {other, own, &what, &instead};
     const cJSON *rule = first_of(other, "rules");
 
-    while (rule != NULL && !(leads_to_app(rule, own) && loses_protection(&l, rule, "timeout")))
+    while (rule != NULL && !(rule_leads_to_app(rule, own) && loses_protection(&l, rule, "timeout")))
         rule = rule->next;
     strbuf_release(&what);
     strbuf_release(&instead);
@@ -496,9 +447,10 @@ static bool rule_hides(const cJSON *other, const cJSON *own, bool istio)
 {
     if (is_conditional(own) || is(own, "form", "tcp"))
         return false;
-    if (has_same_path(other, own))
+    if (rules_have_same_path(other, own))
         return !is_conditional(other);
-    return istio && path_covers(other, own) && (is_conditional(other) || !has_all_paths(other));
+    return istio && path_covers(other, own) &&
+           (is_conditional(other) || !rule_has_all_paths(other));
 }
 
 bool reach_has_same_paths(const cJSON *a, const cJSON *b)
@@ -506,7 +458,7 @@ bool reach_has_same_paths(const cJSON *a, const cJSON *b)
     const cJSON *x = first_of(a, "rules"), *y = first_of(b, "rules");
 
     for (; x && y && !is_conditional(x) && !is_conditional(y); x = x->next, y = y->next) {
-        if (!has_same_path(x, y))
+        if (!rules_have_same_path(x, y))
             return false;
     }
     return (x == NULL || is_conditional(x)) && (y == NULL || is_conditional(y));
@@ -516,7 +468,7 @@ bool reach_has_only_root(const cJSON *reach)
 {
     const cJSON *rule = first_of(reach, "rules");
 
-    return rule != NULL && has_all_paths(rule) && !is_conditional(rule) &&
+    return rule != NULL && rule_has_all_paths(rule) && !is_conditional(rule) &&
            (rule->next == NULL || is_conditional(rule->next));
 }
 
@@ -572,8 +524,7 @@ bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what)
 static bool is_in_mesh(const cJSON *own)
 {
     for (const cJSON *p = first_of(own, "parents"); p != NULL; p = p->next) {
-        if (strcmp(p->valuestring, "mesh") == 0 ||
-            strncmp(p->valuestring, "Service ", strlen("Service ")) == 0)
+        if (parent_is_mesh(p->valuestring))
             return true;
     }
     return false;
@@ -623,13 +574,16 @@ static void find_backend(void *ctx, const char *service)
 static const char *bypass_hint(const cJSON *other, const cJSON *own)
 {
     if (json_get(own, "ref") != NULL)
-        return "let those requests in through the route that the Canary refers to";
+        return "let those requests in through the route that the Canary refers to, but only if "
+               "both routes are for the same callers";
     if (is(own, "kind", "TraefikService"))
         return "let those requests go to the Canary's TraefikService";
     if (is(own, "kind", "RouteTable"))
         return "delegate those requests to the Canary's RouteTable";
     if (is(own, "kind", "HTTPProxy"))
         return "let those requests in through an HTTPProxy that includes the Canary's";
+    if (!reach_may_merge(own, other))
+        return REACH_KEEP_ROUTE;
     if (is_istio(own))
         return has_protected_rule(other, own) ? MOVE_TO_ISTIO KEEP_RULES : MOVE_TO_ISTIO;
     if (has_more_plugins(other, own))

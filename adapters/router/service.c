@@ -6,6 +6,7 @@
 
 #include "adapters/router/build.h"
 #include "adapters/router/found.h"
+#include "adapters/router/live_route.h"
 #include "adapters/router/port_history.h"
 #include "adapters/router/service_found.h"
 #include "adapters/router/service_pods.h"
@@ -430,6 +431,36 @@ static bool selects_primary(struct call *c, const cJSON *selector)
     return selects;
 }
 
+/* A release may have changed a label of the pods. False if the target cannot be read. */
+static bool misses_target(struct call *c, const cJSON *selector)
+{
+    const cJSON *label = build_members(selector);
+    cJSON *target = NULL;
+
+    if (plan_get(c->plan, target_traits(c->spec->target_kind)->resource, c->spec->target.name,
+                 &target) != 0)
+        return false;
+    while (label != NULL && json_equal(label, json_at(target, "spec", "template", "metadata",
+                                                      "labels", label->string, NULL)))
+        label = label->next;
+    json_free(target);
+    return label != NULL;
+}
+
+/* A route that stays needs the Canary's port, which the `saved` ports may lack. */
+static bool keeps_ports(const struct call *c, const cJSON *live, const cJSON *saved)
+{
+    const enum service_change change = found_service_change(c, live);
+    const cJSON *port = cJSON_GetArrayItem(saved, 0);
+
+    if (saved == NULL)
+        return json_at(live, "metadata", "annotations", WAITING_ANNOTATION, NULL) != NULL;
+    while (port != NULL && json_int(port, "port", 0) != c->port)
+        port = port->next;
+    return change == SERVICE_CHANGED ||
+           (change == SERVICE_UNKNOWN && port == NULL && live_route_can_stay(c));
+}
+
 /* The apex Service as it was found; or, where nothing tells, with the pods of the target. Takes
  * over `live`. */
 static void give_apex_back(struct call *c, cJSON *live)
@@ -443,12 +474,12 @@ static void give_apex_back(struct call *c, cJSON *live)
         spec = build_object("selector", make_selector(c, false), NULL);
     if (selector != NULL)
         build_set(spec, "selector", build_copy(selector));
-    if (json_at(live, "metadata", "annotations", WAITING_ANNOTATION, NULL) &&
-        json_get(spec, "ports") == NULL)
+    if (keeps_ports(c, live, json_get(spec, "ports")))
         build_set(spec, "ports", service_ports_meant(c, live));
     if (json_get(spec, "ports") && c->options->pods)
         service_fit_canary(c, json_get(spec, "ports"), live);
-    if (selects_primary(c, json_get(spec, "selector"))) /* as in a backup; those pods go now */
+    if (selects_primary(c, json_get(spec, "selector")) || /* as in a backup; those pods go now */
+        misses_target(c, json_get(spec, "selector")))
         build_set(spec, "selector", make_selector(c, false));
     plan_write(c->plan, WRITE_PUT, &RESOURCE_SERVICE, c->names.apex,
                found_restore(live, spec, true), "service %s update error: ", c->names.apex);

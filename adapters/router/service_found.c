@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/router/auth_metadata.h"
 #include "adapters/router/istio_ports.h"
 #include "adapters/router/service.h"
 #include "adapters/router/service_pods.h"
@@ -66,7 +67,7 @@ bool service_annotation_is_copied(const char *name)
         if (strstr(name, parts[i]) != NULL)
             return true;
     }
-    return false;
+    return kong_is_backend_setting(name);
 }
 
 void service_found_annotations(const cJSON *found, cJSON *annotations)

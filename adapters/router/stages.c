@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "adapters/router/build.h"
-#include "adapters/router/found.h"
 
 /* Where a kind of route has its Services. */
 struct layout {
@@ -124,10 +123,8 @@ static bool stage_write(struct call *c, const struct layout *l, struct object_wr
     if (spec == NULL)
         return false;
     /* A route that is given back keeps its notes until the last write, in case of a crash. */
-    if (find_backend(l, w->object, c->names.primary, false) == NULL) {
+    if (find_backend(l, w->object, c->names.primary, false) == NULL)
         build_set(w->object, "metadata", build_copy(json_get(live, "metadata")));
-        found_ensure_original(w->object);
-    }
     build_set(w->object, "spec", spec);
     return true;
 }

@@ -102,3 +102,15 @@ for name in beside own; do
     ! grep -qx 200 "$dir/$name.strangers" || fail "strangers at $name got $(sort "$dir/$name.strangers" | uniq -c | tr -s ' \n' ' ')"
 done
 ok "no request without a password got 200: $(sort "$dir"/*.strangers | uniq -c | awk '{ printf "%s%d got %d", (NR > 1 ? ", " : ""), $1, $2 }')"
+
+# ---- a host that came after the takeover outlives the Canary
+kn patch canary open --type merge -p '{"spec": {"service": {"hosts": ["moved.example.com"]}}}' >/dev/null
+await 60 "the new host is served" is 200 code moved
+while sleep 0.1; do code moved; done >"$dir/moved" &
+pids+=($!)
+kn delete canary open --timeout=180s >/dev/null || fail "the Canary was not deleted"
+await 60 "the primary's Service goes" is "" kn get --ignore-not-found -o name service/open-primary
+want "the route's backends" open get httproute open '{.spec.rules[*].backendRefs[*].name}'
+want "the old host" 404 code open
+want "the answers at the new host" 200 sort -u "$dir/moved"
+ok "the edited route served all $(wc -l <"$dir/moved") requests during the deletion"

@@ -1,0 +1,18 @@
+/*
+ * adapters/router/live_route.h — a route that stays as it is when its Canary is deleted, and leads
+ * to the user's Service. Private to adapters/router.
+ */
+#ifndef COALMINE_ROUTER_LIVE_ROUTE_H
+#define COALMINE_ROUTER_LIVE_ROUTE_H
+
+#include "adapters/router/build.h"
+
+/* True for Istio, the Gateway API, Contour and Traefik. The functions below know only these. */
+bool live_route_can_stay(const struct call *c);
+/* Give the Service all requests of the primary and the canary, at any step of a release. */
+void live_route_lead_to_service(const struct call *c, cJSON *spec);
+/* Do two routes differ in a gateway, a host, a path or a setting? */
+bool live_route_differs(const struct call *c, const struct resource *r, const cJSON *a,
+                        const cJSON *b);
+
+#endif

@@ -1,0 +1,256 @@
+/* Compares the gateways, hosts and paths of routes. */
+#include "adapters/router/reach_cover.h"
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+
+enum { SHOWN_MAX = 6, COMBINATIONS_MAX = 20000 };
+
+typedef bool text_covers(const char *wide, const char *one);
+
+static bool is(const cJSON *object, const char *member, const char *text)
+{
+    return strcmp(json_text(object, member), text) == 0;
+}
+
+static const cJSON *first_of(const cJSON *reach, const char *name)
+{
+    return cJSON_GetArrayItem(json_get(reach, name), 0);
+}
+
+/* ---- single hosts, parents and rules ---- */
+
+bool host_covers(const char *wide, const char *host)
+{
+    const size_t len = strlen(host);
+    const size_t tail = strlen(wide) - 1;
+
+    return *wide == '*' ? len >= tail && strcmp(host + len - tail, wide + 1) == 0
+                        : strcmp(wide, host) == 0;
+}
+
+/* A parent without a listener stands for all of them. */
+bool parent_covers(const char *wide, const char *parent)
+{
+    const size_t len = strlen(wide);
+
+    return strncmp(wide, parent, len) == 0 && (parent[len] == '\0' || parent[len] == '#');
+}
+
+bool parent_is_mesh(const char *parent)
+{
+    return strcmp(parent, "mesh") == 0 || starts_with(parent, "Service ");
+}
+
+bool rule_has_all_paths(const cJSON *rule)
+{
+    return is(rule, "form", "prefix") && is(rule, "path", "/");
+}
+
+bool rules_have_same_path(const cJSON *a, const cJSON *b)
+{
+    return is(a, "form", json_text(b, "form")) && is(a, "path", json_text(b, "path"));
+}
+
+bool path_covers(const cJSON *wide, const cJSON *rule)
+{
+    if (is(rule, "form", "tcp") || !is(wide, "form", "prefix"))
+        return rules_have_same_path(wide, rule);
+    return rule_has_all_paths(wide) ||
+           starts_with(json_text(rule, "path"), json_text(wide, "path"));
+}
+
+/* The Gateway API ignores a slash at the end of a prefix. */
+bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio)
+{
+    const char *prefix = json_text(wide, "path");
+    const char *path = json_text(rule, "path");
+    size_t len = strlen(prefix);
+
+    if (istio || !is(wide, "form", "prefix") || rule_has_all_paths(wide))
+        return path_covers(wide, rule);
+    len -= len > 0 && prefix[len - 1] == '/';
+    return strncmp(path, prefix, len) == 0 && (path[len] == '\0' || path[len] == '/');
+}
+
+bool rule_leads_to_app(const cJSON *rule, const cJSON *own)
+{
+    const char *name = json_text(own, "name");
+    const size_t len = strlen(name);
+
+    for (const cJSON *s = first_of(rule, "services"); s != NULL; s = s->next) {
+        if (strncmp(s->valuestring, name, len) == 0 && s->valuestring[len] == '.' &&
+            is(own, "ns", s->valuestring + len + 1))
+            return true;
+    }
+    return false;
+}
+
+/* ---- lists of them ---- */
+
+static bool has_one(const cJSON *reach, const char *list, text_covers *covers, const cJSON *one)
+{
+    const cJSON *wide = first_of(reach, list);
+
+    while (wide != NULL && !covers(wide->valuestring, one->valuestring))
+        wide = wide->next;
+    return wide != NULL;
+}
+
+static bool has_all(const cJSON *reach, const char *list, text_covers *covers, const cJSON *other)
+{
+    const cJSON *one = first_of(other, list);
+
+    while (one != NULL && has_one(reach, list, covers, one))
+        one = one->next;
+    return one == NULL;
+}
+
+static bool have_same(const cJSON *a, const char *list, const cJSON *b)
+{
+    return has_all(a, list, is_same_text, b) && has_all(b, list, is_same_text, a);
+}
+
+/* A reach does not say which conditions a rule has, so two rules with conditions count as equal. */
+static bool rule_covers(const cJSON *reach, const cJSON *wide, const cJSON *rule)
+{
+    return prefix_covers(wide, rule, is(reach, "kind", "VirtualService")) &&
+           (!json_get(wide, "when") || json_get(rule, "when"));
+}
+
+static bool has_path(const cJSON *reach, const cJSON *rule)
+{
+    const cJSON *wide = first_of(reach, "rules");
+
+    while (wide != NULL && !rule_covers(reach, wide, rule))
+        wide = wide->next;
+    return wide != NULL;
+}
+
+/* ---- whole routes ---- */
+
+/* The parent and the host are NULL in a kind of route that has none. */
+struct combination {
+    const cJSON *parent, *host, *rule;
+};
+
+static bool is_served(const cJSON *reaches, struct combination c)
+{
+    for (const cJSON *reach = reaches->child; reach != NULL; reach = reach->next) {
+        if ((!c.parent || has_one(reach, "parents", parent_covers, c.parent)) &&
+            (!c.host || has_one(reach, "hosts", host_covers, c.host)) && has_path(reach, c.rule))
+            return true;
+    }
+    return false;
+}
+
+/* The operator appends the Service's own name to the hosts of a VirtualService. */
+static bool is_added_name(const cJSON *reach, const cJSON *host)
+{
+    return host != NULL && host != first_of(reach, "hosts") && host->next == NULL &&
+           strstr(host->valuestring, ".svc.cluster.local") != NULL;
+}
+
+static cJSON *describe(struct combination c)
+{
+    const bool is_tcp = is(c.rule, "form", "tcp");
+
+    return build_strf("%s%s%s%s%s", is_tcp ? "TCP for " : "", c.host ? c.host->valuestring : "",
+                      is_tcp ? "" : json_text(c.rule, "path"), c.parent ? " at " : "",
+                      c.parent ? c.parent->valuestring : "");
+}
+
+/* The rule is NULL after the last combination. */
+static struct combination next_combination(const cJSON *reach, struct combination c)
+{
+    if (c.rule->next != NULL)
+        return (struct combination){c.parent, c.host, c.rule->next};
+    if (c.host != NULL && c.host->next != NULL)
+        return (struct combination){c.parent, c.host->next, first_of(reach, "rules")};
+    if (c.parent != NULL && c.parent->next != NULL)
+        return (struct combination){c.parent->next, first_of(reach, "hosts"),
+                                    first_of(reach, "rules")};
+    return (struct combination){0};
+}
+
+bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out)
+{
+    struct combination c = {first_of(reach, "parents"), first_of(reach, "hosts"),
+                            first_of(reach, "rules")};
+    cJSON *found = build_list(NULL);
+    size_t count = 0;
+
+    for (size_t i = 0; c.rule && i < COMBINATIONS_MAX && json_count(found) <= SHOWN_MAX; i++) {
+        if (!is_added_name(reach, c.host) && !is_served(others, c))
+            build_append_once(found, describe(c));
+        c = next_combination(reach, c);
+    }
+    for (const cJSON *text = found->child; text != NULL; text = text->next, count++) {
+        if (out != NULL)
+            strbuf_addf(out, "%s%s", count > 0 ? ", " : "",
+                        count < SHOWN_MAX ? text->valuestring : "and more");
+    }
+    json_free(found);
+    return count > 0;
+}
+
+bool reach_repeats_part(const cJSON *own, const cJSON *other)
+{
+    const cJSON *host = first_of(other, "hosts");
+    const cJSON *rule = first_of(other, "rules");
+
+    while (host != NULL && !has_one(own, "hosts", host_covers, host))
+        host = host->next;
+    while (rule != NULL && !(rule_leads_to_app(rule, own) && has_path(own, rule)))
+        rule = rule->next;
+    return host != NULL && rule != NULL;
+}
+
+bool reach_repeats_all(const cJSON *own, const cJSON *other)
+{
+    const cJSON *rule = first_of(other, "rules");
+
+    while (rule != NULL && rule_leads_to_app(rule, own) && has_path(own, rule) &&
+           json_count(json_get(rule, "services")) == 1)
+        rule = rule->next;
+    return rule == NULL && has_all(own, "hosts", host_covers, other) &&
+           has_all(own, "parents", parent_covers, other);
+}
+
+bool reach_adds_gateway(const cJSON *own, const cJSON *other)
+{
+    const cJSON *parent = first_of(own, "parents");
+
+    while (parent != NULL && (parent_is_mesh(parent->valuestring) ||
+                              has_one(other, "parents", parent_covers, parent)))
+        parent = parent->next;
+    return parent != NULL;
+}
+
+/* Only the rules that lead to the Canary's Service count. A condition may guard a path. */
+static bool have_same_paths(const cJSON *own, const cJSON *other)
+{
+    const cJSON *rule;
+
+    for (rule = first_of(other, "rules"); rule != NULL; rule = rule->next) {
+        if (rule_leads_to_app(rule, own) && (json_get(rule, "when") || !has_path(own, rule)))
+            return false;
+    }
+    for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {
+        rule = first_of(other, "rules");
+        while (rule != NULL && !(rule_leads_to_app(rule, own) && rule_covers(other, rule, mine)))
+            rule = rule->next;
+        if (rule == NULL)
+            return false;
+    }
+    return true;
+}
+
+/* A Canary without a gateway and hosts has nothing that the other route's gateway could publish. */
+bool reach_may_merge(const cJSON *own, const cJSON *other)
+{
+    if (!reach_adds_gateway(own, NULL) && !json_at(own, "says", "hosts", NULL))
+        return have_same_paths(own, other);
+    return have_same(own, "parents", other) && have_same(own, "parentPorts", other) &&
+           (have_same(own, "hosts", other) || have_same_paths(own, other));
+}

@@ -1,0 +1,37 @@
+/* adapters/router/reach_cover.h — whether one route serves the requests of another (reach.h). */
+#ifndef COALMINE_ROUTER_REACH_COVER_H
+#define COALMINE_ROUTER_REACH_COVER_H
+
+#include "adapters/base/json.h"
+
+/* ---- single hosts, parents and rules ---- */
+
+bool host_covers(const char *wide, const char *host);
+bool parent_covers(const char *wide, const char *parent);
+bool parent_is_mesh(const char *parent);
+bool rule_has_all_paths(const cJSON *rule);
+bool rules_have_same_path(const cJSON *a, const cJSON *b);
+/* A prefix counts as text, so /api covers /apiv2. */
+bool path_covers(const cJSON *wide, const cJSON *rule);
+/* The same for Istio. The Gateway API compares whole parts of a path. */
+bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio);
+bool rule_leads_to_app(const cJSON *rule, const cJSON *own);
+
+/* ---- whole routes; `own` is the reach of the Canary's route ---- */
+
+/*
+ * The combinations of gateway, host and path that `reach` serves and no reach in the list `others`
+ * does, as in "shop.test/admin at Gateway infra/public". `out` gets the first few, and may be NULL.
+ * False if there are none.
+ */
+bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out);
+/* Does `own` have a host and a path that `other` leads to the Canary's Service? */
+bool reach_repeats_part(const cJSON *own, const cJSON *other);
+/* Does `other` lead only to that Service, and only requests that `own` serves too? */
+bool reach_repeats_all(const cJSON *own, const cJSON *other);
+/* Is `own` attached to a gateway that `other` is not attached to? */
+bool reach_adds_gateway(const cJSON *own, const cJSON *other);
+/* Can the Canary take the requests of `other` without serving a path on a new gateway or host? */
+bool reach_may_merge(const cJSON *own, const cJSON *other);
+
+#endif

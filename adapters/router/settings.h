@@ -1,0 +1,44 @@
+/*
+ * adapters/router/settings.h — an object as a flat list of settings, so that two can be compared.
+ *
+ * Every field counts, known or not, except defaults and the metadata of deploy tools. The gateways,
+ * hosts and paths of a route are no settings; reach_cover.h compares those.
+ */
+#ifndef COALMINE_ROUTER_SETTINGS_H
+#define COALMINE_ROUTER_SETTINGS_H
+
+#include "adapters/router/route_view.h"
+
+struct setting {
+    uint64_t id;                /* a hash of the path and the value */
+    const char *text;           /* for messages: "sessionAffinity=ClientIP", "label tier" */
+    const struct setting *port; /* the port that it is a field of, or NULL */
+    struct setting *next;
+};
+
+/* {.arena = ...} is an empty list. Settings are missing from it if the arena has failed. */
+struct settings {
+    struct arena *arena;
+    struct setting *first, *last;
+    size_t count;
+};
+
+/* Each of these appends to the list. `root` is the whole object, or NULL. */
+void settings_of_metadata(struct settings *s, const struct node *root);
+/* The spec of a Service without its ports and selector, or of a DestinationRule without its host.
+ */
+void settings_of_spec(struct settings *s, const struct node *root);
+/* `pod_spec` gives the numbers of named ports. If it is NULL, no targetPort is listed. */
+void settings_of_ports(struct settings *s, const struct node *root, const struct node *pod_spec);
+/* The metadata and the spec, without the rules that lead neither to `service` nor to its primary.
+ */
+void settings_of_route(struct settings *s, const struct node *root, const char *service);
+void settings_add(struct settings *s, const struct setting *setting);
+
+bool settings_have(const struct settings *s, const struct setting *setting);
+/* The settings of `had` that `has` lacks. A missing port stands for its fields. */
+struct settings settings_lost(const struct settings *had, const struct settings *has);
+/* The texts with commas, in the list's arena; "" for an empty list. */
+const char *settings_text(const struct settings *s);
+
+#endif

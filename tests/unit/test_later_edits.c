@@ -1,0 +1,300 @@
+/* The operator keeps the user's edits: of spec.service at a deletion, and of DestinationRules. */
+#include "adapters/base/object_plan.h"
+#include "adapters/base/words.h"
+#include "tests/support/serving_world.h"
+#include "tests/support/suite.h"
+
+#define OWN "metadata: {name: podinfo, namespace: test}, spec: "
+#define REVERTS "revertOnDeletion: true,"
+#define TO_APP "[{name: podinfo, port: 80}]"
+#define RULES "/apis/networking.istio.io/v1beta1/namespaces/test/destinationrules/"
+
+/* clang-format off */
+static const struct router_case {
+    const char *provider;
+    const struct resource *kind;
+    const char *route, *edited; /* the second is part of the route after the edit */
+} routers[] = {
+    {"gatewayapi:v1", &RESOURCE_GATEWAY_V1_HTTPROUTE,
+     "{parentRefs: [{name: web}], hostnames: [old.test], rules: [{backendRefs: " TO_APP "}]}", "new.test"},
+    {"istio", &RESOURCE_ISTIO_VIRTUAL_SERVICE,
+     "{hosts: [old.test], http: [{route: [{destination: {host: podinfo}}]}]}", "new.test"},
+    {"contour", &RESOURCE_CONTOUR_HTTPPROXY, "{routes: [{services: " TO_APP "}]}", "/api"},
+    {"traefik", &RESOURCE_TRAEFIK_SERVICE, "{weighted: {services: " TO_APP "}}", "81"},
+};
+
+/* The analysis of the release that runs at the deletion. */
+static const char *const releases[] = {
+    NULL,
+    "\"iterations\": null, \"stepWeight\": 1, \"maxWeight\": 90",
+    "\"iterations\": null, \"stepWeight\": 1, \"maxWeight\": 90, \"sessionAffinity\": {\"cookieName\": \"side\"}",
+    "\"iterations\": 90, \"mirror\": true",
+    "\"iterations\": 90, \"match\": [{\"headers\": {\"x-beta\": {\"exact\": \"a\"}}}]",
+};
+/* clang-format on */
+
+static const struct router_case *router;
+static int writes_until_kill;
+
+/* ---- every request reaches a pod ---- */
+
+static int64_t pods_of(const cJSON *selector, const char *deployment)
+{
+    const cJSON *d = get(&RESOURCE_DEPLOYMENT, deployment);
+
+    for (const cJSON *label = build_members(selector); label != NULL; label = label->next) {
+        if (!json_equal(label,
+                        json_at(d, "spec", "template", "metadata", "labels", label->string, NULL)))
+            return 0;
+    }
+    return json_int(json_get(d, "status"), "availableReplicas", 0);
+}
+
+static void expect_pods(const cJSON *backend)
+{
+    const char *name =
+        json_str_or(json_get(backend, "destination"), "host", json_text(backend, "name"));
+    const cJSON *spec = json_get(get(&RESOURCE_SERVICE, name), "spec");
+    const cJSON *selector = json_get(spec, "selector");
+    const cJSON *port = cJSON_GetArrayItem(json_get(spec, "ports"), 0);
+
+    while (port && json_get(backend, "port") &&
+           !json_equal(json_get(backend, "port"), json_get(port, "port")))
+        port = port->next;
+    ck_assert_msg(port != NULL, "no port for %s", shown(backend));
+    ck_assert_msg(pods_of(selector, "podinfo") + pods_of(selector, "podinfo-primary") >= 4,
+                  "%s lacks pods", name);
+}
+
+static void expect_served(const cJSON *v)
+{
+    static const char *const lists[] = {"backendRefs", "route", "services", NULL};
+    const bool has_backends = v->string != NULL && is_one_of(v->string, lists);
+    bool is_served = !has_backends;
+
+    for (const cJSON *item = v->child; item != NULL; item = item->next) {
+        if (!has_backends) {
+            expect_served(item);
+        } else if (json_int(item, "weight", json_count(v) == 1) > 0) {
+            expect_pods(item);
+            is_served = true;
+        }
+    }
+    ck_assert_msg(is_served, "no weight in %s", shown(v));
+}
+
+static const cJSON *route_spec(void)
+{
+    return json_get(get(router->kind, "podinfo"), "spec");
+}
+
+static void on_write(void *ctx, const struct simkube_write *write)
+{
+    (void)ctx;
+    expect_served(route_spec());
+    if (strcmp(write->resource, router->kind->plural) == 0 && --writes_until_kill == 0)
+        w.kill_at = w.requests + 1;
+}
+
+/* ---- deletions ---- */
+
+/* kubectl's record of the route outlives the Canary, so it must not be restored on a second try. */
+static void take_over(const struct router_case *which)
+{
+    router = which;
+    writes_until_kill = 0;
+    deploy(1, HTTP(80));
+    service("podinfo", "app: podinfo", "{port: 80, targetPort: 80}");
+    apply("{apiVersion: %s/%s, kind: %s, " OWN "%s}", router->kind->group, router->kind->version,
+          router->kind->kind, router->route);
+    apply("{apiVersion: %s/%s, kind: %s, metadata: {name: podinfo, namespace: test, annotations: "
+          "{kubectl.kubernetes.io/last-applied-configuration: '{\"spec\": %s}'}}, spec: %s}",
+          router->kind->group, router->kind->version, router->kind->kind, shown(route_spec()),
+          router->route);
+    canary(router->provider, "hosts: [old.test], gatewayRefs: [{name: web}], targetPort: http",
+           REVERTS);
+    run_until("Initialized");
+}
+
+static void edit_service(void)
+{
+    opworld_patch(
+        &w, CANARY,
+        "{\"spec\": {\"service\": {\"hosts\": [\"new.test\"], \"port\": 81, \"match\": [{\"uri\": "
+        "{\"prefix\": \"/api\"}}], \"apex\": {\"annotations\": {\"example.com/auth\": \"on\"}}}}}");
+    run_until("Initialized");
+}
+
+static void delete_canary(void)
+{
+    ck_assert_int_eq(simkube_observe(w.k, on_write, NULL), 0);
+    opworld_delete(&w, CANARY);
+    opworld_run_restarting(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    expect_served(route_spec());
+}
+
+static void expect_edited_route(void)
+{
+    const char *text = shown(route_spec());
+
+    ck_assert_msg(strstr(text, router->edited) && !strstr(text, "podinfo-") &&
+                      !strstr(text, "irror"),
+                  "%s", text);
+    text = shown(json_at(get(router->kind, "podinfo"), "metadata", "annotations", NULL));
+    ck_assert_msg(strstr(text, "example.com/auth") && !strstr(text, "coalmine.dev") &&
+                      !strstr(text, "fluxcd"),
+                  "%s", text);
+}
+
+START_TEST(the_live_route_stays_at_any_step_of_a_release)
+{
+    const char *analysis = releases[(size_t)_i / COUNT(routers)];
+
+    take_over(&routers[(size_t)_i % COUNT(routers)]);
+    edit_service();
+    if (analysis != NULL) {
+        char *patch = build_text("{\"spec\": {\"analysis\": {%s}}}", analysis);
+
+        opworld_patch(&w, CANARY, patch);
+        free(patch);
+        deploy(2, HTTP(80));
+        run_until("Progressing");
+    }
+    delete_canary();
+    expect_edited_route();
+}
+END_TEST
+
+START_TEST(the_live_route_stays_if_the_operator_dies_after_any_write)
+{
+    take_over(&routers[_i / 3]);
+    edit_service();
+    writes_until_kill = _i % 3 + 1;
+    delete_canary();
+    expect_edited_route();
+}
+END_TEST
+
+/* Coalmine 0.10 saved no checksum. */
+static void use_old_note(const struct resource *r, const char *path)
+{
+    const char *text = json_text(json_at(get(r, "podinfo"), "metadata", "annotations", NULL),
+                                 "coalmine.dev/found");
+    cJSON *note = json_parse(text, strlen(text), NULL);
+    cJSON *patch = build_object(NULL);
+
+    ck_assert_ptr_nonnull(json_get(note, "service"));
+    json_remove(note, "service");
+    build_set(build_child(build_child(patch, "metadata"), "annotations"), "coalmine.dev/found",
+              build_str(shown(note)));
+    opworld_patch(&w, path, shown(patch));
+    json_free(note);
+    json_free(patch);
+}
+
+static void use_old_notes(void)
+{
+    char *path = build_text("/apis/%s/%s/namespaces/test/%s/podinfo", router->kind->group,
+                            router->kind->version, router->kind->plural);
+
+    use_old_note(router->kind, path);
+    use_old_note(&RESOURCE_SERVICE, "/api/v1/namespaces/test/services/podinfo");
+    free(path);
+}
+
+START_TEST(an_edit_after_a_takeover_by_an_earlier_version_stays_too)
+{
+    take_over(&routers[_i]);
+    use_old_notes();
+    edit_service();
+    delete_canary();
+    expect_edited_route();
+}
+END_TEST
+
+START_TEST(without_an_edit_the_saved_route_returns)
+{
+    take_over(&routers[_i / 2]);
+    if (_i % 2)
+        use_old_notes();
+    delete_canary();
+    ck_assert_msg(!strstr(shown(route_spec()), "\"weight\""), "%s", shown(route_spec()));
+}
+END_TEST
+
+/* ---- DestinationRules ---- */
+
+static const char *policy_of(const char *name)
+{
+    return shown(
+        json_at(get(&RESOURCE_ISTIO_DESTINATION_RULE, name), "spec", "trafficPolicy", NULL));
+}
+
+#define LIMIT "{\"connectionPool\":{\"tcp\":{\"maxConnections\":100}}}"
+#define TLS "{\"tls\":{\"mode\":\"DISABLE\"}}"
+
+START_TEST(a_users_destination_rule_stays_until_the_canary_has_a_policy)
+{
+    deploy(1, HTTP(80));
+    apply("{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: "
+          "podinfo-primary, namespace: test}, spec: {host: podinfo-primary, trafficPolicy: " LIMIT
+          "}}");
+    canary("istio", "", "");
+    run_until("Initialized");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_str_eq(policy_of("podinfo-primary"), LIMIT);
+    canary("istio", "trafficPolicy: " TLS, "");
+    run_until("Succeeded");
+    ck_assert_str_eq(policy_of("podinfo-primary"), TLS);
+    opworld_patch(&w, CANARY, "{\"spec\":{\"service\":{\"trafficPolicy\":null}}}");
+    run_until("Succeeded");
+    ck_assert_str_eq(policy_of("podinfo-canary"), "");
+}
+END_TEST
+
+START_TEST(a_generated_rule_becomes_the_users_without_its_owner)
+{
+    deploy(1, HTTP(80));
+    canary("istio", "", "");
+    run_until("Initialized");
+    opworld_patch(&w, RULES "podinfo-primary", "{\"metadata\":{\"ownerReferences\":null}}");
+    opworld_patch(&w, RULES "podinfo-primary", "{\"spec\":{\"trafficPolicy\":" LIMIT "}}");
+    expect_no_writes();
+    ck_assert_str_eq(policy_of("podinfo-primary"), LIMIT);
+}
+END_TEST
+
+START_TEST(a_separate_mesh_loses_a_policy_that_leaves_the_canary)
+{
+    w.options.separate_mesh = true;
+    deploy(1, HTTP(80));
+    canary("istio", "trafficPolicy: " TLS, "");
+    run_until("Initialized");
+    ck_assert(!object_has_canary(get(&RESOURCE_ISTIO_DESTINATION_RULE, "podinfo-primary")));
+    ck_assert_str_eq(policy_of("podinfo-primary"), TLS);
+    expect_no_writes();
+    opworld_patch(&w, CANARY, "{\"spec\":{\"service\":{\"trafficPolicy\":null}}}");
+    run_until("Initialized");
+    ck_assert_str_eq(policy_of("podinfo-primary"), "");
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("deletions", .setup = setup, .teardown = teardown),
+    /* The last pair is left out, because Traefik has no A/B tests. */
+    TEST_TIMES(the_live_route_stays_at_any_step_of_a_release, COUNT(routers) * COUNT(releases) - 1),
+    TEST_TIMES(the_live_route_stays_if_the_operator_dies_after_any_write, 9),
+    TEST_EACH(an_edit_after_a_takeover_by_an_earlier_version_stays_too, routers),
+    TEST_TIMES(without_an_edit_the_saved_route_returns, 2 * COUNT(routers)),
+    GROUP("rules", .setup = setup, .teardown = teardown),
+    TEST(a_users_destination_rule_stays_until_the_canary_has_a_policy),
+    TEST(a_generated_rule_becomes_the_users_without_its_owner),
+    TEST(a_separate_mesh_loses_a_policy_that_leaves_the_canary),
+};
+
+int main(void)
+{
+    return suite_run("later edits", tests, COUNT(tests));
+}
