@@ -59,13 +59,39 @@ static bool selects(const cJSON *rule, const char *ns, const cJSON *labels)
     return covers_namespace(rule, ns) && selector_matches(json_get(rule, "labelSelector"), labels);
 }
 
+bool placement_is_revision_label(const char *key)
+{
+    return strcmp(key, "pod-template-hash") == 0 || strcmp(key, "controller-revision-hash") == 0;
+}
+
+/* Is each label in `keys` equal on both sides, or each different? A label that the pod lacks is
+ * ignored. */
+static bool keys_compare(const cJSON *keys, const struct placement_sides *sides, bool equal)
+{
+    const cJSON *item;
+
+    cJSON_ArrayForEach(item, keys)
+    {
+        const char *key = cJSON_IsString(item) ? item->valuestring : "";
+        const cJSON *own = json_get(sides->target, key);
+
+        if (placement_is_revision_label(key)
+                ? equal
+                : own && json_equal(own, json_get(sides->primary, key)) != equal)
+            return false;
+    }
+    return true;
+}
+
 const char *placement_avoids_primary(const cJSON *pod_spec, const struct placement_sides *sides)
 {
     const cJSON *rule;
 
     cJSON_ArrayForEach(rule, json_at(pod_spec, "affinity", "podAntiAffinity", REQUIRED, NULL))
     {
-        if (selects(rule, sides->ns, sides->primary))
+        if (selects(rule, sides->ns, sides->primary) &&
+            keys_compare(json_get(rule, "matchLabelKeys"), sides, true) &&
+            keys_compare(json_get(rule, "mismatchLabelKeys"), sides, false))
             return json_text(rule, "topologyKey");
     }
     return NULL;

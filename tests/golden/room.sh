@@ -35,6 +35,19 @@ test_an_anti_affinity_is_a_warning_only_if_it_selects_both_sides() {
     done
 }
 
+test_label_keys_narrow_an_anti_affinity() {
+    while read -r count keys; do
+        application Deployment "$(avoids 'name: web' | sed "s/topologyKey/$keys, &/")" ''
+        equals "$keys $(findings | wc -l)" "$keys $count"
+    done <<END
+0 matchLabelKeys: [pod-template-hash]
+0 matchLabelKeys: [app]
+1 matchLabelKeys: [name, absent]
+0 mismatchLabelKeys: [name]
+1 mismatchLabelKeys: [app, pod-template-hash, absent]
+END
+}
+
 test_a_spread_by_another_label_still_selects_the_primary() {
     application Deployment 'topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, labelSelector: {matchLabels: {name: web}}}],' ''
     equals "$(primary_selects)" '[{"name":"web"}]'

@@ -35,18 +35,21 @@ static const char *separating_key(struct pass *p, const struct canary_record *cd
     const struct version_label label = cross_version_label(target);
     const char *key;
     cJSON *pod_spec;
+    cJSON *labels;
     cJSON *primary;
 
     if (!label.key || !cross_pod_labels(target) ||
         !node_at(cross_pod_spec(target), "affinity", "podAntiAffinity", NULL))
         return NULL;
     pod_spec = node_to_json(cross_pod_spec(target));
-    primary = node_to_json(cross_pod_labels(target));
+    labels = node_to_json(cross_pod_labels(target));
+    primary = build_copy(labels);
     build_set(primary, label.key, build_strf("%s-primary", label.value));
     key = placement_avoids_primary(
-        pod_spec, &(struct placement_sides){.ns = cross_text(p->x, cd->ns), .primary = primary});
+        pod_spec, &(struct placement_sides){cross_text(p->x, cd->ns), labels, primary});
     key = key ? check_text(p->c, "%s", key) : NULL;
     json_free(pod_spec);
+    json_free(labels);
     json_free(primary);
     return key;
 }
