@@ -198,7 +198,8 @@ void rules_objects(struct check *c, const struct canary_view *v)
     wrong |= wrong_port(c, v);
     if (wrong || is_fine(v))
         return;
-    q.object = object = build_object("metadata", node_to_json(v->metadata), NULL);
+    q.object = object =
+        build_object("metadata", v->metadata ? node_to_json(v->metadata) : NULL, NULL);
     code = render_objects(&q, &list, &why);
     if (code == -EINVAL) /* other codes speak of objects that only a cluster has */
         refused(c, v, strbuf_str(&why));
