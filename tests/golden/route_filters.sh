@@ -164,7 +164,8 @@ test_init_repeats_the_plugins_of_kong_and_the_waypoint() {
     says 'HTTPRoute front.shop applies the Kong plugin limit'
     does_not_say 'remove that route'
     exits 0 "$coalmine" init app.yaml
-    does_not_say 'will lack'
+    does_not_say 'which lack'
+    does_not_say 'without these settings'
     cp "$out" new.yaml
     for name in web-primary web-canary; do
         equals "$(rendered Service $name 'annotations["konghq.com/plugins"]')" login
@@ -193,12 +194,11 @@ test_init_lists_other_metadata_except_that_of_deploy_tools() {
         add_metadata Service "annotations: {example.com/oidc: a, $tools}, labels: {app: web, app.kubernetes.io/managed-by: Helm, tier: public}"
         add_metadata HTTPRoute "annotations: {example.com/sso: b, $tools}"
         exits 0 "$coalmine" init app.yaml
-        says "lack this Service's annotation example.com/oidc and label tier;"
-        says 'annotation example.com/sso;'
-        [ $name = web ] || says 'First make sure that you can do without its annotation example.com/sso'
+        says 'web-canary, which lack: annotation example.com/oidc, label tier [CM739]'
+        says "settings of HTTPRoute $name: annotation example.com/sso [CM739]"
     done
     exits 0 "$coalmine" init app.yaml --provider kubernetes
-    says 'creates Service web without the annotation example.com/oidc and label tier;'
+    says 'creates Service web in a new cluster without: annotation example.com/oidc, label tier [CM739]'
     exits 0 "$coalmine" init app.yaml --in-place
     does_not_say example.com/
 }

@@ -201,6 +201,7 @@ enum finding_group {
     X(CM736, ERROR, POLICY, "mirror behind a Gateway that cannot mirror")                          \
     X(CM737, WARNING, POLICY, "policy for a route that the Canary replaces")                       \
     X(CM738, WARNING, POLICY, "misspelt route filter")                                             \
+    X(CM739, INFO, POLICY, "setting that copy mode changes")                                       \
     X(CM740, ERROR, POLICY, "group that does not form")                                            \
     X(CM741, WARNING, POLICY, "members of a group with different steps")                           \
     X(CM750, INFO, POLICY, "pods that stop while requests still arrive")                           \

@@ -287,7 +287,7 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
     const struct object *route = app->route.object;
 
     if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629 && f->rule != CM726 &&
-        f->rule != CM727 && f->rule != CM762 && f->rule != CM764)
+        f->rule != CM727 && f->rule != CM739 && f->rule != CM762 && f->rule != CM764)
         return false;
     if (f->rule == CM317) /* the summary says it */
         return false;
@@ -357,6 +357,18 @@ static void check_sources(struct init *in, const struct app *app)
     }
 }
 
+/* Does it name something that only copy mode loses or changes? */
+static bool is_loss_of_copy_mode(const struct finding *f)
+{
+    static const enum rule_id rules[] = {CM716, CM717, CM720, CM721, CM722, CM724,
+                                         CM725, CM726, CM737, CM739, CM753};
+
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        if (f->rule == rules[i])
+            return true;
+    return false;
+}
+
 /* Add what `check` says about the new Canary, or because of it. Errors count as warnings. */
 static void add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
                          struct strbuf *notes, struct strbuf *warnings)
@@ -364,6 +376,7 @@ static void add_findings(struct init *in, const struct app *app, const struct st
     const char *named = arena_printf(in->all.arena, "Canary %s ",
                                      (app->former ? app->former : app->deployment)->name);
     const struct findings *found;
+    bool loses = false;
 
     check_sources(in, app);
     place_together(in, NULL);
@@ -379,7 +392,13 @@ static void add_findings(struct init *in, const struct app *app, const struct st
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
+        loses |= is_loss_of_copy_mode(&f);
     }
+    if (loses && !app->wishes->in_place &&
+        !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate"))
+        strbuf_adds(notes,
+                    "note: copy mode loses or changes some of your settings; with --in-place, your "
+                    "Service, routes and pod labels stay as they are (docs/start/choose.md)\n");
 }
 
 /* Print a part of standard error after an empty line, and clear it. */

@@ -6,10 +6,7 @@
 
 /* Add Kong's plugins and Istio's waypoint labels to this spec.service. False if there are none. */
 bool metadata_add_auth(const struct app *app, cJSON *service);
-/*
- * Append the keys of the user's Service or route that the operator's objects will lack, as in
- * "annotation a and labels b, c". False if there are none. Keys of deploy tools do not count.
- */
-bool metadata_add_lacking(const struct app *app, const struct object *o, struct strbuf *out);
+/* The same for the annotations that tell Kong how to call the Service. */
+bool metadata_add_kong_settings(const struct app *app, cJSON *service);
 
 #endif

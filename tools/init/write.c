@@ -128,6 +128,8 @@ static void add_metadata(const struct app *app, struct strbuf *out)
     if (metadata_add_auth(app, marks))
         strbuf_adds(out, "    # Kong's plugins and Istio's waypoint labels are repeated, so that "
                          "authentication keeps working.\n");
+    if (metadata_add_kong_settings(app, marks))
+        strbuf_adds(out, "    # Kong reads its backend settings from the Service that it calls.\n");
     if (cJSON_GetArraySize(marks) > 0) {
         yaml_write(&text, marks);
         add_lines(out, "    ", strbuf_str(&text));
@@ -176,6 +178,9 @@ static void add_service(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "    portDiscovery: true  # the pods' other ports too\n");
     if (is_headless(app))
         strbuf_adds(out, "    headless: true\n");
+    if (app->service && !app->wishes->in_place)
+        add_field(out,
+                  "    trafficDistribution: ", text_of(app->service->spec, "trafficDistribution"));
     add_route(app, out);
     add_metadata(app, out);
 }

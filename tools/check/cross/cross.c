@@ -377,6 +377,8 @@ static void check_around(struct pass *p, const struct canary_record *cd)
     cross_check_scalers(p, cd);
     cross_check_fit(p, cd);
     cross_check_room(p, cd);
+    cross_check_changes(p, cd);
+    cross_check_neighbours(p, cd);
     cross_check_monitors(p, cd);
     if (cd->reach && cd->name) {
         cross_check_mesh_port(p, cd);
@@ -480,6 +482,7 @@ static void index_records(struct pass *p)
     const struct generated_config *g = x->generated.items;
     const struct gateway_record *gateway = x->gateways.items;
     const struct extension *e = x->extensions.items;
+    const struct compared *compared = x->compared.items;
 
     for (size_t i = 0; i < x->objects.count; i++, o++)
         index_object(p, o);
@@ -492,6 +495,9 @@ static void index_records(struct pass *p)
         cross_index_add(x, &p->generated, g->key, g->ns, &g->seat, g);
     for (size_t i = 0; i < x->gateways.count; i++, gateway++)
         cross_index_add(x, &p->gateways, cross_key("Gateway", ""), 0, &gateway->seat, gateway);
+    for (size_t i = 0; i < x->compared.count; i++, compared++)
+        cross_index_add(x, &p->compared, compared->key, compared->service_ns, &compared->seat,
+                        compared);
     for (size_t i = 0; i < x->extensions.count; i++, e++) {
         cross_index_add(x, &p->extensions, cross_key("extension", e->reference), e->ns, &e->seat, e);
         cross_index_add(x, &p->extensions, cross_key("extension", ANY_NAME), e->ns, &e->seat, e);
@@ -524,6 +530,7 @@ bool cross_finish(struct cross *x, struct check *c)
     free(p.generated.entries.items);
     free(p.gateways.entries.items);
     free(p.extensions.entries.items);
+    free(p.compared.entries.items);
     free(p.objects.entries.items);
     return !x->failed;
 }

@@ -69,7 +69,9 @@ struct canary_record {
     uint16_t col;
     uint32_t deadline;          /* seconds */
     uint32_t inline_bytes;      /* with has_many_metrics: of its own queries, filled in */
+    uint32_t provider;          /* name */
     const struct node *service; /* spec.service */
+    const struct node *route_annotations; /* all of them if one shapes the route; else NULL */
     cJSON *reach; /* as in struct route_record; NULL = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
@@ -98,6 +100,8 @@ enum selector_role {
     ROLE_NETWORK_POLICY,
     ROLE_FOREIGN,    /* of another project */
     ROLE_ATTACHMENT, /* a policy that names a Service or a route */
+    ROLE_PLACEMENT,  /* a workload's affinity or spread constraint */
+    ROLE_PODS,       /* a workload, with the labels of its pods in place of a selector */
     ROLE_SIZER       /* a VerticalPodAutoscaler, which names a workload */
 };
 
@@ -116,7 +120,7 @@ struct selection {
     bool guards; /* ROLE_FOREIGN: it allows or refuses requests */
     bool scrapes; /* ROLE_FOREIGN: it is a monitor of pods */
     bool plain;  /* ROLE_FOREIGN: it may not know matchExpressions */
-    bool peer;   /* it selects those who are let in or out */
+    bool peer;   /* it selects those who are let in or out, or the neighbours of a pod */
 };
 
 /* A ServiceMonitor, a PodMonitor, or their like. */
@@ -174,6 +178,14 @@ struct route_record {
     uint32_t compared;              /* name of the last Canary that may take its requests */
 };
 
+/* A route or a DestinationRule, under the name of a Service that it concerns. */
+struct compared {
+    uint64_t key; /* cross_key() of its kind and that name */
+    const struct node *root;
+    uint32_t ns, name, service_ns;
+    struct seat seat;
+};
+
 /* A ConfigMap or Secret whose name ends in a hash, or gets one from Kustomize. */
 struct generated_config {
     uint64_t key; /* cross_key() of its kind and name */
@@ -200,7 +212,7 @@ struct cross {
     struct array generated, monitors;
     struct array found;              /* of index.c */
     struct deciding_query *deciding; /* of in_place_queries.c: a list in the memory of the check */
-    struct array routes, gateways, extensions;
+    struct array routes, gateways, extensions, compared;
     struct array bringers;     /* namespaces in which others make objects, as names; 0 = any */
     struct objects set;        /* `objects`, filed by cross_file_objects(); no name is added then */
     struct array canary_homes; /* of other_folders.c, after the last file */
@@ -220,7 +232,7 @@ struct pass {
     struct cross *x;
     struct check *c;
     bool have[KIND_COUNT];
-    struct cross_index selections, monitors, generated, gateways, extensions, objects;
+    struct cross_index selections, monitors, generated, gateways, extensions, objects, compared;
     uint16_t
         *meant; /* by name: a bit for each kind of which some reference has that name; or NULL */
 };
@@ -355,6 +367,23 @@ void cross_read_selector(struct cross *x, const struct selection *like, const st
                          uint32_t line_base);
 /* Budgets, policies and volumes that do not fit a rollout. */
 void cross_check_fit(struct pass *p, const struct canary_record *cd);
+
+/* ---- changes.c ---- */
+
+/* Keeps routes and DestinationRules, and no other kind. `o` has the seat and the namespace. */
+void cross_read_compared(struct cross *x, struct check *c, const struct node *root,
+                         struct compared o, uint32_t line_base);
+void cross_check_changes(struct pass *p, const struct canary_record *cd);
+
+/* ---- neighbours.c ---- */
+
+/* Reads any object with a pod template. `like` has its seat and namespace. */
+void cross_read_neighbour(struct cross *x, const struct node *root, struct selection like,
+                          uint32_t line_base);
+/* Is the selection part of the Canary's target, or of its primary? */
+bool cross_is_of_target(const struct cross *x, const struct canary_record *cd,
+                        const struct selection *s);
+void cross_check_neighbours(struct pass *p, const struct canary_record *cd);
 
 /* ---- room.c ---- */
 

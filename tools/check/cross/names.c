@@ -100,6 +100,7 @@ struct cross *cross_new(void)
     x->groups.size = sizeof(struct group_record);
     x->routes.size = sizeof(struct route_record);
     x->gateways.size = sizeof(struct gateway_record);
+    x->compared.size = sizeof(struct compared);
     x->extensions.size = sizeof(struct extension);
     x->generated.size = sizeof(struct generated_config);
     x->found.size = sizeof(void *);
@@ -134,6 +135,7 @@ void cross_free(struct cross *x)
     free(x->found.items);
     free(x->routes.items);
     free(x->gateways.items);
+    free(x->compared.items);
     free(x->extensions.items);
     arena_free(x->trees);
     free(x->text);

@@ -76,6 +76,9 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     cd.filters_line = filters ? filters->line + line_base : cd.line;
     cd.target_kind = (uint8_t)check_kind_of_target(v->workload);
     cd.service = cross_keep(x, v->service, line_base);
+    cd.provider = cross_name(x, v->provider);
+    if (filters || node_at(v->metadata, "annotations", "coalmine.dev/route-kind", NULL))
+        cd.route_annotations = cross_keep(x, node_get(v->metadata, "annotations"), line_base);
     cd.deadline = (uint32_t)v->said.spec.progress_deadline_s;
     cd.flags = (uint8_t)((home->applied ? CANARY_APPLIED : 0) | (home->open ? CANARY_OPEN : 0) |
                          (v->said.spec.analysis.step_weight_promotion > 0 || v->skip_analysis ||
@@ -163,16 +166,16 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
                                               : 0;
         cross_push(x, &x->bringers, &name);
     }
-    if (!is_made(metadata))
-        cross_read_route(
-            x, kind, root,
-            (struct route_record){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
-            line_base);
-    if (!is_made(metadata))
-        cross_read_foreign(
-            x, kind, root,
-            (struct selection){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)},
-            line_base);
+    if (!is_made(metadata)) {
+        const struct selection like = {.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)};
+
+        cross_read_route(x, kind, root, (struct route_record){.seat = like.seat, .ns = like.ns},
+                         line_base);
+        cross_read_compared(x, c, root, (struct compared){.seat = like.seat, .ns = like.ns},
+                            line_base);
+        cross_read_foreign(x, kind, root, like, line_base);
+        cross_read_neighbour(x, root, like, line_base);
+    }
     cross_read_extension(
         x, kind, root, (struct extension){.seat = seat_of(x, c), .ns = namespace_of(x, c, metadata)});
     cross_read_monitor(x, kind, root,
@@ -243,6 +246,8 @@ int cross_add_object(struct cross *x, struct check *c, enum object_kind kind,
                          line_base);
     else if (kind == KIND_METRIC_TEMPLATE)
         analyse_query(c, &o);
+    else if (check_has_template(kind))
+        cross_read_neighbour(x, root, (struct selection){.seat = o.seat, .ns = o.ns}, line_base);
     if (cross_secret_of(&o)) /* no name can be added later */
         (void)cross_name(x, node_text(cross_secret_of(&o)));
     cross_push(x, &x->objects, &o);

@@ -11,6 +11,7 @@
 #include "tools/check/cross/cross.h"
 #include "adapters/manifest/place.h"
 #include "adapters/router/reach.h"
+#include "adapters/router/reach_cover.h"
 #include "engine/hash.h"
 
 enum { RIVALS_MAX = 32 };
@@ -248,24 +249,46 @@ static bool report_opened(struct pass *p, const struct route_record *cd, struct 
     return opens;
 }
 
-static void report_loss(struct pass *p, const struct route_record *found, const cJSON *reach,
-                        const cJSON *own)
+/* A route without a namespace is applied beside the Canary. */
+static const cJSON *reach_beside(struct pass *p, const struct route_record *route, const cJSON *own)
+{
+    const enum route_kind kind = route_kind_of(node_text(node_get(route->root, "apiVersion")),
+                                               node_text(node_get(route->root, "kind")));
+
+    return route->root ? keep_reach(p->x, reach_of_route(route->root, kind, json_text(own, "ns")))
+                       : route->reach;
+}
+
+static void report_loss(struct pass *p, const struct route_record *found, const cJSON *own)
 {
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
 
-    /* A route without a namespace is applied beside the Canary that takes it over. */
-    if (found->root != NULL) {
-        const enum route_kind kind = route_kind_of(node_text(node_get(found->root, "apiVersion")),
-                                                   node_text(node_get(found->root, "kind")));
-
-        reach = keep_reach(p->x, reach_of_route(found->root, kind, json_text(own, "ns")));
-    }
-    if (reach_is_lost(reach, own, &what, &instead))
+    if (reach_is_lost(reach_beside(p, found, own), own, &what, &instead))
         check_find_at(p->c, check_rules[CM722].severity, CM722, found->seat.file, found->line,
                       found->col, ".metadata.name", check_text(p->c, "%s", strbuf_str(&instead)),
                       check_text(p->c, "%s", strbuf_str(&what)));
     strbuf_release(&what);
     strbuf_release(&instead);
+}
+
+static const char *hidden_hint(struct pass *p, const struct route_record *cd,
+                               const struct route_record *other)
+{
+    const cJSON *reach = reach_beside(p, other, cd->reach);
+    const char *keep = reach_what_to_keep(reach, cd->reach);
+
+    if (other->canary)
+        return "give each its own host, or use provider gatewayapi:v1";
+    return with_policy(
+        p, cd, other,
+        reach_repeats_all(cd->reach, reach)
+            ? check_text(p->c,
+                         "remove that route, or name it %s so that the Canary takes it over%s",
+                         cross_text(p->x, cd->name), keep)
+            : check_text(p->c,
+                         "that route serves more than the Canary does, so take only those requests "
+                         "out of it%s",
+                         keep));
 }
 
 /* Of two Canaries with the same paths, CM719 speaks. */
@@ -279,14 +302,7 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
     if (hides)
         check_find_at(
             p->c, check_rules[CM723].severity, CM723, cd->seat.file, cd->line, cd->col,
-            ".spec.service",
-            other->canary ? "give each its own host, or use provider gatewayapi:v1"
-                          : with_policy(p, cd, other,
-                                        check_text(p->c,
-                                                   "remove that route, or name it %s so that the "
-                                                   "Canary takes it over%s",
-                                                   cross_text(p->x, cd->name),
-                                                   reach_what_to_keep(reach, own))),
+            ".spec.service", hidden_hint(p, cd, other),
             check_text(p->c, "if %s %s is older, it takes %s, whatever the weights of Canary %s",
                        other->canary ? "Canary" : json_text(reach, "kind"),
                        cross_full_name(p, other->ns, other->canary ? other->canary : other->name),
@@ -304,11 +320,13 @@ static void report_bypass(struct pass *p, const struct route_record *cd, struct 
         return;
     other->bypassed = cd->canary;
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
-    check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
-                  ".spec.service", with_policy(p, cd, other, bypass.hint),
-                  check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
-                             cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
-                             bypass.effect));
+    check_find_at(
+        p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col, ".spec.service",
+        strcmp(bypass.hint, REACH_KEEP_ROUTE) == 0 ? bypass.hint
+                                                   : with_policy(p, cd, other, bypass.hint),
+        check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
+                   cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
+                   bypass.effect));
 }
 
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)
@@ -331,7 +349,7 @@ static void compare(struct pass *p, struct route_record *cd, struct route_record
         if (!other->canary)
             cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
         if (same_name)
-            report_loss(p, other, reach, own);
+            report_loss(p, other, own);
         other->told |= same_name;
         cd->told |= !same_name && !cd->told && report_hidden(p, cd, other, reach, own);
     }

@@ -253,6 +253,10 @@ static void report_foreign(struct pass *p, const struct moved *m, const struct s
     const char *key = m->label.key, *value = m->label.value;
     const char *harm = s->guards ? "the policy stops applying" : "it misses the pods that serve";
 
+    if (s->role == ROLE_PLACEMENT)
+        harm = "its placement rule misses those pods, so its own may be misplaced or stay Pending";
+    else if (s->peer)
+        harm = "the rule no longer covers it";
     check_find_at(
         p->c, s->scrapes ? SEVERITY_WARNING : check_rules[rule].severity, rule, s->seat.file,
         s->line, s->col, ".spec",
@@ -266,8 +270,7 @@ static void report_foreign(struct pass *p, const struct moved *m, const struct s
                   key, value, value),
         check_text(p->c, "%s %s selects %s, but the primary of Canary %s has %s: %s",
                    cross_text(p->x, s->kind), cross_text(p->x, s->name), m->pair,
-                   cross_text(p->x, m->canary->name), m->primary,
-                   s->peer ? "the rule no longer covers it" : harm));
+                   cross_text(p->x, m->canary->name), m->primary, harm));
 }
 
 /* Does a workload that no rollout moves have the labels that a Service selects? */
@@ -329,12 +332,13 @@ static void check_selections(struct pass *p, struct moved *m)
     for (size_t i = 0; i < of_target.count; i++) {
         const struct selection *s = of_target.items[i];
 
-        if (!selects_pods_of(s, m->target))
+        if (!selects_pods_of(s, m->target) || cross_is_of_target(p->x, m->canary, s))
             continue;
         if (s->role == ROLE_SERVICE)
             check_service(p, m, s);
         else if (!is_covered(of_primary, s))
-            (s->role == ROLE_FOREIGN ? report_foreign : report)(p, m, s);
+            (s->role == ROLE_FOREIGN || s->role == ROLE_PLACEMENT ? report_foreign : report)(p, m,
+                                                                                             s);
     }
 }
 
@@ -375,8 +379,13 @@ static void check_attachments(struct pass *p, const struct canary_record *cd)
             continue;
         check_find_at(
             p->c, check_rules[CM720].severity, CM720, s->seat.file, s->line, s->col, ".spec",
-            istio ? "move its trafficPolicy to spec.service of the Canary"
-                  : "apply it to both of them",
+            istio
+                ? check_text(
+                      p->c,
+                      "before you add the Canary, copy it with %s-primary and %s-canary as name "
+                      "and host; or move its trafficPolicy to spec.service, which has fewer fields",
+                      apex, apex)
+                : "apply it to both of them",
             check_text(p->c,
                        "%s %s is for Service %s, but Canary %s routes to %s-primary and %s-canary",
                        cross_text(p->x, s->kind), cross_text(p->x, s->name), apex,

@@ -1,4 +1,4 @@
-# says: CM627:9 CM627:23 CM626:37 CM627:79
+# says: CM627:9 CM627:23 CM739:23 CM626:37 CM739:37 CM739:51 CM739:65 CM627:79 CM739:79
 ---
 apiVersion: flagger.app/v1beta1
 kind: Canary

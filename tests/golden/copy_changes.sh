@@ -1,0 +1,213 @@
+#!/usr/bin/env bash
+# `check` and `init` name what copy mode changes, and no hint publishes an internal route.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {namespace: shop, name: %s}, spec: {%s}}\n' "$@" >>app.yaml; }
+workload() { # KIND NAME LABELS [POD-SPEC]
+    object apps/v1 "$1" "$2" "replicas: 4, selector: {matchLabels: {$3}}, template: {metadata: {labels: {$3}}, spec: {${4-}
+      containers: [{name: web, image: web, ports: [{name: http, containerPort: 80}, {name: grpc, containerPort: 9090}]}]}}"
+}
+application() { # [SPEC [PORTS [METADATA]]] of the Service
+    : >app.yaml
+    workload Deployment web 'app: web'
+    object v1 Service "web, ${3-}" "selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}, ${2-}], ${1-}"
+}
+route() { # NAME GATEWAY HOST PATH [RULE [RULES]]
+    object gateway.networking.k8s.io/v1 HTTPRoute "$1" "parentRefs: [{name: $2}], hostnames: [$3],
+      rules: [{matches: [{path: {value: $4}}], backendRefs: [{name: web, port: 80}], ${5-}}, ${6-}]"
+}
+rule() { object networking.istio.io/v1 DestinationRule "$1" "host: $1.shop.svc.cluster.local, trafficPolicy: {connectionPool: {tcp: {maxConnections: 100}}}"; }
+canary() { # PROVIDER [SERVICE [ANNOTATIONS]]
+    echo "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop, annotations: {${3-}}},
+      spec: {provider: '$1', targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, ${2-}},
+        analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50], metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}" >canary.yaml
+}
+public='gatewayRefs: [{name: public}], hosts: [shop.test], match: [{uri: {prefix: /api}}]'
+check() { exits 0 "$coalmine" check app.yaml canary.yaml "$@"; }
+init() { exits 0 "$coalmine" init app.yaml --name web "$@" && cp "$out" canary.yaml; }
+rendered() { "$coalmine" render -o json "${@:4}" | jq -c ".items[] | select(.kind == \"$1\" and .metadata.name == \"$2\") | $3"; } # KIND NAME FILTER WORDS...
+
+test_defaults_and_the_keys_of_deploy_tools_are_no_change() {
+    application 'type: ClusterIP, sessionAffinity: None, clusterIP: 10.0.0.1, clusterIPs: [10.0.0.1], ipFamilies: [IPv4], ipFamilyPolicy: SingleStack' '' \
+        'labels: {app: shop, helm.sh/chart: web}'
+    route web 'public, namespace: shop, kind: Gateway' shop.test /api
+    canary gatewayapi:v1 "$public" 'coalmine.dev/testers: x-tester=yes'
+    check
+    does_not_say CM739
+    sed -i 's/{namespace: shop, /{/' app.yaml
+    check
+    does_not_say CM739
+    init -n shop
+    does_not_say 'copy mode loses'
+}
+
+test_a_canary_without_metadata_is_an_error() {
+    application
+    canary gatewayapi:v1 "$public"
+    sed -i '1s/metadata: .*//' canary.yaml
+    exits 1 "$coalmine" check app.yaml canary.yaml
+    says 'the object has no name'
+}
+
+test_init_names_lost_ports_and_fields_and_the_mode_that_keeps_them() {
+    application 'type: LoadBalancer, sessionAffinity: ClientIP, trafficDistribution: PreferClose, future: {field: 1}' \
+        '{name: api, port: 50051, targetPort: 9090}, {name: quic, port: 80, protocol: UDP}, {name: grpc, port: 9090, appProtocol: grpc}'
+    init --provider istio
+    says '    trafficDistribution: PreferClose'
+    says 'without: port 50051, port 80/UDP, appProtocol=grpc of port 9090, type=LoadBalancer, sessionAffinity=ClientIP, future.field=1 [CM739]'
+    says 'web-canary, which lack: sessionAffinity=ClientIP, future.field=1 [CM739]'
+    says 'with --in-place, your Service'
+    check --fail-on warning
+    says 'port 50051'
+    init --in-place
+    does_not_say CM739
+    does_not_say 'copy mode loses'
+}
+
+test_an_unknown_field_of_a_route_is_named_unless_its_rule_is_for_another_service() {
+    application
+    route front public shop.test /api 'future: {token: secret}' '{backendRefs: [{name: web-shop, port: 80}], other: 1}'
+    canary gatewayapi:v1 "$public"
+    check
+    says 'settings of HTTPRoute front: rules.future.token [CM739]'
+    says 'take only those requests out of it'
+    does_not_say 'remove that route'
+}
+
+test_the_host_of_a_root_proxy_is_named() {
+    application
+    object projectcontour.io/v1 HTTPProxy web 'virtualhost: {fqdn: shop.test}, routes: [{services: [{name: web, port: 80}]}]'
+    init
+    says 'settings of HTTPProxy web: virtualhost.fqdn [CM739]'
+}
+
+test_a_merge_is_advised_only_if_it_publishes_nothing() {
+    canary gatewayapi:v1 "$public"
+    while IFS='|' read -r gateway host path hint; do
+        application
+        route other "$gateway" "$host" "$path"
+        check
+        says "hint: $hint"
+    done <<END
+internal|corp.test|/admin|keep that route
+internal|corp.test|/api|keep that route
+public|corp.test|/admin|keep that route
+public, sectionName: staff|shop.test|/admin|keep that route
+public, port: 8443|shop.test|/admin|keep that route
+public|shop.test|/docs|move its hosts and paths
+public|www.test|/api|move its hosts and paths
+END
+    application
+    route web internal corp.test /admin
+    check
+    says 'give the route another name'
+    does_not_say 'add it to spec.service'
+}
+
+test_the_paths_of_the_mesh_are_not_merged_into_a_gateway() {
+    application
+    object networking.istio.io/v1 VirtualService front 'hosts: [shop.test], gateways: [public], http: [{match: [{uri: {prefix: /api}}], route: [{destination: {host: web}}]}]'
+    canary istio
+    check
+    says 'hint: keep that route'
+    sed -i 's|prefix: /api|prefix: /|' app.yaml
+    check
+    says 'hint: move its hosts and gateways'
+}
+
+test_a_merged_route_names_what_it_publishes() {
+    application
+    route web public shop.test /api
+    route staff internal shop.test /admin
+    canary gatewayapi:v1 'gatewayRefs: [{name: public}, {name: internal}], hosts: [shop.test], match: [{uri: {prefix: /api}}, {uri: {prefix: /admin}}]'
+    check
+    says 'none of your routes serves: shop.test/admin at Gateway shop/public, shop.test/api at Gateway shop/internal [CM739]'
+}
+
+test_copies_of_a_destination_rule_keep_its_settings() {
+    application
+    rule web
+    canary istio
+    check
+    says 'copy it with web-primary and web-canary as name and host'
+    rule web-primary
+    rule web-canary
+    check --fail-on warning
+    does_not_say CM739
+    equals "$(rendered DestinationRule web-primary .spec.trafficPolicy.connectionPool.tcp.maxConnections app.yaml canary.yaml)" 100
+    equals "$(rendered DestinationRule web-primary .spec app.yaml canary.yaml --profile flagger-1.44)" '{"host":"web-primary"}'
+    canary istio 'trafficPolicy: {tls: {mode: DISABLE}}'
+    check
+    for name in web web-primary web-canary; do
+        says "DestinationRule $name: trafficPolicy.connectionPool.tcp.maxConnections=100"
+    done
+}
+
+test_the_backend_settings_of_kong_reach_both_services() {
+    local protocol='.metadata.annotations["konghq.com/protocol"]'
+    application '' '' 'annotations: {konghq.com/protocol: https}'
+    route web public shop.test /api
+    for name in web-primary web-canary; do
+        canary gatewayapi:v1 "$public"
+        equals "$(rendered Service $name "$protocol" app.yaml canary.yaml)" '"https"'
+        equals "$(rendered Service $name "$protocol" app.yaml canary.yaml --profile flagger-1.44)" null
+        init
+        does_not_say CM739
+        equals "$(rendered Service $name "$protocol" canary.yaml)" '"https"'
+    done
+}
+
+test_the_plugin_of_one_route_does_not_reach_another() {
+    local plugins='.metadata.annotations["konghq.com/plugins"]'
+    application
+    route 'web, annotations: {konghq.com/plugins: key-auth}' public shop.test /api
+    route hooks public hooks.test /hooks
+    init
+    does_not_say CM739
+    equals "$(rendered Service web "$plugins" canary.yaml)" null
+    equals "$(rendered Service web-primary "$plugins" canary.yaml)" '"key-auth"'
+    equals "$(rendered Service web-canary "$plugins" canary.yaml)" '"key-auth"'
+    canary gatewayapi:v1 "$public, apex: {annotations: {konghq.com/plugins: key-auth}}"
+    check
+    says 'in a new cluster with more: Kong plugin key-auth'
+}
+
+test_a_second_workload_behind_the_service_is_named() {
+    canary istio
+    for kind in Deployment StatefulSet; do
+        application
+        workload $kind spot 'app: web, pool: spot'
+        workload $kind cache 'app: cache'
+        check --fail-on warning
+        says "$kind spot also serves Service web"
+        does_not_say 'cache also'
+    done
+}
+
+test_the_placement_rules_of_other_workloads_are_selectors() {
+    local web='topologyKey: zone, labelSelector: {matchLabels: {app: web}}' when=DuringSchedulingIgnoredDuringExecution
+    canary istio
+    while read -r verdict kind placement; do
+        application
+        workload "$kind" worker 'app: worker' "$placement,"
+        check --fail-on warning
+        $verdict "$kind worker selects app=web"
+    done <<END
+does_not_say Deployment affinity: {podAffinity: {required$when: [{$web, namespaces: [other]}]}}
+does_not_say Deployment affinity: {podAffinity: {required$when: [{labelSelector: {matchExpressions: [{key: app, operator: In, values: [web, web-primary]}]}}]}}
+does_not_say Deployment topologySpreadConstraints: [{$web, matchLabelKeys: [pod-template-hash]}]
+says DaemonSet topologySpreadConstraints: [{$web}]
+says StatefulSet affinity: {podAntiAffinity: {preferred$when: [{weight: 1, podAffinityTerm: {$web, namespaceSelector: {}}}]}}
+says Deployment affinity: {podAffinity: {required$when: [{$web}]}}
+END
+    init
+    says CM726
+    says 'with --in-place, your Service'
+    : >app.yaml
+    workload Deployment web 'app: web' "topologySpreadConstraints: [{$web}],"
+    check
+    does_not_say CM726
+}
+
+run_cases

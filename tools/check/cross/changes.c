@@ -1,0 +1,428 @@
+/*
+ * CM739: what copy mode changes. The user's Service, routes and DestinationRules are compared with
+ * the objects that the Canary renders from its target alone, as it does in a new cluster.
+ */
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+#include "adapters/router/reach.h"
+#include "adapters/router/reach_cover.h"
+#include "adapters/router/render.h"
+#include "adapters/router/service.h"
+#include "adapters/router/settings.h"
+#include "tools/check/cross/cross.h"
+
+#define RULE_KIND "DestinationRule"
+
+static const char *kind_of(const struct node *root)
+{
+    return node_text(node_get(root, "kind"));
+}
+
+static enum route_kind route_of(const struct node *root)
+{
+    return route_kind_of(node_text(node_get(root, "apiVersion")), kind_of(root));
+}
+
+/* ---- reading ---- */
+
+static void keep_for_service(struct cross *x, struct compared o, const char *service,
+                             const char *ns)
+{
+    o.key = cross_key(kind_of(o.root), service);
+    o.service_ns = *ns ? cross_name(x, ns) : o.ns;
+    cross_push(x, &x->compared, &o);
+}
+
+/* `host` is "shop", "shop.prod" or "shop.prod.svc.cluster.local". */
+static void keep_for_host(struct cross *x, struct check *c, struct compared o, const char *host)
+{
+    const size_t len = strcspn(host, ".");
+    const char *ns = host + len + (host[len] == '.');
+    const size_t ns_len = strcspn(ns, ".");
+
+    if (ns[ns_len] == '\0' || starts_with(ns + ns_len, ".svc"))
+        keep_for_service(x, o, check_text(c, "%.*s", (int)len, host),
+                         check_text(c, "%.*s", (int)ns_len, ns));
+}
+
+void cross_read_compared(struct cross *x, struct check *c, const struct node *root,
+                         struct compared o, uint32_t line_base)
+{
+    const char *name = node_text(node_at(root, "metadata", "name", NULL));
+    const enum route_kind route = route_of(root);
+
+    if (*name == '\0' || (route == ROUTE_NONE && strcmp(kind_of(root), RULE_KIND) != 0))
+        return;
+    o.name = cross_name(x, name);
+    o.root = cross_keep(x, root, line_base);
+    if (route == ROUTE_NONE) {
+        keep_for_host(x, c, o, node_text(node_at(root, "spec", "host", NULL)));
+        return;
+    }
+    keep_for_service(x, o, name, "");
+    for (const struct route_rule *r = route_view_read(check_scratch(c), route, root).rules; r;
+         r = r->next) {
+        for (const struct route_backend *to = r->backends; to != NULL; to = to->next)
+            keep_for_service(x, o, to->name, to->ns);
+    }
+}
+
+/* ---- what the Canary renders ---- */
+
+struct comparison {
+    struct pass *p;
+    struct arena *arena;
+    const struct canary_record *cd;
+    const char *canary, *apex, *ns;
+    const struct node *rendered; /* a list; NULL until it is needed */
+};
+
+static cJSON *json_of(const struct node *n)
+{
+    return n ? node_to_json(n) : NULL;
+}
+
+/* The analysis is left out, so the route has no rules for A/B tests or cookies. */
+static cJSON *bare_canary(const struct comparison *c)
+{
+    const struct canary_record *cd = c->cd;
+    cJSON *metadata = build_object("name", build_str(c->canary), "namespace", build_str(c->ns),
+                                   "annotations", json_of(cd->route_annotations), NULL);
+    cJSON *target = build_object("apiVersion", build_str("apps/v1"), "kind",
+                                 build_str(cross_kind_word(cd->target_kind)), "name",
+                                 build_str(cross_text(c->p->x, cd->target)), NULL);
+    cJSON *spec = build_object("targetRef", target, "service", json_of(cd->service), "analysis",
+                               build_object(NULL), NULL);
+
+    return build_object("apiVersion", build_str("flagger.app/v1beta1"), "kind", build_str("Canary"),
+                        "metadata", metadata, "spec", spec, NULL);
+}
+
+/* NULL if that fails. Other rules report the reason. */
+static const struct node *render(const struct comparison *c, const char *provider)
+{
+    const struct canary_options options = {
+        .mesh_provider = provider, .deviations = PROFILE_DEFAULT, .lenient = true};
+    const struct summary *target = cross_target(c->p->x, c->cd);
+    cJSON *object = bare_canary(c);
+    const struct document doc = {.file = "", .root = node_from_json(c->arena, c->arena, object)};
+    struct objects given = {.arena = c->arena};
+    struct canary canary;
+    const struct render_request q = {
+        &canary, object, {.all = &given, .may_be_elsewhere = true}, .deviations = PROFILE_DEFAULT};
+    const struct node *rendered = NULL;
+    struct strbuf unused = STRBUF_INIT;
+    struct diags diags;
+    cJSON *list = NULL;
+
+    diags_init(&diags, c->arena);
+    if (target != NULL)
+        (void)objects_add(
+            &given, object_of(target->root, (struct object){.ns = c->ns, .file = "", .place = ""}));
+    if (doc.root && canary_read(c->arena, &diags, &doc, &options, &canary) == 0 &&
+        render_objects(&q, &list, &unused) == 0)
+        rendered = node_from_json(c->arena, c->arena, list);
+    diags_release(&diags);
+    strbuf_release(&unused);
+    json_free(list);
+    json_free(object);
+    return rendered;
+}
+
+/* The rendered object that has the Service's name and this suffix, or NULL. */
+static const struct node *generated(struct comparison *c, const char *kind, const char *suffix)
+{
+    const char *name = check_text(c->p->c, "%s%s", c->apex, suffix);
+
+    if (c->rendered == NULL)
+        c->rendered = render(c, cross_text(c->p->x, c->cd->provider));
+    if (c->rendered == NULL) /* some routers need the user's route, but the Services do not */
+        c->rendered = render(c, "kubernetes");
+    for (size_t i = 0; i < node_length(c->rendered); i++) {
+        const struct node *o = node_item(c->rendered, i);
+
+        if (strcmp(kind_of(o), kind) == 0 && node_is(node_at(o, "metadata", "name", NULL), name))
+            return o;
+    }
+    return NULL;
+}
+
+/* ---- findings ---- */
+
+/* The finding is "Canary NAME `verb`: `list`". An empty list is no finding. */
+static void report(const struct comparison *c, const struct compared *o, const char *verb,
+                   const char *list, const char *hint)
+{
+    const struct node *name = node_at(o->root, "metadata", "name", NULL);
+
+    if (*list != '\0' && !check_has_variable(list))
+        check_find_at(c->p->c, check_rules[CM739].severity, CM739, o->seat.file, name->line,
+                      name->col, ".metadata.name", hint,
+                      check_text(c->p->c, "Canary %s %s: %s", c->canary, verb, list));
+}
+
+static const char *lost_text(struct settings had, struct settings has)
+{
+    const struct settings lost = settings_lost(&had, &has);
+
+    return settings_text(&lost);
+}
+
+static struct settings metadata_of(const struct comparison *c, const struct node *root)
+{
+    struct settings s = {.arena = c->arena};
+
+    settings_of_metadata(&s, root);
+    return s;
+}
+
+/* The user's objects of a kind that concern this Service. next_object() reads the list. */
+static const void *const *objects_for(const struct comparison *c, const char *kind,
+                                      const char *suffix)
+{
+    return cross_around(c->p, &c->p->compared, c->cd,
+                        cross_key(kind, check_text(c->p->c, "%s%s", c->apex, suffix)));
+}
+
+/* A route has one record for each backend. NULL at the end. */
+static const struct compared *next_object(const struct comparison *c, const void *const **list)
+{
+    while (**list != NULL) {
+        const struct compared *o = *(*list)++;
+        const struct compared *next = **list;
+
+        if ((!next || next->root != o->root) && cross_belongs(c->p->x, c->cd, &o->seat))
+            return o;
+    }
+    return NULL;
+}
+
+/* ---- the Service ---- */
+
+static struct settings service_settings(const struct comparison *c, const struct node *service,
+                                        bool with_ports)
+{
+    const struct summary *target = with_ports ? cross_target(c->p->x, c->cd) : NULL;
+    struct settings s = metadata_of(c, service);
+
+    if (with_ports && (target || !(c->cd->flags & CANARY_DISCOVERY)))
+        settings_of_ports(&s, service, target ? cross_pod_spec(target) : NULL);
+    settings_of_spec(&s, service);
+    return s;
+}
+
+/* The settings that both Services behind the route have. */
+static struct settings backend_settings(struct comparison *c)
+{
+    const struct settings primary = service_settings(c, generated(c, "Service", "-primary"), false);
+    const struct settings canary = service_settings(c, generated(c, "Service", "-canary"), false);
+    const struct settings one_sided = settings_lost(&primary, &canary);
+
+    return settings_lost(&primary, &one_sided);
+}
+
+/* These fields give a Service its own address, which a route's backend does not need. */
+static bool is_address(const struct setting *s)
+{
+    static const char *const starts[] = {"type=",
+                                         "clusterIP",
+                                         "external",
+                                         "loadBalancer",
+                                         "healthCheckNodePort=",
+                                         "allocateLoadBalancer"};
+
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
+        if (starts_with(s->text, starts[i]))
+            return true;
+    }
+    return false;
+}
+
+/* The operator copies the ports and some annotations, as long as the user's Service exists. */
+static const char *lost_behind_route(struct comparison *c, const struct node *service,
+                                     const struct settings *apex)
+{
+    const struct settings had = service_settings(c, service, false);
+    struct settings has = backend_settings(c);
+
+    for (const struct setting *s = had.first; s != NULL; s = s->next) {
+        const bool is_copied = starts_with(s->text, "annotation ") &&
+                               service_annotation_is_copied(s->text + strlen("annotation "));
+
+        if (is_address(s) || (is_copied && !settings_have(apex, s)))
+            settings_add(&has, s);
+    }
+    return lost_text(had, has);
+}
+
+static void compare_service(struct comparison *c, const struct summary *service)
+{
+    const struct compared o = {.root = service->root, .seat = service->seat};
+    const struct node *made = generated(c, "Service", "");
+    const struct settings apex = service_settings(c, made, true);
+
+    if (made == NULL)
+        return;
+    report(c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
+           lost_text(service_settings(c, o.root, true), apex),
+           "repeat what you need in spec.service, with labels and annotations under apex; or "
+           "create your Service before the Canary in each new cluster");
+    report(c, &o, check_text(c->p->c, "creates Service %s in a new cluster with more", c->apex),
+           lost_text(metadata_of(c, made), metadata_of(c, o.root)),
+           "spec.service.apex applies to both the Service and the route; make sure that it suits "
+           "the Service's other callers");
+    if (c->cd->flags & CANARY_ROUTED)
+        report(
+            c, &o,
+            check_text(c->p->c, "routes to %s-primary and %s-canary, which lack", c->apex, c->apex),
+            lost_behind_route(c, o.root, &apex),
+            "repeat what you need in spec.service; labels and annotations may switch on "
+            "authentication, and go under primary and canary");
+}
+
+/* ---- routes ---- */
+
+static void compare_route_settings(struct comparison *c, const struct compared *o,
+                                   const struct node *made, bool is_taken)
+{
+    const struct settings backends = backend_settings(c);
+    struct settings had = {.arena = c->arena};
+    struct settings has = {.arena = c->arena};
+
+    settings_of_route(&had, o->root, c->apex);
+    settings_of_route(&has, made, c->apex);
+    for (const struct setting *s = backends.first; s != NULL; s = s->next) {
+        if (starts_with(s->text, "Kong plugin ")) /* it runs for a backend as for a route */
+            settings_add(&has, s);
+    }
+    report(
+        c, o,
+        check_text(c->p->c, "writes its route without these settings of %s %s", kind_of(made),
+                   cross_text(c->p->x, o->name)),
+        lost_text(had, has),
+        check_text(c->p->c,
+                   "repeat what you need in spec.service%s; labels and annotations may switch on "
+                   "authentication, and go under apex",
+                   is_taken
+                       ? ", because a takeover keeps only some settings and a new cluster gets none"
+                       : " before you apply the Canary"));
+}
+
+static void report_excess(const struct comparison *c, const struct compared *o, const cJSON *reach,
+                          const cJSON *others, const char *verb, const char *hint)
+{
+    struct strbuf list = STRBUF_INIT;
+
+    if (reach_exceeds(reach, others, &list))
+        report(c, o, verb, strbuf_str(&list), hint);
+    strbuf_release(&list);
+}
+
+/* `own` is a list with the reach of `made`. True if that route takes the place of this one. */
+static bool compare_route(struct comparison *c, const struct compared *o, const cJSON *reach,
+                          const struct node *made, const cJSON *own)
+{
+    const bool is_taken = o->name == c->cd->apex && same_namespace(o->ns, c->cd->ns);
+    const bool is_replaced = is_taken || reach_repeats_part(own->child, reach);
+
+    if (json_bool(reach, "written", false) || !(is_replaced || reach_may_merge(own->child, reach)))
+        return false;
+    compare_route_settings(c, o, made, is_taken);
+    if (is_taken)
+        report_excess(
+            c, o, reach, own, "replaces this route, and does not serve",
+            "move those requests into a route with another name, or correct spec.service");
+    return is_replaced;
+}
+
+static void compare_routes(struct comparison *c)
+{
+    const char *kind = json_text(c->cd->reach, "kind");
+    const void *const *list = objects_for(c, kind, "");
+    const struct node *made = *list ? generated(c, kind, "") : NULL;
+    const struct compared *replaced = NULL;
+    cJSON *own;
+    cJSON *theirs;
+
+    if (made == NULL)
+        return;
+    own = build_list(reach_of_route(made, route_of(made), c->ns), NULL);
+    theirs = build_list(NULL);
+    for (const struct compared *o = next_object(c, &list); o != NULL; o = next_object(c, &list)) {
+        cJSON *reach = reach_of_route(o->root, route_of(o->root),
+                                      o->ns && c->cd->ns ? cross_text(c->p->x, o->ns) : c->ns);
+
+        if (route_of(o->root) == route_of(made) && compare_route(c, o, reach, made, own))
+            replaced = replaced ? replaced : o;
+        build_append(theirs, reach);
+    }
+    if (replaced != NULL)
+        report_excess(c, replaced, own->child, theirs,
+                      "serves requests that none of your routes serves",
+                      "a Canary serves each of its paths on all its gateways and hosts; keep "
+                      "internal paths in a route of their own");
+    json_free(own);
+    json_free(theirs);
+}
+
+/* ---- DestinationRules ---- */
+
+/* The settings that apply to NAME-primary or NAME-canary. */
+static struct settings rule_settings(struct comparison *c, const char *suffix)
+{
+    const void *const *list = objects_for(c, RULE_KIND, suffix);
+    const struct compared *users =
+        node_get(c->cd->service, "trafficPolicy") ? NULL : next_object(c, &list);
+    struct settings s = {.arena = c->arena};
+
+    settings_of_spec(&s, users ? users->root : generated(c, RULE_KIND, suffix));
+    return s;
+}
+
+static void compare_rules(struct comparison *c, const char *suffix)
+{
+    const void *const *list = objects_for(c, RULE_KIND, suffix);
+    const char *side = or_default(suffix, "-primary");
+
+    if (*list == NULL || generated(c, RULE_KIND, side) == NULL)
+        return;
+    for (const struct compared *o = next_object(c, &list); o != NULL; o = next_object(c, &list)) {
+        struct settings had = {.arena = c->arena};
+
+        cross_use(c->p->x, RULE_KIND, &o->seat, o->ns, o->name);
+        settings_of_spec(&had, o->root);
+        report(c, o,
+               check_text(c->p->c, "routes to %s%s without these settings of " RULE_KIND " %s",
+                          c->apex, side, cross_text(c->p->x, o->name)),
+               lost_text(had, rule_settings(c, side)),
+               check_text(c->p->c,
+                          "keep what you need in your own DestinationRules %s-primary and "
+                          "%s-canary, and leave out spec.service.trafficPolicy",
+                          c->apex, c->apex));
+    }
+}
+
+void cross_check_changes(struct pass *p, const struct canary_record *cd)
+{
+    const struct summary *service;
+    struct comparison c;
+
+    if ((!p->have[KIND_SERVICE] && p->x->compared.count == 0) || cd->in_place || cd->is_worker ||
+        !check_has_template(cd->target_kind))
+        return;
+    c = (struct comparison){.p = p,
+                            .arena = check_scratch(p->c),
+                            .cd = cd,
+                            .canary = cross_text(p->x, cd->name),
+                            .apex = cross_text(p->x, cd->apex),
+                            .ns = or_default(cross_text(p->x, cd->ns), "default")};
+    service = cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cd->apex);
+    if (service != NULL && cd->ns == 0 && service->ns != 0)
+        c.ns = cross_text(p->x, service->ns);
+    if (service != NULL)
+        compare_service(&c, service);
+    compare_routes(&c);
+    compare_rules(&c, "");
+    compare_rules(&c, "-primary");
+    compare_rules(&c, "-canary");
+}
