@@ -74,6 +74,7 @@ test("a rollback shows before its phase is written", limit, async () => {
   await page.goto(world.page);
   await page.getByRole("link", { name: "web", exact: true }).click();
   await page.getByText("Next, if all goes well").waitFor();
+  const at = new Date().toISOString();
   const { uid } = (await world.get(path("web"))).metadata;
   await world.create("api/v1/namespaces/prod/events", {
     apiVersion: "v1",
@@ -83,7 +84,8 @@ test("a rollback shows before its phase is written", limit, async () => {
     type: "Warning",
     reason: "Synced",
     message: "Canary failed! Scaling down web.prod",
-    lastTimestamp: new Date().toISOString(),
+    firstTimestamp: at,
+    lastTimestamp: at,
   });
   await page.getByRole("heading", { name: /web.*Rolling back/ }).waitFor();
   assert.doesNotMatch(await page.locator("main").innerText(), /Next|to come|Promoted at/);
