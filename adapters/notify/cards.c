@@ -35,6 +35,19 @@ static void add_subject(struct strbuf *b, const char *before, const struct notif
     strbuf_release(&subject);
 }
 
+typedef void text_writer(struct strbuf *b, const char *before, const char *text);
+
+/* A phone's notification cannot show a card, so it shows "workload.namespace: text". */
+static void add_preview(struct strbuf *b, const char *before, const struct notify_message *m,
+                        text_writer *add_text)
+{
+    struct strbuf preview = STRBUF_INIT;
+
+    strbuf_addf(&preview, "%s.%s: %s", m->workload, m->name_space, m->text ? m->text : "");
+    add_text(b, before, strbuf_str(&preview));
+    strbuf_release(&preview);
+}
+
 static bool is_severity(const struct notify_message *m, const char *severity)
 {
     return m->severity && strcmp(m->severity, severity) == 0;
@@ -90,8 +103,7 @@ static const char *color_of(const struct notify_target *t, const struct notify_m
 static void slack_body(const struct notify_target *t, const struct notify_message *m,
                        const struct colors *colors, bool angled, struct strbuf *b)
 {
-    void (*add_text)(struct strbuf *, const char *, const char *) =
-        angled && !t->as_it_is ? add_escaped : add_string;
+    text_writer *add_text = angled && !t->as_it_is ? add_escaped : add_string;
 
     add_string(b, "{\"channel\":", t->channel);
     add_string(b, ",\"username\":", t->username);
@@ -99,6 +111,8 @@ static void slack_body(const struct notify_target *t, const struct notify_messag
     add_string(b, "\"color\":", color_of(t, m, colors));
     add_subject(b, ",\"author_name\":", m);
     add_text(b, ",\"text\":", m->text);
+    if (angled && !t->outdated)
+        add_preview(b, ",\"fallback\":", m, add_text);
     strbuf_adds(b, m->link_count ? ",\"mrkdwn_in\":[\"text\",\"fields\"],\"fields\":["
                                  : ",\"mrkdwn_in\":[\"text\"],\"fields\":[");
     for (size_t i = 0; i < m->field_count; i++) {
@@ -231,7 +245,8 @@ static void first_card(const struct notify_message *m, struct strbuf *b)
 
 static void second_card(const struct notify_message *m, struct strbuf *b)
 {
-    add_subject(b, "{\"cardsV2\":[{\"cardId\":", m);
+    add_preview(b, "{\"fallbackText\":", m, add_string);
+    add_subject(b, ",\"cardsV2\":[{\"cardId\":", m);
     add_subject(b, ",\"card\":{\"header\":{\"title\":", m);
     add_string(b, ",\"subtitle\":", m->severity);
     add_escaped(b, "},\"sections\":[{\"widgets\":[{\"textParagraph\":{\"text\":", m->text);

@@ -74,6 +74,8 @@ static const struct {
     {"msteams", "https://x.webhook.office.com/webhookb2/a", "@type", "MessageCard"},
     {"msteams", "https://x.webhook.office.com/webhookb2/a", "potentialAction.0.targets.0.uri",
      "https://p/#/rollout/prod/shop"},
+    {"slack", "http://s/", "attachments.0.fallback", "shop.prod: Canary &lt;is&gt; waiting"},
+    {"gchat", "http://g/", "fallbackText", "shop.prod: Canary <is> waiting"},
     {"gchat", "http://g/", "cardsV2.0.cardId", "shop.prod"},
     {"gchat", "http://g/", "cardsV2.0.card.header.subtitle", "warn"},
     {"gchat", "http://g/", "cardsV2.0.card.sections.0.widgets.0.textParagraph.text",
