@@ -109,4 +109,12 @@ test_a_suggested_command_can_be_pasted_whatever_the_file_is_called() {
     says '1 passed'
 }
 
+test_a_canary_in_the_group_of_the_annotations_gets_its_api_version() {
+    canary '' 'stepWeights: [10, 50]'
+    sed -i 's|flagger.app/|coalmine.dev/|' canary.yaml
+    exits 1 "$coalmine" check .
+    does_not_say MetricSeries
+    equals "$(hint_of CM011)" 'use flagger.app/v1beta1'
+}
+
 run_cases

@@ -110,6 +110,15 @@ test_a_rollback_webhook_needs_a_stated_answer() {
     passes 'rolled back because webhook stop asked for it'
 }
 
+test_an_unknown_answer_of_a_webhook_points_to_statuses() {
+    hook=rollout scenario 99 'hooks: {stop: fail}'
+    exits 3 "$coalmine" test s.yaml
+    says 'an HTTP status such as 200 or 500'
+    hook=rollout scenario 99 'hooks: {stop: close}'
+    exits 3 "$coalmine" test s.yaml
+    says 'did you mean closed?'
+}
+
 test_fractions_do_not_pass_but_outages_do() {
     local source
     for source in 0.97 '1 1 0.97x20' '[100, 0.97]' '[0.99, 0]'; do

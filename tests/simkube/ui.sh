@@ -145,6 +145,8 @@ is 'a rollout that is not there' '3 coalmine status: there is no Canary default/
 why() { (cd "$dir" && "$coalmine" why --kubeconfig "$dir/kubeconfig" "$@" 2>&1); }
 mv "$dir/flight.db" "$dir/away.db"
 why shop/web | grep -q 'no flight record here, and the status of shop/web does not hold its last check' && ok 'why says what is missing' || fail "why: $(why shop/web)"
+is 'why suggests the nearest name' '4 hint: did you mean shop/web?' "$(said=$(why shop/webb); echo "$? ${said##*$'\n'}")"
+is 'or a list of all' 1 "$(why shop/nothing-alike | grep -c 'lists the Canaries')"
 mv "$dir/away.db" "$dir/flight.db"
 "$coalmine" status --kubeconfig "$dir/kubeconfig" --watch >"$dir/watched" 2>&1 &
 pids+=($!)

@@ -5,6 +5,7 @@
 
 #include "tools/args/offered_commands.h"
 #include "tools/args/process.h"
+#include "adapters/base/diag.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
@@ -103,6 +104,40 @@ static int print(const struct args *args, struct arena *arena, struct kube_clien
     return EXIT_YES;
 }
 
+struct name_search {
+    struct arena *arena;
+    const char *typed, *nearest;
+};
+
+static bool note_name(void *ctx, cJSON *canary)
+{
+    struct name_search *s = ctx;
+    const char *const names[] = {json_text(json_get(canary, "metadata"), "name"), s->nearest, NULL};
+
+    if (nearest_name(s->typed, strlen(s->typed), names) == names[0])
+        s->nearest = arena_strdup(s->arena, names[0]);
+    json_free(canary);
+    return true;
+}
+
+/* A typing mistake is more common than a deleted Canary. */
+static void hint_at_missing(const struct args *args, struct arena *arena, struct kube_client *kube,
+                            const struct rollout_name *c)
+{
+    struct name_search search = {.arena = arena, .typed = c->name};
+    struct kube_error error;
+
+    (void)kube_list(kube, &RESOURCE_CANARY, c->ns, &(struct kube_list_options){0}, note_name,
+                    &search, NULL, &error);
+    if (search.nearest)
+        fprintf(stderr, "hint: did you mean %s/%s?\n", c->ns, search.nearest);
+    else
+        offered_printf(stderr, args,
+                       "hint: coalmine status -n %s lists the Canaries there, and Deployments that "
+                       "a deleted Canary left blocked\n",
+                       c->ns);
+}
+
 static int ask(const struct args *args, struct arena *arena, struct rollout_name *c)
 {
     struct http_options proxies = proxies_of_environment();
@@ -120,10 +155,7 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
     else if (kube)
         fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
     if (kube && canary == NULL && error.reason == KUBE_NOT_FOUND)
-        offered_printf(
-            stderr, args,
-            "hint: coalmine status -n %s names Deployments that a deleted Canary left blocked\n",
-            c->ns);
+        hint_at_missing(args, arena, kube, c);
     json_free(canary);
     kube_client_free(kube);
     http_client_curl_free(http);

@@ -20,6 +20,12 @@ bool read_reply(struct loader *l, const struct node *n, struct hook_reply *out)
         return true;
     }
     if (n->kind == NODE_STRING) {
+        if (!nearest_name(n->text, n->text_len, words)) {
+            field_error(&l->r, n,
+                        "write an HTTP status such as 200 or 500, or open, closed or timeout",
+                        "unknown answer \"%.60s\"", n->text);
+            return false;
+        }
         if (!field_choice(&l->r, n, words, "answer", &word))
             return false;
         if (word == 1)

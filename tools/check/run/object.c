@@ -117,7 +117,7 @@ static bool contains_flagger(const char *text, size_t len)
  * Kinds of ours under a name that nobody serves: another group that reads like flagger.app, or
  * none. Groups of other people have a Canary too.
  */
-static void misspelt_group(struct check *c, const struct node *root, const char *api,
+static bool misspelt_group(struct check *c, const struct node *root, const char *api,
                            const char *kind)
 {
     static const char group[] = "flagger.app";
@@ -126,16 +126,18 @@ static void misspelt_group(struct check *c, const struct node *root, const char 
 
     if (strcmp(kind, "Canary") != 0 && strcmp(kind, "MetricTemplate") != 0 &&
         strcmp(kind, "AlertProvider") != 0)
-        return;
+        return false;
     if (slash && len <= NAME_DISTANCE_MAX && !contains_flagger(api, len) &&
+        !resource_in_group(api, "coalmine.dev") &&
         name_distance(api, len, group, sizeof group - 1, 3) > 3)
-        return;
+        return false;
     if (*api)
         check_find(c, CM011, node_get(root, "apiVersion"), ".apiVersion", "use flagger.app/v1beta1",
                    "'%.60s' has no kind %s", api, kind);
     else
         check_find(c, CM011, root, ".apiVersion", "write apiVersion: flagger.app/v1beta1",
                    "a %s without an apiVersion", kind);
+    return true;
 }
 
 /* Does `path` lead to `below`, or to something on the way there? */
@@ -453,11 +455,14 @@ void check_object(struct check *c, struct node *root, unsigned depth)
     k = kind_of(api, kind);
     if (*kind)
         rules_keys(c, root, strcmp(kind, "Canary") == 0);
+    bool has_wrong_group = false;
+
     if (resource_in_group(api, FLAGGER_GROUP))
         flagger_group(c, root, api, kind);
     else
-        misspelt_group(c, root, api, kind);
-    if (is_argos(c, root, k) || (k == KIND_OTHER && check_metric_series(c, root)))
+        has_wrong_group = misspelt_group(c, root, api, kind);
+    if (is_argos(c, root, k) ||
+        (k == KIND_OTHER && !has_wrong_group && check_metric_series(c, root)))
         return;
     if (k == KIND_OTHER) {
         check_flux_patches(c, root);
