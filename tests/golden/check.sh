@@ -28,7 +28,7 @@ echo 'a: 1' >chart/values.yaml
 
 # every feature of the API, and nothing wrong with the schema
 expect 0 "$here/features.yaml"
-has '0 errors, 5 warnings'
+has '0 errors, 4 warnings'
 expect 1 --fail-on warning "$here/features.yaml"
 # a source that cannot be asked: `explain` refuses it in the words of `check`
 sed '/address: http:..influxdb/d' "$here/features.yaml" >lacks.yaml

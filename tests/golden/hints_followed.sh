@@ -117,4 +117,22 @@ test_a_canary_in_the_group_of_the_annotations_gets_its_api_version() {
     equals "$(hint_of CM011)" 'use flagger.app/v1beta1'
 }
 
+test_both_kinds_of_approval_get_the_same_threshold_and_its_cost() {
+    local kind gate='webhooks: [{name: ask, type: confirm-promotion, url: "http://gate.test/"}]'
+    local analysis='stepWeights: [10, 50], alerts: [{name: team, severity: warn, providerRef: {name: team}}]'
+    rolled_back_at() {
+        echo "{canary: canary.yaml, metrics: {request-success-rate: 0}, expect: {phase: Failed, finished: $1}}" | exits 0 "$coalmine" test -
+    }
+    for kind in gate promotion=manual 10=manual; do
+        if [ $kind = gate ]; then canary '' "$analysis, $gate"; else canary "coalmine.dev/step-lengths: $kind" "$analysis"; fi
+        is_clean
+        equals "$(hint_of CM503)" 'approve soon, or raise threshold to 12, which delays the rollback of a bad version by 10m'
+        rolled_back_at 4m
+        sed -i 's/threshold: 2/threshold: 12/' canary.yaml
+        is_clean
+        says 'no findings'
+        rolled_back_at 14m
+    done
+}
+
 run_cases

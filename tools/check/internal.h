@@ -276,9 +276,8 @@ int check_fixed_answer(const char *url);
 bool check_takes_tasks(const char *url);
 /* Do checks that count go on while a hook of this type waits? */
 bool check_spends_failures(const struct canary_view *v, const char *type);
-/* The threshold with which a healthy version survives the wait at a hook of this type; the one it
- * has is enough where no checks go on. */
-int64_t check_patient_threshold(const struct canary_view *v, const char *type);
+/* A hint with the threshold that survives a long approval, and its cost; NULL if none is needed. */
+const char *check_threshold_advice(struct check *c, const struct canary_view *v);
 /* Is this a task that the load tester runs in the background? */
 bool check_answers_at_once(const struct node *hook);
 

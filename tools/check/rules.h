@@ -118,7 +118,7 @@ enum finding_group {
     X(CM431, WARNING, POLICY, "latency bound that is far too wide")                                \
     X(CM501, ERROR, POLICY, "webhook url is not a URL")                                            \
     X(CM502, INFO, POLICY, "gate that can wait for ever")                                          \
-    X(CM503, WARNING, POLICY, "gate that spends the failure budget while waiting")                 \
+    X(CM503, INFO, POLICY, "failed checks add up during a long approval")                          \
     X(CM504, WARNING, POLICY, "hook timeout longer than the interval")                             \
     X(CM505, WARNING, POLICY, "load test command that cannot fail")                                \
     X(CM506, ERROR, POLICY, "hook without a command")                                              \

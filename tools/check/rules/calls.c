@@ -73,16 +73,14 @@ int check_fixed_answer(const char *url)
 /* A gate that really asks may wait for long: what it then needs is said at once. */
 static const char *real_gate(struct check *c, const struct canary_view *v, const struct call *call)
 {
-    const int64_t threshold = check_patient_threshold(v, call->type);
+    const char *advice = check_spends_failures(v, call->type) ? check_threshold_advice(c, v) : NULL;
     bool gate = strncmp(call->type, "confirm-", 8) == 0, told = !gate;
 
     for (uint32_t i = 0; i < v->said.spec.analysis.alert_count; i++)
         told = told || spec_alert_wanted(&v->said.spec, i, ALERT_WARN);
     return check_text(c, "use /gate/check, which /gate/open and /gate/close change%s%s",
                       told ? "" : "; with an alert of severity warn",
-                      threshold > v->fail_threshold
-                          ? check_text(c, "; with threshold: %lld", (long long)threshold)
-                          : "");
+                      advice ? check_text(c, "; %s", advice) : "");
 }
 
 static void fixed_answer(struct check *c, const struct canary_view *v, const struct call *call)

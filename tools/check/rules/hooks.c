@@ -139,21 +139,43 @@ static double lost_by_waiting(const struct canary_view *v, int64_t threshold)
     return spends(checks, threshold, p);
 }
 
-bool check_spends_failures(const struct canary_view *v, const char *type)
+static bool has_checks(const struct canary_view *v)
 {
-    return ((v->metrics && v->metrics->u.list.count) || v->hook_rollout_count) &&
-           (strcmp(type, "confirm-promotion") == 0 ||
-            strcmp(type, "confirm-traffic-increase") == 0);
+    return (v->metrics && v->metrics->u.list.count) || v->hook_rollout_count;
 }
 
-int64_t check_patient_threshold(const struct canary_view *v, const char *type)
+bool check_spends_failures(const struct canary_view *v, const char *type)
+{
+    return has_checks(v) && (strcmp(type, "confirm-promotion") == 0 ||
+                             strcmp(type, "confirm-traffic-increase") == 0);
+}
+
+const char *check_threshold_advice(struct check *c, const struct canary_view *v)
 {
     int64_t threshold = v->fail_threshold;
 
-    while (check_spends_failures(v, type) && threshold < THRESHOLD_MAX &&
-           lost_by_waiting(v, threshold) >= 0.01)
+    if (lost_by_waiting(v, threshold) < 0.01)
+        return NULL;
+    while (threshold < THRESHOLD_MAX && lost_by_waiting(v, threshold) >= 0.01)
         threshold++;
-    return threshold;
+    return check_text(
+        c,
+        "approve soon, or raise threshold to %lld, which delays the rollback of a bad "
+        "version by %s",
+        (long long)threshold, duration_text((threshold - v->fail_threshold) * v->interval_ms).text);
+}
+
+/* A gate and a manual step have the same risk. */
+static void approval(struct check *c, const struct canary_view *v, const struct node *at,
+                     const char *path)
+{
+    const char *advice = check_threshold_advice(c, v);
+
+    if (advice)
+        check_find(c, CM503, at, path, advice,
+                   "checks continue while the release waits for approval: with one false alarm in "
+                   "100 minutes, %d%% of good versions are rolled back within 8 hours",
+                   (int)(lost_by_waiting(v, v->fail_threshold) * 100 + 0.5));
 }
 
 /* Is somebody told when a gate waits? */
@@ -167,8 +189,6 @@ static bool is_told(const struct canary_view *v, const struct hook *h)
 
 static void gate(struct check *c, const struct canary_view *v, const struct hook *h)
 {
-    double lost;
-
     if (!is_gate(h) || check_fixed_answer(node_text(h->url)) != 0)
         return;
     if (!is_told(v, h))
@@ -177,16 +197,8 @@ static void gate(struct check *c, const struct canary_view *v, const struct hook
                    "the rollout waits here until '%.60s' answers 200, for ever if need be, and "
                    "nobody is told",
                    node_text(h->name));
-    lost = check_spends_failures(v, h->type) ? lost_by_waiting(v, v->fail_threshold) : 0;
-    if (lost < 0.01)
-        return;
-    check_find(c, CM503, h->type_node, HOOK_PATH(".type"),
-               check_text(c, "raise threshold to %lld, or answer the gate soon",
-                          (long long)check_patient_threshold(v, h->type)),
-               "checks go on while the gate waits, and count: with one false alarm in 100 minutes "
-               "a good version is "
-               "rolled back with %d%% probability within 8 hours",
-               (int)(lost * 100 + 0.5));
+    if (check_spends_failures(v, h->type))
+        approval(c, v, h->type_node, HOOK_PATH(".type"));
 }
 
 static void asked_twice(struct check *c, const struct canary_view *v, const struct hook *h)
@@ -425,6 +437,9 @@ void rules_hooks(struct check *c, const struct canary_view *v)
 {
     const size_t *first = first_namesakes(c, v);
 
+    if (spec_has_manual_steps(&v->said.spec) && has_checks(v) && !v->skip_analysis)
+        approval(c, v, node_at(v->metadata, "annotations", "coalmine.dev/step-lengths", NULL),
+                 ".metadata.annotations.coalmine.dev/step-lengths");
     for (size_t i = 0; i < v->said.spec.analysis.hook_count; i++) {
         const struct node *n = v->webhooks->u.list.items[i];
         struct hook hook = {.said = &v->said.spec.analysis.hooks[i], .node = n, .index = i},

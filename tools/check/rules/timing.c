@@ -66,8 +66,8 @@ static struct burst longest_burst(const struct canary_view *v)
     return longest;
 }
 
-/* While such a gate waits, failures add up: a high threshold is what it needs. */
-static bool has_patient_gate(const struct canary_view *v)
+/* Failures add up while a gate or a manual step waits, so a high threshold may be intended. */
+static bool waits_for_approval(const struct canary_view *v)
 {
     for (size_t i = 0; i < v->said.spec.analysis.hook_count; i++) {
         const struct node *h = v->webhooks->u.list.items[i];
@@ -76,7 +76,7 @@ static bool has_patient_gate(const struct canary_view *v)
             check_fixed_answer(node_text(node_get(h, "url"))) == 0)
             return true;
     }
-    return false;
+    return spec_has_manual_steps(&v->said.spec);
 }
 
 static void threshold(struct check *c, const struct canary_view *v, const struct burst *b)
@@ -97,7 +97,7 @@ static void threshold(struct check *c, const struct canary_view *v, const struct
             check_text(c, "%lld or more tolerate a hiccup of the metrics server", (long long)least),
             "the first failed check rolls back");
     else if (checks > 0 && written > 2 * checks && written > 10 && written > least &&
-             !has_patient_gate(v))
+             !waits_for_approval(v))
         check_find(c, CM205, v->threshold, ".spec.analysis.threshold",
                    check_text(c, "use at most %lld", (long long)(most > least ? most : least)),
                    "promotion takes %lld good checks: with %lld bad ones allowed, a version that "

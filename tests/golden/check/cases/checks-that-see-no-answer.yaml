@@ -1,4 +1,4 @@
-# says: CM317:5 CM317:8 CM502:30
+# says: CM317:5 CM317:8 CM503:23 CM502:30
 {apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: restarts}, spec: {provider: {type: prometheus, address: "http://prometheus:9090"},
   query: 'sum(increase(kube_pod_container_status_restarts_total{pod=~"{{ target }}-[0-9a-z]+-[0-9a-z]+"}[{{ interval }}]))'}}
 ---
