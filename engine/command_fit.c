@@ -41,13 +41,20 @@ static bool means_next_deploy(const struct command_facts *f, struct release_id m
            !release_id_fits(meant, f->shown);
 }
 
+/* If a promotion changes only configs, the old template does not show that it is reverted. */
+static bool undoes_promotion(const struct spec *s, const struct command_facts *f)
+{
+    if (f->status.applied == f->status.promoted && f->target.target != 0 && spec_hurries(s))
+        return f->is_revert;
+    return release_id_fits(with_any_configs(f->status.promoted), f->target);
+}
+
 /* An abort must not stop the revert that undoes this promotion. Only a promote ends a pause. */
 static enum command_fit fit_in_promotion(const struct spec *s, const struct command_facts *f,
                                          enum command command, struct release_id meant)
 {
     const bool passes_pause = command == COMMAND_PROMOTE && spec_has_shortcuts(s);
     const bool is_halted = s->suspend || (f->memory.paused && !passes_pause);
-    const struct release_id production = with_any_configs(f->status.promoted);
 
     if (command == COMMAND_APPROVE || release_id_fits(meant, f->shown) || is_halted)
         return FIT_NOW; /* the engine refuses it */
@@ -55,7 +62,7 @@ static enum command_fit fit_in_promotion(const struct spec *s, const struct comm
         return FIT_NEEDS_TARGET;
     if (!release_id_fits(scope_of(command, meant), f->target))
         return FIT_NEVER;
-    return command == COMMAND_ABORT && release_id_fits(production, f->target) ? FIT_NOW : FIT_LATER;
+    return command == COMMAND_ABORT && undoes_promotion(s, f) ? FIT_NOW : FIT_LATER;
 }
 
 static enum command_fit fit_before_promotion(const struct spec *s, const struct command_facts *f,

@@ -21,7 +21,7 @@ static bool is_pending(const struct world *w)
            (!release_id_equal(target_of(w), production) || primary_may_differ(&w->memory));
 }
 
-static struct command_facts facts_of(const struct sim *s, const struct actor *a)
+static struct command_facts facts_of(const struct sim *s, struct actor *a)
 {
     const struct commands *c = &a->commands;
     const struct world *w = &a->world;
@@ -36,6 +36,7 @@ static struct command_facts facts_of(const struct sim *s, const struct actor *a)
         .is_pending = is_pending(w),
         .has_read_target = true,
         .target = target_of(w),
+        .is_revert = world_hurry_facts(&a->world).is_revert,
     };
 }
 

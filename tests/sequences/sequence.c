@@ -157,7 +157,8 @@ static bool has_fast_pods(const struct sequence *s)
 /* A command alone, during a release or just after a second deploy. */
 static bool ends_with_command(const struct sequence *s)
 {
-    return !s->has_quick_revert && action_is(s, 0, "good", "rest") &&
+    return !s->has_quick_revert &&
+           action_is(s, 0, s->count == 2 ? "good" : "good config", "rest") &&
            (s->count == 2 ? action_is(s, 1, "promote abort pause", "analysis promotion")
                           : action_is(s, 1, "good config revert", "analysis promotion") &&
                                 action_is(s, 2, "abort", "start"));

@@ -8,6 +8,7 @@
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/perform.h"
 #include "adapters/operator/target_version.h"
+#include "engine/facts.h"
 
 #define PROMPT_MS 5000         /* a command that is taken this soon finds the target as it was */
 #define CLOCKS_DIFFER_MS 30000 /* the sender's and ours */
@@ -35,8 +36,14 @@ static struct releases releases_shown(struct op_tick *t)
 
 static void read_target(struct op_tick *t, struct releases *r)
 {
+    const struct status *st = &r->facts.status;
+
     t->reads.past_caches++;
     (void)release_of_target(t, r->target);
+    if ((phase_facts[st->phase] & (F_PROMOTING | F_FINALISING)) && st->applied == st->promoted) {
+        r->facts.is_revert = promotion_is_reverted(t);
+        strbuf_clear(&t->reads.failed);
+    }
     t->reads.past_caches--;
     r->facts.target = release_id_of(r->target);
     r->facts.has_read_target = true;
