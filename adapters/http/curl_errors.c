@@ -145,6 +145,11 @@ int transfer_explain(struct transfer *t, CURLcode code, char *cause, size_t size
         snprintf(cause, size, "dial tcp %s: socket: too many open files", t->address);
         return -EMFILE;
     }
+    if (t->has_bad_cas) {
+        snprintf(cause, size, "error setting certificate file: %s",
+                 t->ca_bundle ? t->ca_bundle : "check SSL_CERT_FILE and SSL_CERT_DIR");
+        return -EPROTO;
+    }
     switch ((int)code) { /* the few of libcurl's hundred codes that have a word in Go */
     case CURLE_COULDNT_RESOLVE_HOST:
         return describe_lookup(t, false, cause, size);

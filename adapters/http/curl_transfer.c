@@ -6,11 +6,14 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/ssl.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>
+
+#include "adapters/http/ca_cache.h"
 
 #define BODY_MAX_DEFAULT (32u * 1024u * 1024u)
 #define HEADER_BYTES_MAX (256u * 1024u)
@@ -238,23 +241,17 @@ static int set_headers(struct transfer *t)
     return r;
 }
 
-static void set_blob(struct transfer *t, CURLoption option, const char *pem)
+static void set_bytes(struct transfer *t, CURLoption option, const char *bytes, size_t len)
 {
-    struct curl_blob blob = {.len = strlen(pem), .flags = CURL_BLOB_COPY};
+    struct curl_blob blob = {.len = len, .flags = CURL_BLOB_COPY};
 
-    memcpy(&blob.data, &pem, sizeof pem); /* copied, not written to */
+    memcpy(&blob.data, &bytes, sizeof bytes); /* copied, not written to */
     SET(t, option, &blob);
 }
 
-/* Those of the options, unless the request brings its own. */
-static void set_authorities(struct transfer *t)
+static void set_blob(struct transfer *t, CURLoption option, const char *pem)
 {
-    const struct http_tls *tls = t->req->tls;
-
-    if (!t->options->authorities || (tls && (tls->ca_pem || tls->ca_file)))
-        return;
-    set_blob(t, CURLOPT_CAINFO_BLOB, t->options->authorities);
-    SET(t, CURLOPT_CAPATH, NULL);
+    set_bytes(t, option, pem, strlen(pem));
 }
 
 static void set_tls(struct transfer *t, const struct http_tls *tls)
@@ -330,6 +327,83 @@ static void set_proxy(struct transfer *t)
     SET(t, CURLOPT_NOPROXY, "");
     free(remote);
 }
+
+/* ---- the trusted CAs ---- */
+
+static bool tls_is_ours;
+
+static void find_tls_library(void)
+{
+    const char *version = curl_version_info(CURLVERSION_NOW)->ssl_version;
+
+    /* A libcurl with several TLS libraries puts those that it does not use in brackets. */
+    tls_is_ours = transfer_tls_is_ours(version) && !strstr(version, "(OpenSSL");
+}
+
+static CURLcode on_tls_context(CURL *easy, void *context, void *ctx)
+{
+    X509_STORE *store = SSL_CTX_get_cert_store(context);
+    struct transfer *t = ctx;
+
+    (void)easy;
+    t->has_bad_cas = t->ca_bundle ? !ca_cache_trust_file(store, t->ca_bundle)
+                                  : !ca_cache_trust_text(store, t->options->authorities);
+    return t->has_bad_cas ? CURLE_SSL_CACERT_BADFILE : CURLE_OK;
+}
+
+/* False if this libcurl cannot use the cache. */
+static bool set_ca_cache(struct transfer *t)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+    pthread_once(&once, find_tls_library);
+    SET(t, CURLOPT_SSL_CTX_DATA, t);
+    return tls_is_ours &&
+           curl_easy_setopt(t->easy, CURLOPT_SSL_CTX_FUNCTION, on_tls_context) == CURLE_OK;
+}
+
+/* libcurl still searches its CA directory. Without a directory, it caches the bundle itself. */
+static void set_system_cas(struct transfer *t)
+{
+    char *bundle = NULL, *directory = NULL;
+
+    curl_easy_getinfo(t->easy, CURLINFO_CAINFO, &bundle);
+    curl_easy_getinfo(t->easy, CURLINFO_CAPATH, &directory);
+    t->ca_bundle = bundle;
+    if (bundle && directory && set_ca_cache(t))
+        SET(t, CURLOPT_CAINFO, NULL);
+}
+
+/*
+ * libcurl gets the first certificate, because with none it may fall back to the system's CAs. One
+ * more byte keeps it from sharing connections with a request that trusts only that certificate.
+ * With an HTTPS proxy it gets all, because the callback would make them count for the proxy too.
+ */
+static void set_given_cas(struct transfer *t)
+{
+    const char *pem = t->options->authorities, *second = strstr(pem, "\n-----BEGIN");
+
+    if (second && strncasecmp(proxy_of(t), "https://", 8) != 0 && set_ca_cache(t))
+        set_bytes(t, CURLOPT_CAINFO_BLOB, pem, (size_t)(second + 2 - pem));
+    else
+        set_blob(t, CURLOPT_CAINFO_BLOB, pem);
+    SET(t, CURLOPT_CAPATH, NULL);
+}
+
+/* The CAs of the options or the system, unless the request brings its own or needs none. */
+static void set_authorities(struct transfer *t, bool https)
+{
+    const struct http_tls *tls = t->req->tls;
+
+    if (tls && (tls->ca_pem || tls->ca_file || (https && tls->insecure)))
+        return;
+    if (t->options->authorities)
+        set_given_cas(t);
+    else
+        set_system_cas(t);
+}
+
+/* ---- the URL ---- */
 
 /*
  * The path and query of the URL where they can be sent as they are written: what libcurl takes from
@@ -467,8 +541,10 @@ static void set_common(struct transfer *t)
         if (!t->req->posts_become_gets)
             SET(t, CURLOPT_POSTREDIR, (long)CURL_REDIR_POST_ALL);
     }
-    if (t->req->once)
+    if (t->req->once) {
         SET(t, CURLOPT_FRESH_CONNECT, 1L);
+        SET(t, CURLOPT_FORBID_REUSE, 1L); /* the next such request would not use it */
+    }
     if (t->req->timeout_ms > 0 && !t->streaming)
         SET(t, CURLOPT_TIMEOUT_MS, (long)t->req->timeout_ms);
 }
@@ -501,7 +577,7 @@ int transfer_begin(struct transfer *t, CURL *easy, const struct http_request *re
     set_common(t);
     /* libcurl copies them for each connection, so name them only where TLS may be spoken. */
     if (https || (req->follow_redirects && !t->plain))
-        set_authorities(t);
+        set_authorities(t, https);
     set_method(t);
     set_proxy(t);
     if (req->tls && https)

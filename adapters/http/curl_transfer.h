@@ -34,6 +34,8 @@ struct transfer {
     bool refused;  /* by options->reach */
     bool is_own;   /* refused by options->own_port */
     bool lacking;  /* this process may have no more descriptors */
+    const char *ca_bundle; /* the system's file, if its CAs count; else NULL */
+    bool has_bad_cas;      /* that file, or options->authorities, could not be read */
     /* Streaming: takes bytes as they come; returns what libcurl's write callback should. */
     size_t (*on_bytes)(void *ctx, const char *bytes, size_t len);
     void (*on_header)(void *ctx); /* streaming: the final header is complete; may be NULL */

@@ -43,6 +43,10 @@ for bundle in /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/c
     install -D "$root/cert" "$root$bundle"
     query "authorities in $bundle" 0 99.5
 done
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=other.test -keyout /dev/null -out "$root$bundle" 2>/dev/null
+query 'a bundle without the CA is refused' 4 certificate
+cp "$root/cert" "$root/etc/ssl/certs/$(openssl x509 -noout -hash -in "$root/cert").0"
+query 'a CA that is only in the CA directory' 0 99.5
 cp -a "$OWN_NETWORK"/{usr,lib,lib64} "$root"
 echo 'hosts: files myhostname mdns4_minimal [NOTFOUND=return] resolve [!UNAVAIL=return] dns' >"$root/etc/nsswitch.conf"
 query 'name modules of another glibc' 0 99.5
