@@ -25,14 +25,16 @@ struct feed {
     struct controller *op;
     const struct resource *resource;
     struct kube_client *client;
-    struct kube_cache *cache;
+    struct kube_cache *cache; /* stays empty for ConfigMaps and Secrets; see configs.c */
     char *ns; /* the watch covers this namespace alone (ConfigMaps and Secrets); NULL = all */
-    bool metadata_only, stopped, ended;
+    bool metadata_only, stopped, cancelled, ended;
+    bool listed;   /* its first list is complete */
     bool failing;  /* the last list or watch failed */
     bool outgrown; /* the mesh no longer had this kind when it was read */
     bool optional; /* no Canary needs this kind; see feed_find_optional */
     bool absent;   /* it is optional, and not installed or forbidden */
     bool awaited;  /* a tick has searched it without a list, and is repeated when that comes */
+    uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     struct cond changed;
     uint64_t task;
@@ -64,6 +66,7 @@ struct cluster {
     uint32_t *changes;         /* one counter for each of CHANGE_PLACES */
     struct config_memo *memos; /* see cluster_config */
     size_t memo_count, memo_cap;
+    uint32_t config_lists; /* how many lists of ConfigMaps and Secrets have begun */
     bool synced;     /* the first lists are complete: Canaries, metric templates, alert providers */
     bool news;       /* objects have changed since the scheduler last cleared this */
     bool trimmable;  /* some feeds may be unused: their last Canary has gone, or their watch has
@@ -95,7 +98,7 @@ uint64_t feed_object(const struct feed *f, const char *ns, const char *name);
 uint16_t feed_place(const struct feed *f, const char *ns, const char *name);
 /* Does this kind belong to a mesh? Such objects may live in another cluster. */
 bool is_mesh_resource(const struct resource *r);
-/* Stop watching ConfigMaps and Secrets of namespaces that have no Canary any more. */
+/* Stop the watches of namespaces that have no Canary, or that a cluster-wide watch covers. */
 void feeds_trim(struct controller *o);
 void feeds_stop(struct controller *o);
 bool feeds_ended(const struct controller *o);
@@ -180,10 +183,16 @@ int cluster_look(struct op_tick *t, const struct feed *f, const char *ns, const 
  * version. */
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
                    struct config_facts *ret_facts, struct strbuf *reterr_text);
-/* These forget checksums unused for an hour, forget their versions, and free them all. */
+/* These free the checksums that are no longer needed, and all of them. */
 void configs_trim(struct controller *o);
-void configs_forget_versions(struct controller *o);
 void configs_free(struct controller *o);
+/* A feed of ConfigMaps or Secrets calls these four, as struct watch_sink describes. */
+void configs_list_begin(void *feed);
+void configs_list_item(void *feed, cJSON *object);
+void configs_list_end(struct feed *f);
+void configs_changed(void *feed, enum watch_event type, cJSON *object);
+/* Forget the checksums that this feed watches, and wake the Canaries that use them. */
+void configs_read_again(struct feed *f);
 int secret_value(struct op_tick *t, const char *ns, const char *name, cJSON **ret_secret,
                  struct strbuf *reterr_text);
 /* Did a read fail although the object may exist? Then the tick decides nothing (deviation

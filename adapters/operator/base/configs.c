@@ -1,103 +1,247 @@
-/* Checksums of ConfigMaps and Secrets. Each object is read once for every version that the watch
- * shows. */
+/*
+ * Checksums of the ConfigMaps and Secrets that Canaries use. An object is read once, and again when
+ * a watch shows another version. Nothing is stored about objects that no Canary has read.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/json.h"
+#include "adapters/base/json_build.h"
 #include "adapters/operator/base/tick.h"
 
-/* The checksums of a ConfigMap or Secret at one resourceVersion. */
+/* What the API server last answered about a ConfigMap or Secret. */
 struct config_memo {
+    const struct resource *kind;
+    char *ns, *name;
+    char *version; /* the resourceVersion of `facts`; NULL = it is absent, or must be read again */
+    bool absent;
+    uint32_t list; /* the last list that had it; see feed.list */
     int64_t used_ms;
-    char *key, *version; /* "configmap/ns/name" */
     struct config_facts facts;
 };
 
-/* A release often brings a ConfigMap with a new name, so old names would pile up for ever. */
+/* A release often brings a ConfigMap with a new name, so deleted names would pile up for ever. */
 #define MEMO_MS 3600000
 
+/* ---- the sorted table ---- */
+
+static int compare(const struct config_memo *m, const struct resource *kind, const char *ns,
+                   const char *name)
+{
+    int order = strcmp(m->kind->plural, kind->plural);
+
+    if (order == 0)
+        order = strcmp(m->ns, ns);
+    return order != 0 ? order : strcmp(m->name, name);
+}
+
+static size_t memo_place(const struct feed *f, const char *ns, const char *name)
+{
+    const struct cluster *c = &f->op->cluster;
+    size_t low = 0, high = c->memo_count;
+
+    while (low < high) {
+        const size_t middle = low + (high - low) / 2;
+
+        if (compare(&c->memos[middle], f->resource, ns, name) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+/* The result may move whenever the task waits. */
+static struct config_memo *memo_find(const struct feed *f, const char *ns, const char *name)
+{
+    const struct cluster *c = &f->op->cluster;
+    const size_t at = memo_place(f, ns, name);
+
+    return at < c->memo_count && compare(&c->memos[at], f->resource, ns, name) == 0 ? &c->memos[at]
+                                                                                    : NULL;
+}
+
+static void memo_release(struct config_memo *m)
+{
+    free(m->ns);
+    free(m->name);
+    free(m->version);
+}
+
+static bool make_room(struct cluster *c)
+{
+    const size_t cap = c->memo_cap ? c->memo_cap * 2 : 8;
+    struct config_memo *memos;
+
+    if (c->memo_count < c->memo_cap)
+        return true;
+    memos = realloc(c->memos, cap * sizeof(*memos));
+    if (memos == NULL)
+        return false;
+    c->memos = memos;
+    c->memo_cap = cap;
+    return true;
+}
+
+static struct config_memo *memo_add(const struct feed *f, const char *ns, const char *name)
+{
+    struct config_memo memo = {.kind = f->resource, .ns = strdup(ns), .name = strdup(name)};
+    struct cluster *c = &f->op->cluster;
+    const size_t at = memo_place(f, ns, name);
+
+    if (memo.ns == NULL || memo.name == NULL || !make_room(c)) {
+        memo_release(&memo);
+        return NULL;
+    }
+    memmove(&c->memos[at + 1], &c->memos[at], (c->memo_count - at) * sizeof(memo));
+    c->memo_count++;
+    c->memos[at] = memo;
+    return &c->memos[at];
+}
+
+static void memo_forget(struct config_memo *m)
+{
+    free(m->version);
+    m->version = NULL;
+    m->absent = false;
+}
+
+/* A known version stays, because only its memo shows that a later list lacks the object. */
 void configs_trim(struct controller *o)
 {
-    int64_t since_ms = op_now_ms(o) - MEMO_MS;
+    const int64_t since_ms = op_now_ms(o) - MEMO_MS;
     size_t kept = 0;
 
     for (size_t i = 0; i < o->cluster.memo_count; i++) {
         struct config_memo *m = &o->cluster.memos[i];
 
-        if (m->used_ms >= since_ms) {
+        if (m->used_ms >= since_ms || (m->version != NULL && jobs_any_in(&o->jobs, m->ns)))
             o->cluster.memos[kept++] = *m;
-            continue;
-        }
-        free(m->key);
-        free(m->version);
+        else
+            memo_release(m);
     }
     o->cluster.memo_count = kept;
 }
 
-void configs_forget_versions(struct controller *o)
-{
-    for (size_t i = 0; i < o->cluster.memo_count; i++) {
-        free(o->cluster.memos[i].version);
-        o->cluster.memos[i].version = NULL;
-    }
-}
-
 void configs_free(struct controller *o)
 {
-    for (size_t i = 0; i < o->cluster.memo_count; i++) {
-        free(o->cluster.memos[i].key);
-        free(o->cluster.memos[i].version);
-    }
+    for (size_t i = 0; i < o->cluster.memo_count; i++)
+        memo_release(&o->cluster.memos[i]);
     free(o->cluster.memos);
 }
 
-static struct config_memo *memo_of(struct controller *o, const char *key)
+/* ---- what the watches show ---- */
+
+static void wake_readers(struct feed *f, const char *ns, const char *name)
 {
-    struct config_memo *memos;
-    size_t low = 0, high = o->cluster.memo_count;
-    char *copy;
-
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int order = strcmp(o->cluster.memos[middle].key, key);
-
-        if (order == 0)
-            return &o->cluster.memos[middle];
-        if (order < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (o->cluster.memo_count == o->cluster.memo_cap) {
-        size_t cap = o->cluster.memo_cap ? o->cluster.memo_cap * 2 : 8;
-
-        memos = realloc(o->cluster.memos, cap * sizeof(*memos));
-        if (memos == NULL)
-            return NULL;
-        o->cluster.memos = memos;
-        o->cluster.memo_cap = cap;
-    }
-    copy = strdup(key);
-    if (copy == NULL)
-        return NULL;
-    memmove(&o->cluster.memos[low + 1], &o->cluster.memos[low],
-            (o->cluster.memo_count - low) * sizeof(*memos));
-    o->cluster.memo_count++;
-    o->cluster.memos[low] = (struct config_memo){.key = copy};
-    return &o->cluster.memos[low];
+    cluster_changed(f, &(struct kube_entry){.ns = ns, .name = name});
+    foreign_change_add(f, ns, name);
 }
 
-static int read_config(struct op_tick *t, const struct resource *r, const char *ns,
-                       const char *name, struct config_facts *ret_facts, cJSON **ret_object,
-                       struct strbuf *reterr_text)
+static bool has_version(const struct config_memo *m, const cJSON *metadata)
 {
-    int code = cluster_get(t, r, ns, name, ret_object, reterr_text);
+    return m->version != NULL && strcmp(m->version, json_text(metadata, "resourceVersion")) == 0;
+}
+
+void configs_changed(void *feed, enum watch_event type, cJSON *object)
+{
+    const cJSON *metadata = json_get(object, "metadata");
+    const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
+    struct feed *f = feed;
+    struct config_memo *m = memo_find(f, ns, name);
+
+    f->failing = false;
+    if (m != NULL && (type == WATCH_DELETED || !has_version(m, metadata)))
+        memo_forget(m);
+    if (m != NULL || jobs_any_in(&f->op->jobs, ns))
+        wake_readers(f, ns, name);
+    json_free(object);
+}
+
+void configs_list_begin(void *feed)
+{
+    struct feed *f = feed;
+
+    f->list = ++f->op->cluster.config_lists;
+}
+
+void configs_list_item(void *feed, cJSON *object)
+{
+    const cJSON *metadata = json_get(object, "metadata");
+    const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
+    struct feed *f = feed;
+    struct config_memo *m = memo_find(f, ns, name);
+
+    if (m != NULL)
+        m->list = f->list;
+    if (m != NULL && !has_version(m, metadata)) {
+        memo_forget(m);
+        wake_readers(f, ns, name);
+    }
+    /* A sleeping Canary may have found the object absent so long ago that its memo is gone. */
+    if (m == NULL && f->listed && jobs_any_in(&f->op->jobs, ns))
+        cluster_changed(f, &(struct kube_entry){.ns = ns, .name = name});
+    json_free(object);
+}
+
+static void forget_feed(struct feed *f, bool only_unlisted)
+{
+    const struct cluster *c = &f->op->cluster;
+
+    for (size_t i = memo_place(f, f->ns ? f->ns : "", ""); i < c->memo_count; i++) {
+        struct config_memo *m = &c->memos[i];
+
+        if (m->kind != f->resource || (f->ns != NULL && strcmp(m->ns, f->ns) != 0))
+            break;
+        if (only_unlisted && (m->absent || m->list == f->list))
+            continue;
+        memo_forget(m);
+        wake_readers(f, m->ns, m->name);
+    }
+}
+
+void configs_list_end(struct feed *f)
+{
+    forget_feed(f, true);
+}
+
+void configs_read_again(struct feed *f)
+{
+    forget_feed(f, false);
+}
+
+/* ---- what ticks read ---- */
+
+/* Ask the API server. The answer is not remembered if a watch has shown a change meanwhile. */
+static int read_config(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
+                       struct config_facts *ret_facts, struct strbuf *reterr_text)
+{
+    const uint32_t *changes = &t->op->cluster.changes[feed_place(f, ns, name)];
+    const uint32_t changes_before = *changes;
+    cJSON *object = NULL;
+    const int code = cluster_get(t, f->resource, ns, name, &object, reterr_text);
+    const char *version = json_str(json_get(object, "metadata"), "resourceVersion");
+    struct config_memo *m = *changes == changes_before ? memo_find(f, ns, name) : NULL;
 
     if (code == 0)
-        config_facts_of(*ret_object, r == &RESOURCE_SECRET, deviates(&t->op->o, BINARY_DATA),
+        config_facts_of(object, f->resource == &RESOURCE_SECRET, deviates(&t->op->o, BINARY_DATA),
                         ret_facts);
+    if (m != NULL && (code == 0 || code == -ENOENT)) {
+        memo_forget(m);
+        m->absent = code == -ENOENT && !canary_is_deleted(t->canary); /* see read_code() */
+    }
+    if (m != NULL && code == 0 && version != NULL) {
+        m->version = strdup(version);
+        m->facts = *ret_facts;
+    }
+    json_free(object);
     return code;
+}
+
+/* No tick waits for the list of a whole cluster, which can take minutes. */
+static bool is_watched(struct feed *f)
+{
+    return f->ns != NULL ? feed_is_usable(f) : f->listed && !f->ended;
 }
 
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
@@ -105,50 +249,24 @@ int cluster_config(void *self, const struct resource *r, const char *ns, const c
 {
     struct op_tick *t = self;
     struct feed *f = feed_find(t->op, r, true, ns);
-    const struct kube_entry *entry;
-    struct strbuf key = STRBUF_INIT;
-    struct config_memo *memo;
-    cJSON *object = NULL;
-    int code;
+    const bool trusts_memo = f != NULL && !t->reads.past_caches && is_watched(f);
+    struct config_memo *m = f ? memo_find(f, ns, name) : NULL;
 
-    if (f == NULL || t->reads.past_caches || !feed_is_usable(f)) {
-        code = read_config(t, r, ns, name, ret_facts, &object, reterr_text);
-        json_free(object);
-        return code;
-    }
+    if (f != NULL && m == NULL)
+        m = memo_add(f, ns, name);
+    if (m == NULL)
+        return -ENOMEM;
+    m->used_ms = t->began_ms;
     cluster_depend(t, f, ns, name);
-    entry = kube_cache_get(f->cache, ns, name);
-    /* Pods can start without an optional config. Believe that it is absent only if the API server
-     * says so. */
-    if (entry == NULL && decides_a_rollout(t)) {
-        code = read_config(t, r, ns, name, ret_facts, &object, reterr_text);
-        json_free(object);
-        return code;
+    if (trusts_memo && m->version != NULL) {
+        *ret_facts = m->facts;
+        return 0;
     }
-    if (entry == NULL) {
+    /* Pods can start without an optional config, so a release asks the API server each time. */
+    if (trusts_memo && m->absent && !decides_a_rollout(t)) {
         resource_not_found(r, name, reterr_text);
         return -ENOENT;
     }
-    strbuf_addf(&key, "%s/%s/%s", r->plural, ns, name);
-    memo = memo_of(t->op, strbuf_str(&key));
-    if (memo)
-        memo->used_ms = t->began_ms;
-    if (memo && memo->version && strcmp(memo->version, entry->resource_version) == 0) {
-        *ret_facts = memo->facts;
-        strbuf_release(&key);
-        return 0;
-    }
-    code = read_config(t, r, ns, name, ret_facts, &object, reterr_text);
-    memo = memo_of(t->op, strbuf_str(&key)); /* the array may have moved during the read */
-    if (code == 0 && memo) {
-        const char *version = json_str(json_get(object, "metadata"), "resourceVersion");
-
-        free(memo->version);
-        memo->version = version ? strdup(version) : NULL;
-        memo->facts = *ret_facts;
-        memo->used_ms = t->began_ms;
-    }
-    json_free(object);
-    strbuf_release(&key);
-    return code;
+    m->absent = false;
+    return read_config(t, f, ns, name, ret_facts, reterr_text);
 }

@@ -78,7 +78,7 @@ void foreign_change_add(const struct feed *f, const char *ns, const char *name)
     struct controller *o = f->op;
     uint32_t hash = hash_of(f, ns, name);
 
-    if (!deviates(&o->o, USERS_FOLLOW_PODS) || !kube_cache_has_synced(f->cache))
+    if (!deviates(&o->o, USERS_FOLLOW_PODS) || !f->listed)
         return;
     if (hash != 0)
         add_change(o, &o->cluster.foreign, hash);

@@ -14,6 +14,13 @@
 #define ABSENT_PAUSE_MS 3600000
 #define UNANSWERED_PAUSE_MS 60000
 
+/*
+ * Each watch takes a connection. So only this many namespaces get their own watch of ConfigMaps or
+ * Secrets, and beyond that one cluster-wide watch replaces them if RBAC allows it.
+ */
+#define NAMESPACE_WATCHES_MAX 10u
+#define CLUSTER_PAGE_SIZE 500
+
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name)
 {
     return fnv1a_64_text(fnv1a_64(fnv1a_64_text(f->seed, ns ? ns : ""), "", 1), name);
@@ -63,7 +70,7 @@ static void on_feed_change(void *ctx, enum watch_event type, const struct kube_e
     cluster_changed(f, entry);
     foreign_change_add(f, entry->ns, entry->name);
     /* An answer to our own read or write does not prove that lists work again. */
-    feed_told(f, f->failing && !kube_cache_has_synced(f->cache));
+    feed_told(f, f->failing && !f->listed);
 }
 
 /* Repeat the ticks that have searched this kind without a list. */
@@ -84,15 +91,20 @@ static void on_feed_recovery(void *ctx)
 
 static void on_feed_synced(void *ctx)
 {
-    feed_told(ctx, false);
-    on_feed_recovery(ctx);
+    struct feed *f = ctx;
+
+    f->listed = true;
+    feed_told(f, false);
+    on_feed_recovery(f);
 }
 
 /* feed_find ends the pause. False if the operator stops. */
 static bool pause_absent(struct feed *f)
 {
-    if (!f->absent)
+    if (!f->absent) {
         end_waiting(f);
+        configs_read_again(f); /* those reads open the watches of single namespaces */
+    }
     f->absent = true;
     return cond_wait(f->op->o.tasks, &f->changed, ABSENT_PAUSE_MS) != -ECANCELED;
 }
@@ -121,7 +133,8 @@ static void on_feed_back(void *ctx)
     op_log(o, LEVEL_WARN, HERE, NULL,
            "The API server's state went back, as after a restored backup: reading all %s again",
            f->resource->plural);
-    configs_forget_versions(o);
+    for (struct feed *other = o->cluster.feeds; other; other = other->next)
+        configs_read_again(other);
     for (size_t i = 0; f == o->cluster.canaries && i < o->jobs.count; i++)
         o->jobs.items[i]->loaded = 0;
 }
@@ -129,13 +142,7 @@ static void on_feed_back(void *ctx)
 static bool keep_object(void *ctx, cJSON *object)
 {
     const struct feed *f = ctx;
-    cJSON *metadata = json_get(object, "metadata");
 
-    if (f->metadata_only) {
-        json_remove(metadata, "labels");
-        json_remove(metadata, "annotations");
-        json_remove(metadata, "ownerReferences");
-    }
     if (strcmp(f->resource->kind, "Canary") == 0 &&
         !deviations_decide_alike(f->op->o.deviations, PROFILE_FLAGGER_1_44))
         canary_cut_down(object);
@@ -161,11 +168,45 @@ static bool wait_for_right(struct feed *f)
     return goes_on;
 }
 
+static void on_configs_listed(void *ctx, const char *version)
+{
+    struct feed *f = ctx;
+
+    (void)version;
+    configs_list_end(f);
+    on_feed_synced(f);
+    if (f->ns == NULL) { /* it replaces the watches of single namespaces */
+        f->op->cluster.trimmable = true;
+        cond_notify(f->op->o.tasks, &f->op->wake);
+    }
+}
+
+static void watch_configs(struct feed *f)
+{
+    const struct watch_options options = {.resource = f->resource,
+                                          .ns = f->ns ? f->ns : f->op->o.ns,
+                                          .metadata_only = true,
+                                          .page_size = f->ns ? 0 : CLUSTER_PAGE_SIZE};
+    const struct watch_sink sink = {.ctx = f,
+                                    .list_begin = configs_list_begin,
+                                    .list_item = configs_list_item,
+                                    .list_end = on_configs_listed,
+                                    .changed = configs_changed,
+                                    .failed = on_feed_failure,
+                                    .went_back = on_feed_back,
+                                    .recovered = on_feed_recovery};
+
+    (void)watch_run(f->client, &options, &sink, &f->cancelled);
+}
+
 static void run_feed(void *arg)
 {
     struct feed *f = arg;
+    const bool may_run = wait_for_right(f);
 
-    if (wait_for_right(f))
+    if (may_run && f->metadata_only)
+        watch_configs(f);
+    else if (may_run)
         kube_cache_run(f->cache);
     f->ended = true;
     f->op->cluster.trimmable |= f->stopped; /* a stopped feed can be freed now */
@@ -196,11 +237,7 @@ static struct feed *feed_open(struct controller *o, const struct resource *r, bo
     f->ns = ns ? strdup(ns) : NULL;
     f->seed = text_revision(r->plural) ^ text_revision(r->group);
     options = (struct kube_cache_options){
-        .watch = {.resource = r,
-                  .ns = r->cluster_scoped ? NULL
-                        : f->ns           ? f->ns
-                                          : o->o.ns,
-                  .metadata_only = metadata_only},
+        .watch = {.resource = r, .ns = r->cluster_scoped ? NULL : o->o.ns},
         .keep = keep_object,
         .on_change = on_change ? on_change : on_feed_change,
         .on_synced = on_feed_synced,
@@ -236,10 +273,39 @@ static struct feed *feed_running(const struct controller *o, const struct resour
         if (!f->stopped && strcmp(f->resource->plural, r->plural) == 0 &&
             strcmp(f->resource->group, r->group) == 0 &&
             strcmp(f->resource->version, r->version) == 0 &&
-            (f->ns == NULL || (ns && strcmp(f->ns, ns) == 0)))
+            (f->ns && ns ? strcmp(f->ns, ns) == 0 : f->ns == ns))
             return f;
     }
     return NULL;
+}
+
+static size_t count_namespace_feeds(const struct controller *o, const struct resource *r)
+{
+    size_t count = 0;
+
+    for (const struct feed *f = o->cluster.feeds; f; f = f->next)
+        count += f->resource == r && f->ns != NULL && !f->stopped;
+    return count;
+}
+
+static struct feed *feed_open_optional(struct controller *o, const struct resource *r,
+                                       bool metadata_only)
+{
+    struct feed *f = feed_open(o, r, metadata_only, NULL, NULL);
+
+    if (f != NULL)
+        f->optional = true; /* its task has not begun yet */
+    return f;
+}
+
+/* The feed for the ConfigMaps or Secrets of a namespace that has no watch of its own. */
+static struct feed *feed_for_configs(struct controller *o, const struct resource *r, const char *ns)
+{
+    struct feed *all = feed_running(o, r, NULL);
+
+    if (all == NULL && count_namespace_feeds(o, r) >= NAMESPACE_WATCHES_MAX)
+        all = feed_open_optional(o, r, true);
+    return all != NULL && !all->absent ? all : feed_open(o, r, true, ns, NULL);
 }
 
 struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
@@ -248,7 +314,7 @@ struct feed *feed_find(struct controller *o, const struct resource *r, bool meta
     struct feed *f = feed_running(o, r, ns);
 
     if (f == NULL)
-        return feed_open(o, r, metadata_only, ns, NULL);
+        return metadata_only ? feed_for_configs(o, r, ns) : feed_open(o, r, false, NULL, NULL);
     if (f->optional) {
         f->optional = false;
         cond_notify(o->o.tasks, &f->changed);
@@ -260,35 +326,46 @@ struct feed *feed_find_optional(struct controller *o, const struct resource *r)
 {
     struct feed *f = feed_running(o, r, NULL);
 
-    if (f == NULL && (f = feed_open(o, r, false, NULL, NULL)) != NULL)
-        f->optional = true; /* its task has not begun yet */
-    return f;
+    return f ? f : feed_open_optional(o, r, false);
 }
 
 bool feed_is_usable(struct feed *f)
 {
-    while (!kube_cache_has_synced(f->cache) && !f->failing && !f->ended) {
+    while (!f->listed && !f->failing && !f->ended) {
         if (cond_wait(f->op->o.tasks, &f->changed, 30000) != 0)
             return false;
     }
-    return kube_cache_has_synced(f->cache) && !f->ended;
+    return f->listed && !f->ended;
+}
+
+static void feed_cancel(struct feed *f)
+{
+    f->cancelled = true;
+    kube_cache_stop(f->cache);
+    task_cancel(f->op->o.tasks, f->task);
 }
 
 void feeds_stop(struct controller *o)
 {
-    for (struct feed *f = o->cluster.feeds; f; f = f->next) {
-        kube_cache_stop(f->cache);
-        task_cancel(o->o.tasks, f->task);
-    }
+    for (struct feed *f = o->cluster.feeds; f; f = f->next)
+        feed_cancel(f);
 }
 
+static bool is_replaced(const struct feed *f)
+{
+    const struct feed *all = f->ns ? feed_running(f->op, f->resource, NULL) : NULL;
+
+    return all != NULL && all->listed && !all->absent;
+}
+
+/* A stopped feed is freed only with the last Canary of its namespace, because ticks point to it. */
 void feeds_trim(struct controller *o)
 {
     for (struct feed **at = &o->cluster.feeds; *at;) {
         struct feed *f = *at;
         bool wanted = f->ns == NULL || jobs_any_in(&o->jobs, f->ns);
 
-        if (f->ended && (f->stopped || !wanted)) {
+        if (f->ended && !wanted) {
             *at = f->next;
             neighbours_free(f);
             kube_cache_free(f->cache);
@@ -296,10 +373,9 @@ void feeds_trim(struct controller *o)
             free(f);
             continue;
         }
-        if (!wanted && !f->stopped) {
+        if (!f->stopped && (!wanted || is_replaced(f))) {
             f->stopped = true;
-            kube_cache_stop(f->cache);
-            task_cancel(o->o.tasks, f->task);
+            feed_cancel(f);
         }
         at = &f->next;
     }
