@@ -18,7 +18,7 @@ struct release *release_new(size_t bytes)
     if (r == NULL)
         return NULL;
     r->bytes_max = bytes ? bytes : BYTES_MAX;
-    r->arena = arena_new_small(r->bytes_max);
+    r->tick_arena = r->arena = arena_new_small(r->bytes_max);
     r->primary = WEIGHT_TOTAL;
     if (r->arena == NULL) {
         free(r);
@@ -41,6 +41,7 @@ void release_begin(struct release *r, const struct rollout *start)
 {
     arena_clear(r->arena);
     *r = (struct release){.arena = r->arena,
+                          .tick_arena = r->arena,
                           .bytes_max = r->bytes_max,
                           .start = *start,
                           .primary = WEIGHT_TOTAL,
@@ -93,6 +94,16 @@ void release_add_tick(struct release *r, const struct spec *spec, enum tick_kind
                                                       .heard_at = r->heard_count};
 }
 
+void release_note_gap(struct release *r, const struct rollout *before)
+{
+    struct rollout *stood = arena_alloc(r->tick_arena, sizeof(*stood));
+
+    if (stood && r->tick_count > 0) {
+        *stood = *before;
+        r->ticks[r->tick_count - 1].stood = stood;
+    }
+}
+
 uint64_t release_key(const struct spec *spec, const struct ask *ask)
 {
     uint64_t key = fnv1a_64(FNV1A_64_INIT, (const char *)&ask->kind, 1);
@@ -116,14 +127,14 @@ static void keep_texts(struct release *r, struct answer *a)
         a->text = "";
     } else if (a->text) {
         a->text_len = a->text_len < TEXT_MAX ? a->text_len : TEXT_MAX;
-        a->text = arena_strndup(r->arena, a->text, a->text_len);
+        a->text = arena_strndup(r->tick_arena, a->text, a->text_len);
     }
     if (a->subject)
-        a->subject = arena_strdup(r->arena, a->subject);
+        a->subject = arena_strdup(r->tick_arena, a->subject);
     if (a->canary_samples && a->primary_samples) {
         size_t canary = a->canary_sample_count * sizeof(double),
                primary = a->primary_sample_count * sizeof(double);
-        double *both = arena_alloc(r->arena, canary + primary + 1);
+        double *both = arena_alloc(r->tick_arena, canary + primary + 1);
 
         if (both) {
             memcpy(both, a->canary_samples, canary);
@@ -132,7 +143,7 @@ static void keep_texts(struct release *r, struct answer *a)
             a->primary_samples = both + a->canary_sample_count;
         }
     }
-    r->failed = r->failed || arena_failed(r->arena);
+    r->failed = r->failed || arena_failed(r->tick_arena);
 }
 
 /* ASK_OTHERS and ASK_CAPACITY are among them: a play takes a yes for granted, unless the record
@@ -190,8 +201,10 @@ void release_hear(struct release *r, const struct ask *ask, const struct answer 
         r->mirrored = answer->mirrored;
         r->knows_routes = true;
     }
-    if (r->failed || t == NULL ||
-        (r->thrifty && (goes_without_saying(ask, answer) || is_known(r, ask, answer))))
+    if (r->failed || t == NULL)
+        return;
+    release_add_to_pattern(t, ask, answer);
+    if (r->thrifty && (goes_without_saying(ask, answer) || is_known(r, ask, answer)))
         return;
     h = (struct heard){.about = release_key(t->spec, ask),
                        .kind = ask->kind,

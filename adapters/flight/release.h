@@ -21,16 +21,30 @@ struct heard {
     struct answer answer;
 };
 
+/* Later ticks that were like a stored one. */
+struct tick_repeats {
+    uint32_t count;
+    ms_t last_ms;
+};
+
 struct release_tick {
     const struct spec *spec; /* as it was then */
     ms_t at_ms;
     uint8_t kind, command;          /* enum tick_kind, enum command */
     bool is_past;                   /* its answers are known, and it is not played */
+    bool follows_merged;            /* it has `stood` only because the tick before was merged */
+    uint32_t pattern;               /* a hash that alike ticks share */
     uint32_t heard_at, heard_count; /* in release.heard */
     const char *said; /* of a record: its events, "phase\nmessage\0" each, and an empty one */
     /* Of a record with a gap: where it stood, if the tick before left it elsewhere; or NULL. */
     const struct rollout *stood;
+    struct tick_repeats *repeats; /* or NULL */
 };
+
+static inline bool release_tick_follows_gap(const struct release_tick *t)
+{
+    return t->stood != NULL && !t->follows_merged;
+}
 
 struct release {
     struct arena *arena;     /* of the texts below */
@@ -46,6 +60,9 @@ struct release {
     /* Keep only what a play needs: nothing that was done as asked, nor what is as it was. */
     bool thrifty;
     uint32_t facts[ASK_KIND_COUNT]; /* by enum ask_kind: the last answer's index in `heard` + 1 */
+    struct arena *tick_arena;       /* of the last tick's texts: `arena`, or one that it owns */
+    size_t tick_bytes;              /* in such arenas of earlier ticks */
+    uint64_t place;                 /* a hash of the status before the last tick */
 };
 
 /* Its answers and their texts take at most `bytes` each (0 = 64 MiB). NULL when memory is out. */
@@ -55,6 +72,15 @@ void release_free(struct release *r); /* NULL is fine */
 void release_begin(struct release *r, const struct rollout *start);
 void release_add_tick(struct release *r, const struct spec *spec, enum tick_kind kind, ms_t at_ms,
                       enum command command);
+/*
+ * The same for a tick that begins at `now`. The tick before it is dropped and only counted if it
+ * has changed nothing, and many like it are stored (release_waits.c).
+ */
+void release_add_tick_merging(struct release *r, const struct spec *spec, enum tick_kind kind,
+                              ms_t at_ms, const struct rollout *now);
+void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const struct answer *a);
+/* The last tick began at `before`, which does not follow from the stored ticks. */
+void release_note_gap(struct release *r, const struct rollout *before);
 /* The spec was decoded anew, and is the same. */
 void release_respec(struct release *r, const struct spec *spec);
 /* An answer in the last tick. Nothing of it is kept but what is copied here. */

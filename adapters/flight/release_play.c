@@ -398,6 +398,13 @@ static bool is_of_other_promotion(const struct player *p, const struct release_t
     return false;
 }
 
+/* Under another spec, merged ticks would have had the same effect if it has got as far. */
+static bool takes_recorded_state(const struct player *p, const struct release_tick *t)
+{
+    return t->stood && (p->how->as_recorded ||
+                        (t->follows_merged && same_place(&p->rollout.stored, &t->stood->stored)));
+}
+
 /* False when memory is out. */
 static bool play_recorded(struct player *p, const struct release_tick *t)
 {
@@ -406,7 +413,7 @@ static bool play_recorded(struct player *p, const struct release_tick *t)
     p->spec = p->how->spec ? p->how->spec(p->how->ctx, t->spec) : t->spec;
     p->recorded_interval_ms = t->spec->analysis.interval_ms;
     own_pace = p->spec->analysis.interval_ms != p->recorded_interval_ms && !waits_only_for_pods(p);
-    if (p->how->as_recorded && t->stood)
+    if (takes_recorded_state(p, t))
         p->rollout = *t->stood;
     p->rollout.command = t->command; /* a person's command is heard by both */
     if (p->began && own_pace && t->kind == TICK_ANALYSIS)

@@ -17,7 +17,7 @@ struct reader {
     void *ctx;
     struct strbuf said;
     struct strbuf change, next_change; /* of this release, and of one that the tick has begun */
-    bool reverted, go_on;
+    bool reverted, go_on, every_tick;
     /* Another version has failed a check in the last tick, which this one might not fail. */
     bool may_differ;
     struct status before; /* the status at the start of the tick */
@@ -112,7 +112,7 @@ static int hear_asides(struct reader *r, const struct recorded_tick *t)
 static void keep_said(struct reader *r)
 {
     struct release *release = r->release;
-    char *said = arena_alloc(release->arena, r->said.len + 1);
+    char *said = arena_alloc(release->tick_arena, r->said.len + 1);
 
     if (said && r->said.len > 0)
         memcpy(said, r->said.data, r->said.len);
@@ -121,17 +121,6 @@ static void keep_said(struct reader *r)
 }
 
 /* ---- from tick to release ---- */
-
-/* Ticks are missing, somebody else changed the status, or another version has decided. */
-static void note_gap(struct release *release, const struct rollout *before)
-{
-    struct rollout *stood = arena_alloc(release->arena, sizeof(*stood));
-
-    if (stood && release->tick_count > 0) {
-        *stood = *before;
-        release->ticks[release->tick_count - 1].stood = stood;
-    }
-}
 
 static void begin(struct reader *r, const struct recorded_tick *t, const struct rollout *before)
 {
@@ -177,10 +166,14 @@ static int add_tick(struct reader *r, const struct recorded_tick *t, const struc
         return rc;
     if (!release_goes_on)
         begin(r, t, before);
-    release_add_tick(r->release, &spec->decoded->spec, t->kind, t->at_ms,
-                     (enum command)before->command);
+    if (r->every_tick)
+        release_add_tick(r->release, &spec->decoded->spec, t->kind, t->at_ms,
+                         (enum command)before->command);
+    else
+        release_add_tick_merging(r->release, &spec->decoded->spec, t->kind, t->at_ms, before);
+    /* Ticks are missing, somebody else changed the status, or another version has decided. */
     if (release_goes_on && (r->may_differ || !same_place(&r->out.end, &before->stored)))
-        note_gap(r->release, before);
+        release_note_gap(r->release, before);
     r->may_differ = after->stored.failed_checks > before->stored.failed_checks && spec->version &&
                     strcmp(spec->version, COALMINE_VERSION) != 0;
     strbuf_clear(&r->said);
@@ -303,7 +296,8 @@ int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
     static const char sql[] =
         "SELECT DISTINCT namespace, name FROM ticks WHERE (?1 IS NULL OR namespace = ?1) AND "
         "(?2 IS NULL OR name = ?2) ORDER BY namespace, name";
-    struct reader r = {.on_release = on_release, .ctx = ctx, .go_on = true};
+    struct reader r = {
+        .on_release = on_release, .ctx = ctx, .go_on = true, .every_tick = choice->every_tick};
     sqlite3_stmt *names = NULL;
     int rc = 0;
 

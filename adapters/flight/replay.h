@@ -19,6 +19,7 @@ struct replay_choice {
     const char *ns, *name;
     int64_t since_ms, until_ms;
     int64_t first_tick; /* those before it are left out */
+    bool every_tick;    /* releases_read does not merge the ticks of a long wait */
 };
 
 /* ---- as it was ---- */

@@ -265,8 +265,11 @@ int replay_whatif(struct sqlite3 *db, const struct replay_choice *choice,
                       .arena = arena_new(0),
                       .reterr = reterr,
                       .reterr_size = reterr_size};
-    int rc = s.arena ? releases_read(db, choice, play, &s, reterr, reterr_size) : -ENOMEM;
+    struct replay_choice whole = *choice;
+    int rc;
 
+    whole.every_tick = true; /* a stricter bound may fail any check of a wait */
+    rc = s.arena ? releases_read(db, &whole, play, &s, reterr, reterr_size) : -ENOMEM;
     if (rc == 0)
         rc = s.rc;
     if (rc == 0)

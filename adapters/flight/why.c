@@ -158,6 +158,13 @@ static void note_slow_start(struct explaining *e, const struct why_check *c)
     e->step_was_checked = true;
 }
 
+/* The check has failed again in each tick that was merged into this one. */
+static void add_repeats(struct why_check *c, const struct tick_repeats *repeats)
+{
+    c->count += repeats->count;
+    c->last_ms = repeats->last_ms > c->last_ms ? repeats->last_ms : c->last_ms;
+}
+
 static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
 {
     struct why_check *c = entry_for(e, &like);
@@ -175,7 +182,7 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
         note_slow_start(e, c);
     }
     e->why->is_shared |= like.primary_was != NULL && !c->is_extra;
-    c->last_ms = at_ms;
+    c->last_ms = at_ms > c->last_ms ? at_ms : c->last_ms;
     c->weight = e->weight;
     c->was = like.was ? like.was : c->was;
     c->measured_from_ms = like.measured_from_ms;
@@ -185,6 +192,10 @@ static void add_failure(struct explaining *e, struct why_check like, ms_t at_ms)
     c->primary_was = like.primary_was;
     if (c->count == 1 || (c->too_low ? like.value < c->value : like.value > c->value))
         c->value = like.value;
+    if (e->tick && e->tick->repeats)
+        add_repeats(c, e->tick->repeats);
+    if (c->last_ms > at_ms) /* the window of the last failure is not stored */
+        c->measured_from_ms = c->measured_to_ms = 0;
 }
 
 static const char *name_at(const struct analysis_spec *an, bool is_hook, uint32_t index)

@@ -38,7 +38,7 @@ static bool has_gap(const struct release *r)
     bool any = false;
 
     for (uint32_t i = 0; i < r->tick_count; i++)
-        any = any || r->ticks[i].stood;
+        any = any || release_tick_follows_gap(&r->ticks[i]);
     return any;
 }
 

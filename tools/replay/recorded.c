@@ -76,8 +76,11 @@ static bool write_scenario(void *ctx, const struct recorded_release *r)
 int recorded_scenario(const struct recorded_want *want, struct arena *arena, struct strbuf *out)
 {
     struct writing w = {.anonymous = want->anonymous, .arena = arena, .out = out};
-    const int rc = recorded_find(want->flight, want->at_ms, write_scenario, &w);
+    struct flight_args flight = *want->flight;
+    int rc;
 
+    flight.choice.every_tick = true; /* a scenario takes its times from the number of ticks */
+    rc = recorded_find(&flight, want->at_ms, write_scenario, &w);
     if (rc != EXIT_YES || w.why == NULL)
         return rc;
     fprintf(stderr, "%s: error: this release cannot be a scenario: %s\n", want->flight->file,

@@ -330,6 +330,7 @@ int replay_forecast(const struct args *args, const struct flight_args *flight)
     if (rps && !(num_parse(rps, strlen(rps), &c.rps) && c.rps > 0 && c.rps <= 1e7))
         return usage_error(args, "--rps=%s: must be a number above 0, at most 1e7", rps);
     choice.since_ms = 0; /* earlier releases are what was known */
+    choice.every_tick = true;
     rc = releases_read(flight->db, &choice, on_release, &c, error, sizeof error);
     write_score(&c);
     if (rc == 0 && (c.releases == 0 || c.out.failed)) {

@@ -12,7 +12,7 @@
 #include "adapters/operator/stored.h"
 #include "adapters/operator/tell/tell.h"
 
-/* Room for thousands of checks. The explanation of a longer rollout has fewer details. */
+/* Room for thousands of checks. A longer rollout is explained from its later ticks. */
 #define BYTES_MAX ((size_t)1 << 20)
 
 static bool is_wanted(const struct op_tick *t, enum tick_kind kind)
@@ -42,13 +42,13 @@ void explain_begin(struct op_tick *t, enum tick_kind kind, ms_t now_ms)
     }
     /* The tick that finds a revision checks nothing, and its saves cannot always be played again.
      */
-    if (anew || !is_under_way(&j->tell->release->start.stored))
+    if (anew || j->tell->release->failed || !is_under_way(&j->tell->release->start.stored))
         release_begin(j->tell->release, r);
     else
         release_respec(j->tell->release, t->spec); /* its spec may have been decoded again since */
     j->tell->release_key = key;
     t->tell->explains = true;
-    release_add_tick(j->tell->release, t->spec, kind, now_ms, (enum command)r->command);
+    release_add_tick_merging(j->tell->release, t->spec, kind, now_ms, r);
 }
 
 void explain_heard(struct op_tick *t, const struct ask *ask, const struct answer *answer)
