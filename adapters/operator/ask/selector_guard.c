@@ -6,9 +6,11 @@
  * keeps it from overwriting the tick's writes.
  */
 #include <stdlib.h>
+#include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
+#include "adapters/router/service.h"
 
 static bool has_wrong_selector(const struct op_tick *t, const cJSON *service)
 {
@@ -102,6 +104,22 @@ static bool knows_selectors(struct op_tick *t)
     return code == 0;
 }
 
+/* Has somebody pointed a Service that the Canary has made or taken over back at the target? */
+static bool was_reset(struct op_tick *t)
+{
+    const struct workload_metadata *target = &t->ask->metadata;
+    cJSON *service = NULL;
+    bool is_ours, selects_target;
+
+    (void)cluster_peek(t, &RESOURCE_SERVICE, t->job->ns, t->decoded->objects.apex, &service, NULL);
+    is_ours = text_revision(json_text(controller_of(service), "uid")) == t->uid ||
+              service_has_found_selector(service);
+    selects_target = strcmp(json_text(json_at(service, "spec", "selector", NULL), target->label),
+                            target->value) == 0;
+    json_free(service);
+    return is_ours && selects_target;
+}
+
 void selector_guard_before_wait(struct op_tick *t)
 {
     if (shifting_of(t)->selects_hash)
@@ -110,10 +128,13 @@ void selector_guard_before_wait(struct op_tick *t)
         canary_is_deleted(t->canary) || !deviates(&t->op->o, USERS_FOLLOW_PODS) ||
         t->reads.failed.len > 0)
         return;
-    if (knows_selectors(t)) {
+    if (knows_selectors(t))
         selector_guard_begin(t);
-        if (cache_shows_wrong_selector(t)) /* only the set-up knows whose Service it is */
-            selector_guard_end(t);
+    if (cache_shows_wrong_selector(t)) {
+        if (was_reset(t))
+            selector_guard_restore(t);
+        else
+            selector_guard_end(t); /* only the set-up may take a Service over */
     }
     strbuf_clear(&t->reads.failed); /* the ask that waits has not failed */
 }
