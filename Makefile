@@ -154,6 +154,7 @@ $(call obj,$(wildcard bench/*.c)): | $(BUILD)/.deps-bench
 bench: all $(BENCH_BINS) $(BUILD)/cluster/world
 	@for program in $(BENCH_BINS); do $$program || exit 1; done
 	@BUILD=$(BUILD) bench/scale
+	@BUILD=$(BUILD) bench/memory
 	+@if $(MAKE) --no-print-directory -s static; then BUILD=$(BUILD) bench/static; else echo "no figures of the static program" >&2; fi
 
 BUILD_QUIETLY = $(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || \
