@@ -135,4 +135,17 @@ test_both_kinds_of_approval_get_the_same_threshold_and_its_cost() {
     done
 }
 
+test_a_high_threshold_with_a_manual_step_may_still_be_ignored() {
+    canary 'coalmine.dev/step-lengths: 10=manual' 'stepWeights: [10, 50]'
+    sed -i 's/threshold: 2/threshold: 30/' canary.yaml
+    echo 'ignore: [{id: CM205, reason: slow approvals}]' >.coalmine.yaml
+    is_clean
+    rm .coalmine.yaml
+    sed -i '/threshold: 30/s/$/ # coalmine: ignore CM205 slow approvals/' canary.yaml
+    is_clean
+    sed -i 's/CM205/CM206/' canary.yaml
+    exits 1 "$coalmine" check --fail-on warning .
+    says CM015
+}
+
 run_cases
