@@ -45,6 +45,18 @@ test_a_plain_deployment_and_service_reach_the_operator() {
     equals "$(kubectl -n shop get service web -o 'jsonpath={.spec.selector.app}')" web-primary
     equals "$(kubectl -n shop get deployment web-primary -o 'jsonpath={.status.readyReplicas}')" 3
 }
+test_the_second_edit_closes_the_latency_gap() {
+    mkdir deploy
+    cp "$root/docs/guides/shop/app.yaml" deploy
+    step '1. Write a Canary'
+    add_the_metric deploy/canary.yaml
+    exits 1 grep -i 'only a version that crashes' deploy/canary.yaml
+    section '4. Test and check it' | sed '/^```diff/i <!-- edit: deploy/canary.yaml -->' >step.md
+    "$root/tests/docs/edit.pl" step.md deploy/canary.yaml
+    step '4. Test and check it'
+    says 'stops 50% errors, 5% errors and 10x latency'
+    says 'no findings'
+}
 test_a_new_helm_chart_is_tested_and_checked() {
     helm create chart
     exits 0 eval "$(block 'From a Helm chart' 1)"

@@ -156,7 +156,7 @@ void app_install_steps(const struct app *app, struct strbuf *out)
                     "Argo CD deploys it. First add this to the Application's spec, then commit "
                     "the Canary. Remove nothing:\n");
     } else {
-        strbuf_adds(out, "Follow these steps in order:\n");
+        strbuf_adds(out, "When you are ready for a cluster, follow these steps in order:\n");
         add_first_step(app, out);
         add_later_steps(app, out);
         strbuf_adds(out,

@@ -319,9 +319,9 @@ static void add_metrics(const struct app *app, struct strbuf *out)
 
     if (app->judging.metrics == METRICS_NONE) {
         if (app->load_tester == NULL)
-            strbuf_adds(out, "    # Only a version that crashes or never becomes ready is rolled "
-                             "back. `init --prometheus URL` finds metrics.\n"
-                             "    metrics: []  # coalmine: ignore CM301 until there is a metric\n");
+            strbuf_adds(out, "    # `init --prometheus URL` finds metrics.\n"
+                             "    metrics: []  # coalmine: ignore CM301 until there is a metric; "
+                             "only a version that crashes or never becomes ready is rolled back\n");
         return;
     }
     strbuf_adds(out, "    metrics:\n");
