@@ -105,6 +105,8 @@ set ytics ("webhooks" 3, "warnings" 2, "alerts" 1) nomirror scale 0 textcolor rg
 set grid xtics noytics
 set xtics format "%g"
 eval "set xtics (".x_marks.")"
+failed_hook(lane, color) = lane == 3 && color == 0xcf222e
 plot "marks.dat" using 1:(0.4):(0):(3.2):2 with vectors nohead lw 1.5 lc rgb variable, \
-     "lanes.dat" using 1:2:3 with points pt 7 ps 1.3 * mark lc rgb variable
+     "lanes.dat" using 1:(failed_hook($2, $3) ? NaN : $2):3 with points pt 7 ps 1.3 * mark lc rgb variable, \
+     "lanes.dat" using 1:(failed_hook($2, $3) ? $2 : NaN):3 with points pt 13 ps 1.7 * mark lc rgb variable
 unset multiplot

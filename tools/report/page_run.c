@@ -154,7 +154,8 @@ static void add_why(struct page *p, const char *change)
                       "rollout = " LAST_ROLLOUT " HAVING count(*) > 0",
                       "");
     add_paragraph(p, out,
-                  "SELECT printf('Webhook %s (%s) did not agree in %d of %d calls.', hook, type, "
+                  "SELECT printf('Webhook %s (%s) %s %d of %d calls.', hook, type, "
+                  "iif(type = 'rollback' OR type LIKE 'confirm-%', 'said no in', 'failed'), "
                   "total(outcome <> 'ok'), count(*)) FROM hooks WHERE run = ?1 AND canary = ?2 AND "
                   "rollout = " LAST_ROLLOUT " GROUP BY hook, type HAVING total(outcome <> 'ok') > "
                   "0 ORDER BY type IN ('pre-rollout', 'rollout') DESC, total(outcome <> 'ok') DESC "
@@ -388,12 +389,13 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     html_add(page_slot(&p, "again"),
              origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
     add_tables(&p);
-    page_figure(&p, page_slot(&p, "timeline"), draw_timeline, &of,
-                "Timeline of the release: phases, share of the traffic on the new version, each "
-                "metric against its bounds, webhooks, warnings and alerts. The tables below give "
-                "the same figures.",
-                "Phases, share of the traffic, metrics against their bounds (the shaded side is "
-                "forbidden), webhooks, warnings and alerts. Round marks: the check passed; "
-                "diamonds: it failed; crosses: no value.");
+    page_figure(
+        &p, page_slot(&p, "timeline"), draw_timeline, &of,
+        "Timeline of the release: phases, share of the traffic on the new version, each "
+        "metric against its bounds, webhooks, warnings and alerts. The tables below give "
+        "the same figures.",
+        "Phases, share of the traffic, metrics against their bounds (the shaded side is "
+        "forbidden), webhooks, warnings and alerts. Round marks: the check or webhook passed; "
+        "diamonds: it failed; crosses: no value.");
     return page_end(&p, out, page_run_html);
 }
