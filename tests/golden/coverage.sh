@@ -81,6 +81,6 @@ named phase WaitingPromotion || fail 'nobody expects the gate, and --coverage do
 named phase Succeeded && fail 'a test expects Succeeded'
 named phase Failed && fail 'a test expects Failed'
 line=$(grep -n 'name: load' shop.yaml | cut -d: -f1)
-grep -q "^shop.yaml:$line:[0-9]*: webhook load: no scenario would miss it$" out || fail "the line of a webhook: $(cat out)"
+grep -q "^shop.yaml:$line:[0-9]*: webhook load: not tested$" out || fail "the line of a webhook: $(cat out)"
 "$program" test --coverage tests -o junit >/dev/null 2>&1; [ $? = 2 ] || fail '--coverage as JUnit'
 exit $failed

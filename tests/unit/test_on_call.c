@@ -708,6 +708,7 @@ static const struct installation {
     const char *forbidden, *advice;
 } installations[] = {
     {NULL, NULL, "'coalmine operator --record' keeps"},
+    {NULL, NULL, "read the record with 'coalmine why FLIGHT.db test/podinfo'"},
     {"", NULL, "the chart's value record.enabled=true (Helm release cm in test) keeps"},
     {"--namespace=other", NULL, "'coalmine operator --record' keeps"},
     {"--record=/flight/flight.db", NULL,

@@ -7,6 +7,7 @@
 #include "tools/args/profile.h"
 #include "adapters/base/quote.h"
 #include "tools/check/blind.h"
+#include "tools/check/rules.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
 #include "tools/scenario/explain.h"
@@ -191,6 +192,8 @@ static int run(const struct args *args)
     manifests_read(&manifests, args, args->values, args->value_count, &want);
     e.provider = manifests.provider;
     rc = explain_all(&e, &manifests);
+    if (rc == EXIT_INPUT && check_rule_find(args->values[0], strlen(args->values[0])))
+        fprintf(stderr, "hint: for the rule, run 'coalmine check --explain %s'\n", args->values[0]);
     if (e.json)
         printf("[%s]\n", strbuf_str(&e.out));
     else

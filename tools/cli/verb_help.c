@@ -1,6 +1,7 @@
 /* coalmine help, and the verbs that describe the program itself. */
 #include <string.h>
 
+#include "tools/check/rules.h"
 #include "tools/cli/frame.h"
 #include "tools/cli/verbs.h"
 
@@ -23,6 +24,8 @@ static int run(const struct args *args)
     } else if (name) {
         const struct verb *verb = verb_find(name);
         const char *near = verb_nearest(name);
+        if (check_rule_find(name, strlen(name)))
+            return usage_error(args, "%s is a rule; run 'coalmine check --explain %s'", name, name);
         if (!verb)
             return usage_error(args, near ? "no command '%s'; did you mean %s?" : "no command '%s'", name,
                                near);

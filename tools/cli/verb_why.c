@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "tools/args/flight_args.h"
 #include "adapters/base/quote.h"
@@ -266,6 +267,10 @@ static int run(const struct args *args)
     if (rc == EXIT_YES) {
         rc = j.flight.choice.ns ? print_one(&j) : print_all(&j);
         flight_args_close(&j.flight);
+    } else if (rc == EXIT_INPUT && args->value_count == 0 && access(j.flight.file, F_OK) != 0) {
+        offered_printf(stderr, args,
+                       "hint: name a flight record, or a Canary in the cluster: coalmine why "
+                       "NAMESPACE/NAME\n");
     }
     strbuf_release(&j.out);
     arena_free(j.arena);

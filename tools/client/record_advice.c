@@ -69,10 +69,15 @@ const char *record_advice(struct arena *arena, struct kube_client *kube, const c
 {
     const struct kube_list_options of_charts = {.label_selector = "helm.sh/chart"};
     struct search s = {.arena = arena, .ns = ns, .name = name};
+    const char *setting = "'coalmine operator --record'";
     struct kube_error error;
 
     if (kube_list(kube, &RESOURCE_DEPLOYMENT, NULL, &of_charts, on_deployment, &s, NULL, &error) !=
         0)
-        return "the chart's value record.enabled=true, or 'coalmine operator --record', " GAIN;
-    return s.advice ? s.advice : "'coalmine operator --record' " GAIN;
+        setting = "the chart's value record.enabled=true, or 'coalmine operator --record',";
+    if (s.advice)
+        return s.advice;
+    return arena_printf(
+        arena, "%s " GAIN "; if that is on, read the record with 'coalmine why FLIGHT.db %s/%s'",
+        setting, ns, name);
 }

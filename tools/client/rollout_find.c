@@ -1,9 +1,21 @@
 #include "tools/client/rollout_find.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "tools/client/cluster_reader.h"
+
+/* kubectl takes KIND/NAME where Coalmine takes NAMESPACE/NAME. */
+static bool begins_with_kind(const char *text)
+{
+    static const char *const kinds[] = {"canary/", "canaries/", "canary.flagger.app/"};
+
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+        if (strncmp(text, kinds[i], strlen(kinds[i])) == 0)
+            return true;
+    return false;
+}
 
 int rollout_find(const struct args *args, struct arena *arena, const char *text,
                  struct rollout_name *ret_name)
@@ -11,22 +23,28 @@ int rollout_find(const struct args *args, struct arena *arena, const char *text,
     const char *dot = strrchr(text, '.');
     struct cluster_reader reader = {0};
     struct kube_error error;
+    bool may_end_in_namespace, is_missing;
     int rc;
 
     if (!rollout_args_read(args, arena, text, ret_name))
         return EXIT_USAGE;
-    if (!dot || dot == text || !dot[1] || strchr(text, '/') ||
-        (ret_name->ns && strcmp(ret_name->ns, dot + 1) != 0))
+    may_end_in_namespace = dot && dot != text && dot[1] && !strchr(text, '/') &&
+                           (!ret_name->ns || strcmp(ret_name->ns, dot + 1) == 0);
+    if (!may_end_in_namespace && !begins_with_kind(text))
         return EXIT_YES;
     if (!cluster_reader_open(&reader, args)) {
         cluster_reader_close(&reader);
         return EXIT_INPUT;
     }
-    rc = kube_get(reader.client, &RESOURCE_CANARY, rollout_namespace(ret_name, reader.config), text,
-                  NULL, &error);
-    if (rc == -ENOENT || rc == -EACCES)
+    rc = kube_get(reader.client, &RESOURCE_CANARY, rollout_namespace(ret_name, reader.config),
+                  ret_name->name, NULL, &error);
+    is_missing = rc == -ENOENT || rc == -EACCES;
+    if (is_missing && may_end_in_namespace)
         *ret_name =
             (struct rollout_name){dot + 1, arena_strndup(arena, text, (size_t)(dot - text))};
+    else if (is_missing)
+        fprintf(stderr, "note: '%s' is taken as the namespace; write %s or NAMESPACE/%s\n",
+                ret_name->ns, ret_name->name, ret_name->name);
     cluster_reader_close(&reader);
     return EXIT_YES;
 }

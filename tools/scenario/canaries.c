@@ -306,7 +306,11 @@ static void find_scenario(struct loader *l, const struct documents *docs)
         if (root->kind == NODE_NULL || is_object(root) || is_helm_preamble(root))
             continue;
         if (l->root)
-            field_error(&l->r, root, "a document with apiVersion and kind is an object",
+            field_error(&l->r, root,
+                        node_get(root, "apiVersion") || node_get(root, "kind") ||
+                                node_get(root, "metadata")
+                            ? "a Kubernetes object needs both apiVersion and kind"
+                            : "use one file for each scenario",
                         "a second scenario in one file");
         else
             l->root = root;

@@ -142,11 +142,24 @@ static void say_ms(struct strbuf *out, const char *name, double ms)
     strbuf_addf(out, ms < 10 ? " %s %.2gms" : " %s %.0fms", name, ms);
 }
 
+/* "1,20" is written as "1 and 20", because it looks like one number. */
+static void say_rates(struct strbuf *out, const char *rates)
+{
+    const char *last_comma = strrchr(rates, ',');
+
+    for (const char *at = rates; *at; at++) {
+        if (*at == ',')
+            strbuf_adds(out, at == last_comma ? " and " : ", ");
+        else
+            strbuf_addc(out, *at);
+    }
+}
+
 void healthy_say(struct strbuf *out, const struct healthy_service *h, const char *rates)
 {
     strbuf_adds(out, "healthy service: ");
     if (rates)
-        strbuf_adds(out, rates);
+        say_rates(out, rates);
     else
         strbuf_addf(out, "%.10g", h->rps);
     strbuf_addf(out, " request%s a second (%s); latency", !rates && h->rps == 1 ? "" : "s",

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "adapters/base/words.h"
 #include "tools/paths/folders.h"
@@ -56,6 +57,13 @@ static bool is_absolute_search(const char *path)
     return stat(path, &st) == 0 ? S_ISDIR(st.st_mode) : strpbrk(path, "*?") != NULL;
 }
 
+static const char *path_hint(const char *written, const struct named_path *read)
+{
+    const bool is_missed = read && read->id_count == 0 && access(read->word, F_OK) != 0;
+
+    return is_missed && written[0] != '/' ? "paths are relative to the scenario's folder" : NULL;
+}
+
 const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns)
 {
     struct named_source *source = l->sources.items;
@@ -76,7 +84,8 @@ const struct named_source *add_source(struct loader *l, const struct node *path,
         l->paths = l->options->paths ? l->options->paths : named_paths_new(l->arena);
     read = l->paths ? named_paths_read(l->paths, word) : NULL;
     if (!read || read->problem)
-        field_error(&l->r, path, NULL, "%s", read ? read->problem : "out of memory");
+        field_error(&l->r, path, path_hint(path->text, read), "%s",
+                    read ? read->problem : "out of memory");
     if (!read)
         return NULL;
     for (size_t i = 0; i < l->sources.count; i++)

@@ -19,8 +19,8 @@ bool read_reply(struct loader *l, const struct node *n, struct hook_reply *out)
         out->status = (uint16_t)status;
         return true;
     }
-    if (n->kind == NODE_STRING) {
-        if (!nearest_name(n->text, n->text_len, words)) {
+    if (n->kind == NODE_STRING || n->kind == NODE_BOOL) {
+        if (n->kind == NODE_BOOL || !nearest_name(n->text, n->text_len, words)) {
             field_error(&l->r, n,
                         "write an HTTP status such as 200 or 500, or open, closed or timeout",
                         "unknown answer \"%.60s\"", n->text);

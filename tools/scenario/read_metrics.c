@@ -1,6 +1,7 @@
 /* Where the values of a scenario's metrics come from. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/exports.h"
 #include "engine/least.h"
@@ -376,11 +377,15 @@ static enum source_kind find_source_kind(struct loader *l, const struct node *n)
                         "%s and %s cannot be used together", source_fields[kind], source_fields[i]);
         kind = (enum source_kind)i;
     }
-    if (kind == SOURCE_NONE)
+    if (kind == SOURCE_NONE && n->u.map.count > 0 && is_digit(n->u.map.members[0].key[0]))
+        field_error(&l->r, n,
+                    "write values by time as {during: [{from: 2m, is: 96}], otherwise: 100}",
+                    "the keys of a metric's source cannot be times");
+    else if (kind == SOURCE_NONE)
         field_error(&l->r, n,
                     "one of series, checks, csv, prometheus, openmetrics, model, versions,"
                     " during, canary with primary, error",
-                    "the source says nothing");
+                    "the metric has no source of values");
     return kind;
 }
 

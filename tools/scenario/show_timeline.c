@@ -339,6 +339,7 @@ static void add_outside(struct canvas *c, size_t at)
 struct counts {
     uint32_t checks, failed;     /* a tick is at most one check, as `threshold` counts */
     uint32_t checked, failed_in; /* the ticks that were counted last */
+    uint32_t halted, halted_in;  /* the same for checks that failed or waited for traffic */
     const struct row *highest;   /* the routes with the greatest share; or NULL */
     bool promoted, rolled_back;  /* how the last release ended */
 };
@@ -360,6 +361,11 @@ static bool is_check(const struct row *row)
     return row->kind == ROW_CHECK ? !is_observed(row) : part_is_failure(row);
 }
 
+static bool waits_for_traffic(const struct row *row)
+{
+    return row->kind == ROW_CHECK && row->u.check.event == EVENT_M_QUIET;
+}
+
 /* Of all Canaries, in one pass; NULL when memory is out. */
 static struct counts *count_checks(const struct canvas *c)
 {
@@ -375,6 +381,10 @@ static struct counts *count_checks(const struct canvas *c)
             own->checked = row->tick;
         }
         if (part_is_failure(row)) {
+            own->halted += own->halted == 0 || row->tick != own->halted_in;
+            own->halted_in = row->tick;
+        }
+        if (part_is_failure(row) && !waits_for_traffic(row)) {
             own->failed += own->failed == 0 || row->tick != own->failed_in;
             own->failed_in = row->tick;
         }
@@ -402,8 +412,11 @@ static void add_summary(struct canvas *c, uint16_t canary, const struct canary_r
         strbuf_adds(out, ", so the new version was promoted");
     if (!r->gone && n->rolled_back && r->status.phase == PHASE_FAILED)
         strbuf_adds(out, ", so the new version was stopped");
-    strbuf_addf(out, "; %u %s, %u failed; the canary got at most ", n->checks,
-                n->checks == 1 ? "check" : "checks", n->failed);
+    strbuf_addf(out, "; %u %s, %u failed", n->checks, n->checks == 1 ? "check" : "checks",
+                n->failed);
+    if (n->halted > n->failed)
+        strbuf_addf(out, ", %u waited for traffic", n->halted - n->failed);
+    strbuf_adds(out, "; the canary got at most ");
     add_share(out, n->highest);
     strbuf_adds(out, spec->tester_header ? ", and testers, who are not simulated" : "");
     if (r->outage_ms > 0) {

@@ -253,8 +253,9 @@ static bool is_told(const struct coverage *c, size_t index)
 
 static const char *why(const struct piece *piece)
 {
-    return piece->item->kind == COVER_PHASE && !piece->reached ? "no scenario comes there"
-                                                               : "no scenario would miss it";
+    return piece->item->kind == COVER_PHASE && !piece->reached
+               ? "not tested; no scenario reaches it"
+               : "not tested";
 }
 
 static size_t count_noticed(const struct coverage *c)

@@ -120,6 +120,8 @@ static void report_text(const struct suite *s, const struct totals *t)
         printf("%llu release%s", (unsigned long long)t->runs, t->runs == 1 ? "" : "s");
     printf(": %zu passed, %zu failed, %zu unreadable", t->passed - t->not_tested, t->failed,
            t->unreadable + t->broken);
+    if (t->unreadable > 0)
+        fputs(" or invalid", stdout);
     if (t->not_tested > 0)
         printf(", %zu not tested", t->not_tested);
     if (t->left_out > 0)
