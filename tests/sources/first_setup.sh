@@ -2,8 +2,8 @@
 # What a first `init` or `audit` meets in a real store: many buckets, a busy server, failing scrapes and young series.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-command -v promtool >/dev/null || skip 'no promtool'
-command -v prometheus >/dev/null || skip 'no prometheus'
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
 now=$(($(date +%s) / 60 * 60))
 
 series() { # APP NAME LABELS AGE-IN-SECONDS VALUE: a sample every 30s; VALUE is an expression of awk in `age`
@@ -37,15 +37,12 @@ spring() {
     echo '# EOF'
 } >"$work/history"
 born=$(($(date +%s) - 31))
-exits 0 promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$work/history" "$work/data"
-address=http://127.0.0.1:$("$root/tests/cluster/free_port")
-prometheus --config.file=/dev/null --storage.tsdb.path="$work/data" --web.listen-address="${address#http://}" >"$work/server.log" 2>&1 &
-trap 'kill $(jobs -p); wait; rm -rf "$work"' EXIT
-await() { exits 0 curl -fs --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "$1/-/ready"; }
-await "$address"
+serve_past "$work/history"
+address=http://$address
 proxy=http://127.0.0.1:$("$root/tests/cluster/free_port")
 perl "$root/tests/sources/busy.pl" "${proxy##*:}" "$address" &
-await "$proxy/busy/nothing"
+trap 'kill $(jobs -p); wait; rm -rf "$work"' EXIT
+exits 0 curl -fs --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "$proxy/busy/nothing/-/ready"
 
 init() { # CODE NAME [OPTION]...
     cat >app.yaml <<END
@@ -92,6 +89,9 @@ test_all_buckets_of_spring_boot_are_replayed() {
     jq -e '.canaries[0] | debug | .rollback.metric == "request-duration" and (.incident.before.latencyMs - 230 | fabs) < 10' "$out"
     exits 3 "$coalmine" tune canary.yaml app.yaml --prometheus "$address" --since 3h --runs 100
     says 'In 3 hours of history'
+    sed -i -E 's/\{max: [0-9]{3}\}/{min: 50, max: 1500}/' canary.yaml # a second bound needs buckets far from the first
+    grep 'min: 50,' canary.yaml
+    exits 0 "$coalmine" audit canary.yaml app.yaml --history history.db --incident $((now - 3600)) --runs 100
 }
 test_a_busy_store_gives_the_same_canary() {
     init 0 spring

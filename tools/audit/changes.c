@@ -1,4 +1,5 @@
 /* The changes that advice chooses from. They keep clear of what `coalmine check` warns of. */
+#include <math.h>
 #include <string.h>
 
 #include "tools/audit/advice.h"
@@ -139,7 +140,8 @@ static void add_latency_bounds(struct listing *l, uint32_t metric)
 
     metric_bounds(&l->spec->analysis.metrics[metric], &b);
     for (uint32_t i = 0, added = 0; b.has_max && i + 1 < h->bound_count; i++) {
-        const double ms = h->bounds_ms[i], today_ms = b.max * unit_ms;
+        const double ms = unit_ms > 1 ? h->bounds_ms[i] : round(h->bounds_ms[i]); /* CM307 */
+        const double today_ms = b.max * unit_ms;
 
         if (ms > today_ms && (added < 2 || (ms >= 1.3 * last_ms && ms <= 2.5 * today_ms))) {
             add_bound(l, metric, false, b.max, ms / unit_ms);
