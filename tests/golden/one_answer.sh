@@ -215,7 +215,7 @@ test_audit_blames_only_a_measured_latency() {
 test_tune_advises_nothing_that_test_fails() {
     local few=(--runs 40 --rps 50 --max-false-rollbacks 10% --catch 20%@90%)
     steps "$rate" >c.yaml
-    exits 0 "$coalmine" tune c.yaml "${few[@]}" --max-duration 6m -o json
+    exits 0 "$coalmine" tune c.yaml "${few[@]}" --max-duration 4m --give-up growing-errors -o json
     equals "$(jq '[.settings[].set["analysis.threshold"]] | min' "$out")" 2
     exits 0 "$coalmine" tune c.yaml "${few[@]}" --set analysis.threshold=1,2 -o json
     equals "$(jq .patch.spec.analysis.threshold "$out")" 1

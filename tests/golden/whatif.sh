@@ -88,8 +88,9 @@ expect 2 'needs --pods' tune docs/whatif/istio.yaml --min-capacity 90%
 jq -e '.found and (.settings[0] | .meets and (.rates | map(.rps)) == [3, 80] and .badRequests == (.rates | map(.bad.badRequests) | max)
     and (.rates | all(.healthy.rollback.high <= 0.01 and .bad.rollback.low >= 0.95 and .healthy.promotedSeconds <= 1800)))' "$work/both.json" >/dev/null ||
     fail "tune --rps 3,80: $(jq -c 'del(.settings[1:])' "$work/both.json")"
-"$coalmine" tune docs/whatif/istio.yaml --rps 80 --error-rate 0.003 --runs 500 -o json |
-    jq -e --slurpfile both "$work/both.json" '.settings[0].set as $day | $both[0].settings | any(.set == $day and (.meets | not))' >/dev/null ||
+"$coalmine" tune docs/whatif/istio.yaml --rps 80 --error-rate 0.003 --runs 500 --set analysis.threshold=2,3,5,8 -o json |
+    jq -e --slurpfile both <("$coalmine" tune docs/whatif/istio.yaml --rps 3,80 --error-rate 0.003 --runs 500 --set analysis.threshold=2,3,5,8 -o json) \
+        '.settings[0].set as $day | $both[0].settings | any(.set == $day and (.meets | not))' >/dev/null ||
     fail 'tune: what is best by day would do at night, too: the test says nothing'
 # a plan of steps takes the place of even steps, in the figures and in the patch
 steps=(tune docs/whatif/istio.yaml --set 'analysis.stepWeights=[1,5,20,50],[5,20,50]' --rps 80 --error-rate 0.003 --runs 500)

@@ -34,10 +34,11 @@ advise() {
         fail "tune $name $*: promoted sooner than the Canary can be"
 }
 advise steps
+advise steps --max-duration 6m --give-up late-errors
 advise steps --set 'analysis.stepWeights=[5,20,50]'
 advise steps --set analysis.stepWeight=10,25
 advise steps --set analysis.iterations=3,5 --load-rps 50
-advise green --load-rps 50
+advise green --load-rps 50 --max-duration 6m --give-up late-errors
 advise green --set 'analysis.stepWeights=[5,50]' --set 'judge.request-success-rate=consecutive k=2'
 [ $failed = 0 ] && echo "ok - what tune advises is taken"
 exit $failed

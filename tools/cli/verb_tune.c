@@ -9,6 +9,7 @@
 #include "tools/compare/tune.h"
 #include "adapters/manifest/spelling.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/tested.h"
 #include "engine/num.h"
 
 #define RPS_MAX 65536.0
@@ -152,13 +153,16 @@ static int tune(struct whatif_setup *s, const struct args *args)
     if (!read_objective(args, knows_latency, &t.objective) ||
         !read_given_up(args, &t.given_up) || !whatif_read_axes(s, args))
         return EXIT_USAGE;
+    whatif_find_scenarios(s, args);
     if (args_has(args, "prometheus") || args_has(args, "history"))
         return tune_on_history(s, args, &t);
     if (args_has(args, "write") || args_has(args, "since") || args_has(args, "until"))
         return usage_error(args, "--write, --since and --until need --prometheus or --history");
+    take_slowdown(args, &s->plan.model, &t.objective);
+    t.errors[0] = s->grid.errors[0];
+    t.errors[1] = tune_is_for_latency(&t.objective) ? t.errors[0] : t.objective.catch_errors;
     if (own_grid && tune_make_grid(&t) != 0)
         return whatif_failed("tune", -ENOMEM);
-    take_slowdown(args, &s->plan.model, &t.objective);
     settings = whatif_cell_count(&s->grid) / (s->grid.rps_count * s->grid.error_count);
     if (own_grid) {
         invalid = arena_alloc(s->arena, (settings + 1) * sizeof *invalid);
@@ -180,8 +184,6 @@ static int tune(struct whatif_setup *s, const struct args *args)
     whatif_tell_metrics(s, args);
     if (whatif_is_blind(s, tune_is_for_latency(&t.objective)))
         return whatif_refuse(s, args);
-    t.errors[0] = s->grid.errors[0];
-    t.errors[1] = tune_is_for_latency(&t.objective) ? t.errors[0] : t.objective.catch_errors;
     return answer(&t, args);
 }
 

@@ -67,8 +67,10 @@ static cJSON *make_patch(const struct tuning *t, const struct candidate *c, size
     struct arena *arena = t->setup->arena;
     const char *wrong = NULL, *path;
     cJSON *whole, *patch = cJSON_CreateObject();
-
     struct whatif_plan plan = t->setup->plan;
+
+    if (t->keeps_canary)
+        return patch;
     plan.grid = &t->grid;
     whole = whatif_member_object(&plan, member, c->first, arena, &wrong, &path);
     if (!whole || !patch)
@@ -194,7 +196,10 @@ static void write_front(struct strbuf *out, const struct tuning *t)
     struct strbuf text = STRBUF_INIT;
 
     write_objective(out, &t->objective);
-    strbuf_addf(&text, "The best of %zu settings", t->count);
+    if (t->keeps_canary)
+        strbuf_adds(&text, "The Canary's own setting");
+    else
+        strbuf_addf(&text, "The best of %zu settings", t->count);
     if (t->grid.rps_count > 1) {
         strbuf_adds(&text, "; each figure is the worst of those at ");
         add_rates(&text, &t->grid);
@@ -345,6 +350,8 @@ static int recommend(struct strbuf *out, const struct tuning *t)
     strbuf_adds(out, "\n# Recommended: ");
     if (has_patch)
         add_command(out, &t->setup->source);
+    else if (t->keeps_canary)
+        strbuf_adds(out, "change nothing; the Canary already meets the objective\n");
     else
         strbuf_adds(out, "change nothing; the Canary already has the best of these settings\n");
     add_comparison(out, t, has_patch);

@@ -53,6 +53,7 @@ struct tuning {
     double errors[2]; /* of the healthy and of the bad release */
     bool *refused;    /* for each setting: check calls it an error */
     bool own_grid;    /* no --set */
+    bool keeps_canary; /* it meets the objective, so its own setting is the whole grid */
     /* Settings in a row that differ in the last axes alone, maxWeight and alpha. The first of them
      * leaves both as the Canary has them. */
     size_t variants;
@@ -73,7 +74,7 @@ struct tuning {
                                   0 = none up to rps_max */
 };
 
-/* Make the grid that is searched without --set (tune_search.c). 0 or -ENOMEM. */
+/* Make the grid that is searched without --set, once `errors` is set. 0 or -ENOMEM. */
 int tune_make_grid(struct tuning *t);
 /* Play the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
 int tune_search(struct tuning *t);

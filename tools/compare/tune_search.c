@@ -5,9 +5,12 @@
 #include <string.h>
 
 #include "tools/compare/tune.h"
+#include "engine/duration.h"
 #include "engine/num.h"
+#include "tools/whatif/tested.h"
 
 #define FIRST_RUNS 100u /* of a variant; each further round has four times as many */
+#define SURE_RUNS 10000u /* tell whether the Canary meets the objective, if --runs cannot */
 #define ROUND_MAX 200u  /* variants that go on to the next round */
 #define NOISE 1.15      /* a cost that is known roughly may be too high by this factor */
 #define LESS_LOAD 1.1 /* a lower maxWeight tests less load, and has to save a tenth to be advised  \
@@ -26,6 +29,13 @@ static bool add_axis(struct tuning *t, const char *text, bool is_variant)
     return true;
 }
 
+static bool add_values(struct tuning *t, const char *path, const char *own, const char *tried)
+{
+    return path && own &&
+           add_axis(t, arena_printf(t->setup->arena, "%s=%s", path, t->keeps_canary ? own : tried),
+                    false);
+}
+
 /* The Canary's own value first, then those of `others` below `limit`. */
 static bool add_variants(struct tuning *t, const char *path, double own, const double *others,
                          size_t count, double limit)
@@ -35,7 +45,7 @@ static bool add_variants(struct tuning *t, const char *path, double own, const d
 
     strbuf_addf(&text, "%s=", path);
     whatif_add_number(&text, own);
-    for (; count > 0; count--, others++)
+    for (; count > 0 && !t->keeps_canary; count--, others++)
         if (*others < limit && (*others < own || *others > own)) {
             strbuf_addc(&text, ',');
             whatif_add_number(&text, *others);
@@ -49,25 +59,28 @@ static bool add_variants(struct tuning *t, const char *path, double own, const d
  * What can be tuned depends on how the Canary shifts traffic: no strategy becomes another one.
  * A threshold of 1 is left out. It wins in a model without error bursts, which real services have.
  */
-int tune_make_grid(struct tuning *t)
+static int make_grid(struct tuning *t)
 {
     static const double weights[] = {30, 10}, alphas[] = {0.002, 0.05, 0.15, 0.4};
     const struct spec *spec = &t->setup->source.canary.spec;
     const struct analysis_spec *a = &spec->analysis;
     double most = spec_max_weight(spec), alpha = 0;
     uint32_t first = 0; /* metric that decides */
-    bool ok = add_axis(t, "analysis.interval=15s,30s,1m,2m,5m", false) &&
-              add_axis(t, "analysis.threshold=2,3,5,8,12", false);
+    struct arena *arena = t->setup->arena;
+    bool ok = add_values(t, "analysis.interval", duration_text(a->interval_ms).text,
+                         "15s,30s,1m,2m,5m") &&
+              add_values(t, "analysis.threshold", arena_printf(arena, "%d", (int)a->threshold),
+                         "2,3,5,8,12");
 
     while (first < a->metric_count && a->metrics[first].observe_only)
         first++;
     if (ok && first < a->metric_count)
-        ok = add_axis(
-            t, arena_printf(t->setup->arena, "analysis.metrics[%u].interval=30s,1m,5m", first),
-            false);
+        ok = add_values(t, arena_printf(arena, "analysis.metrics[%u].interval", first),
+                        duration_text(metric_window_ms(&a->metrics[first])).text, "30s,1m,5m");
     if (ok && a->metric_count > 0 && a->iterations == 0 && a->step_weight_count == 0 &&
-        spec->step_length_count == 0)
-        ok = add_axis(t, "analysis.stepWeight=2,5,10,25", false) &&
+        spec->step_length_count == 0 && (a->step_weight > 0 || !t->keeps_canary))
+        ok = add_values(t, "analysis.stepWeight", arena_printf(arena, "%d", (int)a->step_weight),
+                        "2,5,10,25") &&
              add_variants(t, "analysis.maxWeight", most, weights, sizeof weights / sizeof *weights,
                           most);
     for (uint32_t i = 0; i < a->metric_count; i++)
@@ -172,6 +185,7 @@ static struct candidate candidate_of(const struct tuning *t, const struct whatif
 
     for (size_t k = 0; k < t->grid.rps_count; k++)
         judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
+    c.meets = c.meets || (t->keeps_canary && c.may);
     c.harms = t->harms && c.meets && does_harm(t, setting);
     c.fails_test = c.harms && t->harms[setting].test;
     c.avoided = t->own_grid && c.warning;
@@ -198,6 +212,40 @@ static int play(const struct tuning *t, const struct whatif_grid *grid, const bo
     plan.best_s_max = t->own_grid && left_out ? t->objective.duration_s : 0;
     plan.catch_slowdown = t->objective.catch_slowdown;
     return whatif_run(&plan, ret_results, &count);
+}
+
+/* A Canary that cannot be simulated counts as hopeless here. The search then says why. */
+static struct candidate judge_present(const struct tuning *t, uint32_t runs)
+{
+    struct candidate c = {.meets = true, .may = true};
+    struct whatif_grid grid = t->setup->grid;
+    struct whatif_result *results;
+
+    grid.errors = t->errors;
+    grid.error_count = 2;
+    if (play(t, &grid, NULL, runs, &results) != 0)
+        return (struct candidate){.hopeless = true};
+    for (size_t k = 0; k < grid.rps_count; k++)
+        judge_rate(&t->objective, &results[2 * k], &results[2 * k + 1], &c);
+    free(results);
+    return c;
+}
+
+/* The service is made up, so a few failed requests less are no reason to change a good Canary. */
+int tune_make_grid(struct tuning *t)
+{
+    struct whatif_setup *s = t->setup;
+    uint32_t runs = s->plan.runs;
+    struct candidate present = judge_present(t, runs);
+
+    if (!present.meets && !present.hopeless && runs < SURE_RUNS) {
+        runs = SURE_RUNS;
+        present = judge_present(t, runs);
+    }
+    t->keeps_canary = present.may && !whatif_test_failure(s, t->args, 0, s->source.object);
+    if (t->keeps_canary)
+        s->plan.runs = runs;
+    return make_grid(t);
 }
 
 /* List all settings that were played in full: those that meet the objective first, by cost. */
@@ -396,7 +444,26 @@ static int least_traffic(const struct tuning *found, double *ret_rps)
     return rc;
 }
 
-int tune_search(struct tuning *t)
+/* The grid only names the setting here. Applied to a group, it would make all members alike. */
+static int keep_present(struct tuning *t)
+{
+    const size_t axis_count = t->setup->grid.axis_count;
+    int rc;
+
+    t->setup->grid.axis_count = 0;
+    t->refused[0] = false;
+    t->setup->warnings[0] = NULL;
+    t->harms = arena_alloc(t->setup->arena, sizeof *t->harms);
+    rc = t->harms ? search(t, 0) : -ENOMEM;
+    if (rc == 0)
+        rc = play(t, &t->grid, NULL, t->setup->plan.runs, &t->present);
+    if (rc == 0 && t->found)
+        rc = try_at_once(t);
+    t->grid.axis_count = t->setup->grid.axis_count = axis_count;
+    return rc;
+}
+
+static int find_best(struct tuning *t)
 {
     struct strbuf reason = STRBUF_INIT;
     int rc = search(t, 0);
@@ -419,6 +486,11 @@ int tune_search(struct tuning *t)
         rc = least_traffic(t, &t->least_rps);
     strbuf_release(&reason);
     return rc;
+}
+
+int tune_search(struct tuning *t)
+{
+    return t->keeps_canary ? keep_present(t) : find_best(t);
 }
 
 void tune_release(struct tuning *t)

@@ -404,7 +404,7 @@ static void read_one_run(struct loader *l, const struct node *n, const struct ru
     read_run_switches(l, n, out);
     out->label = out->profile;
     field_text(&l->r, node_get(n, "name"), &out->label);
-    if (!l->options->canary) /* another policy is not held to what was expected of this one */
+    if (!l->options->canary || l->options->keeps_expect)
         read_expect(l, node_get(n, "expect"), &out->expects);
 }
 
@@ -432,7 +432,7 @@ static void read_runs(struct loader *l, const struct node *n)
     base.provider = l->provider;
     if (n) {
         read_run_switches(l, n, &base);
-        if (!l->options->canary)
+        if (!l->options->canary || l->options->keeps_expect)
             read_expect(l, node_get(n, "expect"), &base.expects);
     }
     field_enter(&l->r, "runs");

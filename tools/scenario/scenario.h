@@ -29,6 +29,7 @@ struct scenario_options {
      */
     const cJSON *canary;
     const char *canary_file; /* where it comes from, for messages */
+    bool keeps_expect;       /* `canary` must meet the scenario's expectations too */
     const char *ns;          /* of objects that name none, as with kubectl -n; or NULL */
     /*
      * The caller has read the files, and chosen Canaries among them. These are played, and no

@@ -60,6 +60,7 @@ struct whatif_setup {
     struct arena *arena;
     struct diags diags;
     struct manifests manifests;
+    const struct passing_scenario *scenarios; /* after whatif_find_scenarios() */
     struct whatif_source source;
     struct whatif_grid grid;
     struct whatif_metrics metrics;

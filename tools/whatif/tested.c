@@ -1,8 +1,93 @@
 #include "tools/whatif/tested.h"
 
+#include "adapters/base/json_build.h"
 #include "tools/files/scenario_file.h"
+#include "tools/files/scenario_inputs.h"
 #include "tools/files/stated_service.h"
 #include "tools/suite/one_canary.h"
+
+struct passing_scenario {
+    const struct passing_scenario *next;
+    const char *path;
+    size_t member; /* of the group, which it tests */
+    enum scenario_grade grade;
+};
+
+/* --seed is for the random releases. A scenario keeps its own. */
+static struct scenario_options options_for_scenarios(const struct whatif_setup *s,
+                                                     const struct args *args)
+{
+    struct scenario_options options = {0};
+
+    (void)scenario_options_of(args, &options); /* the setup has read them without an error */
+    options.provider = s->source.options.mesh_provider;
+    options.has_seed = false;
+    return options;
+}
+
+/* No scenario can refer to a pipe, so the name alone tells a piped Canary. */
+static bool is_tested_by(const struct scenario *scenario, const struct document *doc)
+{
+    for (uint32_t i = 0; i < scenario->canary_count; i++) {
+        const struct scenario_canary *c = &scenario->canaries[i];
+
+        if (node_is(node_at(c->object, "metadata", "name", NULL), document_name(doc)) &&
+            (input_is_piped(doc->file) ||
+             (input_id_equal(input_id_of(c->file), input_id_of(doc->file)) &&
+              c->object->line == doc->root->line)))
+            return true;
+    }
+    return false;
+}
+
+static void add_if_it_passes(struct whatif_setup *s, const struct args *args, const char *path)
+{
+    const struct scenario_options options = options_for_scenarios(s, args);
+    struct strbuf mistakes = STRBUF_INIT;
+    struct scenario_file file;
+    const int rc = scenario_file_read(path, &options, &file, &mistakes, false);
+
+    for (size_t i = 0; rc == 0 && i <= s->source.other_count; i++) {
+        struct passing_scenario *p;
+
+        if (!is_tested_by(file.scenario, whatif_member(&s->source, i)->doc))
+            continue;
+        p = or_abort(arena_alloc(s->arena, sizeof *p));
+        *p = (struct passing_scenario){s->scenarios, or_abort(arena_strdup(s->arena, path)), i,
+                                       suite_scenario_grade(args, &options, path)};
+        if (p->grade != SCENARIO_FAILS)
+            s->scenarios = p;
+    }
+    scenario_file_close(&file);
+    strbuf_release(&mistakes);
+}
+
+void whatif_find_scenarios(struct whatif_setup *s, const struct args *args)
+{
+    struct strbuf told_before = STRBUF_INIT;
+    struct inputs files = {.talk = &told_before};
+
+    inputs_find(&files, args->values, args->value_count);
+    for (size_t i = 0; i < files.count; i++)
+        if (input_kind_of(args, files.items[i]) == INPUT_SCENARIO)
+            add_if_it_passes(s, args, files.items[i]);
+    inputs_release(&files);
+    strbuf_release(&told_before);
+}
+
+static const char *scenario_failure(const struct whatif_setup *s, const struct args *args,
+                                    size_t member, const cJSON *object)
+{
+    struct scenario_options options = options_for_scenarios(s, args);
+
+    options.canary = object;
+    options.canary_file = whatif_member(&s->source, member)->file;
+    options.keeps_expect = true;
+    for (const struct passing_scenario *p = s->scenarios; p; p = p->next)
+        if (p->member == member && suite_scenario_grade(args, &options, p->path) < p->grade)
+            return or_abort(arena_printf(s->arena, "the scenario %s", p->path));
+    return NULL;
+}
 
 const char *whatif_test_failure(const struct whatif_setup *s, const struct args *args,
                                 size_t member, const cJSON *object)
@@ -34,5 +119,5 @@ const char *whatif_test_failure(const struct whatif_setup *s, const struct args 
             failure =
                 suite_canary_failure(s->arena, &options, &s->manifests, source->doc, &service);
     }
-    return failure;
+    return failure ? failure : scenario_failure(s, args, member, object);
 }
