@@ -222,6 +222,28 @@ bool history_newest_period(sqlite3 *db, const struct history_label *label, ms_t 
     return found;
 }
 
+const char *history_next_period(sqlite3 *db, struct arena *arena, const char *canary,
+                                const char *after, ms_t *ret_from_ms)
+{
+    sqlite3_stmt *st = NULL;
+    const char *name = NULL;
+
+    sqlite3_prepare_v2(
+        db,
+        "SELECT canary, 1000 * strftime('%s', substr(canary, length(?1) + 2, 20)) AS from_ms "
+        "FROM histories WHERE canary > ?2 AND instr(canary, ?1 || '@') = 1 AND from_ms > 0 ORDER "
+        "BY canary LIMIT 1",
+        -1, &st, NULL);
+    sqlite3_bind_text(st, 1, canary, -1, SQLITE_STATIC);
+    sqlite3_bind_text(st, 2, after, -1, SQLITE_STATIC);
+    if (st && sqlite3_step(st) == SQLITE_ROW && strcmp(sql_column_text(st, 0), after) > 0) {
+        name = arena_strdup(arena, sql_column_text(st, 0));
+        *ret_from_ms = sqlite3_column_int64(st, 1);
+    }
+    sqlite3_finalize(st);
+    return name;
+}
+
 bool history_any(sqlite3 *db)
 {
     sqlite3_stmt *st = NULL;

@@ -40,6 +40,12 @@ const char *history_name_around(struct sqlite3 *db, struct arena *arena,
 /* The period of the newest history of these, an incident's or not. False if there is none. */
 bool history_newest_period(struct sqlite3 *db, const struct history_label *label, ms_t *ret_from_ms,
                            ms_t *ret_until_ms);
+/*
+ * The name of the Canary's next history of an incident after the name `after`, which begins as "".
+ * It is in the arena, and `*ret_from_ms` is its FROM. NULL if there is none.
+ */
+const char *history_next_period(struct sqlite3 *db, struct arena *arena, const char *canary,
+                                const char *after, ms_t *ret_from_ms);
 bool history_any(struct sqlite3 *db);
 
 /* A text beside the histories (table `history_notes`). It replaces an older one. 0 or -EIO. */

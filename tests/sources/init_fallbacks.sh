@@ -6,9 +6,9 @@ command -v promtool >/dev/null || skip 'no promtool'
 command -v prometheus >/dev/null || skip 'no prometheus'
 now=$(date +%s)
 
-counter() { # APP NAME LABELS RATE: 26 hours of it; RATE is an expression of awk in `hour`
+counter() { # APP NAME LABELS RATE: two days of it; RATE is an expression of awk in `hour`
     awk -v series="$2{namespace=\"shop\",pod=\"$1-5d4f8b7c9-x2k4p\",$3}" -v now="$now" 'BEGIN {
-        for (t = now - 26 * 3600; t < now + 1800; t += step) {
+        for (t = now - 48 * 3600; t < now + 1800; t += step) {
             step = t >= now - 600 ? 15 : 120; hour = t % 86400 / 3600
             printf "%s %.3f %d\n", series, n, t
             n += step * ('"$4"')

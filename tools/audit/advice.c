@@ -1,10 +1,10 @@
 #include "tools/audit/advice.h"
 
 #include <errno.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/audit/usual_past.h"
 #include "tools/whatif/faults.h"
 #include "tools/whatif/tested.h"
 #include "engine/num.h"
@@ -19,6 +19,8 @@ struct search {
     const struct whatif_setup *setup;
     const struct budget *budget;
     const struct backtest *today;
+    const struct kept_incident *incidents;
+    const char *rejected; /* as in struct advice */
     unsigned caught; /* today */
     bool knows_caught;
     bool only_gathers; /* no other change is tried */
@@ -120,17 +122,39 @@ static int find_lost(struct search *s, struct advice *a, bool first_only)
     return rc != 0 ? rc : find_missed(s, a, s->caught, first_only, &a->loses);
 }
 
-static bool fails_test(const struct search *s, const struct advice *a)
+static void note_rejection(struct search *s, const struct advice *a, const char *failure,
+                           const struct incident_time *lost)
 {
-    struct variant v;
-    bool fails;
+    struct strbuf text = STRBUF_INIT;
 
-    if (!s->budget->test_args)
-        return false;
-    fails = make_variant(s, a, &v) &&
-            whatif_test_failure(s->setup, s->budget->test_args, 0, v.source.object);
+    strbuf_adds(&text, "With ");
+    advice_add_changes(&text, a);
+    if (lost) {
+        strbuf_adds(&text, ", it would no longer stop the incident of ");
+        incident_time_add(&text, lost, lost->from_ms);
+    } else {
+        strbuf_addf(&text, ", it would fail `coalmine test` (%s)", failure);
+    }
+    s->rejected = arena_printf(s->setup->arena, "%s.", strbuf_str(&text));
+    strbuf_release(&text);
+}
+
+/* Does it lose a kept incident, or fail a test? */
+static bool is_forbidden(struct search *s, const struct advice *a)
+{
+    const struct incident_time *lost = NULL;
+    const char *failure = NULL;
+    struct variant v;
+
+    if (make_variant(s, a, &v)) {
+        lost = kept_incidents_find_lost(s->incidents, &v.source);
+        if (!lost && s->budget->test_args)
+            failure = whatif_test_failure(s->setup, s->budget->test_args, 0, v.source.object);
+    }
     json_free(v.source.object);
-    return fails;
+    if ((lost || failure) && !s->rejected)
+        note_rejection(s, a, failure, lost);
+    return lost || failure;
 }
 
 /* ---- one round ---- */
@@ -225,7 +249,7 @@ static int add_best(struct search *s, struct advice *safe, struct advice *bold)
     for (size_t i = 0; rc == 0 && i < count && confirmed < CONFIRMED_MAX; i++) {
         struct advice more = with(safe, &trials[i].change);
 
-        if (fails_test(s, &more))
+        if (is_forbidden(s, &more))
             continue;
         rc = find_lost(s, &more, harmful.count > 0);
         if (rc != 0 || (more.loses && harmful.count > 0))
@@ -325,154 +349,89 @@ static int search_changes(struct search *s, struct advice *safe, struct advice *
     return rc == 0 ? find_price(s, bold) : rc;
 }
 
-int advice_find(const struct whatif_setup *setup, const struct budget *budget,
-                const struct backtest *today, struct advice *ret_safe, struct advice *ret_bold)
+static int search_briefly(struct search s, struct advice *safe, struct advice *bold)
 {
-    struct whatif_setup fewer = *setup;
+    struct whatif_setup fewer = *s.setup;
+    const struct figures today = s.today->figures;
     struct backtest briefly;
-    struct search s = {.setup = setup, .budget = budget, .today = today};
     int rc = 0;
 
-    if (setup->plan.runs > SEARCH_RUNS && budget_excess(budget, &today->figures) > 0) {
+    if (fewer.plan.runs > SEARCH_RUNS && budget_excess(s.budget, &today) > 0) {
         fewer.plan.runs = SEARCH_RUNS;
-        rc = backtest_run(&fewer, budget, &briefly);
+        rc = backtest_run(&fewer, s.budget, &briefly);
         /* Only more runs show a small excess, so only they can find its cure. */
-        if (rc == 0 && budget_excess(budget, &briefly.figures) > 0)
-            s = (struct search){.setup = &fewer, .budget = budget, .today = &briefly};
+        if (rc == 0 && budget_excess(s.budget, &briefly.figures) > 0) {
+            s.setup = &fewer;
+            s.today = &briefly;
+        }
     }
     if (rc == 0)
-        rc = search_changes(&s, ret_safe, ret_bold);
-    if (rc == 0 && !advice_is_given(ret_safe))
-        ret_safe->figures = today->figures;
+        rc = search_changes(&s, safe, bold);
+    if (rc == 0 && !advice_is_given(safe))
+        safe->figures = today;
+    if (rc == 0 && budget_excess(s.budget, &safe->figures) > 0)
+        safe->rejected = s.rejected;
     return rc;
 }
 
-/* ---- in words ---- */
+/* ---- without the rare periods ---- */
 
-void advice_add_changes(struct strbuf *out, const struct advice *a)
+/* Give advice that was found in another history the figures of this one. */
+static int measure_again(const struct search *s, struct advice *a)
 {
-    if (a->load_rps > 0)
-        strbuf_addf(out, "a load test of %g requests a second", a->load_rps);
-    for (size_t i = 0; i < a->count; i++)
-        strbuf_addf(out, "%s%s", i ? ", " : "", a->changes[i].text);
-}
+    struct whatif_setup changed = *s->setup;
+    struct backtest b = *s->today;
+    struct variant v;
+    int rc = make_variant(s, a, &v) ? 0 : -ENOMEM;
 
-struct word {
-    char text[32];
-};
-
-static struct word word_of(double value, const char *unit, const char *if_none)
-{
-    struct word w;
-
-    if (value > 0)
-        snprintf(w.text, sizeof w.text, "%.*f%s", value == floor(value) ? 0 : 1, value, unit);
-    else
-        snprintf(w.text, sizeof w.text, "%s", if_none);
-    return w;
-}
-
-static struct word errors_word(double share)
-{
-    return word_of(round(1000 * share) / 10, "%", "none");
-}
-
-static struct word time_word(double seconds)
-{
-    struct word w = {"never"};
-
-    if (seconds > 0)
-        whatif_duration(w.text, sizeof w.text, seconds);
-    return w;
-}
-
-static void add_pair(struct strbuf *out, const char *what, struct word before, struct word after)
-{
-    if (strcmp(before.text, after.text) == 0)
-        strbuf_addf(out, "%s %s, as before", what, after.text);
-    else
-        strbuf_addf(out, "%s %s → %s", what, before.text, after.text);
-}
-
-void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a)
-{
-    const bool was_blunt = today->figures.false_rollbacks > STOPS_MOST;
-    const struct price *was = &today->price, *is = &a->price;
-    struct word stops[2], unknown = {"unknown"};
-
-    whatif_percent(stops[0].text, sizeof stops[0].text, today->figures.false_rollbacks);
-    whatif_percent(stops[1].text, sizeof stops[1].text, a->figures.false_rollbacks);
-    add_pair(out, "Good releases stopped:", stops[0], stops[1]);
-    add_pair(out, ". Time to roll back a broken one:", time_word(was->rollback_s),
-             time_word(is->rollback_s));
-    add_pair(out, "; its failed requests:", word_of(round(was->failed), "", "0"),
-             word_of(round(is->failed), "", "0"));
-    add_pair(out, ". Smallest errors caught:", was_blunt ? unknown : errors_word(was->least_errors),
-             errors_word(is->least_errors));
-    if (was->least_slowdown > 0 || is->least_slowdown > 0)
-        add_pair(out, "; smallest slowdown:",
-                 was_blunt ? unknown : word_of(was->least_slowdown, "×", "none"),
-                 word_of(is->least_slowdown, "×", "none"));
-    strbuf_addc(out, '.');
-}
-
-void advice_add_losses(struct strbuf *out, const struct advice *a)
-{
-    const char *before = " But these bad releases would then get through: ";
-
-    for (int i = 0; i < FAULTS; i++)
-        if (a->loses >> i & 1) {
-            strbuf_addf(out, "%s%s (%s)", before, faults[i].what, faults[i].name);
-            before = "; ";
-        }
-    strbuf_adds(out, a->loses ? "." : "");
-    if (a->needs_s > 0)
-        strbuf_addf(out, " That meets the budget, but a release in quiet hours then takes %s.",
-                    time_word(a->figures.duration_s).text);
-}
-
-static void add_positive(struct strbuf *out, const char *name, double value)
-{
-    strbuf_addf(out, ",\"%s\":", name);
-    whatif_add_number(out, value > 0 ? value : (double)NAN);
-}
-
-void advice_add_price_json(struct strbuf *out, const struct price *p)
-{
-    add_positive(out, "smallestErrors", p->least_errors);
-    add_positive(out, "smallestSlowdown", p->least_slowdown);
-    add_positive(out, "rolledBackSeconds", p->rollback_s);
-    strbuf_adds(out, ",\"failedRequests\":");
-    whatif_add_number(out, p->failed);
-}
-
-void advice_add_json(struct strbuf *out, const struct advice *a)
-{
-    const char *comma = "";
-
-    if (a->count == 0) {
-        strbuf_adds(out, "null");
-        return;
+    changed.plan = v.plan;
+    changed.plan.runs = v.plan.runs < SEARCH_RUNS ? v.plan.runs : SEARCH_RUNS;
+    if (a->load_rps > 0) {
+        changed.plan.model.load_ms = 0;
+        changed.plan.model.load_rps = a->load_rps;
     }
-    strbuf_adds(out, "{\"set\":{");
-    for (size_t i = 0; i < a->count; i++)
-        for (size_t k = 0; k < a->changes[i].field_count; k++, comma = ",") {
-            const struct changed_field *field = &a->changes[i].fields[k];
+    if (rc == 0 && advice_is_given(a))
+        rc = backtest_run(&changed, s->budget, &b);
+    a->figures = b.figures;
+    a->price = b.price;
+    json_free(v.source.object);
+    return rc;
+}
 
-            strbuf_adds(out, comma);
-            strbuf_add_json(out, field->path, strlen(field->path));
-            strbuf_addf(out, ":%s", field->value);
-        }
-    strbuf_adds(out, "},\"falseRollbacks\":");
-    whatif_add_number(out, a->figures.false_rollbacks);
-    strbuf_adds(out, ",\"caught\":");
-    whatif_add_number(out, a->figures.caught);
-    strbuf_adds(out, ",\"promotedSeconds\":");
-    whatif_add_number(out, a->figures.duration_s);
-    advice_add_price_json(out, &a->price);
-    strbuf_adds(out, ",\"loses\":[");
-    for (int i = 0, n = 0; i < FAULTS; i++)
-        if (a->loses >> i & 1)
-            strbuf_addf(out, "%s\"%s\"", n++ ? "," : "", faults[i].name);
-    strbuf_adds(out, "]}");
+static int search_without(const struct search *whole, const struct rare_periods *rare,
+                          struct advice *safe, struct advice *bold)
+{
+    struct whatif_setup setup = *whole->setup;
+    struct history usual = {0};
+    struct backtest today;
+    const struct search s = {&setup, whole->budget, &today, .incidents = whole->incidents};
+    int rc = usual_past_make(setup.plan.model.history, rare, &usual);
+    bool meets;
+
+    setup.plan.model.history = &usual;
+    if (rc == 0)
+        rc = backtest_run(&setup, s.budget, &today);
+    if (rc == 0)
+        rc = search_briefly(s, safe, bold);
+    history_release(&usual);
+    if (rc != 0)
+        return rc;
+    meets = budget_excess(s.budget, &safe->figures) <= 0;
+    rc = measure_again(whole, safe);
+    safe->left_out = *rare;
+    safe->meets_without_rare = meets && budget_excess(s.budget, &safe->figures) > 0;
+    return rc == 0 ? measure_again(whole, bold) : rc;
+}
+
+int advice_find(const struct whatif_setup *setup, const struct budget *budget,
+                const struct backtest *today, const struct kept_incident *incidents,
+                struct advice *ret_safe, struct advice *ret_bold)
+{
+    const struct search s = {setup, budget, today, .incidents = incidents};
+    struct rare_periods rare = {0};
+
+    if (budget_excess(budget, &today->figures) > 0 && usual_past_find_rare(setup, &rare) != 0)
+        return -ENOMEM;
+    return rare_periods_exist(&rare) ? search_without(&s, &rare, ret_safe, ret_bold)
+                                     : search_briefly(s, ret_safe, ret_bold);
 }

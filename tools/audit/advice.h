@@ -2,7 +2,8 @@
 #ifndef COALMINE_AUDIT_ADVICE_H
 #define COALMINE_AUDIT_ADVICE_H
 
-#include "tools/audit/backtest.h"
+#include "tools/audit/kept_incidents.h"
+#include "tools/init/recurrence.h"
 
 #define ADVICE_CHANGES_MAX 4
 
@@ -25,6 +26,10 @@ struct advice {
     double load_rps;        /* without changes: a load test of this rate meets the budget; or 0 */
     double needs_s;         /* the time that it needs, if the budget allows less; or 0 */
     unsigned loses;         /* faults that are caught today and no longer: bit n for faults[n] */
+    /* Only the safe advice has the rest, even if it has no changes. */
+    struct rare_periods left_out;
+    bool meets_without_rare; /* only those periods keep it from the budget */
+    const char *rejected; /* a sentence on a change that a test or an incident forbids; or NULL */
 };
 
 /* The changes that are worth trying on a Canary, the mildest first (changes.c). */
@@ -42,10 +47,13 @@ bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
  * Take the change that brings the Canary nearest to the budget, and repeat that until the budget is
  * met. `ret_safe` loses no fault; if no field helps, it may be a load test. `ret_bold` goes one
  * change further and loses some; it is empty if that would not help. But if only longer releases
- * meet the budget, `ret_bold` has those. Returns 0 or an error of whatif_run.
+ * meet the budget, `ret_bold` has those. Changes are chosen without the rare periods, but their
+ * figures count the whole history. No change loses one of the `incidents`. Returns 0 or an error of
+ * whatif_run.
  */
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
-                const struct backtest *today, struct advice *ret_safe, struct advice *ret_bold);
+                const struct backtest *today, const struct kept_incident *incidents,
+                struct advice *ret_safe, struct advice *ret_bold);
 static inline bool advice_is_given(const struct advice *a)
 {
     return a->count > 0 || a->load_rps > 0;
@@ -55,6 +63,10 @@ void advice_add_price(struct strbuf *out, const struct backtest *today, const st
 /* A sentence on the faults that it lets through or the time that it needs, after a blank; or
  * nothing. */
 void advice_add_losses(struct strbuf *out, const struct advice *a);
+/* A sentence that names the periods which were left out; they must exist. */
+void advice_add_left_out(struct strbuf *out, const struct advice *safe);
+/* `,"leftOutPeriods":[…]` */
+void advice_add_left_out_json(struct strbuf *out, const struct advice *safe);
 /* `,"rolledBackSeconds":…`, and the other members of a price */
 void advice_add_price_json(struct strbuf *out, const struct price *p);
 /* "min: 99 → 98.5, threshold: 2 → 3" */

@@ -213,16 +213,21 @@ static enum verdict verdict_of(const struct audit *a, const struct audit_entry *
     return budget_excess(&a->budget, &b->figures) > 0 ? VERDICT_OVER : VERDICT_FINE;
 }
 
-static int play(const struct audit *a, struct audit_entry *e, const struct whatif_setup *s,
-                struct backtest *b, struct advice *safe, struct advice *bold)
+static int play(struct audit *a, struct audit_entry *e, struct whatif_setup *s,
+                const struct primary_series *series, struct backtest *b, struct advice *safe,
+                struct advice *bold)
 {
-    const int rc = backtest_run(s, &a->budget, b);
+    const struct kept_incident *incidents;
+    int rc = backtest_run(s, &a->budget, b);
 
     if (rc != 0)
         return rc;
     e->verdict = verdict_of(a, e, s, b);
     e->flaw = audit_flaw(s, &a->budget, b);
-    return e->verdict == VERDICT_OVER && !e->flaw ? advice_find(s, &a->budget, b, safe, bold) : 0;
+    if (e->verdict != VERDICT_OVER || e->flaw)
+        return 0;
+    rc = kept_incidents_load(&a->past, s, series, &a->budget, &incidents);
+    return rc == 0 ? advice_find(s, &a->budget, b, incidents, safe, bold) : rc;
 }
 
 static void widen(ms_t *least_ms, ms_t *most_ms, ms_t ms)
@@ -276,7 +281,7 @@ static void judge(void *ctx, size_t worker, size_t piece)
     if (!why.text)
         why = load_history(a, &s, &series);
     e.has_past = !why.text && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
-    if (!why.text && (rc = play(a, &e, &s, &b, &safe, &bold)) != 0) {
+    if (!why.text && (rc = play(a, &e, &s, &series, &b, &safe, &bold)) != 0) {
         why = (struct why_not){rc == -ENODATA ? OBSTACLE_LITTLE_DATA : OBSTACLE_OTHER,
                                whatif_why(rc)};
         e.has_past = false;
@@ -316,7 +321,7 @@ static void judge_incident(void *ctx, size_t worker, size_t piece)
     if (!why.text)
         why = load_history(a, &s, &series);
     if (!why.text)
-        why = incident_replay(a, &s, &series, &incident);
+        why = incident_replay(&a->past.incident, &a->budget, &s, &series, &incident);
     if (!why.text)
         e.verdict = incident.is_caught && incident.spares_healthy ? VERDICT_FINE : VERDICT_OVER;
     e.has_past = incident.history != NULL;

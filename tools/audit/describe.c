@@ -122,6 +122,8 @@ static void add_change(struct strbuf *out, const struct subject *x)
     } else if (advice_is_given(x->bold)) {
         advice_add_changes(out, x->bold);
         strbuf_adds(out, x->bold->loses ? " (catches less)" : " (takes longer)");
+    } else if (x->safe->meets_without_rare && !x->b->fails_lately) {
+        strbuf_adds(out, "none: its bad periods are rare");
     } else {
         const bool stops_too_many = x->b->figures.false_rollbacks > x->budget->false_rollbacks;
 
@@ -211,6 +213,12 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
                     "%.1f requests a second and %.2f%% errors.\n",
                     mean_rps(h, &sum), 100 * mean_errors(&sum));
     }
+    if (rare_periods_exist(&x->safe->left_out)) {
+        advice_add_left_out(out, x->safe);
+        strbuf_addc(out, '\n');
+    }
+    if (x->safe->rejected)
+        strbuf_addf(out, "%s\n", x->safe->rejected);
     if (x->setup->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
     if (x->setup->was_rollout)
@@ -319,6 +327,7 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
     add_number(out, ",", "advisedLoadRps", safe->load_rps > 0 ? safe->load_rps : (double)NAN);
     strbuf_adds(out, ",\"bolderAdvice\":");
     advice_add_json(out, x->bold);
+    advice_add_left_out_json(out, safe);
 }
 
 /* ---- all of it ---- */

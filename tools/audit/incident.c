@@ -329,14 +329,15 @@ static const char *text_with_time(struct arena *arena, const struct incident *x,
     return text ? text : "out of memory";
 }
 
-struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
-                               const struct primary_series *series, struct incident *ret_incident)
+struct why_not incident_replay(const struct incident_time *time, const struct budget *budget,
+                               struct whatif_setup *s, const struct primary_series *series,
+                               struct incident *ret_incident)
 {
     struct incident *x = ret_incident;
     const struct history *h = *series->key ? s->plan.model.history : NULL;
     int rc;
 
-    *x = (struct incident){.time = &a->past.incident};
+    *x = (struct incident){.time = time};
     if (h && !incident_period_find(h, x->time, &x->period))
         return (struct why_not){OBSTACLE_LITTLE_DATA,
                                 text_with_time(s->arena, x,
@@ -354,7 +355,7 @@ struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
                                                x->period.vanished_ms,
                                                ", and Coalmine cannot tell a crash from missing "
                                                "data")};
-    rc = replay(&a->budget, s, x);
+    rc = replay(budget, s, x);
     if (rc == 0 && x->earlier_ms > 0 && is_plain_no(x)) {
         x->is_replayed = false;
         return (struct why_not){OBSTACLE_WORSE_BEFORE,

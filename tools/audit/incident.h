@@ -49,8 +49,9 @@ struct incident {
  * Replay the incident against the Canary of this setup, which has its history. The result says why
  * there is no answer. It is the same on any thread.
  */
-struct why_not incident_replay(const struct audit *a, struct whatif_setup *s,
-                               const struct primary_series *series, struct incident *ret_incident);
+struct why_not incident_replay(const struct incident_time *time, const struct budget *budget,
+                               struct whatif_setup *s, const struct primary_series *series,
+                               struct incident *ret_incident);
 
 /* `h` is x->history or x->usual. */
 struct incident_figures incident_measure(const struct incident *x, const struct history *h,

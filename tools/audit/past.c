@@ -25,6 +25,7 @@
 #define SINCE_MAX_MS (366 * CALENDAR_DAY_MS)
 #define FRESH_MS CALENDAR_DAY_MS /* a history that has ended less long ago is not fetched again */
 #define SETTLED_MS 120000        /* the newest samples may still be on their way */
+#define LENGTH_KEY "seconds of the incident" /* the note that keeps TO */
 
 static int fail(const struct past *p, int code, const char *what)
 {
@@ -374,6 +375,17 @@ static int keep(struct past *p, const struct whatif_setup *s, const struct histo
     return rc == 0 && store_commit(p->store) == 0 ? 0 : -EIO;
 }
 
+/* The name of a history tells an incident's FROM, but not its TO. */
+static void keep_length(struct past *p, struct arena *arena, const char *name)
+{
+    const ms_t length_ms =
+        p->incident.to_ms - p->incident.from_ms / CALENDAR_MINUTE_MS * CALENDAR_MINUTE_MS;
+
+    if (name && length_ms > 0) /* a file that cannot be written fails at the next commit */
+        (void)history_note_put(store_database(p->store), name, LENGTH_KEY,
+                               or_abort(arena_printf(arena, "%lld", (long long)length_ms / 1000)));
+}
+
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
              struct why_not *reterr)
 {
@@ -385,6 +397,7 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
     if (!p->store || (p->kind == PAST_FETCHED && !*series->key))
         return 0;
     if (rc == 0 && p->kind == PAST_FETCHED && is_kept(p, s, series)) {
+        keep_length(p, s->arena, label.canary);
         p->reused++;
         return 0;
     }
@@ -400,6 +413,8 @@ int past_add(struct past *p, struct whatif_setup *s, const struct primary_series
         label.metrics = metrics_of(s, series, &h);
         label.server = p->address;
     }
+    if (rc == 0)
+        keep_length(p, s->arena, label.canary);
     if (rc == -ENOENT) {
         reterr->obstacle = OBSTACLE_NO_SERIES;
         rc = -ENODATA;
@@ -620,6 +635,58 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
     }
     json_free(survey);
     return why;
+}
+
+static const struct past_incident *
+with_incident(struct arena *arena, const struct past_incident *list, ms_t from_ms, ms_t to_ms)
+{
+    struct past_incident *one = or_abort(arena_alloc(arena, sizeof *one));
+
+    *one = (struct past_incident){list, {.from_ms = from_ms, .to_ms = to_ms}};
+    return one;
+}
+
+const struct past_incident *past_list_incidents(struct past *p, struct whatif_setup *s)
+{
+    const char *canary = label_of(s, &(struct primary_series){0}).canary, *name = "";
+    const struct past_incident *list = NULL;
+    ms_t start_ms;
+
+    pthread_mutex_lock(&p->lock);
+    while (p->db &&
+           (name = history_next_period(p->db, s->arena, canary, name, &start_ms)) != NULL) {
+        const char *length = history_note_get(p->db, s->arena, name, LENGTH_KEY);
+        const ms_t from_ms = start_ms + 2 * INCIDENT_BEFORE_MS;
+        double seconds;
+
+        list = with_incident(s->arena, list, from_ms, 0);
+        if (length && num_parse(length, strlen(length), &seconds) && seconds >= 1 &&
+            1000 * seconds <= (double)INCIDENT_MAX_MS)
+            list = with_incident(s->arena, list, from_ms, from_ms + 1000 * (ms_t)seconds);
+    }
+    pthread_mutex_unlock(&p->lock);
+    return list;
+}
+
+int past_load_incident(struct past *p, struct whatif_setup *s, const struct primary_series *series,
+                       const struct incident_time *time)
+{
+    struct past filed = {.kind = PAST_FILED, .db = p->db, .incident = *time};
+    int rc = -ENOENT;
+
+    pthread_mutex_lock(&p->lock);
+    for (unsigned variant = 0; rc == -ENOENT && variant < SERIES_VARIANTS; variant++) {
+        const struct primary_series tried = variant > 0 ? series_variant(s, variant) : *series;
+        struct history_label label;
+        cJSON *survey;
+
+        rc = load(&filed, s, &tried, &label, &survey);
+        json_free(survey);
+    }
+    pthread_mutex_unlock(&p->lock);
+    if (rc == 0)
+        whatif_use_history(s, &s->history, "");
+    return rc;
 }
 
 void past_end_reading(struct past *p)

@@ -74,6 +74,16 @@ void past_end_reading(struct past *p);
 /* Give the setup's model its history; any thread may. The result says why there is none. */
 struct why_not past_load(struct past *p, struct whatif_setup *s,
                          const struct primary_series *series);
+
+struct past_incident {
+    const struct past_incident *next;
+    struct incident_time time;
+};
+/* The Canary's incidents in the file, in the setup's arena. One with a TO also comes without it. */
+const struct past_incident *past_list_incidents(struct past *p, struct whatif_setup *s);
+/* Give the setup the history of one of them, and change none of its metrics. As history_get. */
+int past_load_incident(struct past *p, struct whatif_setup *s, const struct primary_series *series,
+                       const struct incident_time *time);
 void past_release(struct past *p);
 
 #endif

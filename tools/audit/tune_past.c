@@ -16,6 +16,7 @@
 struct answer_of_tune {
     const struct whatif_setup *setup;
     const struct budget *budget;
+    const struct kept_incident *incidents;
     struct backtest today;
     struct advice safe, bold;
     const char *flaw;
@@ -33,7 +34,16 @@ static int tell(int code, const char *what)
     return code;
 }
 
-static int get_history(struct whatif_setup *s, const struct args *args)
+static void leave_group(struct whatif_setup *s)
+{
+    if (s->source.other_count > 0)
+        whatif_note(&s->plan.notes, s->arena, "the rest of its group",
+                    "each member is simulated alone");
+    while (s->source.other_count > 0)
+        whatif_source_release(&s->source.others[--s->source.other_count]);
+}
+
+static int get_history(struct whatif_setup *s, const struct args *args, struct answer_of_tune *a)
 {
     struct primary_series series = series_of_primary(s);
     struct why_not why = {0};
@@ -55,6 +65,9 @@ static int get_history(struct whatif_setup *s, const struct args *args)
         rc = past_begin_reading(&past, NULL);
     if (rc == 0 && (why = past_load(&past, s, &series)).text != NULL)
         rc = tell(EXIT_INPUT, why.text);
+    leave_group(s);
+    if (rc == 0 && kept_incidents_load(&past, s, &series, a->budget, &a->incidents) != 0)
+        rc = whatif_failed("tune", -ENOMEM);
     past_release(&past);
     return rc == 0 && whatif_is_blind(s, false) ? whatif_refuse(s, args) : rc;
 }
@@ -129,12 +142,20 @@ static void write_verdict(struct strbuf *out, const struct answer_of_tune *a)
         strbuf_adds(&text, "That is too little data. Advice needs a whole day.");
     else if (is_found(a))
         strbuf_adds(&text, "That meets the objective.");
+    else if (a->safe.meets_without_rare)
+        strbuf_adds(&text, "That misses the objective, but only because of rare periods.");
     else if (a->safe.load_rps > 0)
         strbuf_adds(&text,
                     "That would meet the objective. No change of a field does without harm.");
     else
         strbuf_addf(&text, "That misses the objective, and no %schange helps without harm.",
                     a->safe.count > 0 ? "further " : "");
+    if (a->safe.rejected && !a->flaw)
+        strbuf_addf(&text, " %s", a->safe.rejected);
+    if (rare_periods_exist(&a->safe.left_out)) {
+        strbuf_addc(&text, ' ');
+        advice_add_left_out(&text, &a->safe);
+    }
     whatif_paragraph(out, "# ", &text);
 }
 
@@ -167,6 +188,7 @@ static void write_json(struct strbuf *out, const struct answer_of_tune *a)
         strbuf_addf(out, ",\"advisedLoadRps\":%g", a->safe.load_rps);
     strbuf_adds(out, ",\"bolderAdvice\":");
     advice_add_json(out, &a->bold);
+    advice_add_left_out_json(out, &a->safe);
     if (a->flaw) {
         strbuf_adds(out, ",\"reason\":");
         strbuf_add_json(out, a->flaw, strlen(a->flaw));
@@ -204,22 +226,17 @@ int tune_past(struct whatif_setup *s, const struct args *args, const struct budg
 {
     struct answer_of_tune a = {.setup = s, .budget = budget};
     struct strbuf out = STRBUF_INIT;
-    int rc = get_history(s, args);
+    int rc = get_history(s, args, &a);
 
     if (rc != 0)
         return rc;
-    if (s->source.other_count > 0)
-        whatif_note(&s->plan.notes, s->arena, "the rest of its group",
-                    "each member is simulated alone");
-    while (s->source.other_count > 0)
-        whatif_source_release(&s->source.others[--s->source.other_count]);
     rc = backtest_run(s, budget, &a.today);
     a.safe.figures = a.today.figures;
     a.is_too_short = backtest_is_too_short(s->plan.model.history);
     if (rc == 0)
         a.flaw = audit_flaw(s, budget, &a.today);
     if (rc == 0 && !a.flaw && !a.is_too_short)
-        rc = advice_find(s, budget, &a.today, &a.safe, &a.bold);
+        rc = advice_find(s, budget, &a.today, a.incidents, &a.safe, &a.bold);
     if (rc != 0)
         return whatif_failed("tune", rc);
     if (!a.flaw && !a.is_too_short && !is_found(&a) && !advice_is_given(&a.safe) &&

@@ -246,7 +246,7 @@ static double stopped_by_refusals(const struct app *app, int bound)
     double stopped = 0, total = 0;
 
     for (size_t i = 0; i < TRAFFIC_SLOTS; i++)
-        if (t->all[i] > 0) {
+        if (t->all[i] > 0 && !t->is_rare[i]) {
             const double within = forecast_within(requests, bound, t->refused[i] / t->all[i]);
 
             stopped += t->all[i] * forecast_stopped(app, &app->analysis, (1 - within) * within);

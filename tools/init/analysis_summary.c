@@ -152,6 +152,23 @@ static void add_refusals(const struct app *app, struct strbuf *out)
                     percent, when);
 }
 
+static void add_rare_periods(const struct app *app, struct strbuf *out)
+{
+    const struct rare_periods rare = {prometheus_last(app->wishes->prometheus, 1, 0).end_ms,
+                                      WEEK_SLOTS, app->judging.gaps.is_rare};
+
+    if (!rare_periods_exist(&rare))
+        return;
+    strbuf_adds(
+        out,
+        "  left out    the bounds do not allow for bad periods that do not recur:\n              ");
+    rare_periods_add_text(out, &rare, "\n              ");
+    strbuf_addc(out, '\n');
+    if (rare.is_rare[WEEK_SLOTS - 1])
+        strbuf_adds(
+            out, "              one is not over, so a version like today's may be rolled back\n");
+}
+
 static void add_blind_spots(const struct app *app, struct strbuf *out)
 {
     const struct analysis *a = &app->analysis;
@@ -237,6 +254,8 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
         add_latency(app, out);
     if (j->tried && app->port)
         add_refusals(app, out);
+    if (j->tried)
+        add_rare_periods(app, out);
     if (j->metrics != METRICS_NONE)
         add_blind_spots(app, out);
     add_duration(app, out);

@@ -42,6 +42,7 @@ struct search_gaps {
     const char *refusal;     /* the server's reason for the first query that it refused; or NULL */
     const char *needs_names; /* its reason for refusing a selector without a name; or NULL */
     size_t names, names_skipped; /* of the metrics that were then to be tried one by one */
+    bool is_rare[WEEK_SLOTS];    /* the slots that some bound leaves out, the newest last */
 };
 
 /* How the Canary judges the answers. */
@@ -55,6 +56,7 @@ struct judging {
     double duration_max_ms;   /* 0 = the duration is not judged */
     bool tried;               /* Prometheus has answered with the next two */
     double success, duration_ms;
+    double usual_success; /* without the periods that do not recur */
     struct traffic traffic;
     bool has_tail; /* a percentile is judged, which follows from the next one */
     struct tail tail;

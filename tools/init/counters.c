@@ -141,6 +141,12 @@ bool search_value(struct search *s, const char *query, const char *window, doubl
     return prometheus_value(cJSON_GetArrayItem(search_ask(s, query, window), 0), ret_value);
 }
 
+void search_note_rare(struct search *s, const bool *is_rare, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        s->gaps.is_rare[WEEK_SLOTS - count + i] |= is_rare[i];
+}
+
 /* ---- the names of the pods' metrics ---- */
 
 static const char *without_dots(struct arena *arena, const char *name)

@@ -34,6 +34,8 @@ const cJSON *search_ask_range(struct search *s, struct arena *arena, const char 
 /* The same for a query that init can do without. A refusal or a timeout leaves no trace in `s`. */
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
+/* Note for the summary which of the newest `count` slots a bound leaves out. */
+void search_note_rare(struct search *s, const bool *is_rare, size_t count);
 
 enum { COUNTERS_MAX = 12 };
 

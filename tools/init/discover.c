@@ -58,7 +58,7 @@ static bool is_younger_than(struct search *s, const struct requests *r, const ch
     return before != NULL && cJSON_GetArraySize(before) == 0;
 }
 
-/* The bound allows twice today's errors, unless today's version is broken. */
+/* The bound allows twice the usual errors, unless the running version is broken. */
 static int success_min(double success)
 {
     const double allowed = 100 - 2 * (100 - success) + 1e-6; /* rates are not exact */
@@ -160,7 +160,14 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     j->past = past->window;
     j->past_name = past->name;
     j->idle = !ask_success(s, &r, j->window, &lately);
-    j->success_min = success_min(j->success);
+    j->usual_success = traffic_ask_success(s, &trial, j->success);
+    j->success_min = success_min(j->usual_success);
+    if (j->success < j->success_min && !j->idle && lately >= j->success_min) {
+        /* The errors are over, so the last hour does not describe the running version. */
+        j->success = lately;
+        j->past = j->window;
+        j->past_name = "just now";
+    }
     traffic_ask(s, &trial, j->window, &j->traffic);
     try_duration(s, trial, j);
     return true;

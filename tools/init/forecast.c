@@ -146,7 +146,7 @@ uint64_t forecast_requests(const struct app *app, const struct analysis *a)
 double forecast_errors(const struct app *app, double more_errors)
 {
     const struct judging *j = &app->judging;
-    const double today = j->success < j->success_min ? 0 : 1 - j->success / 100;
+    const double today = j->usual_success < j->success_min ? 0 : 1 - j->usual_success / 100;
     const double errors = today > ERRORS_LEAST ? today : ERRORS_LEAST;
 
     return errors + more_errors * (1 - errors);

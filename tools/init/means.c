@@ -11,7 +11,7 @@
  * twice their mean, as it is if the 99th percentile is about 19 times the median.
  */
 #define SPREAD 2.0
-#define SLOT_MS 300000
+#define RARE_BOUNDS 32 /* up to a hundred times the first */
 
 /* The mean of so many requests is taken as log-normal. This is the deviation of its logarithm. */
 static double deviation_of(double requests)
@@ -31,7 +31,7 @@ double means_exceed(double mean_ms, double requests, double bound_ms)
 static void ask_slots(struct search *s, const struct requests *r, const char *suffix,
                       double *ret_values)
 {
-    const struct metric_range range = prometheus_last(s->server, MEANS_SLOTS, SLOT_MS);
+    const struct metric_range range = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
     struct arena *arena = s->app->all->arena, *scratch = arena_new(0);
     const char *query =
         arena_printf(arena, "sum(increase(%s[{{ interval }}]))",
@@ -43,26 +43,46 @@ static void ask_slots(struct search *s, const struct requests *r, const char *su
     arena_free(scratch);
 }
 
+/* Returns whether any slot is rare. */
+static bool find_rare(struct search *s, const double *slots_ms, double usual_ms, bool *is_rare)
+{
+    double bound_ms = means_bound_from(DURATION_ROOM * usual_ms);
+
+    for (int i = 0; i < RARE_BOUNDS; i++) {
+        recurrence_mark_rare(&(struct slot_series){RECENT_SLOTS, slots_ms, NULL}, bound_ms,
+                             is_rare);
+        bound_ms = means_bound_from(bound_ms + 1);
+    }
+    search_note_rare(s, is_rare, RECENT_SLOTS);
+    return rare_periods_exist(&(struct rare_periods){.count = RECENT_SLOTS, .is_rare = is_rare});
+}
+
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means)
 {
-    double sums[MEANS_SLOTS], counts[MEANS_SLOTS], sorted[MEANS_SLOTS], usual_ms = today_ms;
+    double sums[RECENT_SLOTS], counts[RECENT_SLOTS], sorted[RECENT_SLOTS], usual_ms;
+    bool is_rare[RECENT_SLOTS] = {false};
     struct means *m = ret_means;
+    size_t known = 0;
 
     ask_slots(s, trial, "_sum", sums);
     ask_slots(s, trial, "_count", counts);
-    m->count = 0;
-    for (size_t i = 0; i < MEANS_SLOTS; i++) {
+    for (size_t i = 0; i < RECENT_SLOTS; i++) {
+        m->slots_ms[i] = -1;
         if (counts[i] <= 0 || sums[i] < 0)
             continue;
-        sorted[m->count] = sums[i] / counts[i] * (trial->in_seconds ? 1000 : 1);
-        m->slots_ms[m->count] = sorted[m->count] * real_exp(-2 * deviation_of(counts[i]));
-        m->count++;
+        sorted[known] = sums[i] / counts[i] * (trial->in_seconds ? 1000 : 1);
+        m->slots_ms[i] = sorted[known++] * real_exp(-2 * deviation_of(counts[i]));
     }
-    qsort(sorted, m->count, sizeof *sorted, traffic_by_size);
-    if (m->count > 0)
-        usual_ms = sorted[m->count / 2];
-    else
+    qsort(sorted, known, sizeof *sorted, traffic_by_size);
+    usual_ms = known > 0 ? sorted[known / 2] : today_ms;
+    if (find_rare(s, m->slots_ms, usual_ms, is_rare) && today_ms > usual_ms)
+        today_ms = usual_ms; /* today's mean may include a rare period */
+    m->count = 0;
+    for (size_t i = 0; i < RECENT_SLOTS; i++)
+        if (m->slots_ms[i] >= 0 && !is_rare[i])
+            m->slots_ms[m->count++] = m->slots_ms[i];
+    if (m->count == 0)
         m->slots_ms[m->count++] = today_ms;
     m->low_ms = usual_ms < today_ms ? usual_ms : today_ms;
     m->high_ms = usual_ms > today_ms ? usual_ms : today_ms;

@@ -2,17 +2,15 @@
 #ifndef COALMINE_INIT_MEANS_H
 #define COALMINE_INIT_MEANS_H
 
-#include <stddef.h>
+#include "tools/init/traffic.h"
 
 struct requests;
 struct search;
 
-enum { MEANS_SLOTS = 3 * 24 * 12 }; /* of five minutes; they reach across a weekend */
-
 struct means {
     double low_ms, high_ms; /* the lower and the higher of today's mean and the usual one */
-    /* Of each slot with requests: `high_ms`, or its own mean less what chance may have added. */
-    double slots_ms[MEANS_SLOTS];
+    /* Of each ordinary slot: `high_ms`, or its own mean less what chance may have added. */
+    double slots_ms[RECENT_SLOTS];
     size_t count; /* 0 = the mean is not judged */
 };
 

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/query_window.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/num.h"
 #include "tools/init/counters.h"
@@ -148,18 +149,37 @@ static void write_names(struct strbuf *out, const struct entry *names, const str
 /* A server without native histograms refuses one way to ask, so refusals are not kept. */
 static bool ask(struct search *s, const char *query, double *ret_value)
 {
-    const struct search_gaps before = s->gaps;
-    const bool has_value = search_value(s, query, s->app->judging.past, ret_value);
+    const char *before = s->gaps.refusal;
+    const bool has_value = search_value(s, query, "", ret_value);
 
-    s->gaps = before;
+    s->gaps.refusal = before;
     return has_value;
 }
 
-static const char *rate_of(struct arena *arena, const char *name, const char *suffix,
+/* The healthy latency is that of the newest ordinary slots, if a rare period is in the way. */
+static const char *ordinary_range(const struct app *app)
+{
+    const bool *is_rare = app->judging.gaps.is_rare;
+    const ms_t past_slots = query_span_ms(app->judging.past) / RECURRENCE_SLOT_MS;
+    ms_t end = WEEK_SLOTS, length = 1;
+
+    while (end > 1 && is_rare[end - 1])
+        end--;
+    while (length < past_slots && length < end && !is_rare[end - 1 - length])
+        length++;
+    if (end == WEEK_SLOTS)
+        return arena_printf(app->all->arena, "[%dm]", 5 * (int)length);
+    return arena_printf(app->all->arena, "[%dm] offset %dm", 5 * (int)length,
+                        5 * (int)(WEEK_SLOTS - end));
+}
+
+static const char *rate_of(const struct app *app, const char *name, const char *suffix,
                            const char *matchers)
 {
-    return arena_printf(arena, "sum by (le) (rate(%s[{{ interval }}]))",
-                        prometheus_selector(arena, name, suffix, matchers));
+    struct arena *arena = app->all->arena;
+
+    return arena_printf(arena, "sum by (le) (rate(%s%s))",
+                        prometheus_selector(arena, name, suffix, matchers), ordinary_range(app));
 }
 
 static void write_requests(const struct traffic *t, struct strbuf *out)
@@ -183,7 +203,7 @@ static bool write_percentiles(struct search *s, const struct requests *r, const 
 {
     static const int percents[] = {50, 90, 95, 99};
     struct arena *arena = s->app->all->arena;
-    const char *rate = rate_of(arena, r->duration, suffix, duration_matchers_of(r));
+    const char *rate = rate_of(s->app, r->duration, suffix, duration_matchers_of(r));
     double values[4];
 
     for (size_t i = 0; i < 4; i++)
@@ -207,8 +227,8 @@ static void write_latency(struct search *s, const struct requests *r, struct str
                                          write_percentiles(s, r, "", out))))
         return;
     if (ask(s,
-            arena_printf(arena, "%s / %s", rate_of(arena, r->duration, "_sum", matchers),
-                         rate_of(arena, r->duration, "_count", matchers)),
+            arena_printf(arena, "%s / %s", rate_of(s->app, r->duration, "_sum", matchers),
+                         rate_of(s->app, r->duration, "_count", matchers)),
             &mean))
         strbuf_addf(out, "  latency: {p50: %.0fms, p100: %.0fms} # only the mean is known\n",
                     whole_ms(r, mean), whole_ms(r, 2 * mean));

@@ -5,15 +5,9 @@
 
 #include "engine/num.h"
 #include "engine/real.h"
-#include "sim/stat.h"
 #include "tools/init/counters.h"
 
-enum {
-    SLOT_MS = 300000,
-    SLOTS_AN_HOUR = 12,
-    SLOTS = 3 * 24 * SLOTS_AN_HOUR, /* they reach across a weekend */
-    REQUESTS_LATELY = 1000,
-};
+enum { SLOTS = RECENT_SLOTS, REQUESTS_LATELY = 1000 };
 
 const int tail_percentiles[TAIL_PERCENTILES] = {99, 95, 90};
 
@@ -81,11 +75,6 @@ static size_t read_buckets(const cJSON *answer, const struct metric_range *range
     return count;
 }
 
-static bool is_beyond_chance(double slow, double requests, double share)
-{
-    return slow > share * requests + 3 * stat_sqrt(share * requests) + 1;
-}
-
 static double slow_in(const struct bucket *b, const struct bucket *all, size_t slot)
 {
     return all->counts[slot] > b->counts[slot] ? all->counts[slot] - b->counts[slot] : 0;
@@ -105,7 +94,7 @@ static double share_slower(const struct bucket *b, const struct bucket *all, siz
 
     for (size_t i = first; i < SLOTS; i++)
         if (has_requests(b, all, i) &&
-            !is_beyond_chance(slow_in(b, all, i), all->counts[i], most)) {
+            !recurrence_is_beyond_chance(slow_in(b, all, i), all->counts[i], most)) {
             slow += slow_in(b, all, i);
             requests += all->counts[i];
         }
@@ -119,7 +108,8 @@ static double share_broken(const struct bucket *b, const struct bucket *all, int
     for (size_t i = 0; i < SLOTS; i++)
         if (has_requests(b, all, i)) {
             slots++;
-            broken += is_beyond_chance(slow_in(b, all, i), all->counts[i], 1 - percentile / 100.0);
+            broken += recurrence_is_beyond_chance(slow_in(b, all, i), all->counts[i],
+                                                  1 - percentile / 100.0);
         }
     return slots > 0 ? (double)broken / slots : 0;
 }
@@ -134,6 +124,26 @@ static size_t first_recent_slot(const struct bucket *all)
         requests += all->counts[first] > 0 ? all->counts[first] : 0;
     }
     return first;
+}
+
+/* Slow periods that do not recur become slots without data. */
+static void leave_out_rare(struct search *s, const struct bucket *buckets, struct bucket *all)
+{
+    bool is_rare[SLOTS] = {false};
+    double slow[SLOTS];
+
+    for (const struct bucket *b = buckets; b < all; b++) {
+        if (b[1].ms < DURATION_MIN_MS) /* no bound depends on it */
+            continue;
+        for (size_t i = 0; i < SLOTS; i++)
+            slow[i] = has_requests(b, all, i) ? slow_in(b, all, i) : -1;
+        for (size_t p = 0; p < TAIL_PERCENTILES; p++)
+            recurrence_mark_rare(&(struct slot_series){SLOTS, slow, all->counts},
+                                 1 - tail_percentiles[p] / 100.0, is_rare);
+    }
+    for (size_t i = 0; i < SLOTS; i++)
+        all->counts[i] = is_rare[i] ? -1 : all->counts[i];
+    search_note_rare(s, is_rare, SLOTS);
 }
 
 /* A bucket without the newest requests belonged to an older version, and is left out. */
@@ -159,7 +169,7 @@ static void measure(struct tail *t, const struct bucket *buckets, const struct b
 
 bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail)
 {
-    const struct metric_range range = prometheus_last(s->server, SLOTS, SLOT_MS);
+    const struct metric_range range = prometheus_last(s->server, SLOTS, RECURRENCE_SLOT_MS);
     struct arena *scratch = arena_new(0);
     const cJSON *answer = ask_buckets(s, scratch, trial, range);
     struct bucket *buckets = calloc((size_t)cJSON_GetArraySize(answer) + 1, sizeof *buckets);
@@ -167,8 +177,10 @@ bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_t
         buckets ? read_buckets(answer, &range, trial->in_seconds ? 1000 : 1, buckets) : 0;
 
     ret_tail->count = 0;
-    if (count > 0 && !num_is_finite(buckets[count - 1].ms))
+    if (count > 0 && !num_is_finite(buckets[count - 1].ms)) {
+        leave_out_rare(s, buckets, &buckets[count - 1]);
         measure(ret_tail, buckets, &buckets[count - 1]);
+    }
     free(buckets);
     arena_free(scratch);
     for (size_t i = 0; i < ret_tail->count; i++)

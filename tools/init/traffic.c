@@ -9,6 +9,7 @@
 #define DAY_REQUESTS_LEAST 0.1 /* of the mean day's; a quieter day may have had only scanners */
 #define PROBES_SEEN_LEAST 0.6  /* of those that the Deployment asks for */
 #define USERS_SEEN_LEAST 0.1   /* of the requests; a smaller rest may be an error of the estimate */
+#define REFUSED_RARE_LEAST 0.1 /* a smaller share of 4xx is no incident */
 
 enum {
     /* From Saturday 08:00 to Sunday 12:00 UTC, it is weekend in nearly every time zone. */
@@ -123,6 +124,37 @@ static void find_probes(struct search *s, const struct requests *r, struct traff
     t->probes = t->probes < t->usual ? t->probes : t->usual;
 }
 
+static double requests_in_slot(double rps)
+{
+    return rps > 0 ? rps * (double)RECURRENCE_SLOT_MS / 1000 : 0;
+}
+
+/* `is_rare` has a flag for each slot of `bad`. Shares from `least` on could widen the bound. */
+static void find_rare(struct search *s, const struct slot_series *bad, double least, bool *is_rare)
+{
+    static const double shares[] = {0.01, 0.02, 0.03, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75};
+
+    for (size_t i = 0; i < sizeof shares / sizeof *shares; i++)
+        if (shares[i] >= least)
+            recurrence_mark_rare(bad, shares[i], is_rare);
+    search_note_rare(s, is_rare, bad->count);
+}
+
+static void find_rare_refusals(struct search *s, struct traffic *t)
+{
+    const size_t parts = WEEK_SLOTS / TRAFFIC_SLOTS;
+    double all[WEEK_SLOTS], refused[WEEK_SLOTS];
+    bool is_rare[WEEK_SLOTS] = {false};
+
+    for (size_t i = 0; i < WEEK_SLOTS; i++) {
+        all[i] = requests_in_slot(t->all[i / parts]);
+        refused[i] = requests_in_slot(t->refused[i / parts]);
+    }
+    find_rare(s, &(struct slot_series){WEEK_SLOTS, refused, all}, REFUSED_RARE_LEAST, is_rare);
+    for (size_t i = 0; i < TRAFFIC_SLOTS; i++)
+        t->is_rare[i] = is_rare[i * parts];
+}
+
 void traffic_ask(struct search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic)
 {
@@ -138,6 +170,7 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
             s,
             rate_of(arena, trial, arena_printf(arena, "%s, %s", trial->matchers, trial->refused)),
             &week, t->refused);
+    find_rare_refusals(s, t);
     find_days(t);
     find_weekend(t, week.start_ms);
     if (!t->has_days)
@@ -146,6 +179,43 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
     find_probes(s, trial, t);
     if (!t->has_days)
         t->quiet = t->probes + traffic_users(t, t->usual) / 5;
+}
+
+static bool ask_slots(struct search *s, const char *rate, const struct metric_range *days,
+                      double *ret_requests)
+{
+    struct arena *scratch = arena_new(0);
+    const cJSON *answer = search_try_range(s, scratch, rate, days);
+    const bool has_answered = answer != NULL;
+
+    prometheus_values(cJSON_GetArrayItem(answer, 0), days, ret_requests);
+    for (size_t i = 0; i < RECENT_SLOTS; i++)
+        ret_requests[i] = requests_in_slot(ret_requests[i]);
+    arena_free(scratch);
+    return has_answered;
+}
+
+double traffic_ask_success(struct search *s, const struct requests *trial, double otherwise)
+{
+    struct arena *arena = s->app->all->arena;
+    const struct metric_range days = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
+    const char *of_good = arena_printf(arena, "%s, %s", trial->matchers, trial->good);
+    double all[RECENT_SLOTS], good[RECENT_SLOTS], failed[RECENT_SLOTS], requests = 0, failures = 0;
+    bool is_rare[RECENT_SLOTS] = {false};
+
+    if (!ask_slots(s, rate_of(arena, trial, trial->matchers), &days, all) ||
+        !ask_slots(s, rate_of(arena, trial, of_good), &days, good))
+        return otherwise;
+    for (size_t i = 0; i < RECENT_SLOTS; i++)
+        failed[i] = all[i] > good[i] ? all[i] - good[i] : 0;
+    find_rare(s, &(struct slot_series){RECENT_SLOTS, failed, all}, 0, is_rare);
+    for (size_t i = RECENT_SLOTS, taken = 0; i-- > 0 && taken < SLOTS_A_DAY;)
+        if (all[i] > 0 && !is_rare[i]) {
+            requests += all[i];
+            failures += failed[i];
+            taken++;
+        }
+    return requests > 0 ? 100 * (1 - failures / requests) : otherwise;
 }
 
 double traffic_users(const struct traffic *t, double rps)
@@ -164,7 +234,7 @@ double traffic_ordinary_refusals(const struct traffic *t)
     size_t count = 0;
 
     for (size_t i = 0; i < TRAFFIC_SLOTS; i++) {
-        if (t->all[i] <= 0)
+        if (t->all[i] <= 0 || t->is_rare[i])
             continue;
         total += t->all[i];
         all[i / HALF_HOURS_A_DAY] += t->all[i];

@@ -4,10 +4,14 @@
 
 #include <stdbool.h>
 
+#include "tools/init/recurrence.h"
+
 struct requests;
 struct search;
 
 enum { HALF_HOURS_A_DAY = 48, TRAFFIC_DAYS = 7, TRAFFIC_SLOTS = TRAFFIC_DAYS * HALF_HOURS_A_DAY };
+/* Slots of five minutes. Errors and latency are read for three days, to reach across a weekend. */
+enum { WEEK_SLOTS = TRAFFIC_DAYS * SLOTS_A_DAY, RECENT_SLOTS = 3 * SLOTS_A_DAY };
 
 /* Requests a second to the whole service. */
 struct traffic {
@@ -22,11 +26,14 @@ struct traffic {
     double probes; /* so many of each of these may be probes and scrapes */
     /* By half hour, the newest last; negative = no data. */
     double all[TRAFFIC_SLOTS], refused[TRAFFIC_SLOTS];
+    bool is_rare[TRAFFIC_SLOTS]; /* its many 4xx do not recur */
 };
 
 /* `trial` has matchers for the pods that serve today; `window` holds enough scrapes for a rate. */
 void traffic_ask(struct search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic);
+/* The percentage that succeeded in the last day's worth of ordinary slots; else `otherwise`. */
+double traffic_ask_success(struct search *s, const struct requests *trial, double otherwise);
 /* Of so many requests a second, those that surely come from users. */
 double traffic_users(const struct traffic *t, double rps);
 /* May nearly all of the usual requests be probes? */

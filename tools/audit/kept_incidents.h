@@ -1,0 +1,21 @@
+/* tools/audit/kept_incidents.h — the incidents of a history file, which advice must keep stopped.
+ */
+#ifndef COALMINE_AUDIT_KEPT_INCIDENTS_H
+#define COALMINE_AUDIT_KEPT_INCIDENTS_H
+
+#include "tools/audit/backtest.h"
+#include "tools/audit/past.h"
+
+struct kept_incident;
+
+/*
+ * List the incidents of the file that the Canary stops today, in the setup's arena. The setup gets
+ * a note for each one that is damaged. Returns 0 or -ENOMEM.
+ */
+int kept_incidents_load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
+                        const struct budget *budget, const struct kept_incident **ret_list);
+/* The first of them that the changed Canary does not stop; or NULL. */
+const struct incident_time *kept_incidents_find_lost(const struct kept_incident *list,
+                                                     const struct whatif_source *changed);
+
+#endif

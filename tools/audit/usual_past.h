@@ -1,0 +1,20 @@
+/* tools/audit/usual_past.h — a history without its incidents, to which advice is fitted. */
+#ifndef COALMINE_AUDIT_USUAL_PAST_H
+#define COALMINE_AUDIT_USUAL_PAST_H
+
+#include "tools/init/recurrence.h"
+#include "tools/whatif/args.h"
+
+/*
+ * Find the periods that break the Canary's bounds, or wider ones, and do not recur. They live in
+ * the setup's arena. A made-up history has none. Returns 0 or -ENOMEM.
+ */
+int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_periods);
+/*
+ * Copy a history. Its rare periods keep their traffic, but get the errors and the latency of the
+ * rest. Returns 0 or -ENOMEM.
+ */
+int usual_past_make(const struct history *h, const struct rare_periods *rare,
+                    struct history *ret_history);
+
+#endif
