@@ -50,7 +50,7 @@ static flow_t pause_or_resume(struct tick *t)
         prepare_save(t, SAVE_MEMORY);
         ASK(ASK_SAVE);
         if (failed(t)) {
-            memory(t)->paused = !pause; /* undo it; the next tick tries again */
+            memory(t)->paused = !r->saving.memory.paused; /* undo it; the next tick tries again */
             return end_with_error(t);
         }
         r->command = COMMAND_NONE;

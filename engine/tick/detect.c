@@ -81,12 +81,16 @@ static flow_t cancel_second_try(struct tick *t)
     return END;
 }
 
+static bool awaits_second_try(const struct tick *t)
+{
+    return has(t, F_FAILED) && memory(t)->unmeasured;
+}
+
 /* Goes on only if the last release is tried again. */
 static flow_t rest(struct tick *t)
 {
     struct rollout *r = t->r;
     const struct status *st = &r->status;
-    const bool unmeasured = has(t, F_FAILED) && memory(t)->unmeasured;
 
     RESUMABLE(t) {
         if (prepare_rejoin(t)) {
@@ -96,7 +100,7 @@ static flow_t rest(struct tick *t)
                 return NEXT;
             }
         }
-        if (unmeasured && r->command == COMMAND_ABORT)
+        if (awaits_second_try(t) && r->command == COMMAND_ABORT)
             RETURN(cancel_second_try(t));
         if (r->command != COMMAND_NONE)
             refuse_command(t, REFUSED_IN_PHASE);
@@ -114,7 +118,7 @@ static flow_t rest(struct tick *t)
             r->facts |= F_UNCHANGED;
         if (st->stage == RELEASE_PROMOTION_LATE && !has(t, F_COMMAND_ONLY))
             RETURN(resume_promotion(t));
-        if (unmeasured && !has(t, F_COMMAND_ONLY))
+        if (awaits_second_try(t) && !has(t, F_COMMAND_ONLY))
             RETURN(retry_if_sources_answer(t));
     }
     return END;

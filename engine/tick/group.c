@@ -259,7 +259,6 @@ static uint16_t step_before(const struct tick *t, enum advance advance)
 static flow_t wait_for_group(struct tick *t, enum advance advance)
 {
     struct membership *c = &t->r->membership;
-    const bool has_waited = c->has_waited;
 
     RESUMABLE(t) {
         if (c->state == MEMBER_MOVING && c->step == step_before(t, advance))
@@ -276,6 +275,9 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
         c->state = MEMBER_PASSED;
         prepare_question(t, QUESTION_MOVE);
         ASK(ASK_OTHERS);
+        /* All but the last member wait briefly. Only a wait of a whole interval gets an Event. */
+        if (c->has_waited && failed(t) && t->a->outcome != OUTCOME_FAILED)
+            with_text(t, event(t, EVENT_GROUP_WAIT));
         c->has_waited = false;
         if (t->a->outcome == OUTCOME_FAILED)
             RETURN(go_back_with_group(t));
@@ -284,9 +286,6 @@ static flow_t wait_for_group(struct tick *t, enum advance advance)
             return NEXT;
         }
         note_wait(t, FOR_GROUP);
-        /* All but the last member wait briefly. Only a wait of a whole interval gets an Event. */
-        if (has_waited)
-            with_text(t, event(t, EVENT_GROUP_WAIT));
     }
     return END;
 }

@@ -14,9 +14,13 @@
  * At an ask, each procedure on the way stores its line in rollout.calls and returns. With the
  * answer the tick is called again, and each procedure jumps back to its line. Three rules follow:
  *
- *   - A local variable does not survive an ask. Keep what you need in the rollout.
+ *   - A local variable does not survive an ask: those above RESUMABLE are computed again, and so
+ *     are the arguments of a call. After an ask, use only locals that point into the rollout or
+ *     come from the spec alone. Keep other values in the rollout.
  *   - Do not write a `switch` inside RESUMABLE, nor two of these macros in one line.
  *   - Call a procedure only through CALL, TRY or RETURN.
+ *
+ * scripts/procedures.pl checks these rules.
  */
 #ifndef COALMINE_ENGINE_TICK_PROCEDURE_H
 #define COALMINE_ENGINE_TICK_PROCEDURE_H

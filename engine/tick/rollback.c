@@ -115,12 +115,15 @@ static bool primary_keeps_users(const struct tick *t)
     return t->s->weight_by_pods && t->r->primary_pods == PODS_SOME;
 }
 
+/* Without routes the Service always selects the primary, so the canary cannot take over. */
+static bool canary_takes_over(const struct tick *t)
+{
+    return has_routes(t) || !deviates(t->s, SAFE_ROLLBACK);
+}
+
 /* The primary cannot serve, so the canary keeps its pods and gets all users. */
 flow_t fail_to_canary(struct tick *t)
 {
-    /* Without routes the Service always selects the primary, so the canary cannot take over. */
-    const bool takes_over = has_routes(t) || !deviates(t->s, SAFE_ROLLBACK);
-
     RESUMABLE(t) {
         lose_place_in_group(t);
         if (primary_keeps_users(t)) {
@@ -129,15 +132,15 @@ flow_t fail_to_canary(struct tick *t)
             if (t->r->canary == 0)
                 RETURN(fail_to_primary(t));
         }
-        if (takes_over && t->r->primary_pods == PODS_NONE)
+        if (canary_takes_over(t) && t->r->primary_pods == PODS_NONE)
             memory(t)->stands_in = true;
-        if (takes_over && !primary_keeps_users(t))
+        if (canary_takes_over(t) && !primary_keeps_users(t))
             CALL(move_users(t, USERS_FLEE, WEIGHT_TOTAL));
         if (remembers_lost_primary(t))
             memory(t)->primary_lost = true;
         if (primary_keeps_users(t))
             RETURN(store_failure(t, t->r->canary, true));
-        CALL(store_failure(t, takes_over ? WEIGHT_TOTAL : 0, true));
+        CALL(store_failure(t, canary_takes_over(t) ? WEIGHT_TOTAL : 0, true));
     }
     return END;
 }
@@ -217,8 +220,6 @@ flow_t roll_back(struct tick *t)
 /* t->a says why the primary is not ready. */
 flow_t fail_promotion(struct tick *t)
 {
-    const bool primary_serves = t->r->primary_pods == PODS_SOME;
-
     RESUMABLE(t) {
         with_text(t, event(t, EVENT_PROMO_FAILED));
         if (alert_is_due(t, &memory(t)->failure_alerted))
@@ -233,12 +234,12 @@ flow_t fail_promotion(struct tick *t)
         ASK(ASK_CANARY_READY);
         if (t->a->no_pods)
             RETURN(fail_to_primary(t)); /* a canary without pods cannot hold the traffic */
-        if (side_serves(t) && primary_serves)
+        if (side_serves(t) && t->r->primary_pods == PODS_SOME)
             RETURN(keep_users_unless_pushed(t));
         if (side_serves(t))
             RETURN(fail_to_canary(t));
         report_error(t);
-        if (t->a->ready_pods == PODS_NONE && primary_serves)
+        if (t->a->ready_pods == PODS_NONE && t->r->primary_pods == PODS_SOME)
             CALL(fail_to_primary(t));
     }
     return END;

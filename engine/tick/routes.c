@@ -162,17 +162,16 @@ static flow_t put_move_off(struct tick *t)
 static flow_t wait_for_capacity(struct tick *t)
 {
     struct rollout *r = t->r;
-    const bool returns = r->move == USERS_RETURN;
 
     RESUMABLE(t) {
         prepare(t, ASK_CAPACITY)->index = (uint16_t)patience_of_move(t);
         ASK(ASK_CAPACITY);
-        if (!failed(t) && returns && t->a->lack == LACK_STANDING)
+        if (!failed(t) && r->move == USERS_RETURN && t->a->lack == LACK_STANDING)
             tell_late_wait(t); /* the users return to fewer pods than they need */
         if (!failed(t))
             return NEXT;
         (void)put_move_off(t);
-        if (returns) {
+        if (r->move == USERS_RETURN) {
             ASK(ASK_TARGET);
             if (!failed(t) && t->a->target != r->status.applied && !t->a->spares_users)
                 return NEXT;

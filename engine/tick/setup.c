@@ -136,7 +136,6 @@ static flow_t stop_target(struct tick *t)
 flow_t set_up(struct tick *t)
 {
     const struct spec *s = t->s;
-    const bool first_time = has(t, F_INITIALISING);
     const bool users_first = deviates(s, CAPACITY_FIRST); /* they leave before the target stops */
 
     RESUMABLE(t) {
@@ -144,7 +143,7 @@ flow_t set_up(struct tick *t)
         ASK(ASK_SERVICES);
         if (failed(t))
             return release_has_lost_target(t) ? NEXT : end_with_error(t);
-        if (first_time && !s->skip_analysis) {
+        if (has(t, F_INITIALISING) && !s->skip_analysis) {
             ASK(ASK_PROVIDERS); /* this never blocks */
             if (failed(t))
                 with_text(t, event(t, EVENT_PROV_ERR));
@@ -153,7 +152,7 @@ flow_t set_up(struct tick *t)
         }
         if (s->provider_is_appmesh) /* its pods need their routes to become ready */
             MUST(ASK_ROUTES_RECONCILE);
-        prepare(t, ASK_PRIMARY_INIT)->flag = first_time && !skips_blindly(t);
+        prepare(t, ASK_PRIMARY_INIT)->flag = has(t, F_INITIALISING) && !skips_blindly(t);
         ASK(ASK_PRIMARY_INIT);
         if (failed(t))
             RETURN(primary_is_not_set_up(t));
@@ -161,18 +160,18 @@ flow_t set_up(struct tick *t)
             prepare(t, ASK_SCALER_PRIMARY)->flag = true;
             MUST(ASK_SCALER_PRIMARY);
         }
-        if (first_time && !users_first && s->has_autoscaler)
+        if (has(t, F_INITIALISING) && !users_first && s->has_autoscaler)
             MUST(ASK_SCALER_PAUSE);
         MUST(ASK_APEX);
-        if (first_time && !users_first)
+        if (has(t, F_INITIALISING) && !users_first)
             CALL(stop_target(t));
         if (!s->provider_is_appmesh)
             MUST(ASK_ROUTES_RECONCILE);
-        if (first_time && users_first && s->has_autoscaler)
+        if (has(t, F_INITIALISING) && users_first && s->has_autoscaler)
             MUST(ASK_SCALER_PAUSE);
-        if (first_time && users_first)
+        if (has(t, F_INITIALISING) && users_first)
             CALL(stop_target(t));
-        if (first_time)
+        if (has(t, F_INITIALISING))
             CALL(store_initialised(t));
     }
     return NEXT;

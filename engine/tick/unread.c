@@ -126,10 +126,13 @@ static bool prepare_deciding_query(struct tick *t)
     return false;
 }
 
+static bool retry_needs_requests(const struct tick *t)
+{
+    return t->r->status.stage == RELEASE_LACKS_REQUESTS;
+}
+
 flow_t retry_if_sources_answer(struct tick *t)
 {
-    const bool needs_requests = t->r->status.stage == RELEASE_LACKS_REQUESTS;
-
     RESUMABLE(t) {
         note_wait(t, FOR_METRICS);
         if (spec_has_own_metrics_server(t->s)) {
@@ -138,12 +141,12 @@ flow_t retry_if_sources_answer(struct tick *t)
                 return END;
         }
         for (t->r->cursor = 0; prepare_deciding_query(t); t->r->cursor++) {
-            prepare(t, ASK_METRIC)->flag = needs_requests;
+            prepare(t, ASK_METRIC)->flag = retry_needs_requests(t);
             ASK(ASK_METRIC);
             /* The canary has no pods now, so "no values" is a good answer. */
             if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE)
                 return END;
-            if (needs_requests && t->a->primary_is_quiet) {
+            if (retry_needs_requests(t) && t->a->primary_is_quiet) {
                 note_wait(t, FOR_REQUESTS);
                 return END;
             }
