@@ -81,7 +81,7 @@ const char *ask_kind_name(enum ask_kind kind);
 /* What a rollout asks of the others (engine/fleet.h). OK means yes, and RETRY means not yet. */
 enum fleet_question {
     QUESTION_TURN,  /* is it my turn? ask.flag: this is a revert */
-    QUESTION_START, /* may a member start now? */
+    QUESTION_START, /* may a member start now? ask.flag: an earlier version counts as new */
     /* Have all passed my step? NO_VALUE: yes, but one is checking again. FAILED: roll back. */
     QUESTION_MOVE,
     QUESTION_NEWS,     /* the same as a tick begins; RETRY only if I have passed or am ahead */
@@ -201,8 +201,8 @@ struct answer {
     bool blocks_primary;
     bool awaits_promote; /* ASK_PRIMARY_READY with a drift: see struct hurry_facts */
     /*
-     * ASK_TARGET: the place of an earlier version in rollout.release.versions; 0 = none. The target
-     * with `configs` differs from it only by restarts, and by configs that were promoted alone.
+     * ASK_TARGET, ASK_CONFIGS: the place of a version (engine/versions.h); 0 = none. `target` with
+     * `configs` differs from it only by restarts, the chart's version and configs promoted alone.
      */
     uint8_t stands_for;
     bool target_paused; /* ASK_LOAD in place: the Deployment is paused */
@@ -219,7 +219,7 @@ struct answer {
     /* ASK_METRIC if evidence_needs_traffic(): the requests of both sides; 0 = unknown. */
     uint64_t traffic_per_hour;
     revision_t target, configs;
-    uint32_t images;  /* ASK_PRIMARY_READY with quick reverts: their hash; 0 = unknown */
+    uint32_t images;  /* ASK_PRIMARY_READY if spec_keeps_versions(): their hash; 0 = unknown */
     const char *text; /* error text, or NULL; the notes of this step point to it */
     uint32_t text_len;
     const char

@@ -65,7 +65,7 @@ enum outcome fleet_answer(struct fleet *f, struct fleet_member *m, const struct 
         if (ask->index == QUESTION_START || ask->index == QUESTION_REJOIN)
             fleet_saw_target(m, m->rollout->target, m->rollout->configs_now);
         set_update(m);
-        return group_answer(m, (enum fleet_question)ask->index, why);
+        return group_answer(m, ask, why);
     }
     return OUTCOME_RETRY; /* the member left its group in this tick; the next tick does not ask */
 }

@@ -125,7 +125,8 @@ static enum outcome may_move(const struct fleet_member *m, const struct survey *
     return because_of(rechecks ? OUTCOME_NO_VALUE : OUTCOME_RETRY, awaited, why);
 }
 
-static enum outcome may_start(struct fleet_member *m, const struct survey *s, struct text *why)
+static enum outcome may_start(struct fleet_member *m, const struct survey *s, bool reverts_pass,
+                              struct text *why)
 {
     struct set_hold hold = set_hold_of(m);
 
@@ -137,7 +138,7 @@ static enum outcome may_start(struct fleet_member *m, const struct survey *s, st
         return because_of(OUTCOME_RETRY, s->unknown, why);
     if (hold.by == NULL)
         return OUTCOME_OK;
-    if (may_leave_set(m)) {
+    if (may_leave_set(m, reverts_pass)) {
         m->set.count = 0;
         return OUTCOME_OK;
     }
@@ -161,8 +162,9 @@ static enum outcome refuse_large_group(const struct fleet_group *group, struct t
     return OUTCOME_RETRY;
 }
 
-enum outcome group_answer(struct fleet_member *m, enum fleet_question question, struct text *why)
+enum outcome group_answer(struct fleet_member *m, const struct ask *ask, struct text *why)
 {
+    const enum fleet_question question = (enum fleet_question)ask->index;
     struct survey s;
 
     if (question == QUESTION_START && m->group->member_count > GROUP_MEMBERS_MAX)
@@ -173,7 +175,7 @@ enum outcome group_answer(struct fleet_member *m, enum fleet_question question, 
     case QUESTION_MOVE:
         return may_move(m, &s, why);
     case QUESTION_START:
-        return may_start(m, &s, why);
+        return may_start(m, &s, !ask->flag, why);
     case QUESTION_ALL_BACK:
         return all_are_back(&s) ? OUTCOME_OK : OUTCOME_RETRY;
     case QUESTION_REJOIN:

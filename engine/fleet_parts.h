@@ -38,7 +38,7 @@ enum group_request {
     REQUEST_LOOK /* + step */
 };
 
-enum outcome group_answer(struct fleet_member *m, enum fleet_question question, struct text *why);
+enum outcome group_answer(struct fleet_member *m, const struct ask *ask, struct text *why);
 /* Call the members that have something new to do. */
 void group_update(struct fleet *f, struct fleet_group *group);
 /*
@@ -66,7 +66,7 @@ bool set_is_under_way(const struct fleet_member *m);
  * May the member start without its set? A person's retry may, and so may a return to an earlier
  * version and the repair of a broken primary.
  */
-bool may_leave_set(const struct fleet_member *m);
+bool may_leave_set(const struct fleet_member *m, bool reverts_pass);
 void set_update(struct fleet_member *m);
 
 /* ---- fleet_turns.c ---- */

@@ -117,14 +117,14 @@ bool set_is_under_way(const struct fleet_member *m)
     return false;
 }
 
-bool may_leave_set(const struct fleet_member *m)
+bool may_leave_set(const struct fleet_member *m, bool reverts_pass)
 {
     const struct rollout *r = m->rollout;
     const struct set_entry *own = set_find(&m->set, m->id);
 
     if (own == NULL || r->command == COMMAND_RETRY)
         return true;
-    for (int i = 1; i < VERSIONS_MAX; i++) {
+    for (int i = 1; reverts_pass && i < VERSIONS_MAX; i++) {
         if (r->release.versions[i].target == r->target && r->target != own->to)
             return true;
     }

@@ -107,7 +107,7 @@ struct gathering {
     uint32_t requests, wanted; /* of the first metric that had too few; else 0 */
 };
 
-/* A version that the primary runs, or ran (engine/tick/revert.c). */
+/* A version that the primary runs, or ran (engine/versions.h). */
 #define VERSIONS_MAX 4
 /* As replaced_ms: the version was taken back, and leaves the stack with the next promotion. */
 #define TAKEN_BACK_MS 1

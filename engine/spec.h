@@ -211,6 +211,7 @@ struct spec {
     uint32_t step_length_count;
     uint64_t manual_steps[2]; /* a bit for each weight; see spec_step_is_manual() */
     ms_t watch_ms, quick_revert_ms, warm_up_ms;
+    bool forbids_quick_revert;         /* the annotation is there, and says 0s */
     const struct builtin *series;      /* what the built-in metrics read */
     const struct calendar *calendar;   /* when releases may run */
     const char *group, *group_key;     /* members of one group have the same key */

@@ -283,7 +283,7 @@ static int prepare(struct sim *s)
 
         memset(a, 0, sizeof *a);
         rollout_init(&a->rollout);
-        world_init(&a->world, &plan->canaries[i], i, s->options, s->epoch_ms);
+        world_init(&a->world, &plan->canaries[i], &a->rollout, i, s->options, s->epoch_ms);
         a->pods_ms = MS_NEVER;
         push(s, s->epoch_ms + plan->canaries[i].born_ms, EV_BORN, i, 0);
     }

@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "engine/num.h"
+#include "engine/versions.h"
 
 /* ---- the memory ---- */
 
@@ -166,6 +167,45 @@ void versions_read(const cJSON *state, struct promoted_version *ret_versions)
         ret_versions[i].configs = strtoull(rest, &rest, 16);
         ret_versions[i].replaced_ms = strtoll(rest, &rest, 16);
     }
+}
+
+void version_hashes_put(cJSON *record, const struct rollout *r)
+{
+    static const char *const keys[] = {"production", "previous"};
+    const uint32_t first = version_last_good(r) < VERSIONS_MAX ? version_last_good(r) : 0;
+
+    for (uint32_t i = 0; i < 2 && first + i < VERSIONS_MAX; i++) {
+        const struct promoted_version *v = &r->release.versions[first + i];
+
+        if (v->target != 0)
+            put_number(record, keys[i], version_hash(v->target, v->configs));
+    }
+}
+
+void version_hashes_read(const cJSON *record, const struct status *status,
+                         struct promoted_version *versions)
+{
+    const uint32_t named = version_hash(status->promoted, status->configs);
+    uint32_t production = (uint32_t)json_int(record, "production", 0);
+    uint32_t previous = (uint32_t)json_int(record, "previous", 0);
+    const bool has_succeeded = status->phase == PHASE_SUCCEEDED && named != production;
+    const struct promoted_version *top = &versions[0];
+
+    if (production == 0 || versions[1].target != 0 ||
+        (top->target != 0 && version_hash(top->target, top->configs) != production))
+        return;
+    if (has_succeeded) { /* the hashes are from before that release, which may be a revert */
+        previous = named == previous ? 0 : production;
+        production = named;
+    }
+    if (production == named) {
+        versions[0].target = status->promoted;
+        versions[0].configs = status->configs;
+    } else if (top->target == 0) {
+        versions[0] = (struct promoted_version){VERSION_HASH_ONLY, production, 0};
+    }
+    if (previous != 0)
+        versions[1] = (struct promoted_version){VERSION_HASH_ONLY, previous, status->transition_ms};
 }
 
 /* "IMAGES IMAGES ...", in hex and in the order of the versions. NULL = none are known. */

@@ -27,6 +27,11 @@ struct waiting release_record_waiting(const cJSON *record);
 /* The VERSIONS_MAX versions for quick reverts, as member "versions"; NULL = none. */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
+/* Set the members "production" and "previous" in the record of a release that begins. */
+void version_hashes_put(cJSON *record, const struct rollout *r);
+/* Complete `versions` from those members. Without quick reverts, 0.10 has stored nothing else. */
+void version_hashes_read(const cJSON *record, const struct status *status,
+                         struct promoted_version *versions);
 
 /* The number "memory" of the annotation, the record, flight records and databases. */
 uint32_t release_memory_bits(const struct release_memory *m);

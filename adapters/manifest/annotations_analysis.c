@@ -217,7 +217,8 @@ void annotation_read_watch(const struct annotation *a, struct spec *s)
 
 void annotation_read_quick_revert(const struct annotation *a, struct spec *s)
 {
-    read_length(a, plain_text(a), &s->quick_revert_ms);
+    s->forbids_quick_revert =
+        read_length(a, plain_text(a), &s->quick_revert_ms) && s->quick_revert_ms == 0;
 }
 
 /* Give the metrics of this name a warm-up. False if there is none. */

@@ -248,7 +248,7 @@ void revision_respelt(const struct workload *p, const cJSON *target, const cJSON
     *p->q->seen = seen_now(target, applied, hash);
 }
 
-revision_t workload_revision_with(const struct workload_request *q, const cJSON *annotations)
+revision_t workload_revision_with(const struct workload_request *q, const cJSON *metadata)
 {
     char hash[WORKLOAD_HASH_SIZE] = "";
     struct object_plan unused;
@@ -260,7 +260,7 @@ revision_t workload_revision_with(const struct workload_request *q, const cJSON 
         cJSON *template = build_copy(json_at(target, "spec", "template", NULL));
         cJSON *other = build_object("spec", build_object("template", template, NULL), NULL);
 
-        build_set(build_child(template, "metadata"), "annotations", build_copy(annotations));
+        build_set(template, "metadata", build_copy(metadata));
         revision_hash(&p, other, hash);
         json_free(other);
     }

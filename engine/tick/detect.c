@@ -213,6 +213,8 @@ flow_t find_new_revision(struct tick *t)
             MUST(ASK_SAVE);
         }
         MUST(ASK_TARGET);
+        if (!reverts_have_priority(t)) /* otherwise read_version() does this */
+            note_earlier_version(t);
         r->target = t->a->target;
         r->configs_now = st->configs;
         if (t->a->drift == DRIFT_TARGET_SERVES &&
@@ -227,6 +229,7 @@ flow_t find_new_revision(struct tick *t)
             return NEXT;
         if (t->s->tracks_configs) {
             MUST(ASK_CONFIGS);
+            note_earlier_version(t);
             r->configs_now = t->a->configs;
             if (revert_leaves_configs(t))
                 return NEXT;

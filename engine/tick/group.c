@@ -200,7 +200,8 @@ flow_t wait_for_group_to_start(struct tick *t)
     RESUMABLE(t) {
         if (!obeys_group(t) || !phase_is_at_rest(t->r->status.phase))
             return NEXT;
-        prepare_question(t, QUESTION_START);
+        prepare_question(t, QUESTION_START)->flag =
+            t->r->release.versions[1].target != 0 && !reverts_have_priority(t);
         ASK(ASK_OTHERS);
         if (!failed(t))
             return NEXT;

@@ -49,7 +49,13 @@ const cJSON *owned_stable_set(const struct simkube *k, const char *target)
     return *hash ? story_get(k, "apps", "replicasets", name) : NULL;
 }
 
-/* A life knows a template by the version of its image. */
+static const char *chart_of(const cJSON *workload)
+{
+    return json_text(json_at(workload, "spec", "template", "metadata", "labels", NULL),
+                     "helm.sh/chart");
+}
+
+/* A life knows a template by the versions of its image and its chart. */
 static bool add_set(void *ctx, const cJSON *set)
 {
     struct owned_sets *o = ctx;
@@ -60,6 +66,7 @@ static bool add_set(void *ctx, const cJSON *set)
     o->all[o->count++] = set;
     o->wanted[SIDE_PRIMARY] += owned_set_size(set);
     if (strcmp(stage_version_of(set), stage_version_of(o->deployment)) == 0 &&
+        strcmp(chart_of(set), chart_of(o->deployment)) == 0 &&
         quantities_equal(json_at(set, "spec", "template", "spec", NULL),
                          json_at(o->deployment, "spec", "template", "spec", NULL)))
         o->newest = set;

@@ -12,6 +12,9 @@
 #   judged-VERSION.json, and paused-VERSION.json after a pause
 # Of 0.7.2 (commit 59688aef), which failed five checks that would wait today:
 #   flight-0.7.2.db        its life tests/swarm/no-values-with-little-traffic.yaml
+# Of 0.10.1 (commit c5e6d2ae):
+#   flight-0.10.1.db       a release and its revert; then the same with quick-revert
+#   NAME-0.10.1.json       its Canary at the points where tests/unit/test_history_upgrade.c takes over
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -21,7 +24,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2; do
+for name in audit-1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -54,7 +57,7 @@ done
 grep -q 'webhook gate said no: Forbidden, in 2 checks' "$work/why" || fail "why: $(head -n 2 "$work/why")"
 "$coalmine" replay "$work/flight-1.db" --verify >"$work/verify" 2>&1 || fail "a file without seals is refused"
 grep -q '21 ticks have no seals' "$work/verify" || fail "seals: $(cat "$work/verify")"
-for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1; do
+for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
 grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"

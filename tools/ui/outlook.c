@@ -138,7 +138,7 @@ static void recall_versions(const struct outlook *o, int64_t now_ms, struct prom
     json_free(state);
     for (int i = 0; i < VERSIONS_MAX; i++) {
         ret[i].configs = ret[i].configs != o->status.configs;
-        if (ret[i].replaced_ms != TAKEN_BACK_MS)
+        if (ret[i].replaced_ms > TAKEN_BACK_MS)
             ret[i].replaced_ms = ret[i].replaced_ms >= earliest_ms ? MS_NEVER : INT64_MIN;
     }
 }
@@ -166,8 +166,7 @@ static int foresee(struct outlook *o, int64_t now_ms)
 
     now.memory.paused = false;
     now.mirrored = now.canary_weight == 0 && o->memory.mirror_tried;
-    if (o->canary.spec.quick_revert_ms > 0)
-        recall_versions(o, now_ms, now.versions);
+    recall_versions(o, now_ms, now.versions);
     now.status.configs = 0;
     now.status.transition_ms = SIM_EPOCH_MS;
     now.status.condition_update_ms = now.status.condition_transition_ms = SIM_EPOCH_MS;

@@ -444,8 +444,10 @@ void state_recall(struct op_tick *t)
     }
     rollout_load(j->rollout, &t->status, release->memory);
     j->rollout->unjudged_kept = release->unjudged;
-    if (deviates(t->spec, RELEASE_RECORD))
+    if (deviates(t->spec, RELEASE_RECORD)) {
         release_recall_set(t, record);
+        version_hashes_read(record, &t->status, release->versions);
+    }
     json_free(record);
     json_free(stored);
 }

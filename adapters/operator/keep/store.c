@@ -95,20 +95,22 @@ int annotations_write(struct op_tick *t, const char *key, cJSON *value, struct k
     return code;
 }
 
-/* These notes change often, and an older version can do without them. So the record is enough. */
+/* An older version can do without these notes, or finds them in the record. That saves a write. */
 static bool differs_only_in_hints(const struct op_tick *t, const char *annotation,
                                   const cJSON *state)
 {
-    static const char *const hints[] = {"target", "failed"};
+    static const char *const hints[] = {"target", "failed", "versions", "images"};
     cJSON *recorded = release_record_state(json_get(newest(t), "status"));
     cJSON *has = json_parse(annotation, strlen(annotation), NULL), *wanted = build_copy(state);
+    /* The first versions come with the save that begins the first record. */
+    const bool has_record = recorded || json_get(state, "versions");
     bool only;
 
     for (size_t i = 0; i < sizeof hints / sizeof *hints; i++) {
         json_remove(has, hints[i]);
         json_remove(wanted, hints[i]);
     }
-    only = recorded && deviates(t->spec, RELEASE_RECORD) && json_equal(has, wanted);
+    only = has_record && deviates(t->spec, RELEASE_RECORD) && json_equal(has, wanted);
     json_free(wanted);
     json_free(has);
     json_free(recorded);
