@@ -11,7 +11,7 @@
 
 #include "engine/engine.h"
 
-/* Within a tick, users wait this long at most, and only once if the pods do not come. */
+/* Within a tick, users wait this long for pods, and only once. See also engine/second_deploy.h. */
 #define PODS_WAIT_MS_MAX 60000
 /* The autoscaler must keep those pods during the wait, and until it has measured their load. */
 #define PODS_RAISED_MS 120000

@@ -53,7 +53,6 @@ struct actor {
     /* How things stood when the wait for that answer began. */
     revision_t target_before;
     int32_t outage_before;
-    uint32_t waited_id; /* the last ask that waited for pods */
     bool born, deleting;
     bool ticking;      /* a tick is under way */
     bool tick_missed;  /* a tick came due while another one was under way */

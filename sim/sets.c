@@ -46,10 +46,7 @@ static void count_pods(struct sim_sets *s, ms_t now_ms)
         p->has.pods[role_of(s, set)] += set->has;
         p->ready.pods[role_of(s, set)] += ready_of(set);
     }
-    if (p->has.pods[SET_LEAVING] == 0)
-        s->leaving_due_ms = 0;
-    else if (s->leaving_due_ms == 0)
-        s->leaving_due_ms = now_ms + PODS_WAIT_MS_MAX;
+    s->leaving_due_ms = p->has.pods[SET_LEAVING] > 0 ? s->next_due_ms : 0;
     p->leaving_overdue = s->leaving_due_ms != 0 && now_ms >= s->leaving_due_ms;
 }
 

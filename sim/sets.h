@@ -27,6 +27,7 @@ struct sim_sets {
     revision_t stable, canary; /* 0 = there is no canary */
     struct in_place_pods pods; /* sim_sets_move() counts them, and the owner sets the rest */
     ms_t leaving_due_ms;       /* leaving pods stop then; 0 = there are none */
+    ms_t next_due_ms;          /* the owner's new value for that; see second_deploy.h */
     ms_t gained_ms;            /* when the stable version last gained a pod */
 };
 

@@ -124,6 +124,11 @@ bool side_up(const struct world *w, const struct side *s)
     return !has_pods(w) || side_ready(s, w->now_ms) > 0;
 }
 
+bool side_has_new_pods(const struct world *w, const struct side *s)
+{
+    return side_ready_new(s, w->now_ms) > 0;
+}
+
 ms_t world_next_ready(const struct world *w)
 {
     ms_t a = side_next_ready(&w->primary, w->now_ms), b = side_next_ready(&w->canary, w->now_ms);

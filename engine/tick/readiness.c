@@ -267,6 +267,13 @@ static bool waits_for_replicas(const struct tick *t)
     return t->s->in_place && t->a->no_pods && t->a->lack == LACK_HELD;
 }
 
+/* In place, the pods of the version before may still take the room (engine/second_deploy.h). */
+static bool no_pod_is_requested(const struct tick *t)
+{
+    return t->a->no_pods ||
+           (t->s->in_place && t->a->lack == LACK_HELD && t->a->ready_pods == PODS_NONE);
+}
+
 /* Without replicas it counts as ready. A sync has scaled it down, or its start was cut short. */
 static bool canary_is_scaled_down(const struct tick *t)
 {
@@ -294,7 +301,7 @@ flow_t wait_for_canary(struct tick *t)
             MUST(ASK_REPLACE_PODS);
             return END;
         }
-        if (t->a->no_pods && t->r->canary == 0)
+        if (no_pod_is_requested(t) && t->r->canary == 0)
             reset_unjudged(t); /* the count starts when pods are requested */
         if (waits_for_replicas(t))
             note_wait(t, FOR_REPLICAS);

@@ -90,7 +90,8 @@ static void judge_floor(const struct resizing *r)
         (w->is_worker && in_place_is_on_trial(w, r->set)))
         return;
     if (in_place_is_leaving(s, w, r->sets, r->set) && w->in_place.leaving_pods.now > 0 &&
-        stage_now(s) >= w->in_place.leaving_ms + PATIENCE_MS - TICK_MS)
+        stage_now(s) >= w->in_place.leaving_ms + PATIENCE_MS - TICK_MS &&
+        !replaced_pods_must_serve(s, w))
         floor = least(floor, 1);
     for (size_t i = 0; i < r->sets->count; i++)
         serving += owned_set_serving(s->k, r->sets->all[i]);

@@ -68,7 +68,8 @@ void in_place_note_lapses(const struct stage *s, struct watched *w, const struct
 
     f->awaits_first_pod = f->awaits_first_pod && !may_wait_to_begin(s, w);
     f->lapses[LAPSE_NO_FIRST_POD] = f->awaits_first_pod;
-    f->lapses[LAPSE_REJECTED_PODS] = f->leaving_pods.now > 0 && (serving > 0 || w->is_worker);
+    f->lapses[LAPSE_REJECTED_PODS] =
+        f->leaving_pods.now > 0 && (serving > 0 || w->is_worker) && !replaced_pods_may_serve(s, w);
     f->lapses[LAPSE_TOO_FEW_PODS] =
         o->wanted[SIDE_PRIMARY] == 0 ||
         o->wanted[SIDE_PRIMARY] + o->wanted[SIDE_CANARY] < in_place_floor(o, o->replicas);

@@ -125,6 +125,9 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
 
     count_time(&w->progress.inherited_ms,
                w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);
+    if (w->progress.has_returned_some && w->progress.inherited_ms > PATIENCE_MS &&
+        replaced_pods_may_serve(s, w))
+        w->progress.inherited_ms = PATIENCE_MS;
     count_time(&w->progress.kept_ms, w->called_back && can_move && has_room && !is_halted(s, w),
                false, ms);
     if (w->progress.inherited_ms > most)

@@ -6,6 +6,7 @@
  *     rules_write.c     what one write has changed
  *     rules_people.c    what people have said
  *     rules_progress.c, rules_load.c, rules_group.c   ends, enough pods, groups
+ *     rules_second_deploy.c   when replaced pods may serve for more than a minute
  *     rules_sync.c      what deploy tools undo
  *     rules_replicas.c  the number of pods, and the budget of a release
  *     rules_pods.c      what the checked pods have read
@@ -74,6 +75,15 @@ bool has_gate(const struct stage *s, const struct asked *a, const char *type, bo
 bool hooks_may_fail(const struct stage *s, const struct asked *a);
 /* For how long the webhooks take together. */
 ms_t hooks_take_ms(const struct stage *s, const struct asked *a);
+
+/* ---- a deploy during the analysis: rules_second_deploy.c ---- */
+
+void second_deploy_change(const struct stage *s, struct watched *w, const struct seen *now);
+/* May the pods that the deploy has replaced still serve, because their replacements are not ready?
+ */
+bool replaced_pods_may_serve(const struct stage *s, const struct watched *w);
+/* In place: must they? */
+bool replaced_pods_must_serve(const struct stage *s, const struct watched *w);
 
 /* ---- good, bad or unclear: rules_verdict.c ---- */
 

@@ -58,17 +58,25 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
          refused = refusals_of(s).any;
     /* A worker keeps its share through a push. The new version's checks begin with its own pods. */
     const bool is_replaced = w->seen.users.work && w->seen.updates[SIDE_CANARY];
+    /* Pods that a second deploy has replaced may serve beyond the minute of excused_ms(). */
+    const bool is_kept =
+        w->short_ms >= PATIENCE_MS &&
+        (w->is_in_place ? w->in_place.leaving_pods.now > 0 : w->progress.inherited) &&
+        replaced_pods_may_serve(s, w);
     ms_t most = longer_ms(a->deadline_ms, a->threshold * a->interval_ms);
 
     count_time(&w->short_ms, primary_is_short(w) && (new || w->is_in_place),
                new || !is_rest(w->seen.phase), ms);
+    if (new &&is_kept)
+        stands = true;
     count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
     count_time(&w->failing_ms,
                new && !stands && !is_replaced && s->story->traffic == 0 &&
                    quality_of_metrics(s, w, a) == QUALITY_BAD,
                stands, ms);
-    count_time(&w->unseen_ms, new && w->unseen && !refusals_of(s).block_moves, false, ms);
+    count_time(&w->unseen_ms, new && w->unseen && !is_kept && !refusals_of(s).block_moves, is_kept,
+               ms);
     if (w->unread) /* that has a limit of its own, and the other one goes on after it */
         most += longer_ms(most, UNREAD_MS);
     if (w->checks.may_wait) /* so has the wait for requests; then empty answers fail checks */

@@ -278,6 +278,7 @@ static void on_write(void *ctx, const struct simkube_write *write)
         pass(s, w);
         if (is_lost(&w->seen) != is_lost(&now))
             tell_users(s, w, &now.users);
+        second_deploy_change(s, w, &now);
         rules_change(s, w, &now, write);
         if (!w->is_in_place) {
             replicas_change(s, w, &now, write);

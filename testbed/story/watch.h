@@ -105,6 +105,13 @@ struct progress {
     ms_t unturned_ms;    /* for so long its promotion has gone on despite a revert */
 };
 
+/* The last deploy during an analysis (rules_second_deploy.c). */
+struct second_deploy_facts {
+    bool is_ordinary; /* no failed check, abort or revert has come before or since */
+    bool is_new;      /* the primary has never run its version */
+    ms_t at_ms;
+};
+
 /* What a deploy tool has undone, and for how long (rules_sync.c). */
 struct undone {
     bool selector, worker;
@@ -192,6 +199,7 @@ struct watched {
     struct replica_facts replicas;
     struct target_pods pods;
     struct undone undone;
+    struct second_deploy_facts second_deploy;
     struct advance_facts advance;
     struct declared_facts declared;
     struct check_facts checks;

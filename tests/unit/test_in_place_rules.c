@@ -43,6 +43,7 @@ struct move {
 #define BEGIN PUSH, PHASE("Progressing", 20), SIDE("canary"), SIZE(2, 2)
 #define FIRST_STEP BEGIN, SELECT(2), WAIT(5)
 #define OUTAGE FIRST_STEP, {.kind = STABLE_FALLS}, WAIT(1), SIZE(1, 1)
+#define REPLACED {PERSON, 0, "PATCH", DEPLOYMENT, "{'spec':{'template':{'spec':{'containers':[{'name':'c','image':'c:v3'}]}}}}"}
 #define DELETED {PERSON, 0, "DELETE", CANARY, ""}
 #define UNMARKED WRITE(DEPLOYMENT, MARK("null")), WRITE(SET(1), MARK("null"))
 
@@ -80,6 +81,10 @@ static const struct breach {
                                 FIRST_STEP, SIZE(1, 9)}},
     {"no pod after two seconds", {PUSH, WAIT(2)}},
     {"has pods after a minute", {FIRST_STEP, SIDE("leaving"), WAIT(61)}},
+    {"has pods after a minute", {FIRST_STEP, REPLACED, WAIT(62)}},
+    {"has pods after a minute", {FIRST_STEP, SIZE(1, 8), WRITE(CANARY "/status", "{'status':{'failedChecks':1}}"), REPLACED, WAIT(62)}},
+    {"beyond maxUnavailable", {FIRST_STEP, CHECK, PHASE("Progressing", 40), SIZE(1, 8), SIZE(2, 4), WAIT(5), SIZE(1, 6),
+                               REPLACED, WAIT(60), SIZE(2, 0)}},
     {"does not get its pods back", {FIRST_STEP, {PERSON, 0, "DELETE", SET(1), ""}, WAIT(4)}},
     {"does not select the new pods", {BEGIN, SELECT(1), WAIT(4)}},
     {"does not report a rejection", {FIRST_STEP, PHASE("Failed", 0), SIZE(2, 0), WAIT(4)}},

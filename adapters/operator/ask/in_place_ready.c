@@ -6,6 +6,7 @@
 #include "adapters/base/time.h"
 #include "adapters/operator/ask/in_place.h"
 #include "adapters/workload/pod_status.h"
+#include "engine/second_deploy.h"
 
 static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s, bool canary,
                            struct strbuf *out)
@@ -136,6 +137,8 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
     }
     /* A step gets its pods a few at a time, so each new one starts the deadline again. */
     if (r.lack == LACK_STANDING && r.available > *most_ready)
+        answer->lack = LACK_HELD;
+    if (r.lack == LACK_STANDING && second_deploy_waits_for_room(&t->ask->in_place->sets.pods))
         answer->lack = LACK_HELD;
     if (t->kind == TICK_ANALYSIS && r.state == WORKLOAD_READY && r.available > 0)
         *most_ready = r.available - 1; /* so does the next step: its tick may follow at once */
