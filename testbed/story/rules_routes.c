@@ -87,6 +87,15 @@ bool recreates_pods(const struct stage *s, const struct watched *w)
     return strcmp(json_text(strategy, "type"), "Recreate") == 0;
 }
 
+/* Only the timed rules count w->served. Without them, a canary that has all traffic gives the
+ * number. */
+static bool primary_lacks_pods(struct stage *s, const struct watched *w, int weight)
+{
+    const bool counts_canary = !is_prompt(s) && weight == 100;
+
+    return ready_on(s, w, SIDE_PRIMARY) < (counts_canary ? ready_on(s, w, SIDE_CANARY) : w->served);
+}
+
 /*
  * After a promotion the primary may turn out broken, and its pods may be down at any time: then the
  * canary serves alone. Traffic may go back to the primary in steps, also while the next version is
@@ -107,7 +116,7 @@ static void judge_steps(struct stage *s, const struct watched *w, int was, int n
         return; /* an urgent version gets the users that it can carry */
     if (now == 100 && recreates_pods(s, w))
         return; /* the promotion stops all pods of the primary */
-    if (now < was && ready_on(s, w, SIDE_PRIMARY) < w->served)
+    if (now < was && primary_lacks_pods(s, w, was))
         return; /* only the users who fit go back at once */
     if (now <= was && a.promotion_step > 0 &&
         (now <= a.last_step || sides_run_alike(s, w) || was - now == a.promotion_step))
