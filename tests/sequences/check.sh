@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The small set of sequences gives the rows of table.tsv. With --update, print what has changed and rewrite that file.
+# The small set of sequences gives the rows of table.tsv, and none has a fault.
+# With --update, print what has changed and rewrite that file.
 set -u
 table=tests/sequences/table.tsv
 step=${SAMPLE_STEP:-1}
@@ -18,3 +19,4 @@ if ! tests/sequences/compare "$table" "$rows" || { [ "$step" = 1 ] && ! diff "$t
     fi
     cat "$rows" >"$table"
 fi
+exit "$status"
