@@ -17,16 +17,14 @@ struct second_deploy {
     struct hurry_facts version;
     bool resembles_earlier; /* it is a version of the history, but for a restart or the like */
     bool has_ready_pods;    /* of its present template; read only behind a router */
-    /* A command waits, the Canary is deleted, or the old pods hold the room of their replacements.
-     */
+    /* A command waits, the Canary is deleted, or the replacements have no room. */
     bool cannot_wait;
 };
 
 /* In copy mode: how long this move may wait for pods in all. Ask again while it waits. */
 ms_t second_deploy_wait_ms(const struct rollout *r, const struct spec *s,
                            const struct second_deploy *d, const struct pods_move *m);
-/* In place: when the leaving pods stop. `due_ms` is the last answer, or 0 if they begin to leave.
- */
+/* In place: when the leaving pods stop. `due_ms` is the last answer, or 0 at first. */
 ms_t second_deploy_leaving_due_ms(const struct rollout *r, const struct spec *s,
                                   const struct second_deploy *d, ms_t due_ms, ms_t now_ms);
 /* Do leaving pods keep the new version from starting? Then its deadline does not run yet. */

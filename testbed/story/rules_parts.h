@@ -79,8 +79,7 @@ ms_t hooks_take_ms(const struct stage *s, const struct asked *a);
 /* ---- a deploy during the analysis: rules_second_deploy.c ---- */
 
 void second_deploy_change(const struct stage *s, struct watched *w, const struct seen *now);
-/* May the pods that the deploy has replaced still serve, because their replacements are not ready?
- */
+/* May the replaced pods still serve, because their replacements are not ready? */
 bool replaced_pods_may_serve(const struct stage *s, const struct watched *w);
 /* In place: must they? */
 bool replaced_pods_must_serve(const struct stage *s, const struct watched *w);

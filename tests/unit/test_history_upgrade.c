@@ -1,5 +1,4 @@
-/* A Canary that 0.10.1 has stored, without quick reverts, still knows a revert after the upgrade.
- */
+/* A Canary that 0.10.1 has stored without quick-revert still recognises a revert. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,8 +15,7 @@
 static const struct upgrade {
     const char *name;
     bool edits_config; /* the broken version differs by a config, and not by its image */
-    bool is_in_revert; /* the upgrade comes during the revert's promotion, and not before the revert
-                        */
+    bool is_in_revert; /* the upgrade comes during the revert's promotion; else before it */
 } upgrades[] = {
     {"promoted", false, false},
     {"reverting", false, true},
