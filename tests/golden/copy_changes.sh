@@ -75,6 +75,36 @@ test_an_unknown_field_of_a_route_is_named_unless_its_rule_is_for_another_service
     does_not_say 'remove that route'
 }
 
+test_a_hint_names_only_fields_that_a_canary_has() {
+    application 'sessionAffinity: ClientIP'
+    canary gatewayapi:v1 "$public"
+    check
+    says 'no field for these settings; if you need them, use in-place mode'
+    does_not_say 'labels and annotations'
+    application 'trafficDistribution: PreferClose' '' 'labels: {tier: front}'
+    route web public shop.test /api 'timeouts: {request: 5s}'
+    check
+    says 'repeat them under spec.service.apex; see whether spec.service can express what you need (trafficDistribution)'
+    says 'what you need (timeout)'
+    local labels='{labels: {tier: front}}'
+    canary gatewayapi:v1 "$public, timeout: 5s, trafficDistribution: PreferClose, apex: $labels, primary: $labels, canary: $labels"
+    check
+    does_not_say CM739
+}
+
+test_init_warns_of_subsets_where_it_suggests_in_place_mode() {
+    local name
+    application
+    for name in web web-admin; do
+        object networking.istio.io/v1 DestinationRule $name "host: $name.shop.svc, subsets: [{name: v1, labels: {version: v1}}]"
+    done
+    init --provider istio
+    says 'DestinationRule web has subsets'
+    init --in-place
+    says 'DestinationRule web has subsets'
+    does_not_say web-admin
+}
+
 test_the_host_of_a_root_proxy_is_named() {
     application
     object projectcontour.io/v1 HTTPProxy web 'virtualhost: {fqdn: shop.test}, routes: [{services: [{name: web, port: 80}]}]'

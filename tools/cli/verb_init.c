@@ -4,6 +4,7 @@
 
 #include "adapters/base/file_write.h"
 #include "adapters/base/url.h"
+#include "adapters/base/words.h"
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
 #include "tools/args/login_args.h"
@@ -369,6 +370,23 @@ static bool is_loss_of_copy_mode(const struct finding *f)
     return false;
 }
 
+/* A subset may select a label that an in-place deploy changes. */
+static void note_subsets(const struct app *app, struct strbuf *notes)
+{
+    for (const struct object *o = app_next(app, NULL); o && app->service_name;
+         o = app_next(app, o)) {
+        const char *host = node_text(node_get(o->spec, "host"));
+
+        if (strcmp(o->kind, "DestinationRule") == 0 && node_item(node_get(o->spec, "subsets"), 0) &&
+            starts_with(host, app->service_name) && strcspn(host, ".") == strlen(app->service_name))
+            strbuf_addf(notes,
+                        "note: DestinationRule %s has subsets; if they select a label that changes "
+                        "with each release, such as version, use copy mode, because an in-place "
+                        "deploy can cut off the old pods\n",
+                        o->name);
+    }
+}
+
 /* Add what `check` says about the new Canary, or because of it. Errors count as warnings. */
 static void add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
                          struct strbuf *notes, struct strbuf *warnings)
@@ -376,7 +394,7 @@ static void add_findings(struct init *in, const struct app *app, const struct st
     const char *named = arena_printf(in->all.arena, "Canary %s ",
                                      (app->former ? app->former : app->deployment)->name);
     const struct findings *found;
-    bool loses = false;
+    bool loses = false, suggests_in_place;
 
     check_sources(in, app);
     place_together(in, NULL);
@@ -394,11 +412,15 @@ static void add_findings(struct init *in, const struct app *app, const struct st
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
         loses |= is_loss_of_copy_mode(&f);
     }
-    if (loses && !app->wishes->in_place &&
-        !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate"))
+    suggests_in_place =
+        loses && !app->wishes->in_place &&
+        !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate");
+    if (suggests_in_place)
         strbuf_adds(notes,
                     "note: copy mode loses or changes some of your settings; with --in-place, your "
                     "Service, routes and pod labels stay as they are (docs/start/choose.md)\n");
+    if (suggests_in_place || app->wishes->in_place)
+        note_subsets(app, notes);
 }
 
 /* Print a part of standard error after an empty line, and clear it. */

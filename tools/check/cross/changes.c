@@ -12,6 +12,7 @@
 #include "tools/check/cross/cross.h"
 
 #define RULE_KIND "DestinationRule"
+#define USE_IN_PLACE "use in-place mode"
 
 static const char *kind_of(const struct node *root)
 {
@@ -168,6 +169,67 @@ static const char *lost_text(struct settings had, struct settings has)
     return settings_text(&lost);
 }
 
+/* The field of spec.service for a setting of a Service or a route, or NULL. */
+static const char *field_for(const struct setting *s)
+{
+    /* clang-format off */
+    static const struct { const char *start, *field; } fields[] = {
+        {"port ", "portDiscovery"}, {"name=", "portName"}, {"targetPort=", "targetPort"},
+        {"appProtocol=", "appProtocol"}, {"clusterIP=None", "headless"},
+        {"trafficDistribution=", "trafficDistribution"},
+        /* HTTPRoute */
+        {"parentRefs.", "gatewayRefs"}, {"rules.matches.", "match"}, {"rules.timeouts.", "timeout"},
+        {"rules.filters.urlRewrite.", "rewrite"}, {"rules.filters.cors.", "corsPolicy"},
+        {"rules.filters.requestHeaderModifier.", "headers"},
+        {"rules.filters.responseHeaderModifier.", "headers"},
+        {"rules.filters.requestMirror.", "mirror"}, {"rules.backendRefs.port", "port"},
+        /* VirtualService */
+        {"http.match.", "match"}, {"tcp.match.", "match"}, {"http.timeout", "timeout"},
+        {"http.retries.", "retries"}, {"http.rewrite.", "rewrite"}, {"http.headers.", "headers"},
+        {"http.route.headers.", "headers"}, {"http.corsPolicy.", "corsPolicy"},
+        /* HTTPProxy */
+        {"routes.timeoutPolicy.response", "timeout"}, {"routes.retryPolicy.", "retries"},
+        {"routes.services.port", "port"}};
+    /* clang-format on */
+
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
+        if (starts_with(s->text, fields[i].start))
+            return fields[i].field;
+    }
+    return NULL;
+}
+
+/* Labels and annotations go under `metadata_fields`. `remedy` is for settings without a field. */
+static void report_lost(const struct comparison *c, const struct compared *o, const char *verb,
+                        struct settings had, struct settings has, const char *metadata_fields,
+                        const char *remedy)
+{
+    const struct settings lost = settings_lost(&had, &has);
+    struct settings fields = {.arena = c->arena};
+    size_t metadata = 0;
+    const char *hint = "";
+
+    for (const struct setting *s = lost.first; s != NULL; s = s->next) {
+        metadata += starts_with(s->text, "label ") || starts_with(s->text, "annotation ") ||
+                    starts_with(s->text, "Kong plugin ");
+        if (field_for(s) != NULL)
+            settings_add(&fields, &(struct setting){.text = field_for(s)});
+    }
+    if (fields.count > 0)
+        hint = check_text(
+            c->p->c, "see whether spec.service can express what you need (%s); for the rest, %s",
+            settings_text(&fields), remedy);
+    else if (metadata < lost.count)
+        hint = check_text(c->p->c, "a Canary has no field for %s settings; if you need them, %s",
+                          metadata > 0 ? "the other" : "these", remedy);
+    if (metadata > 0)
+        hint = check_text(
+            c->p->c,
+            "labels and annotations may switch on authentication, so repeat them under %s%s%s",
+            metadata_fields, *hint ? "; " : "", hint);
+    report(c, o, verb, settings_text(&lost), hint);
+}
+
 static struct settings metadata_of(const struct comparison *c, const struct node *root)
 {
     struct settings s = {.arena = c->arena};
@@ -239,8 +301,8 @@ static bool is_address(const struct setting *s)
 }
 
 /* The operator copies the ports and some annotations, as long as the user's Service exists. */
-static const char *lost_behind_route(struct comparison *c, const struct node *service,
-                                     const struct settings *apex)
+static struct settings kept_behind_route(struct comparison *c, const struct node *service,
+                                         const struct settings *apex)
 {
     const struct settings had = service_settings(c, service, false);
     struct settings has = backend_settings(c);
@@ -252,7 +314,7 @@ static const char *lost_behind_route(struct comparison *c, const struct node *se
         if (is_address(s) || (is_copied && !settings_have(apex, s)))
             settings_add(&has, s);
     }
-    return lost_text(had, has);
+    return has;
 }
 
 static void compare_service(struct comparison *c, const struct summary *service)
@@ -263,27 +325,25 @@ static void compare_service(struct comparison *c, const struct summary *service)
 
     if (made == NULL)
         return;
-    report(c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
-           lost_text(service_settings(c, o.root, true), apex),
-           "repeat what you need in spec.service, with labels and annotations under apex; or "
-           "create your Service before the Canary in each new cluster");
+    report_lost(c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
+                service_settings(c, o.root, true), apex, "spec.service.apex",
+                "create your Service before the Canary in each new cluster, or " USE_IN_PLACE);
     report(c, &o, check_text(c->p->c, "creates Service %s in a new cluster with more", c->apex),
            lost_text(metadata_of(c, made), metadata_of(c, o.root)),
            "spec.service.apex applies to both the Service and the route; make sure that it suits "
            "the Service's other callers");
     if (c->cd->flags & CANARY_ROUTED)
-        report(
+        report_lost(
             c, &o,
             check_text(c->p->c, "routes to %s-primary and %s-canary, which lack", c->apex, c->apex),
-            lost_behind_route(c, o.root, &apex),
-            "repeat what you need in spec.service; labels and annotations may switch on "
-            "authentication, and go under primary and canary");
+            service_settings(c, o.root, false), kept_behind_route(c, o.root, &apex),
+            "spec.service.primary and spec.service.canary", USE_IN_PLACE);
 }
 
 /* ---- routes ---- */
 
 static void compare_route_settings(struct comparison *c, const struct compared *o,
-                                   const struct node *made, bool is_taken)
+                                   const struct node *made)
 {
     const struct settings backends = backend_settings(c);
     struct settings had = {.arena = c->arena};
@@ -295,17 +355,10 @@ static void compare_route_settings(struct comparison *c, const struct compared *
         if (starts_with(s->text, "Kong plugin ")) /* it runs for a backend as for a route */
             settings_add(&has, s);
     }
-    report(
-        c, o,
-        check_text(c->p->c, "writes its route without these settings of %s %s", kind_of(made),
-                   cross_text(c->p->x, o->name)),
-        lost_text(had, has),
-        check_text(c->p->c,
-                   "repeat what you need in spec.service%s; labels and annotations may switch on "
-                   "authentication, and go under apex",
-                   is_taken
-                       ? ", because a takeover keeps only some settings and a new cluster gets none"
-                       : " before you apply the Canary"));
+    report_lost(c, o,
+                check_text(c->p->c, "writes its route without these settings of %s %s",
+                           kind_of(made), cross_text(c->p->x, o->name)),
+                had, has, "spec.service.apex", USE_IN_PLACE);
 }
 
 static void report_excess(const struct comparison *c, const struct compared *o, const cJSON *reach,
@@ -327,7 +380,7 @@ static bool compare_route(struct comparison *c, const struct compared *o, const 
 
     if (json_bool(reach, "written", false) || !(is_replaced || reach_may_merge(own->child, reach)))
         return false;
-    compare_route_settings(c, o, made, is_taken);
+    compare_route_settings(c, o, made);
     if (is_taken)
         report_excess(
             c, o, reach, own, "replaces this route, and does not serve",
