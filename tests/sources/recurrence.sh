@@ -142,7 +142,7 @@ test_a_scenario_keeps_passing() {
     canary daily
     echo '{canary: canary.yaml, metrics: {request-success-rate: 100, request-duration: 700}, expect: {phase: Failed}}' >slow.yaml
     ask 1 tune slow.yaml --write
-    comments | grep 'the scenario slow.yaml'
+    comments | grep 'was rejected, because the Canary would fail .*the scenario slow.yaml'
     exits 0 "$coalmine" test slow.yaml
 }
 

@@ -127,13 +127,15 @@ static void note_rejection(struct search *s, const struct advice *a, const char 
 {
     struct strbuf text = STRBUF_INIT;
 
-    strbuf_adds(&text, "With ");
+    strbuf_adds(&text, "One candidate (");
     advice_add_changes(&text, a);
     if (lost) {
-        strbuf_adds(&text, ", it would no longer stop the incident of ");
+        strbuf_adds(&text,
+                    ") was rejected, because the Canary would no longer stop the incident of ");
         incident_time_add(&text, lost, lost->from_ms);
     } else {
-        strbuf_addf(&text, ", it would fail `coalmine test` (%s)", failure);
+        strbuf_addf(&text, ") was rejected, because the Canary would fail `coalmine test` (%s)",
+                    failure);
     }
     s->rejected = arena_printf(s->setup->arena, "%s.", strbuf_str(&text));
     strbuf_release(&text);
