@@ -150,6 +150,16 @@ static bool has_shorter_reading(const char *from, const char *to, const struct i
             (has_am_or_pm(to) && may_lack_am_or_pm(from)));
 }
 
+/* An end without a date may lie in the next day, unless the swapped period would be shorter. */
+static bool may_be_swapped(const struct typed_date *to, const struct incident_time *t)
+{
+    const ms_t local_ms = t->from_ms + zone_offset_ms(&to->zone, t->from_ms);
+    ms_t clock_ms;
+
+    return read_clock(to->text, &clock_ms) && clock_ms < local_ms % CALENDAR_DAY_MS &&
+           local_ms % CALENDAR_DAY_MS - clock_ms < CALENDAR_DAY_MS / 2;
+}
+
 static void split_period(struct arena *arena, const char *text, struct typed_date *ret_from,
                          struct typed_date *ret_to)
 {
@@ -191,6 +201,8 @@ const char *incident_time_read(struct arena *arena, const char *text, ms_t now_m
         return "the end must come after the beginning";
     if (has_shorter_reading(from.text, to.text, &t))
         return "only one of the times has AM or PM; add it to both, or use the 24-hour clock";
+    if (may_be_swapped(&to, &t))
+        return "the times may be swapped; put the earlier one first, or add the date of the end";
     if (t.to_ms - t.from_ms > INCIDENT_MAX_MS)
         return "an incident may last 7 days at most";
     t.offset_ms = zone_offset_ms(&from.zone, t.from_ms);

@@ -32,7 +32,7 @@ static char *trim(char *text)
 /* ---- zones ---- */
 
 /* CST, IST and BST are missing because each names several zones. */
-static bool read_abbreviation(const char *text, ms_t *ret_offset_ms)
+bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms)
 {
     static const struct {
         const char *name;
@@ -61,7 +61,7 @@ static bool read_zone(struct arena *arena, const char *text, struct zone *ret_zo
         ret_zone->first_offset_ms = (ms_t)(-1000 * t.seconds);
         return true;
     }
-    if (read_abbreviation(text, &ret_zone->first_offset_ms))
+    if (typed_date_abbreviation(text, &ret_zone->first_offset_ms))
         return true;
     return is_letter(*text) && strchr(text, '/') && zone_load(arena, text, ret_zone) == 0;
 }
@@ -96,6 +96,23 @@ static bool looks_like_period(const char *text, const char *zone, ms_t offset_ms
            (from <= to || to + 24 - from <= OVERNIGHT_HOURS_MAX);
 }
 
+/* `date` prints "14:02:00 UTC 2026". This turns it into "14:02:00 2026 UTC". */
+static void move_year_before_zone(char *clock)
+{
+    char year[sizeof " 2026"];
+    char *last = strrchr(clock, ' '), *zone;
+
+    if (!last || strlen(last) != strlen(" 2026") || strspn(last + 1, "0123456789") != 4)
+        return;
+    memcpy(year, last, sizeof year);
+    *last = '\0';
+    zone = strrchr(clock, ' ');
+    if (!zone || strlen(zone) <= strlen(" PM"))
+        zone = last;
+    memmove(zone + strlen(year), zone, strlen(zone) + 1);
+    memcpy(zone, year, sizeof year - 1);
+}
+
 struct typed_date typed_date_split(struct arena *arena, const char *text, size_t len)
 {
     struct typed_date date = {.text = "", .zone.name = ""};
@@ -105,6 +122,8 @@ struct typed_date typed_date_split(struct arena *arena, const char *text, size_t
     if (!copy)
         return date;
     colon = len <= TYPED_DATE_MAX ? strchr(trim(copy), ':') : NULL;
+    if (colon)
+        move_year_before_zone(colon);
     for (char *at = colon ? colon + 1 : NULL; at && *at; at++) {
         const char *name = is_digit(*at) || *at == ' ' ? NULL : arena_strdup(arena, at);
         struct zone zone;

@@ -17,6 +17,8 @@ struct typed_date {
 
 /* Splits the zone off the first `len` bytes. The text is empty if memory is out. */
 struct typed_date typed_date_split(struct arena *arena, const char *text, size_t len);
+/* The offset of a zone such as CET. Returns false if the name is unknown or ambiguous. */
+bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms);
 ms_t typed_date_to_utc(const struct typed_date *date, ms_t local_ms);
 /*
  * Reads a date with a time of day. Without a year it means the last such day, or is refused if
