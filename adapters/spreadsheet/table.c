@@ -457,6 +457,8 @@ static struct table_start start_of(const struct reading *r)
     start.kind = r->first.kind == TIME_CLOCK ? START_TIME_OF_DAY
                  : r->first.zoned            ? START_UTC
                                              : START_LOCAL;
+    for (int shift = 24; shift >= 0; shift -= 8) /* one letter in each byte */
+        start.zone[strlen(start.zone)] = (char)(r->first.named >> shift & 0x7f);
     if (r->date_line == 0 || !cell_time(&r->date, '.', r->order, &chosen))
         return start;
     for (enum date_order order = MONTH_FIRST; order < DATE_ORDERS; order++)
@@ -560,10 +562,11 @@ static int read_with(char separator, struct table *t, struct arena *arena,
     if (rc == 0)
         rc = read_rows(&r, t);
     t->unit = r.columns.unit;
-    t->doubt = r.columns.doubt;
+    t->choice = r.columns.choice;
     if (rc == 0 && r.columns.names > 0) {
         const struct cell name = cell_at(&r.header, r.columns.value);
 
+        t->choice.name = arena_printf(r.arena, "%.*s", (int)name.len, name.s);
         t->period_s = table_period_of(&name);
     }
     *ret_named = r.columns.names > 1;

@@ -49,6 +49,13 @@ struct table_start {
     /* Since midnight, or since 1970. A date such as 03/04/26 has up to three readings. */
     double seconds[3];
     size_t readings;
+    char zone[5]; /* a name such as CET behind local times, or "" */
+};
+/* How the column of values was chosen. Each text is in the arena, or NULL. */
+struct table_choice {
+    const char *name;
+    const char *others; /* if the column was guessed, the quoted names of the remaining ones */
+    const char *doubt;  /* a warning if plain numbers were preferred to the form's unit */
 };
 struct table {
     struct table_row *rows; /* freed by table_release */
@@ -56,8 +63,7 @@ struct table {
     double unit; /* seconds in one of the keys, as the name of their column ends; 0 = unsaid */
     struct table_start start;
     bool has_units; /* the values or the name of their column state a unit */
-    /* If plain numbers were preferred to a column with the form's unit, a warning; else NULL. */
-    const char *doubt;
+    struct table_choice choice;
     double period_s; /* 60 if the values are called "requests per minute"; 0 = unsaid */
 };
 struct table_error {

@@ -233,6 +233,18 @@ static struct candidates find_candidates(struct reading *r, const struct survey 
     return (struct candidates){found, second};
 }
 
+static void guess_values(struct reading *r, const struct survey *s, uint32_t column)
+{
+    struct columns *c = &r->columns;
+
+    c->value = column;
+    for (uint32_t i = 0; c->names > 0 && i < r->header.count; i++)
+        if (i != column && i != c->key && i != c->clock && s->columns[i].filled > 0)
+            c->choice.others =
+                c->choice.others ? arena_printf(r->arena, "%s, %s", c->choice.others, name_of(r, i))
+                                 : name_of(r, i);
+}
+
 /* Unless a name says it, the values are in the only other column of numbers. */
 static int find_values(struct reading *r, const struct survey *s)
 {
@@ -243,16 +255,16 @@ static int find_values(struct reading *r, const struct survey *s)
     if (r->form->column)
         return no_such_column(r);
     if (all.second == COLUMN_NONE) {
-        r->columns.value = all.first != COLUMN_NONE ? all.first : r->columns.key == 0;
+        guess_values(r, s, all.first != COLUMN_NONE ? all.first : r->columns.key == 0);
         return 0;
     }
     /* The only column without a unit comes first, because users' scenarios rely on that. */
     if (plain.first < all.first || plain.first == COLUMN_NONE || plain.second != COLUMN_NONE)
         return two_columns(r, "values", all.first, all.second, r->form->values[0]);
-    r->columns.value = plain.first;
-    r->columns.doubt = arena_printf(r->arena, "the values are read from column %s, not from %s",
-                                    name_of(r, plain.first),
-                                    name_of(r, all.first == plain.first ? all.second : all.first));
+    guess_values(r, s, plain.first);
+    r->columns.choice.doubt = arena_printf(
+        r->arena, "the values are read from column %s, not from %s", name_of(r, plain.first),
+        name_of(r, all.first == plain.first ? all.second : all.first));
     return 0;
 }
 

@@ -15,7 +15,7 @@ struct columns {
     bool key_named;      /* the header says which one holds the keys */
     double unit;         /* seconds in one of what the header says times are in; 0 = it does not */
     double value_factor; /* see table_factor_of() */
-    const char *doubt;   /* see struct table */
+    struct table_choice choice;
 };
 
 /* One way to read a table: with one separator. */

@@ -141,23 +141,30 @@ static bool is_word_byte(char c)
     return is_letter(c) || is_digit(c) || c & 0x80;
 }
 
-/* A unit stands in brackets or at the end. "5 s" is a window, "req/s" a rate, "web-us" a region. */
+/*
+ * A unit ends the name or a bracket. The first unit may stand anywhere if it is spelled out.
+ * "5 s" is a window, "req/s" a rate, "web-us" a region.
+ */
 static bool stands_as_unit(const struct cell *name, const struct cell *word,
-                           const struct cell *previous)
+                           const struct cell *previous, bool is_first)
 {
     const char *end = word->s + word->len, *before = word->s > name->s ? word->s - 1 : " ";
     const bool is_last = end == name->s + name->len || *end == '{';
+    const bool ends_bracket = !is_last && (*end == ')' || *end == ']');
     const bool is_vague = cell_is(word, "s") || cell_is(word, "us") || cell_is(word, "ns");
     double number;
 
     if ((is_vague && is_capital(*word->s)) || cell_is(previous, "by") || cell_is(previous, "per"))
         return false;
-    if (!is_last)
-        return (*end == ')' || *end == ']') &&
-               (*before == '(' || *before == '[' || cell_is(previous, "in"));
-    if (*before == '/' || (*before == ' ' && cell_is_number(previous, &number)))
+    if (ends_bracket && (*before == '(' || *before == '['))
+        return true;
+    if (!is_last && !ends_bracket && !(is_first && word->len >= strlen("seconds")))
         return false;
-    return !is_vague || *before == '_' || cell_is(previous, "in");
+    if (*before == '/' || (*before == ' ' && previous->s + previous->len == before &&
+                           cell_is_number(previous, &number)))
+        return false;
+    return !is_vague || (is_last && *before == '_') || cell_is(previous, "in") ||
+           (ends_bracket && *before == ' ' && cell_is(word, "s"));
 }
 
 static double duration_factor_of(const struct cell *name)
@@ -177,7 +184,7 @@ static double duration_factor_of(const struct cell *name)
             continue;
         seconds = table_unit_of(&word);
         /* Longer units mean something else, as in "latency (min)" and "p99, last hour". */
-        if (seconds > 0 && seconds <= 1 && stands_as_unit(name, &word, &previous))
+        if (seconds > 0 && seconds <= 1 && stands_as_unit(name, &word, &previous, factor <= 0))
             factor = 1000 * seconds;
         previous = word;
     }

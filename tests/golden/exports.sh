@@ -179,11 +179,13 @@ column() { # NAME GOOD BAD
 test_the_name_of_a_column_may_state_its_unit() {
     local name
     scenario Failed 2026-03-04T14:30:00Z request-duration 'max: 500'
-    for name in 'p99 (seconds)' 'p99 [s] of web' 'p99 in s' 'p99 sec' latencySeconds p99_s 'duration_seconds{le=1}'; do
+    for name in 'p99 (seconds)' 'p99 [s] of web' 'p99 in s' 'p99 sec' latencySeconds p99_s 'duration_seconds{le=1}' \
+        'http_request_duration_seconds p99' '"Latency (p99; seconds)"' 'Latency (0.99, s)'; do
         column "$name" 0.23 2.5
         says '✗ request-duration 2.5s'
     done
-    for name in 'p99 (ms)' 'latency (min)' web-us 'p99 (US)' 'max by (ns)' 'p99 [30s]' 'p99 over 30 seconds' '1000 * p99_seconds'; do
+    for name in 'p99 (ms)' 'latency (min)' web-us 'p99 (US)' 'max by (ns)' 'p99 [30s]' 'p99 over 30 seconds' '1000 * p99_seconds' \
+        'p99 (last 30 seconds)' 'max by (pod, ns)' 'p99 (ms) of duration_seconds p99' 'sec-gateway p99'; do
         column "$name" 230 2500
         says '✗ request-duration 2.5s'
     done
@@ -208,6 +210,64 @@ test_the_only_column_without_a_unit_has_the_values() {
     column 'Success;CPU' '99.9%;40' '93%;45'
     says '93.00% < min 99%'
     does_not_say warning
+}
+
+test_a_column_of_errors_is_no_success_rate() {
+    local clock
+    for clock in '' 2026-03-04T14:00:00Z; do
+        scenario Failed "$clock"
+        column 'Error rate' 0.1% 7%
+        says 'the column is called "Error rate"'
+        exits 1 "$coalmine" test --require-expect s.yaml
+    done
+    column 'Non-error rate' 20% 7%
+    exits 0 "$coalmine" test --require-expect s.yaml
+    scenario Failed '' errors 'max: 1'
+    sed -i 's/interval: 1m, thresholdRange/query: up, &/' s.yaml
+    column 'Error rate' 7 8
+    exits 0 "$coalmine" test --require-expect s.yaml
+}
+
+test_a_guessed_column_is_no_test_if_another_has_the_name_of_the_metric() {
+    scenario Failed 2026-03-04T14:00:00Z
+    column 'CPU;Success;Pods' '40%;99.9%;60' '45%;93%;45'
+    says 'read from column "Pods", not from "CPU", "Success"'
+    exits 1 "$coalmine" test --require-expect s.yaml
+    scenario Succeeded '' request-duration 'max: 500'
+    column 'Latency;Pods' '900 ms;60' '2 s;45'
+    exits 1 "$coalmine" test --require-expect s.yaml
+}
+
+test_a_success_rate_above_100_is_no_test() {
+    local source
+    rates 1150 1150
+    for source in '{csv: export.csv}' 1150; do
+        scenario Succeeded '' request-success-rate 'min: 99' "$source"
+        passes
+        says 'was 1150, but a success rate cannot be above 100'
+        exits 1 "$coalmine" test --require-expect s.yaml
+    done
+}
+
+test_a_passing_test_says_that_the_clock_is_outside_the_rows() {
+    rates 99.9 93
+    scenario Succeeded 2026-03-05T14:30:00Z
+    exits 0 "$coalmine" test --require-expect s.yaml
+    says 'export.csv: the run began at the first row, because clock is outside the rows'
+}
+
+test_rows_with_a_named_zone_are_not_shown_as_utc() {
+    local zone
+    for zone in IST= CET=+01:00; do
+        rows "2026-03-04 14:MM:00 ${zone%=*}" 99.9 93 >export.csv
+        scenario Succeeded 2026-03-04T14:00:00Z
+        passes
+        [ "$zone" = IST= ] || says 'clock was read as a time in CET'
+        equals "$(sed -n 's/.*set clock: //p' "$out")" "2026-03-04T14:30:00${zone#*=}"
+        scenario Failed "2026-03-04T14:30:00${zone#*=}"
+        passes
+        does_not_say 'clock was read'
+    done
 }
 
 test_rows_that_recover_during_the_release_are_named() {

@@ -58,7 +58,7 @@ is_doubted() { # WARNING
     exits 0 "$coalmine" simulate s.yaml
     says "$1"
     exits 1 "$coalmine" test --require-expect s.yaml
-    says 'its rollback has a cause that it does not state'
+    says 'its result has a cause that it does not state'
     says "$1"
 }
 errors='versions: {v2: {errors: 3%}}'
@@ -169,7 +169,7 @@ test_plain_values_feed_a_metric_that_counts_requests() {
 test_scenarios_in_a_list_get_a_message() {
     local key
     rate 99 97
-    for key in '' tests:; do
+    for key in '' tests: scenarios: canaries: run:; do
         { echo "$key" && sed '1s/^/- /; 2,$s/^/  /' s.yaml; } >list.yaml
         exits 0 "$coalmine" test .
         says 'list.yaml:1: scenarios in a list cannot be run'
@@ -180,6 +180,9 @@ test_scenarios_in_a_list_get_a_message() {
         exits 3 "$coalmine" test list.yaml
         says 'give each scenario its own file'
     done
+    echo 'suite: {cases: [{canary: c.yaml, metrics: {request-success-rate: 97}}]}' >list.yaml
+    exits 1 "$coalmine" test --require-expect .
+    says 'scenarios in a list cannot be run'
     echo 'tests: [{name: of another tool, expect: {status: 200}}]' >list.yaml
     exits 0 "$coalmine" test --require-expect .
     does_not_say list.yaml

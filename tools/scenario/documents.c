@@ -163,19 +163,30 @@ static bool lists_scenario(const struct node *list)
     const struct node *item;
 
     for (size_t i = 0; (item = node_item(list, i)) != NULL; i++)
-        if ((node_get(item, "expect") || node_get(item, "timeline") || node_get(item, "runs")) &&
+        if ((node_get(item, "expect") || node_get(item, "timeline") || node_get(item, "runs") ||
+             (has_only_scenario_keys(item) &&
+              (node_get(item, "metrics") || node_get(item, "model")))) &&
             is_meant_as_scenario(item, false))
             return true;
     return false;
 }
 
+/* Runs and steps have `expect` too. If their key is misspelt, "unknown field" says it better. */
+static bool is_part_of_scenario(const struct member *m)
+{
+    static const char *const lists[] = {"runs", "timeline", NULL};
+
+    return is_one_of(m->key, lists) ||
+           (nearest_name(m->key, m->key_len, lists) && !node_get(node_item(m->value, 0), "canary"));
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): the parser limits how deep maps are */
 bool is_list_of_scenarios(const struct node *root)
 {
     for (size_t i = 0; root->kind == NODE_MAP && !is_object(root) && i < root->u.map.count; i++) {
         const struct member *m = &root->u.map.members[i];
 
-        /* A misspelt `runs` gets a better message as an unknown field. */
-        if (!nearest_name(m->key, m->key_len, scenario_keys) && lists_scenario(m->value))
+        if (!is_part_of_scenario(m) && is_list_of_scenarios(m->value))
             return true;
     }
     return lists_scenario(root);

@@ -2,11 +2,13 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "engine/duration.h"
 #include "engine/num.h"
+#include "tools/scenario/typed_date.h"
 
 #define NO_ROW SIZE_MAX
 
@@ -27,7 +29,8 @@ void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms)
     const ms_t span_ms = e->samples.points[e->samples.count - 1].at_ms;
     const bool has_dates = start->kind == START_LOCAL || start->kind == START_UTC;
 
-    e->zone_ms = zone_ms;
+    if (!typed_date_abbreviation(start->zone, &e->zone_ms))
+        e->zone_ms = zone_ms;
     e->first_ms = first_row_ms(start, 0, zone_ms);
     e->misses_clock = clock_ms > 0 && start->kind != START_UNKNOWN;
     for (size_t i = 0; has_dates && e->misses_clock && i < start->readings; i++) {
@@ -38,16 +41,18 @@ void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms)
             e->first_ms = first_ms;
             e->source.start_ms = -skipped_ms;
             e->misses_clock = false;
+            e->ignores_zone = e->zone_ms != zone_ms;
         }
     }
 }
 
-/* A date is spelled as `clock` accepts it. */
+/* A date is spelled as `clock` accepts it, and has no offset if the rows name an unknown zone. */
 static void add_time(struct strbuf *out, const struct metric_export *e, size_t row)
 {
     const ms_t at_ms = e->samples.points[row].at_ms;
     const int zone_min = (int)(e->zone_ms / 60000);
     char date[KUBE_TIME_MAX];
+    ms_t unused;
 
     if (e->samples.start.kind == START_UNKNOWN) {
         strbuf_adds(out, duration_text(at_ms).text);
@@ -56,6 +61,8 @@ static void add_time(struct strbuf *out, const struct metric_export *e, size_t r
     kube_time_format(date, e->first_ms + at_ms);
     if (e->samples.start.kind == START_TIME_OF_DAY)
         strbuf_addf(out, "%.8s", date + sizeof "2026-03-04");
+    else if (*e->samples.start.zone && !typed_date_abbreviation(e->samples.start.zone, &unused))
+        strbuf_addf(out, "%.19s", date);
     else if (zone_min == 0)
         strbuf_adds(out, date);
     else
@@ -262,6 +269,40 @@ static void tell_recovery(struct strbuf *out, const struct usage *u)
     strbuf_adds(out, "; if a revert did that, delete the later rows and set lookback: 24h\n");
 }
 
+/* Adds nothing if the run began at the row that `clock` means. */
+static void add_clock_line(struct strbuf *out, const struct metric_export *e, const char *label,
+                           const char *separator)
+{
+    if (!e->misses_clock && !e->ignores_zone)
+        return;
+    quote_line(out, label);
+    strbuf_adds(out, separator);
+    if (e->ignores_zone) {
+        strbuf_addf(out, "clock was read as a time in %s, like the rows; write it in that zone\n",
+                    e->samples.start.zone);
+        return;
+    }
+    strbuf_adds(out, "the run began at the first row, because ");
+    if (e->samples.start.kind == START_TIME_OF_DAY) {
+        strbuf_adds(out, "the rows have no dates to compare clock with");
+    } else {
+        strbuf_adds(out, "clock is outside the rows, which are ");
+        add_span(out, e, 0, e->samples.count - 1);
+    }
+    strbuf_addc(out, '\n');
+}
+
+static bool tell_clock(struct strbuf *out, const struct usage *u)
+{
+    add_clock_line(out, u->export, u->export->path, ": ");
+    return true;
+}
+
+void exports_tell_clock(struct strbuf *out, const struct scenario *s, const struct record *record)
+{
+    (void)tell_each(out, s, record, tell_clock);
+}
+
 static bool tell_rows(struct strbuf *out, const struct usage *u)
 {
     const struct metric_export *e = u->export;
@@ -276,16 +317,7 @@ static bool tell_rows(struct strbuf *out, const struct usage *u)
         add_span(out, e, u->first, u->last);
     }
     strbuf_addc(out, '\n');
-    if (e->misses_clock) {
-        strbuf_adds(out, "  the run began at the first row, because ");
-        if (e->samples.start.kind == START_TIME_OF_DAY) {
-            strbuf_adds(out, "the rows have no dates to compare clock with");
-        } else {
-            strbuf_adds(out, "clock is outside the rows, which are ");
-            add_span(out, e, 0, e->samples.count - 1);
-        }
-        strbuf_addc(out, '\n');
-    }
+    add_clock_line(out, e, "", "  ");
     tell_missed_rows(out, u);
     tell_recovery(out, u);
     return true;
@@ -294,6 +326,58 @@ static bool tell_rows(struct strbuf *out, const struct usage *u)
 void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record)
 {
     (void)tell_each(out, s, record, tell_rows);
+}
+
+/* ---- the names of columns ---- */
+
+/* Does `name` contain one of these parts, in any case? It may be NULL. */
+static bool mentions(const char *name, const char *const *parts)
+{
+    for (; name && *name; name++)
+        for (const char *const *part = parts; *part; part++)
+            if (strncasecmp(name, *part, strlen(*part)) == 0)
+                return true;
+    return false;
+}
+
+static bool is_success_rate(const struct usage *u)
+{
+    const struct threshold_range b = bounds_of(u);
+
+    return metric_is_success_rate(u->metric) || (b.has_min && min_is_percentage(b.min));
+}
+
+static bool names_metric(const struct usage *u, const char *name)
+{
+    static const char *const durations[] = {
+        "latency", "duration", "response time", "responsetime", "response_time", "p9", NULL};
+    static const char *const successes[] = {"success", "availability", "2xx", NULL};
+    static const char *const refusals[] = {"4xx", NULL};
+
+    if (u->export->unit == TABLE_MILLISECONDS)
+        return mentions(name, durations);
+    if (u->metric->is_refusal_rate)
+        return mentions(name, refusals);
+    return is_success_rate(u) && mentions(name, successes);
+}
+
+/* Does the name say errors, although the metric counts successes? */
+static bool names_opposite(const struct usage *u, const char *name)
+{
+    static const char *const errors[] = {"error", "fail", "5xx", NULL};
+    static const char *const negations[] = {"non",    "no ", "not ", "without", "free",
+                                            "budget", "!",   "1 -",  "100 -",   NULL};
+
+    return is_success_rate(u) && mentions(name, errors) && !mentions(name, negations) &&
+           !names_metric(u, name);
+}
+
+static bool names_point_elsewhere(const struct usage *u)
+{
+    const struct table_choice *c = &u->export->samples.choice;
+
+    /* If both names fit, the unit speaks for the other column. */
+    return names_metric(u, c->others) && (c->doubt || !names_metric(u, c->name));
 }
 
 /* ---- warnings ---- */
@@ -315,8 +399,8 @@ static void count_values(const struct samples *all, size_t *ret_small, size_t *r
     }
 }
 
-/* The service was healthy before the deploy, so such a file has some other quantity. */
-static bool fails_before_the_clock_too(const struct usage *u)
+/* Is every row out of bounds? `ret_first_ms` is the scenario time of the first one. */
+static bool all_rows_fail(const struct usage *u, ms_t *ret_first_ms)
 {
     const struct metric_points *m = &u->export->source;
     struct stretch s;
@@ -324,8 +408,10 @@ static bool fails_before_the_clock_too(const struct usage *u)
 
     for (size_t row = 0; row < m->count; row++)
         values += !num_is_nan(m->points[row].value);
-    return next_stretch(u, 0, &s) && s.count == values &&
-           m->start_ms + m->points[s.first].at_ms < 0;
+    if (!next_stretch(u, 0, &s) || s.count != values)
+        return false;
+    *ret_first_ms = m->start_ms + m->points[s.first].at_ms;
+    return true;
 }
 
 /* Returns true if the file would fail any sensible bound. */
@@ -333,9 +419,18 @@ static bool warn_of_scale(struct strbuf *out, const struct usage *u)
 {
     const struct threshold_range b = bounds_of(u);
     const bool has_decided = u->was_rolled_back && u->has_failed && !u->metric->observe_only;
-    const bool always_fails = has_decided && fails_before_the_clock_too(u);
+    ms_t first_ms = 0;
+    const bool all_fail = has_decided && all_rows_fail(u, &first_ms);
+    const bool always_fails = all_fail && first_ms < 0; /* although the service was healthy then */
     size_t small, large;
 
+    if (all_fail && names_opposite(u, u->export->samples.choice.name)) {
+        begin_warning(out, u);
+        strbuf_adds(out, "every row is out of bounds, and the column is called \"");
+        quote_line(out, u->export->samples.choice.name);
+        strbuf_adds(out, "\". The metric counts successes, so export 100% minus the errors\n");
+        return true;
+    }
     count_values(&u->export->samples, &small, &large);
     if (has_decided && b.has_min && b.min > 1 && b.min <= 100 && small > 0 && large == 0) {
         begin_warning(out, u);
@@ -386,15 +481,22 @@ static void warn_of_missing_value(struct strbuf *out, const struct usage *u)
 static bool warn(struct strbuf *out, const struct usage *u)
 {
     const bool is_misread = warn_of_scale(out, u);
+    const bool is_wrong_column = names_point_elsewhere(u);
+    const struct table_choice *choice = &u->export->samples.choice;
 
-    if (u->export->samples.doubt) {
+    if (is_wrong_column || choice->doubt) {
         begin_warning(out, u);
-        quote_line(out, u->export->samples.doubt);
+        if (is_wrong_column) {
+            strbuf_adds(out, "the values are read from column \"");
+            quote_line(out, choice->name ? choice->name : "");
+            strbuf_adds(out, "\", not from ");
+        }
+        quote_line(out, is_wrong_column ? choice->others : choice->doubt);
         strbuf_adds(out, ". Choose the column with {csv: FILE, name: COLUMN}\n");
     }
     if (u->was_rolled_back && u->lacked_value && !u->metric->observe_only)
         warn_of_missing_value(out, u);
-    return is_misread;
+    return is_misread || is_wrong_column;
 }
 
 bool exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record)

@@ -18,9 +18,10 @@ struct metric_export {
     enum table_unit unit; /* of a built-in metric */
     struct samples samples;
     struct metric_points source;
-    ms_t first_ms; /* the time of the first row, in the zone of `clock` */
-    ms_t zone_ms;  /* of `clock`, east of UTC */
+    ms_t first_ms; /* the time of the first row, in the zone of `zone_ms` */
+    ms_t zone_ms;  /* east of UTC: of the zone that the rows name, or else of `clock` */
     bool misses_clock;
+    bool ignores_zone; /* `clock` chose the rows, although they name another zone */
 };
 
 /*
@@ -32,9 +33,12 @@ void export_align(struct metric_export *e, ms_t clock_ms, ms_t zone_ms);
 
 /* Adds lines that say which rows the run used, and which rows out of bounds it did not. */
 void exports_tell_rows(struct strbuf *out, const struct scenario *s, const struct record *record);
+/* Adds a line for each file that `clock` does not fit. exports_tell_rows() says that too. */
+void exports_tell_clock(struct strbuf *out, const struct scenario *s, const struct record *record);
 /*
  * Adds a line for each file whose form, and not its service, may have decided the release. Returns
- * true if a file with the wrong scale or quantity has caused a rollback.
+ * true if a file with the wrong scale or quantity has caused a rollback, or if the names of
+ * its columns contradict the guessed one.
  */
 bool exports_warn(struct strbuf *out, const struct scenario *s, const struct record *record);
 

@@ -15,7 +15,7 @@ struct points {
     struct series_error *error;
     struct table_start start;
     bool has_units;
-    const char *doubt;
+    struct table_choice choice;
 };
 
 static int fail(struct points *p, uint32_t line, size_t col, const char *what)
@@ -79,7 +79,7 @@ static int finish(struct points *p, struct samples *ret_samples)
         return fail(p, 1, 1, "no samples");
     if (gaps == p->count)
         return fail(p, 1, 1, "no values: all samples are NaN");
-    *ret_samples = (struct samples){p->items, p->count, p->start, p->has_units, p->doubt};
+    *ret_samples = (struct samples){p->items, p->count, p->start, p->has_units, p->choice};
     return 0;
 }
 
@@ -118,7 +118,7 @@ int csv_parse(struct arena *arena, const char *text, size_t len, const char *col
     }
     p.start = table.start;
     p.has_units = table.has_units;
-    p.doubt = table.doubt;
+    p.choice = table.choice;
     table_release(&table);
     return rc == 0 ? finish(&p, ret_samples) : rc;
 }

@@ -41,7 +41,7 @@ struct samples {
     size_t count; /* at least 1 */
     struct table_start start;
     bool has_units;    /* the file states the unit of its values */
-    const char *doubt; /* about the choice of the column, or NULL */
+    struct table_choice choice;
 };
 
 /*

@@ -163,6 +163,29 @@ static bool say_cause(struct strbuf *out, const struct inquiry *q)
     return say_gap(out, q) || say_default_answer(out, q);
 }
 
+/* ---- impossible values ---- */
+
+#define RATE_MAX 100.001 /* rounding may leave a rate a little above 100 */
+
+static bool warn_of_impossible_rate(struct strbuf *out, const struct record *record)
+{
+    for (size_t i = 0; i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+        const struct metric_spec *m;
+
+        if (row->kind != ROW_CHECK || !row->u.check.has_value || !(row->u.check.value > RATE_MAX))
+            continue;
+        m = &row->spec->analysis.metrics[row->u.check.index];
+        if (!metric_is_success_rate(m) || m->template_name || (m->query && *m->query))
+            continue;
+        strbuf_addf(out, "warning: %s was ", m->name);
+        strbuf_add_float(out, row->u.check.value);
+        strbuf_adds(out, ", but a success rate cannot be above 100\n");
+        return true;
+    }
+    return false;
+}
+
 bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                  const struct record *record)
 {
@@ -170,6 +193,7 @@ bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scen
     struct strbuf line = STRBUF_INIT;
     bool is_unstated = exports_warn(out, s, record);
 
+    is_unstated = warn_of_impossible_rate(out, record) || is_unstated;
     for (size_t i = 0; i < record->count; i++) {
         const struct row *row = &record->rows[i];
 

@@ -32,7 +32,7 @@ const struct stated_metric *stated_find(const struct stated *stated, const char 
 
 /*
  * Adds a line "warning: …" for each doubt about a verdict, those of exports_warn() included.
- * Returns true if a release was rolled back for a cause that the scenario does not state.
+ * Returns true if a verdict has a cause that the scenario does not state.
  */
 bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                  const struct record *record);

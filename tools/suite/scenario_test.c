@@ -6,6 +6,7 @@
 #include "adapters/base/quote.h"
 #include "tools/files/scenario_file.h"
 #include "tools/scenario/endings.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/show.h"
 #include "tools/scenario/stated.h"
 #include "tools/scenario/wordings.h"
@@ -47,14 +48,15 @@ bool suite_play(struct player *p, const struct scenario_run *run, struct canary_
     return true;
 }
 
-/* A test that expects a rollback may pass for the wrong reason. */
+/* A test may pass for the wrong reason. */
 static void note_warnings(struct test_case *c, const struct scenario *s,
                           const struct scenario_run *run, const struct record *record)
 {
     struct strbuf lines = STRBUF_INIT;
 
+    exports_tell_clock(&lines, s, record);
     if (stated_warn(&lines, s, run, record) && !c->idle)
-        c->idle = "its rollback has a cause that it does not state";
+        c->idle = "its result has a cause that it does not state";
     for (const char *line = strbuf_str(&lines); *line; line = line_end(line))
         suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
     strbuf_release(&lines);
