@@ -104,6 +104,7 @@ struct job {
     uint64_t seq;      /* counts the Canaries in the order in which they came */
     revision_t uid;    /* of the Canary that the watch showed last */
     revision_t loaded; /* the uid of the Canary whose status the rollout holds; 0 = none yet */
+    bool deleting;     /* the watch has shown its deletionTimestamp */
     bool gone;         /* the Canary is deleted, but a task still has work to do on it */
     struct rollout *rollout; /* as the last tick left it */
     struct job_spec *spec;   /* NULL at rest */

@@ -14,6 +14,7 @@
 #include "adapters/base/release_record.h"
 #include "adapters/operator/target_version.h"
 #include "engine/enough_pods.h"
+#include "engine/facts.h"
 
 /* ---- the target as it was seen last ---- */
 
@@ -328,12 +329,16 @@ int64_t pods_due_recall(struct op_tick *t)
     const struct clock *clock = t->op->o.clock;
     cJSON *state = state_now(t);
     int64_t due_ms = json_int(state, "podsDue", 0), wall_ms = clock->wall_ms(clock->self);
+    /* After a second deploy, the wait may last until the progress deadline. */
+    const bool may_wait_longer = phase_facts[t->status.phase] & F_ANALYSING;
+    const int64_t age_ms_max =
+        PODS_WAIT_MS_MAX + (may_wait_longer ? (int64_t)t->spec->progress_deadline_s * 1000 : 0);
 
     t->job->keep->pods_late = json_bool(state, "podsLate", false) && is_under_way(&t->status);
     json_free(state);
     if (t->job->keep->pods_late)
         return 1; /* long ago */
-    if (due_ms < wall_ms - PODS_WAIT_MS_MAX || due_ms > wall_ms + PODS_WAIT_MS_MAX)
+    if (due_ms < wall_ms - age_ms_max || due_ms > wall_ms + PODS_WAIT_MS_MAX)
         return 0; /* the note is of an earlier wait, or of another clock */
     due_ms = op_now_ms(t->op) + (due_ms - wall_ms);
     return due_ms > 0 ? due_ms : 1;

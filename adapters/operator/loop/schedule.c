@@ -67,6 +67,7 @@ static void job_changed(struct job *j, const cJSON *canary)
     bool deleting = canary_is_deleted(canary);
     bool revert = canary_glance(canary).reverts || in_place_target(canary) != NULL;
 
+    j->deleting = deleting;
     if (spec_changed(j, canary) || (!deleting && revert && !has_finalizer(canary)))
         job_look_again(j, INT64_MIN);
     if (deleting) {
