@@ -1,8 +1,9 @@
 /*
- * engine/duration.h — the one spelling of a length of time in text that people read. It is the
- * spelling of a manifest, so whatever Coalmine prints can be pasted into one.
+ * engine/duration.h — formats a duration as a manifest spells it, so that whatever Coalmine prints
+ * can be pasted into a manifest.
  *
- * Events, alerts and golden traces are matched by users' scripts and tests. They keep their own.
+ * Events, alerts and golden traces keep their own formats, because users' scripts and tests match
+ * them.
  */
 #ifndef COALMINE_ENGINE_DURATION_H
 #define COALMINE_ENGINE_DURATION_H

@@ -1,6 +1,9 @@
 /*
- * engine/evidence.h — what an answer proves about the new version, as opposed to the service, its
- * traffic or chance. engine/metric_check.h measures and judges by it.
+ * engine/evidence.h — tells whether a bad or empty metric result is the new version's fault.
+ *
+ * The cause may also be a problem that the primary shares, low traffic, or chance.
+ * engine/metric_check.h uses these rules to choose its queries, and engine/metric_judge.h to reach
+ * a verdict.
  */
 #ifndef COALMINE_ENGINE_EVIDENCE_H
 #define COALMINE_ENGINE_EVIDENCE_H
@@ -17,57 +20,64 @@ bool evidence_needs_primary(const struct metric_spec *m, const struct answer *a)
 /* Was the primary measured, and out of bounds too? */
 bool evidence_is_shared(const struct metric_spec *m, const struct answer *a);
 
-/* Does the primary excuse this answer only with a like share of bad requests? */
+/*
+ * Must the two sides' percentages of bad requests be compared? The primary then excuses the canary
+ * only if they are similar.
+ */
 bool evidence_compares_shares(const struct metric_spec *m, const struct answer *a);
-/* Compare those shares. `a` has the requests of both sides, where they are known. */
+/* Compare the percentages of bad requests. `a` has both sides' request counts, if known. */
 enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a);
-/* Does the primary's value excuse one that is out of bounds? */
+/* Does the primary's value excuse a canary value that is out of bounds? */
 bool evidence_excuses(const struct metric_spec *m, const struct answer *a);
 
 #define DISASTER_ERRORS_MIN 5
-/* The percentage of failed requests at which a disaster begins. */
+/* The percentage of failed requests from which a single check rolls back (a "disaster"). */
 double evidence_disaster_percent(const struct judge_spec *judge);
 bool evidence_is_disaster(const struct metric_spec *m, const struct answer *a);
 
 /* Is the value too high, while the check still gathers requests? */
 bool evidence_may_be_certain(const struct metric_spec *m, const struct answer *a);
 /*
- * If all requests that a check still lacks are fast, its `quantile` ends as this lower quantile of
- * the requests so far. A driver that finds that one too high as well sets answer.is_certain.
- * 0 = so few requests decide nothing.
+ * The best case for a latency check that still lacks requests. If all missing requests are fast,
+ * the final `quantile` equals the returned, lower quantile of the requests so far. If even that
+ * value is too high, the check cannot pass, and answer.is_certain is set. Returns 0 if there are
+ * too few requests to tell.
  */
 double evidence_best_quantile(const struct judge_spec *judge, double quantile, uint64_t requests);
 
-/* ---- silence: an empty answer, or a gathered count that stands still ---- */
+/* ---- silence: an empty result, or a request count that has stopped growing ---- */
 
 /*
- * The surprise of a silence is -ln of its chance for a healthy version. The limit is one in a
- * million, because a release that waits at a gate has thousands of checks.
+ * "Surprise" is -ln of the probability that a healthy version is silent for so long. The limit is
+ * one in a million, because a release that waits at a gate has thousands of checks.
  */
 #define SURPRISE_LIMIT 13.815
 
 enum silence {
     SILENCE_NONE,
-    SILENCE_UNCOUNTED, /* nobody knows how many requests were due */
+    SILENCE_UNCOUNTED, /* the expected number of requests is unknown */
     SILENCE_BY_CHANCE,
     SILENCE_BEYOND_CHANCE,
 };
 
-/* Who was sent to the canary in the window of an answer. */
+/* The traffic that the canary had during a query's window. `watching` = in the bake time. */
 struct audience {
     int32_t weight;
     bool watching;
     ms_t window_ms;
 };
 
-/* Give it each answer of a metric that could be read. `state` keeps the sums between them. */
+/* Classify a silence. Call it for every readable answer, because `state` keeps running sums. */
 enum silence evidence_of_silence(struct judge_state *state, const struct spec *spec,
                                  const struct metric_spec *m, struct audience audience,
                                  const struct answer *a);
-/* Does the next step bring all users? Then only this one can tell how many requests are due. */
+/*
+ * Must this check measure the total request rate? It must if the next step gives the canary all
+ * traffic, because an idle primary cannot show how many requests to expect.
+ */
 bool evidence_needs_traffic(const struct spec *spec, const struct metric_spec *m, int32_t weight,
                             bool watching);
-/* So many requests in a window, as answer.traffic_per_hour. 0 stands for the default window. */
+/* Convert requests in a window to answer.traffic_per_hour. window_ms 0 = the default window. */
 uint64_t evidence_traffic(double requests, ms_t window_ms);
 
 #endif

@@ -1,5 +1,7 @@
 /*
- * engine/fleet.h — what rollouts decide together: groups, and turns under a limit.
+ * engine/fleet.h — coordinates rollouts: release groups, and limits on concurrent rollouts.
+ *
+ * A "turn" is one slot under such a limit. To "call" a member is to request an early tick for it.
  *
  * A rollout knows only itself. Where others matter, it asks ASK_OTHERS (tick/group.c), and the
  * driver passes that to fleet_answer(). After a restart the fleet follows from the rollouts as they
@@ -19,7 +21,7 @@
 #include "engine/heap.h"
 #include "engine/text.h"
 
-/* Each tick of a member looks at all the others. A larger group starts no release. */
+/* A larger group starts no release, because each tick of a member visits all the others. */
 #define GROUP_MEMBERS_MAX 100
 
 struct fleet_group {
@@ -56,8 +58,8 @@ struct fleet_member {
     const char *name, *ns;
     struct rollout *rollout;
     struct fleet_namespace *space; /* NULL = no limit applies */
-    void *owner;                   /* the driver's own */
-    bool stuck; /* the driver's finding: the release has stopped, and a person must repair it */
+    void *owner;                   /* for the driver's use */
+    bool stuck; /* set by the driver: the release has stopped, and a person must repair it */
     struct release_set set; /* the driver stores it with the status, and loads it with the status */
 
     uint64_t id;
@@ -93,13 +95,16 @@ void fleet_set_group(struct fleet *f, struct fleet_member *m, struct fleet_group
 /* A hash of "NAMESPACE/NAME". */
 uint64_t fleet_member_id(const struct fleet_member *m);
 /*
- * Say what a member's target is now. Do so before each fleet_update() and at each call, even if the
- * member has no tick. Otherwise its group takes a new revision that waits there for none.
+ * Report a member's current target. Do so before each fleet_update() and whenever the member is
+ * called, even if no tick follows. Otherwise the group overlooks a revision that waits to start.
  * While the member is being installed, pass 0 unless its target differs from its primary.
  */
 void fleet_saw_target(struct fleet_member *m, revision_t target, revision_t configs);
 
-/* How far has a member got? A member that has passed may move once no other has a lower number. */
+/*
+ * A member's progress as a number. After a passed check, the member may advance once no other
+ * member has a lower number.
+ */
 #define FLEET_PROGRESS_DONE INT32_MAX /* it has nothing to release, or is being promoted */
 int32_t fleet_progress(const struct fleet_member *m);
 
@@ -118,7 +123,7 @@ struct fleet_member *fleet_next_called(struct fleet *f);
  * Is the called tick still wanted? `ret_restarts` says whether it restarts the member's interval.
  */
 bool fleet_call_stands(const struct fleet_member *m, bool *ret_restarts);
-/* Must the member go back with its group now? Then give up a check that its tick waits for. */
+/* Must the member roll back with its group now? If so, cancel the check that its tick waits for. */
 bool fleet_call_is_urgent(const struct fleet_member *m);
 
 #endif

@@ -24,8 +24,8 @@ void fleet_call(struct fleet *f, struct fleet_member *m, enum tick_kind kind);
 
 /*
  * What the group wants of a member. A member is called once for each new request, so calls cannot
- * loop. A member at rest looks at its target at each step of the others, because its own interval
- * may be much longer.
+ * loop. An idle member checks its target at each step of the others, because its own interval may
+ * be much longer.
  */
 enum group_request {
     REQUEST_NONE,
@@ -42,8 +42,8 @@ enum outcome group_answer(struct fleet_member *m, const struct ask *ask, struct 
 /* Call the members that have something new to do. */
 void group_update(struct fleet *f, struct fleet_group *group);
 /*
- * At the start of a regular tick, forget the member's request in a rollback. It is then called
- * again if the request is still open.
+ * Call this at the start of a regular tick. It clears a request that belongs to a group rollback,
+ * so that the member is called again if the request still applies.
  */
 void group_remind(struct fleet_member *m);
 
@@ -54,17 +54,17 @@ bool member_has_news(const struct fleet_member *m);
 /* Is a member at rest about to start, so that the others have to wait for it? */
 bool member_is_expected(const struct fleet_member *m);
 
-/* Which member keeps this one's set from being released, and why? `by` is NULL if none does. */
+/* The member that blocks the release of m's set, and the reason. `by` is NULL if none does. */
 struct set_hold {
     const struct fleet_member *by;
     const char *why;
 };
 struct set_hold set_hold_of(const struct fleet_member *m);
-/* Is a member of this one's set under way? */
+/* Is any member of m's set waiting to start, or being analysed? */
 bool set_is_under_way(const struct fleet_member *m);
 /*
- * May the member start without its set? A person's retry may, and so may a return to an earlier
- * version and the repair of a broken primary.
+ * May the member start without the rest of its set? Yes for a retry command, the repair of a broken
+ * primary and, with `reverts_pass`, a return to an earlier version.
  */
 bool may_leave_set(const struct fleet_member *m, bool reverts_pass);
 void set_update(struct fleet_member *m);

@@ -1,5 +1,4 @@
-/* engine/hook_time.h — how long a webhook may take. The operator waits so long, and the prover
- * counts it. */
+/* engine/hook_time.h — webhook timeouts and retry delays, shared by the operator and the prover. */
 #ifndef COALMINE_ENGINE_HOOK_TIME_H
 #define COALMINE_ENGINE_HOOK_TIME_H
 

@@ -1,9 +1,9 @@
 /*
- * engine/metric_check.h — one metric in one check, and what is measured for it.
+ * engine/metric_check.h — collects the measurements that one metric needs in one check.
  *
- * The operator, the simulator and the sweeps all go this way. A driver asks for the canary's value,
- * and lets metric_measure() complete that answer through its reader. The tick, or a run of a sweep,
- * then gets the verdict from engine/metric_judge.h.
+ * The operator, the simulator and the sweeps share this code. A driver queries the canary's value.
+ * metric_measure() then adds request counts and the primary's value as needed, through the driver's
+ * metric_reader. engine/metric_judge.h turns the completed answer into a verdict.
  */
 #ifndef COALMINE_ENGINE_METRIC_CHECK_H
 #define COALMINE_ENGINE_METRIC_CHECK_H
@@ -15,11 +15,11 @@ struct metric_check {
     const struct metric_spec *metric;
     enum metric_ask query;
     int32_t weight;           /* of the routes; 0 if no release is under way */
-    struct audience audience; /* whom the answer covers */
+    struct audience audience; /* the canary's traffic during the query's window */
     bool awaits_traffic; /* the release has ended for lack of requests, and may be tried again */
     bool is_warming_up;  /* the check lies in the warm-up of new pods */
     bool was_unread;     /* the check before could not read its metrics */
-    bool explains_end;   /* a failure ends the release, and its reason tells of the primary */
+    bool explains_end;   /* a failure ends the release, so measure the primary for the report */
 };
 
 /* The check that the open ASK_METRIC belongs to. `window_ms` is the window of its query. */
@@ -39,9 +39,9 @@ struct request_count {
     uint64_t requests, errors;
 };
 
-/* What a driver supplies. After a failure, it keeps the reason for the answer's text. */
+/* The queries that a driver supplies. If one fails, the driver keeps the error for answer.text. */
 struct metric_reader {
-    /* Can the primary's value, or its count, be told from the canary's? */
+    /* Can the primary's value, or its request count, be queried separately from the canary's? */
     bool (*has_primary_value)(void *self);
     bool (*has_primary_count)(void *self);
     enum read_result (*primary_value)(void *self, double *ret_value);

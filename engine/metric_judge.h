@@ -1,4 +1,6 @@
-/* engine/metric_judge.h — what the answers about one metric mean. */
+/*
+ * engine/metric_judge.h — turns the measurements of one metric into a verdict: pass, fail or wait.
+ */
 #ifndef COALMINE_ENGINE_METRIC_JUDGE_H
 #define COALMINE_ENGINE_METRIC_JUDGE_H
 
@@ -7,20 +9,21 @@
 
 struct metric_verdict {
     enum verdict verdict;
-    enum event_id reason; /* of all verdicts but a pass */
+    enum event_id reason; /* the Event that explains a fail or a wait */
     double x, bound;      /* the numbers of that Event */
     uint8_t gaps;         /* enum check_gap, of VERDICT_WAIT */
     bool is_excused;      /* `value` is out of bounds, and the primary's value excuses it */
     bool is_disaster;
-    double value; /* that was judged: with min-samples, the mean of several windows */
+    double value; /* the evaluated value; with min-samples, the mean of several windows */
 };
 
-/* Judge an answer that could be read. `state` keeps the metric's sums; NULL = it has none. */
+/* Evaluate a readable answer. `state` keeps the metric's running sums, and may be NULL. */
 struct metric_verdict metric_judge(const struct metric_check *c, struct judge_state *state,
                                    const struct answer *a);
 /*
- * A short cut for sweeps. Does a value within its bounds, of so many requests, pass whatever else
- * is measured? Then `state` forgets all waits. It is not for checks that count the traffic.
+ * A fast path for sweeps, for a value within its bounds. Returns true if `requests` are enough to
+ * pass without further measurements, and then clears the sums of earlier waits in `state`. Do not
+ * use it where evidence_needs_traffic() is true.
  */
 static inline bool metric_passes_at_once(const struct judge_spec *judge, struct judge_state *state,
                                          uint64_t requests)
@@ -32,12 +35,13 @@ static inline bool metric_passes_at_once(const struct judge_spec *judge, struct 
     state->value_sum = 0;
     return true;
 }
-/* The value as it is judged. Flagger cuts a duration to whole milliseconds. */
+/* The value to compare with the bounds. As in Flagger, a duration is cut to whole milliseconds. */
 double metric_judged_value(enum metric_ask query, double value);
 
 /*
- * A check has these gaps, and is the last of `unjudged` ticks without a verdict. Must the users
- * leave a canary that has all of them? A single short window may be empty for a lost scrape.
+ * Has a canary with all traffic been silent for so long that the traffic must leave it? `gaps` are
+ * those of the current check, and `unjudged` counts the ticks without a verdict, including this
+ * one. One empty window is not enough, because a lost scrape can cause it.
  */
 static inline bool gaps_show_silence(unsigned gaps, int32_t unjudged)
 {

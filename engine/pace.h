@@ -1,9 +1,11 @@
 /*
- * engine/pace.h — how long a release stays at each step, and how long it takes in all.
+ * engine/pace.h — how long a release stays at each step, and how long it takes in total.
  *
- * A length is a number of checks that must pass, so a pause or an outage never uses it up. They are
- * counted in status.iterations. With weights, that number begins at 0 at each step. The watch
- * counts on from where the analysis ended, and has status.canaryWeight at 100.
+ * A duration is converted to a number of checks that must pass, so a pause or an outage never uses
+ * it up. status.iterations counts them. With weights, the count restarts at 0 at each step.
+ *
+ * "Watch" in these names is the bake time after the last step. During it, status.canaryWeight is
+ * 100, and the count continues from where the analysis ended.
  */
 #ifndef COALMINE_ENGINE_PACE_H
 #define COALMINE_ENGINE_PACE_H
@@ -11,7 +13,7 @@
 #include "engine/rollout.h"
 #include "engine/spec.h"
 
-/* The most checks that the long steps and the watch of one Canary may have together. */
+/* The most checks that the long steps and the bake time of one Canary may have together. */
 #define PACE_CHECKS_MAX 10000
 
 /* Does the release go by weights, rather than by iterations? */
@@ -27,8 +29,8 @@ static inline bool pace_counts_per_weight(const struct spec *s)
 }
 
 /*
- * Would a tick at `due_ms` judge a step before it has had users for half an interval? That happens
- * after a slow webhook. The driver then begins the tick a whole interval after `step_ms`.
+ * Would a tick at `due_ms` evaluate a step before it has had traffic for half an interval? That
+ * happens after a slow webhook. The driver then begins the tick a whole interval after `step_ms`.
  */
 static inline bool pace_is_too_soon(ms_t interval_ms, ms_t step_ms, ms_t due_ms)
 {
@@ -43,21 +45,30 @@ int32_t pace_next_weight(const struct spec *s, int32_t weight);
 int32_t pace_last_weight(const struct spec *s);
 /* How many checks must pass at this weight; at least 1. */
 int32_t pace_step_checks(const struct spec *s, int32_t weight);
-/* How many checks must pass in the watch; 0 = there is no watch. */
+/* How many checks must pass in the bake time; 0 = there is none. */
 int32_t pace_watch_checks(const struct spec *s);
-/* The checks of the watch and of the steps that have a length, together. */
+/* The total number of checks in the bake time and in the steps that have their own duration. */
 int64_t pace_long_checks(const struct spec *s);
-/* What status.iterations says when the watch begins. */
+/* What status.iterations says when the bake time begins. */
 int32_t pace_watch_start(const struct spec *s);
 bool pace_is_watching(const struct spec *s, const struct status *status);
-/* Has the primary no users at this weight? An A/B test leaves it those who do not match. */
+/*
+ * Does the canary get all traffic at this weight? In an A/B test, the primary keeps the requests
+ * that do not match.
+ */
 bool pace_gives_all_users(const struct spec *s, int32_t weight, bool watching);
 /* Is an analysis with this status at a manual step, approved or not? */
 bool pace_is_at_manual_step(const struct spec *s, const struct status *status);
-/* Do windows with fewer requests than min-samples add up? They do in a long step and the watch. */
+/*
+ * Are query windows with fewer requests than min-samples combined? They are in a step of several
+ * checks, and in the bake time.
+ */
 bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, int32_t weight,
                           bool watching);
-/* For how many checks after a step the warm-up lasts: its time, and the window that has seen it. */
+/*
+ * How many checks after a step belong to the warm-up. They cover the warm-up time plus the longest
+ * query window, which still contains the cold requests.
+ */
 int32_t pace_warm_up_checks(const struct spec *s);
 /* May a step after the first one bring new pods? Then each has a warm-up of its own. */
 static inline bool pace_warms_up_again(const struct spec *s)
@@ -72,13 +83,14 @@ ms_t pace_gather_ms(const struct spec *s);
  */
 bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_t primary_requests);
 /*
- * With gather: at the least traffic that is enough for the first step, the whole service has the
- * requests of one verdict in this time. Otherwise 0.
+ * For a metric that gathers requests: the time in which the whole service must get min-samples
+ * requests, so that the first step gets as many within its longest wait. 0 for other metrics.
  */
 ms_t pace_traffic_window_ms(const struct spec *s, const struct metric_spec *m);
 /*
- * An earlier version lost its traffic `ago_ms` ago. If this release took its first
- * step now, would the first check still see that traffic? A worker cannot wait: its pods work.
+ * An earlier version lost its traffic `ago_ms` ago. If this release took its first step now, would
+ * the first check still see that traffic? Always false for a worker and in in-place mode, whose
+ * pods take work as soon as they start.
  */
 bool pace_sees_old_errors(const struct spec *s, const struct status *status, ms_t ago_ms);
 /*

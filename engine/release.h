@@ -1,20 +1,20 @@
 /*
- * engine/release.h — a release as one value: all that must outlive the process beyond Flagger's
- * status. The driver stores it in the same write as the status (adapters/base/release_value.h).
+ * engine/release.h — the state of a release that must survive an operator restart and has no place
+ * in Flagger's status. The driver stores it in the same write as the status
+ * (adapters/base/release_value.h).
  */
 #ifndef COALMINE_ENGINE_RELEASE_H
 #define COALMINE_ENGINE_RELEASE_H
 
 #include "engine/units.h"
 
-/* What the phase alone does not tell. It is stored in the same write as the phase and the weight.
- */
+/* The stage of a release within its phase. It is stored in the same write as phase and weight. */
 enum release_stage {
-    RELEASE_UNKNOWN,   /* the phase says all, or Flagger or an older version wrote the status */
-    RELEASE_STARTING,  /* the pre-rollout hooks have not passed yet */
-    RELEASE_STEPS,     /* they have */
-    RELEASE_WATCH_DUE, /* the watch is granted, and the canary is about to get all users */
-    RELEASE_WATCH,     /* it has got them */
+    RELEASE_UNKNOWN,        /* the phase has no stages, or Flagger or an older version stored it */
+    RELEASE_STARTING,       /* the pre-rollout hooks have not passed yet */
+    RELEASE_STEPS,          /* the pre-rollout hooks have passed */
+    RELEASE_WATCH_DUE,      /* the bake time is stored; the canary is about to get all traffic */
+    RELEASE_WATCH,          /* bake time: the canary has got all traffic */
     RELEASE_LACKS_REQUESTS, /* phase Failed: it is tried again when the primary has requests */
     RELEASE_MANUAL,         /* a manual step has had its checks, and waits for a person */
     RELEASE_APPROVED,       /* a person has approved the present step */
@@ -57,12 +57,14 @@ enum release_wait {
     WAITS(WAIT_ID)
 #undef WAIT_ID
         FOR_COUNT,
-    FOR_UNSEEN = FOR_COUNT /* within a tick: it has not got far enough to know */
+    FOR_UNSEEN = FOR_COUNT /* within a tick: no wait has been determined yet */
 };
 const char *release_wait_name(enum release_wait wait);   /* "gate" */
 const char *release_wait_text(enum release_wait wait);   /* "an approval" */
 const char *release_wait_advice(enum release_wait wait); /* "open the gate, or ..." */
-/* Does the wait have the progress deadline? The others end by a person, a clock or other releases.
+/*
+ * Does the progress deadline apply to this wait? Other waits end through a person, the clock or
+ * other releases.
  */
 static inline bool release_wait_has_deadline(unsigned wait)
 {
@@ -73,12 +75,12 @@ static inline bool release_wait_has_deadline(unsigned wait)
 struct waiting {
     ms_t since_ms;
     ms_t until_ms; /* its deadline, or when its window opens; 0 = it has neither */
-    uint16_t hook; /* FOR_GATE */
+    uint16_t hook; /* with FOR_GATE: the index of the webhook */
     uint8_t what;  /* enum release_wait */
     bool alerted;  /* the deadline has passed, and an alert has said so */
 };
 
-/* Bounded sums of one judged metric. */
+/* The running sums of a metric's statistical test. Only this many metrics have them. */
 #define JUDGED_METRICS_MAX 8
 struct judge_state {
     uint64_t history;  /* K_OF_N: one bit per check, newest lowest */
@@ -92,14 +94,14 @@ struct judge_state {
     };
     union {
         double log_e;     /* ANYTIME: log of the e-value so far */
-        double value_sum; /* other judges: the values of canary_requests, if those were too few */
+        double value_sum; /* other judges: sum of the values of windows with too few requests */
     };
 };
 
 /* The requests that checks have gathered since the last verdict (engine/tick/gather.c). */
 struct gathering {
-    ms_t since_ms;  /* 0 = nobody knows */
-    ms_t excused_ms; /* the metrics that warm up count only from then on; 0 = like the others */
+    ms_t since_ms;   /* the start of the query window; 0 = unknown */
+    ms_t excused_ms; /* a later start for metrics with a warm-up; 0 = use since_ms */
     int32_t weight;  /* of the canary since `since_ms` */
     /* What the last check found. This is not stored. */
     uint32_t scarce; /* metrics that had too few requests for two verdicts */
@@ -109,40 +111,45 @@ struct gathering {
 
 /* A version that the primary runs, or ran (engine/versions.h). */
 #define VERSIONS_MAX 4
-/* As replaced_ms: the version was taken back, and leaves the stack with the next promotion. */
+/*
+ * A value of replaced_ms: the version was reverted, and leaves the stack with the next promotion.
+ */
 #define TAKEN_BACK_MS 1
 struct promoted_version {
     revision_t target, configs; /* target 0 = no version */
     ms_t replaced_ms; /* when the next version was promoted, or a revert to this one was detected */
 };
 
-/* Has the release taken its last step? Then its promotion is due. The save of a step decides. */
+/*
+ * Whether the release has taken its last step, so that its promotion is due. Set when a step is
+ * saved.
+ */
 enum release_steps {
     STEPS_UNKNOWN, /* Flagger or an older version has stored the status */
     STEPS_LEFT,
     STEPS_TAKEN,
 };
 
-/* How far a release has come that ends an incident. The numbers are stored. */
+/* The progress of an urgent deploy (engine/hurry.h). The numbers are stored. */
 enum way_back {
     BACK_NONE,
-    BACK_TURNS,         /* it undoes the promotion before it, so it needs no checks */
-    BACK_LEAVES_CANARY, /* that is being promoted; the canary may run the version that it undoes */
-    BACK_SERVES_AT_ONCE /* an urgent promotion: the canary has the users during the update */
+    BACK_TURNS,         /* this release undoes the previous promotion, so it needs no checks */
+    BACK_LEAVES_CANARY, /* the undo is being promoted; the canary may still run the bad version */
+    BACK_SERVES_AT_ONCE /* an urgent promotion: the canary serves during the primary's update */
 };
 
 /*
- * What the default profile remembers: X(type, member, key, bit).
+ * The flags and counters that the default profile stores: X(type, member, key, bit).
  *
- * A line here is all that a new member needs. It is an integer or a bool, stored under its key if
- * it is not zero, and cleared when a release begins or ends (forget_release(), prepare_end()).
- * Members with bits are older: they are stored in one number, whose bits are released.
+ * To add a member, add a line here. A member is an integer or a bool. It is stored under its key
+ * unless it is zero, and cleared when a release begins or ends (forget_release(), prepare_end()).
+ * Older members have bits instead of keys, and share one stored number. Those bits must not change.
  */
 /* clang-format off */
 #define RELEASE_MEMORY(X) \
     /* Checks in a row that could not read a metric source. */ \
     X(uint16_t, unread_checks,     NULL, 0xffff0000u) \
-    /* An alert has told of the threshold, or of a promotion that failed. */ \
+    /* The alert about the threshold or a failed promotion has been sent. */ \
     X(bool, failure_alerted,       NULL, 1u << 0) \
     /* The copy to the primary may have been made, although the steps do not show it. */ \
     X(bool, promotion_due,         NULL, 1u << 1) \
@@ -160,17 +167,17 @@ enum way_back {
     X(bool, rolling_back,          NULL, 1u << 8) \
     /* The failed revision is to be tried again. */ \
     X(bool, retrying,              NULL, 1u << 9) \
-    /* The canary has all users while the primary has no pods. */ \
+    /* The canary has all traffic while the primary has no pods. */ \
     X(bool, stands_in,             NULL, 1u << 10) \
     /* This revision has ended once for lack of measurements. It gets a second try, and no third. */ \
     X(bool, unmeasured,            NULL, 1u << 11) \
-    /* The primary runs a version that never succeeded. Kept until one does. */ \
+    /* The primary runs a version that never succeeded. Kept until a release succeeds. */ \
     X(bool, primary_ahead,         NULL, 1u << 12) \
-    /* Its group goes back. Kept until all members are back. */ \
+    /* The group is rolling back. Kept until all members have rolled back. */ \
     X(bool, group_failed,          NULL, 1u << 13) \
     /* It has passed all checks, and is promoted when the rest of its group has. */ \
     X(bool, ready_with_group,      NULL, 1u << 14) \
-    /* It went back by another member's fault, and starts again when the group does. */ \
+    /* Rolled back because another member failed. It starts again when the group does. */ \
     X(bool, taken_back,            NULL, 1u << 14) \
     /* It waits for its turn. Only without release-record, where `waiting` is not kept. */ \
     X(bool, waits_turn,            NULL, 1u << 14) \
@@ -179,15 +186,15 @@ enum way_back {
     X(bool, stale_pods,            "stalePods", 0) \
     /* A worker has waited for its first step with running pods, so each tick checks them. */ \
     X(bool, worker_waits,          "workerWaits", 0) \
-    /* The canary has once had no values while it had all users. */ \
+    /* The canary has already had no metric values once while it had all traffic. */ \
     X(bool, fell_silent,           "fellSilent", 0) \
     /* A Canary in place is being deleted: enum kept_off (engine/in_place.h). */ \
     X(uint8_t, kept_off,           "keptOff", 0) \
     /* For how many intervals the check has waited while it gathered requests. */ \
     X(uint16_t, gather_checks,     "gatherChecks", 0) \
-    /* Set at a step with new pods. Each check lowers it, and is excused if it stays above 0. */ \
+    /* Countdown from a step with new pods. A check that leaves it above 0 is in the warm-up. */ \
     X(uint16_t, warm_up,           "warmUp", 0) \
-    /* The return after the promotion has had to wait for pods, so its own deadline runs. */ \
+    /* After the promotion, traffic has waited for primary pods, under a new deadline. */ \
     X(bool, return_waits,          "returnWaits", 0) \
     /* enum way_back */ \
     X(uint8_t, way_back,           "wayBack", 0)
@@ -201,7 +208,7 @@ struct release_memory {
 #undef MEMORY_MEMBER
 };
 
-/* Is the member on its way back, or back, by the fault of another one? */
+/* Is or was this member rolled back because another member of its group failed? */
 static inline bool was_taken_back(const struct release_memory *m)
 {
     return m->group_failed && m->taken_back;
@@ -213,16 +220,22 @@ static inline bool primary_may_differ(const struct release_memory *m)
     return m->primary_ahead || m->primary_lost;
 }
 
-/* Does it roll its group back? `rolling_back` remains if the answer to the last save is lost. */
+/*
+ * Does this member make its group roll back? `rolling_back` counts too, because it stays set if the
+ * answer to the rollback's last save is lost.
+ */
 static inline bool fails_group(const struct release_memory *m)
 {
     return m->group_failed || m->rolling_back;
 }
 
-/* The stage and the steps are in struct status, because each tick reads them with the weight. */
+/*
+ * The stored state. Stage and steps are in struct status instead, because each tick reads them with
+ * the weight.
+ */
 struct release_state {
     struct release_memory memory;
-    uint16_t unjudged;      /* ticks in a row that ended an analysis without a complete check */
+    uint16_t unjudged;      /* consecutive analysis ticks without a complete check */
     struct waiting waiting; /* stored after the tick, if no save has stored it */
     struct gathering gathering;
     struct promoted_version versions[VERSIONS_MAX]; /* newest first */
@@ -230,13 +243,13 @@ struct release_state {
     struct judge_state judges[JUDGED_METRICS_MAX];
 };
 
-/* When the new version had users. The driver keeps it, because it answers by its own clock. */
+/* When the canary had traffic. The driver keeps these times, and compares them with its clock. */
 struct traffic_times {
-    ms_t since_ms;        /* when it got its first requests; 0 = it has none, or nobody knows */
-    ms_t errors_until_ms; /* when an earlier version lost its users; 0 = none did */
+    ms_t since_ms;        /* when it got its first requests; 0 = it has none, or unknown */
+    ms_t errors_until_ms; /* when an earlier version lost its traffic; 0 = none did */
 };
 
-/* For searches that tell states apart. */
+/* The hash is for the prover, which must recognise states that it has visited. */
 uint64_t release_memory_hash(const struct release_memory *m);
 bool release_memory_equal(const struct release_memory *a, const struct release_memory *b);
 

@@ -1,9 +1,9 @@
 /*
  * engine/release_flags.h — which flags of a stored release exclude or imply each other.
  *
- * The prover and the swarm check this for the default profile. They leave out lost answers, after
- * which a process may store its older flags again. The operator must not assert it, because tenants
- * can edit what is stored.
+ * The prover and the swarm check this for the default profile. They exclude runs with lost answers,
+ * after which a process may store its older flags again. The operator must not assert it, because
+ * tenants can edit what is stored.
  */
 #ifndef COALMINE_ENGINE_RELEASE_FLAGS_H
 #define COALMINE_ENGINE_RELEASE_FLAGS_H

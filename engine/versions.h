@@ -40,11 +40,14 @@ bool version_is_recent(const struct rollout *r, const struct spec *s, uint32_t p
 /* The place that the release in `status` reverts production to. */
 uint32_t version_reverted_to(const struct rollout *r, const struct spec *s,
                              const struct status *status);
-/* Has the primary a version whose promotion an urgent deploy has replaced? */
+/* Does the primary run a version whose promotion an urgent deploy has replaced? */
 bool promotion_was_replaced(const struct rollout *r);
 /* Has somebody reverted the last version that succeeded? Then it is no longer trusted. */
 bool promoted_is_taken_back(const struct rollout *r);
-/* Likewise, but also true if the release under way does that, and no tick has seen its copy yet. */
+/*
+ * Like promoted_is_taken_back(), but also true if the current release is such a revert and no tick
+ * has seen it on the primary yet.
+ */
 bool release_reverts_promoted(const struct rollout *r, const struct spec *s);
 
 #endif

@@ -39,7 +39,7 @@ flow_t count_failed_check(struct tick *t)
         ASK(ASK_SAVE);
         if (failed(t))
             report_error(t);
-        /* Usually the next tick rolls back. These do so now, even if the save has failed. */
+        /* Usually the next tick rolls back. In these cases, do so now, even if the save failed. */
         if (one_check_is_enough(t) || (t->s->rolls_back_at_once && uses_up_threshold(t))) {
             t->r->status.failed_checks++;
             CALL(roll_back(t));
@@ -110,12 +110,15 @@ bool has_taken_a_step(const struct tick *t)
     return t->r->canary != 0 || iterated || mirror_step_is_done(t);
 }
 
-/* Otherwise a repair would fail for the errors that it repairs, and a bad version would pass. */
+/*
+ * Delay the first step until the previous version's requests have left the query windows. Otherwise
+ * its errors could fail a fix, and its successes could let a bad version pass.
+ */
 static flow_t wait_for_old_errors(struct tick *t)
 {
     event(t, EVENT_OLD_ERRORS);
     note_wait(t, FOR_OLD_ERRORS);
-    reset_unjudged(t); /* nobody is on the new version */
+    reset_unjudged(t); /* the new version has no traffic */
     return END;
 }
 
@@ -135,7 +138,7 @@ flow_t wait_for_first_step(struct tick *t)
     return NEXT;
 }
 
-/* Before the first step there are no users, so only the pre-rollout hooks can judge. */
+/* Before the first step the canary has no traffic, so the check is only the pre-rollout hooks. */
 static flow_t check_before_first_step(struct tick *t)
 {
     RESUMABLE(t) {
@@ -155,7 +158,10 @@ static flow_t check_before_first_step(struct tick *t)
     return NEXT;
 }
 
-/* The driver plans ticks so that this is rare. It happens if a tick finds its step unexpectedly. */
+/*
+ * Skip the check, because the step has had traffic too briefly. Drivers schedule ticks to avoid
+ * this, but a tick may find a step in the routes that it did not expect.
+ */
 static flow_t give_step_its_time(struct tick *t)
 {
     const struct rollout *r = t->r;
@@ -163,7 +169,7 @@ static flow_t give_step_its_time(struct tick *t)
     RESUMABLE(t) {
         note_wait(t, FOR_NOTHING);
         tick_does_not_count(t);
-        /* Make up for the lost save, because people and the other members of a group read it. */
+        /* Repeat the step's lost save, because people and other group members read the weight. */
         if (has_weights(t) && r->status.phase == PHASE_PROGRESSING && r->canary > 0 &&
             r->canary == pace_next_weight(t->s, r->status.canary_weight)) {
             begin_gathering(t, r->canary);
@@ -188,10 +194,10 @@ flow_t run_check(struct tick *t)
         t->r->observed = true;
         if (is_quick_revert(t) && t->r->pods_failed) {
             note_wait(t, FOR_NOTHING);
-            return END; /* an interval with a crash earns nothing */
+            return END; /* no promotion after an interval with a crash */
         }
         if (is_quick_revert(t) && t->r->too_soon && spec_hurries(t->s)) {
-            note_wait(t, FOR_CANARY); /* its pods have not had the time to crash */
+            note_wait(t, FOR_CANARY); /* its pods are still observed for crashes */
             tick_does_not_count(t);
             return END;
         }

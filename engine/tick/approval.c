@@ -1,5 +1,5 @@
 /*
- * Manual steps: the release stays at a step, and is still judged, until a person approves it.
+ * Manual steps: the release stays at a step, and is still analysed, until a person approves it.
  *
  * The approval is a stage of the release, so it is stored with the revision and the weight that it
  * is for. A new revision, a new weight or a start from the first step ends it (engine/status.c).
@@ -35,7 +35,10 @@ flow_t wait_for_approval(struct tick *t)
         event(t, EVENT_MANUAL_STEP);
         alert(t, ALERT_MANUAL_STEP);
         enter_stage(t, RELEASE_MANUAL);
-        /* It has been measured, and may wait for its person through any number of quiet nights. */
+        /*
+         * Allow another retry for lack of measurements. The version has been measured, and the wait
+         * for approval may span many nights without traffic.
+         */
         memory(t)->unmeasured = false;
         if (pace_has_weights(t->s))
             prepare_weight(t, t->r->canary)->iterations = pace_step_checks(t->s, t->r->canary) - 1;

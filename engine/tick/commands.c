@@ -66,8 +66,9 @@ bool person_aborts(const struct tick *t)
 }
 
 /*
- * After a failed promotion, the primary has the version before the retry has earned it. A rollback
- * that has begun is called off only for a promotion that was due.
+ * Has the promotion already reached the primary? Usually it has if the primary runs the new
+ * version. But a failed promotion may have left that version there before this retry. In that case,
+ * and once a rollback has begun, the promotion must also have been due.
  */
 static bool abort_is_too_late(struct tick *t)
 {
@@ -80,7 +81,7 @@ static bool abort_is_too_late(struct tick *t)
     return primary_has_taken_over(t);
 }
 
-/* The rollback itself handles a primary that has no pods at all. */
+/* Must the abort wait for the primary's pods? Not if it has none: roll_back() handles that. */
 static bool primary_is_starting(const struct tick *t)
 {
     return t->a->outcome == OUTCOME_RETRY &&

@@ -1,6 +1,6 @@
 /*
- * A crash of the new version is a failed check, whatever its weight. At most one crash counts
- * in each interval, and such an interval earns no step.
+ * Counts crashes of the new version's pods as failed checks, at any weight. At most one crash
+ * counts per interval, and the release takes no step in that interval.
  */
 #include "engine/tick/tick.h"
 
@@ -27,7 +27,10 @@ bool loss_fails_check(const struct tick *t)
     return crashes_of(t) != CRASHES_NONE && !t->r->pods_failed;
 }
 
-/* Pods that are past their deadline end the release anyway, and a person's promote overrules. */
+/*
+ * Does a crash fail a check? Not if, for example, the pods are past their deadline, which ends the
+ * release anyway, or a promote command overrides the analysis.
+ */
 static bool crash_counts(const struct tick *t)
 {
     return has(t, F_ANALYSING) && crashes_of(t) >= CRASHES_ONE && t->a->outcome != OUTCOME_FAILED &&
@@ -35,7 +38,10 @@ static bool crash_counts(const struct tick *t)
            !t->s->ignores_restarts && !person_promotes(t) && !threshold_is_reached(t);
 }
 
-/* One failed check ends a watch, and any pod of a large service restarts now and then. */
+/*
+ * The bake time tolerates a single container restart. One failed check would roll it back, and in a
+ * large service some pod restarts now and then.
+ */
 static bool watch_forgives(const struct tick *t)
 {
     return is_watching(t) && crashes_of(t) == CRASHES_ONE && t->a->ready_pods == PODS_SOME &&
@@ -56,7 +62,7 @@ flow_t judge_crashes(struct tick *t)
             report_error(t); /* Flagger's Event about pods that are not ready */
         event(t, EVENT_CRASHED)->subject = t->a->subject;
         note_failed_pods(t);
-        CALL(count_failed_check(t)); /* the deadline for missing pods runs on */
+        CALL(count_failed_check(t)); /* the deadline for missing pods keeps running */
     }
     return END;
 }

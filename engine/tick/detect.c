@@ -1,4 +1,4 @@
-/* Is there anything to release? Gate G15. */
+/* Detects whether the target or its configs need a release: gate G15. */
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
@@ -35,8 +35,8 @@ enum saved_revision compared_revision(const struct tick *t)
 /* ---- nothing is new ---- */
 
 /*
- * Store the revision that this tick has compared. Reading the target again would record a release
- * that came meanwhile as ended, and it would never start.
+ * Store a phase at rest with the revision that this tick has compared. Reading the target again
+ * could record a newer deploy as finished, and its release would never start.
  */
 static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32_t failed_checks,
                          int32_t iterations)
@@ -86,7 +86,7 @@ static bool awaits_second_try(const struct tick *t)
     return has(t, F_FAILED) && memory(t)->unmeasured;
 }
 
-/* Goes on only if the last release is tried again. */
+/* Returns NEXT only if the last release is tried again. */
 static flow_t rest(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -151,7 +151,9 @@ static bool target_is_aborted(const struct tick *t)
            (r->target != r->status.promoted || memory(t)->primary_ahead);
 }
 
-/* Without the record, as in flight records of 0.4.1, an unused flag says that the Event was sent.
+/*
+ * Send the Event once without release-record, as in flight records of 0.4.1. failure_alerted is
+ * unused at rest, so it records that the Event was sent.
  */
 static flow_t mark_that_configs_wait(struct tick *t)
 {
@@ -165,7 +167,10 @@ static flow_t mark_that_configs_wait(struct tick *t)
     return END;
 }
 
-/* Do not record the configs, so that they still count as new when the target is reverted. */
+/*
+ * Report once that edited configs wait for a retry of the aborted version. They are not stored, so
+ * that they still count as new when the target is reverted.
+ */
 static flow_t tell_once_that_configs_wait(struct tick *t)
 {
     RESUMABLE(t) {
@@ -181,8 +186,9 @@ static flow_t tell_once_that_configs_wait(struct tick *t)
 }
 
 /*
- * The status has the configs of the failed release, so it does not show that the primary lacks
- * them. Their own release makes the target the applied revision, so it is not repeated if it fails.
+ * Was the template reverted while the configs still differ from the primary's? They then need a
+ * release. The status cannot show this, because it has the failed release's configs. The new
+ * release makes the target the applied revision, so it is not repeated if it fails.
  */
 static bool revert_leaves_configs(const struct tick *t)
 {
@@ -190,7 +196,10 @@ static bool revert_leaves_configs(const struct tick *t)
            t->r->target != t->r->status.applied && !PLANTED(REVERT_LEAVES_CONFIGS);
 }
 
-/* The version has all users already, so its release asks no gate. It finds the promotion made. */
+/*
+ * Record a version that already serves all traffic without an analysis. Its release skips the
+ * gates, and then finds that the promotion is done.
+ */
 static flow_t accept_unjudged(struct tick *t)
 {
     RESUMABLE(t) {

@@ -60,7 +60,10 @@ void keep_due_until_stored(struct tick *t, bool was_due)
         memory(t)->promotion_due = true;
 }
 
-/* The flag in this process does not prove that it is stored: the answer of a save can be lost. */
+/*
+ * This ignores memory.promotion_due. The answer to a save can be lost, so the flag in this process
+ * does not prove that it is stored.
+ */
 bool must_store_promotion_due(const struct tick *t)
 {
     return goes_only_forward(t) && !status_shows_promotion_due(t);

@@ -1,13 +1,15 @@
 /*
- * A check that gathers requests: its queries look back to the beginning of the step, or to the last
- * verdict, and it waits until they hold enough. The wait has a count and a limit of its own.
+ * Checks that gather requests over several intervals, for services with little traffic.
+ *
+ * The query window reaches back to the start of the step or to the last verdict. The check waits
+ * until the window has enough requests. That wait has its own counter and limit.
  */
 #include "engine/evidence.h"
 #include "engine/judge.h"
 #include "engine/least.h"
 #include "engine/tick/tick.h"
 
-/* A window with the requests for so many verdicts is cut to about so many. */
+/* A window with enough requests for VERDICTS_MAX verdicts is cut to about VERDICTS_KEPT. */
 #define VERDICTS_MAX 3
 #define VERDICTS_KEPT 1.5
 
@@ -26,8 +28,9 @@ void begin_gathering(struct tick *t, int32_t weight)
 }
 
 /*
- * The limit is a time, but the interval may be edited, and a tick may outlast it. The wait has
- * lasted at least since it was recorded, and at most since its window began.
+ * Correct gather_checks by the clock. It counts intervals, but the interval may be edited, and a
+ * tick may take longer than one. The wait has lasted at least since it was recorded, and at most
+ * since the query window began.
  */
 static void set_wait_by_clock(struct tick *t)
 {
@@ -47,7 +50,7 @@ void prepare_gathering(struct tick *t)
 
     if (spec_gather_checks(t->s) == 0)
         return;
-    /* The save of the step was lost, or the users were moved without a step. */
+    /* Restart the window if the step's save was lost, or traffic moved without a step. */
     if (g->since_ms == 0 || g->weight != t->r->canary || g->since_ms > t->r->now_ms)
         g->since_ms = t->r->now_ms - t->s->analysis.interval_ms;
     else if (memory(t)->gather_checks > 0)
@@ -57,7 +60,10 @@ void prepare_gathering(struct tick *t)
                             .excused_ms = g->excused_ms < t->r->now_ms ? g->excused_ms : 0};
 }
 
-/* After a long pause, a query of the whole time would be too much for the server. */
+/*
+ * The start of the query window. Its length is capped, because after a long pause the query would
+ * overload the metrics server.
+ */
 ms_t gathered_since_ms(const struct tick *t, const struct metric_spec *m)
 {
     const ms_t earliest_ms = t->r->now_ms - 2 * m->judge.max_wait_ms - t->s->analysis.interval_ms;
@@ -79,8 +85,7 @@ ms_t checked_window_ms(const struct tick *t, const struct metric_spec *m)
     return metric_window_ms(m) > 0 ? metric_window_ms(m) : METRIC_WINDOW_DEFAULT_MS;
 }
 
-/* No check has cut the window during a pause or an outage, so it may hold many verdicts' requests.
- */
+/* The window keeps growing during a pause or an outage, so it may have far too many requests. */
 bool drop_old_requests(struct tick *t, const struct metric_spec *m)
 {
     const ms_t window_ms = checked_window_ms(t, m), interval_ms = t->s->analysis.interval_ms;
@@ -121,8 +126,8 @@ void gathering_has_failed(struct tick *t)
 }
 
 /*
- * A pass is used up by the step that it earns. Until a gate or missing pods allow that step, its
- * requests go on counting. But too many old requests would hide new errors.
+ * After a pass, keep the requests until the step is taken, because a gate or missing pods may delay
+ * it. But restart the window if every metric has plenty, or old requests would hide new errors.
  */
 void gathering_has_passed(struct tick *t)
 {
@@ -143,7 +148,7 @@ static void fill_lack(const struct tick *t, struct note *n)
     n->text_len = (uint32_t)strlen(n->text);
 }
 
-/* These ticks no longer count against their own limit. They were a part of the wait, though. */
+/* Count these ticks as time spent gathering. The caller takes them off their original counter. */
 static void add_to_wait(struct tick *t, int32_t ticks)
 {
     const int64_t waited = memory(t)->gather_checks + ticks;

@@ -1,5 +1,5 @@
 /*
- * A rollout that belongs to a group or takes turns asks the others before it starts or moves.
+ * Groups and concurrency limits: a rollout asks ASK_OTHERS before it starts or advances.
  * engine/fleet.h answers.
  */
 #include "engine/fleet_parts.h"
@@ -19,7 +19,7 @@ static struct ask *prepare_question(struct tick *t, enum fleet_question question
     return q;
 }
 
-/* ---- a member's place ---- */
+/* ---- a member's progress ---- */
 
 static void forget_pass(struct tick *t, enum member_state stage)
 {
@@ -60,13 +60,13 @@ void note_gate(struct tick *t, bool at_gate)
         c->at_gate = at_gate;
 }
 
-/* ---- back together ---- */
+/* ---- rolling back together ---- */
 
 static flow_t go_back_with_group(struct tick *t)
 {
     RESUMABLE(t) {
         t->r->membership.state = MEMBER_CHECKING;
-        /* A member that has a verdict of its own fails by its own fault. */
+        /* Blame the group only if this member has not failed by itself. */
         if (!fails_group(memory(t)) && !(has(t, F_ANALYSING) && threshold_is_reached(t))) {
             with_text(t, event(t, EVENT_RB_GROUP));
             with_text(t, alert(t, ALERT_GROUP));
@@ -108,7 +108,10 @@ static bool is_for_group_only(const struct tick *t)
     return has(t, F_COMMAND_ONLY) && t->r->command == COMMAND_NONE;
 }
 
-/* Members stay within one step of each other. If the routes cannot be written, the tick goes on. */
+/*
+ * Start over, because members must stay within one step of each other. If the routes cannot be
+ * written, a regular tick continues.
+ */
 static flow_t start_over_with_group(struct tick *t)
 {
     RESUMABLE(t) {
@@ -125,13 +128,16 @@ static flow_t start_over_with_group(struct tick *t)
     return END;
 }
 
-/* A command or `suspend` comes before the group. */
+/* A command or `suspend` takes precedence over the group. */
 static bool is_free_to_follow(const struct tick *t)
 {
     return t->r->command == COMMAND_NONE && !has(t, F_SUSPEND);
 }
 
-/* The group neither fails nor holds the member back. Does this tick check it, move it, or end? */
+/*
+ * The member need not roll back or start over. Decide whether this tick checks it, advances it, or
+ * ends. t->a answers QUESTION_NEWS.
+ */
 static flow_t take_place_in_group(struct tick *t)
 {
     struct membership *c = &t->r->membership;
@@ -150,8 +156,7 @@ static flow_t take_place_in_group(struct tick *t)
      */
     if (is_for_group_only(t) || (passed && t->a->outcome == OUTCOME_NO_VALUE))
         return END;
-    forget_pass(t,
-                passed ? MEMBER_RECHECKING : MEMBER_CHECKING); /* a waiting member is judged too */
+    forget_pass(t, passed ? MEMBER_RECHECKING : MEMBER_CHECKING); /* recheck while it waits */
     return NEXT;
 }
 
@@ -162,7 +167,8 @@ static flow_t follow_group_under_way(struct tick *t)
     RESUMABLE(t) {
         if (c->state == MEMBER_AHEAD) {
             ASK(ASK_PRIMARY_READY);
-            /* Do not start over if the promotion has begun, or the primary cannot take the users.
+            /*
+             * Do not start over if the promotion has begun, or the primary cannot take the traffic.
              */
             if (t->a->promoted || (failed(t) && t->a->ready_pods != PODS_SOME))
                 forget_pass(t, MEMBER_CHECKING);
@@ -232,7 +238,7 @@ void rejoin_group(struct tick *t)
     memory(t)->retrying = true;
 }
 
-/* ---- forward together ---- */
+/* ---- advancing together ---- */
 
 flow_t store_passed_hooks(struct tick *t)
 {

@@ -7,13 +7,13 @@ uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t 
     int32_t steps = pace_is_watching(t->s, status);
 
     if (memory(t)->stands_in)
-        return 0; /* it has users only because the primary is down */
+        return 0; /* it has traffic only because the primary is down */
     if (pace_has_weights(t->s)) {
         for (int32_t at = pace_next_weight(t->s, 0); at > 0 && at <= weight;
              at = pace_next_weight(t->s, at))
             steps++;
     } else {
-        /* Waiting for approval repeats the last iteration. The switch after it is a step. */
+        /* WaitingPromotion repeats the last iteration. The blue/green switch is one more step. */
         steps = status->iterations;
         if (status->phase == PHASE_WAITING_PROMOTION && steps < pace_iterations(t->s))
             steps = pace_iterations(t->s);
@@ -22,8 +22,8 @@ uint16_t steps_taken(const struct tick *t, const struct status *status, int32_t 
 }
 
 /*
- * Only the readiness for promotion survives a restart. It counts again once the member has seen
- * that it still has its pods and users. Before any other step, the check is repeated.
+ * Only ready_with_group survives an operator restart. It counts again once the member has seen that
+ * it still has its pods and traffic. Before any other step, the check is repeated.
  */
 void membership_load(struct rollout *r)
 {
@@ -44,7 +44,7 @@ void membership_follow_routes(struct rollout *r, const struct answer *a)
         r->membership.weight = weight_clamp(r->next_canary);
 }
 
-/* Does the release go step by step, with a primary that users can go back to? */
+/* Does the release go step by step, with a primary that traffic can go back to? */
 static bool goes_by_steps(const struct tick *t)
 {
     return (phase_facts[t->r->stored.phase] & (F_WAITING | F_ANALYSING)) && !t->s->skip_analysis &&
@@ -78,7 +78,10 @@ static void note_steps(struct tick *t)
                                        : c->steps_least < pace_iterations(t->s);
 }
 
-/* A member that was allowed to move but is still at its step, as after mirroring, delays nobody. */
+/*
+ * Update the member's step and state. A member that was allowed to advance but is still at its
+ * step, as after mirroring, stays MEMBER_MOVING, so that it blocks no other member.
+ */
 void membership_end_tick(struct tick *t)
 {
     const struct status *stored = &t->r->stored;
@@ -92,7 +95,7 @@ void membership_end_tick(struct tick *t)
         note_steps(t);
     if (analysing && c->in_group &&
         (c->state == MEMBER_PASSED || (has(t, F_MEND) && c->state != MEMBER_CHECKING)))
-        return; /* a correction that moved users has already reset the stage */
+        return; /* a correction that moved traffic has already reset the state */
     if (analysing && c->in_group)
         step = memory(t)->ready_with_group ? STEP_PROMOTION : steps_taken(t, stored, weight);
     if (c->state != MEMBER_MOVING && step > c->step)

@@ -1,4 +1,4 @@
-/* Query the metrics, and tell the verdict on each: gate G27. */
+/* Queries the metrics, and reports the verdict on each: gate G27. */
 #include "engine/metric_judge.h"
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
@@ -120,7 +120,7 @@ static struct metric_verdict judge_answer(struct tick *t)
     return v;
 }
 
-/* A metric that is only observed gets its verdict like any other. The verdict is only reported. */
+/* Evaluate an observe-only metric. Its verdict is reported, but does not affect the release. */
 static void observe_answer(struct tick *t)
 {
     struct note *told;
@@ -140,7 +140,7 @@ static void observe_answer(struct tick *t)
 
 /* ---- the check ---- */
 
-/* Judge the answer, and keep what the end of the check needs to know. */
+/* Evaluate the answer, and keep what the end of the check needs to know. */
 static enum verdict weigh_answer(struct tick *t)
 {
     const struct metric_verdict v = judge_answer(t);
@@ -151,7 +151,7 @@ static enum verdict weigh_answer(struct tick *t)
     return v.verdict;
 }
 
-/* The query is prepared. */
+/* Run the query that the caller has prepared, and act on its verdict. */
 static flow_t check_metric(struct tick *t)
 {
     const struct judge_spec *judge = &metric_at_cursor(t)->judge;

@@ -59,8 +59,7 @@ static inline struct note *alert(struct tick *t, enum alert_id id)
     return n;
 }
 
-/* Is an alert due? With alert-once, only the first time in this rollout, which `alerted` remembers.
- */
+/* Should the alert be sent? With alert-once, only once per release; `alerted` records that. */
 static inline bool alert_is_due(struct tick *t, bool *alerted)
 {
     bool first = !*alerted;
@@ -119,7 +118,7 @@ static inline struct note *report_error(struct tick *t)
     return with_text(t, event(t, EVENT_RAW));
 }
 
-/* The next tick starts from the top, and so repeats what has failed. */
+/* Report the error and end the tick. The next tick starts from the top, and so retries. */
 static inline flow_t end_with_error(struct tick *t)
 {
     report_error(t);

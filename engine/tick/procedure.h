@@ -1,5 +1,5 @@
 /*
- * engine/tick/procedure.h — procedures that stop at each ask, and go on when its answer comes.
+ * engine/tick/procedure.h — coroutines that suspend at each ask, and resume with its answer.
  *
  *     static flow_t stop_canary(struct tick *t)
  *     {
@@ -37,11 +37,11 @@ enum {
     ASKED, /* it waits for an answer */
 };
 
-/* A tick from one answer to the next ask. All that lasts longer is in the rollout. */
+/* The context of a tick from one answer to the next ask. Longer-lived state is in the rollout. */
 struct tick {
     struct rollout *r;
     const struct spec *s;
-    const struct answer *a; /* to the last ask */
+    const struct answer *a; /* the answer to the last ask */
     struct step *out;
 };
 

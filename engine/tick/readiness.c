@@ -1,9 +1,12 @@
-/* Are the primary and the canary ready, and what follows if not? Gates G16 and G20. */
+/*
+ * Checks that the primary and the canary are ready, and waits or rolls back if not: gates G16 and
+ * G20.
+ */
 #include "engine/tick/tick.h"
 
 /*
- * Can a side be judged although Kubernetes calls it not ready? Yes, if it is growing or has lost
- * only some pods, because the remaining pods serve users.
+ * Can a side be analysed although Kubernetes calls it not ready? Yes, if it is growing or has lost
+ * only some pods, because the remaining pods serve traffic.
  */
 static bool can_be_judged(const struct tick *t)
 {
@@ -11,7 +14,10 @@ static bool can_be_judged(const struct tick *t)
            has(t, F_ANALYSING);
 }
 
-/* In place a tick follows each step at once, so every good release finds pods that still start. */
+/*
+ * Report missing pods. In in-place mode, pods that are still starting are no error: a tick follows
+ * each step at once, so every healthy release sees them.
+ */
 static void report_missing_pods(struct tick *t, bool is_expected)
 {
     if (t->s->in_place && t->a->outcome == OUTCOME_RETRY && is_expected)
@@ -59,7 +65,7 @@ void note_primary(struct tick *t)
 
 /*
  * Should the tick go on although the primary is not ready? Yes, if the canary may have pods for the
- * primary's users, or if a new release may repair the primary.
+ * primary's traffic, or if a new release may repair the primary.
  */
 static bool goes_on_without_primary(const struct tick *t)
 {
@@ -96,7 +102,7 @@ flow_t wait_for_primary(struct tick *t)
         if (has(t, F_PROMOTING | F_FINALISING))
             RETURN(fail_promotion(t));
         if (deviates(t->s, SAFE_ROLLBACK) && memory(t)->primary_lost)
-            return NEXT; /* the canary has the users, and only a new revision repairs the primary */
+            return NEXT; /* the canary serves, and only a new revision repairs the primary */
         if (deviates(t->s, HOLD_NEW_REVISION) && has(t, F_STARTING))
             return END;
         CALL(roll_back(t));
@@ -107,9 +113,9 @@ flow_t wait_for_primary(struct tick *t)
 /* ---- the canary ---- */
 
 /*
- * A canary that has lost pods takes no step. A canary that cannot grow takes every step except one
- * that brings all users at once. After the blue/green switch it has all users anyway, and only the
- * promotion relieves it.
+ * Must the next step wait for the missing pods? It must if the canary has lost pods. If the canary
+ * only cannot grow, just a step that brings all traffic at once waits. Nothing waits after the
+ * blue/green switch, because the canary has all traffic, and only the promotion relieves it.
  */
 static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
 {
@@ -117,7 +123,7 @@ static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
     const bool is_blue_green = has_routes(t) && !r->match && r->iterations > 0;
 
     if (t->s->watch_ms > 0 && r->canary < WEIGHT_TOTAL)
-        return true; /* the watch will bring all users */
+        return true; /* the bake time will bring all traffic */
     if (r->iterations > 0 && r->status.iterations > r->iterations)
         return false;
     if (lack != LACK_GROWING)
@@ -125,7 +131,10 @@ static bool step_needs_pods(const struct tick *t, enum pods_lack lack)
     return is_blue_green && r->status.iterations == r->iterations; /* the switch comes next */
 }
 
-/* Kubernetes has a deadline only for pods that it is replacing. Others get the release's own. */
+/*
+ * Is there time left for the missing pods? Kubernetes has a deadline only for a rolling update.
+ * Otherwise the release's own deadline applies.
+ */
 static bool pods_may_still_come(const struct tick *t)
 {
     const bool own_deadline_has_passed =
@@ -135,7 +144,9 @@ static bool pods_may_still_come(const struct tick *t)
            (t->a->lack == LACK_ROLLING || !own_deadline_has_passed);
 }
 
-/* An urgent release does not wait for all pods, once those that it has have lasted. */
+/*
+ * An urgent release need not wait for all pods, once the ready ones have been observed for crashes.
+ */
 static bool emergency_has_enough_pods(const struct tick *t)
 {
     return rollout_is_emergency(t->r, t->s) && !t->r->too_soon &&
@@ -152,20 +163,23 @@ static void tell_missed_deadline(struct tick *t)
         with_text(t, alert(t, ALERT_DEADLINE));
 }
 
-/* A rolling update has a deadline of its own, and pods that are held back have none. */
+/* Does the release's deadline apply? A rolling update has its own, and LACK_HELD has none. */
 static bool missing_pods_have_deadline(const struct tick *t)
 {
     return deviates(t->s, WAITS_END) && (t->a->lack == LACK_STANDING || t->a->lack == LACK_GROWING);
 }
 
-/* Do the ready pods of a canary that lacks others show how its version works? */
+/*
+ * The canary lacks some pods. Are its ready pods in use, so that a check says something about the
+ * new version? t->a must answer ASK_CANARY_READY.
+ */
 static bool ready_pods_are_in_use(const struct tick *t)
 {
     const struct rollout *r = t->r;
     const bool worker_works = worker_awaits_first_step(t) && t->a->lack != LACK_ROLLING;
 
     if (has_replaced_promotion(t) && t->a->has_old_pods && !t->a->has_new_pods)
-        return false; /* they run the version of that promotion */
+        return false; /* they run the version of the replaced promotion */
     return r->canary > 0 || r->status.iterations > 0 || emergency_has_enough_pods(t) ||
            worker_works;
 }
@@ -204,7 +218,7 @@ static bool promotion_needs_no_canary(const struct tick *t)
 }
 
 /*
- * The target was deleted, so the canary cannot get pods. Users go back to the primary, and the
+ * The target was deleted, so the canary cannot get pods. Traffic returns to the primary, and the
  * release waits for the target. It does not fail, because some tools replace an object by deleting
  * it and creating it a moment later.
  */
@@ -218,7 +232,10 @@ static flow_t wait_for_target(struct tick *t)
     return END;
 }
 
-/* Pods that could not be requested have no deadline in Kubernetes, so that of the wait counts. */
+/*
+ * Has scaling up failed for too long? Kubernetes has no deadline for pods that were never
+ * requested, so the deadline of the recorded wait applies.
+ */
 static bool writes_are_overdue(const struct tick *t)
 {
     const struct waiting *w = &t->r->release.waiting;
@@ -248,8 +265,9 @@ static flow_t scale_up_again(struct tick *t)
 }
 
 /*
- * An urgent release asks an autoscaled canary for the pods of all traffic. In a rolling update half
- * of them would get the old template, and take the room of the new ones.
+ * Must the canary's old pods stop first? An urgent release scales an autoscaled canary up for all
+ * traffic. During a rolling update, half of the added pods would get the old template, and take the
+ * room of the new ones.
  */
 static bool old_pods_are_in_the_way(const struct tick *t)
 {
@@ -261,20 +279,26 @@ static bool old_pods_are_in_the_way(const struct tick *t)
            canary_may_start_all_pods(t);
 }
 
-/* In place, the user's own Deployment has no replicas, and the release must not change that. */
+/*
+ * In in-place mode, the user's own Deployment has no replicas, and the release must not change
+ * that.
+ */
 static bool waits_for_replicas(const struct tick *t)
 {
     return t->s->in_place && t->a->no_pods && t->a->lack == LACK_HELD;
 }
 
-/* In place, the pods of the version before may still take the room (engine/second_deploy.h). */
+/* In in-place mode, the previous version's pods may leave no room yet (engine/second_deploy.h). */
 static bool no_pod_is_requested(const struct tick *t)
 {
     return t->a->no_pods ||
            (t->s->in_place && t->a->lack == LACK_HELD && t->a->ready_pods == PODS_NONE);
 }
 
-/* Without replicas it counts as ready. A sync has scaled it down, or its start was cut short. */
+/*
+ * A canary with zero replicas is reported as ready. That happens if a GitOps sync has scaled it
+ * down, or the start of the release was interrupted.
+ */
 static bool canary_is_scaled_down(const struct tick *t)
 {
     return !failed(t) && t->a->no_pods && has(t, F_ANALYSING);
@@ -291,12 +315,12 @@ flow_t wait_for_canary(struct tick *t)
         forgive_replaced_pods(t);
         if (rollback_is_due(t))
             RETURN(roll_back(t));
-        CALL(follow_pods(t)); /* it asks nothing if it goes on, so t->a is still the readiness */
+        CALL(follow_pods(t)); /* if it returns NEXT, t->a still answers ASK_CANARY_READY */
         if (t->r->reverted)
-            return END;               /* a reverted release is not analysed */
+            return END; /* a reverted release is not analysed */
         if (turns_back_now(t))
             RETURN(turn_back(t));
-        CALL(start_over_if_stale(t)); /* it too asks nothing if it goes on */
+        CALL(start_over_if_stale(t)); /* this leaves t->a unchanged too */
         if (old_pods_are_in_the_way(t)) {
             MUST(ASK_REPLACE_PODS);
             return END;

@@ -43,7 +43,10 @@ static bool has_shown_a_fault(const struct rollout *r, const struct spec *spec)
            !deviates(spec, UNKNOWN_CHECKS);
 }
 
-/* Revert only a version that ran and failed by its own fault, and that will not go on. */
+/*
+ * Revert the commit only if its version ran, failed by its own fault, and will be neither retried
+ * nor promoted later.
+ */
 bool rollout_wants_git_revert(const struct rollout *r, const struct spec *spec)
 {
     return spec->git_secret && r->ask_kind == ASK_SAVE && r->saving.phase == PHASE_FAILED &&
@@ -62,7 +65,7 @@ static void prepare_failure(struct tick *t, int32_t weight, bool primary_is_lost
         enter_stage(t, RELEASE_LACKS_REQUESTS);
     if (has(t, F_PROMOTING | F_FINALISING) && deviates(t->s, WAITS_END)) {
         enter_stage(t, RELEASE_PROMOTION_LATE);
-        begin_wait(t, FOR_PRIMARY); /* the next process decides by it, if this one dies */
+        begin_wait(t, FOR_PRIMARY); /* a restarted operator needs it for resume_promotion() */
     }
     save = prepare_end(t, PHASE_FAILED, weight);
     save->memory.primary_lost = primary_is_lost && memory(t)->primary_lost;
@@ -91,7 +94,7 @@ static flow_t store_failure(struct tick *t, int32_t weight, bool primary_is_lost
     return END;
 }
 
-/* The usual end: all users go to the primary, and the canary loses its pods. */
+/* The usual failure: route all traffic to the primary, and stop the canary's pods. */
 flow_t fail_to_primary(struct tick *t)
 {
     RESUMABLE(t) {
@@ -107,8 +110,8 @@ flow_t fail_to_primary(struct tick *t)
 }
 
 /*
- * By pods, both sides are behind one Service, and the canary has only the pods of its step. So the
- * primary's ready pods keep their users.
+ * With replica-based steps, both sides are behind one Service, and the canary has only the pods of
+ * its step. So the primary's ready pods keep their traffic.
  */
 static bool primary_keeps_users(const struct tick *t)
 {
@@ -121,7 +124,7 @@ static bool canary_takes_over(const struct tick *t)
     return has_routes(t) || !deviates(t->s, SAFE_ROLLBACK);
 }
 
-/* The primary cannot serve, so the canary keeps its pods and gets all users. */
+/* The primary cannot serve, so the canary keeps its pods and gets all traffic. */
 flow_t fail_to_canary(struct tick *t)
 {
     RESUMABLE(t) {
@@ -166,7 +169,10 @@ static flow_t call_off_if_promoted(struct tick *t)
     return END;
 }
 
-/* Goes on if users should go to the primary. If neither side serves, they wait there. */
+/*
+ * Fail with the traffic on the canary if only the canary can serve. Returns NEXT if the traffic
+ * should go to the primary, which includes the case that neither side serves.
+ */
 static flow_t spare_users_a_broken_primary(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -200,7 +206,7 @@ flow_t roll_back(struct tick *t)
         note_wait(t, FOR_NOTHING);
         CALL(call_off_if_promoted(t));
         if (!person_aborts(t))
-            memory(t)->aborted = false; /* phase Waiting still remembers the release before */
+            memory(t)->aborted = false; /* in phase Waiting, the flag is the previous release's */
         if (deviates(t->s, FINISH_ROLLBACK))
             memory(t)->rolling_back = true;
         if (threshold_is_reached(t)) {
@@ -224,7 +230,7 @@ flow_t fail_promotion(struct tick *t)
         with_text(t, event(t, EVENT_PROMO_FAILED));
         if (alert_is_due(t, &memory(t)->failure_alerted))
             with_text(t, alert(t, ALERT_PROMOTION_FAILED));
-        if (t->s->in_place) /* the pods that were judged are the primary's, and go on serving */
+        if (t->s->in_place) /* the analysed pods are now the primary's, and keep serving */
             RETURN(store_failure(t, 0, false));
         if (!deviates(t->s, SAFE_ROLLBACK))
             RETURN(fail_to_canary(t));

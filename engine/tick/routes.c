@@ -1,4 +1,4 @@
-/* Read where the users are (gate G17), and move them. Every write of routes is made here. */
+/* Reads the traffic weights (gate G17), and changes them. Every ASK_ROUTES_SET comes from here. */
 #include "engine/enough_pods.h"
 #include "engine/tick/tick.h"
 
@@ -94,12 +94,12 @@ static flow_t write_routes(struct tick *t)
     return NEXT;
 }
 
-/* ---- does the side that gains users have the pods for them? ---- */
+/* ---- does the side that gains traffic have enough pods? ---- */
 
 static bool compares_capacity(const struct tick *t)
 {
     return deviates(t->s, CAPACITY_FIRST) && has_routes(t) && !t->s->lacks_replicas &&
-           !t->s->in_place; /* there the pods follow the weight, and users follow the pods */
+           !t->s->in_place; /* in place, pods follow the weight, and traffic follows the pods */
 }
 
 static bool goes_forward(enum user_move why)
@@ -107,7 +107,10 @@ static bool goes_forward(enum user_move why)
     return why == USERS_STEP || why == USERS_WATCH || why == USERS_MAKE_WAY;
 }
 
-/* During a promotion both sides run a version that has passed, so users are well where they are. */
+/*
+ * Can this shift wait for pods over several ticks? A step can. So can a shift during a promotion,
+ * because the traffic is on a version that has passed.
+ */
 static bool is_planned(const struct tick *t, enum user_move why, int32_t canary)
 {
     if (goes_forward(why))
@@ -122,11 +125,14 @@ static enum release_wait wait_of_move(const struct tick *t)
                                                                             : FOR_PRIMARY;
 }
 
-/* Until the return waits for the first time, the deadline is that of the primary's update. */
+/*
+ * Is this the first wait of the traffic's return to the primary? If so, the recorded deadline still
+ * belongs to the primary's update, and does not apply.
+ */
 static bool return_begins(const struct tick *t)
 {
     return has(t, F_PROMOTING) && wait_of_move(t) == FOR_PRIMARY && !memory(t)->return_waits &&
-           !t->s->weight_by_pods; /* a trade of pods measures its own progress */
+           !t->s->weight_by_pods; /* a swap of pods measures its own progress */
 }
 
 static enum pods_patience patience_of_move(const struct tick *t)
@@ -136,7 +142,7 @@ static enum pods_patience patience_of_move(const struct tick *t)
     if (w->what == wait_of_move(t) && w->until_ms > 0 && t->r->now_ms >= w->until_ms &&
         !return_begins(t))
         return PODS_OVERDUE;
-    return wait_of_move(t) == FOR_PRIMARY ? PODS_WAIT : PODS_LOOK; /* a step's pods come ahead */
+    return wait_of_move(t) == FOR_PRIMARY ? PODS_WAIT : PODS_LOOK; /* step pods start early */
 }
 
 /* The tick ends here, and a later one tries the move again. */
@@ -158,7 +164,10 @@ static flow_t put_move_off(struct tick *t)
     return END;
 }
 
-/* Goes on if the side has its pods, or if a push has made the canary an unjudged version. */
+/*
+ * Returns NEXT if the gaining side has enough pods. A return to the primary also proceeds if a
+ * deploy has given the canary an unanalysed version.
+ */
 static flow_t wait_for_capacity(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -167,7 +176,7 @@ static flow_t wait_for_capacity(struct tick *t)
         prepare(t, ASK_CAPACITY)->index = (uint16_t)patience_of_move(t);
         ASK(ASK_CAPACITY);
         if (!failed(t) && r->move == USERS_RETURN && t->a->lack == LACK_STANDING)
-            tell_late_wait(t); /* the users return to fewer pods than they need */
+            tell_late_wait(t); /* the traffic returns to fewer pods than it needs */
         if (!failed(t))
             return NEXT;
         (void)put_move_off(t);
@@ -226,7 +235,10 @@ flow_t make_way_for_canary(struct tick *t)
     return NEXT;
 }
 
-/* Move the users who fit at once, and give the pods for the others a minute. */
+/*
+ * Prepare a shift that cannot wait for a later tick. Move as much traffic as the ready pods can
+ * carry now, and wait for the other pods (PODS_WAIT).
+ */
 static flow_t make_room(struct tick *t, int32_t primary, int32_t canary, bool mirror)
 {
     RESUMABLE(t) {
@@ -250,7 +262,7 @@ static flow_t make_room(struct tick *t, int32_t primary, int32_t canary, bool mi
     return NEXT;
 }
 
-/* ---- the one way to move users ---- */
+/* ---- shifting traffic ---- */
 
 flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t canary, bool mirror)
 {

@@ -14,7 +14,9 @@ static void set_facts(struct tick *t)
         r->facts |= F_COMMAND;
 }
 
-/* Use up a stored yes of confirm-promotion. It counts in the next tick only. */
+/*
+ * Consume a stored approval of confirm-promotion. It is valid only in the tick after it was given.
+ */
 static void take_confirmation(struct tick *t)
 {
     t->r->confirmed = false;
@@ -45,7 +47,7 @@ static void take_status(struct tick *t)
         r->facts |= F_TARGET_PAUSED | F_COMMAND;
     if (!has(t, F_ANALYSING))
         r->failed_unsaved = 0;
-    if (!has(t, F_ANALYSING) && deviates(t->s, ONLY_FORWARD)) /* left by a promotion found late */
+    if (!has(t, F_ANALYSING) && deviates(t->s, ONLY_FORWARD)) /* a promotion may leave a count */
         r->release.unjudged = r->unjudged_kept = 0;
     if (r->failed_unsaved > 0 && r->status.failed_checks < r->failed_unsaved)
         r->status.failed_checks = r->failed_unsaved; /* a lost save must not delay a rollback */
@@ -64,7 +66,10 @@ flow_t load_status(struct tick *t)
 
 /* ---- the objects ---- */
 
-/* Without a target nothing can be set up. But the users of a release must leave its pods (G20). */
+/*
+ * Was the target deleted during a release? Nothing can be set up then, but the tick must continue,
+ * so that traffic leaves the canary (G20).
+ */
 static bool release_has_lost_target(const struct tick *t)
 {
     return t->a->no_pods && deviates(t->s, MISSING_TARGET) &&
@@ -81,7 +86,7 @@ static flow_t primary_is_not_set_up(struct tick *t)
             return END;
         if (!deviates(t->s, FIRST_INSTALL_HOLDS))
             RETURN(roll_back(t));
-        /* The target still serves all users, so there is nothing to roll back. */
+        /* The target still serves all traffic, so there is nothing to roll back. */
         if (alert_is_due(t, &memory(t)->deadline_alerted))
             with_text(t, alert(t, ALERT_DEADLINE));
     }
@@ -136,7 +141,7 @@ static flow_t stop_target(struct tick *t)
 flow_t set_up(struct tick *t)
 {
     const struct spec *s = t->s;
-    const bool users_first = deviates(s, CAPACITY_FIRST); /* they leave before the target stops */
+    const bool users_first = deviates(s, CAPACITY_FIRST); /* reroute, then stop the target */
 
     RESUMABLE(t) {
         note_blocker(t, FOR_OBJECTS);

@@ -1,6 +1,7 @@
 /*
- * A pod reads its environment once, when it starts. So pods that are older than the configs of the
- * release do not run its revision, and no check counts until they are replaced.
+ * Replaces canary pods that are older than the configs of the release. A pod reads its environment
+ * only when it starts, so such pods do not run the revision under analysis. No check counts until
+ * they are replaced.
  */
 #include "engine/tick/tick.h"
 

@@ -8,7 +8,7 @@
 #include "engine/plant.h"
 #include "engine/tick/procedure.h"
 
-/* Does any of these facts hold? */
+/* Is any of these facts (engine/facts.h) true? */
 static inline bool has(const struct tick *t, uint32_t facts)
 {
     return (t->r->facts & facts) != 0;
@@ -36,7 +36,7 @@ static inline bool has_routes(const struct tick *t)
     return spec_has_routes(t->s);
 }
 
-/* Like pace_has_weights(), but by the iterations of this tick. */
+/* Like pace_has_weights(), but uses rollout.iterations, which a tick may override. */
 static inline bool has_weights(const struct tick *t)
 {
     return t->r->iterations <= 0 && has_routes(t);
@@ -53,7 +53,10 @@ static inline bool person_promotes(const struct tick *t)
     return t->r->command == COMMAND_PROMOTE;
 }
 
-/* A promote goes past a pause. It may still be refused, so only its save ends the pause. */
+/*
+ * Is the Canary or its Deployment paused? A promote command overrides the Canary's pause. The flag
+ * is cleared only by the promotion's save, because the command may still be refused.
+ */
 static inline bool is_paused(const struct tick *t)
 {
     if (has(t, F_TARGET_PAUSED))
@@ -67,7 +70,7 @@ static inline bool is_halted(const struct tick *t)
     return has(t, F_SUSPEND) || is_paused(t);
 }
 
-/* Does this tick hold the release where it is? It still keeps users on ready pods. */
+/* Is this tick barred from advancing the release? It still keeps traffic on ready pods. */
 static inline bool stands_still(const struct tick *t)
 {
     return has(t, F_MEND) || is_halted(t);
@@ -103,14 +106,14 @@ static inline bool primary_serves_in_update(const struct tick *t)
     return t->r->primary_pods == PODS_SOME && !t->r->recreates && !memory(t)->stands_in;
 }
 
-/* Name what the release waits for, if the tick ends before it names something else. */
+/* Record what the release waits for. The last call before the tick ends wins. */
 static inline void note_wait(struct tick *t, enum release_wait wait)
 {
     if (!has(t, F_ENDED))
         t->r->waits = (uint8_t)wait;
 }
 
-/* The same for what comes before the check, and so prevents it. */
+/* Like note_wait(), and also record the wait as the reason why this tick made no check. */
 static inline void note_blocker(struct tick *t, enum release_wait wait)
 {
     /* A rollback for lack of requests keeps its reason, even if it needs several ticks. */
@@ -155,7 +158,7 @@ static inline bool prepare_hook(struct tick *t, enum hook_type type, enum phase 
     return true;
 }
 
-/* Loop over the hooks of a type. `payload` is the phase that they are told. */
+/* Loop over the webhooks of a type. `payload` is the phase to send in their payload. */
 #define EACH_HOOK(type, payload)                                                                   \
     for (t->r->cursor = 0; prepare_hook(t, type, (enum phase)(payload)); t->r->cursor++)
 

@@ -51,7 +51,7 @@ static flow_t confirm_promotion(struct tick *t)
     return NEXT;
 }
 
-/* Blue/green gives the canary all users one tick before the promotion. */
+/* Blue/green gives the canary all traffic one tick before the promotion. */
 static bool switch_is_due(const struct tick *t)
 {
     const struct rollout *r = t->r;

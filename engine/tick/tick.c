@@ -10,7 +10,7 @@ static bool looks_for_revision(const struct tick *t)
     return !has(t, F_IN_PROGRESS) || (has(t, F_WAITING) && deviates(t->s, REVERT_WHILE_WAITING));
 }
 
-/* Phases Progressing and WaitingPromotion, with a canary that can be judged. */
+/* Phases Progressing and WaitingPromotion, with a canary that can be analysed. */
 static flow_t analyse(struct tick *t)
 {
     RESUMABLE(t) {

@@ -1,8 +1,8 @@
-/* End a release that has users but has gone too long without a complete check. */
+/* End a release that has traffic but has gone too long without a complete check. */
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
-/* Might the canary have users, going by the status and by this process's last routes? */
+/* Might the canary have traffic, going by the status and by this process's last routes? */
 static bool may_have_users(const struct rollout *r)
 {
     return r->status.canary_weight > 0 || r->status.iterations > 0 || r->routed > 0;
@@ -40,7 +40,7 @@ void tick_does_not_count(struct tick *t)
 
 /*
  * The count must survive a restart. It is stored only if it has changed and the canary may have
- * users.
+ * traffic.
  */
 bool count_is_to_be_stored(const struct tick *t)
 {
@@ -52,7 +52,10 @@ bool count_is_to_be_stored(const struct tick *t)
 
 /* ---- the end ---- */
 
-/* A tick that gives the watch its users back makes no check, so one more tick may follow it. */
+/*
+ * Has the limit been reached? A tick that routes traffic for the bake time makes no check, so one
+ * more tick is allowed after it.
+ */
 static bool time_is_up(const struct tick *t)
 {
     bool one_more = t->r->blocker == FOR_WATCH_USERS;
@@ -62,8 +65,8 @@ static bool time_is_up(const struct tick *t)
 }
 
 /*
- * A pause, an abort or a begun rollback comes first. A promote command does not, because its
- * promotion may be refused for ever.
+ * A pause, an abort or a rollback in progress takes precedence over the deadline. A promote command
+ * does not, because its promotion may be refused for ever.
  */
 static bool is_decided_otherwise(const struct tick *t)
 {
@@ -120,14 +123,15 @@ bool lacks_requests(const struct tick *t)
 }
 
 /*
- * t->a tells the routes. A canary without users is left to the deadline of its pods. But blue/green
- * checks a canary without users, and must not wait for requests or missing pods for ever.
+ * Does this deadline end the release? t->a answers ASK_ROUTES_GET. A canary without traffic is left
+ * to the deadline of its pods. But blue/green checks a canary without traffic, and must not wait
+ * for requests or missing pods for ever.
  */
 static bool ends_by_this_deadline(const struct tick *t)
 {
     if (t->r->blocker == FOR_REQUESTS || t->r->blocker == FOR_MISSING_PODS)
         return true;
-    if (t->s->in_place && memory(t)->worker_waits) /* its pods have users at weight 0 */
+    if (t->s->in_place && memory(t)->worker_waits) /* its pods have traffic at weight 0 */
         return true;
     return failed(t) ? may_have_users(t->r) : t->a->canary > 0;
 }

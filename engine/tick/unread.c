@@ -34,9 +34,9 @@ static bool has_fallen_silent(const struct tick *t)
 }
 
 /*
- * The canary has all users and no values. It may have stopped answering, or nobody calls. Only a
- * primary with users can tell which, so the steps begin again. A second time is the version's
- * fault.
+ * The canary has all traffic but no metric values. Either it has stopped answering, or no requests
+ * arrive. Only a comparison with a primary that has traffic can tell, so the steps start over. A
+ * second silence fails the check.
  */
 static flow_t leave_silent_canary(struct tick *t)
 {
@@ -60,7 +60,7 @@ flow_t end_incomplete_check(struct tick *t)
     const bool gathers = others == GAP_GATHERING;
 
     RESUMABLE(t) {
-        /* Without a gap the check has passed, and ending the tick would hold a good release. */
+        /* Without a gap the check has passed, and ending the tick would block a good release. */
         assert(t->r->gaps != 0);
         if (has_fallen_silent(t))
             RETURN(leave_silent_canary(t));
@@ -75,7 +75,7 @@ flow_t end_incomplete_check(struct tick *t)
         if (!unread && deviates(t->s, UNKNOWN_CHECKS))
             note_blocker(t, FOR_REQUESTS);
         if (gathers && t->r->canary_overdue)
-            note_blocker(t, FOR_MISSING_PODS); /* their deadline goes on */
+            note_blocker(t, FOR_MISSING_PODS); /* the pods' deadline keeps running */
         else if (gathers)
             tick_does_not_count(t);
         if (gathers) {
@@ -94,7 +94,10 @@ flow_t end_incomplete_check(struct tick *t)
     return END;
 }
 
-/* The tick may end without a save, as at a closed gate. The next process must not count on. */
+/*
+ * Have the wrap-up store the reset, because the tick may end without a save, as at a closed gate.
+ * Otherwise a restarted operator would continue the old count.
+ */
 void forget_unread_checks(struct tick *t)
 {
     if (memory(t)->unread_checks > 0 && has(t, F_KEEP_COUNT))
@@ -105,7 +108,7 @@ void forget_unread_checks(struct tick *t)
 /* ---- another try ---- */
 
 /*
- * A release gets only one more try. Otherwise a query that fails whenever the canary has users
+ * A release gets only one more try. Otherwise a query that fails whenever the canary has traffic
  * would restart it for ever.
  */
 bool deserves_another_try(const struct tick *t)

@@ -8,7 +8,7 @@ void note_closed_gate(struct tick *t)
         t->r->release.waiting.hook = (uint16_t)t->r->cursor;
 }
 
-/* Some ticks, such as a correction of routes, say nothing about the wait. Then it stays. */
+/* The wait to record. A tick that names none, such as a correction of routes, keeps the old one. */
 static enum release_wait wait_after_tick(const struct tick *t)
 {
     const struct rollout *r = t->r;
@@ -56,7 +56,10 @@ void tell_late_wait(struct tick *t)
     tell_late(t, alert(t, ALERT_WAIT_LATE));
 }
 
-/* During the analysis the deadline rolls back, up to two ticks later. That has its own alert. */
+/*
+ * Is the wait overdue? An analysis gets two more intervals, because its deadline causes a rollback
+ * within that time, and the rollback has its own alert.
+ */
 static bool is_late(const struct tick *t)
 {
     const struct waiting *w = &t->r->release.waiting;
@@ -66,7 +69,7 @@ static bool is_late(const struct tick *t)
            t->r->now_ms > w->until_ms + grace_ms;
 }
 
-/* A release with users gets at least the time to reach its threshold. */
+/* How long a wait may last. An analysis gets at least the time to reach its threshold. */
 static ms_t patience_ms(const struct tick *t, enum release_wait wait)
 {
     ms_t interval_ms = t->s->analysis.interval_ms;

@@ -1,6 +1,7 @@
 /*
- * After a step that brings new pods, some checks excuse slow answers (engine/metric_judge.c). They
- * are counted and not timed, so neither a pause nor a restart uses the warm-up up or renews it.
+ * The warm-up: after a step that adds pods, the first checks excuse slow responses
+ * (engine/metric_judge.c). It is counted in checks instead of time, so that a pause does not use it
+ * up and an operator restart does not renew it.
  */
 #include "engine/pace.h"
 #include "engine/tick/tick.h"

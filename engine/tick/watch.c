@@ -1,9 +1,12 @@
-/* Steps of their own length, and the watch before the promotion. engine/pace.h counts checks. */
+/*
+ * Steps that last several checks, and the bake time ("watch") before the promotion. engine/pace.h
+ * says how many checks each needs.
+ */
 #include "engine/pace.h"
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
-/* A canary that stands in for the primary has all users too, but nowhere to send them back to. */
+/* False for a canary that stands in: it has all traffic too, but no primary to roll back to. */
 bool is_watching(const struct tick *t)
 {
     bool stands_in = memory(t)->stands_in || (memory(t)->primary_lost && !t->r->primary_ready);
@@ -51,7 +54,7 @@ flow_t stay_at_step(struct tick *t)
 {
     RESUMABLE(t) {
         if (is_watching(t)) {
-            enter_stage(t, RELEASE_WATCH); /* in case that its own save was lost */
+            enter_stage(t, RELEASE_WATCH); /* in case the save of this stage was lost */
             event(t, EVENT_WATCH)->a = pace_watch_checks(t->s);
         } else {
             struct note *n = event(t, EVENT_STAY);
@@ -69,9 +72,11 @@ flow_t stay_at_step(struct tick *t)
     return END;
 }
 
-/* ---- the watch ---- */
+/* ---- the bake time ---- */
 
-/* A primary that cannot serve offers no way back, so the release that repairs it has no watch. */
+/*
+ * A release that repairs a broken primary has no bake time, because it has nothing to roll back to.
+ */
 bool watch_is_due(const struct tick *t)
 {
     const bool stands_in = memory(t)->stands_in && has(t, F_PRIMARY_SHORT);
@@ -79,7 +84,10 @@ bool watch_is_due(const struct tick *t)
     return t->s->watch_ms > 0 && !is_watching(t) && t->r->primary_ready && !stands_in;
 }
 
-/* Store the watch before moving users, so that one failed check rolls back even after a crash. */
+/*
+ * Store the stage before traffic moves, so that one failed check rolls back even if the operator
+ * crashes in between.
+ */
 flow_t begin_watch(struct tick *t)
 {
     RESUMABLE(t) {
@@ -119,7 +127,7 @@ flow_t give_watch_its_users(struct tick *t)
     RESUMABLE(t) {
         if (member_has_lost_its_steps(t))
             RETURN(return_users_to_primary(t));
-        if (pace_is_watching(t->s, &t->r->status)) /* an earlier tick has stored the watch */
+        if (pace_is_watching(t->s, &t->r->status)) /* an earlier tick has stored the bake time */
             CALL(wait_for_others(t, ADVANCE_WATCH_USERS));
         CALL(move_all_to_canary(t, USERS_WATCH));
         begin_gathering(t, WEIGHT_TOTAL);
@@ -135,7 +143,7 @@ flow_t give_watch_its_users(struct tick *t)
     return END;
 }
 
-/* The count stops at the watch's length. */
+/* The count stops at the bake time's length. */
 flow_t watch_at_gate(struct tick *t)
 {
     const int32_t stored = t->r->status.iterations;

@@ -1,10 +1,10 @@
-/* Hold a release that may not start yet, and check its release windows. */
+/* Release windows, and the stored wait of a release that may not start yet. */
 #include "engine/calendar.h"
 #include "engine/pace.h"
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
-/* With the record, `waiting` alone says that a release waits for its turn. */
+/* With release-record, a wait for a turn is stored in `waiting` instead of memory.waits_turn. */
 bool waits_for(const struct tick *t, enum release_wait reason)
 {
     assert(reason == FOR_WINDOW || reason == FOR_TURN);
@@ -72,12 +72,15 @@ flow_t wait_for_window_to_start(struct tick *t)
     return NEXT;
 }
 
-/* The first step looks again, because pods may have been slow and a restart skips G18. */
+/*
+ * Check the window again at the first step, because pods may have been slow to start, and a
+ * restarted release skips G18.
+ */
 flow_t wait_for_window_to_step(struct tick *t)
 {
     RESUMABLE(t) {
         if (!fits_window(t, t->s->analysis.interval_ms)) {
-            reset_unjudged(t); /* nobody is on the new version */
+            reset_unjudged(t); /* the new version has no traffic */
             RETURN(hold_release(t, FOR_WINDOW));
         }
         memory(t)->waits_window = false;

@@ -1,7 +1,9 @@
 /*
- * A worker has no Service, so its first pods take work before the release has taken a step. While
- * that step waits, the pods are either judged or stopped. All of this holds in place too, where the
- * Service selects every pod.
+ * Keeps a worker's pods from running unchecked before the first step.
+ *
+ * A worker has no Service, so its pods take work as soon as they start. While the first step waits,
+ * they are either analysed or stopped. The same applies in in-place mode, where the Service selects
+ * every pod.
  */
 #include "engine/pace.h"
 #include "engine/tick/tick.h"
@@ -12,7 +14,7 @@ bool worker_awaits_first_step(const struct tick *t)
            !has_taken_a_step(t) && !t->s->skip_analysis && !person_promotes(t);
 }
 
-/* ---- judged: the wait comes after the pre-rollout hooks, which need the pods ---- */
+/* ---- analysed: the wait comes after the pre-rollout hooks, which need the pods ---- */
 
 static bool waits_with_pods(unsigned wait)
 {
@@ -33,14 +35,14 @@ int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec)
     return r->canary == 0 && r->release.memory.worker_waits ? pace_next_weight(spec, 0) : r->canary;
 }
 
-/* A tick may end before its check, and then the next one would find another wait. */
+/* This runs early, because a tick that ends before its check overwrites the recorded wait. */
 void keep_wait_in_place(struct tick *t)
 {
     if (t->s->in_place && t->r->status.canary_weight == 0)
         note_waiting_worker(t);
 }
 
-/* ---- stopped: no check could be made, or nobody should be on the new version ---- */
+/* ---- stopped: no check is possible, or the new version should get no work ---- */
 
 bool worker_must_stop(const struct tick *t)
 {

@@ -3,7 +3,7 @@
  * released, the Canary is paused, an object is refused, or the spec cannot be run. Every tick has
  * four things to do, and the wrap-up does those that are still open:
  *
- *   1.  Check that users are where they belong (users.c).
+ *   1.  Check that the traffic is where it belongs (users.c).
  *   2.  Ask the rollback hooks, also called the rollback switch.
  *   3.  Stop the pods of a worker that waits where no check is possible (worker.c).
  *   4.  Store how long the version has gone unjudged or unread (unjudged.c).
@@ -13,7 +13,7 @@
 
 void set_pending_work(struct tick *t)
 {
-    /* Before a release starts, nobody is on a new version, so `suspend` stops the wrap-up too. */
+    /* Before a release starts, no new version has traffic, so `suspend` stops the wrap-up too. */
     bool idle = has(t, F_STARTING) && (has(t, F_SUSPEND) || !has_routes(t));
     bool can_roll_back =
         has(t, F_ANALYSING) || (has(t, F_WAITING) && deviates(t->s, ROLLBACK_WHILE_WAITING));
@@ -48,11 +48,11 @@ void update_pending_work(struct tick *t)
     }
 }
 
-/* ---- where are the users? ---- */
+/* ---- check the traffic ---- */
 
 /*
  * If the routes cannot be read, assume the stored weight. A gateway that is slow to accept routes
- * must not keep users on a bad release.
+ * must not keep traffic on a bad release.
  */
 static flow_t find_users(struct tick *t)
 {
@@ -78,7 +78,9 @@ static bool all_is_well_at_rest(const struct tick *t)
            r->primary_pods != PODS_NONE;
 }
 
-/* A revert is also a way back, so neither a pause nor a refused object delays it. */
+/*
+ * Like a rollback, a revert is delayed neither by a pause nor by an object that cannot be written.
+ */
 static bool cancel_is_due(const struct tick *t)
 {
     return deviates(t->s, WAY_BACK) && t->r->reverted && t->r->primary_ready &&
@@ -119,8 +121,8 @@ static flow_t store_counts(struct tick *t)
         prepare_save(t, SAVE_MEMORY);
         ASK(ASK_SAVE);
         /*
-         * Caches keep answering while the API server is away, so this save may be the first request
-         * to notice. That time does not count.
+         * An outage of the API server does not count against the deadline. Caches keep answering
+         * during it, so this save may be the first request that fails.
          */
         if (failed(t) && !t->a->forbidden)
             tick_does_not_count(t);
@@ -138,7 +140,7 @@ static bool take_up(struct rollout *r, enum pending_work work)
     return open;
 }
 
-/* However one part ends, the next one is done. */
+/* Each part runs even if the part before it has failed. */
 flow_t wrap_up(struct tick *t)
 {
     struct rollout *r = t->r;
