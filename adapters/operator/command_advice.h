@@ -4,7 +4,7 @@
 
 #include "engine/engine.h"
 
-/* A sentence without its full stop. */
+/* Returns the advice as a sentence without a full stop. */
 const char *command_advice(enum command command, enum refusal why, enum phase phase);
 
 #endif

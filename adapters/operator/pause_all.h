@@ -9,13 +9,13 @@
 
 enum pause_result {
     PAUSE_SENT,
-    PAUSE_NEEDLESS, /* it is already as wanted, or gone */
+    PAUSE_NEEDLESS, /* the Canary is already in that state, or gone */
     PAUSE_KEPT,     /* not resumed, because someone has paused it by name */
     PAUSE_FAILED,
 };
 
 struct pause_all {
-    struct tasks *tasks; /* those of the calling task; NULL = one request at a time */
+    struct tasks *tasks; /* the caller's task scheduler; NULL = one request at a time */
     struct kube_client *kube;
     const char *ns;             /* NULL = all namespaces */
     struct command_order order; /* "pause" or "resume" */

@@ -16,7 +16,7 @@
 
 void status_read(const cJSON *canary, struct status *ret_status);
 void status_parse(const cJSON *status, struct status *ret_status);
-/* The same with `steps`, which only the engine needs, and for which the record must be parsed. */
+/* Like status_parse(), and also parse the release record for `steps`. Only the engine needs it. */
 void status_parse_all(const cJSON *status, struct status *ret_status);
 /* Is a rollout under way? */
 bool is_under_way(const struct status *s);
@@ -29,9 +29,9 @@ revision_t configs_revision(const cJSON *configs);
  * there is none. The caller frees it.
  */
 cJSON *state_parse(const cJSON *canary);
-/* The text of the annotation, or NULL. */
+/* The text of STATE_ANNOTATION, or NULL. */
 const char *state_annotation_text(const cJSON *canary);
-/* The memory in a state of this Canary. */
+/* Extract the engine's release_memory from a result of state_parse(). */
 struct release_memory memory_of(const cJSON *canary, const cJSON *state);
 /* The stored memory. Without a current record, pause and abort come from the condition Steered. */
 struct release_memory memory_read(const cJSON *canary);
@@ -44,19 +44,19 @@ const char *steered_reason(const struct release_memory *memory);
 #define ROUTED_TYPE "Routed"
 /* The condition that says which bounds of the autoscaler wait for a promotion. */
 #define SCALED_TYPE "Scaled"
-/* Its reason, and that of its Events, if it names more than edits for the next promotion. */
+/* The reason of Scaled and its Events, if it lists more than edits that await a promotion. */
 #define NOT_ARRIVED_REASON "NotArrived"
 /* The condition, and the Event, that say that somebody has changed the primary. */
 #define PRIMARY_CHANGED_TYPE "PrimaryChanged"
 
-/* The condition that names the config of a rejected push; see ask/in_place_config.c. */
+/* The condition that names the config of a rejected deploy; see ask/in_place_config.c. */
 #define REJECTED_CONFIG_TYPE "RejectedConfig"
 /* The same for a Service that selects no old pod; see ask/in_place_service.c. */
 #define REJECTED_SERVICE_TYPE "RejectedService"
 
-/* The condition of a Canary that began in place. Its message is the name of the Deployment. */
+/* The condition of a Canary installed in in-place mode. Its message names the Deployment. */
 #define IN_PLACE_TYPE "InPlace"
-/* That name; NULL for all other Canaries. */
+/* The Deployment that the condition InPlace names; NULL without that condition. */
 const char *in_place_target(const cJSON *canary);
 
 /* The name of a release in commands: its lastAppliedSpec, then a dot and a hash of any configs. */
@@ -64,7 +64,7 @@ const char *in_place_target(const cJSON *canary);
 void release_name(const char *applied, const cJSON *configs, char out[RELEASE_NAME_SIZE]);
 /* The Canary's current release: the waiting one, or else the last to start. "" = none. */
 void release_read(const cJSON *canary, char out[RELEASE_NAME_SIZE]);
-/* What the condition Steered remembers of a command's text. */
+/* The hash by which the condition Steered remembers an answered command. */
 uint32_t command_hash(const char *text);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * adapters/operator/target_version.h — the version that a Canary's target has now, as a user of the
- * cluster reads it. The status names it only once its release has begun.
+ * adapters/operator/target_version.h — lets a client read the current version of a Canary's target.
+ * The status names that version only once its release has begun.
  */
 #ifndef COALMINE_OPERATOR_TARGET_VERSION_H
 #define COALMINE_OPERATOR_TARGET_VERSION_H
@@ -16,9 +16,9 @@ struct target_version {
     bool knows_configs;
     revision_t configs; /* as in struct status */
 };
-/* This reads no configs, because few users may read Secrets. */
+/* Read the version without its configs, because few users may read Secrets. */
 struct target_version target_version_read(struct kube_client *kube, const cJSON *canary);
-/* The same of a target that is at hand. */
+/* Like target_version_read(), for a target that the caller has already read. */
 struct target_version target_version_of(const cJSON *target, const cJSON *canary);
 /* Does the status show that no operator has seen this version? */
 bool target_version_is_unseen(const struct target_version *version, const cJSON *canary);
@@ -29,7 +29,10 @@ struct target_version target_version_read_with_configs(struct kube_client *kube,
 struct release_id release_id_of(const char *name);
 /* The facts that the Canary's status gives: all but `memory`, `is_unseen` and the target. */
 struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms);
-/* Is `meant` this release? A name without configs fits any configs. An unknown name fits too. */
+/*
+ * Does the name `meant` match `release`? A name without configs matches any configs, and an empty
+ * name matches too.
+ */
 bool release_fits(const char *meant, const char *release);
 /* promote_is_ambiguous() for a client. `target` names what the target has now. */
 bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms);

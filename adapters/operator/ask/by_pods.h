@@ -1,7 +1,7 @@
 /*
- * adapters/operator/ask/by_pods.h — steps by pods: what the files by_pods*.c share, and what they
- * give to the rows of shifting.c. No other file includes it. shifting.h documents the operations,
- * and docs/design/weight-by-pods.md has the reasons.
+ * adapters/operator/ask/by_pods.h — replica-based steps: what the files by_pods*.c share, and the
+ * operations that they implement for shifting.c. No other file includes it. shifting.h documents
+ * the operations, and docs/design/weight-by-pods.md has the reasons.
  */
 #ifndef COALMINE_OPERATOR_ASK_BY_PODS_H
 #define COALMINE_OPERATOR_ASK_BY_PODS_H
@@ -24,7 +24,7 @@ bool by_pods_trade(struct op_tick *t, const struct pods_move *m, struct answer *
 bool by_pods_primary_has_scaler(struct op_tick *t);
 void by_pods_watch_primary(struct op_tick *t);
 void by_pods_follow(struct op_tick *t);
-/* Take the labels and the replicas towards the stored weight. */
+/* Adjust the pod labels and the replicas to the stored weight. */
 void by_pods_reconcile(struct op_tick *t, struct answer *answer);
 
 /* ---- by_pods_promotion.c ---- */
@@ -37,15 +37,15 @@ enum promotion_edit {
     EDIT_FILES,       /* a mounted config, which reaches running pods */
 };
 enum promotion_edit by_pods_promotion_edit(struct op_tick *t);
-/* Has the target another template than its release? */
+/* Does the target's pod template differ from the one that is being released? */
 bool by_pods_is_pushed(struct op_tick *t);
 extern perform_one *const by_pods_asks[ASK_KIND_COUNT];
 
 /* ---- by_pods_labels.c ---- */
 
 /*
- * Label all pods of the primary, and so many of the canary's, as far as they are ready and of the
- * judged revision. 0, or -Exxx with t->text.
+ * Label the pods that the Service may select: all of the primary's, and up to `canary_pods` ready
+ * pods of the revision under analysis. 0, or -Exxx with t->text.
  */
 int pod_labels_set(struct op_tick *t, int64_t canary_pods, int64_t *ret_serving);
 

@@ -97,7 +97,7 @@ struct search {
     struct op_tick *t;
     const cJSON *own;   /* the Canary's reach */
     const cJSON *route; /* the Canary's route if that has hosts, while its kind is searched */
-    struct feed *feed;  /* of the kind that is searched */
+    struct feed *feed;  /* the watch cache of the route kind being searched */
     const char *except; /* the name of the Canary's route if it has that kind, or "" */
     cJSON *found;
     const char *opened, *hidden, *bypasses[BYPASSES_MAX]; /* sentences, or NULL */

@@ -1,10 +1,10 @@
 /*
- * adapters/operator/ask/shifting.h — how the work of a Canary shifts to its new version.
+ * adapters/operator/ask/shifting.h — the ways to shift traffic or work to a new version.
  *
- * The engine asks for weights and pods in the same way for every Canary. What the operator does for
- * them differs: it writes routes, it trades pods behind one Service or those of a worker, or it
- * sizes the ReplicaSets of the user's Deployment. shifting.c has a row for each way, and other
- * files ask that row instead of the spec.
+ * The engine asks for weights and pods in the same way for every Canary. Depending on the mode, the
+ * operator writes routes, changes the replicas of both sides (behind one Service, or of a worker),
+ * or resizes the ReplicaSets of the user's Deployment. shifting.c has a struct shifting for each
+ * mode. Other files use that struct instead of testing the spec.
  */
 #ifndef COALMINE_OPERATOR_ASK_SHIFTING_H
 #define COALMINE_OPERATOR_ASK_SHIFTING_H
@@ -16,13 +16,21 @@ typedef void perform_one(struct op_tick *t, const struct ask *ask, struct answer
 
 /* A function is NULL only if `asks` replaces all asks that would call it. */
 struct shifting {
-    perform_one *const *asks; /* by kind, where they differ from perform.c's table; or NULL */
-    bool has_service;    /* without one, every running pod works, whether it is ready or not */
+    perform_one *const *asks; /* overrides of perform.c's table, by kind of ask; or NULL */
+    bool has_service;         /* false for a worker, whose pods take work even when not ready */
     bool moves_selector; /* a release writes the selector of the Service, if there is one */
     bool sizes_sides;    /* the steps decide how many pods each side has */
-    bool caps_scaler;    /* a release holds both bounds of the autoscaler, and never gives up */
-    bool selects_hash;   /* the main Service is the user's, and the canary's follows each push */
-    bool holds_pushes;   /* a push has no pod until `hold` or a tick has run */
+    /*
+     * A release sets the autoscaler's minimum and maximum, and restores them however often another
+     * tool reverts them.
+     */
+    bool caps_scaler;
+    /*
+     * The canary's Service selects each new version by its pod-template-hash, and the main Service
+     * stays the user's.
+     */
+    bool selects_hash;
+    bool holds_pushes; /* a deploy gets no pod until `hold` or a tick has run */
 
     /* ---- the two sides ---- */
 
@@ -41,22 +49,22 @@ struct shifting {
     /* ---- the pods of a release, from its start to its end ---- */
 
     void (*scale_up)(struct op_tick *t, struct answer *answer);
-    /* The target had so many pods, and they were stopped to be replaced. */
+    /* Scale the target back to `pods`, after its pods were stopped to be replaced. */
     void (*scale_up_again)(struct op_tick *t, int64_t pods, struct answer *answer);
-    /* The version was copied to the primary. */
+    /* Called after the version was copied to the primary. */
     void (*promoted)(struct op_tick *t);
-    /* The target was scaled to zero. */
+    /* Called after the target was scaled to zero. */
     void (*ended)(struct op_tick *t, struct answer *answer);
 
     /* ---- capacity ---- */
 
-    /* If users could not reach the canary's pods at this step, answer so and return true. */
+    /* If traffic could not reach the canary's pods at this step, answer so and return true. */
     bool (*is_unreachable)(struct op_tick *t, const struct ask *ask, struct answer *answer);
     /* NULL if the weight does not split the pods, or the split cannot be read. */
     const struct split *(*split)(struct op_tick *t, struct split *ret_split);
-    /* Request the pods for a move. False if the side is simply to grow (enough_pods.c). */
+    /* Resize both sides for a traffic shift. False = enough_pods.c just scales one side up. */
     bool (*trade)(struct op_tick *t, const struct pods_move *m, struct answer *answer);
-    /* Does the release have to reckon with an autoscaler that the Canary does not name? */
+    /* Does the primary have an autoscaler that the Canary does not name? */
     bool (*primary_has_scaler)(struct op_tick *t);
 
     /* ---- between ticks; what fails here is done by the next tick ---- */
@@ -65,11 +73,11 @@ struct shifting {
     bool (*watches_target)(const struct op_tick *t, const struct status *status);
     /* During a release, have changes of further objects wake the Canary. */
     void (*watch_more)(struct op_tick *t);
-    /* Such a change has come: give both sides the pods that they should have now. */
+    /* After a watched object has changed, give both sides the pods that they should have now. */
     void (*follow)(struct op_tick *t);
     /* The same while a tick waits for a webhook or a metric server (meanwhile.c). */
     void (*meanwhile)(struct op_tick *t);
-    /* In any phase, stop the pods that a sync or a freed autoscaler has added. */
+    /* In any phase, stop the pods that a GitOps sync or an uncapped autoscaler has added. */
     void (*trim)(struct op_tick *t);
     /* After a run of any kind: stop a rejected or paused worker, or size the ReplicaSets. */
     void (*hold)(struct op_tick *t);

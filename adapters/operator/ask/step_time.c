@@ -27,7 +27,8 @@ static bool is_ahead_of_status(const struct op_tick *t, const struct answer *rou
 
     if (s->phase != PHASE_PROGRESSING && s->phase != PHASE_WAITING_PROMOTION)
         return false;
-    if (s->stage == RELEASE_WATCH_DUE) /* only the watch is stored before it has users */
+    /* The bake time is the only step that is stored before its traffic shifts. */
+    if (s->stage == RELEASE_WATCH_DUE)
         return routes->canary == WEIGHT_TOTAL;
     if (share <= routed_share(s->canary_weight, r->release.memory.mirror_tried))
         return false;

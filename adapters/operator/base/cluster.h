@@ -1,9 +1,9 @@
 /*
- * adapters/operator/base/cluster.h — what the operator sees of the cluster.
+ * adapters/operator/base/cluster.h — the operator's cached view of the cluster.
  *
- * The first read of a kind starts a watch, and later reads are answered from its cache. Where a
- * watch cannot be trusted, the API server is asked. ask/writes.c does the writing and puts the
- * answers into these caches.
+ * The first read of a kind starts a watch (a "feed"), and later reads are answered from its cache.
+ * Where a watch cannot be trusted, the API server is asked. ask/writes.c does the writing and puts
+ * the answers into these caches.
  */
 #ifndef COALMINE_OPERATOR_BASE_CLUSTER_H
 #define COALMINE_OPERATOR_BASE_CLUSTER_H
@@ -30,10 +30,10 @@ struct feed {
     bool metadata_only, stopped, cancelled, ended;
     bool listed;   /* its first list is complete */
     bool failing;  /* the last list or watch failed */
-    bool outgrown; /* the mesh no longer had this kind when it was read */
+    bool outgrown; /* a read found that the mesh no longer serves this kind */
     bool optional; /* no Canary needs this kind; see feed_find_optional */
     bool absent;   /* it is optional, and not installed or forbidden */
-    bool awaited;  /* a tick has searched it without a list, and is repeated when that comes */
+    bool awaited;  /* a tick searched it before its first list, and must run again afterwards */
     uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     struct cond changed;
@@ -43,14 +43,14 @@ struct feed {
 };
 
 /*
- * Changes of objects are counted in this many places. An object's kind and name give its place. A
- * tick that changed nothing is repeated only after a counter that it read has changed.
+ * The number of change counters. Each object is hashed to one of them, its "place". A tick that
+ * changed nothing is repeated only when the counter of an object that it read has changed.
  */
 #define CHANGE_PLACES 16384u
 
 /*
- * Hashes of Services and routes that somebody else has changed. Regular ticks find any that do not
- * fit.
+ * Hashes of Services and routes that somebody else has changed. If the array overflows, regular
+ * ticks find the remaining changes.
  */
 struct foreign_changes {
     uint32_t objects[1024];
@@ -60,7 +60,7 @@ struct foreign_changes {
 
 struct cluster {
     struct foreign_changes foreign;
-    struct foreign_changes workloads; /* likewise for what Canaries follow, by anybody */
+    struct foreign_changes workloads; /* changed objects; see workload_changes_follow() */
     struct feed *feeds;
     struct feed *canaries, *templates, *providers;
     uint32_t *changes;         /* one counter for each of CHANGE_PLACES */
@@ -74,7 +74,7 @@ struct cluster {
     size_t sleepers; /* how many Canaries sleep until something changes */
     bool stirred;    /* an object has changed while Canaries slept */
     int64_t stirred_ms;              /* when the first such change came */
-    int64_t blind_ms, blind_wall_ms; /* since when the Canaries are not seen; 0 = they are */
+    int64_t blind_ms, blind_wall_ms; /* since when Canaries cannot be read; 0 = they can */
 };
 
 typedef void feed_on_change(void *ctx, enum watch_event type, const struct kube_entry *entry);
@@ -85,8 +85,8 @@ void cluster_close(struct controller *o);
 struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
                        const char *ns);
 /*
- * The same for a kind that the cluster may lack, or forbid. Then nothing is logged, and the
- * operator asks again after an hour, or as soon as feed_find needs the kind.
+ * Like feed_find(), for a kind that the cluster may lack, or forbid. Then nothing is logged, and
+ * the operator asks again after an hour, or as soon as feed_find needs the kind.
  */
 struct feed *feed_find_optional(struct controller *o, const struct resource *r);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
@@ -109,7 +109,7 @@ void cluster_rest(struct controller *o, bool all);
 
 /* ---- Services and routes that somebody else has changed: foreign_changes.c ---- */
 
-/* Note that a Canary has read the object, that the watch shows a change, or that we made it. */
+/* These three record a Canary's read, a watch event, and that a change was our own write. */
 void foreign_note_read(struct job *j, const struct feed *f, const char *ns, const char *name);
 void foreign_change_add(const struct feed *f, const char *ns, const char *name);
 void foreign_change_was_ours(const struct feed *f, const char *ns, const char *name);
@@ -117,14 +117,14 @@ void foreign_change_was_ours(const struct feed *f, const char *ns, const char *n
 bool foreign_changes_concern(const struct job *j);
 /* Call `found` for each Canary that has read a changed object, and forget the changes. */
 void foreign_changes_take(struct controller *o, void (*found)(struct job *j));
-/* Have changes of this workload wake the Canary. `kind` NULL = of none. */
+/* Wake the Canary when this workload changes. A NULL `kind` stops following all objects. */
 void workload_changes_follow(struct job *j, const struct resource *kind, const char *name);
-/* Add a ConfigMap, a Secret, an autoscaler or another workload, until the next call above. */
+/* Also follow a config, autoscaler or workload, until the next workload_changes_follow(). */
 void workload_changes_follow_too(struct job *j, const struct resource *kind, const char *name);
 /* Call `found` for each Canary whose workload has changed, and forget the changes. */
 void workload_changes_take(struct controller *o, void (*found)(struct job *j));
 
-/* ---- Services and routes by what they claim: neighbours.c ---- */
+/* ---- an index of Services by selector, and of routes by host and backend: neighbours.c ---- */
 
 /* The key of Services that select this label; the caller frees it. Routes have reach_keys(). */
 char *neighbour_key(const char *ns, const char *label, const char *value);
@@ -147,7 +147,7 @@ void api_health_write(const struct controller *o, struct strbuf *out);
 /* An object that a tick has read. */
 struct read {
     uint16_t place;
-    uint32_t changes; /* the counter of its place at that time */
+    uint32_t changes; /* the object's change counter when it was read */
 };
 
 /* What a tick has read. */
@@ -156,7 +156,7 @@ struct tick_reads {
     size_t count, cap;
     unsigned past_caches; /* while this is not 0, every read asks the API server */
     struct strbuf failed; /* why a read failed though the object may exist; "" = none failed */
-    bool forbidden;       /* that read failed because the operator lacks the right */
+    bool forbidden;       /* that read failed for lack of an RBAC permission */
     bool met_left_over;   /* the tick met an object that the garbage collector is about to delete */
 };
 
@@ -173,17 +173,17 @@ struct job_reads {
 
 int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
                 cJSON **ret_object, struct strbuf *reterr_text);
-/* The same from the cache alone, for what decides nothing. `reterr_text` is not used. */
+/* Like cluster_get(), but cache only, so the object may be stale. `reterr_text` is not used. */
 int cluster_peek(void *self, const struct resource *r, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);
-/* The same for a kind that is always watched. */
+/* Like cluster_get(), for a kind that is always watched. */
 int cluster_look(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);
 /* Checksums of a ConfigMap or Secret. The API server is asked only when the watch shows a new
  * version. */
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
                    struct config_facts *ret_facts, struct strbuf *reterr_text);
-/* These free the checksums that are no longer needed, and all of them. */
+/* configs_trim() frees the checksums that are no longer needed; configs_free() frees all. */
 void configs_trim(struct controller *o);
 void configs_free(struct controller *o);
 /* A feed of ConfigMaps or Secrets calls these four, as struct watch_sink describes. */
@@ -198,7 +198,7 @@ int secret_value(struct op_tick *t, const char *ns, const char *name, cJSON **re
 /* Did a read fail although the object may exist? Then the tick decides nothing (deviation
  * read-errors). */
 bool read_has_failed(const struct op_tick *t);
-/* Is a rollout or the first installation under way? Then what is read decides where users go. */
+/* Is a rollout or the first installation under way? Then reads decide where traffic goes. */
 bool decides_a_rollout(const struct op_tick *t);
 /* Start the watches that every tick of this Canary needs, all at once rather than one after the
  * other. */
@@ -209,8 +209,10 @@ void cluster_depend(struct op_tick *t, const struct feed *f, const char *ns, con
  * object. */
 void cluster_answered(struct op_tick *t, struct feed *f, const char *ns, const char *name,
                       cJSON *object);
-/* A write has failed, but may have landed. The cache may not show that for a while, so the next
- * read of this object in a rollout asks the API server. */
+/*
+ * A write has failed, but may have taken effect. The cache may not show that for a while, so the
+ * next read of this object in a rollout asks the API server.
+ */
 void cluster_doubt(struct op_tick *t, const struct feed *f, const char *ns, const char *name);
 /* Remember what the tick read, to see whether it changes. False when memory is out. */
 bool job_keep_reads(struct job *j, const struct op_tick *t);

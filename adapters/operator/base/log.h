@@ -1,4 +1,4 @@
-/* adapters/operator/base/log.h — log lines, and texts without secrets. */
+/* adapters/operator/base/log.h — logging, and the redaction of secrets. */
 #ifndef COALMINE_OPERATOR_BASE_LOG_H
 #define COALMINE_OPERATOR_BASE_LOG_H
 
@@ -8,15 +8,17 @@
 
 struct op_tick;
 
-/* The secrets of the tick's namespace and of the operator. The log hides those of all namespaces.
+/*
+ * The secrets to redact in this tick: those of its namespace and of the operator. The log redacts
+ * those of all namespaces.
  */
 struct secrets *tick_secrets(const struct op_tick *t);
 /*
- * Remove secrets from a foreign text and shorten its addresses to the host. Do this before the text
- * is logged, sent or recorded.
+ * Remove secrets from external text, and shorten its URLs to the host. Do this before the text is
+ * logged, sent or recorded.
  */
 void clean_text(const struct op_tick *t, struct strbuf *text);
-/* Log a message that is clean already. */
+/* Log a message whose secrets are already redacted. */
 void op_log_clean(const struct controller *o, enum log_level level, const char *caller,
                   const char *canary, const char *message);
 void op_log(const struct controller *o, enum log_level level, const char *caller,

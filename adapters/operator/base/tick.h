@@ -1,9 +1,9 @@
 /*
- * adapters/operator/base/tick.h — what all rooms of the operator share: the operator itself, one of
- * its Canaries, and the tick under way.
+ * adapters/operator/base/tick.h — the structs that all layers of the operator share: the operator
+ * (controller), one Canary (job), and one reconciliation of that Canary (op_tick).
  *
- * Each room adds its own part (`tell`, `keep`, `ask`, `loop`). That part's struct is in the room's
- * header, so only this room and the rooms above it can look inside.
+ * Each layer (`tell`, `keep`, `ask`, `loop`) adds its own state to them. That state is defined in
+ * the layer's header, so only that layer and the layers above it can access it.
  */
 #ifndef COALMINE_OPERATOR_BASE_TICK_H
 #define COALMINE_OPERATOR_BASE_TICK_H
@@ -37,8 +37,8 @@ struct controller {
     const char *api_servers[3]; /* addresses of API servers, which texts may show in full */
     struct cond wake;           /* notified when the scheduler has something to do */
     bool stopping;
-    bool hurried;   /* a wait may have to end, or needs its second task */
-    size_t waiting; /* how many Canaries wait for a webhook or a chat */
+    bool hurried;   /* the scheduler must check the waiting ticks; see waits_cut() */
+    size_t waiting; /* how many ticks are waiting; see tick_waits() */
     struct tell_op *tell;
     struct ask_op *ask;
     struct loop_op *loop;
@@ -56,8 +56,9 @@ struct job_spec {
     int64_t generation;  /* the generation that was decoded */
     revision_t uid;      /* the Canary that was decoded */
     uint64_t judges;     /* canary_judges() at that time */
-    uint64_t secrets_at; /* the sweep of secrets (from 1) after which this spec's were last added */
-    bool lacks_checks;   /* this process has not seen an analysis that it can run */
+    /* The sweep of unused secrets (from 1) after which this spec's secrets were last registered. */
+    uint64_t secrets_at;
+    bool lacks_checks;    /* this process has seen no valid analysis for the Canary */
     const char **queries; /* rendered built-in queries, by the metric's index */
 };
 
@@ -80,13 +81,17 @@ struct queued_command {
     enum command command;
     bool was_watched;                /* this process saw it arrive */
     bool is_acknowledged;            /* an Event has said who asked, and `release` is bound */
-    bool needs_revision;             /* a promote for a push that has just replaced a release */
+    bool needs_revision;             /* an ambiguous promote: a deploy just replaced the release */
     bool is_deferred;                /* it is taken, but the engine does not have it yet */
-    bool lets_ticks_pass;            /* only its Events are left, and no process would repeat it */
-    bool is_in_the_way;              /* in place, a tick that cannot wait is due behind it */
+    /*
+     * The command no longer blocks ticks: only its Events are pending, and a restart would not
+     * repeat it.
+     */
+    bool lets_ticks_pass;
+    bool is_in_the_way;              /* in-place mode: the command blocks an urgent tick */
     char release[RELEASE_NAME_SIZE]; /* the release that it is meant for; "" = not known yet */
     uint64_t said;                   /* the number of the last Event that answers it */
-    int64_t said_ms;                 /* when the first one was queued */
+    int64_t said_ms;                 /* when the first such Event was queued */
     char text[];                     /* the annotation's text */
 };
 
@@ -94,14 +99,14 @@ struct queued_command {
 enum job_wait {
     WAIT_NONE,
     WAIT_TO_KNOW, /* a gate or a metric server; the tick can ask again */
-    WAIT_TO_TELL, /* a chat or an event hook */
+    WAIT_TO_TELL, /* a notification provider or an event webhook */
 };
 
 /* One Canary in the operator. There are thousands, so every new member costs memory. */
 struct job {
     struct controller *op;
     char *ns, *name;
-    uint64_t seq;      /* counts the Canaries in the order in which they came */
+    uint64_t seq;      /* numbers the Canaries in order of arrival */
     revision_t uid;    /* of the Canary that the watch showed last */
     revision_t loaded; /* the uid of the Canary whose status the rollout holds; 0 = none yet */
     bool deleting;     /* the watch has shown its deletionTimestamp */
@@ -143,11 +148,11 @@ static inline int64_t earlier(int64_t a, int64_t b)
 
 /* ---- a tick under way, or the sync of one Canary ---- */
 
-/* The second task of a tick, which looks after the users while the tick waits (ask/meanwhile.c). */
+/* A second task that maintains the Service and pods while the tick waits (ask/meanwhile.c). */
 struct meanwhile {
     uint64_t task;        /* 0 = none runs */
     int64_t pods_ms;      /* when to look at the pods; INT64_MAX = there is no need */
-    bool selector_is_due; /* the Service has a wrong one */
+    bool selector_is_due; /* the Service's selector must be restored */
     bool is_lent;         /* see tick_lend() */
 };
 
@@ -156,11 +161,9 @@ struct op_tick {
     struct job *job;
     struct arena *arena;
     cJSON *canary; /* the Canary as it was loaded; new session cookies are added to its status */
-    const struct canary *decoded; /* everything that the Canary says */
+    const struct canary *decoded; /* the whole decoded Canary */
     const struct spec *spec;      /* the part that the engine decides with */
-    /*
-     * Why the spec cannot be run, or NULL. If set, the two above are the last spec that could run.
-     */
+    /* Why the spec is invalid, or NULL. If set, `decoded` and `spec` are the last valid spec. */
     const char *refused;
     const char *obstacle; /* why other objects make this tick refuse a valid Canary, or NULL */
     enum tick_kind kind;
@@ -175,7 +178,7 @@ struct op_tick {
      */
     bool needs_tick;
     struct tick_reads reads;
-    struct http_client web; /* hooks, metrics, chat */
+    struct http_client web; /* for webhooks, metrics and notifications */
     bool lacked;            /* a request by `web` failed for lack of memory or descriptors */
     int64_t until_ms;       /* waits end at this time; 0 = they have no end */
     struct meanwhile meanwhile;
@@ -187,7 +190,7 @@ struct op_tick {
 /* Has the Canary gone since the tick began? Another one may have its name by now. */
 bool tick_is_orphan(const struct op_tick *t);
 
-/* ---- what a Canary says: spec.c ---- */
+/* ---- decoding a Canary: spec.c ---- */
 
 revision_t canary_uid(const cJSON *canary);
 /*
@@ -195,17 +198,17 @@ revision_t canary_uid(const cJSON *canary);
  * the generation.
  */
 uint64_t canary_judges(const cJSON *canary);
-/* Has somebody asked to delete it? */
+/* Does the Canary have a deletionTimestamp? */
 bool canary_is_deleted(const cJSON *canary);
 /* Decode t->canary, once for each generation. 0 or -ENOMEM. If the spec cannot be run, t->refused
  * says why. */
 int tick_decode(struct op_tick *t);
-/* Read another Canary in the same way. False when memory is out. */
+/* Decode another Canary with the same options. False when memory is out. */
 bool tick_read_other(const struct op_tick *t, struct arena *arena, const cJSON *canary,
                      struct canary *ret_said);
 /* Is the Canary forbidden to use objects of that namespace? "" and NULL mean its own. */
 bool is_foreign(const struct op_tick *t, const char *ns);
-/* Why it is forbidden, with the setting that this user has. */
+/* The error text for is_foreign(). It names the chart value or flag that forbids the reference. */
 const char *foreign_refusal(const struct op_tick *t);
 
 #endif

@@ -1,7 +1,7 @@
 /*
- * adapters/operator/base/waits.h — waiting for hooks, metric servers and chats.
+ * adapters/operator/base/waits.h — waiting for webhooks, metrics and notifications.
  *
- * A slow one delays no other Canary, and no person's command.
+ * A slow server must delay neither another Canary nor a person's command.
  */
 #ifndef COALMINE_OPERATOR_BASE_WAITS_H
 #define COALMINE_OPERATOR_BASE_WAITS_H
@@ -13,18 +13,19 @@ void web_open(struct op_tick *t);
 /* Has a request failed for lack of memory or descriptors? */
 bool request_has_lacked(int code);
 /*
- * Between these two, the tick only waits, and its second task may use all of it. The second call
- * returns when that task has ended. t->web makes both calls for a WAIT_TO_KNOW.
+ * Between tick_lend() and tick_take_back() the tick only waits, so its second task may use all of
+ * `t`. tick_take_back() returns when that task has ended. t->web makes both calls for a
+ * WAIT_TO_KNOW.
  */
 void tick_lend(struct op_tick *t);
 void tick_take_back(struct op_tick *t);
-/* A person's command may end the wait between these two. Then wait_end returns true. */
+/* Call these around a wait that a command may interrupt. wait_end() is true if it was cut short. */
 void wait_begin(struct op_tick *t, enum job_wait what);
 bool wait_end(struct op_tick *t);
-/* Let another tick run while this one waits for a hook or a chat. */
+/* Call these around a slow wait. Meanwhile the tick does not count against `ticks_max`. */
 void tick_waits(struct op_tick *t);
 void tick_goes_on(struct op_tick *t);
-/* A command has come. End the Canary's wait, at once or after a short chance to finish. */
+/* Have the scheduler check whether the Canary's wait must end, for example for a new command. */
 void wait_hurry(struct job *j);
 /* End the Canary's wait now, because the answer no longer matters. */
 void wait_give_up(struct job *j);

@@ -1,8 +1,8 @@
 /*
- * adapters/operator/loop/loop.h — which Canary runs when.
+ * adapters/operator/loop/loop.h — the scheduler, which decides when each Canary runs.
  *
  * The watch calls on_canary_change() (schedule.c), which puts the Canary into the queue. When it is
- * due, a task takes it up: job_sync() looks at a new spec, and job_tick() runs a tick.
+ * due, a task runs it: job_sync() validates a new spec, and job_tick() runs a tick.
  */
 #ifndef COALMINE_OPERATOR_LOOP_LOOP_H
 #define COALMINE_OPERATOR_LOOP_LOOP_H
@@ -13,7 +13,7 @@
 /*
  * The life of a Canary in the operator.
  *
- *     watch: new or edited        nothing is against it
+ *     watch: new or edited        the spec is valid
  *     ------------------> CHANGED ---------------------> TICKING <---------+
  *                          ^   |                            |              | something has changed
  *                   edited |   | it cannot be run           | a tick at    | that the tick read
@@ -21,28 +21,28 @@
  *                         REFUSED                         QUIET ------> ASLEEP
  *                                                               nothing
  *
- * An edit leads to CHANGED from everywhere. Beside this a deleted Canary is finalized, or what it
- * leaves is brought back once it is gone, and while a task is at work on one (`running`) nothing
- * else is.
+ * An edit leads to CHANGED from any state. Independently of these states, a deleted Canary is
+ * finalized, or its target is restored once it is gone. Only one task at a time works on a Canary
+ * (`running`).
  */
 enum job_state {
     JOB_CHANGED, /* its spec is new and must be checked first */
     JOB_REFUSED, /* its spec cannot be run; ticks only end the release under way */
     JOB_TICKING, /* a tick runs when it is due */
-    JOB_QUIET,   /* the same, but the last tick changed nothing and said nothing */
+    JOB_QUIET,   /* like JOB_TICKING, but the last tick changed and reported nothing */
     JOB_ASLEEP,  /* no tick runs until something that the last one read changes */
 };
 
-/* What the last tick of the analysis has shown; see survey.c. */
+/* Whether the last analysis tick has started a rollout; see survey.c. */
 enum job_look { LOOKED_NOT, LOOKED_QUIET, LOOKED_STARTS };
 
-/* The corrections of changes that others have made; see mend.c. */
+/* The schedule of extra ticks that repair what others have changed; see mend.c. */
 struct mending {
     int64_t due_ms; /* the next TICK_MEND; INT64_MAX = never */
     int64_t pause_until_ms;
     uint8_t corrections; /* in a row */
     bool reacts;         /* its target has changed during a release */
-    bool first_look;     /* a first look at a Canary without ticks is due */
+    bool first_look;     /* the next TICK_MEND is the first for a Canary with an invalid spec */
     bool watches;        /* its routes were read before its first tick */
     bool edited;         /* the spec has changed since the last tick of the analysis */
 };
@@ -51,7 +51,7 @@ struct loop_job {
     struct mending mend;
     enum job_state state;
     enum job_look looked;
-    bool called;   /* its group wants something of it, or its turn has come */
+    bool called;   /* its group needs a tick from it, or it may leave the queue of releases */
     bool running;  /* a task works on this Canary */
     uint64_t task; /* the id of that task */
     int64_t interval_ms;
@@ -101,18 +101,18 @@ void job_remove(struct job *j);
 /* Forget deleted Canaries that were due before `since`. */
 void queue_forget_gone(struct controller *o, int64_t since);
 bool job_has_ticks(const struct job *j);
-/* Check its spec at that time; INT64_MIN = at once. It must not be asleep. */
+/* Schedule job_sync() for `at_ms`; INT64_MIN = at once. The Canary must not be asleep. */
 void job_look_again(struct job *j, int64_t at_ms);
-/* How early its ticks may begin, together with others. */
+/* How much earlier the Canary's ticks may begin, so that they are batched with others. */
 int64_t job_slack_ms(const struct job *j);
 /* Plan the next tick. One missed tick is made up for, and further ones are dropped. */
 void job_move_on(struct job *j, int64_t now);
-/* Put it into its place in the queue. Call this after every change of the times above. It must not
- * be asleep. */
-void job_place(struct job *j);
 /*
- * Wake it up, if it is asleep, so that its times can be changed. Its next tick is not before `now`.
+ * Reposition the Canary in the queue. Call this after changing any due time in loop_job. The Canary
+ * must not be asleep.
  */
+void job_place(struct job *j);
+/* Wake a sleeping Canary, so that its due times can change. Its next tick is not before `now`. */
 void job_rouse(struct job *j, int64_t now);
 /* Wake the Canaries that have read an object that changed since then. */
 void queue_stir(struct controller *o, int64_t since);
@@ -133,7 +133,7 @@ struct loop_op {
     struct lease *lease;
     struct kube_client *lease_kube; /* for the Lease alone, with shorter time-outs than `o.kube` */
     uint64_t lease_task, schedule_task;
-    revision_t lease_trouble; /* the last trouble with the Lease in the log, and when */
+    revision_t lease_trouble; /* hash of the last logged Lease error */
     int64_t lease_trouble_ms;
     bool leading, deposed, ended;
     int64_t stop_by_ms; /* the process has to end by then */
@@ -158,14 +158,16 @@ void election_end(struct controller *o);
 
 /* sync.c: Check a spec that is new or was edited. */
 void job_sync(struct job *j);
-/* Say why the spec cannot be run (t->refused). There are no ticks until it is edited, except for a
- * release under way. */
+/*
+ * Report why the spec is invalid (t->refused). The Canary gets no ticks until it is edited, except
+ * to end a release under way.
+ */
 void spec_refuse(struct op_tick *t);
 /* Is a release under way that has to end, although nothing about it can be checked? */
 bool release_needs_end(const struct op_tick *t);
 /* run.c: Run a tick. False when it stopped for a person's command and must run again. */
 bool job_tick(struct job *j, enum tick_kind kind);
-/* Read what is stored of its rollout, without a tick. 0 or -Exxx. */
+/* Load the Canary's stored rollout without running a tick. 0 or -Exxx. */
 int job_load(struct job *j);
 /* survey.c: Note what a tick of the analysis has shown. `before` is the status when it began. */
 void survey_note(struct op_tick *t, const struct status *before);
@@ -182,9 +184,9 @@ void mend_after_tick(struct job *j);
 void mend_until_first_tick(struct op_tick *t);
 /* Look at the routes once, although the spec cannot be run and no tick will read them. */
 void mend_without_ticks(struct op_tick *t);
-/* The write of a refusal has failed. Plan a tick that repeats it, if no other one would. */
+/* Call this if in_sync_refuse() has failed. It schedules a retry, unless a tick is coming. */
 void mend_stores_refusal(struct job *j);
-/* Plan a TICK_MEND for what this tick has left undone. It began in the phase `before`. */
+/* Schedule a TICK_MEND for work that this tick has skipped. `before` is its initial phase. */
 void mend_what_was_skipped(struct op_tick *t, enum phase before);
 /* mend_run begins the TICK_MEND that is due, and mend_tick is the body of that tick. */
 void mend_run(struct job *j);
@@ -198,15 +200,18 @@ void mend_tick(struct op_tick *t);
 void others_seen(struct job *j, const cJSON *canary);
 /* Load a new member now, because the others cannot decide without it. */
 void others_meet(struct job *j);
-/* Call this at the end of a tick: its spec says how long the release may stand still. */
+/* After a tick: set from the spec how long the release may stall before it counts as stuck. */
 void others_set_patience(const struct op_tick *t);
 /* Call this after a tick, because other members may now have something to do. */
 void others_update(struct job *j);
-/* Between two ticks at rest: partners must not be promoted without a version that is pushed. */
+/*
+ * Tell the group about a deploy of an idle member between its ticks. Otherwise the other members
+ * could be promoted without it.
+ */
 void others_hear_of_push(struct op_tick *t);
-/* Schedule the Canaries that the fleet has called. */
+/* Schedule the Canaries for which engine/fleet.h has requested a tick. */
 void others_queue_called(struct controller *o);
-/* Run the tick for which the fleet has called this Canary. */
+/* Run the tick that engine/fleet.h has requested for this Canary. */
 void others_follow_call(struct job *j);
 /* Call this when the Canary is deleted. */
 void others_leave(struct job *j);
@@ -219,11 +224,13 @@ void others_release(struct job *j);
 void command_seen(struct job *j, const cJSON *canary);
 /* Obey only the current command. The ones before it were meant for another leader. */
 void command_only(struct job *j, const cJSON *canary);
-/* The command is carried out, but its annotation is still there. Run no analysis tick until it is
- * gone: a new process would obey it again, for the wrong rollout. A release under way waits only a
- * few seconds. */
+/*
+ * Does a finished command still block analysis ticks? It does until its annotation is removed,
+ * because after a restart the operator would apply it again, to the wrong rollout. A release under
+ * way is blocked for only a few seconds.
+ */
 bool command_stands(const struct job *j);
-/* A tick cannot wait. If a command stands only for the sake of its Events, end it now. */
+/* Call this for an urgent tick. A finished command then stops waiting for its Events. */
 void command_make_way(struct job *j);
 /* Give the next command to the engine; after the tick, see whether it is done. */
 void command_take(struct op_tick *t);
@@ -232,23 +239,28 @@ void command_close(struct op_tick *t);
 void command_note_events(struct op_tick *t);
 /* Try the commands again later, because no tick could run. */
 void command_put_off(struct job *j);
-/* Refuse every command with this reason, because no tick will ever obey. */
+/* Refuse all pending commands with this reason, when no tick will ever carry them out. */
 void command_refuse(struct op_tick *t, const char *why);
 void commands_free(struct job *j);
-/* End waits that have had their chance. Returns when to call this again; INT64_MAX = never. */
+/*
+ * Interrupt overdue waits, and start the second tasks that are due. Returns when to call this
+ * again; INT64_MAX = never.
+ */
 int64_t waits_cut(struct controller *o, int64_t now_ms);
 
 /* ---- restoring the target of a deleted Canary: restore_deleted.c ---- */
 
 /*
- * The Canary is gone, and `canary` is its last version. Call this before job_remove. A process that
- * does not lead may later finish what the leader leaves undone.
+ * Schedule the restore. `canary` is the last version of the deleted Canary. Call this before
+ * job_remove. A process that does not lead may later finish what the leader leaves undone.
  */
 void restore_begin(struct job *j, const cJSON *canary, bool leads);
 /* Try to restore the target. j->loop->last is NULL after the last try. */
 void restore_run(struct job *j);
-/* Canaries that share a target share the number of pods that served. Call this when one comes or
- * goes. */
+/*
+ * Copy the number of serving pods between Canaries with the same target. Call this when a Canary is
+ * created or deleted.
+ */
 void served_hand_on(struct job *j);
 
 #endif

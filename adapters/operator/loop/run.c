@@ -80,7 +80,10 @@ static bool cannot_check(struct op_tick *t)
     return !j->commands && note_uncheckable(t, is_held(t) || mesh_is_missing(t));
 }
 
-/* A spec that cannot be run gets no more ticks once its release has ended, only corrections. */
+/*
+ * Stop the regular ticks of a Canary with an invalid spec once its release has ended. Changes that
+ * others make to its Services and routes are still repaired.
+ */
 static void end_refused_release(struct op_tick *t)
 {
     if (!t->refused || release_needs_end(t))

@@ -13,7 +13,7 @@ struct registry {
     struct registry_reader *readers;
     struct series **items;
     size_t count, cap;
-    uint32_t *slots; /* the index */
+    uint32_t *slots; /* a hash index into `items` */
     size_t slot_count;
 };
 struct label {
@@ -46,7 +46,10 @@ struct registry_reader {
     struct registry_reader *next; /* of the same registry */
     uint8_t family;
     bool is_headed; /* the header of this family is written */
-    /* the index of its next series; how many series before that were just removed */
+    /*
+     * `at` is the index of the next series. registry_forget() counts in `overtook` the series that
+     * it removes before that index.
+     */
     size_t at, overtook;
 };
 void registry_reader_init(struct registry_reader *reader, struct registry *r);

@@ -1,5 +1,7 @@
-/* adapters/operator/tell/queues.h — within tell/: what is on its way to the API server, chats and
- * hooks. */
+/*
+ * adapters/operator/tell/queues.h — the outgoing queues for Events, notifications and event
+ * webhooks. Internal to tell/.
+ */
 #ifndef COALMINE_OPERATOR_TELL_QUEUES_H
 #define COALMINE_OPERATOR_TELL_QUEUES_H
 
@@ -34,24 +36,24 @@ void alert_queue_free(struct alert_queue *c); /* nothing may be under way */
 /* Copy an alert into the queue. If it fails, its log line begins with `who`. */
 void alert_queue_add(struct op_tick *t, const struct notify_target *target,
                      const struct notify_message *m, const char *who);
-/* Report an alert that cannot be sent: log why, count it, and add an Event for the web page. */
+/* Report an alert that cannot be sent: log why, count it, and add an Event for the dashboard. */
 void alert_queue_lose(struct op_tick *t, const char *why);
-/* The same for a call of an event hook. False when memory is out. */
+/* Copy a call of an event webhook into the queue. False when memory is out. */
 bool alert_queue_add_call(struct op_tick *t, const struct hook_call *call);
 /* Wait a moment for the alerts of this tick. */
 void alert_queue_settle(struct op_tick *t);
 void alert_queue_write(const struct controller *o, struct strbuf *out);
 
-/* ---- who hears what: listeners.c ---- */
+/* ---- sending to event webhooks and notification providers: listeners.c ---- */
 
-/* One message for event hooks (`message`) or for chats (`alert`). */
+/* One message for event webhooks (`message`) or notification providers (`alert`). */
 struct told {
     struct told *next;
     const char *phase, *type, *message;
     const struct notify_message *alert;
     enum alert_severity severity;
 };
-/* Send it now. A tick that obeys a person's command must not wait, and sends it at its end. */
+/* Send the message. A command or a rollback defers it to tell_rest(), so traffic shifts first. */
 void tell_others(struct op_tick *t, const struct told *w);
 
 /* ---- sync_series.c ---- */

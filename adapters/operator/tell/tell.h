@@ -1,8 +1,8 @@
 /*
- * adapters/operator/tell/tell.h — what others hear of a rollout: Events, chats, event hooks, series
- * at /metrics, the flight record, and the reason of a rollback.
+ * adapters/operator/tell/tell.h — reports on a rollout: Events, notifications, event webhooks,
+ * series at /metrics, the flight record, and the reason for a rollback.
  *
- * Nothing is decided here. Events, alerts and calls of hooks go through queues. If they must be out
+ * Nothing is decided here. Events, alerts and webhook calls go through queues. If they must be sent
  * before a write, tell_settle() waits for them.
  */
 #ifndef COALMINE_OPERATOR_TELL_TELL_H
@@ -18,7 +18,7 @@ struct event_queue;
 struct release;
 struct why_failed;
 
-/* ---- parts of the operator, a Canary, a tick ---- */
+/* ---- this layer's state for the operator, a Canary and a tick ---- */
 
 /* What the operator counts about itself. */
 struct figures {
@@ -36,7 +36,7 @@ struct tell_op {
     struct figures figures;
     struct event_queue *events; /* EVENT_QUEUES of them */
     struct alert_queue *alerts;
-    struct cond told; /* notified when a chat or an event hook has heard something */
+    struct cond told; /* notified when the queue has finished an alert or a webhook call */
 };
 
 struct tell_job {
@@ -45,25 +45,25 @@ struct tell_job {
     uint64_t flight_key;     /* which spec was recorded last */
     uint32_t alerts_key;     /* a hash of the status and the target that the last alert was about */
     uint32_t alerts_sent;    /* a bit for each enum alert_id that was sent about them */
-    int32_t flight_pods;     /* by pods: the number that the flight record has for this release */
-    char flight_hash[20];    /* that spec's hash in the flight record; "" = never recorded */
-    uint8_t sync_reason, held_reason; /* as the watch showed them last; see sync_series.c */
-    char *target;                     /* its name; NULL = the same as the Canary's */
+    int32_t flight_pods;     /* replica-based steps: this release's pods in the flight record */
+    char flight_hash[20];    /* the last recorded spec's hash; "" = never recorded */
+    uint8_t sync_reason, held_reason; /* the last seen reasons of InSync and Held */
+    char *target;                     /* the target's name; NULL = the same as the Canary's */
 };
 
 struct tell_tick {
-    bool explains; /* `release` points at this tick's spec; earlier specs may be freed */
+    bool explains; /* tell_job.release points at this tick's spec; earlier specs may be freed */
     uint64_t said; /* the number of its last Event */
     uint64_t first_alert, alert; /* the numbers of its first and last alert; 0 = none */
-    struct told *later, *last;   /* what chats and event hooks hear at the end of the tick */
+    struct told *later, *last;   /* the messages that are deferred until tell_rest() */
     struct tick_news news;       /* the last Event, for the status */
     struct strbuf values;        /* what metrics answered in this tick, as `"METRIC":99.9,` each */
-    struct strbuf old_values;    /* the same of the old version, where a judge has asked for it */
+    struct strbuf old_values;    /* the old version's values, if a statistical test read them */
     const char *why;    /* why it rolls back, in a sentence without secrets; NULL = unknown */
     const char *change; /* "app:1 → app:2", for alerts; NULL = unknown */
-    bool cancels;       /* it has said that the target went back */
-    bool lets_through;  /* it has said that a version has rolled out without a verdict */
-    bool skips_checks;  /* it promotes for a person, or as a quick revert */
+    bool cancels;       /* the tick has reported that the target was reverted */
+    bool lets_through;  /* the tick has reported that a version rolled out without a verdict */
+    bool skips_checks;  /* the tick promotes on command, or as a quick revert */
     struct flight_tick *flight; /* NULL = not recorded */
     ms_t flight_at_ms;          /* when this tick began, by the record */
     struct strbuf flight_notes, flight_ask;
@@ -75,11 +75,11 @@ void tell_close(struct controller *o);
 void tell_job_release(struct job *j);
 void tell_tick_release(struct op_tick *t);
 
-/* ---- notes of the engine, and Events beside them: notes.c ---- */
+/* ---- the engine's notes, and the operator's own Events: notes.c ---- */
 
 void tell_notes(struct op_tick *t, const struct step *step);
 void tell_event(struct op_tick *t, enum event_level level, const char *phase, const char *message);
-/* The same with its own reason, so that the Event can be found among the others. */
+/* Like tell_event(), with a specific reason by which the Event can be found. */
 void tell_event_for(struct op_tick *t, const char *reason, enum event_level level,
                     const char *phase, const char *message);
 /* Send an alert of severity warn that the engine has no note for. `message` must outlive the tick's
@@ -90,9 +90,9 @@ void tell_measured(struct op_tick *t, const struct ask *ask, const struct answer
 /* Wait until the Events and alerts of this tick are sent. Call it before a write that removes their
  * cause. */
 void tell_settle(struct op_tick *t);
-/* The same for at most half a minute, for a release that may have to be rolled back. */
+/* Like tell_settle(), but for at most half a minute, because a rollback may be needed. */
 void tell_settle_briefly(struct op_tick *t);
-/* Wait for event hooks and chats only, and for a second at most. */
+/* Wait only for event webhooks and notifications, and for a second at most. */
 void tell_settle_hooks(struct op_tick *t);
 /* Has the Event with this number been sent? */
 bool tell_is_sent(const struct job *j, uint64_t number);
@@ -100,9 +100,9 @@ bool tell_is_sent(const struct job *j, uint64_t number);
 bool tell_is_put_off(const struct controller *o);
 /* Wake the tasks that wait for Events, because a command has come. */
 void tell_hurry(const struct job *j);
-/* Tell chats and event hooks what was kept for the end of the tick. */
+/* Send the notifications and event webhooks that were deferred to the end of the tick. */
 void tell_rest(struct op_tick *t);
-/* Tell what the provider cannot do for this Canary. Call it after an edit. */
+/* Warn about settings that the Canary's provider does not support. Call this after an edit. */
 void provider_limits_tell(struct op_tick *t);
 
 /* ---- why a rollout is rolled back: explain.c. These do nothing if explaining is off. ---- */
@@ -111,13 +111,16 @@ void explain_begin(struct op_tick *t, enum tick_kind kind, ms_t now_ms);
 void explain_heard(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 /* Note the answer of an extra metric, which is asked after the tick and decides nothing. */
 void explain_extra(struct op_tick *t, const struct ask *ask, const struct answer *answer);
-/* Does one of these notes tell of a rollback? Then call explain_rollback first. */
+/* Does a note of this step announce a rollback? Then call explain_rollback() first. */
 bool explain_is_due(const struct step *step);
 /* Put the reason into t->tell->why. `earlier` are checks that failed before this process started,
  * or before an edit of the Canary. */
 void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
                       size_t earlier_count);
-/* "ann: lunch", if this tick obeys such a command; else NULL. It lives in the tick's arena. */
+/*
+ * The sender and reason ("ann: lunch") if this tick carries out `command`; otherwise NULL. The text
+ * is in the tick's arena.
+ */
 const char *command_sender(const struct op_tick *t, enum command command);
 void explain_end(struct op_tick *t, const struct status *before);
 void explain_forget(struct job *j);
@@ -133,10 +136,12 @@ void record_end(struct op_tick *t, bool whole);
 
 /* ---- /metrics ---- */
 
-/* Begin a page; see operator.h. `slept` counts the ticks that were skipped because nothing had
- * changed. */
+/*
+ * Begin a response to /metrics; see operator.h. `slept` counts the ticks that were skipped because
+ * nothing had changed.
+ */
 struct metrics_page *metrics_open(struct controller *o, uint64_t slept);
-/* Let the series of InSync and Held follow a Canary that the watch shows. */
+/* Update the series for InSync and Held from a Canary that the watch has delivered. */
 void sync_series_see(struct job *j, const cJSON *canary);
 /* Forget the series of a deleted Canary. */
 void metrics_forget(struct controller *o, const cJSON *canary, const char *ns);
