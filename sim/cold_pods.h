@@ -1,6 +1,6 @@
 /*
- * sim/cold_pods.h — pods that are slow, or fail, after their own first request. The excess fades in
- * a straight line, which is cut into stages. Scenarios and sweeps share this model.
+ * sim/cold_pods.h — a model of cold starts, for scenarios and sweeps. A pod is slower, or fails
+ * more often, from its first request until it is warm. The effect fades linearly, in stages.
  */
 #ifndef COALMINE_SIM_COLD_PODS_H
 #define COALMINE_SIM_COLD_PODS_H
@@ -9,26 +9,26 @@
 
 struct cold_pods {
     ms_t for_ms;     /* until a pod is warm; 0 = pods are never cold */
-    double slowdown; /* the factor of its latency at the first request */
+    double slowdown; /* the latency multiplier at a pod's first request */
     double errors;   /* the extra share of requests that fail then */
 };
 
-#define COLD_STAGES 30 /* and stage COLD_STAGES is warm */
+#define COLD_STAGES 30 /* stages are numbered from 0; stage COLD_STAGES means warm */
 double cold_slowdown(const struct cold_pods *cold, int stage);
 
-/* The pods of one version that get requests, in the groups in which they began to. */
+/* The serving pods of one version, grouped by the time of their first request. */
 #define COHORTS_MAX 16
 struct cohorts {
     uint32_t count;
     struct cohort {
         ms_t since_ms;
-        int64_t pods; /* with those of all earlier cohorts */
+        int64_t pods; /* cumulative: includes all earlier cohorts */
     } all[COHORTS_MAX];
 };
-/* From `at_ms` on, so many pods get requests. The newest pods leave first. */
+/* Record that `pods` pods serve from `at_ms` on. Scaling down removes the newest pods first. */
 void cohorts_follow(struct cohorts *c, int64_t pods, ms_t at_ms);
 
-/* The share of requests that meet a pod in each stage. */
+/* For each stage, the share of requests that its pods serve. */
 struct cold_mix {
     double shares[COLD_STAGES + 1];
     double errors; /* the extra share of all requests that fail */

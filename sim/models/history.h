@@ -1,14 +1,15 @@
 /*
- * sim/models/history.h — what a service has served, slot by slot: requests, failures and latency.
+ * sim/models/history.h — a service's recorded requests, failures and latency, in time slots.
  *
- * A backtest starts releases at many slots and gives the canary its share of those very requests.
+ * A backtest starts releases at many slots, and gives the canary its share of the recorded
+ * requests.
  */
 #ifndef COALMINE_SIM_MODELS_HISTORY_H
 #define COALMINE_SIM_MODELS_HISTORY_H
 
 #include "engine/units.h"
 
-#define HISTORY_GAP UINT32_MAX /* in place of the requests of a slot without data */
+#define HISTORY_GAP UINT32_MAX /* the request count of a slot without data */
 #define HISTORY_BOUNDS_MAX 512 /* Micrometer exports 68 by default */
 #define HISTORY_SLOTS_MAX 600000u /* more than a year of minutes */
 
@@ -21,11 +22,12 @@ enum history_column {
 
 struct history {
     ms_t start_ms, step_ms; /* wall time of the first slot, and the length of each */
-    ms_t scrape_ms;         /* a window loses so much of its length; 0 = nothing */
+    ms_t scrape_ms;         /* scrape interval, which shortens a rate's window; 0 = ignore */
     uint32_t count;
     uint32_t bound_count;                 /* 0 = latency is not known */
-    double bounds_ms[HISTORY_BOUNDS_MAX]; /* growing */
-    bool latency_is_assumed;              /* so it fails only releases that are slowed down */
+    double bounds_ms[HISTORY_BOUNDS_MAX]; /* the histogram's bucket bounds, ascending */
+    /* The latency was not measured, so a backtest checks it only with a slowdown or an incident. */
+    bool latency_is_assumed;
     uint32_t *values;                     /* column after column */
 };
 
@@ -44,14 +46,17 @@ int history_allocate(struct history *h);
 void history_release(struct history *h);
 /* The share of a slot's requests that took longer than `ms`; linear within a bucket. */
 double history_slower(const struct history *h, uint32_t slot, double ms);
-/* The time that a request of this bucket counts with in a mean. The last bucket has no bound. */
+/*
+ * The latency that represents a bucket in a mean: its midpoint, or 1.25 times the lower bound for
+ * the last bucket, which has no upper bound.
+ */
 double history_middle_ms(const double *bounds_ms, uint32_t bound_count, uint32_t bucket);
 
 struct history_sum {
     uint64_t requests, failed;
     uint32_t slots, gaps; /* with and without data */
 };
-/* Of the slots [first, first + count), as far as they exist. */
+/* Sum the slots [first, first + count), ignoring any beyond the end. */
 struct history_sum history_sum(const struct history *h, uint32_t first, uint32_t count);
 
 #endif

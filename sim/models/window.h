@@ -1,4 +1,4 @@
-/* sim/models/window.h — how long a release waits for its window, if it may come at any time. */
+/* sim/models/window.h — how long a deploy at a random time waits for its release window. */
 #ifndef COALMINE_SIM_MODELS_WINDOW_H
 #define COALMINE_SIM_MODELS_WINDOW_H
 
@@ -8,12 +8,12 @@
 ms_t window_common_start(const struct spec *const *specs, uint32_t count, ms_t at_ms);
 
 struct window_wait {
-    bool known;   /* there are windows */
+    bool known;   /* at least one Canary has release windows */
     bool never;   /* no window is long enough, or those of a group do not overlap */
-    double share; /* of the releases that wait at all */
+    double share; /* the share of releases that have to wait */
     ms_t median_ms, p90_ms, longest_ms;
 };
-/* Over the week in which simulations begin, which has no change of the clock. */
+/* Compute the waits over the week in which simulations begin. It has no daylight saving change. */
 struct window_wait window_wait_of(const struct spec *const *specs, uint32_t count);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * sim/prove/against.h — does a new policy ever expose users more than the old one?
+ * sim/prove/against.h — does a new policy ever expose more traffic than the old one?
  *
  * Both release the same version side by side, and get the same values and answers at the same time.
- * If the new one is never ahead, its worst figures are held against those of the old one, too.
+ * If the new policy is never ahead, its worst figures are compared with those of the old one, too.
  */
 #ifndef COALMINE_SIM_PROVE_AGAINST_H
 #define COALMINE_SIM_PROVE_AGAINST_H
@@ -10,7 +10,7 @@
 #include "sim/prove/prove.h"
 
 struct policy_verdict {
-    struct claim claim;           /* with the story of the new policy */
+    struct claim claim;           /* includes the counterexample under the new policy */
     struct prove_story old_story; /* the same events under the old one; may be empty */
     uint32_t states;
     const char *incomplete; /* as in struct proof */
@@ -18,9 +18,9 @@ struct policy_verdict {
 
 void prove_against(const struct spec *new_spec, const struct spec *old_spec,
                    const struct prove_options *options, struct policy_verdict *ret_verdict);
-/* There is no answer, for this reason. */
+/* Mark the verdict as undecided, for this reason. */
 void policy_verdict_unknown(struct policy_verdict *v, const char *why);
-/* The same, because something has changed that the prover cannot see into. */
+/* Mark the verdict as undecided, because the prover does not model what has `changed`. */
 void policy_verdict_beyond(struct policy_verdict *v, const char *changed);
 void policy_verdict_release(struct policy_verdict *v);
 

@@ -1,6 +1,6 @@
 /*
- * sim/prove/annotations.h — claims that the annotations of a Canary keep their word. Each says
- * nothing about a Canary without its annotation.
+ * sim/prove/annotations.h — claims that a Canary's annotations do what they promise. Each claim is
+ * skipped for a Canary without its annotation.
  */
 #ifndef COALMINE_SIM_PROVE_ANNOTATIONS_H
 #define COALMINE_SIM_PROVE_ANNOTATIONS_H

@@ -1,6 +1,7 @@
 /*
- * sim/prove/claims.h — what claims are made with. A new claim is a function and a row of
- * prove_claims: it asks the graph (sim/prove/paths.h) and says the answer in a sentence.
+ * sim/prove/claims.h — helpers for writing claims. To add a claim, write a function and add a row
+ * to prove_claims. The function queries the graph (sim/prove/paths.h), and states the result in a
+ * sentence.
  */
 #ifndef COALMINE_SIM_PROVE_CLAIMS_H
 #define COALMINE_SIM_PROVE_CLAIMS_H
@@ -11,10 +12,10 @@
 struct claiming {
     struct graph *graph;
     const struct spec *spec;
-    struct claim *claim; /* it holds until it is refuted */
-    struct text text;    /* a claim that says nothing does not apply */
+    struct claim *claim; /* starts as CLAIM_HOLDS */
+    struct text text;    /* the claim's sentence; empty = the claim does not apply */
     int64_t most;        /* what the budget allows; PROVE_ENDLESS = anything */
-    int64_t ticks_max;   /* what the engine allows itself; 0 = anything */
+    int64_t ticks_max;   /* the engine's own limit, in ticks; 0 = none */
 };
 
 struct claim_maker {
@@ -26,13 +27,13 @@ struct claim_maker {
 extern const struct claim_maker prove_claims[]; /* ends with a NULL id */
 
 /*
- * Add to a sentence. %s takes a text; the others take an int64_t: %n a number, %t a time in ms, %w
- * a weight ("30% of the traffic").
+ * Append to the claim's sentence. %s takes a text; the others take an int64_t: %n a number, %t a
+ * time in ms, %w a weight ("30% of the traffic").
  */
 void claim_say(struct claiming *c, const char *format, ...);
-/* The claim is false, and paths_story() tells how. Without a story it stays undecided. */
+/* Mark the claim as broken if paths_story() finds a counterexample, and otherwise as undecided. */
 void claim_refute(struct claiming *c, const struct question *q, int64_t run);
-/* The Canary declares something that the prover lacks, so a claim that holds is not decided. */
+/* Change CLAIM_HOLDS to undecided, because the Canary uses a feature that is not modelled. */
 void claim_doubt(struct claiming *c);
 
 #endif

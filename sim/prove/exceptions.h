@@ -1,14 +1,15 @@
 /*
  * sim/prove/exceptions.h — the events that a claim does not cover.
  *
- * They follow from the moves that the claim's questions leave out, so a claim cannot hide one.
+ * They are derived from the moves that the claim's graph queries exclude, so a claim cannot hide
+ * one.
  */
 #ifndef COALMINE_SIM_PROVE_EXCEPTIONS_H
 #define COALMINE_SIM_PROVE_EXCEPTIONS_H
 
 #include "sim/prove/move.h"
 
-/* X(enumerator, its id in JSON, the facts of such moves, its words) */
+/* X(enumerator, id in JSON, the MOVE_ facts of such events, description) */
 /* clang-format off */
 #define CLAIM_EXCEPTIONS(X) \
     X(PROMOTE,      "promote",      MOVE_FORCED,                            "a promotion by hand") \
@@ -44,7 +45,10 @@ struct exception_text {
 };
 extern const struct exception_text exception_texts[EXCEPTION_COUNT];
 
-/* The set for a claim that leaves out moves with these facts, as far as `spec` can meet them. */
+/*
+ * The EXCEPT() bits of a claim that excludes moves with the facts `left_out`. Events that cannot
+ * happen with `spec` are omitted.
+ */
 uint32_t exceptions_of(const struct spec *spec, uint64_t left_out);
 
 bool hook_is_gate(const struct hook_spec *hook);

@@ -1,4 +1,4 @@
-/* sim/prove/fork.h — every move that can follow a state: each ask forks it once for each reply. */
+/* sim/prove/fork.h — enumerates all moves from a state, by trying every reply to every ask. */
 #ifndef COALMINE_SIM_PROVE_FORK_H
 #define COALMINE_SIM_PROVE_FORK_H
 
@@ -7,20 +7,22 @@
 
 /* Starts zeroed, apart from what the caller sets. */
 struct forking {
-    uint32_t mishaps;    /* that a move may have */
-    bool keeps_evidence; /* the sums of judges stay as they are, as a story needs them */
-    /* Gets each finished move, and may change it. Only key_size() bytes of its state are set.
-     * False = enough. */
+    uint32_t mishaps;    /* the most mishaps that one move may have */
+    bool keeps_evidence; /* keep the sums of statistical tests, which a counterexample needs */
+    /*
+     * Called for each finished move, which it may change. Only key_size() bytes of the move's state
+     * are set. Return false to stop.
+     */
     bool (*visit)(void *ctx, struct move *m);
     void *ctx;
 
     bool unknown_ask;                          /* a move could not be finished */
-    struct prove_reply replies[MOVE_ASKS_MAX]; /* those of the move that is visited */
+    struct prove_reply replies[MOVE_ASKS_MAX]; /* the replies of the move being visited */
     size_t move_size;
     struct word_set forks; /* the moves that have been forked from this state */
 };
 
-/* Moves that become equal on their way are visited once. A deploy makes `fresh` the revision. */
+/* Visit all moves from `from`, merging those that converge. A deploy uses the revision `fresh`. */
 void fork_each_move(struct forking *f, const struct spec *spec, const struct prove_state *from,
                     revision_t fresh);
 void fork_release(struct forking *f);

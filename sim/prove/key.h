@@ -1,9 +1,9 @@
 /*
- * sim/prove/key.h — which states of the prover count as the same.
+ * sim/prove/key.h — decides which states of the prover are equivalent.
  *
- * The key of a state is all of its bytes, so a new field of the rollout is part of it by being
- * there. Only what key_forget() names is left out, revisions are numbered as they appear, and the
- * values of a count that are short of its limit are one value.
+ * The key of a state consists of all its bytes, so it includes any new field of the rollout. Three
+ * rules keep the graph small: key_forget() clears irrelevant fields, revisions are renumbered in
+ * order of appearance, and a range of counter values below a limit is "folded" into one value.
  */
 #ifndef COALMINE_SIM_PROVE_KEY_H
 #define COALMINE_SIM_PROVE_KEY_H
@@ -49,7 +49,7 @@ static inline void gathered_fold(struct release_memory *m, struct count_range ra
     m->gather_checks = (uint16_t)count_folded(m->gather_checks, range, value);
 }
 
-/* Where the count or its stored copy lies in `range`, it becomes `value`. */
+/* Set the counter and its stored copy to `value`, each only if it is within `range`. */
 static inline void count_fold(struct prove_state *s, enum count_kind kind, struct count_range range,
                               int32_t value)
 {
@@ -71,28 +71,32 @@ static inline void count_fold(struct prove_state *s, enum count_kind kind, struc
     }
 }
 
-/* Clear what no later tick decides by. */
+/* Clear the fields that cannot affect any later decision. */
 void key_forget(struct prove_state *s, const struct spec *spec);
 /*
- * A release that has used up its threshold makes no more checks. Call this only when the count is
- * final: a move that uses up a folded count also stands for one that does not.
+ * Clear the state of the checks once a release has reached its failure threshold, because it makes
+ * no more checks. Call this only when the counter is final: with a folded counter, a move that
+ * reaches the threshold also represents one that does not.
  */
 void key_forget_checks(struct prove_state *s, const struct spec *spec);
-/* Two parts of key_forget() can be cleared within a tick: the sums of a metric's judge once it has
- * looked, and whether the primary is past its deadline once it has been asked. */
+/*
+ * Two parts of key_forget() that may run within a tick. The first clears the sums of a metric's
+ * statistical test after its check. The second clears whether the primary is past its deadline,
+ * after ASK_PRIMARY_READY.
+ */
 void key_forget_evidence(struct prove_state *s, const struct spec *spec, uint32_t metric);
 void key_forget_deadline(struct prove_state *s);
 
-/* The bytes of a state that this policy uses. The rest is room for more judges. */
+/* How many bytes of a state this policy uses. The rest is space for more metrics. */
 size_t key_size(const struct spec *spec);
-/* The most words that key_pack() makes of so many bytes. */
+/* The most words that key_pack() writes for `size` bytes. */
 #define KEY_WORDS(size) ((size) / 8 + (size) / 512 + 2)
-/* Write the words of `bytes` that are not zero, with masks that say which. Returns how many. */
+/* Compress `bytes` to its non-zero words and bit masks of their positions. Returns the length. */
 size_t key_pack(const void *bytes, size_t size, uint64_t *ret_key);
 void key_unpack(const uint64_t *key, void *ret_bytes, size_t size);
-/* Is there a point in time in it? The prover cannot tell when that would run out. */
+/* Does the key contain a timestamp? The prover cannot tell when such a deadline would expire. */
 bool key_holds_time(const uint64_t *key, size_t len, size_t size);
-/* Forget where the last tick stopped, if that only chooses the words of an alert. */
+/* Clear what blocked the last tick, if that only affects the text of an alert. */
 void prove_forget_obstacle(struct rollout *r);
 
 #endif

@@ -1,23 +1,24 @@
 /*
- * sim/prove/move.h — the prover's world, and one move in it: a tick of the engine, or something
+ * sim/prove/move.h — the prover's model of a cluster. A "move" is a tick of the engine, or anything
  * that a person does between two ticks.
  *
  *     move_begin(&m, spec, &state, BY_TICK, 0);
  *     while (!move_is_over(&m))
  *         move_reply(&m, one of move_replies(&m, true));
  *
- * A move is a flat value like the rollout in it, so assignment forks it.
+ * A move owns no memory, so an assignment forks it. A "mishap" is a fault or an intervention, such
+ * as a crash, a failed call, a deploy or a command; --mishaps limits how many may coincide.
  */
 #ifndef COALMINE_SIM_PROVE_MOVE_H
 #define COALMINE_SIM_PROVE_MOVE_H
 
 #include "engine/engine.h"
 
-/* Revisions and the time are values that nothing else has, so the key finds them in any field. */
+/* Revisions and the time have distinctive values, so that key.c recognises them in any field. */
 #define PROVE_REVISION(n) (UINT64_C(0xc0a1c0a100000000) | (n))
 #define PROVE_NOW_MS INT64_C(1704067200000)
 
-#define PROVE_CALLS_MAX 64 /* webhooks of a Canary, and metrics */
+#define PROVE_CALLS_MAX 64 /* the most webhooks, and the most metrics, of a Canary */
 #define MOVE_ASKS_MAX 512
 
 struct prove_world {
@@ -28,7 +29,8 @@ struct prove_world {
     int16_t primary_weight, canary_weight;
     bool mirrored;
     bool scaled_up; /* the canary is meant to have pods */
-    bool copied;    /* this analysis has given the primary its version, and is stored as going on */
+    /* The version was copied to the primary, but the stored phase is still analysis. */
+    bool copied;
     bool copied_configs; /* the promotion under way has changed the primary's configs */
 };
 
@@ -48,13 +50,13 @@ enum move_cause {
     BY_RESUME = COMMAND_RESUME,
     BY_APPROVE = COMMAND_APPROVE, /* no mishap: it is like a gate that opens */
     BY_LATE_TICK,                 /* outside the windows for releases */
-    BY_LOST_PODS,                 /* the canary loses all of them between two ticks */
+    BY_LOST_PODS,                 /* the canary loses all pods between two ticks */
     BY_DEPLOY,
     BY_CONFIG,
     BY_REVERT,
     BY_QUICK_REVERT,  /* to the version before the promoted one */
     BY_ROUTES_ODD,    /* somebody sets a weight that is none of the steps */
-    BY_ROUTES_ALL,    /* somebody sends everybody to the canary */
+    BY_ROUTES_ALL,    /* somebody routes all traffic to the canary */
     BY_ROUTES_UNSEEN, /* likewise, and the operator only notices at its next tick */
     MOVE_CAUSE_COUNT
 };
@@ -66,9 +68,12 @@ enum reply_kind {
     /* metrics */
     REPLY_NO_VALUE,
     REPLY_UNREAD,
-    REPLY_TOO_FEW, /* requests for a judge */
+    REPLY_TOO_FEW, /* too few requests for a statistical test */
     REPLY_DISASTER,
-    /* pods that are not all ready, before and after their deadline; like ones stand together */
+    /*
+     * Not all pods are ready; LATE = past the deadline. Similar replies are adjacent, because
+     * fork.c merges only neighbours.
+     */
     REPLY_GROWING,
     REPLY_SOME,
     REPLY_SOME_LATE,
@@ -76,8 +81,8 @@ enum reply_kind {
     REPLY_NONE,
     REPLY_NONE_LATE,
     /* mishaps */
-    REPLY_REFUSED,  /* for now */
-    REPLY_REJECTED, /* for good */
+    REPLY_REFUSED,  /* a temporary error */
+    REPLY_REJECTED, /* a permanent error */
     REPLY_LOST,     /* the effect happens, and the answer is an error */
     REPLY_CRASH,    /* the effect happens, and the operator dies */
     REPLY_BLIND,    /* the cluster cannot be read */
@@ -88,7 +93,7 @@ enum reply_kind {
 #define REPLIES_NO_POD (REPLY(EVICTED) | REPLY(NONE) | REPLY(NONE_LATE))
 #define REPLIES_MISHAP (REPLY(KIND_COUNT) - REPLY(REFUSED))
 
-/* The first kind of a set that is not empty. */
+/* The lowest kind in a bit set, which must not be empty. */
 static inline enum reply_kind first_reply_kind(uint32_t kinds)
 {
     enum reply_kind kind = REPLY_YES;
@@ -105,22 +110,22 @@ struct prove_reply {
     double value; /* of a metric */
 };
 
-/* What is true of a move. Claims pick moves by these. */
+/* The facts of a move, as bits. Claims select moves by them. */
 #define MOVE_FACT(n) (UINT64_C(1) << (n))
 /* clang-format off */
 /* its cause */
 #define MOVE_TICK            MOVE_FACT(0)  /* an interval passes */
 #define MOVE_COMMAND         MOVE_FACT(1)
-#define MOVE_FORCED          MOVE_FACT(2)  /* a person has said promote, or gone back to a recent version */
+#define MOVE_FORCED          MOVE_FACT(2)  /* a promote command, or a revert to a recent version */
 #define MOVE_NEW_VERSION     MOVE_FACT(3)
 #define MOVE_OTHER_HAND      MOVE_FACT(4)  /* somebody else changes the routes */
 /* before it */
-#define MOVE_HAD_USERS       MOVE_FACT(5)  /* on the canary */
+#define MOVE_HAD_USERS       MOVE_FACT(5)  /* the canary had traffic */
 #define MOVE_WAS_PAUSED      MOVE_FACT(6)
 #define MOVE_WAS_UNDER_WAY   MOVE_FACT(7)
 #define MOVE_WAS_ANALYSED    MOVE_FACT(8)  /* under analysis, and the primary runs something else */
 /* the replies */
-#define MOVE_GOOD            MOVE_FACT(9)  /* a value that could have been bad */
+#define MOVE_GOOD            MOVE_FACT(9)  /* a metric passed that could have failed */
 #define MOVE_BAD             MOVE_FACT(10) /* a bad value, or none */
 #define MOVE_TEST_PASSED     MOVE_FACT(11) /* a rollout or pre-rollout webhook */
 #define MOVE_TEST_FAILED     MOVE_FACT(12)
@@ -132,65 +137,67 @@ struct prove_reply {
 #define MOVE_PRIMARY_DOWN    MOVE_FACT(18) /* no pod is ready, or its deadline has passed */
 #define MOVE_OBJECT_REFUSED  MOVE_FACT(19) /* a call that only sets things up */
 #define MOVE_CALL_FAILED     MOVE_FACT(20) /* any other call, or a crash */
-/* what the engine made of them */
+/* what the engine did */
 #define MOVE_STARTED         MOVE_FACT(21) /* the first step, which needs no check */
-#define MOVE_PASSED          MOVE_FACT(22) /* a complete check */
-#define MOVE_FAILED          MOVE_FACT(23) /* a failed one */
-#define MOVE_WARMS_UP        MOVE_FACT(60) /* the warm-up excuses a bad value, and holds the step */
-#define MOVE_SAW_FAULT       MOVE_FACT(61) /* either of these two */
+#define MOVE_PASSED          MOVE_FACT(22) /* a complete check has passed */
+#define MOVE_FAILED          MOVE_FACT(23) /* a check has failed */
+#define MOVE_WARMS_UP        MOVE_FACT(60) /* the warm-up excuses a bad value; the step waits */
+#define MOVE_SAW_FAULT       MOVE_FACT(61) /* MOVE_FAILED or MOVE_WARMS_UP */
 #define MOVE_PROMOTED        MOVE_FACT(24) /* the primary gets another version */
 #define MOVE_COMMAND_REFUSED MOVE_FACT(25)
-#define MOVE_HAS_USERS       MOVE_FACT(26) /* afterwards */
+#define MOVE_HAS_USERS       MOVE_FACT(26) /* the canary has traffic afterwards */
 #define MOVE_OUT_OF_HOURS    MOVE_FACT(27) /* BY_LATE_TICK */
-#define MOVE_WAS_REVERTED    MOVE_FACT(28) /* before it, the canary ran the promoted version again */
+#define MOVE_WAS_REVERTED    MOVE_FACT(28) /* the target was back at the promoted version */
 #define MOVE_HAD_ROOM        MOVE_FACT(35) /* the last answer about capacity was yes */
 #define MOVE_LACKED_ROOM     MOVE_FACT(36) /* some answer about capacity was no */
-#define MOVE_STOPS_SERVING   MOVE_FACT(37) /* strategy Recreate stops the pods of a primary that has users */
-#define MOVE_MADE_WAY        MOVE_FACT(38) /* all users leave such a primary, which is part of its promotion */
-#define MOVE_AWAITS_STEP     MOVE_FACT(39) /* in place, the first pods had users, and checks had not begun */
+#define MOVE_STOPS_SERVING   MOVE_FACT(37) /* strategy Recreate stops a primary with traffic */
+#define MOVE_MADE_WAY        MOVE_FACT(38) /* traffic leaves such a primary for its promotion */
+#define MOVE_AWAITS_STEP     MOVE_FACT(39) /* in-place mode: pods served before checks began */
 /* for the claims of sim/prove/annotations.h */
 #define MOVE_LAST_CHANCE     MOVE_FACT(40) /* a failed check would use up the threshold */
-#define MOVE_WATCHED         MOVE_FACT(41) /* the watch had all users */
+#define MOVE_WATCHED         MOVE_FACT(41) /* the canary had all traffic, in the bake time */
 #define MOVE_ROLLED_BACK     MOVE_FACT(42)
 #define MOVE_REVERTING       MOVE_FACT(43) /* the release is of a recent version */
-#define MOVE_TRUSTS_STRANGER MOVE_FACT(44) /* a version that the primary does not run becomes a recent one */
-#define MOVE_REPAIRING       MOVE_FACT(45) /* the release is of the promoted revision, which the primary has lost */
-#define MOVE_ASKS_GIT        MOVE_FACT(50) /* the wish for a revert in Git is stored */
-#define MOVE_HAS_FAILED      MOVE_FACT(51) /* a check of this release has failed, in this move or earlier */
-#define MOVE_BEGAN_STEP      MOVE_FACT(53) /* its check waits if this tick was slow: pace_is_too_soon() */
-#define MOVE_UNAPPROVED      MOVE_FACT(52) /* the version gets past a manual step that nobody has approved */
+#define MOVE_TRUSTS_STRANGER MOVE_FACT(44) /* a version not in the primary is noted as recent */
+#define MOVE_REPAIRING       MOVE_FACT(45) /* the release restores the promoted revision */
+#define MOVE_ASKS_GIT        MOVE_FACT(50) /* a request for a revert in Git is stored */
+#define MOVE_HAS_FAILED      MOVE_FACT(51) /* a check of this release failed, now or earlier */
+#define MOVE_BEGAN_STEP      MOVE_FACT(53) /* a step begins; see pace_is_too_soon() */
+#define MOVE_UNAPPROVED      MOVE_FACT(52) /* a manual step is passed without approval */
 /* clang-format on */
 #define MOVE_MISHAP                                                                                \
     (MOVE_COMMAND | MOVE_NEW_VERSION | MOVE_OTHER_HAND | MOVE_OBJECT_REFUSED | MOVE_CALL_FAILED)
-/* What keeps a tick from its checks, what fails them, and all that is not as it should be. */
+/* HINDERED prevents a tick's checks, FAULTY fails them, and TROUBLE is either or a closed gate. */
 #define MOVE_HINDERED                                                                              \
     (MOVE_MISHAP | MOVE_WAS_PAUSED | MOVE_UNREAD | MOVE_TOO_FEW | MOVE_PODS_LACK |                 \
      MOVE_OUT_OF_HOURS)
 #define MOVE_FAULTY (MOVE_BAD | MOVE_TEST_FAILED | MOVE_CALLED_BACK)
 #define MOVE_TROUBLE (MOVE_HINDERED | MOVE_FAULTY | MOVE_GATE_CLOSED)
 
-/* No policy is to blame where a person overrules it, or where the canary is all that is left. */
+/* The policy is not responsible for these moves: a person overrules it, or the primary is down. */
 #define MOVE_OVERRULED (MOVE_FORCED | MOVE_OTHER_HAND | MOVE_PRIMARY_DOWN)
-/* No claim needs these. So a move without them stands for the same move with them. */
+/* No claim requires these facts, so a move without them covers the same move with them. */
 #define MOVE_EXCUSES (MOVE_PODS_LACK | MOVE_PRIMARY_DOWN)
 
 struct move {
     const struct spec *spec;
     const struct prove_state *before;
     uint32_t asks; /* answered so far */
-    /* By enum prove_side: the replies that are still possible for its pods, which stay as they are
-     * for a move. 0 = not asked. */
+    /*
+     * For each enum prove_side, the replies that are still possible for its pods. Pods do not
+     * change during a move. 0 = not asked yet.
+     */
     _Alignas(uint64_t) uint32_t pods[2];
     uint64_t facts;
     uint64_t asked, approved; /* a bit for each webhook: it was called, it said yes */
-    struct ask ask;           /* the open one */
+    struct ask ask;           /* the ask that awaits a reply */
     uint8_t cause;            /* enum move_cause */
     uint8_t mishaps;
-    bool measured; /* a metric that decides was asked */
+    bool measured; /* a metric was queried that is not observe-only */
     struct prove_state now;
 };
 
-/* Revision 1 is promoted, and revision 2 has just been deployed. */
+/* Set the initial state: revision 1 is promoted, and revision 2 has just been deployed. */
 void prove_state_init(struct prove_state *s, const struct spec *spec);
 /* Percent of the requests that the routes send to the canary; in an A/B test, of those that match.
  */
@@ -198,21 +205,27 @@ static inline int32_t prove_weight(const struct prove_world *w, const struct spe
 {
     return !spec_has_routes(spec) ? 0 : w->canary_weight;
 }
-/* The weight whose users the new version may have. In place, its pods have them before any step. */
+/*
+ * The percentage of traffic that may reach the new version. In in-place mode, its pods get traffic
+ * even before the first step.
+ */
 int32_t prove_exposure(const struct prove_world *w, const struct spec *spec);
-/* What somebody else sets it to. */
+/* The weight that somebody else sets in a BY_ROUTES_ move. */
 int32_t prove_weight_by_hand(const struct spec *spec, enum move_cause cause);
-/* Is there a metric that decides, or a rollout webhook? */
+/* Is there a rollout webhook, or a metric that is not observe-only? */
 bool prove_has_checks(const struct analysis_spec *an);
 /* Does the primary run what the status says is being released? */
 bool prove_is_taken_over(const struct prove_world *w);
 
-/* Everything is, except a tick, lost pods, an approval and the end of a pause. */
+/* Every cause is a mishap, except a tick, lost pods, an approval and the end of a pause. */
 bool move_is_mishap(const struct prove_state *before, enum move_cause cause);
-/* False = this cannot happen now. A deploy makes `fresh` the revision; `before` is borrowed. */
+/*
+ * Begin a move; false if `cause` cannot happen in this state. A deploy uses the revision `fresh`.
+ * `before` must outlive the move.
+ */
 bool move_begin(struct move *m, const struct spec *spec, const struct prove_state *before,
                 enum move_cause cause, revision_t fresh);
-/* As BY_TICK, for a tick of this kind. */
+/* Like move_begin() with BY_TICK, for a tick of this kind. */
 void move_begin_tick(struct move *m, const struct spec *spec, const struct prove_state *before,
                      enum tick_kind kind);
 static inline bool move_is_over(const struct move *m)
@@ -224,7 +237,7 @@ uint32_t move_replies(const struct move *m, bool with_mishaps);
 /* A reply of this kind to the open ask. */
 struct prove_reply move_reply_of(const struct move *m, enum reply_kind kind);
 void move_reply(struct move *m, const struct prove_reply *reply);
-/* Answer an ask that is not for this world: ASK_OTHERS. */
+/* Answer ASK_OTHERS, which this model of a single Canary cannot answer itself. */
 void move_answer(struct move *m, enum outcome outcome);
 
 #endif

@@ -1,19 +1,19 @@
 /*
- * sim/prove/prove.h — what can never happen to a release, whatever happens around it.
+ * sim/prove/prove.h — a model checker that proves claims about a Canary's release policy.
  *
  * The prover forks the real engine at every ask, once for each kind of answer, until no new state
- * appears. Then it reads its claims off the graph of those states. What it leaves out stands in
+ * appears. Then it evaluates its claims on the graph of those states. Its limits are described in
  * docs/design/prover.md.
  *
- *   prove_move    a small world, and everything that can happen in it next
- *   prove_fork    all moves from one state
- *   prove_key     which states count as the same
- *   prove_graph   the exploration
- *   prove_paths   questions to the graph: the greatest, the longest, the shortest story
- *   prove_claims  what is claimed about a policy
- *   prove_rules   what is claimed about every single move of the engine
- *   prove_fleet   two releases in a group, or with one turn
- *   prove_against two policies side by side
+ *   move.h    a model of the cluster, and everything that can happen in it next
+ *   fork.h    all moves from one state
+ *   key.h     which states count as the same
+ *   graph.h   the exploration
+ *   paths.h   graph queries: greatest weight, longest time, shortest counterexample
+ *   claims.h  what is claimed about a policy
+ *   rules.h   what is claimed about every single move of the engine
+ *   fleet.h   two releases in a group, or under a concurrency limit of one
+ *   against.h two policies side by side
  */
 #ifndef COALMINE_SIM_PROVE_PROVE_H
 #define COALMINE_SIM_PROVE_PROVE_H
@@ -28,10 +28,10 @@
 /* The numbers that a budget can limit. */
 enum prove_figure {
     FIGURE_WEIGHT,   /* percent of the traffic on a version that fails a check */
-    FIGURE_GONE,     /* ms from its first failed check until it has no users */
+    FIGURE_GONE,     /* ms from its first failed check until it has no traffic */
     FIGURE_HEALTHY,  /* ms that a healthy release takes */
-    FIGURE_UNJUDGED, /* ms that users stay without a complete check */
-    FIGURE_UNREAD,   /* ms that they stay while metrics cannot be read */
+    FIGURE_UNJUDGED, /* ms that the canary has traffic without a complete check */
+    FIGURE_UNREAD,   /* ms that it has traffic while metrics cannot be read */
     FIGURE_COUNT
 };
 
@@ -41,14 +41,14 @@ struct prove_budget {
 };
 
 struct prove_options {
-    uint32_t mishaps;    /* how many may come together */
+    uint32_t mishaps;    /* how many mishaps (move.h) may occur before a release recovers */
     uint32_t states_max; /* the exploration stops there */
-    bool exact;          /* tell all values of the counts apart (sim/prove/key.h) */
-    bool turns;          /* also make the claim about limits (sim/prove/fleet.h) */
+    bool exact;          /* do not fold counter values (sim/prove/key.h) */
+    bool turns;          /* also prove the concurrency limit (sim/prove/fleet.h) */
     bool budget_only;    /* leave out the claims that the budget does not limit */
     bool long_waits_only; /* webhooks only count for what they take beyond one interval */
     struct prove_budget budget;
-    /* Asked now and then; true ends the work. NULL = never. */
+    /* Polled during the proof, which stops if it returns true. May be NULL. */
     bool (*must_stop)(void *ctx);
     void *ctx;
 };
@@ -66,13 +66,13 @@ struct claim {
     enum claim_verdict verdict;
     bool is_rule; /* about the engine, and true of every policy in the default profile */
     bool budgeted, over_budget;
-    bool beyond_model;   /* CLAIM_UNDECIDED, because the Canary declares what the prover lacks */
+    bool beyond_model;   /* CLAIM_UNDECIDED, because the Canary uses an unmodelled feature */
     uint32_t exceptions; /* a bit for each enum claim_exception; 0 if it is broken */
     enum claim_unit unit;
     int64_t value; /* or PROVE_ENDLESS */
     int64_t percent_if_bad; /* UNIT_PERCENT: the value for a version that is bad from the start */
     char text[CLAIM_TEXT_MAX];
-    struct prove_story story; /* of CLAIM_BROKEN; empty if no scenario can show it */
+    struct prove_story story; /* the counterexample; empty if no scenario can show one */
 };
 
 #define PROOF_CLAIMS_MAX 40
@@ -80,8 +80,8 @@ struct proof {
     uint32_t states;
     uint64_t moves;
     const char *incomplete;      /* why the exploration stopped early; NULL = it is complete */
-    const char *flags_conflict;  /* release_flags_conflict() of a state; a fault of the engine */
-    struct prove_budget figures; /* what was found: the tightest budget that this policy keeps */
+    const char *flags_conflict;  /* release_flags_conflict() of a state; a bug in the engine */
+    struct prove_budget figures; /* the results: the tightest budget that this policy meets */
     struct claim claims[PROOF_CLAIMS_MAX];
     uint32_t claim_count;
 };

@@ -1,7 +1,7 @@
 /*
- * sim/prove/rules.h — what no single move of the engine may do, whatever the policy is.
+ * sim/prove/rules.h — invariants that every move of the engine must keep, under any policy.
  *
- * A rule looks at the world before and after a move. A new one is a function and a row in
+ * A rule compares the state before and after a move. To add one, write a function and add a row in
  * sim/prove/rules.c.
  */
 #ifndef COALMINE_SIM_PROVE_RULES_H
@@ -11,7 +11,7 @@
 
 struct prove_rule {
     const char *id;
-    uint64_t need, never; /* facts of the moves that it is about */
+    uint64_t need, never; /* facts that a move must have, and must lack, for the rule to apply */
     bool (*is_broken)(const struct move *m);
     const char *holds, *broken;
 };
@@ -22,7 +22,7 @@ extern const uint32_t prove_rule_count;
 /* A bit for each rule that a finished move breaks. */
 uint64_t prove_rules_broken(const struct move *m);
 bool prove_rule_applies(const struct prove_rule *r, const struct spec *spec);
-/* r->holds, in words that are true of this Canary. */
+/* The sentence r->holds, adapted to this Canary's mode. */
 const char *prove_rule_holds(const struct prove_rule *r, const struct spec *spec);
 
 #endif

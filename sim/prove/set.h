@@ -1,4 +1,6 @@
-/* sim/prove/set.h — a set of short rows of words, numbered in the order they came. Starts zeroed.
+/*
+ * sim/prove/set.h — a hash set of short arrays ("rows") of 64-bit words, numbered in insertion
+ * order. A zeroed struct is an empty set.
  */
 #ifndef COALMINE_SIM_PROVE_SET_H
 #define COALMINE_SIM_PROVE_SET_H
@@ -11,7 +13,7 @@ struct word_set {
     uint32_t count;
     uint64_t *words;
     size_t word_count, word_cap;
-    size_t *starts; /* of each row in `words`, and of the next one to come */
+    size_t *starts; /* each row's offset in `words`, and then the end of the last row */
     size_t start_cap;
     uint64_t *slots; /* upper half of the hash, and number + 1; 0 = free */
     size_t slot_count;
@@ -27,10 +29,9 @@ static inline uint32_t hash_end(uint64_t hash)
     return (uint32_t)((hash ^ hash >> 32) * UINT64_C(0xbf58476d1ce4e5b9) >> 32);
 }
 
-/* The number of the row; a new one gets the former s->count. SET_NONE when memory is out. */
+/* Add the row if it is new, and return its number. SET_NONE when memory is out. */
 uint32_t word_set_add(struct word_set *s, const uint64_t *row, size_t len);
-/* The same with a hash that the caller has made, of some of its words for instance. Do not mix the
- * two in one set. */
+/* Like word_set_add(), with the caller's own hash. Do not use both functions on one set. */
 uint32_t word_set_add_hashed(struct word_set *s, const void *row, size_t len, uint32_t hash);
 uint32_t word_set_find(const struct word_set *s, const uint64_t *row, size_t len);
 /* Valid until the next row is added. */

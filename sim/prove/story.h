@@ -1,6 +1,6 @@
 /*
- * sim/prove/story.h — one life of a release as the prover found it: what happened, and how each ask
- * was answered. tools/prove writes it as a scenario.
+ * sim/prove/story.h — a counterexample ("story"): the moves of one release ("scenes"), and the
+ * reply to each ask. tools/prove writes it as a scenario.
  */
 #ifndef COALMINE_SIM_PROVE_STORY_H
 #define COALMINE_SIM_PROVE_STORY_H
@@ -13,7 +13,7 @@ struct prove_scene {
     uint64_t facts;
     ms_t at_ms;
     size_t first_reply, end_reply; /* in prove_story.replies, half open */
-    struct prove_world world;      /* afterwards */
+    struct prove_world world;      /* the state after the move */
 };
 
 struct prove_story {
@@ -22,7 +22,7 @@ struct prove_story {
     struct prove_reply *replies;
     size_t reply_count, reply_cap;
     uint32_t ticks;
-    bool has_slow_hooks; /* delay_story() */
+    bool has_slow_hooks; /* set by delay_story() */
 };
 
 /* Append a finished move with its m->asks replies. False when memory is out. */
