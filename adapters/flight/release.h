@@ -57,7 +57,10 @@ struct release {
     struct release_tick *ticks;
     uint32_t tick_count, tick_cap;
     bool failed; /* memory was out, or it got too long: what is here is a part of it */
-    /* Keep only what a play needs: nothing that was done as asked, nor what is as it was. */
+    /*
+     * Store only the answers that a replay needs. Omit plain successes, and answers that repeat the
+     * previous one.
+     */
     bool thrifty;
     uint32_t facts[ASK_KIND_COUNT]; /* by enum ask_kind: the last answer's index in `heard` + 1 */
     struct arena *tick_arena;       /* of the last tick's texts: `arena`, or one that it owns */

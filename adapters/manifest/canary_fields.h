@@ -161,7 +161,8 @@ struct split_spec {
 
 struct object_spec {
     SPEC_FIELDS(MEMBER, NO_MEMBER)
-    struct split_spec analysis; /* or its alias; all absent when there is none */
+    /* From `analysis`, or else `canaryAnalysis`; without either, all its fields are absent. */
+    struct split_spec analysis;
     enum target_kind target_kind;
     enum scaler_kind scaler_kind;
     const char *apex;      /* name of the Service that users call */

@@ -24,11 +24,11 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
                    bool *ret_lacks_checks);
 
 /*
- * The operator serves all namespaces with one memory, so it keeps no Canary beyond a limit of size.
- * This cuts one down, in place, to what is needed to end its release. Others stay as they are.
+ * Shrink an oversized Canary, in place, to what is needed to end its release. Smaller Canaries stay
+ * unchanged. The limit exists because all namespaces share the operator's memory.
  */
 void canary_cut_down(cJSON *object);
-/* Would that happen to the Canary of a file? */
+/* Would canary_cut_down() shrink the Canary in this document? */
 bool canary_document_is_too_large(const struct node *root);
 /* Why a Canary that was cut down cannot be run, in the form above; NULL for all others. */
 const char *canary_too_large(const cJSON *object);

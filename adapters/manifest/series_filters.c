@@ -18,7 +18,10 @@ static bool repeats_only(const struct promql_matcher *m)
     return false;
 }
 
-/* The requests that a metric needs, and that the filter leaves out by their status; or NULL. */
+/*
+ * If the filter `m` excludes status codes that a metric needs, describe those requests, as in "the
+ * requests that fail". Otherwise return NULL.
+ */
 static const char *hidden_status(const struct series_filters *all, struct promql_matcher m,
                                  const struct spec *s)
 {

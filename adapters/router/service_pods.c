@@ -92,7 +92,10 @@ cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 
         key_of(p, key);
         waiting = cJSON_GetArrayItem(json_get(note, key), 0);
-        /* Once no version declares the port that waits, its commit was reverted. */
+        /*
+         * Use the deferred targetPort only while some version's pods declare it. Otherwise the
+         * commit that introduced it was reverted.
+         */
         if (waiting && pods && json_equal(waiting->next, target_of(p)) &&
             is_declared(pods, waiting))
             build_set(p, "targetPort", build_copy(waiting));

@@ -119,10 +119,13 @@ static inline bool is_prompt(const struct stage *s)
 }
 ms_t stage_now(const struct stage *s);
 void stage_tell(struct stage *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
-/* A request of the administrator: the status. */
+/* Send a request to the simulated API server as its administrator. Returns the HTTP status. */
 int admin_ask(struct simkube *k, const char *method, const char *path, const char *type,
               const char *body);
-/* The same in a life. One that is refused is a mistake in the story. */
+/*
+ * Like admin_ask(), while a story runs. A refused request is reported as a mistake in the story,
+ * unless story.heals is set.
+ */
 int stage_ask(struct stage *s, const char *method, const char *path, const char *type,
               const cJSON *body);
 /* The Canary of an event or expectation; NULL when it is gone. */

@@ -71,8 +71,12 @@ struct story_answer {
 /* What a metric says from some time on. */
 struct story_reading {
     const char *metric;
-    const char *version; /* while the canary runs this one; NULL = any other */
-    const char *config;  /* or: while `version` in its ConfigMap says this; NULL = whatever */
+    const char *version; /* applies while the canary runs this version; or NULL */
+    /*
+     * Without `version`, the reading applies while the key "version" of the ConfigMap has this
+     * value. If both are NULL, the reading is the default.
+     */
+    const char *config;
     enum { READING_VALUE, READING_NONE, READING_FAULT } kind;
     bool is_nan; /* READING_NONE: the server answers NaN, and not an empty list */
     double value;

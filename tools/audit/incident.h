@@ -26,7 +26,8 @@ struct incident_rollback {
 
 struct incident {
     const struct incident_time *time;
-    const struct history *history; /* NULL = no metric reads one, so there is no period either */
+    /* The service's recorded traffic. NULL if no metric uses it; `period` is then unset too. */
+    const struct history *history;
     struct incident_period period;
     /* With a suspect, the history and the period are that version's from its first request on. */
     struct deploys deploys;

@@ -8,7 +8,7 @@
 
 #define WRAP 100
 
-/* Then each line says how much data it has. */
+/* True if the histories differ in length by over 10%. The table then gets a column "data". */
 static bool has_uneven_data(const struct audit_totals *c)
 {
     return c->shortest_ms < c->longest_ms * 9 / 10;

@@ -25,7 +25,8 @@ struct asking {
     const struct clock *clock;
     struct token_store *tokens;
     int64_t at_ms;              /* 0 = now */
-    struct kube_config *config; /* of the cluster, once a provider has needed it; ours */
+    /* The kubeconfig, loaded when a provider first needs it. asking_release() frees it. */
+    struct kube_config *config;
     struct kube_client *kube;
 };
 void asking_release(struct asking *a);

@@ -209,8 +209,10 @@ const char *detail_version(const struct outlook *o)
     return o->release;
 }
 
-/* The error of a query for a metric that each mesh has names none: it is the first that was not
- * measured in that tick. */
+/*
+ * The Event of a failed built-in query does not name its metric. Assume the first built-in metric
+ * without a value.
+ */
 static void name_unread(const struct outlook *o, struct event_text *r, const cJSON *values)
 {
     const struct analysis_spec *a = &o->canary.spec.analysis;

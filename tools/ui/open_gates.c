@@ -9,7 +9,11 @@
 #include "tools/ui/actions.h"
 
 #define ROUND_MS 60000
-#define REFUSED_MS 600000 /* Flagger's load tester has no list, and logs each request for one */
+/*
+ * How long to wait before asking again if a load tester cannot list its open gates. Flagger's
+ * cannot, and logs each attempt.
+ */
+#define REFUSED_MS 600000
 #define TIMEOUT_MS 10000
 #define ANSWER_MAX (4u << 20)
 #define ASKERS 8 /* requests at one time */

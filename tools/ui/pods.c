@@ -80,7 +80,7 @@ static const char *restart_cause(struct arena *arena, const cJSON *container)
 
 struct restarts {
     int64_t count, last_ms;
-    const char *cause; /* of the last one */
+    const char *cause; /* the cause of the most recent restart */
 };
 
 static void add_restarts(struct restarts *r, struct arena *arena, const cJSON *containers)
