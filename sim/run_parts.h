@@ -1,4 +1,4 @@
-/* sim/run_parts.h — what the files of sim/run.h share: the run, and its Canaries. Internal. */
+/* sim/run_parts.h — the state of a simulation and its Canaries. Internal to sim/run*.c. */
 #ifndef COALMINE_SIM_RUN_PARTS_H
 #define COALMINE_SIM_RUN_PARTS_H
 
@@ -11,20 +11,20 @@
 #include "sim/world.h"
 
 enum {
-    EV_CHANGE, /* event.index is the number of the change ... */
-    EV_BORN,   /* ... and here and below the number of the Canary */
+    EV_CHANGE, /* a planned change happens; event.index is its number */
+    EV_BORN,   /* a Canary is created; from here on, event.index is the Canary's number */
     EV_TICK,
     EV_ANSWER,   /* the open ask of a tick is answered */
     EV_WAITED,   /* the open ask has waited for pods */
-    EV_MEND,     /* the watch tells that another hand has changed the routes */
+    EV_MEND,     /* the operator sees that somebody else has changed the routes */
     EV_PASS,     /* Flagger's scheduler looks at the interval */
     EV_FINALIZE, /* the finalizer runs (again) */
     EV_PODS,     /* pods may have become ready */
-    EV_REACT,    /* the operator sees that the target was pushed or has lost pods */
-    EV_CALL,     /* its group wants something of it, or its turn has come */
+    EV_REACT,    /* the operator sees a deploy, or that the target has lost pods */
+    EV_CALL,     /* the Canary's group needs a tick from it, or it may leave the queue */
 };
 
-/* A person's last command, and what run_commands.c must remember to know its release. */
+/* A person's last command, and the facts that decide which release it applies to. */
 struct commands {
     enum command last; /* COMMAND_NONE once it is obeyed or refused */
     struct release_id meant;
@@ -36,7 +36,7 @@ struct commands {
     ms_t replaced_ms;
 };
 
-/* One Canary under way. */
+/* One simulated Canary. */
 struct actor {
     struct world world;
     struct rollout rollout;
@@ -50,36 +50,37 @@ struct actor {
     bool keeps_hook;
     uint8_t kept_outcome;
     uint32_t kept_index;
-    /* How things stood when the wait for that answer began. */
+    /* The target's revision and the outage when the wait for `answer` began. */
     revision_t target_before;
     int32_t outage_before;
     bool born, deleting;
     bool ticking;      /* a tick is under way */
     bool tick_missed;  /* a tick came due while another one was under way */
-    bool finalize_due; /* the finalizer came due then */
-    bool command_due;  /* a person's command came then */
-    bool call_due;     /* the others called it then */
+    bool finalize_due; /* the finalizer came due during a tick */
+    bool command_due;  /* a person's command arrived during a tick */
+    bool call_due;     /* an EV_CALL arrived during a tick */
     bool mend_due;     /* a TICK_MEND is coming, which looks at the target too */
     uint8_t tick_kind;
     uint8_t phase_before, phase_seen;
-    bool open;      /* a rollout is open */
-    bool cancelled; /* the open rollout was called off */
-    bool eventful;  /* the tick under way has said something */
+    bool open;      /* a rollout has begun and not ended */
+    bool cancelled; /* that rollout was cancelled */
+    bool eventful;  /* the tick under way has reported something */
     bool quiet;     /* the last tick found nothing to do after the last change */
     uint32_t tick, rollouts;
-    uint64_t schedule; /* tag of live tick events: an edit of the interval withdraws the others */
+    uint64_t schedule; /* tag of valid tick events; an edit of the interval changes it */
     uint64_t serial;   /* tag of the tick under way */
     uint64_t life;     /* tag of pod events */
     ms_t armed_ms;     /* the interval by which ticks are scheduled */
     ms_t job_ms;       /* when the last tick was due: the next one comes an interval later */
     ms_t step_ms;      /* when the tick under way began a step; 0 = it has not */
-    int16_t lost;      /* percent of requests that meet no pod, as last reported */
+    int16_t lost;      /* percent of requests that reach no pod, as last reported */
     ms_t lost_since_ms;
     ms_t pods_ms;     /* when the next pods are expected, MS_NEVER = none */
     struct commands commands;
-    uint64_t news;          /* in place: what the last tick has seen, or was called for */
+    /* In-place mode: hash of the state for which a tick last ran or was scheduled. */
+    uint64_t news;
     struct hurry hurry;
-    struct routes_row told; /* in place: the last ROW_ROUTES */
+    struct routes_row told; /* in-place mode: the last ROW_ROUTES */
     struct canary_result result;
 };
 
@@ -169,7 +170,7 @@ void actor_run_tick(struct sim *s, struct actor *a);
 void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind);
 void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag);
 void actor_on_command(struct sim *s, struct actor *a, enum command command);
-/* As in the operator: if users must move, a tick that waits ends, and a TICK_REACT begins. */
+/* If traffic must shift, end a waiting tick and begin a TICK_REACT, as the operator does. */
 bool actor_reacts_in_wait(struct sim *s, struct actor *a);
 void actor_on_call(struct sim *s, struct actor *a);
 void actor_on_finalize(struct sim *s, struct actor *a);

@@ -1,6 +1,6 @@
 /*
- * sim/sets.h — the ReplicaSets of a Deployment that is released in place, in virtual time. The
- * engine sizes them during a trial (engine/in_place.h), and a rolling update does so otherwise.
+ * sim/sets.h — simulates the ReplicaSets of a Deployment in in-place mode. The engine sizes them
+ * during the analysis (engine/in_place.h), and a rolling update does so at other times.
  */
 #ifndef COALMINE_SIM_SETS_H
 #define COALMINE_SIM_SETS_H
@@ -17,7 +17,7 @@ struct sim_set {
     bool on_trial; /* it got its pods as the canary, and was not promoted */
     uint8_t state; /* enum side_state */
     int64_t has, started;
-    /* `next` pods have started by next_ms. All that were requested later have by last_ms. */
+    /* At next_ms, `started` becomes `next`. Pods that were requested later start by last_ms. */
     int64_t next;
     ms_t next_ms, last_ms;
 };
@@ -25,28 +25,28 @@ struct sim_set {
 struct sim_sets {
     struct sim_set items[SIM_SETS_MAX];
     revision_t stable, canary; /* 0 = there is no canary */
-    struct in_place_pods pods; /* sim_sets_move() counts them, and the owner sets the rest */
-    ms_t leaving_due_ms;       /* leaving pods stop then; 0 = there are none */
-    ms_t next_due_ms;          /* the owner's new value for that; see second_deploy.h */
+    struct in_place_pods pods; /* sim_sets_move() sets the counts, and the caller the rest */
+    ms_t leaving_due_ms;       /* deadline for stopping the SET_LEAVING pods; 0 = there are none */
+    ms_t next_due_ms;          /* the caller's next leaving_due_ms; see engine/second_deploy.h */
     ms_t gained_ms;            /* when the stable version last gained a pod */
 };
 
-/* The set of a revision. A new one takes the place of the smallest that is not stable. */
+/* Find or create a revision's set. A new set replaces the smallest one that is not stable. */
 struct sim_set *sim_sets_find(struct sim_sets *s, revision_t revision);
-/* Make every move that is possible by now. `target` is the revision that the Deployment names. */
+/* Resize the sets as far as possible by `now_ms`. `target` is the Deployment's revision. */
 void sim_sets_move(struct sim_sets *s, revision_t target, ms_t now_ms);
-/* When another move may be possible; MS_NEVER = not by itself. */
+/* When sim_sets_move() may have more to do; MS_NEVER = only after an outside change. */
 ms_t sim_sets_next_ms(const struct sim_sets *s);
 
 /* ---- what the operator answers, for the simulator and the prover alike ---- */
 
-/* ASK_ROUTES_GET */
+/* The canary's weight in the answer to ASK_ROUTES_GET. */
 static inline int32_t sim_stored_weight(const struct status *st)
 {
     return phase_facts[st->phase] & F_ANALYSING ? weight_clamp(st->canary_weight) : 0;
 }
 
-/* ASK_TARGET */
+/* answer.drift for ASK_TARGET. */
 static inline enum drift sim_drift(const struct status *st, revision_t stable, revision_t target)
 {
     if ((target == stable) == (target == st->promoted))
@@ -54,14 +54,14 @@ static inline enum drift sim_drift(const struct status *st, revision_t stable, r
     return target == stable ? DRIFT_TARGET_SERVES : DRIFT_OTHER_SERVES;
 }
 
-/* ASK_PRIMARY_READY: answer.promoted */
+/* answer.promoted for ASK_PRIMARY_READY. */
 static inline bool sim_stable_is_released(const struct status *st, revision_t stable)
 {
     return stable == st->applied &&
            ((phase_facts[st->phase] & F_IN_PROGRESS) || st->applied != st->promoted);
 }
 
-/* ASK_PRIMARY_READY: does it need all pods? Otherwise one is enough, and there is no deadline. */
+/* Does ASK_PRIMARY_READY require all pods? Otherwise one is enough, and there is no deadline. */
 static inline bool sim_awaits_promotion(const struct status *st)
 {
     return st->phase == PHASE_PROMOTING || st->stage == RELEASE_PROMOTION_LATE;

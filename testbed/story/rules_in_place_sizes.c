@@ -5,7 +5,8 @@
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
-#define WITH_PUSH_MS 300000 /* an earlier edit of a config was made at rest */
+/* A config edit at most this long before a deploy counts as part of that deploy. */
+#define WITH_PUSH_MS 300000
 
 struct resizing {
     struct stage *stage;

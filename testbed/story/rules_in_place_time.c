@@ -81,7 +81,10 @@ void in_place_note_lapses(const struct stage *s, struct watched *w, const struct
     note_condition(s, w, o);
 }
 
-/* Since when has the same process run, with the guard and without a lasting refusal? */
+/*
+ * Since when the operator has worked undisturbed: the latest of its start, the end of a temporary
+ * API fault, and a change of the admission policies.
+ */
 static ms_t free_since_ms(const struct stage *s)
 {
     ms_t since_ms = s->back_ms;
