@@ -1,6 +1,6 @@
 /*
  * Names the edits and the Secrets that production has not got, in the condition Scaled and in one
- * Event each (docs/reference/takeover.md#edits-that-wait).
+ * Event each (docs/reference/primary.md#edits-that-wait).
  */
 #include <string.h>
 
