@@ -20,8 +20,10 @@ struct config_memo {
     struct config_facts facts;
 };
 
-/* A release often brings a ConfigMap with a new name, so deleted names would pile up for ever. */
+/* A release often brings a ConfigMap with a new name, so old names would pile up for ever. */
 #define MEMO_MS 3600000
+/* Each reader of a config also depends on this name in its namespace; see wake_all_readers(). */
+#define ANY_CONFIG ""
 
 /* ---- the sorted table ---- */
 
@@ -106,7 +108,6 @@ static void memo_forget(struct config_memo *m)
     m->absent = false;
 }
 
-/* A known version stays, because only its memo shows that a later list lacks the object. */
 void configs_trim(struct controller *o)
 {
     const int64_t since_ms = op_now_ms(o) - MEMO_MS;
@@ -115,7 +116,7 @@ void configs_trim(struct controller *o)
     for (size_t i = 0; i < o->cluster.memo_count; i++) {
         struct config_memo *m = &o->cluster.memos[i];
 
-        if (m->used_ms >= since_ms || (m->version != NULL && jobs_any_in(&o->jobs, m->ns)))
+        if (m->used_ms >= since_ms)
             o->cluster.memos[kept++] = *m;
         else
             memo_release(m);
@@ -178,16 +179,26 @@ void configs_list_item(void *feed, cJSON *object)
         memo_forget(m);
         wake_readers(f, ns, name);
     }
-    /* A sleeping Canary may have found the object absent so long ago that its memo is gone. */
-    if (m == NULL && f->listed && jobs_any_in(&f->op->jobs, ns))
-        cluster_changed(f, &(struct kube_entry){.ns = ns, .name = name});
     json_free(object);
+}
+
+/* The memos of a sleeping Canary may have expired, so they cannot show what a watch has missed. */
+static void wake_all_readers(struct feed *f)
+{
+    for (size_t i = 0; i < f->op->jobs.count; i++) {
+        const char *ns = f->op->jobs.items[i]->ns;
+
+        if (f->ns == NULL || strcmp(f->ns, ns) == 0)
+            cluster_changed(f, &(struct kube_entry){.ns = ns, .name = ANY_CONFIG});
+    }
 }
 
 static void forget_feed(struct feed *f, bool only_unlisted)
 {
     const struct cluster *c = &f->op->cluster;
 
+    if (f->listed || !only_unlisted)
+        wake_all_readers(f);
     for (size_t i = memo_place(f, f->ns ? f->ns : "", ""); i < c->memo_count; i++) {
         struct config_memo *m = &c->memos[i];
 
@@ -258,6 +269,7 @@ int cluster_config(void *self, const struct resource *r, const char *ns, const c
         return -ENOMEM;
     m->used_ms = t->began_ms;
     cluster_depend(t, f, ns, name);
+    cluster_depend(t, f, ns, ANY_CONFIG);
     if (trusts_memo && m->version != NULL) {
         *ret_facts = m->facts;
         return 0;
