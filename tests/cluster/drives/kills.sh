@@ -57,7 +57,8 @@ state() {
            status: (if .kind == "Canary" then .status | del(.lastTransitionTime, .conditions[]?.lastTransitionTime, .conditions[]?.lastUpdateTime)
                | (.conditions[] | select(.type == "Release") | .message) |= (split("\n") | [first, last] | join("\n") | gsub("[0-9-]{10}T[0-9:]{8}Z"; "TIME"))
                | del(.conditions[] | select(.type == "LastCheck") | .message, .reason, .status) | .conditions |= sort_by(.type) else null end)}]
-        | tojson | gsub("\\b" + $ns + "\\b"; "NS") | gsub("http://127.0.0.1:[0-9]+"; "HOOKS") | fromjson' >"$1"
+        | tojson | gsub("\\b" + $ns + "\\b"; "NS") | gsub("http://127.0.0.1:[0-9]+"; "HOOKS")
+        | gsub("(?<version>[0-9a-f]{12,16} [0-9a-f]{12,16}) [0-9a-f]{11}\\b"; "\(.version) TIME") | fromjson' >"$1"
 }
 # The last words of a release follow its last status; the annotation says that they are still to come.
 settled() { ! kn get canaries -o jsonpath='{.items[*].metadata.annotations}' | grep -q redo; }
