@@ -97,7 +97,7 @@ $(ATTACK_PARTS): attack-%: $(BUILD)/attack ; @$< 10 $*00 $*99
 # ---- every short sequence of deploys and commands (tests/sequences/README.md) ---------------------------------
 $(BUILD)/sequences: $(call obj,$(wildcard tests/sequences/*.c) tests/support/traffic_log.c tests/support/policies.c) $(LIBS)
 	$(LINK) $^ $(LDLIBS_ALL)
-# The large set takes about ten minutes of one core, which make -j shares out.
+# The large set takes about 20 minutes of one core, which make -j shares out.
 SEQUENCE_PARTS := $(addprefix sequences-,1 2 3 4 5 6 7 8)
 .PHONY: sequences $(SEQUENCE_PARTS)
 $(SEQUENCE_PARTS): sequences-%: $(BUILD)/sequences ; @$< --large --part $*/8 >$(BUILD)/$@.tsv
