@@ -77,7 +77,7 @@ test_why_asks_for_a_name() {
     says 'coalmine why NAMESPACE/NAME'
 }
 test_a_kind_before_the_name_is_taken_as_a_namespace() {
-    trap 'jobs -p | xargs -r kill' EXIT
+    trap 'kill $(jobs -p)' EXIT
     scenario
     sed -i 's/metadata: {/&namespace: canary, /' deploy/web.yaml
     echo '{apiVersion: v1, kind: Namespace, metadata: {name: canary}}' >namespace.yaml
