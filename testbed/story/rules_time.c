@@ -67,7 +67,7 @@ static void judge_serving(struct stage *s, struct watched *w, const struct asked
 
     count_time(&w->short_ms, primary_is_short(w) && (new || w->is_in_place),
                new || !is_rest(w->seen.phase), ms);
-    if (new &&is_kept)
+    if (is_kept && new)
         stands = true;
     count_time(&w->unjudged_ms, new && !stands, stands, ms);
     count_time(&w->unchecked_ms, !is_rest(w->seen.phase), false, ms);
