@@ -15,7 +15,7 @@ ms_t world_startup_ms(const struct world *w, revision_t revision)
 }
 
 /* Pods of the current revision that are ready. */
-static int32_t side_ready_new(const struct side *s, ms_t now)
+static inline int32_t side_ready_new(const struct side *s, ms_t now)
 {
     int32_t wanted = s->desired - s->kept;
     ms_t batches;
@@ -43,7 +43,7 @@ static int32_t side_ready_old(const struct side *s, int32_t ready)
     return s->old > ready ? s->old - ready : 0;
 }
 
-static int32_t side_ready(const struct side *s, ms_t now)
+static inline int32_t side_ready(const struct side *s, ms_t now)
 {
     int32_t ready = side_ready_new(s, now);
 

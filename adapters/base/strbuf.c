@@ -50,12 +50,15 @@ static bool grow(struct strbuf *b, size_t more)
     return true;
 }
 
+static inline bool has_room(const struct strbuf *b, size_t more)
+{
+    return !b->failed && more < b->cap - b->len; /* cap is 0 or greater than len */
+}
+
 /* Make room for `more` bytes and the NUL. */
 static inline bool reserve(struct strbuf *b, size_t more)
 {
-    if (!b->failed && more < b->cap - b->len)
-        return true; /* cap is 0 or greater than len */
-    return grow(b, more);
+    return has_room(b, more) || grow(b, more);
 }
 
 char *strbuf_extend(struct strbuf *b, size_t len)
@@ -70,12 +73,31 @@ char *strbuf_extend(struct strbuf *b, size_t len)
     return place;
 }
 
+/* The buffer must have room. */
+static inline void append(struct strbuf *b, const char *bytes, size_t len)
+{
+    char *place = b->data + b->len;
+
+    b->len += len;
+    place[len] = '\0';
+    if (len > 0)
+        memcpy(place, bytes, len);
+}
+
+/* If this rare case were inlined, every call of strbuf_add() would have to save registers. */
+__attribute__((noinline)) static void grow_and_append(struct strbuf *b, const char *bytes,
+                                                      size_t len)
+{
+    if (grow(b, len))
+        append(b, bytes, len);
+}
+
 void strbuf_add(struct strbuf *b, const char *bytes, size_t len)
 {
-    char *place = strbuf_extend(b, len);
-
-    if (place != NULL && len > 0)
-        memcpy(place, bytes, len);
+    if (has_room(b, len))
+        append(b, bytes, len);
+    else
+        grow_and_append(b, bytes, len);
 }
 
 void strbuf_adds(struct strbuf *b, const char *s)
@@ -267,19 +289,24 @@ static bool is_unreserved(char c)
 void strbuf_add_percent(struct strbuf *b, const char *s, size_t len, const char *keep)
 {
     static const char hex[] = "0123456789ABCDEF";
-    size_t start = 0; /* of what needs no escape, so far */
+    char *end;
 
+    if (!reserve(b, len <= SIZE_MAX / 3 ? 3 * len : SIZE_MAX))
+        return;
+    end = b->data + b->len;
     for (size_t i = 0; i < len; i++) {
         unsigned char c = (unsigned char)s[i];
-        char escaped[3] = {'%', hex[c >> 4], hex[c & 15]};
 
-        if (is_unreserved(s[i]) || (*keep != '\0' && c != '\0' && strchr(keep, c)))
+        if (is_unreserved(s[i]) || (*keep != '\0' && c != '\0' && strchr(keep, c))) {
+            *end++ = s[i];
             continue;
-        strbuf_add(b, s + start, i - start);
-        strbuf_add(b, escaped, sizeof(escaped));
-        start = i + 1;
+        }
+        *end++ = '%';
+        *end++ = hex[c >> 4];
+        *end++ = hex[c & 15];
     }
-    strbuf_add(b, s + start, len - start);
+    *end = '\0';
+    b->len = (size_t)(end - b->data);
 }
 
 const char *strbuf_str(const struct strbuf *b)

@@ -186,7 +186,7 @@ bool is_list_of_scenarios(const struct node *root)
     for (size_t i = 0; root->kind == NODE_MAP && !is_object(root) && i < root->u.map.count; i++) {
         const struct member *m = &root->u.map.members[i];
 
-        if (!is_part_of_scenario(m) && is_list_of_scenarios(m->value))
+        if (is_list_of_scenarios(m->value) && !is_part_of_scenario(m))
             return true;
     }
     return lists_scenario(root);

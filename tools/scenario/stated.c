@@ -198,8 +198,8 @@ bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scen
         const struct row *row = &record->rows[i];
 
         /* A Canary with a healthy service belongs to a scenario that a command has written. */
-        if (row->canary >= s->canary_count || s->canaries[row->canary].healthy ||
-            !rollback_at(record, i, &q.rollback))
+        if (row->kind != ROW_ROLLOUT_END || row->canary >= s->canary_count ||
+            s->canaries[row->canary].healthy || !rollback_at(record, i, &q.rollback))
             continue;
         q.plan = &run->plan.canaries[row->canary];
         q.stated = s->canaries[row->canary].stated;
