@@ -9,5 +9,6 @@ expect:
   phase: Succeeded
   capacity: 100%
   states:
-    - {at: 34m, phase: Promoting, canaryWeight: 70}
-    - {at: 36m, canaryWeight: 0}
+    - {at: 6m, canaryWeight: 50}  # the pods for this step were requested at the deploy
+    - {at: 29m, phase: Promoting, canaryWeight: 70}
+    - {at: 31m, canaryWeight: 0}
