@@ -309,7 +309,8 @@ int incident_save(const struct audit *a, const struct whatif_setup *s, const str
                   struct strbuf *talk)
 {
     const char *path = args_get(a->past.args, "save", ""), *dot = strrchr(path, '.');
-    struct saving v = {.saved = {a, s, x}, .incident.path = path, .talk = talk};
+    struct saving v = {
+        .saved = {.audit = a, .setup = s, .x = x}, .incident.path = path, .talk = talk};
     int rc;
 
     if (!x->is_replayed || !x->history) {
