@@ -15,7 +15,7 @@ CC      ?= cc
 AR      ?= ar
 PREFIX  ?= /usr/local
 OPT     ?= -O2
-VERSION := 0.11.0
+VERSION := 0.11.1
 COMMIT  := $(shell scripts/package/commit)
 
 # Other systems hide what is newer than POSIX 2008 once that is asked for. Their libraries are found by pkg-config.
