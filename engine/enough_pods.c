@@ -202,3 +202,10 @@ bool pods_stand_by(const struct spec *s, const struct status *status)
     return deviates(s, ENOUGH_PODS) &&
            (pace_is_watching(s, status) || (after_watch && deviates(s, CAPACITY_FIRST)));
 }
+
+bool pods_return_is_waiting(const struct spec *s, const struct status *status,
+                            const struct rollout *r)
+{
+    return deviates(s, CAPACITY_FIRST) && spec_has_routes(s) && status->phase == PHASE_PROMOTING &&
+           r->release.waiting.what == FOR_PRIMARY;
+}

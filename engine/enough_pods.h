@@ -114,5 +114,11 @@ int32_t pods_next_share(const struct spec *s, int32_t weight);
  * until the traffic has returned.
  */
 bool pods_stand_by(const struct spec *s, const struct status *status);
+/*
+ * Does a promotion wait for the primary's pods? The primary must then keep enough pods for all
+ * traffic too. Otherwise its autoscaler would stop the idle ones before the next tick counts them.
+ */
+bool pods_return_is_waiting(const struct spec *s, const struct status *status,
+                            const struct rollout *r);
 
 #endif

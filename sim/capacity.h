@@ -46,7 +46,7 @@ void scaler_init(struct scaler *s, const struct capacity_model *model, double rp
 ms_t scaler_grow(struct scaler *s, int32_t pods);
 /* How many pods are ready now. */
 int32_t scaler_ready(struct scaler *s);
-/* During a watch the primary keeps so many pods, although it has no users. */
+/* Keep so many pods although they are idle, because traffic is going to return. */
 void scaler_stand_by(struct scaler *s, int32_t pods, ms_t until_ms);
 /* The load is `rps` until `to_ms`. */
 void scaler_run(struct scaler *s, ms_t to_ms, double rps);
