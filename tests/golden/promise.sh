@@ -2,7 +2,7 @@
 # What was written against an earlier release works with today's program. Add each release to `releases`.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-releases=(15ab749 59688ae 912de1c eacffca c5e6d2a)
+releases=(15ab749 59688ae 912de1c eacffca c5e6d2a a217d61)
 for release in "${releases[@]}"; do
     git -C "$root" cat-file -e "$release^{commit}" 2>/dev/null || skip "this checkout lacks the history"
 done
