@@ -114,6 +114,10 @@ static bool select_pods(struct op_tick *t, int32_t weight, struct answer *answer
         plan_release(&unused);
     }
     choose_selector(t, weight);
+    /* A rollback stops the canary next, so select the primary even if it has no ready pod yet. */
+    if (weight == 0 && t->job->rollout->release.memory.rolling_back &&
+        !t->ask->metadata.primary_serves)
+        t->ask->apex_selector = build_copy(t->ask->metadata.to_primary);
     perform_apex(t, NULL, answer);
     return answer->outcome == OUTCOME_OK;
 }
