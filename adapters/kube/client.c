@@ -426,6 +426,8 @@ static bool has_too_many_values(const struct http_response *resp)
 {
     size_t count = 0;
 
+    if (resp->body_len <= PAGE_VALUES_MAX)
+        return false;
     for (size_t i = 0; i < resp->body_len; i++)
         count += resp->body[i] == ',' || resp->body[i] == '{' || resp->body[i] == '[';
     return count > PAGE_VALUES_MAX;

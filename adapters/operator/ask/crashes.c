@@ -40,11 +40,10 @@ static struct pods_seen *seen_of(struct op_tick *t)
 {
     const struct status *status = &t->job->rollout->stored;
     struct pods_seen *seen = &t->job->ask->pods;
-    struct status written; /* until its next load, the engine has another time than the Canary */
-    revision_t release;
+    /* Until its next load, the engine has another time than the Canary. */
+    const ms_t began_ms = status_condition_transition_ms(json_get(newest(t), "status"));
+    const revision_t release = status->applied + status->configs + (uint64_t)began_ms;
 
-    status_read(newest(t), &written);
-    release = status->applied + status->configs + (uint64_t)written.condition_transition_ms;
     if (seen->revision != release) {
         pods_seen_forget(t->job);
         seen->revision = release;

@@ -35,6 +35,18 @@ static int32_t small_int(const cJSON *object, const char *name)
     return v > INT32_MAX ? INT32_MAX : v < INT32_MIN ? INT32_MIN : (int32_t)v;
 }
 
+static const cJSON *first_condition(const cJSON *status)
+{
+    const cJSON *conditions = json_get(status, "conditions");
+
+    return conditions ? conditions->child : NULL;
+}
+
+ms_t status_condition_transition_ms(const cJSON *status)
+{
+    return json_time(first_condition(status), "lastTransitionTime");
+}
+
 void status_read(const cJSON *canary, struct status *ret_status)
 {
     status_parse(json_get(canary, "status"), ret_status);
@@ -43,8 +55,7 @@ void status_read(const cJSON *canary, struct status *ret_status)
 void status_parse(const cJSON *s, struct status *ret_status)
 {
     static const char *const names[] = {"", "True", "False", "Unknown"};
-    const cJSON *conditions = json_get(s, "conditions");
-    const cJSON *c = conditions ? conditions->child : NULL;
+    const cJSON *c = first_condition(s);
 
     memset(ret_status, 0, sizeof(*ret_status));
     ret_status->phase = phase_of(json_text(s, "phase"));
@@ -62,7 +73,7 @@ void status_parse(const cJSON *s, struct status *ret_status)
     ret_status->stage = (uint8_t)release_record_stage(s);
     ret_status->condition_reason = phase_of(json_text(c, "reason"));
     ret_status->condition_update_ms = json_time(c, "lastUpdateTime");
-    ret_status->condition_transition_ms = json_time(c, "lastTransitionTime");
+    ret_status->condition_transition_ms = status_condition_transition_ms(s);
 }
 
 void status_parse_all(const cJSON *status, struct status *ret_status)
