@@ -160,6 +160,7 @@ struct pod_total {
     bool recreates;      /* strategy Recreate */
     bool prefers_nearby; /* with weight by pods: the Service prefers pods of a zone or node */
     struct pod_amount surge, unavailable;
+    int32_t min_ready_s; /* minReadySeconds */
 };
 
 struct builtin;

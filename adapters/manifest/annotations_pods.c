@@ -28,7 +28,9 @@ struct pod_total pod_total_of(const cJSON *deployment)
 {
     const cJSON *spec = json_get(deployment, "spec"), *strategy = json_get(spec, "strategy");
     int64_t replicas = json_int(spec, "replicas", 0);
+    int64_t min_ready_s = json_int(spec, "minReadySeconds", 0);
     struct pod_total pods = {
+        .min_ready_s = min_ready_s < 0 || min_ready_s > INT32_MAX ? 0 : (int32_t)min_ready_s,
         .replicas = replicas < 0 || replicas > INT32_MAX ? 0 : (int32_t)replicas,
         .recreates = strcmp(json_str_or(strategy, "type", ""), "Recreate") == 0,
         .surge = amount_of(json_at(strategy, "rollingUpdate", "maxSurge", NULL)),
