@@ -1,0 +1,55 @@
+/*
+ * tools/init/command.h — the stages of `coalmine init`, and what they share. A function that
+ * returns int returns an exit code, and has printed its errors.
+ */
+#ifndef COALMINE_INIT_COMMAND_H
+#define COALMINE_INIT_COMMAND_H
+
+#include "tools/args/rollout_args.h"
+#include "tools/check/check.h"
+#include "tools/files/inputs.h"
+#include "tools/files/manifests.h"
+#include "tools/init/app.h"
+
+/* A file, or an object of the cluster. */
+struct source {
+    const char *file, *ns;
+    char *text;
+    size_t len;
+    struct source *next;
+};
+
+struct init {
+    const struct args *args;
+    struct objects all;
+    struct check *check; /* to find what the Canary breaks in the other objects */
+    struct rollout_name wanted;
+    struct inputs files;
+    struct manifests read; /* owns their documents */
+    struct source *sources, *last_source;
+};
+
+/* input.c: read the user's objects, and choose the Deployment among them. */
+int init_read_files(struct init *in);
+int init_read_cluster(struct init *in);
+int init_choose_deployment(const struct init *in, const struct object **ret_deployment);
+/* The command that a hint puts behind `helm template |` or `kustomize build |`. */
+const char *init_piped_command(const struct init *in);
+
+/* findings.c: add what `check` says about the new Canary, or because of it. Errors count as
+ * warnings. */
+void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
+                       struct strbuf *notes, struct strbuf *warnings);
+
+/* output.c: print the Canary, its summary and the advice. */
+int init_write_canary(struct init *in, const struct object *deployment,
+                      const struct app_wishes *wishes);
+
+/* server.c: the same, with the metrics of the server that --prometheus names. */
+int init_write_with_prometheus(struct init *in, const struct object *deployment,
+                               struct app_wishes wishes);
+/* With the cluster's own server. If that fails for good, the Canary is written without it. */
+int init_write_in_cluster(struct init *in, const struct object *deployment,
+                          const struct app_wishes *wishes);
+
+#endif

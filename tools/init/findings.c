@@ -1,0 +1,155 @@
+/* tools/init/findings.c — run `check` on the new Canary, and keep the findings that it causes. */
+#include "tools/init/command.h"
+
+#include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
+
+/* The name under which `check` sees the result. */
+#define RESULT "(the new Canary)"
+
+/* All files count as applied together, so that `check` relates them to the new Canary. */
+static void place_together(struct init *in, const char *ns)
+{
+    check_at_home(in->check,
+                  &(struct file_home){.place = "", .ns = ns, .applied = true, .open = true});
+}
+
+/* Is the finding about the new Canary, which `named` names, and has no advice covered it? */
+static bool is_ours(const struct finding *f, const struct app *app, const char *named)
+{
+    const struct object *route = app->route.object;
+
+    if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629 && f->rule != CM726 &&
+        f->rule != CM727 && f->rule != CM739 && f->rule != CM762 && f->rule != CM764)
+        return false;
+    if (f->rule == CM317) /* the summary says it */
+        return false;
+    if (f->rule == CM751) /* the steps cover `replicas` */
+        return false;
+    if (f->rule == CM731 && strstr(f->what, "need port") && /* a note covers a hostPort */
+        !node_at(app->deployment->spec, "template", "spec", "hostNetwork", NULL))
+        return false;
+    if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */
+        return false;
+    if (f->rule == CM735 && app_advice_covers_bypass(app, f->what))
+        return false;
+    if (f->rule == CM722)
+        return (route && text_is(f->file, route->file)) || strstr(f->what, named);
+    /* The route that the Canary replaces must stay until the new one serves. */
+    if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
+        return false;
+    return text_is(f->file, RESULT) || strstr(f->what, named);
+}
+
+/* Behind `helm template`, the template says more than a line of the pipe. */
+static void name_template(const struct init *in, struct finding *f)
+{
+    const struct object *holder = NULL;
+
+    for (const struct object *o = NULL; (o = object_after(&in->all, NULL, o));)
+        if (text_is(o->file, f->file) && o->root->line <= f->line)
+            holder = o;
+    if (holder && holder->template_file) {
+        f->file = holder->template_file;
+        f->line = f->col = 0;
+    }
+}
+
+/* Overwrite the document that begins at this line, and keep the numbers of the lines. */
+static void blank_document(char *text, uint32_t first_line)
+{
+    for (uint32_t line = 1; *text && !(line > first_line && text_starts(text, "---")); line++) {
+        const size_t len = strcspn(text, "\n");
+
+        if (line >= first_line && !text_starts(text, "---"))
+            memset(text, ' ', len);
+        text += len + (text[len] == '\n');
+    }
+}
+
+static bool is_replaced(const struct app *app, const struct object *o)
+{
+    const struct node *metrics = node_at(app->former->spec, "analysis", "metrics", NULL);
+
+    for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < node_length(metrics);
+         i++)
+        if (text_is(o->name, text_of(node_get(node_item(metrics, i), "templateRef"), "name")))
+            return namespaces_fit(o->ns, app->ns);
+    return o == app->former;
+}
+
+/* `check` reads the user's objects, but not those that the new ones replace. */
+static void check_sources(struct init *in, const struct app *app)
+{
+    for (const struct source *s = in->sources; s; s = s->next) {
+        for (const struct object *o = NULL; app->former && (o = object_after(&in->all, NULL, o));)
+            if (text_is(o->file, s->file) && is_replaced(app, o))
+                blank_document(s->text, o->root->line);
+        place_together(in, s->ns);
+        (void)check_add(in->check, s->file, s->text, s->len);
+    }
+}
+
+/* Does it name something that only copy mode loses or changes? */
+static bool is_loss_of_copy_mode(const struct finding *f)
+{
+    static const enum rule_id rules[] = {CM716, CM717, CM720, CM721, CM722, CM724,
+                                         CM725, CM726, CM737, CM739, CM753};
+
+    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
+        if (f->rule == rules[i])
+            return true;
+    return false;
+}
+
+/* A subset may select a label that an in-place deploy changes. */
+static void note_subsets(const struct app *app, struct strbuf *notes)
+{
+    for (const struct object *o = app_next(app, NULL); o && app->service_name;
+         o = app_next(app, o)) {
+        const char *host = node_text(node_get(o->spec, "host"));
+
+        if (strcmp(o->kind, "DestinationRule") == 0 && node_item(node_get(o->spec, "subsets"), 0) &&
+            starts_with(host, app->service_name) && strcspn(host, ".") == strlen(app->service_name))
+            strbuf_addf(notes,
+                        "note: DestinationRule %s has subsets; if they select a label that changes "
+                        "with each release, such as version, use copy mode, because an in-place "
+                        "deploy can cut off the old pods\n",
+                        o->name);
+    }
+}
+
+void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
+                       struct strbuf *notes, struct strbuf *warnings)
+{
+    const char *named = arena_printf(in->all.arena, "Canary %s ",
+                                     (app->former ? app->former : app->deployment)->name);
+    const struct findings *found;
+    bool loses = false, suggests_in_place;
+
+    check_sources(in, app);
+    place_together(in, NULL);
+    (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);
+    check_finish(in->check);
+    found = check_findings(in->check);
+    for (size_t i = 0; i < found->count; i++) {
+        struct finding f = found->items[i];
+
+        if (!is_ours(&f, app, named))
+            continue;
+        if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
+            f.severity = SEVERITY_INFO;
+        name_template(in, &f);
+        check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
+        loses |= is_loss_of_copy_mode(&f);
+    }
+    suggests_in_place =
+        loses && !app->wishes->in_place &&
+        !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate");
+    if (suggests_in_place)
+        strbuf_adds(notes,
+                    "note: copy mode loses or changes some of your settings; with --in-place, your "
+                    "Service, routes and pod labels stay as they are (docs/start/choose.md)\n");
+    if (suggests_in_place || app->wishes->in_place)
+        note_subsets(app, notes);
+}

@@ -1,0 +1,112 @@
+/* tools/init/output.c — print the Canary, its summary and the advice, and save the series. */
+#include "tools/init/command.h"
+
+#include <errno.h>
+
+#include "adapters/base/file_write.h"
+#include "tools/args/offered_commands.h"
+#include "tools/init/chart_names.h"
+#include "tools/init/series_file.h"
+
+/* Print a part of standard error after an empty line, and clear it. */
+static void print_section(const struct args *args, struct strbuf *text)
+{
+    if (text->len > 0)
+        offered_printf(stderr, args, "\n%s", strbuf_str(text));
+    strbuf_clear(text);
+}
+
+/* The warnings come last, where a terminal shows them. Returns an exit code. */
+static int print_advice(struct init *in, const struct app *app, const struct strbuf *rendered,
+                        struct strbuf *notes)
+{
+    struct strbuf text = STRBUF_INIT, warnings = STRBUF_INIT;
+    bool has_warnings;
+
+    app_summary(app, &text);
+    offered_printf(stderr, in->args, "%s", strbuf_str(&text));
+    strbuf_clear(&text);
+    app_advise(app, notes, &warnings);
+    init_add_findings(in, app, rendered, notes, &warnings);
+    print_section(in->args, notes);
+    app_chart_values(app, &text);
+    print_section(in->args, &text);
+    if (!app->former)
+        app_install_steps(app, &text);
+    print_section(in->args, &text);
+    has_warnings = warnings.len > 0;
+    if (has_warnings)
+        strbuf_adds(&warnings, "Deal with the warnings and errors before you apply the Canary.\n");
+    app_warn_if_blind(app, &warnings);
+    print_section(in->args, &warnings);
+    strbuf_release(&text);
+    strbuf_release(&warnings);
+    return has_warnings ? EXIT_NO : EXIT_YES;
+}
+
+/* Returns an exit code. */
+static int save_series(const struct init *in, const struct app *app)
+{
+    const char *path = args_get(in->args, "save-series", NULL), *why = NULL;
+    struct strbuf text = STRBUF_INIT;
+    int rc;
+
+    if (!app->wishes->prometheus)
+        return usage_error(in->args, "--save-series needs a Prometheus: add --prometheus URL");
+    rc = series_file_write(app, &text, &why);
+    if (rc != 0) {
+        fprintf(stderr, "coalmine init: cannot save the series of Deployment %s: %s\n",
+                app->deployment->name, why);
+        rc = rc == -EIO ? EXIT_WORLD : EXIT_INPUT;
+    } else if (!file_write(path, &text)) {
+        fprintf(stderr, "coalmine init: cannot write %s: %s\n", path, strerror(errno));
+        rc = EXIT_WORLD;
+    } else {
+        fprintf(stderr, "The names of the application's series are in %s, for 'coalmine test'.\n",
+                path);
+        if (why != NULL)
+            fprintf(stderr,
+                    "%s: warning: it may lack series, because Prometheus refused a query: %s\n",
+                    path, why);
+    }
+    strbuf_release(&text);
+    return rc;
+}
+
+int init_write_canary(struct init *in, const struct object *deployment,
+                      const struct app_wishes *wishes)
+{
+    struct strbuf canary = STRBUF_INIT, rendered = STRBUF_INIT, notes = STRBUF_INIT;
+    const char *why = NULL;
+    struct app app;
+    int rc = app_find(&app, &in->all, deployment, wishes, &why);
+
+    if (rc == -EIO) {
+        fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
+        return EXIT_WORLD;
+    }
+    if (rc == -EDOM)
+        return usage_error(in->args, "Deployment %s: %s", deployment->name, why);
+    if (rc != 0) {
+        fprintf(stderr, "coalmine init: no Canary for Deployment %s: %s\n", deployment->name, why);
+        return EXIT_INPUT;
+    }
+    if (args_has(in->args, "save-series")) {
+        const int saved = save_series(in, &app);
+
+        if (saved != EXIT_YES || app.former) /* the user keeps the Canary that the files have */
+            return saved;
+    }
+    app_write(&app, &rendered);
+    app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
+    app_write(&app, &canary);
+    if (app.as_helm_template)
+        app_follow_release(&app, &canary, &notes);
+    fputs(strbuf_str(&canary), stdout);
+    (void)fflush(stdout);
+    rc = print_advice(in, &app, &rendered, &notes);
+    strbuf_release(&canary);
+    strbuf_release(&rendered);
+    strbuf_release(&notes);
+    return rc;
+}
