@@ -5,17 +5,6 @@
 
 #define SLOTS_MIN 64
 
-void *array_grown(void *items, size_t *cap, size_t count, size_t item_size)
-{
-    size_t more = count * 2 + SLOTS_MIN;
-    void *grown = more < SIZE_MAX / item_size ? realloc(items, more * item_size) : NULL;
-
-    if (!grown)
-        return items;
-    *cap = more;
-    return grown;
-}
-
 static uint32_t hash_of(const uint64_t *row, size_t len)
 {
     uint64_t hash = len;

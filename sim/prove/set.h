@@ -6,6 +6,7 @@
 #define COALMINE_SIM_PROVE_SET_H
 
 #include "engine/units.h"
+#include "sim/array.h"
 
 #define SET_NONE UINT32_MAX
 
@@ -41,12 +42,5 @@ static inline const uint64_t *word_set_row(const struct word_set *s, uint32_t nu
 }
 void word_set_clear(struct word_set *s);
 void word_set_release(struct word_set *s);
-
-/* Make room for `count` items in a growing array. False when memory is out; it then stays as it is.
- */
-#define RESERVE(items, cap, count)                                                                 \
-    ((count) <= (cap) ||                                                                           \
-     ((items) = array_grown(items, &(cap), count, sizeof *(items)), (count) <= (cap)))
-void *array_grown(void *items, size_t *cap, size_t count, size_t item_size);
 
 #endif
