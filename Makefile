@@ -14,7 +14,6 @@ BUILD   ?= build
 CC      ?= cc
 AR      ?= ar
 PREFIX  ?= /usr/local
-OPT     ?= -O2
 VERSION := 0.11.1
 COMMIT  := $(shell scripts/package/commit)
 
@@ -30,7 +29,14 @@ LDFLAGS := $(call found,--libs-only-L) $(LDFLAGS)
 export CPPFLAGS LDFLAGS
 endif
 
-CFLAGS  ?= $(OPT) -g -fno-omit-frame-pointer
+# These folders take nearly all of the run time, and are a sixth of the lines. The others compile twice as fast with -Og.
+# OPT=-O2 or OPT=-O0 sets one level for all of them.
+HOT     := engine/% sim/% adapters/base/% adapters/yaml/% adapters/schema/%
+OPT     ?=
+CFLAGS  ?= $(or $(OPT),$(if $(filter $(HOT),$<),-O2,-Og)) -g1 -fno-omit-frame-pointer
+# What is measured or published has full optimisation, and objects of its own.
+FULL     = $(BUILD)/full
+MAKE_FULL = $(MAKE) --no-print-directory BUILD=$(FULL) OPT=-O2
 CFLAGS_ALL = -std=c11 $(FEATURES) -fno-common -ffp-contract=off -DCOALMINE_VERSION='"$(VERSION)"' -I. -I$(BUILD)/gen $(CPPFLAGS) $(CFLAGS) $(WARN) $(WERROR)
 WARN    = -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wstrict-prototypes -Wmissing-prototypes \
           -Wold-style-definition -Wcast-qual -Wcast-align -Wwrite-strings -Wundef -Wvla -Wformat=2 -Wswitch-enum \
@@ -48,12 +54,19 @@ ENGINE := $(wildcard engine/*.c engine/*/*.c)
 # the parts in which the program talks to the world, the tools, and the test bench
 PARTS := $(wildcard adapters/*/*.c adapters/*/*/*.c tools/*/*.c tools/*/*/*.c testbed/*/*.c)
 
-.PHONY: all bench clean demo deps install
+.PHONY: all bench clean demo deps figures full install
 .DELETE_ON_ERROR:
 # kept, but not .SECONDARY: that takes a missing object of an old source for made
 .PRECIOUS: $(BUILD)/obj/%.o $(BUILD)/obj/tests/%.o $(BUILD)/.deps-%
 
+# These goals use all cores, unless -j says otherwise.
+PARALLEL_GOALS := all ui full bench check check-all coverage quick quick-programs same sanitize sanitize-programs sanitize-quick $(BUILD)/%
+ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS))$(filter clean,$(MAKECMDGOALS)),0)
+MAKEFLAGS += $(if $(filter $(PARALLEL_GOALS),$(or $(MAKECMDGOALS),all)),-j$(CORES))
+endif
+
 all: $(BUILD)/coalmine
+full: ; +@$(MAKE_FULL) all
 
 # ---- packages ------------------------------------------------------------------------------------------
 # A stamp for each group of scripts/deps.sh, each waiting for the one before; what is compiled waits for the
@@ -68,7 +81,11 @@ $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources: | $(BUILD)/
 $(BUILD)/.deps-fuzz $(BUILD)/.deps-bench $(BUILD)/.deps-lint: | $(BUILD)/.deps-check
 
 # ---- the program -----------------------------------------------------------------------------------------
-$(BUILD)/obj/%.o: %.c | $(BUILD)/.deps-build
+# Another compiler or other flags make a new stamp, and so compile everything again.
+FLAGS_STAMP := $(BUILD)/.flags-$(firstword $(shell echo '$(subst ',,$(CC) $(OPT) $(HOT) $(value CFLAGS))' | cksum))
+$(FLAGS_STAMP):
+	@mkdir -p $(@D); rm -f $(BUILD)/.flags-*; touch $@
+$(BUILD)/obj/%.o: %.c $(FLAGS_STAMP) | $(BUILD)/.deps-build
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -MMD -MP -c -o $@ $<
 
@@ -119,7 +136,7 @@ $(BUILD)/gen/embedded_%.c: scripts/embed-table.sh
 	@mkdir -p $(@D)
 	@scripts/embed-table.sh embedded_$* $(filter-out $<,$^) >$@
 EMBEDDED := $(patsubst %,$(BUILD)/gen/embedded_%.o,help crds pages playground)
-$(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c | $(BUILD)/.deps-build
+$(EMBEDDED): $(BUILD)/gen/%.o: $(BUILD)/gen/%.c $(FLAGS_STAMP) | $(BUILD)/.deps-build
 	$(CC) $(CFLAGS_ALL) -c -o $@ $<
 
 # make check proves that engine/ is pure (scripts/purity.sh) and that sim/ stands on it alone (scripts/layers.sh)
@@ -151,11 +168,12 @@ $(BUILD)/bench/empty: $(call obj,bench/empty.c)
 	@mkdir -p $(@D)
 	$(LINK) $< $(if $(filter Linux,$(SYSTEM)),-Xlinker --no-as-needed) $(LDLIBS_ALL)
 $(call obj,$(wildcard bench/*.c)): | $(BUILD)/.deps-bench
-bench: all $(BENCH_BINS) $(BUILD)/cluster/world
+bench: ; +@$(MAKE_FULL) -s figures
+figures: all $(BENCH_BINS) $(BUILD)/cluster/world
 	@for program in $(BENCH_BINS); do $$program || exit 1; done
 	@BUILD=$(BUILD) bench/scale
 	@BUILD=$(BUILD) bench/memory
-	+@if $(MAKE) --no-print-directory -s static; then BUILD=$(BUILD) bench/static; else echo "no figures of the static program" >&2; fi
+	+@if $(MAKE) --no-print-directory -s FULL=$(BUILD) static; then BUILD=$(BUILD) bench/static; else echo "no figures of the static program" >&2; fi
 
 BUILD_QUIETLY = $(MAKE) -q page_wanted="$(strip $(page_wanted))" all >/dev/null 2>&1 || \
     echo "compiling $(words $(ENGINE) $(wildcard sim/*.c sim/*/*.c) $(PARTS)) files on $(CORES) cores, some minutes"; \

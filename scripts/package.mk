@@ -54,7 +54,10 @@ link_static = scripts/package/root $1 $(PACK)/root-$1 $(LIBRARIES) && scripts/pa
 .PRECIOUS: $(PACK)/%/coalmine-static
 $(PACK)/%/coalmine-static: $(PACK)/%/coalmine FORCE
 	+@$(call link_static,$*)
-$(BUILD)/coalmine-static: $(BUILD)/coalmine FORCE | $(BUILD)/.deps-package
+ifneq ($(FULL),$(BUILD))
+$(FULL)/coalmine: FORCE $(if $(page_needed),$(PAGE)) ; +@$(MAKE_FULL) -s all
+endif
+$(BUILD)/coalmine-static: $(FULL)/coalmine FORCE | $(BUILD)/.deps-package
 	+@$(call link_static,$(HOST_ARCH))
 static: $(BUILD)/coalmine-static
 tarball: $(PACKED)-static $(BUILD)/coalmine
@@ -67,7 +70,7 @@ tarballs:
 static-check: tarball
 	@scripts/deps.sh node
 	@tests/package/static.sh $(RELEASE)/coalmine_$(VERSION)_linux_$(ARCH).tar.gz
-tarball-macos: $(BUILD)/coalmine
+tarball-macos: $(FULL)/coalmine
 	@TAR=gtar scripts/package/tarball darwin_$$(uname -m) $(VERSION) $< $< $(RELEASE)
 
 # ---- images: make image, make image-loadtester -------------------------------------------------------------------

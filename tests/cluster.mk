@@ -21,8 +21,9 @@ cluster-check: cluster-programs
 release-check: cluster-programs
 	+@scripts/release-check $(STEPS)
 # What the operator costs beside Flagger 1.44, on the same control plane
-cluster-measure: $(BUILD)/cluster/bare $(BUILD)/cluster/world $(BUILD)/coalmine
-	@BUILD=$(BUILD) tests/cluster/measure || [ $$? -eq 77 ]
+cluster-measure:
+	+@$(MAKE_FULL) -s $(addprefix $(FULL)/,cluster/bare cluster/world coalmine)
+	@BUILD=$(FULL) tests/cluster/measure || [ $$? -eq 77 ]
 
 # The image and the charts on a real kubelet, under load (tests/node/README.md): PLAYS="crash abrupt" FLAGGER=1
 # The same through Istio and Contour (tests/mesh/README.md): ISTIOD=PATH CONTOUR=PATH ENVOY=PATH

@@ -1,7 +1,7 @@
 # make check and make check-all: every suite in tests/unit, and every script below.
 
 # what is compiled for a test may include headers of the group `check`
-$(BUILD)/obj/tests/%.o: tests/%.c | $(BUILD)/.deps-check
+$(BUILD)/obj/tests/%.o: tests/%.c $(FLAGS_STAMP) | $(BUILD)/.deps-check
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -MMD -MP -c -o $@ $<
 
@@ -22,7 +22,7 @@ $(BUILD)/tests/%: $(BUILD)/obj/tests/unit/%.o $(BUILD)/libtestsupport.a $(LIBS)
 # Goals that run many suites link them into one program, and build/tests/test_NAME is then a link to it.
 # A suite stays a program of its own if it takes arguments, or defines a symbol that is not static.
 JOINED_SUITES := $(filter-out test_cli test_flight test_help_text test_users_objects,$(notdir $(UNIT_BINS)))
-$(BUILD)/obj/suites/%.o: tests/unit/%.c | $(BUILD)/.deps-check
+$(BUILD)/obj/suites/%.o: tests/unit/%.c $(FLAGS_STAMP) | $(BUILD)/.deps-check
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -Dmain=$*_main -Wno-missing-prototypes -MMD -MP -c -o $@ $<
 $(call obj,tests/suites/main.c): CFLAGS_ALL += '-DSUITES=$(foreach name,$(JOINED_SUITES),SUITE($(name)))'
@@ -51,7 +51,7 @@ conformance: $(BUILD)/conformance
 
 # ---- bugs planted on purpose: the files that have some, compiled again with them, ahead of the library -------
 PLANT_SRCS := tests/plants/plants.c $(shell grep -lE '"engine/plant.h"|threshold_is_reached' $(ENGINE) $(PARTS))
-$(BUILD)/plants-obj/%.o: %.c | $(BUILD)/.deps-build
+$(BUILD)/plants-obj/%.o: %.c $(FLAGS_STAMP) | $(BUILD)/.deps-build
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -DCOALMINE_PLANTS -MMD -MP -c -o $@ $<
 $(BUILD)/plants: $(patsubst %.c,$(BUILD)/plants-obj/%.o,$(PLANT_SRCS)) $(LIBS)
@@ -67,7 +67,7 @@ plants: $(BUILD)/plants
 # ---- the event loop of other systems: the files that differ, compiled again for poll, ahead of the library -----
 POLL_OBJS := $(patsubst %.c,$(BUILD)/poll/%.o,$(shell grep -l HAS_EPOLL $(PARTS)))
 POLL_BINS := $(addprefix $(BUILD)/poll/,test_loop test_silent_connections coalmine)
-$(BUILD)/poll/%.o: %.c | $(BUILD)/.deps-build
+$(BUILD)/poll/%.o: %.c $(FLAGS_STAMP) | $(BUILD)/.deps-build
 	@mkdir -p $(@D)
 	$(CC) $(CFLAGS_ALL) -DCOALMINE_POLL -MMD -MP -c -o $@ $<
 $(filter-out %/coalmine,$(POLL_BINS)): $(BUILD)/poll/%: $(BUILD)/obj/tests/unit/%.o $(POLL_OBJS) $(BUILD)/libtestsupport.a $(LIBS)
@@ -165,11 +165,8 @@ quick: quick-programs
 	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run tests/swarm/check.sh $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
 
-# These goals use all cores unless -j says otherwise, and link their many programs with a faster linker where there is one.
+# These goals link their many programs with a faster linker where there is one.
 ifneq ($(filter check check-all coverage quick quick-programs same sanitize sanitize-programs sanitize-quick,$(MAKECMDGOALS)),)
-ifeq ($(MAKELEVEL)$(filter -j%,$(MAKEFLAGS))$(filter clean,$(MAKECMDGOALS)),0)
-MAKEFLAGS += -j$(CORES)
-endif
 # Looked for at the first link, because a bare system has no compiler before that.
 find_linker = $(firstword $(foreach linker,mold lld gold,$(shell $(CC) -fuse-ld=$(linker) -Wl,--version >/dev/null 2>&1 && echo -fuse-ld=$(linker))))
 FAST_LINKER = $(eval FAST_LINKER := $(find_linker))$(FAST_LINKER)
