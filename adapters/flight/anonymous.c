@@ -10,6 +10,7 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/manifest/judge_spec.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/duration.h"
 
 #define OBSERVE_ONLY ANNOTATION_PREFIX "observe-only"
@@ -58,7 +59,7 @@ static bool is_builtin(const char *name)
     const struct metric_spec m = {.name = name};
 
     return metric_is_success_rate(&m) || metric_is_duration(&m) ||
-           strcmp(name, METRIC_REFUSAL_RATE) == 0;
+           strcmp(name, METRIC_MEAN_DURATION) == 0 || strcmp(name, METRIC_REFUSAL_RATE) == 0;
 }
 
 const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index)

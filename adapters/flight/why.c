@@ -6,6 +6,7 @@
 
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why_int.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/evidence.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -44,7 +45,7 @@ const char *why_amount(struct arena *arena, const struct metric_spec *m, double 
     text_add_float(&text, value);
     if (metric_is_success_rate(m) || m->is_refusal_rate)
         text_adds(&text, "%");
-    else if (metric_is_duration(m))
+    else if (metric_is_any_duration(m))
         text_adds(&text, "ms");
     return arena_strdup(arena, data);
 }
@@ -151,7 +152,7 @@ static struct why_check *entry_for(struct explaining *e, const struct why_check 
 static void note_slow_start(struct explaining *e, const struct why_check *c)
 {
     if (c->too_high && !e->step_was_checked &&
-        metric_is_duration(&e->spec->analysis.metrics[c->index]))
+        metric_is_any_duration(&e->spec->analysis.metrics[c->index]))
         e->slow_starts++;
     else
         e->other_failures++;

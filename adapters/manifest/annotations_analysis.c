@@ -4,6 +4,7 @@
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/spelling.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/pace.h"
@@ -245,7 +246,8 @@ void annotation_read_warm_up(const struct annotation *a, struct spec *s)
     }
     if (s->warm_up_ms == 0)
         return;
-    warm_metric_up(s, "request-duration");
+    for (uint32_t i = 0; i < s->analysis.metric_count; i++)
+        annotation_metric(s, i)->warms_up = metric_is_any_duration(&s->analysis.metrics[i]);
     while ((piece = annotation_next(a, &rest, ",\n")) != NULL)
         if (!warm_metric_up(s, piece))
             annotation_unknown_metric(a, &s->analysis, piece);

@@ -281,7 +281,7 @@ static void read_percentile(const struct words *w, struct requests *r)
         return;
     r->is_mean = strcmp(text, "mean") == 0;
     if (r->is_mean && r->duration_is_native)
-        annotation_wrong(w->a, "for example percentile=50",
+        annotation_wrong(w->a, "for the mean, add the metric " METRIC_MEAN_DURATION,
                          "a native histogram needs a percentile");
     else if (!r->is_mean && (!num_parse_int(text, strlen(text), &percentile) || percentile < 50 ||
                              percentile > 99))
@@ -292,23 +292,30 @@ static void read_percentile(const struct words *w, struct requests *r)
         r->percentile = (int)percentile;
 }
 
-/* The engine has no check of its own for the 4xx. It takes the metric for one with a query. */
-static void write_refusal_queries(const struct words *w, const struct requests *r,
-                                  struct metric_spec *m)
+/* The engine has no check of its own for the mean and the 4xx. They become metrics with a query. */
+static void write_queries(const struct words *w, const struct requests *r,
+                          const char *(*query_of)(const struct requests *, struct arena *),
+                          struct metric_spec *m)
 {
     const struct requests side = requests_of_side(r, w->arena);
 
+    m->series = m->query = query_of(r, w->arena);
+    m->judge_primary = query_of(&side, w->arena);
+    m->judge_requests = requests_counted(r, w->arena, side.matchers);
+    m->interval = or_default(m->interval, "1m");
+    m->checks = metric_checks_of(m);
+}
+
+static void write_refusal_queries(const struct words *w, const struct requests *r,
+                                  struct metric_spec *m)
+{
     if (r->refused == NULL) {
         annotation_wrong(w->a, "remove that metric",
                          METRIC_REFUSAL_RATE " needs the status codes of HTTP");
         return;
     }
     m->judge.is_error_rate = m->judge.excused_by_primary = true;
-    m->series = m->query = requests_refusal_query(r, w->arena);
-    m->judge_primary = requests_refusal_query(&side, w->arena);
-    m->judge_requests = requests_counted(r, w->arena, side.matchers);
-    m->interval = or_default(m->interval, "1m");
-    m->checks = metric_checks_of(m);
+    write_queries(w, r, requests_refusal_query, m);
 }
 
 /* This comes before the words, so that a mistake in them is not reported of each metric too. */
@@ -319,7 +326,8 @@ static void mark_metrics(struct spec *s)
         const bool has_query = (metric_checks(m) & METRIC_CHECKS) != 0;
 
         m->is_refusal_rate = !has_query && strcmp(m->name, METRIC_REFUSAL_RATE) == 0;
-        if (metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate)
+        if (metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate ||
+            (!has_query && strcmp(m->name, METRIC_MEAN_DURATION) == 0))
             m->series = "";
     }
 }
@@ -338,11 +346,13 @@ static void complete_metrics(const struct words *w, const struct requests *r, st
             write_refusal_queries(w, r, m);
         else if (metric_is_success_rate(m))
             m->series = requests_success_query(r, w->arena);
-        else if (metric_is_duration(m) && r->duration)
-            m->series = requests_duration_query(r, w->arena);
-        else if (metric_is_duration(m))
+        else if (metric_is_any_duration(m) && !r->duration)
             annotation_wrong(w->a, "add a word such as duration=http_request_duration_seconds",
-                             "request-duration needs a series that times the requests");
+                             "%s needs a series that times the requests", m->name);
+        else if (metric_is_duration(m))
+            m->series = requests_duration_query(r, w->arena);
+        else if (metric_is_mean_duration(m))
+            write_queries(w, r, requests_mean_query, m);
     }
 }
 

@@ -257,6 +257,16 @@ const struct requests *builtin_named_series(const struct spec *spec)
     return requests_of(spec->series);
 }
 
+bool metric_is_mean_duration(const struct metric_spec *m)
+{
+    return m->series && strcmp(m->name, METRIC_MEAN_DURATION) == 0;
+}
+
+bool metric_is_any_duration(const struct metric_spec *m)
+{
+    return metric_is_duration(m) || metric_is_mean_duration(m);
+}
+
 const struct builtin *builtin_of(const struct spec *spec)
 {
     const struct builtin *b =
@@ -401,6 +411,8 @@ const char *builtin_series(struct arena *arena, const struct spec *spec,
 
     (void)builtin_render(builtin_of(spec), metric_is_duration(metric), &model, arena, &query,
                          &unused);
+    if (metric_is_mean_duration(metric) && metric->query)
+        query = or_default(metric_render(arena, metric->query, &model, &unused), query);
     s = first_series(promql_tree(arena, query, strlen(query)));
     text = s ? s->name : "other series";
     for (const struct promql_matcher *m = s ? s->matchers : NULL; m && text; m = m->next)
@@ -418,17 +430,19 @@ struct query_meaning builtin_meaning(const struct spec *spec, const struct metri
 
     if (!r || !metric->series || !query)
         return query_meaning(query);
-    q.is_native = metric_is_duration(metric) ? r->duration_is_native : r->is_native;
+    q.is_native = metric_is_any_duration(metric) ? r->duration_is_native : r->is_native;
     q.loses_a_scrape = q.is_native;
     q.all = first_series(promql_is(query, "/") ? query->first->next : query);
     if (metric_is_success_rate(metric)) {
         q.kind = QUERY_SUCCESS_RATE;
         q.full = 100;
         q.succeeded = first_series(query);
-    } else if (metric_is_duration(metric)) {
-        q.kind = r->is_mean ? QUERY_MEAN : QUERY_QUANTILE;
+    } else if (metric_is_any_duration(metric)) {
+        const bool is_mean = r->is_mean || metric_is_mean_duration(metric);
+
+        q.kind = is_mean ? QUERY_MEAN : QUERY_QUANTILE;
         q.quantile = requests_percentile(r) / 100.0;
-        q.sum = r->is_mean ? first_series(query) : NULL;
+        q.sum = is_mean ? first_series(query) : NULL;
         q.unit_ms = 1;
         q.series_unit_ms = r->in_seconds ? 1000 : 1;
     }

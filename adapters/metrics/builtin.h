@@ -30,6 +30,11 @@ const struct builtin *builtin_new(struct arena *arena, const struct requests *se
 const struct requests *builtin_named_series(const struct spec *spec);
 /* Those that fit a Canary: its series, or its provider, its kind of target and its deviations. */
 const struct builtin *builtin_of(const struct spec *spec);
+#define METRIC_MEAN_DURATION "request-mean-duration"
+/* Is it the mean of those series? A metric with that name and a query of its own is not. */
+bool metric_is_mean_duration(const struct metric_spec *m);
+/* Is it request-duration or that mean? Both are in milliseconds. */
+bool metric_is_any_duration(const struct metric_spec *m);
 /* "istio", "http", ...: which family it is. */
 const char *builtin_name(const struct builtin *b);
 /* Render for a canary. Returns 0; -EINVAL with *reterr ("rendering query failed: ..."); -ENOMEM. */

@@ -182,19 +182,33 @@ int requests_percentile(const struct requests *r)
     return r->percentile > 0 ? r->percentile : 99;
 }
 
+const char *requests_mean_query(const struct requests *r, struct arena *arena)
+{
+    const char *matchers = r->duration_matchers ? r->duration_matchers : r->matchers;
+    const char *scale = r->in_seconds ? "1000 * " : "";
+
+    assert(r->duration != NULL);
+    if (r->duration_is_native) {
+        const char *sum = native_sum_of(arena, r->duration, matchers);
+
+        return arena_printf(arena, "%shistogram_sum(%s)\n/ histogram_count(%s)\n", scale, sum, sum);
+    }
+    return arena_printf(arena, "%s%s\n/ %s\n", scale,
+                        sum_of(r, arena, "", r->duration, "_sum", matchers),
+                        sum_of(r, arena, "", r->duration, "_count", matchers));
+}
+
 const char *requests_duration_query(const struct requests *r, struct arena *arena)
 {
     const char *matchers = r->duration_matchers ? r->duration_matchers : r->matchers;
     const char *scale = r->in_seconds ? "1000 * " : "";
 
     assert(r->duration != NULL);
+    if (r->is_mean)
+        return requests_mean_query(r, arena);
     if (r->duration_is_native)
         return arena_printf(arena, "%shistogram_quantile(0.%02d, %s)\n", scale,
                             requests_percentile(r), native_sum_of(arena, r->duration, matchers));
-    if (r->is_mean)
-        return arena_printf(arena, "%s%s\n/ %s\n", scale,
-                            sum_of(r, arena, "", r->duration, "_sum", matchers),
-                            sum_of(r, arena, "", r->duration, "_count", matchers));
     return arena_printf(arena, "%shistogram_quantile(0.%02d, %s)\n", scale, requests_percentile(r),
                         sum_of(r, arena, " by (le) ", r->duration, "_bucket", matchers));
 }

@@ -58,6 +58,7 @@ int requests_percentile(const struct requests *r);
 const char *requests_success_query(const struct requests *r, struct arena *arena);
 const char *requests_refusal_query(const struct requests *r, struct arena *arena);
 const char *requests_duration_query(const struct requests *r, struct arena *arena);
+const char *requests_mean_query(const struct requests *r, struct arena *arena);
 /* A template of the expression that counts the requests of the window that have these matchers. */
 const char *requests_counted(const struct requests *r, struct arena *arena, const char *matchers);
 

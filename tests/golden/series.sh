@@ -37,6 +37,41 @@ test_every_verb_reads_the_usual_form() {
     done
 }
 
+with_mean='/name: request-duration/a\      - {name: request-mean-duration, thresholdRange: {max: 100}}'
+
+test_every_verb_knows_the_mean() {
+    local usual_latency='default: {latency: {p50: 50ms, p100: 100ms}}'
+    for way in '' "$in_place"; do
+        canary "$usual" "$with_mean"$'\n'"$way"
+        exits 0 "$coalmine" check --fail-on warning canary.yaml
+        exits 0 "$coalmine" explain canary.yaml
+        says 'request-mean-duration reads http_seconds_sum{pod, namespace}'
+        exits 0 "$coalmine" test --require-expect canary.yaml
+        exits 0 "$coalmine" prove canary.yaml --mishaps 0
+        ends Succeeded "$usual_latency"
+        ends Failed "$usual_latency, v2: {latency: {p50: 150ms, p100: 300ms}}"
+        says 'request-mean-duration was 150'
+        stops 0 --error-rate 0 --latency 50ms,100ms
+        stops 100 --error-rate 0 --latency 50ms,100ms --slowdown 2.5
+    done
+    refuses http_total 'request-mean-duration needs a series that times the requests' \
+        's/name: request-duration/name: request-mean-duration/; /judge.request-duration/d'
+    refuses "$usual" 'request-mean-duration needs the annotation coalmine.dev/series' \
+        '/judge/d; /series:/,+1d; s/request-4xx-rate/request-mean-duration/'
+    refuses "$usual" 'durations are in milliseconds' "${with_mean/100/0.1}"
+}
+
+test_a_warm_up_excuses_the_mean_but_no_metric_that_only_has_its_name() {
+    local warm_up='/weight-by/a\    coalmine.dev/warm-up: 1m' own=', query: "vector(1)"}'
+    echo '{canary: canary.yaml, metrics: {request-mean-duration: {checks: [900ms, 900ms, 900ms, 50ms]}}}' >release.yaml
+    canary "$usual" "$with_mean"$'\n'"$warm_up"
+    exits 0 "$coalmine" simulate release.yaml
+    says 'Succeeded'
+    canary "$usual" "${with_mean%\}}$own"$'\n'"$warm_up"
+    sed -i 's/ms//g' release.yaml
+    "$coalmine" simulate release.yaml | grep -q Failed
+}
+
 test_check_names_each_mistake() {
     refuses "$usual percentil=95" 'did you mean percentile=?'
     refuses "$usual percentile=0.95" 'a whole number from 50 to 99'

@@ -212,8 +212,7 @@ static bool choose_metrics(struct fitting *f)
     whatif_choose_metrics(f->spec, &f->setup->metrics, &options);
     for (uint32_t i = 0; i < f->spec->analysis.metric_count; i++) {
         const struct metric_spec *m = &f->spec->analysis.metrics[i];
-        const bool is_counted = m->judge_requests || m->is_refusal_rate ||
-                                metric_is_success_rate(m) || metric_is_duration(m);
+        const bool is_counted = m->judge_requests || metric_is_success_rate(m) || metric_is_duration(m);
         const double requests =
             canary_rps(f, pace_next_weight(f->spec, 0)) * (double)metric_window_ms(m) / 1000;
 

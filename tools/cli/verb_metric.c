@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/types.h"
 #include "tools/args/flight_args.h"
@@ -234,9 +235,9 @@ static const char *bounds_text(struct arena *arena, const struct asked *q, const
 
 static const char *unit_of(const struct metric_spec *m)
 {
-    if (m->template_name || (m->query && *m->query && !m->is_refusal_rate))
+    if (m->template_name || (m->query && *m->query && m->query != m->series))
         return "";
-    return metric_is_duration(m) ? "ms" : "%";
+    return metric_is_any_duration(m) ? "ms" : "%";
 }
 
 static const char *verdict_text(const struct asked *q)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 
@@ -234,7 +235,7 @@ static void add_untested(struct strbuf *out, const struct side *a, const struct 
         strbuf_addf(out,
                     " allows more than before, and no row has a %srelease that only the old "
                     "bound stops.\n",
-                    metric_is_duration(m) ? "slow " : "");
+                    metric_is_any_duration(m) ? "slow " : "");
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/router/router.h"
 #include "tools/scenario/draft.h"
 
@@ -132,7 +133,9 @@ static void check_own_metrics(struct loader *l, const struct canary_draft *c)
             if (!text || is_one_of(text, builtin) || node_get(m, "templateRef") ||
                 node_get(m, "query"))
                 continue;
-            near = nearest_name(text, strlen(text), builtin);
+            near = strcmp(text, METRIC_MEAN_DURATION) == 0
+                       ? NULL
+                       : nearest_name(text, strlen(text), builtin);
             if (near)
                 field_error(&l->r, name, arena_printf(l->arena, "did you mean '%s'?", near),
                             "'%s' is not a built-in metric and has neither query nor templateRef: "

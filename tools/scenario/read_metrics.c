@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/metrics/builtin.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/exports.h"
 #include "engine/least.h"
@@ -52,8 +53,8 @@ static enum table_unit unit_of(const struct canary_draft *c, const char *name)
 
         if (strcmp(m->name, name) != 0)
             continue;
-        if (m->is_refusal_rate) /* its query is not the user's */
-            return TABLE_PERCENT;
+        if (m->is_refusal_rate || metric_is_mean_duration(m)) /* its query is not the user's */
+            return m->is_refusal_rate ? TABLE_PERCENT : TABLE_MILLISECONDS;
         if (m->template_name || (m->query && *m->query))
             continue;
         if (metric_is_success_rate(m))

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/query_in_place.h"
 #include "engine/num.h"
 #include "tools/scenario/draft.h"
@@ -48,7 +49,7 @@ static void read_builtin(struct reader *r)
     if (!r->c->model || (model = arena_alloc(r->l->arena, sizeof *model)) == NULL)
         return;
     r->reading->sees_errors = metric_is_success_rate(r->m);
-    r->reading->sees_latency = metric_is_duration(r->m);
+    r->reading->sees_latency = metric_is_any_duration(r->m);
     if (r->reading->sees_latency || r->m->series)
         r->q.meaning = metric_meaning_of(r->l->arena, r->c->spec, r->m, NULL);
     if (r->reading->sees_latency && r->m->range.has_min && r->m->range.min > 0 &&
@@ -285,7 +286,7 @@ static bool differs_from_model(struct reader trial)
         return false;
     trial.reading->idle_words = s->idle_words;
     if (trial.q.known)
-        return s->mistake || s->empty || metric_is_duration(trial.m);
+        return s->mistake || s->empty || metric_is_any_duration(trial.m);
     return s->reads_time && fabs(s->first->unit_ms - trial.q.meaning.measures.series_unit_ms) > 1;
 }
 
@@ -374,7 +375,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
     for (uint32_t i = 0; i < an->metric_count; i++) {
         const struct metric_spec *m = &an->metrics[i];
         const bool is_builtin =
-            metric_is_success_rate(m) || metric_is_duration(m) || m->is_refusal_rate;
+            metric_is_success_rate(m) || metric_is_any_duration(m) || m->is_refusal_rate;
         struct reader r = {.l = l, .c = c, .m = m, .reading = &items[i]};
 
         items[i] =

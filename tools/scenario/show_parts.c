@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/metrics/builtin.h"
 #include "tools/scenario/show_parts.h"
 #include "adapters/base/strbuf.h"
 #include "engine/render.h"
@@ -92,7 +93,7 @@ bool part_is_assumed(const struct scenario_run *run, const struct row *check)
     for (uint32_t i = 0; i < plan->metric_count; i++)
         if (strcmp(plan->metrics[i].name, m->name) == 0)
             return false;
-    return !metric_is_success_rate(m) && !metric_is_duration(m) && !m->is_refusal_rate;
+    return !metric_is_success_rate(m) && !metric_is_any_duration(m) && !m->is_refusal_rate;
 }
 
 bool part_is_failure(const struct row *row)

@@ -99,6 +99,7 @@ export const openGates = (names: string[]) =>
 const metricUnits: Record<string, string> = {
   "request-success-rate": "%",
   "request-duration": "\u00a0ms",
+  "request-mean-duration": "\u00a0ms",
   "request-4xx-rate": "%",
 };
 export const unitOf = (metric: string) => metricUnits[metric] ?? "";

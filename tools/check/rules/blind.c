@@ -66,7 +66,7 @@ bool query_misses_wrong_answers(const char *query)
 
 static bool metric_may_see(const struct metric_spec *m)
 {
-    if (m->observe_only || m->is_refusal_rate)
+    if (m->observe_only || m->is_refusal_rate || metric_is_mean_duration(m))
         return false;
     if (metric_is_success_rate(m) || m->judge_errors)
         return true;

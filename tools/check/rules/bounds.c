@@ -1,6 +1,7 @@
 /* Bounds that point the wrong way, or are far too wide: CM430 and CM431. */
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/metrics/query_meaning.h"
@@ -75,7 +76,7 @@ void rules_bounds(struct check *c, const struct canary_view *v)
         const struct node *range = node_get(v->metrics->u.list.items[i], "thresholdRange"),
                           *query = node_get(v->metrics->u.list.items[i], "query");
         const char *text = *node_text(query) ? rules_filled(c, query) : NULL;
-        const bool is_builtin = !text && !m->template_name && metric_is_duration(m);
+        const bool is_builtin = !text && !m->template_name && metric_is_any_duration(m);
         const enum query_scale scale = is_builtin ? SCALE_MILLISECONDS : query_scale_of(c, text);
         struct scale_finding f;
 

@@ -261,7 +261,8 @@ static bool any_builtin_metric(const struct canary_view *v)
     for (size_t i = 0; v->metrics && i < v->metrics->u.list.count; i++) {
         const struct node *name = node_get(v->metrics->u.list.items[i], "name");
 
-        if (node_is(name, "request-success-rate") || node_is(name, "request-duration"))
+        if (node_is(name, "request-success-rate") || node_is(name, "request-duration") ||
+            (i < v->said.spec.analysis.metric_count && v->said.spec.analysis.metrics[i].series))
             return true;
     }
     return false;

@@ -1,6 +1,7 @@
 /* Intervals, windows, thresholds, deadlines: CM2xx. */
 #include <string.h>
 
+#include "adapters/metrics/builtin.h"
 #include "adapters/yaml/node.h"
 #include "engine/judge.h"
 #include "tools/check/internal.h"
@@ -9,7 +10,7 @@
 
 static bool builtin(const struct metric_spec *m)
 {
-    return metric_is_success_rate(m) || metric_is_duration(m);
+    return metric_is_success_rate(m) || metric_is_any_duration(m);
 }
 
 /* The window of a metric in ms; 0 when it is unreadable, or when only the template knows it. */
