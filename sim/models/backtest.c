@@ -118,7 +118,7 @@ static double usual_share(const struct whatif_case *c, uint32_t mark)
     return usual;
 }
 
-/* A release may start where its window lets it, and where data lasts until its latest end. */
+/* A release may start where its window lets it, and where data lasts if no check waits. */
 static void list_starts(struct whatif_case *c)
 {
     const struct history *h = c->model.history;
@@ -143,11 +143,27 @@ static void list_starts(struct whatif_case *c)
     }
 }
 
+static void list_filled(struct whatif_case *c)
+{
+    const struct history *h = c->model.history;
+
+    for (uint32_t slot = 0; slot < h->count; slot++) {
+        c->filled_before[slot] = c->filled_count;
+        if (history_column(h, HISTORY_REQUESTS)[slot] != HISTORY_GAP)
+            c->filled[c->filled_count++] = slot;
+    }
+}
+
 int backtest_prepare(struct whatif_case *c)
 {
-    c->starts = malloc(((size_t)c->model.history->count + 1) * sizeof *c->starts);
+    const size_t slots = (size_t)c->model.history->count + 1;
+
+    c->starts = malloc(3 * slots * sizeof *c->starts);
     if (!c->starts)
         return -ENOMEM;
+    c->filled = c->starts + slots;
+    c->filled_before = c->filled + slots;
+    list_filled(c);
     c->model.latency =
         c->model.history->bound_count > 0 &&
         (!c->model.history->latency_is_assumed || c->model.slowdown != 1 || c->model.incident);
@@ -170,11 +186,21 @@ ms_t backtest_start(const struct run *r)
     return c->starts[(uint64_t)place * c->start_count >> 32] * c->model.history->step_ms;
 }
 
-static uint32_t slot_at(const struct run *r, ms_t at_ms)
+/*
+ * A release that waits for requests may outlast its data. A gap does not mean that no requests
+ * came, so the release goes on in the next slot with data, and after the last one in the first.
+ */
+uint32_t backtest_slot(const struct run *r, ms_t at_ms)
 {
-    const struct history *h = r->c->model.history;
+    const struct whatif_case *c = r->c;
+    const struct history *h = c->model.history;
+    const ms_t slot = (r->start_ms + at_ms) / h->step_ms;
+    ms_t start;
 
-    return (uint32_t)((r->start_ms + at_ms) / h->step_ms % h->count);
+    if (c->filled_count == h->count)
+        return (uint32_t)(slot % h->count);
+    start = r->start_ms / h->step_ms;
+    return c->filled[(c->filled_before[start % h->count] + slot - start) % c->filled_count];
 }
 
 /* The slot of answers_of() for this moment. An incident begins with the first request. */
@@ -183,7 +209,7 @@ static uint32_t answers_slot_at(const struct run *r, ms_t at_ms)
     const struct history *incident = r->c->model.incident;
 
     if (!incident)
-        return slot_at(r, at_ms);
+        return backtest_slot(r, at_ms);
     if (at_ms < r->reached_ms)
         return 0;
     return (uint32_t)((at_ms - r->reached_ms) / incident->step_ms % incident->count);
@@ -277,7 +303,7 @@ uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct servin
                        struct cell *ret_canary, struct cell *ret_primary)
 {
     const struct whatif_case *c = r->c;
-    uint32_t slot = slot_at(r, s->at_ms), answers_slot = answers_slot_at(r, s->at_ms);
+    uint32_t slot = backtest_slot(r, s->at_ms), answers_slot = answers_slot_at(r, s->at_ms);
     uint32_t recorded = history_column(c->model.history, HISTORY_REQUESTS)[slot];
     double part = (double)c->unit_ms / (double)c->model.history->step_ms;
     bool has_fractions = c->model.incident || c->model.slowdown > 1 || c->model.slowdown < 1;
@@ -352,7 +378,7 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
                 : metric_out_of_bounds(&m->bounds, metric_of_errors(m->kind, 1, c->usual[0])))
         return latency ? FAILED_ALWAYS_SLOW : FAILED_ALWAYS_ERRORS;
     for (ms_t ago = 1; ago <= m->window_ms && ago <= at_ms; ago += h->step_ms) {
-        uint32_t slot = slot_at(r, at_ms - ago);
+        uint32_t slot = backtest_slot(r, at_ms - ago);
 
         if (is_unusual(share_of(c, h, slot, mark, 1), history_column(h, HISTORY_REQUESTS)[slot],
                        c->usual[mark]))

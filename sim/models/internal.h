@@ -48,6 +48,8 @@ struct whatif_case {
     uint32_t sampler_count;
     uint32_t *sampler_of;          /* per state; UINT32_MAX = nothing is served */
     uint32_t *starts, start_count; /* with a history: the slots in which a run may start */
+    uint32_t *filled, filled_count; /* ... those with data; it shares the memory of `starts` */
+    uint32_t *filled_before;        /* ... for each slot, how many of them precede it; likewise */
     double usual[MODEL_BUCKETS];   /* ... and its usual share of failures, then above each bound */
     struct whatif_case *next;      /* the next member of its group, or NULL */
 };
@@ -218,6 +220,8 @@ uint32_t waits_symbol(struct run *r, uint32_t state, const uint8_t *digits, bool
 /* backtest.c: what differs with a history. Preparing returns 0, -ENOMEM or -ENODATA. */
 int backtest_prepare(struct whatif_case *c);
 ms_t backtest_start(const struct run *r);
+/* The slot of the history for this moment of the run. It always has data. */
+uint32_t backtest_slot(const struct run *r, ms_t at_ms);
 /* One cell; `ret_primary` may be NULL. Returns how many of the canary's requests are users'. */
 uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct serving *s,
                        struct cell *ret_canary, struct cell *ret_primary);

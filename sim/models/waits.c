@@ -89,16 +89,11 @@ static double requests_between(const struct run *r, ms_t from_ms, ms_t to_ms)
     if (c->stationary)
         return c->model.rps * (double)(to_ms - from_ms) / 1000;
     for (ms_t at_ms = from_ms > 0 ? from_ms : 0; at_ms < to_ms; at_ms += c->unit_ms) {
-        uint32_t recorded;
-
-        if (h == NULL) {
+        if (h == NULL)
             requests += run_rate(r, at_ms) * (double)c->unit_ms / 1000;
-            continue;
-        }
-        recorded =
-            history_column(h, HISTORY_REQUESTS)[(r->start_ms + at_ms) / h->step_ms % h->count];
-        if (recorded != HISTORY_GAP)
-            requests += recorded * (double)c->unit_ms / (double)h->step_ms;
+        else
+            requests += history_column(h, HISTORY_REQUESTS)[backtest_slot(r, at_ms)] *
+                        (double)c->unit_ms / (double)h->step_ms;
     }
     return requests;
 }

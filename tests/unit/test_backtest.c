@@ -142,6 +142,21 @@ START_TEST(no_release_starts_outside_its_window_or_without_data)
 }
 END_TEST
 
+/* With 30 requests a minute, a release waits for over an hour, so most of them outlast the data. */
+START_TEST(a_wait_that_outlasts_the_data_is_no_rollback)
+{
+    static const uint32_t firsts[] = {0, DAY, 2 * DAY - 120};
+
+    make_calm_days();
+    fill(HISTORY_REQUESTS, 0, 2 * DAY, HISTORY_GAP);
+    fill(HISTORY_REQUESTS, firsts[_i], 120, 30);
+    fill(HISTORY_REQUESTS, 300, 30, 30);
+    read_canary(2, "coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=2h, "
+                   "coalmine.dev/judge.request-duration: threshold gather=100 max-wait=2h");
+    ck_assert_double_eq(run().figures.false_rollbacks, 0);
+}
+END_TEST
+
 START_TEST(a_history_without_room_for_a_release_gives_no_figure)
 {
     struct whatif_result r;
@@ -204,6 +219,7 @@ static const struct test tests[] = {
     TEST(a_burst_fails_only_the_checks_whose_scrapes_surround_it),
     TEST_TIMES(a_service_that_has_broken_lately_is_told_apart_from_one_with_bursts, 2),
     TEST(no_release_starts_outside_its_window_or_without_data),
+    TEST_TIMES(a_wait_that_outlasts_the_data_is_no_rollback, 3),
     TEST(a_history_without_room_for_a_release_gives_no_figure),
     TEST(faults_come_on_top_of_the_recorded_errors),
     TEST(a_window_of_one_scrape_has_no_values),
