@@ -6,16 +6,16 @@
 . "$root/tests/support/serve_past.sh"
 now=$(($(date +%s) / 60 * 60))
 
-# service NAME MEAN-MS ERRORS [REFUSED] [BOUNDS]: three days of 30 requests a second, with exponential durations.
+# service NAME MEAN-MS ERRORS [REFUSED] [BOUNDS]: $days days (or three) of 30 requests a second, with exponential durations.
 # The three figures are expressions of awk in `ago`, which counts minutes.
 service() {
-    awk -v name="$1" -v now="$now" -v bounds="${5-0.1 0.25 0.5 1 2.5 5 10 +Inf}" '
+    awk -v name="$1" -v now="$now" -v days="${days:-3}" -v bounds="${5-0.1 0.25 0.5 1 2.5 5 10 +Inf}" '
     function add(metric, label, more) {
         printf "http_%s{namespace=\"shop\",pod=\"%s-5d4f8b7c9-x2k4p\",path=\"/items\"%s} %d %d\n", metric, name, label, total[metric label] += more, t
     }
     BEGIN {
         count = split(bounds, le)
-        for (t = now - 3 * 86400; t < now + 900; t += 60) {
+        for (t = now - days * 86400; t < now + 900; t += 60) {
             ago = (now - t) / 60; mean = ('"$2"') / 1000; errors = '"$3"'; refused = '"${4:-0}"'
             add("requests_total", ",code=\"200\"", 1800 * (1 - errors - refused))
             add("requests_total", ",code=\"404\"", 1800 * refused)
@@ -37,6 +37,14 @@ lately='ago >= 15 && ago < 45' yesterday='ago >= 1200 && ago < 1440' daily='ago 
     service once "$yesterday ? 150 : 80" 0.001
     service daily "$daily ? 150 : 80" 0.001
     service both "$yesterday ? 400 : $daily ? 150 : 80" 0.001
+    service slowed 'ago < 600 ? 400 : 80' 0.001
+    service slowed-mean 'ago < 600 ? 1000 : 100' 0.001 0 ''
+    service failing 100 'ago < 4 ? 0.05 : 0.001' 0 ''
+    service refusing 100 0.001 'ago < 60 ? 0.6 : 0' ''
+    days=7 service relapse 'ago > 1300 && ago < 1320 || ago > 1510 && ago < 1530 ? 500 : 50' 'ago % 1440 >= 600 && ago % 1440 < 720 && ago < 2880 ? 0.15 : 0.001'
+    days=7 service long 'ago > 600 && ago < 2400 ? 300 : 50' 'ago > 600 && ago < 2400 ? 0.03 : 0.001'
+    days=7 service weekdays 'ago > 2880 && ago % 1440 >= 540 && ago % 1440 < 1020 ? 150 : 50' 0.001
+    days=7 service changed 'ago < 1800 ? 150 : 50' 0.001
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -99,6 +107,51 @@ test_init_warns_during_an_incident() {
     init 1 ongoing
     says 'min: 99'
     says 'is not over'
+}
+test_init_warns_of_each_bound_that_is_broken_right_now() {
+    init 1 slowed
+    says 'latency is 1'
+    says 'right now, and the bound is'
+    init 1 slowed-mean
+    says 'its mean latency is 1000 ms right now'
+    init 1 failing
+    says 'only 95.0% of its requests succeed right now'
+    init 1 refusing
+    says '60% of its requests get a 4xx right now'
+}
+test_a_week_tells_incidents_from_habits() {
+    init 0 calm
+    mv canary.yaml calm.yaml
+    for name in relapse long; do
+        init 0 $name
+        says 'left out'
+        does_not_say 'the bounds come from'
+        diff <(grep thresholdRange calm.yaml) <(grep thresholdRange canary.yaml)
+    done
+    for name in weekdays changed; do # a peak that had its last day before the weekend; and slower for 30 hours
+        init 0 $name
+        does_not_say 'left out'
+        ask 0 audit --max-false-rollbacks 2% --since 7d
+    done
+}
+test_tune_follows_a_change_that_lasts() {
+    canary changed
+    ask 0 tune --write --since 7d --give-up=slow-3x
+    grep 'max: 1000' canary.yaml
+}
+test_init_names_a_history_of_less_than_a_week() {
+    init 0 calm
+    says 'the bounds come from the last 3 days, which is all that Prometheus has'
+    mv canary.yaml calm.yaml
+    port=$("$root/tests/cluster/free_port")
+    RANGE_MAX=100000 perl "$root/tests/sources/strict.pl" "$port" "$address" &
+    trap 'kill $!' EXIT
+    address=http://127.0.0.1:$port
+    exits 0 curl -fs --noproxy '*' --retry 20 --retry-delay 1 --retry-all-errors "$address/-/ready"
+    init 0 calm
+    says 'the bounds come from the last 24h, because Prometheus refused a longer query'
+    says 'the range is too long'
+    diff calm.yaml canary.yaml
 }
 test_init_allows_for_a_daily_peak_but_not_for_the_incident_beside_it() {
     init 0 daily

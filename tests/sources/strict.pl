@@ -2,6 +2,7 @@
 # Makes a Prometheus as strict as hosted stores: each selector must name a metric, and a request line may have 8 KiB.
 #   strict.pl PORT SERVER [STATUS [PATTERN]]
 # STATUS is the answer to a selector without a name. A request that matches PATTERN gets 500, in the form of the clouds.
+# With RANGE_MAX=SECONDS in the environment, it refuses a query of a longer range.
 use strict;
 use warnings;
 use IO::Socket::INET;
@@ -16,6 +17,8 @@ sub answer {
     return refusal(414, 'the address is too long') if length $path > 8192;
     return refusal($status // 400, 'each selector must name a metric') if $query =~ /(?<!\w)\{/;
     return "HTTP/1.0 500 Refused\r\n\r\n" . '{"error":{"message":"this query is not allowed"}}' if $pattern && $query =~ $pattern;
+    my %range = "$path&$form" =~ /\b(start|end)=([\d.]+)/g;
+    return refusal(400, 'the range is too long') if $ENV{RANGE_MAX} && %range && $range{end} - $range{start} > $ENV{RANGE_MAX};
     open my $curl, '-|', qw(curl -sig --http1.0 --noproxy *), $form ? ('--data-binary', $form) : (), "$server$path" or die "curl: $!";
     return <$curl>;
 }

@@ -20,7 +20,9 @@ static const struct past {
     {"nine days of thirty", 30 * DAY, 9, HOUR, 2 * DAY, 100, 9 * HOUR},
     {"a relapse after an hour", 3 * DAY, 2, 1, HOUR + 1, 100, HOUR + 2},
     {"a later relapse on the same day", 3 * DAY, 2, 1, HOUR + 2, 100, 2},
-    {"two bad days in a week", 7 * DAY, 1, 2 * DAY, 7 * DAY, 100, 0},
+    {"two days of seven", 7 * DAY, 2, 2 * HOUR, DAY, 100, 4 * HOUR},
+    {"five days of seven", 7 * DAY, 5, 8 * HOUR, DAY, 100, 0},
+    {"two bad days in a week", 7 * DAY, 1, 2 * DAY, 7 * DAY, 100, 2 * DAY},
     {"two bad days in a month", 30 * DAY, 1, 2 * DAY, 7 * DAY, 100, 2 * DAY},
     {"a job every half hour", 3 * DAY, 144, 1, HOUR / 2, 100, 0},
     {"most of a short past", HOUR, 1, 8, DAY, 100, 0},
@@ -45,6 +47,31 @@ START_TEST(only_what_does_not_recur_is_left_out)
 }
 END_TEST
 
+static const struct change {
+    const char *name;
+    int begun, ended; /* so many slots ago */
+    bool is_rare;
+} changes[] = {
+    {"since ten hours", 10 * HOUR, 0, true},
+    {"since over a day", DAY + 1, 0, false},
+    {"since six days", 6 * DAY, 0, false},
+    {"with a good last hour", 6 * DAY, HOUR, false},
+    {"over for two hours", 6 * DAY, 2 * HOUR, true},
+};
+
+START_TEST(a_change_that_lasts_is_no_incident)
+{
+    static double values[SLOTS_MAX];
+    const struct change *c = &changes[_i];
+    bool is_rare[SLOTS_MAX] = {false};
+
+    for (int i = 0; i < SLOTS_MAX; i++)
+        values[i] = i >= SLOTS_MAX - c->begun && i < SLOTS_MAX - c->ended ? 400 : 100;
+    recurrence_mark_rare(&(struct slot_series){SLOTS_MAX, values, NULL}, 250, is_rare);
+    ck_assert_msg(is_rare[SLOTS_MAX - c->begun] == c->is_rare, "%s", c->name);
+}
+END_TEST
+
 START_TEST(the_three_longest_periods_are_named)
 {
     const bool is_rare[HOUR] = {1, 1, 0, 1, 0, 1, 0, 0, 0, 1, 1, 1};
@@ -59,6 +86,7 @@ END_TEST
 
 static const struct test tests[] = {
     TEST_EACH(only_what_does_not_recur_is_left_out, pasts),
+    TEST_EACH(a_change_that_lasts_is_no_incident, changes),
     TEST(the_three_longest_periods_are_named),
 };
 

@@ -11,16 +11,19 @@ static int decimals(double rps)
     return rps < 10 ? 2 : 0;
 }
 
-static void add_traffic(const struct traffic *t, struct strbuf *out)
+static void add_traffic(const struct judging *j, struct strbuf *out)
 {
+    const struct traffic *t = &j->traffic;
     const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
 
     strbuf_addf(out, "  traffic     %.*f requests a second ", decimals(usual), usual);
     if (t->has_nights)
         strbuf_addf(out, "by day, and %.*f at night\n", decimals(night), night);
+    else if (t->has_days)
+        strbuf_adds(out, "are usual\n");
     else
-        strbuf_adds(out, t->has_days ? "are usual\n"
-                                     : "today; Prometheus has less than a day of data\n");
+        strbuf_addf(out, "today%s\n",
+                    j->gaps.range_refusal ? "" : "; Prometheus has less than a day of data");
     if (t->probes > 0)
         strbuf_addf(out, "              %.*f more a second may be probes and scrapes; the metrics count them\n",
                     decimals(t->probes), t->probes);
@@ -152,6 +155,35 @@ static void add_refusals(const struct app *app, struct strbuf *out)
                     percent, when);
 }
 
+static void add_length(struct strbuf *out, ms_t ms)
+{
+    const ms_t hours = (ms + HOUR_MS / 2) / HOUR_MS;
+
+    if (hours >= 48)
+        strbuf_addf(out, "%d days", (int)((hours + 12) / 24));
+    else
+        strbuf_adds(out, duration_text(hours >= 2 ? hours * HOUR_MS : ms).text);
+}
+
+/* A service may have been idle when the week began, so half a day less is still a week. */
+static void add_short_history(const struct search_gaps *gaps, struct strbuf *out)
+{
+    const bool is_cut = gaps->range_refusal &&
+                        (gaps->history_ms == 0 || gaps->history_ms >= gaps->range_max_ms);
+    const ms_t ms = is_cut ? gaps->range_max_ms : gaps->history_ms;
+
+    if (ms == 0 || ms >= WEEK_SLOTS * RECURRENCE_SLOT_MS - 12 * HOUR_MS)
+        return;
+    strbuf_adds(out, "  history     the bounds come from the last ");
+    add_length(out, ms);
+    if (is_cut)
+        strbuf_addf(out, ", because Prometheus refused a longer query:\n              %s\n",
+                    gaps->range_refusal);
+    else
+        strbuf_adds(out, ", which is all that Prometheus has;\n"
+                         "              run init again when it has a week\n");
+}
+
 static void add_rare_periods(const struct app *app, struct strbuf *out)
 {
     const struct rare_periods rare = {prometheus_last(app->wishes->prometheus, 1, 0).end_ms,
@@ -165,8 +197,7 @@ static void add_rare_periods(const struct app *app, struct strbuf *out)
     rare_periods_add_text(out, &rare, "\n              ");
     strbuf_addc(out, '\n');
     if (rare.is_rare[WEEK_SLOTS - 1])
-        strbuf_adds(
-            out, "              one is not over, so a version like today's may be rolled back\n");
+        strbuf_adds(out, "              one is not over\n");
 }
 
 static void add_blind_spots(const struct app *app, struct strbuf *out)
@@ -247,15 +278,17 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
     const bool gathers = app->analysis.gather > 0;
 
     if (gathers) {
-        add_traffic(&j->traffic, out);
+        add_traffic(j, out);
         add_verdict(app, out);
     }
     if (j->tried && j->duration_max_ms > 0)
         add_latency(app, out);
     if (j->tried && app->port)
         add_refusals(app, out);
-    if (j->tried)
+    if (j->tried) {
+        add_short_history(&j->gaps, out);
         add_rare_periods(app, out);
+    }
     if (j->metrics != METRICS_NONE)
         add_blind_spots(app, out);
     add_duration(app, out);

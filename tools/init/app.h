@@ -43,6 +43,9 @@ struct search_gaps {
     const char *needs_names; /* its reason for refusing a selector without a name; or NULL */
     size_t names, names_skipped; /* of the metrics that were then to be tried one by one */
     bool is_rare[WEEK_SLOTS];    /* the slots that some bound leaves out, the newest last */
+    ms_t history_ms;             /* since the first sample of the week; 0 = not known */
+    ms_t range_max_ms;           /* the server has refused a longer range; 0 = it has not */
+    const char *range_refusal;   /* its reason */
 };
 
 /* How the Canary judges the answers. */
@@ -68,6 +71,8 @@ struct judging {
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
     const char *runtime;         /* whose new pods are slow, as its series show; or NULL */
     const char *why_no_duration;  /* or NULL */
+    const char *ns;               /* in which the series were found; or NULL */
+    const char *breach;           /* how the running version breaks a bound right now; or NULL */
     struct search_gaps gaps;
     struct why_not why_none;      /* why Prometheus was of no help */
 };

@@ -125,15 +125,55 @@ const cJSON *search_ask_range(struct search *s, struct arena *arena, const char 
     return ask(s, arena, query, duration_text(range->step_ms).text, range);
 }
 
+/* A refusal or a timeout leaves no trace in `s`. *reterr then has the reason. */
+static const cJSON *try_range(struct search *s, struct arena *arena, const char *query,
+                              const struct metric_range *range, const char **reterr)
+{
+    struct search trial = *s;
+    const cJSON *series;
+
+    trial.gaps.refusal = NULL;
+    series = search_ask_range(&trial, arena, query, range);
+    if (s->server->is_unavailable || text_starts(trial.error, "status "))
+        s->error = trial.error;
+    if (series == NULL)
+        *reterr = or_default(trial.gaps.refusal, trial.error);
+    return series;
+}
+
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range)
 {
-    struct search trial = *s;
-    const cJSON *series = search_ask_range(&trial, arena, query, range);
+    static const ms_t hours[] = {168, 72, 24, 6, 1};
+    const char *why = NULL;
+    const cJSON *series = NULL;
+    ms_t length_ms = 0;
 
-    if (s->server->is_unavailable || text_starts(trial.error, "status "))
-        s->error = trial.error;
+    for (size_t i = 0; i < COUNT(hours) && series == NULL; i++) {
+        struct metric_range part = *range;
+
+        length_ms = hours[i] * 3600000;
+        if (s->gaps.range_max_ms > 0 && length_ms > s->gaps.range_max_ms)
+            continue;
+        if (part.end_ms - part.start_ms >= length_ms)
+            part.start_ms = part.end_ms - length_ms + part.step_ms;
+        series = i + 1 < COUNT(hours) ? try_range(s, arena, query, &part, &why)
+                                      : search_ask_range(s, arena, query, &part);
+    }
+    if (series != NULL && why != NULL) {
+        s->gaps.range_max_ms = length_ms;
+        s->gaps.range_refusal = why;
+    }
     return series;
+}
+
+struct requests search_trial_of(const struct requests *r)
+{
+    struct requests trial = *r;
+
+    trial.matchers = r->trial_matchers ? r->trial_matchers : r->matchers;
+    trial.duration_matchers = r->duration_matchers ? r->duration_matchers : trial.matchers;
+    return trial;
 }
 
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value)

@@ -31,9 +31,14 @@ bool search_value(struct search *s, const char *query, const char *window, doubl
 /* A range, with its step as the interval; NULL if it is refused. The large answer is in `arena`. */
 const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
-/* The same for a query that init can do without. A refusal or a timeout leaves no trace in `s`. */
+/*
+ * The same for up to a week. After a refusal or a timeout it asks for ever shorter ends of the
+ * range, down to an hour. Later queries keep to the length that has worked, which `gaps` records.
+ */
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
+/* The same series, with the matchers of the pods that serve today. */
+struct requests search_trial_of(const struct requests *r);
 /* Note for the summary which of the newest `count` slots a bound leaves out. */
 void search_note_rare(struct search *s, const bool *is_rare, size_t count);
 

@@ -99,19 +99,10 @@ static void try_duration(struct search *s, struct requests trial, struct judging
         j->duration_max_ms = means_bound_from(2 * j->duration_ms);
 }
 
-static struct requests trial_of(const struct requests *r)
-{
-    struct requests trial = *r;
-
-    trial.matchers = r->trial_matchers ? r->trial_matchers : r->matchers;
-    trial.duration_matchers = r->duration_matchers ? r->duration_matchers : trial.matchers;
-    return trial;
-}
-
 static bool ask_success(struct search *s, const struct requests *r, const char *window,
                         double *ret_success)
 {
-    const struct requests trial = trial_of(r);
+    const struct requests trial = search_trial_of(r);
 
     return search_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
 }
@@ -119,7 +110,7 @@ static bool ask_success(struct search *s, const struct requests *r, const char *
 static bool try_requests(struct search *s, const struct requests *found, const struct past *past,
                          struct judging *j)
 {
-    struct requests r = *found, trial = trial_of(found);
+    struct requests r = *found, trial = search_trial_of(found);
     const struct window *window;
     double lately;
 
@@ -129,7 +120,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     if (j->cluster) {
         r = requests_with(found, s->app->all->arena, "",
                           arena_printf(s->app->all->arena, ",\n  %s", j->cluster));
-        trial = trial_of(&r);
+        trial = search_trial_of(&r);
     }
     if (j->which_cluster || (j->cluster && !ask_success(s, &r, past->window, &j->success)))
         return false;
@@ -403,6 +394,7 @@ int app_discover(struct app *app, struct prometheus *server, const char **reterr
             j->why_none = of_primary;
     }
     j->gaps = s.gaps;
+    j->ns = s.ns;
     if (s.error || j->which_cluster) {
         *reterr = s.error ? s.error : j->which_cluster;
         return s.error ? -EIO : -EDOM;

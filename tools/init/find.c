@@ -8,6 +8,7 @@
 #include "adapters/router/istio_ports.h"
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
+#include "tools/init/breaches.h"
 
 const struct object *app_next(const struct app *app, const struct object *o)
 {
@@ -581,7 +582,8 @@ int app_find(struct app *ret_app, const struct objects *all, const struct object
         return -EINVAL;
     }
     rc = wishes->prometheus ? app_discover(ret_app, wishes->prometheus, reterr) : 0;
-    if (rc == 0)
-        analysis_choose(ret_app);
-    return rc;
+    if (rc != 0)
+        return rc;
+    analysis_choose(ret_app);
+    return breaches_ask(ret_app, reterr);
 }

@@ -18,9 +18,14 @@ static size_t length_of(struct span span)
 
 /* ---- episodes ---- */
 
+double recurrence_most_by_chance(double requests, double share)
+{
+    return share * requests + 3 * stat_sqrt(share * requests) + 1;
+}
+
 bool recurrence_is_beyond_chance(double bad, double requests, double share)
 {
-    return bad > share * requests + 3 * stat_sqrt(share * requests) + 1;
+    return bad > recurrence_most_by_chance(requests, share);
 }
 
 static bool has_data(const struct slot_series *s, size_t slot)
@@ -70,25 +75,30 @@ static void add_day_of(struct days *days, const struct slot_series *s, size_t sl
     days->last = day;
 }
 
+/* An episode of over a day that is still going on is how the service behaves now. */
+static bool is_lasting_change(const struct slot_series *s, struct span episode)
+{
+    return length_of(episode) > SLOTS_A_DAY &&
+           slots_with_data(s, (struct span){episode.end, s->count}) <= SLOTS_AN_HOUR;
+}
+
 static bool recurs(const struct slot_series *s, double bound)
 {
     const size_t slots = slots_with_data(s, (struct span){0, s->count});
     struct days with_data = {0}, with_episode = {0};
-    size_t broken = 0, covered = 0;
-    bool outlasts_a_day = false;
+    size_t covered = 0;
 
-    for (size_t i = 0; i < s->count; i++) {
-        broken += is_broken(s, bound, i);
+    for (size_t i = 0; i < s->count; i++)
         if (has_data(s, i))
             add_day_of(&with_data, s, i);
-    }
     for (struct span e = {0}; next_episode(s, bound, &e);) {
+        if (is_lasting_change(s, e))
+            return true;
         add_day_of(&with_episode, s, e.first);
         covered += slots_with_data(s, e);
-        outlasts_a_day = outlasts_a_day || length_of(e) > SLOTS_A_DAY;
     }
     return (with_episode.count >= 2 && 3 * with_episode.count >= with_data.count) ||
-           (outlasts_a_day && 4 * broken > slots) || 2 * covered >= slots;
+           2 * covered >= slots;
 }
 
 void recurrence_mark_rare(const struct slot_series *series, double bound, bool *is_rare)

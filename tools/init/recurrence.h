@@ -6,7 +6,7 @@
  * up to an hour apart. The episodes recur if one of these is true:
  *
  *   - They begin on at least a third of the days with data, and on at least two.
- *   - One is longer than a day, and over a quarter of the slots break the bound.
+ *   - One is longer than a day, and is still going on.
  *   - They cover at least half of the slots, so that no other behaviour is more usual.
  */
 #ifndef COALMINE_INIT_RECURRENCE_H
@@ -26,7 +26,8 @@ struct slot_series {
     const double *requests; /* if set, `values` counts the bad ones, and bounds are shares */
 };
 
-/* Is this many bad requests more than chance explains, if their true share is `share`? */
+/* The most bad requests that chance explains, if their true share is `share`. */
+double recurrence_most_by_chance(double requests, double share);
 bool recurrence_is_beyond_chance(double bad, double requests, double share);
 /* Unless the episodes above this bound recur, set `is_rare` for their slots. It clears no slot. */
 void recurrence_mark_rare(const struct slot_series *series, double bound, bool *is_rare);

@@ -37,12 +37,22 @@ static bool ask_week(struct search *s, const char *rate, const struct metric_ran
                      double *ret_rates)
 {
     struct arena *scratch = arena_new(0);
-    const cJSON *answer = search_ask_range(s, scratch, rate, week);
+    const cJSON *answer = search_try_range(s, scratch, rate, week);
     const bool has_answered = answer != NULL;
 
     prometheus_values(cJSON_GetArrayItem(answer, 0), week, ret_rates);
     arena_free(scratch);
     return has_answered;
+}
+
+/* The server may have told a whole for a longer time than its part. */
+static void forget_refused(const struct search *s, const struct metric_range *week, double *rates)
+{
+    const ms_t limit_ms = s->gaps.range_max_ms;
+
+    for (ms_t i = 0; limit_ms > 0 && week->start_ms + i * week->step_ms <= week->end_ms - limit_ms;
+         i++)
+        rates[i] = -1;
 }
 
 int traffic_by_size(const void *a, const void *b)
@@ -170,6 +180,8 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
             s,
             rate_of(arena, trial, arena_printf(arena, "%s, %s", trial->matchers, trial->refused)),
             &week, t->refused);
+    if (t->has_refusals)
+        forget_refused(s, &week, t->all);
     find_rare_refusals(s, t);
     find_days(t);
     find_weekend(t, week.start_ms);
@@ -181,35 +193,35 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
         t->quiet = t->probes + traffic_users(t, t->usual) / 5;
 }
 
-static bool ask_slots(struct search *s, const char *rate, const struct metric_range *days,
-                      double *ret_requests)
+static void note_length(struct search *s, const double *rates)
 {
-    struct arena *scratch = arena_new(0);
-    const cJSON *answer = search_try_range(s, scratch, rate, days);
-    const bool has_answered = answer != NULL;
+    ms_t first = 0;
 
-    prometheus_values(cJSON_GetArrayItem(answer, 0), days, ret_requests);
-    for (size_t i = 0; i < RECENT_SLOTS; i++)
-        ret_requests[i] = requests_in_slot(ret_requests[i]);
-    arena_free(scratch);
-    return has_answered;
+    while (first < WEEK_SLOTS && rates[first] < 0)
+        first++;
+    s->gaps.history_ms = (WEEK_SLOTS - first) * RECURRENCE_SLOT_MS;
 }
 
 double traffic_ask_success(struct search *s, const struct requests *trial, double otherwise)
 {
     struct arena *arena = s->app->all->arena;
-    const struct metric_range days = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
+    const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
     const char *of_good = arena_printf(arena, "%s, %s", trial->matchers, trial->good);
-    double all[RECENT_SLOTS], good[RECENT_SLOTS], failed[RECENT_SLOTS], requests = 0, failures = 0;
-    bool is_rare[RECENT_SLOTS] = {false};
+    double all[WEEK_SLOTS], good[WEEK_SLOTS], failed[WEEK_SLOTS], requests = 0, failures = 0;
+    bool is_rare[WEEK_SLOTS] = {false};
 
-    if (!ask_slots(s, rate_of(arena, trial, trial->matchers), &days, all) ||
-        !ask_slots(s, rate_of(arena, trial, of_good), &days, good))
+    if (!ask_week(s, rate_of(arena, trial, trial->matchers), &week, all) ||
+        !ask_week(s, rate_of(arena, trial, of_good), &week, good))
         return otherwise;
-    for (size_t i = 0; i < RECENT_SLOTS; i++)
+    forget_refused(s, &week, all);
+    note_length(s, all);
+    for (size_t i = 0; i < WEEK_SLOTS; i++) {
+        all[i] = requests_in_slot(all[i]);
+        good[i] = requests_in_slot(good[i]);
         failed[i] = all[i] > good[i] ? all[i] - good[i] : 0;
-    find_rare(s, &(struct slot_series){RECENT_SLOTS, failed, all}, 0, is_rare);
-    for (size_t i = RECENT_SLOTS, taken = 0; i-- > 0 && taken < SLOTS_A_DAY;)
+    }
+    find_rare(s, &(struct slot_series){WEEK_SLOTS, failed, all}, 0, is_rare);
+    for (size_t i = WEEK_SLOTS, taken = 0; i-- > 0 && taken < SLOTS_A_DAY;)
         if (all[i] > 0 && !is_rare[i]) {
             requests += all[i];
             failures += failed[i];

@@ -1,0 +1,10 @@
+/* tools/init/breaches.h — does the running version break a bound of its new Canary right now? */
+#ifndef COALMINE_INIT_BREACHES_H
+#define COALMINE_INIT_BREACHES_H
+
+#include "tools/init/app.h"
+
+/* Call it once the bounds are chosen. Sets judging.breach. Returns 0, or -EIO with *reterr. */
+int breaches_ask(struct app *app, const char **reterr);
+
+#endif
