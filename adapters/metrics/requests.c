@@ -45,7 +45,9 @@ static const struct requests proxies[] = {
                        .duration = LINKERD_DURATION,
                        .probes_per_pod = SCRAPES_PER_SECOND,
                        .caveat = "Linkerd has no label for the path, so scrapes of the application "
-                                 "count as requests"},
+                                 "count as requests",
+                       .remedy = "list the port of its metrics in the pods' annotation "
+                                 "config.linkerd.io/skip-inbound-ports, if only scrapes use it"},
     [PROXY_CONTOUR] = {.proxy = "contour",
                        .family = "contour",
                        .outlives_pods = true,
@@ -175,6 +177,11 @@ const char *requests_refusal_query(const struct requests *r, struct arena *arena
 {
     assert(r->refused != NULL);
     return percentage(r, arena, r->refused);
+}
+
+bool requests_has_only_http_status(const struct requests *r)
+{
+    return r->proxy == NULL && r->refused != NULL;
 }
 
 int requests_percentile(const struct requests *r)

@@ -29,6 +29,7 @@ struct requests {
     /* For init: the labels and filters as words of that annotation; NULL = it cannot say them. */
     const char *words;
     const char *caveat; /* why probes or scrapes may count as requests; or NULL */
+    const char *remedy; /* what the user can do about that */
     double probes_per_pod; /* how many of them may, each second */
     bool lacks_path;       /* no label tells them from users */
 };
@@ -52,6 +53,8 @@ const char *requests_pod_pattern(const char *target);
 const char *requests_unit_of(const char *duration);
 /* The histogram or summary of durations to which the counter itself belongs, or NULL. */
 const char *requests_implied_duration(const struct requests *r, struct arena *arena);
+/* Does the application count them by the HTTP status, which is 200 for a failed gRPC call too? */
+bool requests_has_only_http_status(const struct requests *r);
 int requests_percentile(const struct requests *r);
 
 /* Templates of queries: the percentage of requests that succeed or get a 4xx, and milliseconds. */

@@ -263,15 +263,15 @@ const struct status_form *status_form_of(const char *series, const char *label, 
 {
     /* clang-format off */
     static const struct {
-        const char *in_series, *seen;
+        const char *in_name, *seen; /* the name is that of the series or of the label */
         struct status_form form;
     } rows[] = {
-        {"",     "[1-5][0-9xX]{2}",          {"", EXCEPT("", HTTP_FAILURES), REFUSED("")}},
-        {"rpc_", "0",                        {"codes=grpc", EXCEPT("", GRPC_FAILURE_NUMBERS), NULL}},
-        {"rpc_", "OK",                       {"codes=grpc", EXCEPT("", GRPC_FAILURE_NAMES), NULL}},
-        {"",     "succeeded|completed|done", {"good=success,ok,succeeded,completed,done",
+        {"",     "[1-5][0-9xX]{2}",          {STATUS_HTTP, "", EXCEPT("", HTTP_FAILURES), REFUSED("")}},
+        {"rpc_", "0",                        {STATUS_GRPC, "codes=grpc", EXCEPT("", GRPC_FAILURE_NUMBERS), NULL}},
+        {"rpc_", "OK",                       {STATUS_GRPC, "codes=grpc", EXCEPT("", GRPC_FAILURE_NAMES), NULL}},
+        {"",     "succeeded|completed|done", {STATUS_WORDS, "good=success,ok,succeeded,completed,done",
                                               "=~\"success|ok|succeeded|completed|done\"", NULL}},
-        {"",     "success|ok",               {"good=success,ok", "=~\"success|ok\"", NULL}},
+        {"",     "success|ok",               {STATUS_WORDS, "good=success,ok", "=~\"success|ok\"", NULL}},
     };
     /* clang-format on */
     const bool is_status = strstr(label, "status") || strstr(label, "code") ||
@@ -279,7 +279,7 @@ const struct status_form *status_form_of(const char *series, const char *label, 
                            strstr(label, "outcome");
 
     for (size_t i = 0; is_status && i < sizeof rows / sizeof *rows; i++)
-        if (strstr(series, rows[i].in_series) &&
+        if ((strstr(series, rows[i].in_name) || strstr(label, rows[i].in_name)) &&
             promql_lets_through(&(struct promql_matcher){label, "=~", rows[i].seen, NULL}, value))
             return &rows[i].form;
     return NULL;

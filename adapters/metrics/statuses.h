@@ -34,6 +34,7 @@ bool status_is_failure(const char *value);
 
 /* One way to write a status. The matchers lack their label. */
 struct status_form {
+    enum { STATUS_HTTP, STATUS_GRPC, STATUS_WORDS } kind;
     const char *word; /* how coalmine.dev/series says it; "" for HTTP's codes, the default */
     const char *good, *refused; /* `refused` is NULL without HTTP's codes */
 };

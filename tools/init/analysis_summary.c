@@ -3,6 +3,7 @@
 #include "tools/init/forecast.h"
 
 #define NIGHT_MS (8 * HOUR_MS)
+#define INDENT "              "
 
 /* ---- what it stops ---- */
 
@@ -16,6 +17,10 @@ static void add_traffic(const struct judging *j, struct strbuf *out)
     const struct traffic *t = &j->traffic;
     const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
 
+    if (j->blind_spots.resets > 0) {
+        strbuf_adds(out, "  traffic     not known: each reset of the counter looks like many requests\n");
+        return;
+    }
     strbuf_addf(out, "  traffic     %.*f requests a second ", decimals(usual), usual);
     if (t->has_nights)
         strbuf_addf(out, "by day, and %.*f at night\n", decimals(night), night);
@@ -68,11 +73,13 @@ static void add_verdict(const struct app *app, struct strbuf *out)
                     "  verdict     after %d request%s, which may all be probes; any version may "
                     "get through\n",
                     a->gather, a->gather == 1 ? "" : "s");
+        blind_spots_add_conditions(app, INDENT, out);
         return;
     }
     strbuf_addf(out,
                 "  verdict     after %d request%s; stops 95%% of the versions with %d%% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
+    blind_spots_add_conditions(app, INDENT, out);
     strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series, as "
                      "Google's does\n");
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
@@ -85,6 +92,21 @@ static void add_verdict(const struct app *app, struct strbuf *out)
                     "              up to %.0f%% of the good versions may be stopped; `coalmine "
                     "audit` says why\n",
                     stopped < 1 ? 100 * stopped : 100);
+}
+
+/* Checks that do not gather requests promise nothing, but have the same blind spots. */
+static void add_errors(const struct app *app, struct strbuf *out)
+{
+    const char *against = blind_spots_against_promise(app);
+
+    if (against) {
+        strbuf_addf(out, "  verdict     %s\n", against);
+        blind_spots_add_conditions(app, INDENT, out);
+    } else if (app->analysis.gather > 0) {
+        add_verdict(app, out);
+    } else {
+        blind_spots_add_conditions(app, "  verdict     ", out);
+    }
 }
 
 static void add_way_to_buckets(const struct judging *j, struct strbuf *out)
@@ -106,7 +128,7 @@ static void add_way_to_buckets(const struct judging *j, struct strbuf *out)
 static void add_latency(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
-    const int slowdown = app->analysis.slowdown;
+    const int slowdown = j->blind_spots.resets > 0 ? 0 : app->analysis.slowdown;
 
     if (j->requests.is_mean)
         strbuf_addf(out, "  latency     the mean must be at most %.0f ms", j->duration_max_ms);
@@ -206,7 +228,9 @@ static void add_blind_spots(const struct app *app, struct strbuf *out)
     const double most = 100 * forecast_users(app, a, app->judging.traffic.usual);
 
     strbuf_adds(out, "  cannot see  ");
-    if (speaks_grpc(app))
+    if (app->judging.blind_spots.misses_grpc)
+        strbuf_adds(out, "failed calls, ");
+    else if (speaks_grpc(app))
         strbuf_adds(out, "rejected calls, ");
     else if (app_speaks_http(app) && (a->refused_max == 0 || most <= a->refused_max))
         strbuf_adds(out, "4xx, ");
@@ -277,10 +301,10 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
     const struct judging *j = &app->judging;
     const bool gathers = app->analysis.gather > 0;
 
-    if (gathers) {
+    if (gathers)
         add_traffic(j, out);
-        add_verdict(app, out);
-    }
+    if (j->tried)
+        add_errors(app, out);
     if (j->tried && j->duration_max_ms > 0)
         add_latency(app, out);
     if (j->tried && app->port)

@@ -9,6 +9,7 @@
 #include "adapters/metrics/server_login.h"
 #include "engine/pod_split.h"
 #include "tools/init/analysis.h"
+#include "tools/init/blind_spots.h"
 #include "tools/init/means.h"
 #include "tools/init/obstacle.h"
 #include "tools/init/prometheus.h"
@@ -61,6 +62,7 @@ struct judging {
     double success, duration_ms;
     double usual_success; /* without the periods that do not recur */
     struct traffic traffic;
+    struct blind_spots blind_spots;
     bool has_tail; /* a percentile is judged, which follows from the next one */
     struct tail tail;
     bool buckets_end_early; /* for any percentile */

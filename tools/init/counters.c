@@ -19,6 +19,7 @@
 #define DIGITS "0123456789"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_:." DIGITS
 #define OTEL_DURATION "http_server_request_duration"
+#define OTEL_CALL_DURATION "rpc_server_call_duration"
 #define OLD_OTEL_DURATION "http_server_duration"
 
 enum { NAMES_MAX = 256, NAMES_ASKED_MAX = 100 };
@@ -427,11 +428,21 @@ static void set_status(struct arena *arena, const char *label, const struct stat
     r->words = series_words_join(arena, series_label_word(arena, "status", label), form->word);
 }
 
-/* A status code is preferred to a word, which may call a 404 a failure. */
-static void find_status(struct arena *arena, const char *name, const cJSON *series,
+/* A code is preferred to a word, which may call a 404 a failure. Only gRPC's shows a failed call. */
+static int rank_of_status(const struct app *app, const struct status_form *form)
+{
+    if (form == NULL)
+        return 0;
+    if (form->kind == STATUS_WORDS)
+        return app->grpc ? 2 : 1;
+    return app->grpc && form->kind == STATUS_HTTP ? 1 : 3;
+}
+
+static void find_status(const struct app *app, const char *name, const cJSON *series,
                         struct requests *r)
 {
     const cJSON *one, *label;
+    int best = 0;
 
     cJSON_ArrayForEach(one, series)
     {
@@ -441,12 +452,11 @@ static void find_status(struct arena *arena, const char *name, const cJSON *seri
             const struct status_form *form = value && label->string && is_plain_name(label->string)
                                                  ? status_form_of(name, label->string, value)
                                                  : NULL;
-            const bool is_code = form && *form->good == '!';
 
-            if (is_code || (form && !r->good))
-                set_status(arena, label->string, form, r);
-            if (is_code)
-                return;
+            if (rank_of_status(app, form) <= best)
+                continue;
+            best = rank_of_status(app, form);
+            set_status(app->all->arena, label->string, form, r);
         }
     }
 }
@@ -470,17 +480,20 @@ static size_t common_length(const char *a, const char *b)
     return len;
 }
 
-/* OpenTelemetry defines the unit of its histogram, so that name may come without one. */
+/* OpenTelemetry defines the unit of its histograms, so those names may come without one. */
 static bool is_in_seconds(const struct name *name)
 {
-    return strstr(name->undotted, "_seconds") || text_is(name->undotted, OTEL_DURATION) ||
-           text_is(name->undotted, OTEL_DURATION "_sum");
+    static const char *const names[] = {OTEL_DURATION, OTEL_DURATION "_sum", OTEL_CALL_DURATION,
+                                        OTEL_CALL_DURATION "_sum", NULL};
+
+    return strstr(name->undotted, "_seconds") || is_one_of(name->undotted, names);
 }
 
 /* Such a name is no counter. It is a gauge, the quantiles of a summary, or a native histogram. */
 static bool is_bare_duration(const struct name *name)
 {
-    return ends_with(name->text, "seconds") || text_is(name->undotted, OTEL_DURATION);
+    return ends_with(name->text, "seconds") || text_is(name->undotted, OTEL_DURATION) ||
+           text_is(name->undotted, OTEL_CALL_DURATION);
 }
 
 static bool is_native_histogram(struct search *s, const struct name *name)
@@ -578,7 +591,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
         if (r.is_native && !is_native_histogram(s, name))
             continue;
         series = series_of(s, name);
-        find_status(s->app->all->arena, name->undotted, series, &r);
+        find_status(s->app, name->undotted, series, &r);
         if (r.good == NULL) {
             if (!s->no_status &&
                 (ends_with(name->text, "_total") || ends_with(name->text, "_count")))
@@ -591,6 +604,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
         r.words = series_words_join(s->app->all->arena, r.words, name->words);
         r.words = series_words_join(s->app->all->arena, r.words, filter.word);
         r.caveat = filter.caveat;
+        r.remedy = filter.remedy;
         r.probes_per_pod = filter.per_pod;
         r.lacks_path = filter.lacks_path;
         if (r.is_native) {

@@ -160,6 +160,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
         j->past_name = "just now";
     }
     traffic_ask(s, &trial, j->window, &j->traffic);
+    j->blind_spots = blind_spots_ask(s, &trial);
     try_duration(s, trial, j);
     return true;
 }
@@ -232,6 +233,18 @@ static void add_sidecar(struct candidates *c, const struct app *app, enum proxy 
     }
 }
 
+/* A counter that sees failed gRPC calls is better than one that does not, whatever its probes. */
+static struct candidates with_blind_ones_last(const struct app *app, const struct candidates *c)
+{
+    struct candidates sorted = {0};
+
+    for (int is_blind = 0; is_blind <= 1; is_blind++)
+        for (size_t i = 0; i < c->count; i++)
+            if (blind_to_grpc_status(app, c->items[i]) == is_blind)
+                sorted.items[sorted.count++] = c->items[i];
+    return sorted;
+}
+
 /* Those that are sure to leave probes out come first. Prometheus may know a mesh that no file has.
  */
 static struct candidates candidates_of(const struct app *app, const struct counters *own)
@@ -246,7 +259,7 @@ static struct candidates candidates_of(const struct app *app, const struct count
     add_sidecar(&c, app, PROXY_LINKERD);
     add_counters(&c, own, PROBES_MAY_COUNT);
     add_counters(&c, own, PROBES_COUNT);
-    return c;
+    return with_blind_ones_last(app, &c);
 }
 
 /* Is this a counter without a path, of an application whose other counter shows only probes? */
@@ -281,13 +294,14 @@ static struct why_not why_none(struct search *s, const struct counters *own)
     if (s->gaps.names_skipped > 0)
         return (struct why_not){OBSTACLE_OTHER,
                                 "none of the metrics that were tried counts its requests"};
-    podless = counters_without_pod(s);
+    podless = s->no_status ? NULL : counters_without_pod(s);
     if (s->saw_target_info && !s->no_status)
         return (struct why_not){
             OBSTACLE_NO_POD,
             "only target_info names its pods, so no query can tell the versions apart: list "
             "k8s.pod.name and k8s.namespace.name under otlp.promote_resource_attributes in "
-            "Prometheus' configuration"};
+            "Prometheus' configuration; or, if it gets the series from a Collector's Prometheus "
+            "exporter, enable resource_to_telemetry_conversion there"};
     if (podless)
         return (struct why_not){
             OBSTACLE_NO_POD,
@@ -313,7 +327,8 @@ static struct why_not why_none(struct search *s, const struct counters *own)
     if (s->saw_pods)
         return (struct why_not){
             OBSTACLE_NO_COUNTER,
-            "no series of its pods counts requests by their status: export such a counter"};
+            "no series of its pods counts requests by their status: export such a counter, or name "
+            "the one that init has missed in the annotation coalmine.dev/series"};
     return (struct why_not){
         OBSTACLE_NOT_SCRAPED,
         arena_printf(arena,

@@ -62,10 +62,13 @@ static struct paths paths_of(const struct app *app)
         for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
             const struct node *probe = node_get(node_item(containers, i), kinds[k]);
             const struct node *get = node_get(probe, "httpGet");
+            const double per_second = text_is(kinds[k], "startupProbe") ? 0 : rate_of(probe);
 
             if (get)
                 add_path(&paths, app->all->arena, text_of(get, "path") ? text_of(get, "path") : "",
-                         text_is(kinds[k], "startupProbe") ? 0 : rate_of(probe));
+                         per_second);
+            else if (node_get(probe, "grpc"))
+                paths.of_all += per_second;
         }
     paths.probe_count = paths.count;
     if (!text_is(scraped, "/"))
@@ -107,8 +110,8 @@ static bool is_usual_probe(const char *value)
                                         "metrics",
                                         "actuator",
                                         "prometheus-django-metrics"};
-    static const char *const prefixes[] = {"/actuator/", "/q/health", "/q/metrics",
-                                           "/-/healthy", "/-/ready",  "/healthz/"};
+    static const char *const prefixes[] = {"/actuator/", "/q/health", "/q/metrics",   "/-/healthy",
+                                           "/-/ready",   "/healthz/", "/grpc.health."};
 
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)
         if (names_path(value, names[i]))
@@ -284,14 +287,19 @@ static void find_missed_probes(struct arena *arena, const struct paths *paths, c
         filter->caveat = arena_printf(
             arena, "no `%s` of %s names the probe %s, so probes may count as requests", label, name,
             paths->items[i]);
+        filter->remedy = arena_printf(
+            arena, "find the `%s` that counts %s, and leave it out with the word ignore.%s=VALUE",
+            label, paths->items[i], label);
     }
     if (missed == 1 && has_unnamed_probe(series, label, paths)) {
         filter->caveat = NULL;
         filter->per_pod = 0;
     }
     filter->per_pod += paths->of_root;
-    if (paths->probes_root)
+    if (paths->probes_root) {
         filter->caveat = "a probe asks for /, as real requests do, so probes count as requests";
+        filter->remedy = "give the probes a path of their own, such as /healthz, and run init again";
+    }
 }
 
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series)
@@ -305,6 +313,7 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
         filter.caveat = arena_printf(
             arena, "%s has no label for the path, so probes and scrapes may count as requests",
             name);
+        filter.remedy = "add a label for the path, or stop counting them, and run init again";
         filter.per_pod = paths.of_all;
         filter.lacks_path = true;
         return filter;

@@ -8,6 +8,7 @@ struct probe_filter {
     const char *matcher; /* such as path!~"/healthz|/metrics"; NULL = no label has the path */
     const char *word;    /* the same for coalmine.dev/series, or ""; NULL = it cannot say that */
     const char *caveat;  /* why probes or scrapes may still count; or NULL */
+    const char *remedy;  /* what the user can do about that */
     double per_pod;      /* how many of them may, each second */
     bool lacks_path;
 };

@@ -1,0 +1,84 @@
+#include "tools/init/blind_spots.h"
+
+#include "tools/init/counters.h"
+
+#define INDENT "              "
+
+bool blind_to_grpc_status(const struct app *app, const struct requests *r)
+{
+    return app->grpc && requests_has_only_http_status(r);
+}
+
+/*
+ * If scrapes reach several processes in turn, about every third sample is lower than the last. A
+ * young series has too few samples for ten resets, so an eighth of them is enough.
+ */
+static int ask_resets(struct search *s, const struct requests *r)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *selector = prometheus_selector(arena, r->counter, "", r->matchers);
+    const char *query = arena_printf(arena,
+                                     "max(resets(%s[1h]) > 10 or (resets(%s[1h]) > 2) > "
+                                     "count_over_time(%s[1h]) / 8)",
+                                     selector, selector, selector);
+    double resets;
+
+    return search_value(s, query, "", &resets) ? (int)resets : 0;
+}
+
+/* A rate misses a series that has counted a single failure, so this asks for the values. */
+static bool has_no_failures(struct search *s, const struct requests *r)
+{
+    struct arena *arena = s->app->all->arena, *scratch = arena_new(0);
+    const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
+    const char *good = arena_printf(arena, "%s, %s", r->matchers, r->good);
+    const char *query =
+        arena_printf(arena, "count(%s(%s unless %s) > 0)", r->is_native ? "histogram_count" : "",
+                     prometheus_selector(arena, r->counter, "", r->matchers),
+                     prometheus_selector(arena, r->counter, "", good));
+    const cJSON *failures = search_try_range(s, scratch, query, &week);
+    const bool has_none = failures != NULL && cJSON_GetArraySize(failures) == 0;
+
+    arena_free(scratch);
+    return has_none;
+}
+
+struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial)
+{
+    struct blind_spots found = {.misses_grpc = blind_to_grpc_status(s->app, trial)};
+
+    found.resets = ask_resets(s, trial);
+    found.has_no_failures = has_no_failures(s, trial);
+    return found;
+}
+
+const char *blind_spots_against_promise(const struct app *app)
+{
+    const struct blind_spots *spots = &app->judging.blind_spots;
+
+    if (spots->resets > 0)
+        return "the counter resets all the time, so any verdict may be wrong;\n" INDENT
+               "give all worker processes one set of counters, and run init again";
+    if (spots->misses_grpc)
+        return "a failed gRPC call has the HTTP status 200, so it counts as a success;\n" INDENT
+               "export a counter with the gRPC status, and run init again";
+    return NULL;
+}
+
+void blind_spots_add_conditions(const struct app *app, const char *head, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+
+    if (j->blind_spots.has_no_failures && !blind_spots_against_promise(app)) {
+        strbuf_addf(out,
+                    "%sno failure was ever counted; to see that one would be, let a handler throw an "
+                    "exception, and run init again\n",
+                    head);
+        head = INDENT;
+    }
+    if (j->traffic.probes > 0)
+        strbuf_addf(out,
+                    "%sprobes or scrapes cannot be left out, so a pod without traffic would "
+                    "pass;\n" INDENT "%s\n",
+                    head, j->requests.remedy);
+}

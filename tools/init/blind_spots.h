@@ -1,0 +1,27 @@
+/* tools/init/blind_spots.h — what keeps the chosen counter from showing a bad version. */
+#ifndef COALMINE_INIT_BLIND_SPOTS_H
+#define COALMINE_INIT_BLIND_SPOTS_H
+
+#include <stdbool.h>
+
+#include "adapters/base/strbuf.h"
+
+struct app;
+struct requests;
+struct search;
+
+struct blind_spots {
+    bool misses_grpc;     /* it has only the HTTP status of gRPC calls */
+    int resets;           /* of one series in the last hour, if they are too many; else 0 */
+    bool has_no_failures; /* in the whole history */
+};
+
+bool blind_to_grpc_status(const struct app *app, const struct requests *r);
+/* `trial` has matchers for the pods that serve today. */
+struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial);
+/* Why nothing can be promised about errors, as the end of a line of the summary; or NULL. */
+const char *blind_spots_against_promise(const struct app *app);
+/* Lines of the summary on what a promise depends on. The first begins with `head`. */
+void blind_spots_add_conditions(const struct app *app, const char *head, struct strbuf *out);
+
+#endif
