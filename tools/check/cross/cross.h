@@ -33,7 +33,7 @@ struct summary {
         } scaler;
         struct { /* MetricTemplate: many Canaries share one, so its query is analysed once */
             const char *query;
-            bool is_promql, has_window;
+            bool is_promql, has_window, has_only_http_status;
             enum query_scale scale;
             unsigned direction; /* query_direction() */
         } source;
@@ -75,7 +75,7 @@ struct canary_record {
     cJSON *reach; /* as in struct route_record; NULL = its route is of no kind that is compared */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
-    bool is_worker, moves_users, in_place;
+    bool is_worker, moves_users, in_place, serves_grpc;
     bool may_be_blind;      /* unless a MetricTemplate sees wrong answers (CM317) */
     bool needs_requests;    /* its strategy fails if sidecars read none on mesh_port */
     bool names_protocol;    /* of mesh_port, so that what its Service says does not count */

@@ -7,6 +7,7 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/blind.h"
 #include "tools/check/cross/cross.h"
+#include "tools/check/grpc.h"
 #include "adapters/manifest/defaults.h"
 
 static uint16_t column(const struct node *n)
@@ -216,6 +217,7 @@ static void analyse_query(struct check *c, struct summary *o)
     if (o->source.is_promql) {
         o->source.scale = query_scale_of(c, rules_filled(c, query));
         o->source.direction = query_direction(c, rules_filled(c, query));
+        o->source.has_only_http_status = query_has_only_http_status(c, rules_filled(c, query));
     }
 }
 

@@ -1,0 +1,76 @@
+/* Success rates that know only the HTTP status, which is 200 for a failed gRPC call: CM313. */
+#include "tools/check/grpc.h"
+
+#include <string.h>
+
+#include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
+#include "adapters/metrics/requests.h"
+#include "adapters/metrics/statuses.h"
+#include "adapters/router/gateway_grpc.h"
+#include "adapters/yaml/node.h"
+
+bool check_serves_grpc(const struct node *service, const struct node *annotations)
+{
+    const struct node *protocol = node_get(service, "appProtocol");
+
+    return starts_with(node_text(protocol ? protocol : node_get(service, "portName")), "grpc") ||
+           node_is(node_get(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute");
+}
+
+/* Does it tell a 500 from a 200? A pattern for gRPC's codes or for words treats both alike. */
+static bool tells_http_failures(const struct promql_matcher *m)
+{
+    return status_may_be_in(m->label) && promql_can_apply(m) &&
+           promql_lets_through(m, "200") != promql_lets_through(m, "500");
+}
+
+bool query_has_only_http_status(struct check *c, const char *text)
+{
+    const struct query_meaning q =
+        query_meaning(text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL);
+    const struct promql_tree *part = q.failed ? q.failed : q.succeeded;
+    const struct exporter *proxy = part ? exporter_of_series(part->name) : NULL;
+    bool has_http_status = false;
+
+    if (!part || (proxy && proxy->words[0] && !proxy->misses_grpc))
+        return false;
+    for (const struct promql_matcher *m = part->matchers; m; m = m->next) {
+        if (strstr(m->label, "rpc") && status_may_be_in(m->label))
+            return false;
+        has_http_status = has_http_status || tells_http_failures(m);
+    }
+    return has_http_status;
+}
+
+static void check_success_rate(struct check *c, const struct canary_view *v, size_t i)
+{
+    const char *family = builtin_name(builtin_find(v->provider, BUILTIN_STRICT));
+    const struct requests *named = builtin_named_series(&v->said.spec);
+    const struct node *name = node_get(node_item(v->metrics, i), "name");
+    const char *path = check_text(c, ".spec.analysis.metrics[%zu].name", i);
+
+    if (named && requests_has_only_http_status(named))
+        check_find(c, CM313, name, path,
+                   "name a counter with the gRPC status in coalmine.dev/series, and add codes=grpc",
+                   "%.100s counts a failed gRPC call as a success: its HTTP status is 200",
+                   named->counter);
+    else if (named ? named->family && exporter_of_family(named->family)->misses_grpc
+                   : exporter_of_family(family)->misses_grpc)
+        check_find(c, CM313, name, path, "use a MetricTemplate on the application's own metrics",
+                   "provider %s counts a failed gRPC call as a success: its HTTP status is 200",
+                   named && !is_same_text(named->family, family) ? named->family : v->provider);
+}
+
+void rules_grpc(struct check *c, const struct canary_view *v, size_t i)
+{
+    const struct node *query = node_get(node_item(v->metrics, i), "query");
+
+    if (!check_serves_grpc(v->service, node_get(v->metadata, "annotations")))
+        return;
+    if (metric_is_success_rate(&v->said.spec.analysis.metrics[i]))
+        check_success_rate(c, v, i);
+    else if (*node_text(query) && query_has_only_http_status(c, rules_filled(c, query)))
+        check_find(c, CM313, query, check_text(c, ".spec.analysis.metrics[%zu].query", i),
+                   HTTP_STATUS_HINT, "the query " HTTP_STATUS_TEXT);
+}
