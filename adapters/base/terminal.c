@@ -7,21 +7,38 @@
 #define ROOM_MIN 30u
 #define MARGIN 4u
 
-static struct winsize size_of_stdout(void)
+static struct winsize size_of(int fd)
 {
     struct winsize size = {0};
 
-    return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 ? size : (struct winsize){0};
+    return ioctl(fd, TIOCGWINSZ, &size) == 0 ? size : (struct winsize){0};
 }
 
 size_t terminal_columns(void)
 {
-    return size_of_stdout().ws_col;
+    return size_of(STDOUT_FILENO).ws_col;
 }
 
 size_t terminal_rows(void)
 {
-    return size_of_stdout().ws_row;
+    return size_of(STDOUT_FILENO).ws_row;
+}
+
+size_t terminal_columns_of(int fd)
+{
+    return size_of(fd).ws_col;
+}
+
+int terminal_fd(FILE *out)
+{
+    return out == stdout ? STDOUT_FILENO : out == stderr ? STDERR_FILENO : fileno(out);
+}
+
+size_t terminal_width(FILE *out, size_t usual)
+{
+    const size_t columns = terminal_columns_of(terminal_fd(out));
+
+    return columns >= ROOM_MIN && columns < usual ? columns : usual;
 }
 
 size_t terminal_fit(const char *text, size_t rows)
@@ -33,13 +50,13 @@ size_t terminal_fit(const char *text, size_t rows)
     return len;
 }
 
-static size_t width_of(const char *text, size_t len)
+size_t terminal_text_width(const char *text, size_t len)
 {
     size_t width = 0;
 
     for (size_t i = 0; i < len; i++) {
         if (text[i] == '\033')
-            i += strcspn(text + i, "m");
+            i += strcspn(text + i, "mHJK");
         else
             width += ((unsigned char)text[i] & 0xc0) != 0x80;
     }
@@ -53,7 +70,7 @@ void terminal_wrap(struct strbuf *out, const char *text, size_t columns, size_t 
     indent = indent + ROOM_MIN <= columns ? indent : MARGIN;
     while (*text) {
         size_t blanks = strspn(text, " "), len = strcspn(text + blanks, " \n");
-        size_t width = width_of(text + blanks, len);
+        size_t width = terminal_text_width(text + blanks, len);
 
         if (columns > 0 && width > 0 && at + blanks > indent && at + blanks + width > columns) {
             strbuf_addf(out, "%s%*s", at > 0 ? "\n" : "", (int)indent, "");

@@ -2,11 +2,20 @@
 #ifndef COALMINE_BASE_TERMINAL_H
 #define COALMINE_BASE_TERMINAL_H
 
+#include <stdio.h>
+
 #include "adapters/base/strbuf.h"
 
 /* The size of standard output; 0 if it is not a terminal. */
 size_t terminal_columns(void);
 size_t terminal_rows(void);
+size_t terminal_columns_of(int fd);
+/* As fileno, also for a stdout or stderr that the CLI has replaced. */
+int terminal_fd(FILE *out);
+/* The width for lines that are written to `out`: `usual`, or less in a narrower terminal. */
+size_t terminal_width(FILE *out, size_t usual);
+/* How many columns `len` bytes of text take. Colours take none. */
+size_t terminal_text_width(const char *text, size_t len);
 /* How many bytes of `text` fit on a screen of `rows` (0 = any), above a note and the cursor. */
 size_t terminal_fit(const char *text, size_t rows);
 /*

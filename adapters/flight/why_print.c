@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/terminal.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "engine/duration.h"
@@ -55,7 +56,7 @@ static void paragraph(struct page *p, const char *text)
 {
     end_list(p);
     if (p->form == WHY_TEXT) {
-        quote_wrapped(p->out, "", text, WIDTH);
+        quote_wrapped(p->out, "", text, terminal_width(stdout, WIDTH));
         strbuf_addc(p->out, '\n');
         return;
     }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "adapters/base/diag.h"
+#include "adapters/base/terminal.h"
 
 const struct option_spec common_options[] = {
     {.name = "help", .letter = 'h', .group = "General"},
@@ -357,5 +358,5 @@ bool color_wanted(FILE *out)
 
     if (no_color && *no_color)
         return false;
-    return isatty(fileno(out)) && term && strcmp(term, "dumb") != 0;
+    return isatty(terminal_fd(out)) && term && strcmp(term, "dumb") != 0;
 }

@@ -3,10 +3,11 @@
 
 #include "tools/audit/gains.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/terminal.h"
 #include "engine/duration.h"
 #include "tools/args/offered_commands.h"
 
-#define WRAP 100
+#define WRAP terminal_width(stdout, 100)
 
 /* True if the histories differ in length by over 10%. The table then gets a column "data". */
 static bool has_uneven_data(const struct audit_totals *c)

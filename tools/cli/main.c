@@ -3,9 +3,11 @@
 #include <string.h>
 
 #include "adapters/base/diag.h"
+#include "adapters/base/words.h"
 #include "tools/cli/frame.h"
 #include "tools/cli/verbs.h"
 #include "adapters/http/poller.h"
+#include "tools/terminal/screen.h"
 
 #define VERB_ROW(name) &verb_##name,
 const struct verb *const verbs[] = {VERBS(VERB_ROW, NO_HEADING) UNLISTED_VERBS(VERB_ROW) NULL};
@@ -28,6 +30,19 @@ static bool runs_here(const struct verb *verb)
     return true;
 }
 
+/* Logs keep their lines, and so does data such as YAML. Help is written for 80 columns. */
+static void open_screen(const struct args *args)
+{
+    static const char *const logs[] = {"admission", "cluster", "loadtester", "operator", "ui", NULL};
+    static const char *const writes_data[] = {"convert", "help",     "init",   "render",
+                                              "report",  "scenario", "schema", NULL};
+    static const char *const prose[] = {"text", "wide", NULL};
+
+    if (!is_one_of(args->verb->name, logs))
+        screen_open(!is_one_of(args->verb->name, writes_data) &&
+                    is_one_of(args_get(args, "output", "text"), prose));
+}
+
 static int run_verb(const struct verb *verb, int argc, const char *const *argv)
 {
     struct args args;
@@ -35,10 +50,13 @@ static int run_verb(const struct verb *verb, int argc, const char *const *argv)
 
     if (rc != 0)
         return rc;
-    if (args_has(&args, "help"))
+    if (args_has(&args, "help")) {
         help_verb(stdout, verb);
-    else
+    } else {
+        open_screen(&args);
         rc = runs_here(verb) ? verb->run(&args) : EXIT_WORLD;
+        screen_close();
+    }
     args_release(&args);
     return rc;
 }

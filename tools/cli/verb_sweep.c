@@ -26,18 +26,6 @@ static bool read_shard(struct whatif_setup *s, const struct args *args)
     return true;
 }
 
-static void progress(void *ctx, size_t done, size_t count)
-{
-    int *last = ctx, percent = (int)(100 * done / count), bars = percent / 4;
-
-    if (percent == *last)
-        return;
-    *last = percent;
-    fprintf(stderr, "\r[%.*s%*s] %3d%%%s", bars, "=========================", 25 - bars, "",
-            percent, done == count ? "\n" : "");
-    fflush(stderr);
-}
-
 static int write_db(const char *path, const struct strbuf *json)
 {
     struct strbuf error = STRBUF_INIT;
@@ -83,7 +71,7 @@ static int sweep(struct whatif_setup *s, const struct args *args)
     struct whatif_result *results;
     size_t count;
     bool *refused;
-    int last = -1, rc;
+    int rc;
 
     if (!whatif_read_axes(s, args) || !read_shard(s, args))
         return EXIT_USAGE;
@@ -103,10 +91,6 @@ static int sweep(struct whatif_setup *s, const struct args *args)
     s->plan.fan = args_has(args, "fan");
     /* pictures need it, and shards must come to what one sweep would have printed */
     s->plan.curve = args_has(args, "db") || strcmp(args_get(args, "output", "text"), "json") == 0;
-    if (color_wanted(stderr)) {
-        s->plan.progress = progress;
-        s->plan.ctx = &last;
-    }
     rc = whatif_run(&s->plan, &results, &count);
     if (rc != 0)
         return whatif_failed("sweep", rc);

@@ -10,6 +10,7 @@
 #include "tools/whatif/cell.h"
 #include "sim/run.h"
 #include "sim/stat.h"
+#include "tools/terminal/screen.h"
 
 #define BATCH 4096u /* runs between two looks at the precision */
 #define MONTH_S (30 * 86400.0)
@@ -218,6 +219,7 @@ static int play_cell(const struct whatif_plan *plan, const struct whatif_case *c
         for (uint32_t i = 0; i < threads && !done && workers[i].count > 0 && rc == 0; i++) {
             rc = workers[i].tally.runs == workers[i].count ? 0 : -ENOMEM;
             whatif_tally_add(tally, &workers[i].tally);
+            screen_count_releases(workers[i].count);
             done = precise(plan, tally);
         }
     }
@@ -315,7 +317,7 @@ int whatif_run_cell(const struct whatif_plan *plan, size_t cell, struct whatif_r
 struct sweep {
     const struct whatif_plan *plan;
     struct whatif_result *results;
-    size_t count, next, done;
+    size_t count, next;
     uint32_t threads_per_cell;
     pthread_mutex_t lock;
     int rc;
@@ -346,11 +348,8 @@ static void *sweep_work(void *ctx)
                      ? 0
                      : run_cell(s->plan, cell, s->threads_per_cell, &last, &s->results[i]);
         pthread_mutex_lock(&s->lock);
-        s->done++;
         if (rc != 0 && s->rc == 0)
             s->rc = rc;
-        if (s->plan->progress)
-            s->plan->progress(s->plan->ctx, s->done, s->count);
         pthread_mutex_unlock(&s->lock);
     }
 }
@@ -370,6 +369,8 @@ int whatif_run(const struct whatif_plan *plan, struct whatif_result **ret_result
         free(s.results);
         return -ENOMEM;
     }
+    if (!plan->left_out && plan->best_s_max <= 0 && plan->precision <= 0)
+        screen_expect_releases(s.count * plan->runs);
     if (s.count < threads) { /* few cells: the threads share each */
         s.threads_per_cell = threads;
         threads = 1;

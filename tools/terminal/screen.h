@@ -1,0 +1,31 @@
+/*
+ * tools/terminal/screen.h — what the CLI does for a terminal, in one place for all commands: it
+ * breaks long lines between words, and shows the progress of long work. Output into a pipe or a
+ * file passes unchanged.
+ */
+#ifndef COALMINE_TERMINAL_SCREEN_H
+#define COALMINE_TERMINAL_SCREEN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/*
+ * Replace stderr, and stdout if it gets prose, by streams that wrap their lines (line_wrap.h). Only
+ * terminals are replaced, and only with glibc and on macOS. Call it before any thread starts.
+ */
+void screen_open(bool stdout_is_prose);
+/* Write what is still held back, and erase the progress. */
+void screen_close(void);
+
+/*
+ * Progress is one line on stderr, which appears after a moment and makes way for any other output.
+ * Any thread may call these. They do nothing unless screen_open has found a terminal.
+ */
+bool screen_shows_progress(void);
+/* "fetching 3 of 12". It hides the count of releases until `done` reaches `count`. */
+void screen_show_step(const char *doing, size_t done, size_t count);
+/* So many more releases are going to be simulated, or have been. */
+void screen_expect_releases(size_t count);
+void screen_count_releases(size_t count);
+
+#endif
