@@ -216,6 +216,6 @@ poison: $(BUILD)/tests/test_bad_neighbours ; POISON_STEP=1 $<
 crash-everywhere: $(BUILD)/tests/test_swarm
 	@CK_FORK=no CK_RUN_CASE=crashes COALMINE_CRASH_EVERYWHERE=1 $(BUILD)/tests/test_swarm
 
-# the reports of all scenarios, built four ways, are the same bytes
-same: $(BUILD)/.deps-fuzz
+# the reports of all scenarios, built five ways, are the same bytes
+same: all $(BUILD)/.deps-fuzz
 	+@BUILD=$(BUILD) scripts/same.sh

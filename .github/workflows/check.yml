@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [check-all, lint, sanitize-quick, site]
+        target: [check-all, full, lint, sanitize-quick, site]
     runs-on: ubuntu-latest
     container:
       image: debian:12
