@@ -70,9 +70,17 @@ static char *expand(const struct runner *r, const char *s)
 /* The other way: what differs from run to run is printed by its name. */
 static void print_masked(const struct runner *r, const char *s)
 {
+    static const char providers[] = "supported values: \"slack\"";
+
     while (*s) {
         size_t i;
 
+        /* Otherwise a new notification provider would need a new recording. */
+        if (strncmp(s, providers, strlen(providers)) == 0) {
+            fputs("supported values: ${providers}", stdout);
+            s += strcspn(s, "]");
+            continue;
+        }
         for (i = 0; i < r->variable_count; i++) {
             size_t len = strlen(r->variables[i].value);
 
