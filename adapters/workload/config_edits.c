@@ -5,8 +5,8 @@
  *     configs   the checksum that belongs to the stable version
  *     edits     another `checksum`, when it was `seen`, whether that is when it was made (`dated`),
  *               and whether a push has followed (`pushed`)
- *     unread    `seen` of an edit at rest with which no pod has started, and the `checksum` before
- * it
+ *     unread    `seen` of an edit at rest with which no pod has started, and the earlier
+ *               `checksum`
  */
 #include <errno.h>
 #include <stdlib.h>

@@ -88,7 +88,7 @@ static int read_canary(struct metric_job *j)
     return EXIT_YES;
 }
 
-/* A metric that the Canary does not have: no bounds, and the window of the others. */
+/* A metric that the Canary does not have: no bounds, and a window of one minute. */
 static const struct metric_spec *plain_metric(struct metric_job *j, const char *name,
                                               const struct document *template)
 {

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The order of the watch: then new rows are added at the end. */
+/* As strcmp, by namespace and then by name. A watch lists in that order, so most rows are appended. */
 static int compare(const struct row_text *t, const char *ns, const char *name, size_t len)
 {
     int order = strcmp(t->ns, ns);

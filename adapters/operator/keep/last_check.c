@@ -102,7 +102,10 @@ static bool put_with_record(struct op_tick *t, cJSON *status, const void *ctx)
 
 void last_check_keep(struct op_tick *t)
 {
-    /* A repeated end works with the status from before it, which must not be written. */
+    /*
+     * If the write that ended a release got no answer, the next tick ends it again, from the status
+     * before the end. Writing that old status would undo the end.
+     */
     if (t->op->o.dry_run || t->job->keep->end == END_REPEATED || !is_outdated(t) ||
         !may_write_again(t))
         return;
