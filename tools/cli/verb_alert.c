@@ -137,6 +137,7 @@ const struct verb verb_alert = {
             {.name = "severity", .value = "NAME", .choices = "info|warn|error", .fallback = "info"},
             {.name = "message", .value = "TEXT"},
             {.name = "ui-url", .value = "URL"},
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             {.name = NULL},
         },
     .values_min = 1,

@@ -6,8 +6,8 @@
 
 #include "tools/cli/verbs.h"
 #include "tools/client/check_cluster.h"
-#include "tools/files/inputs.h"
-#include "tools/files/manifests.h"
+#include "tools/files/scenario_inputs.h"
+#include "tools/scenario/named_paths.h"
 #include "adapters/manifest/spelling.h"
 #include "engine/num.h"
 
@@ -36,10 +36,38 @@ static FILE *again(FILE *pipe)
     return copy;
 }
 
-static void check_file(struct check *c, struct inputs *in, const char *path, FILE **ret_stdin)
+/* A pipe is read as a stream, unless a scenario may need its objects too. */
+static bool shares_pipes(const struct inputs *in)
+{
+    bool has_pipe = false;
+
+    for (size_t i = 0; i < in->count; i++)
+        has_pipe = has_pipe || input_is_piped(in->items[i]);
+    for (size_t i = 0; has_pipe && i < in->count; i++)
+        if (!input_is_piped(in->items[i]) && strcmp(in->items[i], "-") != 0 &&
+            input_kind_of(in->args, in->items[i]) == INPUT_SCENARIO)
+            return true;
+    return false;
+}
+
+static FILE *open_input(const char *path, bool is_shared)
+{
+    const char *bytes;
+    size_t len = 0;
+
+    if (!is_shared || !input_is_piped(path))
+        return strcmp(path, "-") == 0 ? again(stdin) : fopen(path, "rb");
+    errno = -input_read(NULL, path, &bytes, &len);
+    if (errno != 0)
+        return NULL;
+    return len > 0 ? fmemopen((void *)(uintptr_t)bytes, len, "r") : fopen("/dev/null", "rb");
+}
+
+static void check_file(struct check *c, struct inputs *in, const char *path, bool is_shared,
+                       FILE **ret_stdin)
 {
     const bool is_stdin = strcmp(path, "-") == 0;
-    FILE *f = is_stdin ? again(stdin) : fopen(path, "rb");
+    FILE *f = open_input(path, is_shared);
     int rc;
 
     if (f == NULL) {
@@ -187,13 +215,14 @@ static bool lacks_canary(const struct check *c)
            check_findings(c)->charts == 0;
 }
 
-static int check_inputs(struct check *c, const struct args *args)
+static int check_inputs(struct check *c, const struct args *args, struct named_paths *paths)
 {
     struct check_config config = {0};
     struct inputs in = {.args = args, .on_patch = on_patch, .ctx = c};
     const char *baseline = args_get(args, "baseline", NULL), *fail_on;
     enum check_format format = FORMAT_TEXT;
     FILE *piped = NULL;
+    bool is_shared;
     int rc;
 
     check_format_find(args_get(args, "output", "text"), &format);
@@ -205,8 +234,12 @@ static int check_inputs(struct check *c, const struct args *args)
     else
         inputs_find(&in, args->values, args->value_count);
     inputs_tell(&in, c);
+    is_shared = shares_pipes(&in);
     for (size_t i = 0; i < in.count; i++)
-        check_file(c, &in, in.items[i], &piped);
+        if (is_shared || !input_is_piped(in.items[i]))
+            named_paths_give(paths, in.items[i]);
+    for (size_t i = 0; i < in.count; i++)
+        check_file(c, &in, in.items[i], is_shared, &piped);
     if (from_cluster(args) && !check_cluster(c, args)) {
         inputs_release(&in);
         return EXIT_WORLD;
@@ -232,8 +265,9 @@ static int check_inputs(struct check *c, const struct args *args)
 static int run(const struct args *args)
 {
     struct check_options options = {0};
+    struct arena *arena;
     struct check *c;
-    int rc;
+    int rc = EXIT_WORLD;
 
     if (args_get(args, "explain", NULL))
         return explain(args, args_get(args, "explain", NULL));
@@ -243,13 +277,15 @@ static int run(const struct args *args)
         return usage_error(args, "name files or directories, or - for standard input");
     if (!read_options(args, &options))
         return EXIT_USAGE;
-    c = check_new(&options);
-    if (c == NULL) {
+    arena = arena_new(0);
+    options.paths = arena ? named_paths_new(arena) : NULL;
+    c = options.paths ? check_new(&options) : NULL;
+    if (c == NULL)
         fprintf(stderr, "coalmine check: out of memory\n");
-        return EXIT_WORLD;
-    }
-    rc = check_inputs(c, args);
+    else
+        rc = check_inputs(c, args, options.paths);
     check_free(c);
+    arena_free(arena);
     return rc;
 }
 

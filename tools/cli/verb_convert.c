@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/resource.h"
+#include "adapters/base/words.h"
 #include "tools/argo/convert.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
@@ -34,6 +35,8 @@ static bool add_objects(const struct args *args, struct objects *all, const stru
             if (is_wanted(args, &f->docs.items[i]) &&
                 !objects_add_document(all, &f->docs.items[i], like_file(f, number)))
                 return false;
+    for (size_t i = 0; i < all->count; i++)
+        all->items[i].ns = or_default(all->items[i].ns, args_get(args, "namespace", NULL));
     return true;
 }
 
@@ -104,6 +107,7 @@ static int run(const struct args *args)
     struct objects all = {0};
     struct conversion c = {.provider = args_get(args, "provider", NULL),
                            .gateway = args_get(args, "gateway", NULL),
+                           .ns = args_get(args, "namespace", NULL),
                            .all = &all,
                            .talk = &talk};
     int rc;
@@ -141,6 +145,7 @@ const struct verb verb_convert = {
         (const struct option_spec[]){
             {.name = "provider", .value = "NAME"},
             {.name = "gateway", .value = "[NAMESPACE/]NAME"},
+            {.name = "namespace", .letter = 'n', .value = "NAME"},
             {.name = NULL},
         },
     .values_min = 1,

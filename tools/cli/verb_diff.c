@@ -7,6 +7,7 @@
 #include "adapters/base/quote.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
+#include "tools/compare/diff_inputs.h"
 #include "tools/compare/diff_pair.h"
 #include "tools/files/scenario_file.h"
 
@@ -22,6 +23,7 @@ struct diffing {
     struct strbuf omitted; /* what was left out of the new files, as Markdown */
     const struct args *args;
     struct arena *arena;
+    struct diff_inputs inputs;
     struct manifests a, b;
     struct diff_pair *pairs;
     size_t count, unchanged;
@@ -114,8 +116,7 @@ static int play_side(struct side *s, const struct diffing *d)
     if (s->blind)
         return 0;
     rc = whatif_run(&s->setup.plan, &s->results, &s->count);
-    if ((rc == -ENOTSUP || rc == -E2BIG) &&
-        (args_has(d->args, "scenarios") || args_has(d->args, "record"))) {
+    if ((rc == -ENOTSUP || rc == -E2BIG) && (d->inputs.scenarios || args_has(d->args, "record"))) {
         s->unknown = true; /* releases can be played all the same */
         fprintf(stderr, "coalmine diff: %s: no figures: %s\n", s->file, whatif_why(rc));
         return 0;
@@ -141,8 +142,9 @@ static int compare_pair(struct diffing *d, struct diff_pair *p)
     }
     if (rc != 0)
         return whatif_failed("diff", rc);
-    for (size_t i = 0; rc == 0 && !p->is_new && args_nth(d->args, "scenarios", i); i++)
-        rc = corpus_add(c, args_nth(d->args, "scenarios", i), &options, a, b);
+    c->paths = d->inputs.paths;
+    for (const struct diff_file *f = d->inputs.scenarios; rc == 0 && !p->is_new && f; f = f->next)
+        rc = corpus_add(c, f->path, &options, a, b);
     corpus_finish(c);
     if (rc == 0 && d->single && args_has(d->args, "scenarios") && c->count == 0) {
         fprintf(stderr, "coalmine diff: %s: no scenarios there\n",
@@ -426,11 +428,15 @@ static int compare(struct diffing *d)
                                   .lenient = true};
     int rc;
 
-    manifests_read(&d->a, d->args, &d->args->values[0], 1, &want);
+    d->inputs = (struct diff_inputs){.args = d->args, .arena = d->arena};
+    rc = diff_inputs_find(&d->inputs);
+    if (rc != 0)
+        return rc;
+    diff_inputs_read(&d->inputs, DIFF_BEFORE, want, &d->a);
     want.on_left_out = note_left_out;
     want.ctx = &d->omitted;
     if (d->a.code != EXIT_USAGE)
-        manifests_read(&d->b, d->args, &d->args->values[1], 1, &want);
+        diff_inputs_read(&d->inputs, DIFF_AFTER, want, &d->b);
     rc = d->a.code ? d->a.code : d->b.code;
     if (rc != 0)
         return rc;
@@ -471,7 +477,7 @@ static int run(const struct args *args)
 
 const struct verb verb_diff = {
     .name = "diff",
-    .usage = "[OPTION]... BEFORE AFTER",
+    .usage = "[OPTION]... BEFORE AFTER [FILE|FOLDER|GLOB|-]...",
     .options =
         (const struct option_spec[]){
             {.name = "scenarios", .value = "PATH", .repeats = true},
@@ -490,6 +496,6 @@ const struct verb verb_diff = {
             {.name = NULL},
         },
     .values_min = 2,
-    .values_max = 2,
+    .values_max = SIZE_MAX,
     .run = run,
 };

@@ -374,11 +374,14 @@ static int read_objects(struct simulation *x, struct inputs *in, enum input_kind
         return EXIT_WORLD;
     for (size_t i = 0; i < in->count; i++) {
         ret_kinds[i] = input_kind_of(x->args, in->items[i]);
-        if (ret_kinds[i] != INPUT_SCENARIO)
+        if (ret_kinds[i] != INPUT_SCENARIO) {
             paths[count++] = in->items[i];
-        else if (!x->described.is_given)
-            read_named_paths(x, in->items[i]);
+            named_paths_give(x->options.paths, in->items[i]);
+        }
     }
+    for (size_t i = 0; !x->described.is_given && i < in->count; i++)
+        if (ret_kinds[i] == INPUT_SCENARIO)
+            read_named_paths(x, in->items[i]);
     manifests_read(&x->objects, x->args, paths, count, &want);
     return x->objects.code == 0 && in->failed ? EXIT_INPUT : x->objects.code;
 }

@@ -117,7 +117,8 @@ static int add_places(struct job *j)
             const struct node *n = node_of(root, &j->why->checks[i]);
 
             if (n)
-                j->why->checks[i].place = arena_printf(j->arena, "%s:%u", path, n->line);
+                j->why->checks[i].place =
+                    arena_printf(j->arena, "%s:%u", documents.items[d].file, n->line);
         }
     }
     if (!found)

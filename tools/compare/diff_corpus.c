@@ -217,6 +217,8 @@ int corpus_add(struct corpus *c, const char *path, const struct scenario_options
 
     w.sides[0].options = options_with(*options, &a);
     w.sides[1].options = options_with(*options, &b);
+    w.sides[0].options.paths = c->paths[0];
+    w.sides[1].options.paths = w.plain.paths = c->paths[1];
     inputs_find(&in, &path, 1);
     inputs_tell_left_out(&in);
     for (size_t i = 0; i < in.count; i++) {

@@ -37,6 +37,7 @@ struct corpus_row {
 };
 struct corpus {
     struct arena *arena;
+    struct named_paths *const *paths; /* for the first and the second policy */
     struct corpus_row *rows; /* by change, then in the order of the files */
     size_t count, cap;
     size_t changes[CORPUS_SAME + 1]; /* how many of each */

@@ -8,6 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/lookup.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/in_place.h"
 #include "tools/check/check.h"
@@ -414,6 +415,8 @@ static int read_canary(const struct rewriting *r, const char *provider, const ch
     code = copy ? node_parse_all(r->arena, &unused, r->self.file, copy, len, NULL, &docs) : -ENOMEM;
     if (code == 0 && docs.count == 0)
         code = -EINVAL;
+    if (code == 0)
+        manifest_settle(r->arena, docs.items->root, &(struct file_home){.place = ""}, r->c->ns);
     if (code == 0 && canary_read(r->arena, &unused, docs.items, &options, ret_canary) == -ENOMEM)
         code = -ENOMEM;
     diags_release(&unused);
@@ -493,6 +496,7 @@ int convert_canary(struct conversion *c, struct object like, uint32_t line, cons
     if (code == 0 && docs.count > 0) {
         r.root = docs.items[0].root;
         r.self = object_of(r.root, like);
+        r.self.ns = or_default(r.self.ns, c->ns);
         r.spec = r.self.spec;
         r.service = node_get(r.spec, "service");
         r.analysis = node_get(r.spec, "analysis");

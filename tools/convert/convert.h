@@ -13,6 +13,7 @@ struct conversion {
     struct check *schemas; /* keeps the compiled schemas from one Canary to the next; or NULL */
     const char *before;    /* the provider of Canaries that name none, or NULL */
     const char *gateway;   /* "NAME" or "NAMESPACE/NAME"; NULL = the first Gateway of the files */
+    const char *ns;        /* of Canaries that name none, or NULL */
     const struct objects *all; /* with their index; an Ingress says what its Canary serves */
     struct strbuf *talk;       /* lines about what is lost, or has to be added by hand */
     size_t losses;             /* how many of these lines there are */

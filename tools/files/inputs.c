@@ -56,9 +56,12 @@ bool inputs_read(const struct args *args, struct arena *arena, const char *path,
     return code == 0;
 }
 
-bool inputs_parse(const struct args *args, struct arena *arena, const char *path,
-                  struct documents *ret)
+/* Add the documents of one file to `all`. */
+static bool parse_file(const struct args *args, struct arena *arena, const char *path,
+                       struct documents *all)
 {
+    struct documents docs = {NULL, 0};
+    struct document *joined;
     struct diags diags;
     const char *text;
     size_t len;
@@ -67,11 +70,37 @@ bool inputs_parse(const struct args *args, struct arena *arena, const char *path
     if (!inputs_read(args, arena, path, &text, &len))
         return false;
     diags_init(&diags, arena);
-    code = node_parse_all(arena, &diags, path, text, len, NULL, ret);
+    code = node_parse_all(arena, &diags, path, text, len, NULL, &docs);
     for (size_t i = 0; i < diags.count; i++)
         diag_print(stderr, &diags.items[i], text, len, false);
     diags_release(&diags);
-    return code == 0;
+    joined = code == 0 ? arena_alloc(arena, (all->count + docs.count + 1) * sizeof *joined) : NULL;
+    if (!joined)
+        return false;
+    for (size_t i = 0; i < all->count + docs.count; i++)
+        joined[i] = i < all->count ? all->items[i] : docs.items[i - all->count];
+    *all = (struct documents){joined, all->count + docs.count};
+    return true;
+}
+
+bool inputs_parse(const struct args *args, struct arena *arena, const char *path,
+                  struct documents *ret)
+{
+    struct inputs in = {.args = args};
+    bool ok;
+
+    *ret = (struct documents){NULL, 0};
+    inputs_find(&in, &path, 1);
+    inputs_tell_left_out(&in);
+    ok = !in.failed;
+    for (size_t i = 0; ok && i < in.count; i++) {
+        const char *file = arena_strdup(arena, in.items[i]);
+
+        if (strcmp(in.items[i], path) == 0 || input_contains(in.items[i], "Canary"))
+            ok = file && parse_file(args, arena, file, ret);
+    }
+    inputs_release(&in);
+    return ok;
 }
 
 bool inputs_configure(struct check *c, const struct args *args, struct check_config *config)

@@ -20,7 +20,10 @@ void inputs_refuse_empty_pipe(struct inputs *in, struct check *c, const char *pa
 /* A whole file into `arena`; false when it cannot be read, which stderr says. */
 bool inputs_read(const struct args *args, struct arena *arena, const char *path,
                  const char **ret_text, size_t *ret_len);
-/* The same for a file in YAML, with its findings on stderr; false when it cannot be used. */
+/*
+ * The documents of a file, or of those files of a folder or a glob that mention a Canary. Findings
+ * go to stderr; false when they cannot be used.
+ */
 bool inputs_parse(const struct args *args, struct arena *arena, const char *path,
                   struct documents *ret);
 /* Apply .coalmine.yaml, or what --config names. False when it cannot be read. */

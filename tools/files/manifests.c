@@ -41,6 +41,7 @@ struct reading {
     struct inputs *in; /* NULL for files that a scenario names */
     const char *const *words;
     size_t word_count;
+    bool owns_paths; /* the caller has no scenarios of its own */
     struct written_file **written_end;
     struct source *sources;
     size_t count;
@@ -594,6 +595,8 @@ static void read_files(struct reading *r, struct check *c, const char *const *fi
     for (size_t i = 0; i < count; i++)
         if (!inputs_excludes(r->in, files[i]))
             r->sources[r->count++].path = arena_strdup(m->arena, files[i]);
+    for (size_t i = 0; r->owns_paths && i < r->count; i++)
+        named_paths_give(r->want->paths, r->sources[i].path);
     m->code = r->in->failed ? EXIT_INPUT : 0;
     judge(r, c);
     judge_named(r);
@@ -636,6 +639,7 @@ void manifests_read(struct manifests *m, const struct args *args, const char *co
                         .want = want,
                         .words = words,
                         .word_count = count,
+                        .owns_paths = wanted->paths == NULL,
                         .written_end = want->written};
     struct check_config config = {0};
     struct inputs in = {.args = args, .may_be_empty = want->lenient};

@@ -5,6 +5,7 @@
 
 #include "adapters/base/resource.h"
 #include "adapters/base/words.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 
 /* Only the part of the path below the folder that the user has named counts. */
@@ -133,4 +134,13 @@ enum input_kind input_kind_of(const struct args *args, const char *path)
 enum input_kind input_kind_below(const char *word, const char *path)
 {
     return input_kind_of(&(struct args){.values = &word, .value_count = 1}, path);
+}
+
+struct named_paths *named_paths_of(struct arena *arena, const struct inputs *files)
+{
+    struct named_paths *paths = named_paths_new(arena);
+
+    for (size_t i = 0; i < files->count; i++)
+        named_paths_give(paths, files->items[i]);
+    return paths;
 }

@@ -19,5 +19,7 @@ enum input_kind {
 enum input_kind input_kind_of(const struct args *args, const char *path);
 /* The same for a file that was found by one word, such as the value of an option. */
 enum input_kind input_kind_below(const char *word, const char *path);
+/* New paths in `arena`, in which a scenario's "-" means these files. NULL when that is full. */
+struct named_paths *named_paths_of(struct arena *arena, const struct inputs *files);
 
 #endif

@@ -61,6 +61,17 @@ int input_read(struct arena *arena, const char *path, const char **ret_bytes, si
     return p->code;
 }
 
+bool input_contains(const char *path, const char *text)
+{
+    struct arena *arena = arena_new(0);
+    const char *bytes = "";
+    size_t len;
+    const bool found = arena && input_read(arena, path, &bytes, &len) == 0 && strstr(bytes, text);
+
+    arena_free(arena);
+    return found;
+}
+
 bool input_is_piped(const char *path)
 {
     struct stat st;

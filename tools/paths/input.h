@@ -9,9 +9,12 @@
 
 /*
  * As file_read. Standard input and pipes can be read only once, so their bytes are kept until the
- * process ends, and every later call gets the same.
+ * process ends, and every later call gets the same. They need no arena.
  */
 int input_read(struct arena *arena, const char *path, const char **ret_bytes, size_t *ret_len);
+
+/* False, too, if the file cannot be read. */
+bool input_contains(const char *path, const char *text);
 
 /* Is it a pipe, or standard input that is neither /dev/null nor a terminal? */
 bool input_is_piped(const char *path);

@@ -207,24 +207,30 @@ static bool read_sets(struct job *j)
     return true;
 }
 
-/* Returns an exit code; what is wrong has been printed. */
-static int read_spec(struct job *j)
+static bool is_named(const struct document *doc, const char *name)
+{
+    return doc && name && strcmp(document_name(doc), name) == 0;
+}
+
+/* The Canary of this name, or else the first. Returns an exit code; what is wrong is on stderr. */
+static int read_spec(struct job *j, const char *name)
 {
     const char *path = args_get(j->args, "spec", NULL);
     struct documents documents = {NULL, 0};
+    const struct document *chosen = NULL;
 
     if (path == NULL)
         return EXIT_YES;
     if (!inputs_parse(j->args, j->arena, path, &documents))
         return EXIT_INPUT;
-    for (size_t i = 0; j->spec == NULL && i < documents.count; i++) {
-        cJSON *object = node_to_json(documents.items[i].root);
+    for (size_t i = documents.count; i-- > 0;) {
+        const struct document *doc = &documents.items[i];
 
-        if (strcmp(json_str_or(object, "kind", ""), "Canary") == 0)
-            j->spec = object;
-        else
-            json_free(object);
+        if (node_is(node_get(doc->root, "kind"), "Canary") &&
+            (is_named(doc, name) || !is_named(chosen, name)))
+            chosen = doc;
     }
+    j->spec = chosen ? node_to_json(chosen->root) : NULL;
     if (j->spec == NULL)
         fprintf(stderr, "%s: error: no Canary in it\n", path);
     return j->spec ? EXIT_YES : EXIT_INPUT;
@@ -288,7 +294,7 @@ int replay_changed(const struct args *args, const struct flight_args *flight, st
                     .json = strcmp(args_get(args, "output", "text"), "json") == 0,
                     .quiet = args_has(args, "quiet"),
                     .releases = build_list(NULL)};
-    int rc = read_sets(&j) && read_deviations(&j) ? read_spec(&j) : EXIT_USAGE;
+    int rc = read_sets(&j) && read_deviations(&j) ? read_spec(&j, flight->choice.name) : EXIT_USAGE;
 
     if (rc == EXIT_YES)
         rc = play(&j, flight);

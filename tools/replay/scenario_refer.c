@@ -53,9 +53,11 @@ int scenario_refer(struct strbuf *scenario, const char *file, const char *manife
 {
     const char *folder = path_folder(arena, file);
     const bool has_folder = access(folder, F_OK) == 0;
-    const char *path = has_folder ? path_from(arena, folder, manifests) : NULL;
+    const char *path = has_folder ? manifests : NULL;
     cJSON *all;
 
+    if (path && strcmp(path, "-") != 0)
+        path = path_from(arena, folder, manifests);
     if (!path) {
         fprintf(stderr, "coalmine scenario: %s: %s\n", has_folder ? manifests : folder,
                 strerror(errno));

@@ -87,7 +87,7 @@ static struct object_walk walk_canaries(const struct named_source *source, const
 /* All Canaries of the files that no earlier path has brought. */
 static void add_path(struct loader *l, const struct node *path)
 {
-    const struct named_source *source = add_source(l, path, l->options->ns);
+    const struct named_source *source = add_source(l, path, l->options->ns, NULL);
     const struct object *o;
 
     if (!source)
@@ -108,7 +108,8 @@ static void tell_not_found(struct loader *l, const struct choice *c)
 {
     const struct node *name = node_get(c->node, "name");
     struct object_walk w = walk_canaries(c->source, NULL);
-    const char *names[NAMES_MAX + 1], *near;
+    const char *from = node_text(node_get(c->node, "from")), *names[NAMES_MAX + 1], *near;
+    const char *hint = NULL;
     size_t count = 0;
 
     for (const struct object *o; count < NAMES_MAX && (o = objects_next(&w)) != NULL;)
@@ -116,8 +117,12 @@ static void tell_not_found(struct loader *l, const struct choice *c)
             names[count++] = o->name;
     names[count] = NULL;
     near = nearest_name(name->text, name->text_len, names);
-    field_error(&l->r, name, near ? arena_printf(l->arena, "did you mean %s?", near) : NULL,
-                "there is no Canary \"%s\" in %s", name->text, node_str(node_get(c->node, "from")));
+    if (strcmp(from, "-") == 0) {
+        from = "the manifests that the command was given";
+        hint = "name their folder too, or pipe them in and add the argument -";
+    }
+    field_error(&l->r, name, near ? arena_printf(l->arena, "did you mean %s?", near) : hint,
+                "there is no Canary \"%s\" in %s", name->text, from);
 }
 
 /* NULL is any name, or any namespace. */
@@ -149,7 +154,7 @@ static void add_chosen(struct loader *l, const struct node *n)
         return;
     field_text(&l->r, node_get(n, "name"), &name);
     field_text(&l->r, node_get(n, "namespace"), &ns);
-    c.source = add_source(l, node_get(n, "from"), ns);
+    c.source = add_source(l, node_get(n, "from"), ns, name);
     if (!c.source)
         return;
     play_named(l, &c, name, NULL);

@@ -54,6 +54,12 @@ struct canary_draft {
     ms_t born_ms;
 };
 
+/* A path of the scenario: a file, a folder, a glob or "-". */
+struct named_source {
+    struct named_path *path;
+    const char *ns; /* of its objects that name none, or NULL */
+};
+
 struct loader {
     struct arena *arena;
     struct diags *diags;
@@ -68,6 +74,7 @@ struct loader {
     struct objects filed;    /* the same, to be found by name */
     struct named_paths *paths;
     struct grow sources; /* struct named_source, in the order of the file */
+    struct named_source given; /* the command's manifests, once the scenario has named "-" */
     struct grow taken;   /* which of their objects are among ours (named_files.c) */
     const char *provider, *cluster_name, *metrics_server;
     struct rollout_limits limits;
@@ -105,13 +112,12 @@ struct pod_total draft_pods(struct loader *l, const struct canary_draft *c);
 bool is_object(const struct node *n);
 /* Add an object of the scenario's own file, or the items of a List. */
 void add_own_object(struct loader *l, const struct document *doc);
-/* A path of the scenario: a file, a folder, a glob or "-". */
-struct named_source {
-    struct named_path *path;
-    const char *ns; /* of its objects that name none, or NULL */
-};
-/* NULL after a report. The result lasts until the next call. */
-const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns);
+/*
+ * `name` is that of the wanted Canary, or NULL. Returns NULL after a report. The result lasts until
+ * the next call.
+ */
+const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns,
+                                      const char *name);
 /* Has an earlier path of the scenario brought the file of this object? */
 bool came_earlier(const struct loader *l, const struct named_source *source,
                   const struct object *o);
@@ -121,6 +127,8 @@ size_t take_object(struct loader *l, const struct named_source *source, const st
 /* Take from each path what a reference of this Canary may mean. */
 void take_nearest(struct loader *l, const struct canary_draft *c, const char *kind, const char *ns,
                   const char *name);
+/* The MetricSeries of this Canary among the command's own files, or NULL. */
+const struct document *given_series(struct loader *l, const struct canary_draft *c);
 /* The folder of a file, with the slash at its end; "" = where we are. */
 const char *scenario_folder(struct arena *arena, const char *file);
 

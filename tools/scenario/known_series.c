@@ -129,6 +129,19 @@ const struct document *known_series_find(const struct manifests *files, const st
                      manifests_find(files, KNOWN_SERIES_KIND, "default", spec->target_name));
 }
 
+/* A scenario that does not refer to the file has its own traffic, and takes only the names. */
+static const struct known_series *given_names(struct loader *l, const struct canary_draft *c)
+{
+    const struct document *doc = given_series(l, c);
+    const struct known_series *all = doc ? known_series_read(l->arena, l->diags, doc) : NULL;
+    struct known_series *names = all ? arena_alloc(l->arena, sizeof *names) : NULL;
+
+    if (names)
+        *names = (struct known_series){
+            .file = all->file, .names = all->names, .families = all->families};
+    return names;
+}
+
 const struct known_series *draft_series(struct loader *l, struct canary_draft *c)
 {
     const struct document *doc;
@@ -139,7 +152,7 @@ const struct known_series *draft_series(struct loader *l, struct canary_draft *c
     doc = draft_object(l, c, KNOWN_SERIES_KIND, c->spec->ns, c->spec->target_name);
     if (!doc)
         doc = if_anywhere(draft_object(l, c, KNOWN_SERIES_KIND, "default", c->spec->target_name));
-    c->series = doc ? known_series_read(l->arena, l->diags, doc) : NULL;
+    c->series = doc ? known_series_read(l->arena, l->diags, doc) : given_names(l, c);
     return c->series;
 }
 

@@ -64,10 +64,49 @@ static const char *path_hint(const char *written, const struct named_path *read)
     return is_missed && written[0] != '/' ? "paths are relative to the scenario's folder" : NULL;
 }
 
-const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns)
+/* `written` is NAME, NAMESPACE/NAME or NAME.NAMESPACE. */
+static bool may_be_named(const struct object *o, const char *written)
+{
+    const char *slash = strchr(written, '/'), *name = slash ? slash + 1 : written;
+
+    return starts_with(name, o->name) && strchr(".", name[strlen(o->name)]);
+}
+
+static bool gives_new_canary(const struct loader *l, const char *name)
+{
+    const struct named_source *sources = l->sources.items;
+    const struct named_path *given = l->given.path;
+    struct object_walk w = objects_walk(&given->objects, (struct object_query){.kind = "Canary"});
+
+    for (const struct object *o; (o = objects_next(&w)) != NULL;) {
+        bool fits = !name || may_be_named(o, name);
+
+        for (size_t i = 0; fits && !name && i < l->sources.count; i++)
+            fits = !named_path_has_file(sources[i].path, given->ids[o->file_number]);
+        if (fits)
+            return true;
+    }
+    return false;
+}
+
+/*
+ * "-" is the command's manifests. Unless the command names standard input too, that is read only
+ * for a Canary that they lack, because a CI job may leave it open.
+ */
+static struct named_path *read_dash(struct loader *l, const char *ns, const char *name)
+{
+    l->given = (struct named_source){named_paths_read_given(l->paths, GIVEN_MANIFESTS), ns};
+    if (l->given.path &&
+        (named_paths_is_given(l->paths, "-") || (input_is_piped("-") && !gives_new_canary(l, name))))
+        return named_paths_read(l->paths, "-");
+    return l->given.path;
+}
+
+const struct named_source *add_source(struct loader *l, const struct node *path, const char *ns,
+                                      const char *name)
 {
     struct named_source *source = l->sources.items;
-    struct named_path *read;
+    struct named_path *read = NULL;
     const char *word;
     bool is_new = true;
 
@@ -82,7 +121,8 @@ const struct named_source *add_source(struct loader *l, const struct node *path,
         word = path_shorten(l->arena, path_join(l->arena, l->folder, word));
     if (!l->paths)
         l->paths = l->options->paths ? l->options->paths : named_paths_new(l->arena);
-    read = l->paths ? named_paths_read(l->paths, word) : NULL;
+    if (l->paths)
+        read = strcmp(word, "-") == 0 ? read_dash(l, ns, name) : named_paths_read(l->paths, word);
     if (!read || read->problem)
         field_error(&l->r, path, path_hint(path->text, read), "%s",
                     read ? read->problem : "out of memory");
@@ -177,12 +217,34 @@ void take_nearest(struct loader *l, const struct canary_draft *c, const char *ki
 {
     const struct named_source *sources = l->sources.items;
 
-    for (size_t i = 0; c->document < l->filed.count && i < l->sources.count; i++) {
+    for (size_t i = 0; c->document < l->filed.count && i <= l->sources.count; i++) {
+        const struct named_source *source = i < l->sources.count ? &sources[i] : &l->given;
         struct object_query q = {.kind = kind, .name = name, .ns = ns};
 
-        take_match(l, c, &sources[i], q);
+        if (!source->path)
+            continue;
+        take_match(l, c, source, q);
         q.ns = NAMESPACE_UNSTATED;
-        if (is_same_text(ns, or_default(sources[i].ns, "default")))
-            take_match(l, c, &sources[i], q);
+        if (is_same_text(ns, or_default(source->ns, "default")))
+            take_match(l, c, source, q);
     }
+}
+
+const struct document *given_series(struct loader *l, const struct canary_draft *c)
+{
+    struct named_paths *paths = c->document < l->filed.count ? l->options->paths : NULL;
+    const struct named_path *given = paths ? named_paths_read_given(paths, GIVEN_SERIES) : NULL;
+    struct object_query q = {
+        .kind = KNOWN_SERIES_KIND, .name = c->spec->target_name, .ns = c->spec->ns};
+    const struct object *o;
+
+    if (!given || given->objects.count == 0)
+        return NULL;
+    q.from = &l->filed.items[c->document];
+    o = objects_find(&given->objects, q).object;
+    q.ns = NAMESPACE_UNSTATED;
+    o = o ? o : objects_find(&given->objects, q).object;
+    if (o)
+        named_paths_use_series(paths, o->summary);
+    return o ? o->summary : NULL;
 }

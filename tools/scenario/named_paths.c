@@ -6,6 +6,7 @@
 #include "engine/hash.h"
 #include "tools/paths/find.h"
 #include "tools/paths/kustomizations.h"
+#include "tools/scenario/draft.h"
 #include "tools/scenario/objects.h"
 
 enum { BUCKETS = 256 };
@@ -22,6 +23,8 @@ struct named_paths {
     struct named_path *buckets[BUCKETS];
     struct left_outs left_out;
     struct used_series *used;
+    struct grow given; /* const char *: the command's own files */
+    struct named_path *given_parts[GIVEN_PARTS];
 };
 
 static void release(void *paths)
@@ -47,15 +50,24 @@ struct named_paths *named_paths_new(struct arena *arena)
 struct filing {
     struct named_path *path;
     const struct file_home *home;
+    const enum given_part *part; /* NULL if a scenario has named the path */
 };
+
+static bool is_in_part(const struct document *doc, enum given_part part)
+{
+    return (strcmp(document_kind(doc), KNOWN_SERIES_KIND) == 0) == (part == GIVEN_SERIES);
+}
 
 static void file_object(void *ctx, const struct document *doc)
 {
     const struct filing *f = ctx;
     struct objects *all = &f->path->objects;
-    struct document *copy = arena_alloc(all->arena, sizeof *copy);
+    struct document *copy;
     struct object *o;
 
+    if (f->part && !is_in_part(doc, *f->part))
+        return;
+    copy = arena_alloc(all->arena, sizeof *copy);
     manifest_settle(all->arena, doc->root, f->home, NULL);
     if (!copy || !manifest_add_at(all, doc, f->home))
         return;
@@ -67,11 +79,15 @@ static void file_object(void *ctx, const struct document *doc)
         o->ns = NAMESPACE_UNSTATED;
 }
 
-/* A folder also holds other scenarios, and files of other programs, which need not be YAML. */
-static void read_file(struct named_path *p, struct inputs *in, const char *path)
+/*
+ * A folder also holds other scenarios, and files of other programs, which need not be YAML. The
+ * command reports the mistakes of its own files.
+ */
+static void read_file(struct named_path *p, struct inputs *in, const char *path,
+                      const enum given_part *part)
 {
     struct arena *arena = p->objects.arena;
-    const bool is_named = strcmp(path, p->word) == 0;
+    const bool is_named = !part && strcmp(path, p->word) == 0;
     struct file_home home = {.place = ""};
     struct documents docs = {0};
     const char *bytes = NULL;
@@ -91,11 +107,28 @@ static void read_file(struct named_path *p, struct inputs *in, const char *path)
     diags_init(&said, arena);
     rc = node_parse_all(arena, &said, path, bytes, len, NULL, &docs);
     is_meant = is_named || (rc == 0 ? !scenario_root(&docs) : strstr(bytes, "flagger.app") != NULL);
-    for (size_t i = 0; is_meant && i < said.count; i++)
+    for (size_t i = 0; is_meant && !part && i < said.count; i++)
         diags_add(&p->diags, &said.items[i]);
     for (size_t i = 0; is_meant && rc == 0 && i < docs.count; i++)
-        document_each_object(docs.items[i], file_object, &(struct filing){p, &home});
+        document_each_object(docs.items[i], file_object, &(struct filing){p, &home, part});
     diags_release(&said);
+}
+
+static void read_files(struct named_path *p, struct inputs *in, const enum given_part *part)
+{
+    struct arena *arena = p->objects.arena;
+
+    p->ids = arena_alloc(arena, (in->count + 1) * sizeof *p->ids);
+    for (size_t i = 0; p->ids && i < in->count; i++) {
+        const char *path = arena_strdup(arena, in->items[i]);
+        const struct input_id id = input_id_of(in->items[i]);
+
+        if (!path || named_path_has_file(p, id))
+            continue;
+        p->ids[p->id_count++] = id;
+        read_file(p, in, path, part);
+    }
+    (void)objects_index(&p->objects);
 }
 
 static void read_path(struct named_paths *all, struct named_path *p)
@@ -104,17 +137,7 @@ static void read_path(struct named_paths *all, struct named_path *p)
     struct inputs in = {.talk = &talk};
 
     inputs_find(&in, &p->word, 1);
-    p->ids = arena_alloc(all->arena, (in.count + 1) * sizeof *p->ids);
-    for (size_t i = 0; p->ids && i < in.count; i++) {
-        const char *path = arena_strdup(all->arena, in.items[i]);
-        const struct input_id id = input_id_of(in.items[i]);
-
-        if (!path || named_path_has_file(p, id))
-            continue;
-        p->ids[p->id_count++] = id;
-        read_file(p, &in, path);
-    }
-    (void)objects_index(&p->objects);
+    read_files(p, &in, NULL);
     for (const struct left_out *item = in.left_out.first; item; item = item->next)
         left_outs_add(&all->left_out, *item);
     if (p->objects.count == 0)
@@ -154,6 +177,65 @@ struct named_path *named_paths_read(struct named_paths *all, const char *word)
     (void)pthread_mutex_unlock(&all->lock);
     return p;
 }
+
+/* ---- the command's own files ---- */
+
+void named_paths_give(struct named_paths *all, const char *file)
+{
+    const char *copy = all ? arena_strdup(all->arena, file) : NULL;
+    const char **slot = copy ? (const char **)grow_add(all->arena, &all->given, sizeof *slot) : NULL;
+
+    if (slot)
+        *slot = copy;
+}
+
+bool named_paths_is_given(const struct named_paths *all, const char *file)
+{
+    const char *const *files = (const char *const *)all->given.items;
+
+    for (size_t i = 0; i < all->given.count; i++)
+        if (strcmp(files[i], file) == 0)
+            return true;
+    return false;
+}
+
+static struct named_path *read_given(struct named_paths *all, enum given_part part)
+{
+    const char *const *files = (const char *const *)all->given.items;
+    const char **wanted =
+        (const char **)arena_alloc(all->arena, (all->given.count + 1) * sizeof *wanted);
+    struct named_path *p = arena_alloc(all->arena, sizeof *p);
+    struct strbuf told_before = STRBUF_INIT;
+    struct inputs in = {.talk = &told_before};
+    size_t count = 0;
+
+    if (!wanted || !p)
+        return NULL;
+    *p = (struct named_path){.word = "-", .objects.arena = all->arena};
+    diags_init(&p->diags, all->arena);
+    for (size_t i = 0; i < all->given.count; i++)
+        if (input_contains(files[i], part == GIVEN_SERIES ? KNOWN_SERIES_KIND : "apiVersion"))
+            wanted[count++] = files[i];
+    inputs_find(&in, wanted, count);
+    read_files(p, &in, &part);
+    inputs_release(&in);
+    strbuf_release(&told_before);
+    return p;
+}
+
+struct named_path *named_paths_read_given(struct named_paths *all, enum given_part part)
+{
+    struct named_path *p;
+
+    (void)pthread_mutex_lock(&all->lock);
+    if (!all->given_parts[part])
+        all->given_parts[part] = read_given(all, part);
+    p = arena_failed(all->arena) ? NULL : all->given_parts[part];
+    (void)pthread_mutex_unlock(&all->lock);
+    return p;
+}
+
+/* ---- what the scenarios have used ---- */
 
 bool named_path_has_file(const struct named_path *p, struct input_id file)
 {

@@ -29,6 +29,13 @@ struct named_paths;
 struct named_paths *named_paths_new(struct arena *arena);
 /* Returns NULL when memory is out. */
 struct named_path *named_paths_read(struct named_paths *all, const char *word);
+/* Name one of the command's own files. Call it before the first scenario is read. */
+void named_paths_give(struct named_paths *all, const char *file);
+bool named_paths_is_given(const struct named_paths *all, const char *file);
+/* The objects of those files, in two parts, so that a search for a MetricSeries parses little. */
+enum given_part { GIVEN_MANIFESTS, GIVEN_SERIES, GIVEN_PARTS };
+/* Returns NULL when memory is out. */
+struct named_path *named_paths_read_given(struct named_paths *all, enum given_part part);
 bool named_path_has_file(const struct named_path *p, struct input_id file);
 /* Remember that a scenario takes the names of its series from this MetricSeries. */
 void named_paths_use_series(struct named_paths *all, const struct document *series);

@@ -4,6 +4,7 @@
 #include "adapters/base/pattern.h"
 #include "adapters/base/workers.h"
 #include "tools/files/scenario_inputs.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 #include "tools/suite/search.h"
 
@@ -68,6 +69,7 @@ static void add_scenarios(struct search *x)
         if (kind == INPUT_LIST)
             leave_list_out(x, path);
         x->others[x->other_count++] = path;
+        named_paths_give(s->options.paths, path);
         x->reads_canaries = x->reads_canaries || kind == INPUT_CANARIES;
         s->left_out += kind != INPUT_CANARIES && kind != INPUT_LIST;
     }

@@ -64,6 +64,22 @@ static const char *read_question(struct playing *p, const cJSON *body)
 
 /* ---- the answer ---- */
 
+static bool is_taken_from(const struct playing *p, const struct ui_file *f)
+{
+    return p->file ? is_same_text(p->file, f->name) : is_same_text(p->yaml, f->yaml);
+}
+
+/* The namespace of objects that name none, or NULL. */
+static const char *namespace_of(const struct playing *p)
+{
+    const char *ns = p->options ? p->options->ns : NULL;
+
+    for (size_t i = 0; p->options && i < p->options->file_count; i++)
+        if (p->options->files[i].ns && is_taken_from(p, &p->options->files[i]))
+            ns = p->options->files[i].ns;
+    return is_same_text(ns, "default") ? NULL : ns;
+}
+
 /* Once the objects of other files are edited, the text differs from those files, and stands alone.
  */
 static const struct ui_file *file_of(const struct playing *p)
@@ -71,8 +87,7 @@ static const struct ui_file *file_of(const struct playing *p)
     for (size_t i = 0; p->options && p->options->checked && i < p->options->file_count; i++) {
         const struct ui_file *f = &p->options->files[i];
 
-        if (f->companions && ends_with(p->yaml, f->companions) &&
-            (p->file ? is_same_text(p->file, f->name) : is_same_text(p->yaml, f->yaml)))
+        if (f->companions && ends_with(p->yaml, f->companions) && is_taken_from(p, f))
             return f;
     }
     return NULL;
@@ -109,7 +124,7 @@ static void add_findings(struct strbuf *out, const struct playing *p)
     check_free(check);
 }
 
-static int parse_all(struct arena *arena, struct diags *diags, const char *yaml,
+static int parse_all(struct arena *arena, struct diags *diags, const char *yaml, const char *ns,
                      struct manifests *ret_all)
 {
     const struct node_limits limits = {.nodes_max = NODES_MAX};
@@ -117,9 +132,13 @@ static int parse_all(struct arena *arena, struct diags *diags, const char *yaml,
     int rc = node_parse_all(arena, diags, PLAY_FILE, yaml, strlen(yaml), &limits, &docs);
 
     *ret_all = (struct manifests){.arena = arena, .items = docs.items, .objects.arena = arena};
-    for (; ret_all->count < docs.count; ret_all->count++)
-        if (!manifest_add(&ret_all->objects, &docs.items[ret_all->count], ""))
+    for (; ret_all->count < docs.count; ret_all->count++) {
+        struct document *doc = &docs.items[ret_all->count];
+
+        manifest_settle(arena, doc->root, &(struct file_home){.place = ""}, ns);
+        if (!manifest_add(&ret_all->objects, doc, ""))
             return -ENOMEM;
+    }
     return rc;
 }
 
@@ -127,7 +146,7 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
                const struct document **ret_canary)
 {
     struct manifests all;
-    int rc = parse_all(arena, diags, yaml, &all);
+    int rc = parse_all(arena, diags, yaml, NULL, &all);
 
     *ret_canary = manifests_canary(&all, NULL, 0);
     return rc;
@@ -160,7 +179,7 @@ static int read_canary(struct playing *p, struct diags *diags)
     struct canary_options options = {.deviations = p->deviations};
     const struct document *doc;
     struct manifests all;
-    int rc = parse_all(p->arena, diags, p->yaml, &all);
+    int rc = parse_all(p->arena, diags, p->yaml, namespace_of(p), &all);
 
     if (rc != 0)
         return rc;

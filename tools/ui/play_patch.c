@@ -26,13 +26,14 @@ static cJSON *policy_of(const cJSON *canary)
                         "spec", build_copy(json_get(canary, "spec")), NULL);
 }
 
-/* What has changed between two Canaries is no patch of either. */
+/* What has changed between two Canaries is no patch of either. -n may complete `b`. */
 static bool is_same_canary(const cJSON *a, const cJSON *b)
 {
     const cJSON *left = json_get(a, "metadata"), *right = json_get(b, "metadata");
 
     return strcmp(json_text(left, "name"), json_text(right, "name")) == 0 &&
-           strcmp(json_text(left, "namespace"), json_text(right, "namespace")) == 0;
+           (!json_str(left, "namespace") ||
+            strcmp(json_text(left, "namespace"), json_text(right, "namespace")) == 0);
 }
 
 void play_patch(struct strbuf *out, struct playing *p)

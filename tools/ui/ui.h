@@ -21,6 +21,7 @@ struct ui_file {
     const char *run;  /* a scenario as it was played, JSON; NULL for a manifest */
     /* The end of `yaml`, which holds objects of other files; NULL if the file has no Canary. */
     const char *companions;
+    const char *ns; /* that -n or a kustomization gives its first Canary; or NULL */
 };
 
 /* All borrowed for the life of the ui. */

@@ -28,7 +28,8 @@ static bool is_scenario(struct arena *arena, const char *path, const char *text,
 }
 
 /* The first Canary of a scenario; the caller's. */
-static cJSON *canary_of(struct arena *arena, const struct scenario_file *file, const char *path)
+static cJSON *canary_of(struct arena *arena, const struct scenario_file *file, const char *path,
+                        struct named_paths *paths)
 {
     struct documents docs = {0};
     struct diags ignored;
@@ -36,7 +37,7 @@ static cJSON *canary_of(struct arena *arena, const struct scenario_file *file, c
 
     diags_init(&ignored, arena);
     if (node_parse_all(arena, &ignored, path, file->source, file->source_len, NULL, &docs) == 0)
-        (void)scenario_objects(arena, &ignored, path, &docs, NULL, &docs);
+        (void)scenario_objects(arena, &ignored, path, &docs, paths, &docs);
     for (size_t i = 0; i < docs.count && !object; i++)
         if (node_is(node_get(docs.items[i].root, "kind"), "Canary"))
             object = node_to_json(docs.items[i].root);
@@ -51,7 +52,7 @@ static int read_scenario(struct arena *arena, const char *path,
     struct strbuf run = STRBUF_INIT, yaml = STRBUF_INIT;
     struct scenario_file file;
     int rc = scenario_file_open(path, options, &file);
-    cJSON *canary = rc == EXIT_YES ? canary_of(arena, &file, path) : NULL;
+    cJSON *canary = rc == EXIT_YES ? canary_of(arena, &file, path, options->paths) : NULL;
 
     if (canary) {
         yaml_write(&yaml, canary);
@@ -145,6 +146,8 @@ static void add_companions(struct arena *arena, struct manifests all, struct ui_
     for (size_t i = 0; (all.from = manifests_canary(&all, NULL, i)) != NULL; i++) {
         if (strcmp(all.from->file, file->name) != 0)
             continue;
+        if (!file->ns)
+            file->ns = arena_strdup(arena, document_namespace(all.from));
         add_templates(&yaml, &all);
         add_workload(&yaml, &all);
     }
@@ -164,7 +167,7 @@ static void ignore_error(void *ctx, const char *file, const char *text)
 int ui_files_read(const struct args *args, const char *const *words, size_t count,
                   struct arena *arena, struct demo *demo, struct ui_options *ret_options)
 {
-    const struct scenario_options options = {0};
+    struct scenario_options options = {.ns = args_get(args, "namespace", NULL)};
     struct inputs in = {.args = args};
     const struct manifests_want want = {.lenient = true, .found = &in, .on_error = ignore_error};
     struct manifests all = {0};
@@ -172,6 +175,7 @@ int ui_files_read(const struct args *args, const char *const *words, size_t coun
     int worst;
 
     inputs_find(&in, words, count);
+    options.paths = named_paths_of(arena, &in);
     files = arena_alloc(arena, (in.count + 1) * sizeof *files);
     worst = in.failed ? EXIT_INPUT : EXIT_YES;
     manifests_read(&all, args, (const char *const *)in.items, in.count, &want);

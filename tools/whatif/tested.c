@@ -9,6 +9,7 @@
 struct passing_scenario {
     const struct passing_scenario *next;
     const char *path;
+    struct named_paths *paths;
     size_t member; /* of the group, which it tests */
     enum scenario_grade grade;
 };
@@ -25,7 +26,7 @@ static struct scenario_options options_for_scenarios(const struct whatif_setup *
     return options;
 }
 
-/* No scenario can refer to a pipe, so the name alone tells a piped Canary. */
+/* A scenario may refer to the file that was piped in, so the name alone tells a piped Canary. */
 static bool is_tested_by(const struct scenario *scenario, const struct document *doc)
 {
     for (uint32_t i = 0; i < scenario->canary_count; i++) {
@@ -40,21 +41,24 @@ static bool is_tested_by(const struct scenario *scenario, const struct document 
     return false;
 }
 
-static void add_if_it_passes(struct whatif_setup *s, const struct args *args, const char *path)
+static void add_if_it_passes(struct whatif_setup *s, const struct args *args,
+                             struct named_paths *paths, const char *path)
 {
-    const struct scenario_options options = options_for_scenarios(s, args);
+    struct scenario_options options = options_for_scenarios(s, args);
     struct strbuf mistakes = STRBUF_INIT;
     struct scenario_file file;
-    const int rc = scenario_file_read(path, &options, &file, &mistakes, false);
+    int rc;
 
+    options.paths = paths;
+    rc = scenario_file_read(path, &options, &file, &mistakes, false);
     for (size_t i = 0; rc == 0 && i <= s->source.other_count; i++) {
         struct passing_scenario *p;
 
         if (!is_tested_by(file.scenario, whatif_member(&s->source, i)->doc))
             continue;
         p = or_abort(arena_alloc(s->arena, sizeof *p));
-        *p = (struct passing_scenario){s->scenarios, or_abort(arena_strdup(s->arena, path)), i,
-                                       suite_scenario_grade(args, &options, path)};
+        *p = (struct passing_scenario){s->scenarios, or_abort(arena_strdup(s->arena, path)), paths,
+                                       i, suite_scenario_grade(args, &options, path)};
         if (p->grade != SCENARIO_FAILS)
             s->scenarios = p;
     }
@@ -66,11 +70,13 @@ void whatif_find_scenarios(struct whatif_setup *s, const struct args *args)
 {
     struct strbuf told_before = STRBUF_INIT;
     struct inputs files = {.talk = &told_before};
+    struct named_paths *paths;
 
     inputs_find(&files, args->values, args->value_count);
+    paths = named_paths_of(s->arena, &files);
     for (size_t i = 0; i < files.count; i++)
         if (input_kind_of(args, files.items[i]) == INPUT_SCENARIO)
-            add_if_it_passes(s, args, files.items[i]);
+            add_if_it_passes(s, args, paths, files.items[i]);
     inputs_release(&files);
     strbuf_release(&told_before);
 }
@@ -83,9 +89,11 @@ static const char *scenario_failure(const struct whatif_setup *s, const struct a
     options.canary = object;
     options.canary_file = whatif_member(&s->source, member)->file;
     options.keeps_expect = true;
-    for (const struct passing_scenario *p = s->scenarios; p; p = p->next)
+    for (const struct passing_scenario *p = s->scenarios; p; p = p->next) {
+        options.paths = p->paths;
         if (p->member == member && suite_scenario_grade(args, &options, p->path) < p->grade)
             return or_abort(arena_printf(s->arena, "the scenario %s", p->path));
+    }
     return NULL;
 }
 

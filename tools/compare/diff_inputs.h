@@ -1,0 +1,33 @@
+/*
+ * tools/compare/diff_inputs.h — the files of `coalmine diff`: its two sides, the objects that both
+ * share, and the scenarios.
+ */
+#ifndef COALMINE_COMPARE_DIFF_INPUTS_H
+#define COALMINE_COMPARE_DIFF_INPUTS_H
+
+#include "tools/files/manifests.h"
+
+enum diff_side { DIFF_BEFORE, DIFF_AFTER, DIFF_SIDES };
+
+struct diff_file {
+    const char *path;
+    bool is_argument; /* otherwise it comes from --scenarios */
+    struct diff_file *next;
+};
+
+/* Begin with {.args, .arena}. It needs no release. */
+struct diff_inputs {
+    const struct args *args;
+    struct arena *arena;
+    struct diff_file *scenarios;           /* files, folders and globs */
+    struct diff_file *shared;              /* files of objects, such as a MetricSeries */
+    struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
+};
+
+/* Sort --scenarios and the arguments after the two sides. Returns 0 or an exit code. */
+int diff_inputs_find(struct diff_inputs *in);
+/* As manifests_read(), for one side and the shared files. `want` has no `ctx` but on_left_out's. */
+void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manifests_want want,
+                      struct manifests *ret);
+
+#endif
