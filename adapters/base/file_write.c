@@ -1,36 +1,147 @@
+/* flock() is not in POSIX, whose locks do not work on a folder. */
+#define _DEFAULT_SOURCE  /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+#define _DARWIN_C_SOURCE /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
 #include "adapters/base/file_write.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-static bool write_all(const char *path, const struct strbuf *text)
+static bool write_all(int fd, const struct strbuf *text)
 {
-    FILE *file = fopen(path, "wb");
-    bool ok = file && fwrite(strbuf_str(text), 1, text->len, file) == text->len;
+    for (size_t done = 0; done < text->len;) {
+        const ssize_t count = write(fd, text->data + done, text->len - done);
 
-    return file && fclose(file) == 0 && ok;
+        if (count < 0 && errno != EINTR)
+            return false;
+        done += count > 0 ? (size_t)count : 0;
+    }
+    return true;
 }
 
-bool file_write(const char *path, const struct strbuf *text)
+/* Returns `ok`, unless closing fails. The first errno stays. */
+static bool close_after(int fd, bool ok)
 {
-    struct strbuf temporary = STRBUF_INIT;
-    struct stat found;
+    const int error = errno;
+    const bool closed = fd >= 0 && close(fd) == 0;
+
+    if (!ok)
+        errno = error;
+    return ok && closed;
+}
+
+/* Only root may give a file away, but the group may still be one of ours. */
+static bool keep_attributes(int fd, const struct stat *old)
+{
+    mode_t mode = old->st_mode & 07777;
+
+    if (fchown(fd, old->st_uid, old->st_gid) != 0) {
+        mode &= (mode_t)~S_ISUID;
+        if (fchown(fd, (uid_t)-1, old->st_gid) != 0)
+            mode &= (mode_t)~S_ISGID;
+    }
+    return fchmod(fd, mode) == 0 || errno == EPERM || errno == ENOTSUP; /* as on FAT */
+}
+
+/* `old` is NULL for a new file. The copy of a private file is private from its first byte. */
+static bool write_copy(const char *path, const struct stat *old, const struct strbuf *text)
+{
+    int fd;
+
+    (void)unlink(path); /* left by a killed process that had our id */
+    fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, old ? 0600 : 0666);
+    return close_after(fd, fd >= 0 && write_all(fd, text) && (!old || keep_attributes(fd, old)) &&
+                               (fsync(fd) == 0 || errno == EINVAL));
+}
+
+static bool is_as_seen(const char *path, const struct file_seen *seen)
+{
+    FILE *file = fopen(path, "rb");
+    bool same = file ? seen->bytes != NULL : seen->bytes == NULL && errno == ENOENT;
+    size_t at = 0, count = 0;
+    char block[4096];
+
+    for (bool more = file != NULL; more && same; more = count == sizeof block, at += count) {
+        count = fread(block, 1, sizeof block, file);
+        same = count <= seen->len - at && memcmp(block, seen->bytes + at, count) == 0;
+    }
+    if (file)
+        (void)fclose(file);
+    errno = ESTALE;
+    return same && at == seen->len;
+}
+
+/* -1 if it cannot be opened. */
+static int open_folder_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    struct strbuf folder = STRBUF_INIT;
+    int fd;
+
+    strbuf_addf(&folder, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
+    fd = open(strbuf_str(&folder), O_RDONLY | O_CLOEXEC);
+    strbuf_release(&folder);
+    return fd;
+}
+
+/* The lock keeps another command from renaming between our comparison and our rename. */
+static bool put_in_place(const char *copy, const char *path, const struct file_seen *seen)
+{
+    const int folder = open_folder_of(path);
+    bool ok;
+
+    if (folder >= 0 && seen)
+        (void)flock(folder, LOCK_EX); /* some file systems have no locks */
+    ok = (!seen || is_as_seen(path, seen)) && rename(copy, path) == 0;
+    if (ok && folder >= 0)
+        (void)fsync(folder);
+    (void)close_after(folder, ok);
+    return ok;
+}
+
+static bool replace(const char *path, const struct file_seen *seen, const struct strbuf *text)
+{
+    struct strbuf copy = STRBUF_INIT;
+    struct stat old;
+    const bool exists = stat(path, &old) == 0;
     bool ok;
     int error;
 
     /* A rename would replace a device or a pipe, such as /dev/null, with a file. */
-    if (!text->failed && stat(path, &found) == 0 && !S_ISREG(found.st_mode))
-        return write_all(path, text);
-    strbuf_addf(&temporary, "%s.%ld.tmp", path, (long)getpid());
+    if (!text->failed && exists && !S_ISREG(old.st_mode)) {
+        const int fd = open(path, O_WRONLY | O_CLOEXEC);
+
+        return close_after(fd, fd >= 0 && write_all(fd, text));
+    }
+    strbuf_addf(&copy, "%s.%ld.tmp", path, (long)getpid());
     errno = ENOMEM;
-    ok = !text->failed && !temporary.failed && write_all(strbuf_str(&temporary), text) &&
-         rename(strbuf_str(&temporary), path) == 0;
+    ok = !text->failed && !copy.failed && write_copy(copy.data, exists ? &old : NULL, text) &&
+         put_in_place(copy.data, path, seen);
     error = errno;
     if (!ok)
-        remove(strbuf_str(&temporary));
-    strbuf_release(&temporary);
+        (void)unlink(strbuf_str(&copy));
+    strbuf_release(&copy);
     errno = error;
     return ok;
+}
+
+bool file_write(const char *path, const struct strbuf *text)
+{
+    return replace(path, NULL, text);
+}
+
+bool file_rewrite(const char *path, struct file_seen seen, const struct strbuf *text)
+{
+    return replace(path, &seen, text);
+}
+
+const char *file_write_problem(int error)
+{
+    return error == ESTALE ? "it has changed since it was read, so it is not replaced; run the "
+                             "command again"
+                           : strerror(error);
 }

@@ -199,18 +199,20 @@ static void write_json(struct strbuf *out, const struct answer_of_tune *a)
     strbuf_adds(out, "}\n");
 }
 
-/* The file keeps its permissions. A link would be replaced by a copy, so it is refused. */
+/* A link would be replaced by a copy, so it is refused. */
 static int write_file(const struct answer_of_tune *a)
 {
-    const char *path = a->setup->source.doc->file;
+    const struct document *doc = a->setup->source.doc;
+    const char *path = doc->file;
     struct stat st;
 
     if (a->diff.len == 0)
         return tell(EXIT_INPUT, "--write: nothing was written");
     if (strcmp(path, "-") == 0 || lstat(path, &st) != 0 || !S_ISREG(st.st_mode))
         return tell(EXIT_INPUT, "--write: the Canary is not in a regular file; apply the diff");
-    if (!file_write(path, &a->file) || chmod(path, st.st_mode & 0777) != 0)
-        return tell(EXIT_WORLD, arena_printf(a->setup->arena, "%s: %s", path, strerror(errno)));
+    if (!file_rewrite(path, (struct file_seen){doc->source, doc->source_len}, &a->file))
+        return tell(EXIT_WORLD,
+                    arena_printf(a->setup->arena, "%s: %s", path, file_write_problem(errno)));
     return tell(0, arena_printf(a->setup->arena, "%s is changed", path));
 }
 

@@ -76,8 +76,8 @@ void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenar
     if (old || scenario->golden)
         c->idle = NULL; /* the trace is what it expects */
     if (s->update && (old || scenario->golden)) {
-        if (!file_write(path, &trace->lines)) {
-            strbuf_addf(&c->report, "  %s: %s\n", path, strerror(errno));
+        if (!file_rewrite(path, (struct file_seen){old, len}, &trace->lines)) {
+            strbuf_addf(&c->report, "  %s: %s\n", path, file_write_problem(errno));
             c->outcome = CASE_BROKEN;
         }
     } else if (!old && scenario->golden) {
