@@ -57,6 +57,13 @@ struct flight {
 
 /* ---- opening ---- */
 
+/* Another operator may have written since we did: the one that held the Lease before. */
+static bool begin_writing(struct flight *f)
+{
+    return sqlite3_exec(f->db, "BEGIN IMMEDIATE", NULL, NULL, NULL) == SQLITE_OK &&
+           sealer_restore(f->sealer);
+}
+
 static int put_process(struct flight *f, const struct flight_process *p)
 {
     static const char sql[] = "INSERT INTO processes (began_ms, version, identity, profile, "
@@ -163,9 +170,13 @@ static int open_file(struct flight *f, const struct flight_options *o,
     if ((rc = flight_complete(f->db, o->path, reterr, reterr_size)) != 0)
         return rc;
     f->sealer = sealer_new(f->db);
-    if (f->sealer == NULL || load_specs(f) != 0 || prepare(f) != 0 || put_process(f, process) != 0)
-        return flight_fail(f->db, -EIO, o->path, NULL, reterr, reterr_size);
-    return 0;
+    if (f->sealer && begin_writing(f) && load_specs(f) == 0 && prepare(f) == 0 &&
+        put_process(f, process) == 0 &&
+        sqlite3_exec(f->db, "COMMIT", NULL, NULL, NULL) == SQLITE_OK)
+        return 0;
+    rc = flight_fail(f->db, -EIO, o->path, NULL, reterr, reterr_size);
+    sqlite3_exec(f->db, "ROLLBACK", NULL, NULL, NULL);
+    return rc;
 }
 
 /* ---- writing, in the thread ---- */
@@ -200,7 +211,8 @@ static bool write_tick(struct flight *f, const struct flight_tick *t, uint64_t *
     if (!sql_run(f->put_tick))
         return false;
     if (sqlite3_changes(f->db) != 1) {
-        ++*ret_skipped; /* its spec was in a transaction that failed */
+        ++*ret_skipped; /* its spec was in a transaction that failed, or another operator removed it
+                         */
         return true;
     }
     tick = sqlite3_last_insert_rowid(f->db);
@@ -313,7 +325,7 @@ static void write_batch(struct flight *f, struct flight_tick *batch)
 {
     uint64_t count = 0, skipped = 0, bytes;
     int64_t newest_ms = 0;
-    bool ok = sqlite3_exec(f->db, "BEGIN IMMEDIATE", NULL, NULL, NULL) == SQLITE_OK;
+    bool ok = begin_writing(f);
     size_t waited = 0;
     char why[200] = "";
 
@@ -328,7 +340,6 @@ static void write_batch(struct flight *f, struct flight_tick *batch)
     if (!ok) {
         snprintf(why, sizeof(why), "%s", sqlite3_errmsg(f->db));
         sqlite3_exec(f->db, "ROLLBACK", NULL, NULL, NULL);
-        (void)sealer_restore(f->sealer);
     }
     bytes = bytes_used(f->db);
     pthread_mutex_lock(&f->lock);
@@ -337,6 +348,7 @@ static void write_batch(struct flight *f, struct flight_tick *batch)
     if (ok) {
         f->counts.ticks += count - skipped;
         f->counts.dropped += skipped;
+        f->specs_lost |= skipped > 0;
     } else {
         f->specs_lost = true;
         f->counts.dropped += count;

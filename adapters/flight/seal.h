@@ -34,7 +34,7 @@ int seal_row(struct sealer *s, enum chain chain, int64_t row, const char *before
 bool sealer_add(struct sealer *s, enum chain chain, int64_t row);
 /* All of the transaction has been sealed: write where the chains end. */
 bool sealer_commit(struct sealer *s);
-/* It was rolled back: go on from what stands in the file. False when that cannot be read. */
+/* A transaction has begun: go on from what stands in the file. False when that cannot be read. */
 bool sealer_restore(struct sealer *s);
 /* The rows up to this one go. */
 bool sealer_trim(struct sealer *s, enum chain chain, int64_t row);

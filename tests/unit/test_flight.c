@@ -48,6 +48,53 @@ START_TEST(a_dry_run_records_the_same_way)
 }
 END_TEST
 
+static void record_one_tick(struct flight *f)
+{
+    char hash[20];
+    const struct flight_head head = {"test", "podinfo", hash, "{}", "analysis", "", 1000, "{}"};
+    const struct timespec pause = {.tv_nsec = 5000000};
+    struct flight_counts before, now;
+
+    snprintf(hash, sizeof hash, "%016llx", (unsigned long long)text_revision(head.spec));
+    flight_counts(f, &before);
+    flight_aside(f, &(struct flight_note){"test", "podinfo", 1000, "{}", "{}", NULL});
+    flight_end(f, flight_begin(f, &head), "{}");
+    do {
+        nanosleep(&pause, NULL);
+        flight_counts(f, &now);
+    } while (now.ticks + now.dropped == before.ticks + before.dropped);
+}
+
+static void refuse_broken(void *ctx, const char *what)
+{
+    (void)ctx;
+    ck_abort_msg("%s", what);
+}
+
+/* The standby opens the file long before it writes, and the first leader may lead again. */
+START_TEST(a_change_of_leader_keeps_the_chain_whole)
+{
+    const struct flight_options options = {.path = path};
+    const struct flight_process process = {0};
+    struct flight *operators[2];
+    struct seal_report report;
+    char error[300];
+    sqlite3 *db;
+
+    for (int i = 0; i < 2; i++)
+        ck_assert_int_eq(flight_open(&options, &process, &operators[i], error, sizeof error), 0);
+    for (int i = 0; i < 3; i++)
+        record_one_tick(operators[i % 2]);
+    flight_close(operators[0]);
+    record_one_tick(operators[1]);
+    flight_close(operators[1]);
+    ck_assert_int_eq(flight_open_read(path, &db, error, sizeof error), 0);
+    ck_assert_int_eq(seals_verify(db, refuse_broken, NULL, &report, error, sizeof error), 0);
+    ck_assert_uint_eq(report.ticks, 4);
+    sqlite3_close(db);
+}
+END_TEST
+
 static void patch_later(const char *json, int64_t ms)
 {
     w.later_path = "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo";
@@ -737,6 +784,7 @@ static const struct test tests[] = {
     GROUP("flights", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_TIMES(every_tick_is_decided_the_same_again, 4),
     TEST(a_dry_run_records_the_same_way),
+    TEST(a_change_of_leader_keeps_the_chain_whole),
     TEST(an_edited_spec_is_kept_beside_the_first),
     TEST(an_answer_that_is_no_text_is_decided_the_same_again),
     TEST_TIMES(judged_answers_are_recorded_whole, 2),

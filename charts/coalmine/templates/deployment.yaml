@@ -16,7 +16,9 @@ metadata:
   {{- end }}
 spec:
   replicas: {{ include "coalmine.replicas" . }}
-  {{- if include "coalmine.elects" . }}
+  {{- /* A second pod could not mount a ReadWriteOnce claim on another node, and the upgrade would hang. */}}
+  {{- $claims := and .Values.record.enabled .Values.record.claim (le (int (include "coalmine.replicas" .)) 1) }}
+  {{- if and (include "coalmine.elects" .) (not $claims) }}
   {{- /* Written out, because server-side apply never removes defaults, and with them the API server refuses Recreate. */}}
   strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 25%, maxUnavailable: 25%}}
   {{- else }}
