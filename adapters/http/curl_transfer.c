@@ -127,6 +127,59 @@ static curl_socket_t on_open_socket(void *ctx, curlsocktype purpose, struct curl
     return fd;
 }
 
+static bool have_same_part(CURLU *a, CURLU *b, CURLUPart part)
+{
+    char *of_a = NULL, *of_b = NULL;
+    const bool same = curl_url_get(a, part, &of_a, CURLU_DEFAULT_PORT) == CURLUE_OK &&
+                      curl_url_get(b, part, &of_b, CURLU_DEFAULT_PORT) == CURLUE_OK &&
+                      strcasecmp(of_a, of_b) == 0;
+
+    curl_free(of_a);
+    curl_free(of_b);
+    return same;
+}
+
+/* Where redirects have led so far, the caller's; NULL if there was none. */
+static CURLU *redirected_url(const struct transfer *t)
+{
+    char *text = NULL;
+    long count = 0;
+    CURLU *url;
+
+    curl_easy_getinfo(t->easy, CURLINFO_REDIRECT_COUNT, &count);
+    if (count == 0)
+        return NULL;
+    url = curl_url();
+    if (url && curl_easy_getinfo(t->easy, CURLINFO_EFFECTIVE_URL, &text) == CURLE_OK && text)
+        (void)curl_url_set(url, CURLUPART_URL, text, 0); /* an empty one equals no other */
+    return url;
+}
+
+/* The same host and port; or the same host, which has moved from http to https. */
+static bool is_same_server(const struct transfer *t, CURLU *url)
+{
+    if (!have_same_part(t->url, url, CURLUPART_HOST))
+        return false;
+    if (have_same_part(t->url, url, CURLUPART_SCHEME))
+        return have_same_part(t->url, url, CURLUPART_PORT);
+    return strncasecmp(t->req->url, "http:", 5) == 0;
+}
+
+/*
+ * libcurl keeps only Authorization and Cookie from another server, but any header may hold a key.
+ * It reads our list again for each request, and skips an empty line.
+ */
+static void keep_headers_from_others(struct transfer *t)
+{
+    CURLU *url = t->req->follow_redirects ? redirected_url(t) : NULL;
+    const bool is_other = url && !is_same_server(t, url);
+
+    for (struct curl_slist *h = t->headers; h && is_other; h = h->next)
+        if (strncasecmp(h->data, "Content-Type:", 13) != 0 && strcmp(h->data, "Expect:") != 0)
+            h->data[0] = '\0';
+    curl_url_cleanup(url);
+}
+
 /*
  * Right before the request is sent, also on a connection that was kept open: another client with a
  * wider reach may have opened it.
@@ -136,6 +189,7 @@ static int on_about_to_send(void *ctx, char *remote, char *local, int remote_por
     struct transfer *t = ctx;
 
     (void)local_port;
+    keep_headers_from_others(t);
     t->refused = http_request_is_refused(t->options, t->req, remote);
     t->is_own = http_options_is_own(t->options, local, remote, remote_port);
     if (!t->refused && !t->is_own)
@@ -695,21 +749,9 @@ static int take_headers(struct transfer *t, struct http_response *r)
 /* Is the host of the last request another than that of the first? */
 static bool was_sent_elsewhere(const struct transfer *t)
 {
-    char *url = NULL, *asked = NULL, *last = NULL;
-    CURLU *end = NULL;
-    long count = 0;
-    bool other;
+    CURLU *end = redirected_url(t);
+    const bool other = end && !have_same_part(t->url, end, CURLUPART_HOST);
 
-    curl_easy_getinfo(t->easy, CURLINFO_REDIRECT_COUNT, &count);
-    if (count > 0 && curl_easy_getinfo(t->easy, CURLINFO_EFFECTIVE_URL, &url) == CURLE_OK && url)
-        end = curl_url();
-    if (end && curl_url_set(end, CURLUPART_URL, url, 0) == CURLUE_OK) {
-        asked = transfer_url_part(t->url, CURLUPART_HOST);
-        last = transfer_url_part(end, CURLUPART_HOST);
-    }
-    other = asked && last && strcasecmp(asked, last) != 0;
-    curl_free(asked);
-    curl_free(last);
     curl_url_cleanup(end);
     return other;
 }

@@ -243,6 +243,12 @@ static void echo(void *ctx, struct server_call *c)
     } else if (strcmp(path, "/redirect") == 0) {
         call_add_header(c, "Location", "/teapot");
         call_answer(c, 302, NULL, "", 0);
+    } else if (strcmp(path, "/key") == 0) {
+        const char *key = call_header(c, "DD-API-KEY");
+        call_answer(c, 200, "text/plain", key ? key : "absent", key ? strlen(key) : 6);
+    } else if (strcmp(path, "/to") == 0) {
+        call_add_header(c, "Location", call_query(c, "x"));
+        call_answer(c, 307, NULL, "", 0);
     } else if (strcmp(path, "/method") == 0) {
         call_answer(c, 200, "text/plain", call_method(c), strlen(call_method(c)));
     } else if (strcmp(path, "/query") == 0) {
@@ -404,6 +410,32 @@ START_TEST(redirects_are_followed_only_when_asked)
     ck_assert_int_eq(r.status, 418);
     ck_assert(r.elsewhere);
     http_response_release(&r);
+}
+END_TEST
+
+START_TEST(a_redirect_to_another_server_gets_no_header)
+{
+    static const struct http_header key = {"DD-API-KEY", "hush"};
+    const struct server_options o = {.address = "127.0.0.1", .handler = echo};
+    struct server *neighbour;
+
+    ck_assert_int_eq(server_start_thread(&o, &neighbour), 0);
+    for (int i = 0; i < 3; i++) { /* the same server, another host, another port */
+        struct http_request req;
+        struct http_response r;
+        char path[64];
+
+        snprintf(path, sizeof path, "/to?x=http://%s:%u/key", i == 1 ? "localhost" : "127.0.0.1",
+                 server_port(i == 2 ? neighbour : server));
+        req = request(NULL, path);
+        req.follow_redirects = true;
+        req.headers = &key;
+        req.header_count = 1;
+        ck_assert_int_eq(client->perform(client->self, &req, &r), 0);
+        ck_assert_str_eq(r.body, i == 0 ? "hush" : "absent");
+        http_response_release(&r);
+    }
+    server_stop(neighbour);
 }
 END_TEST
 
@@ -875,6 +907,7 @@ static const struct test tests[] = {
     TEST(a_body_is_sent_with_its_method_and_type),
     TEST(one_client_serves_many_methods_in_turn),
     TEST(redirects_are_followed_only_when_asked),
+    TEST(a_redirect_to_another_server_gets_no_header),
     TEST(a_redirect_to_another_protocol_is_refused),
     TEST(the_own_port_is_refused_and_its_neighbour_is_not),
     TEST_EACH(no_way_leads_to_a_metadata_service, guarded_cases),
