@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/quote.h"
 #include "engine/plant.h"
 
 #define QPS_DEFAULT 100.0
@@ -51,6 +52,7 @@ struct kube_client {
 struct api_call {
     enum kube_verb verb;
     const struct resource *resource; /* NULL for plain paths */
+    const char *ns, *name;           /* in the path; NULL = it has none */
     const char *method;
     const char *path;
     const char *content_type; /* of the body */
@@ -252,6 +254,19 @@ static void hide_credential(const struct wire *w, struct kube_error *e)
     }
 }
 
+/* The CLI prints these texts as they are. The operator keeps client-go's bytes for its Events. */
+static void make_printable(const struct kube_client *c, const struct wire *w, struct kube_error *e)
+{
+    struct strbuf line = STRBUF_INIT;
+
+    hide_credential(w, e);
+    if (!kube_config_is_as_kubectl(c->config))
+        return;
+    quote_line(&line, e->message);
+    (void)snprintf(e->message, sizeof e->message, "%s", strbuf_str(&line));
+    strbuf_release(&line);
+}
+
 static void note_unauthorized(struct kube_client *c, const struct wire *w, struct kube_error *e)
 {
     const char *hint = kube_config_unauthorized_hint(c->config);
@@ -348,7 +363,7 @@ static int send_once(struct kube_client *c, const struct api_call *call, struct 
             note_unauthorized(c, &w, reterr);
     }
     if (r != 0)
-        hide_credential(&w, reterr);
+        make_printable(c, &w, reterr);
 out:
     wire_release(&w);
     return r;
@@ -455,6 +470,37 @@ static int parse_object(const struct api_call *call, const struct http_response 
     return 0;
 }
 
+/* As client-go: the server decodes a path before it splits it, so escapes cannot protect these. */
+static const char *flaw_of_segment(const char *name)
+{
+    if (name == NULL)
+        return NULL;
+    if (strcmp(name, ".") == 0)
+        return "may not be '.'";
+    if (strcmp(name, "..") == 0)
+        return "may not be '..'";
+    if (strchr(name, '/'))
+        return "may not contain '/'";
+    return strchr(name, '%') ? "may not contain '%'" : NULL;
+}
+
+/* 0, or the error if a name could lead the call to another object. */
+static int check_names(const struct api_call *call, struct kube_error *reterr)
+{
+    const char *ns = call->resource && !call->resource->cluster_scoped ? call->ns : NULL;
+    const char *of_ns = flaw_of_segment(ns), *of_name = flaw_of_segment(call->name);
+    char text[400];
+
+    if (call->writes && call->name && *call->name == '\0')
+        return fail(reterr, KUBE_BAD_REQUEST, 0, "resource name may not be empty");
+    if (of_ns == NULL && of_name == NULL)
+        return 0;
+    (void)snprintf(text, sizeof text, "invalid %s \"%.253s\": [%s]",
+                   of_ns ? "namespace" : "resource name", of_ns ? ns : call->name,
+                   of_ns ? of_ns : of_name);
+    return fail(reterr, KUBE_BAD_REQUEST, 0, text);
+}
+
 /* Send, and read the answer. Takes over `path` and call->body. */
 static int run(struct kube_client *c, struct api_call *call, struct strbuf *path,
                cJSON **ret_object, struct kube_error *reterr)
@@ -468,7 +514,7 @@ static int run(struct kube_client *c, struct api_call *call, struct strbuf *path
         kube_path_add_query(path, "dryRun", "All");
     if (path->failed) {
         r = fail(reterr, KUBE_TRANSPORT, -ENOMEM, "out of memory");
-    } else {
+    } else if ((r = check_names(call, reterr)) == 0) {
         call->path = path->data;
         r = send_call(c, call, &resp, reterr);
     }
@@ -500,7 +546,8 @@ int kube_get_path(struct kube_client *c, const char *path, cJSON **ret_object,
 int kube_get(struct kube_client *c, const struct resource *r, const char *ns, const char *name,
              cJSON **ret_object, struct kube_error *reterr)
 {
-    struct api_call call = {.verb = KUBE_GET, .resource = r, .method = "GET"};
+    struct api_call call = {
+        .verb = KUBE_GET, .resource = r, .ns = ns, .name = name, .method = "GET"};
     struct strbuf path = STRBUF_INIT;
 
     kube_path(&path, r, ns, name, NULL);
@@ -571,6 +618,7 @@ static int list_page(struct kube_client *c, const struct resource *r, const char
     for (;; o->page_size = (o->page_size + 3) / 4) {
         struct api_call call = {.verb = KUBE_LIST,
                                 .resource = r,
+                                .ns = ns,
                                 .method = "GET",
                                 .accept = o->metadata_only ? ACCEPT_METADATA_LIST : NULL,
                                 .is_divisible = o->page_size > 1};
@@ -679,7 +727,7 @@ int kube_stream(struct kube_client *c, const struct resource *r, const char *pat
             note_unauthorized(c, &w, reterr);
     }
     if (result != 0)
-        hide_credential(&w, reterr);
+        make_printable(c, &w, reterr);
     if (result != -ECANCELED)
         tell_sight(c, r, result == 0);
     stream->unpinged = resp.unpinged;
@@ -706,8 +754,9 @@ static int write_object(struct kube_client *c, struct api_call call, const char 
     call.body = json_print(object);
     if (!call.body)
         return fail(reterr, KUBE_TRANSPORT, -ENOMEM, "out of memory");
-    kube_path(&path, call.resource, json_str(meta, "namespace"),
-              call.verb == KUBE_CREATE ? NULL : name, subresource);
+    call.ns = json_str(meta, "namespace");
+    call.name = call.verb == KUBE_CREATE ? NULL : name;
+    kube_path(&path, call.resource, call.ns, call.name, subresource);
     return run(c, &call, &path, ret_object, reterr);
 }
 
@@ -785,6 +834,8 @@ int kube_patch_with(struct kube_client *c, const struct resource *r, const char 
                                         "application/strategic-merge-patch+json"};
     struct api_call call = {.verb = KUBE_PATCH,
                             .resource = r,
+                            .ns = ns,
+                            .name = name,
                             .method = "PATCH",
                             .content_type = types[options->kind],
                             .dry_run = options->dry_run,
@@ -806,6 +857,8 @@ int kube_delete(struct kube_client *c, const struct resource *r, const char *ns,
 {
     struct api_call call = {.verb = KUBE_DELETE,
                             .resource = r,
+                            .ns = ns,
+                            .name = name,
                             .method = "DELETE",
                             .content_type = "application/json",
                             .writes = true};

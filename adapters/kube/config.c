@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 
 #include "adapters/base/arena.h"
@@ -23,10 +24,11 @@
 struct kube_config {
     struct arena *arena;
     const char *server, *ns, *proxy_url, *context;
-    bool in_cluster;
+    bool in_cluster, as_kubectl;
     struct http_tls tls;
     const char *token, *token_file;
     bool is_id_token;
+    bool withholds; /* the user's credentials, because the server has no TLS */
     const char *username, *password;
     struct impersonation as;
     struct exec_plugin *exec; /* NULL = none */
@@ -432,6 +434,14 @@ static bool is_given(const struct node *n)
     return n && n->kind != NODE_NULL;
 }
 
+/* kubectl reads a user's credentials only for a server with TLS, even if that is on loopback. */
+static bool withholds_credentials(const struct loader *l)
+{
+    const char *server = l->source->master ? l->source->master : l->config->server;
+
+    return l->source->as_kubectl && server && strncasecmp(server, "http://", 7) == 0;
+}
+
 static void load_user(struct loader *l, const struct file *f, const struct node *user)
 {
     struct kube_config *c = l->config;
@@ -441,6 +451,9 @@ static void load_user(struct loader *l, const struct file *f, const struct node 
     if (error)
         complain_at(l, f, wrong, NULL,
                     arena_printf(l->diags->arena, "cannot impersonate: %s", error));
+    c->withholds = withholds_credentials(l);
+    if (c->withholds)
+        return;
     c->tls.cert_pem = pem_of(l, f, user, "client-certificate-data");
     if (!c->tls.cert_pem)
         c->tls.cert_file = path_of(l, f, user, "client-certificate");
@@ -609,6 +622,7 @@ int kube_config_load(const struct kube_config_source *source, struct diags *diag
         free(l);
         return -ENOMEM;
     }
+    l->config->as_kubectl = source->as_kubectl;
     r = load(l);
     if (r == 0 && arena_failed(l->config->arena))
         r = -ENOMEM;
@@ -670,6 +684,8 @@ const struct impersonation *kube_config_impersonation(const struct kube_config *
 
 const char *kube_config_unauthorized_hint(const struct kube_config *c)
 {
+    if (c->withholds)
+        return "as kubectl, the CLI sends no credentials to a server with http://";
     return c->is_id_token ? "the kubeconfig's id-token may have expired; " REFRESH_HINT : NULL;
 }
 
@@ -681,6 +697,11 @@ const char *kube_config_proxy_url(const struct kube_config *c)
 bool kube_config_is_in_cluster(const struct kube_config *c)
 {
     return c->in_cluster;
+}
+
+bool kube_config_is_as_kubectl(const struct kube_config *c)
+{
+    return c->as_kubectl;
 }
 
 const struct http_tls *kube_config_tls(const struct kube_config *c)

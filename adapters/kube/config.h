@@ -74,6 +74,8 @@ const char *kube_config_unauthorized_hint(const struct kube_config *c);
 const char *kube_config_proxy_url(const struct kube_config *c);
 /* The service account of a pod: its API server is next door, and reached without a proxy. */
 bool kube_config_is_in_cluster(const struct kube_config *c);
+/* Was it loaded with as_kubectl, so for the CLI? */
+bool kube_config_is_as_kubectl(const struct kube_config *c);
 /* Authority, client certificate (an exec plugin's too, once it ran) and server name; lives as long
  * as `c`. */
 const struct http_tls *kube_config_tls(const struct kube_config *c);

@@ -7,6 +7,7 @@
  */
 #include <errno.h>
 #include <string.h>
+#include <strings.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quantity.h"
@@ -60,6 +61,19 @@ static const char *check_reach(const struct metric_provider *p, const char *ns, 
     return provider_check_namespace(p, ns, arena);
 }
 
+/* Is it still one part of a path after the server has decoded it? */
+static bool is_one_segment(const char *escaped)
+{
+    bool has_only_dots = *escaped != '\0';
+
+    for (const char *c = escaped; *c; c += *c == '%' && c[1] && c[2] ? 3 : 1) {
+        if (strncasecmp(c, "%2f", 3) == 0 || strncmp(c, "%25", 3) == 0)
+            return false;
+        has_only_dots &= *c == '.' || strncasecmp(c, "%2e", 3) == 0;
+    }
+    return !has_only_dots;
+}
+
 /* The path at the API server, or NULL with *reterr. */
 static const char *path_of(const struct metric_provider *p, const char *query, struct arena *arena,
                            const char **reterr)
@@ -96,6 +110,11 @@ static const char *path_of(const struct metric_provider *p, const char *query, s
     }
     if (!p->endpoint && (why = check_reach(p, ns, path, arena)) != NULL) {
         *reterr = why;
+        return NULL;
+    }
+    if (!is_one_segment(ns) || !is_one_segment(path)) {
+        *reterr =
+            provider_text(arena, MALFORMED "'%.80s' is not a name", is_one_segment(ns) ? path : ns);
         return NULL;
     }
     strbuf_addf(&b, "/apis/external.metrics.k8s.io/v1beta1/namespaces/%s/%s", ns, path);

@@ -2,6 +2,7 @@
  * client. */
 #include <string.h>
 
+#include "adapters/metrics/printable.h"
 #include "adapters/metrics/provider_int.h"
 #include "engine/num.h"
 
@@ -251,6 +252,17 @@ static void post_if_long(struct http_request *req, struct arena *arena)
     provider_add_header(req, arena, "Content-Type", "application/x-www-form-urlencoded");
 }
 
+/* The caller reads the response, and may print a part of it. */
+static const char *perform_for_cli(const struct metric_provider *p, const struct http_client *http,
+                                   struct http_request *req, struct arena *arena,
+                                   struct http_response *ret_response)
+{
+    const char *why = provider_perform(http, req, arena, ret_response);
+
+    metric_hide_in_refusal(p, ret_response);
+    return metric_printable(p, why, arena);
+}
+
 const char *metric_provider_range_response(const struct metric_provider *p,
                                            const struct http_client *http,
                                            const struct clock *clock, const char *query,
@@ -263,11 +275,11 @@ const char *metric_provider_range_response(const struct metric_provider *p,
 
     memset(ret_response, 0, sizeof *ret_response);
     if (why || p->ops->range_request(&known, query, range, arena, &req) != 0)
-        return why ? why : "out of memory";
+        return why ? metric_printable(p, why, arena) : "out of memory";
     req.timeout_ms = timeout_ms;
     req.body_max = 0; /* the client's own limit */
     post_if_long(&req, arena);
-    return provider_perform(http, &req, arena, ret_response);
+    return perform_for_cli(&known, http, &req, arena, ret_response);
 }
 
 const char *metric_provider_names_response(const struct metric_provider *p,
@@ -281,10 +293,10 @@ const char *metric_provider_names_response(const struct metric_provider *p,
 
     memset(ret_response, 0, sizeof *ret_response);
     if (why || p->ops->names_request(&known, arena, &req) != 0)
-        return why ? why : "out of memory";
+        return why ? metric_printable(p, why, arena) : "out of memory";
     req.timeout_ms = timeout_ms;
     req.body_max = 0;
-    return provider_perform(http, &req, arena, ret_response);
+    return perform_for_cli(&known, http, &req, arena, ret_response);
 }
 
 const char *metric_provider_online(const struct metric_provider *p, const struct http_client *http,

@@ -59,7 +59,7 @@ test_the_sender_need_not_read_the_target() {
     curl -sf -o /dev/null -H 'Content-Type: application/json' "$rbac/rolebindings" -d '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding",
         "metadata": {"name": "steer"}, "subjects": [{"kind": "User", "name": "ann"}], "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "steer"}}'
     jq -n --arg server "$api" '{apiVersion: "v1", kind: "Config", "current-context": "c", clusters: [{name: "c", cluster: {server: $server}}],
-        users: [{name: "ann", user: {token: "ann"}}], contexts: [{name: "c", context: {cluster: "c", user: "ann"}}]}' >ann
+        users: [{name: "ann", user: {as: "ann"}}], contexts: [{name: "c", context: {cluster: "c", user: "ann"}}]}' >ann
     equals "$(curl -s -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ann' "$api/apis/apps/v1/namespaces/default/deployments/narrow")" 403
     deploy narrow shop:2
     exits 0 "$coalmine" promote narrow --wait --kubeconfig ann

@@ -187,7 +187,7 @@ new bob && fail 'bob sees a namespace of others'
 [ $? = 2 ] && grep -q 'must be on loopback' "$dir/out" && ok 'a login is believed on loopback alone' || fail "$(cat "$dir/out")"
 
 # ---- somebody with few rights --------------------------------------------------------------------------------
-sed 's/token: admin/token: bob/' "$dir/kubeconfig" >"$dir/bob"
+sed 's/token: admin/as: bob/' "$dir/kubeconfig" >"$dir/bob"
 "$coalmine" ui --kubeconfig "$dir/bob" --port 0 >"$dir/bobs" 2>"$dir/err" &
 pids+=("$!")
 until_true test -s "$dir/bobs"

@@ -184,6 +184,36 @@ START_TEST(a_redirect_does_not_get_the_token)
 }
 END_TEST
 
+static const char *const no_names[] = {".", "..", "web/proxy/quit", "web%2Fproxy"};
+
+START_TEST(a_name_that_could_lead_elsewhere_is_not_sent)
+{
+    const char *name = no_names[_i];
+    cJSON *object = cJSON_CreateObject();
+
+    start_with(NULL, 0, NULL);
+    json_set_str(json_child_object(object, "metadata"), "name", name);
+    ck_assert_int_eq(kube_get(client, &RESOURCE_SERVICE, "test", name, NULL, &error), -EINVAL);
+    ck_assert_ptr_nonnull(strstr(error.message, "invalid resource name"));
+    ck_assert_int_eq(kube_get(client, &RESOURCE_SERVICE, name, "web", NULL, &error), -EINVAL);
+    ck_assert_ptr_nonnull(strstr(error.message, "invalid namespace"));
+    ck_assert_int_eq(kube_list(client, &RESOURCE_POD, name, NULL, NULL, NULL, NULL, &error),
+                     -EINVAL);
+    ck_assert_int_eq(kube_update(client, &RESOURCE_SERVICE, object, NULL, &error), -EINVAL);
+    ck_assert_int_eq(kube_patch(client, &RESOURCE_SERVICE, "test", name, NULL, KUBE_PATCH_MERGE,
+                                object, NULL, &error),
+                     -EINVAL);
+    ck_assert_int_eq(kube_delete(client, &RESOURCE_POD, "test", name, NULL, NULL, NULL, &error),
+                     -EINVAL);
+    /* That would delete all pods. */
+    ck_assert_int_eq(kube_delete(client, &RESOURCE_POD, "test", "", NULL, NULL, NULL, &error),
+                     -EINVAL);
+    ck_assert_str_eq(s.log, "");
+    json_free(object);
+    finish();
+}
+END_TEST
+
 START_TEST(an_error_does_not_repeat_the_token)
 {
     static const struct script_step steps[] = {
@@ -204,7 +234,7 @@ START_TEST(each_verb_has_its_method_path_and_type)
     cJSON *object = cJSON_CreateObject();
     const struct kube_counts *n;
 
-    json_set_str(json_child_object(object, "metadata"), "namespace", "a/b");
+    json_set_str(json_child_object(object, "metadata"), "namespace", "a?b");
     start_with(steps, COUNT(steps), &(struct kube_client_options){.dry_run = true});
     ck_assert_int_eq(kube_create(client, &RESOURCE_CONFIGMAP, object, NULL, &error), 0);
     ck_assert_int_eq(kube_patch(client, &RESOURCE_CANARY, "test", "x", "status", KUBE_PATCH_MERGE,
@@ -214,10 +244,10 @@ START_TEST(each_verb_has_its_method_path_and_type)
     ck_assert_int_eq(
         kube_delete(client, &RESOURCE_SERVICE, "test", "x", "u-1", "7", "Background", &error), 0);
     ck_assert_str_eq(s.log,
-                     "POST /api/v1/namespaces/a%2Fb/configmaps?dryRun=All "
-                     "{\"metadata\":{\"namespace\":\"a/b\"}}\n"
+                     "POST /api/v1/namespaces/a%3Fb/configmaps?dryRun=All "
+                     "{\"metadata\":{\"namespace\":\"a?b\"}}\n"
                      "PATCH /apis/flagger.app/v1beta1/namespaces/test/canaries/x/status?dryRun=All "
-                     "{\"metadata\":{\"namespace\":\"a/b\"}}\n"
+                     "{\"metadata\":{\"namespace\":\"a?b\"}}\n"
                      "DELETE /api/v1/namespaces/test/services/x?dryRun=All "
                      "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\","
                      "\"preconditions\":{\"uid\":\"u-1\",\"resourceVersion\":\"7\"},"
@@ -707,6 +737,7 @@ static const struct test tests[] = {
     TEST(a_get_carries_token_and_agent_and_keeps_big_integers),
     TEST(groups_of_a_user_may_have_blanks_in_their_names),
     TEST(a_redirect_does_not_get_the_token),
+    TEST_EACH(a_name_that_could_lead_elsewhere_is_not_sent, no_names),
     TEST(an_error_does_not_repeat_the_token),
     TEST(each_verb_has_its_method_path_and_type),
     TEST_EACH(only_what_is_safe_is_sent_again, retry_cases),

@@ -1,6 +1,8 @@
 /* coalmine alert — send a test message to a chat, as the operator would send an alert. */
 #include <string.h>
 
+#include "adapters/base/quote.h"
+#include "adapters/base/secrets.h"
 #include "adapters/base/words.h"
 #include "tools/args/process.h"
 #include "tools/cli/verbs.h"
@@ -51,6 +53,24 @@ static const char *find_target(struct alert_job *j, const struct document *d,
     return ret->address ? NULL : "secret does not contain an address";
 }
 
+/* A chat may quote the address or the token that it refuses. */
+static void print_failure(const struct document *d, const struct notify_target *t, const char *why)
+{
+    struct strbuf hidden = STRBUF_INIT, line = STRBUF_INIT;
+    struct secrets *secrets = secrets_new();
+
+    secrets_add_chat(secrets, t->address);
+    secrets_add_url(secrets, t->proxy);
+    secrets_add(secrets, t->token);
+    strbuf_addf(&hidden, "%s/%s: %s", document_namespace(d), document_name(d), why);
+    secrets_hide(secrets, &hidden);
+    quote_line(&line, strbuf_str(&hidden));
+    fprintf(stderr, "coalmine alert: %s\n", strbuf_str(&line));
+    secrets_free(secrets);
+    strbuf_release(&hidden);
+    strbuf_release(&line);
+}
+
 static int send_one(struct alert_job *j, const struct document *d)
 {
     const struct notify_field field = {"Sent by", "coalmine alert"};
@@ -75,8 +95,7 @@ static int send_one(struct alert_job *j, const struct document *d)
         code = why && strstr(why, "failed to send: ") ? EXIT_WORLD : EXIT_NO;
     }
     if (why) {
-        fprintf(stderr, "coalmine alert: %s/%s: %s\n", document_namespace(d), document_name(d),
-                why);
+        print_failure(d, &target, why);
         if (pause_ms > 0)
             fprintf(stderr, "hint: it may take the message in %s\n", duration_text(pause_ms).text);
         return code;

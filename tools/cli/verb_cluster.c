@@ -43,7 +43,7 @@ static const char *plural_path(const cJSON *object, char *out, size_t size)
             namespaced = known[i].namespaced;
         }
     }
-    if (plural == NULL)
+    if (plural == NULL || strpbrk(ns, "/%?#") || strpbrk(version, "%?#"))
         return NULL;
     snprintf(out, size, "/%s/%s%s%s/%s", strchr(version, '/') ? "apis" : "api", version,
              namespaced ? "/namespaces/" : "", namespaced ? ns : "", plural);

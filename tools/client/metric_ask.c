@@ -10,6 +10,7 @@
 #include "adapters/manifest/templates.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
+#include "adapters/metrics/printable.h"
 #include "engine/num.h"
 
 extern char **environ;
@@ -229,6 +230,8 @@ void metric_ask(struct asking *a, const struct metric_spec *m, struct asked *ret
     metric_keep_no(m, &got);
     if (!got.text)
         got.text = why;
+    else if (p)
+        got.text = metric_printable(p, got.text, a->arena);
     ret->value = duration && got.outcome == ANSWER_VALUE
                      ? (double)builtin_duration_ms(builtin, got.value)
                      : got.value;

@@ -221,6 +221,8 @@ const char *action_effect(const struct outlook *o, enum action a, uint32_t gate)
 
 /* ---- gates ---- */
 
+#define HOST_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-."
+
 /* `http://NAME.NAMESPACE[.svc…][:PORT]/gate/check`, as the load tester's documentation has it. */
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place)
 {
@@ -237,6 +239,10 @@ bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_pl
     port = *end == ':' ? end + 1 : strcmp(scheme, "http") == 0 ? "80" : "443";
     port_len = (int)strcspn(port, "/");
     if (!dot || strcmp(end + strcspn(end, "/"), "/gate/check") != 0)
+        return false;
+    /* Both become part of a path at the API server, which gets the viewer's credentials. */
+    if (dot == host || host + strspn(host, HOST_CHARACTERS) != end || port_len == 0 ||
+        (int)strspn(port, "0123456789") != port_len)
         return false;
     ns_end = dot + 1 + strcspn(dot + 1, ".:/");
     if (ns_end == dot + 1 || (*ns_end == '.' && strncmp(ns_end, ".svc", 4) != 0) ||
