@@ -6,6 +6,7 @@
 
 #include "tools/args/args.h"
 #include "adapters/base/file_write.h"
+#include "adapters/base/shell_word.h"
 #include "testbed/story/rules.h"
 #include "testbed/story/story.h"
 #include "testbed/swarm/draw.h"
@@ -45,7 +46,7 @@ int swarm_print_file(const struct swarm_run *run, const char *name, uint64_t see
         fprintf(stderr, "coalmine swarm: %s: %s\n", path, strerror(errno));
         return EXIT_WORLD;
     }
-    printf("  again: coalmine swarm %s --trace\n", path);
+    printf("  again: coalmine swarm %s --trace\n", shell_word(path).text);
     return EXIT_NO;
 }
 

@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/shell_word.h"
 #include "tools/args/offered_commands.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/cluster_reader.h"
@@ -18,7 +19,8 @@ static bool on_canary(void *ctx, cJSON *canary)
             puts("Canaries release in place, and without Coalmine a rejected version would roll "
                  "out. Delete them first:");
         offered_printf(stdout, held->args, "  kubectl -n %s delete canary/%s\n",
-                       json_text(metadata, "namespace"), json_text(metadata, "name"));
+                       shell_word(json_text(metadata, "namespace")).text,
+                       shell_word(json_text(metadata, "name")).text);
     }
     json_free(canary);
     return true;

@@ -6,6 +6,7 @@
 
 #include "tools/args/flight_args.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/base/time.h"
 #include "tools/args/offered_commands.h"
 #include "tools/client/why_cluster.h"
@@ -140,16 +141,13 @@ static void hint_at_rollback(const struct job *j)
 
 static const char *next_command(struct job *j)
 {
-    struct strbuf file = STRBUF_INIT;
+    const struct shell_word name = shell_word(j->why->name);
     char at[KUBE_TIME_MAX];
-    const char *command;
 
     kube_time_format(at, j->why->began_ms);
-    quote_shell(&file, j->flight.file);
-    command = arena_printf(j->arena, "coalmine scenario %s %s/%s --at %s -o %s.yaml",
-                           strbuf_str(&file), j->why->ns, j->why->name, at, j->why->name);
-    strbuf_release(&file);
-    return command;
+    return arena_printf(j->arena, "coalmine scenario %s %s/%s --at %s -o %s.yaml",
+                        shell_word(j->flight.file).text, shell_word(j->why->ns).text, name.text, at,
+                        name.text);
 }
 
 static int failed(const struct job *j, const char *error)

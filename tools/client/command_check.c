@@ -5,6 +5,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/shell_word.h"
 #include "tools/args/offered_commands.h"
 #include "tools/ui/actions.h"
 
@@ -83,7 +84,8 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
     fprintf(stderr,
             "coalmine: %s/%s: promote was refused: a deploy has just replaced the running release\n"
             "To promote %s, add --revision %s\n",
-            o->canary.spec.ns, o->canary.spec.name, strbuf_str(&images), target->revision);
+            o->canary.spec.ns, o->canary.spec.name, strbuf_str(&images),
+            shell_word(target->revision).text);
     strbuf_release(&images);
     return true;
 }

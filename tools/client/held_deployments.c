@@ -2,6 +2,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/manifest/in_place.h"
 #include "adapters/operator/stored.h"
 #include "tools/args/offered_commands.h"
@@ -28,7 +29,9 @@ bool held_note_canary(struct held_search *search, const cJSON *canary)
 
 static void print_one(struct held_search *search, const cJSON *deployment)
 {
-    const char *ns = namespace_of(deployment), *name = object_name(deployment);
+    const struct shell_word ns_word = shell_word(namespace_of(deployment));
+    const struct shell_word name_word = shell_word(object_name(deployment));
+    const char *ns = ns_word.text, *name = name_word.text;
     const char *hash = marked_hash(deployment);
 
     if (hash) {
@@ -39,7 +42,7 @@ static void print_one(struct held_search *search, const cJSON *deployment)
             "Apply the Canary again, or roll out the version that the Deployment names, "
             "which may have been rejected:\n"
             "  kubectl -n %s annotate --overwrite deployment/%s replicaset/%s-%s %s=off\n",
-            ns, name, ns, name, name, hash, STABLE_ANNOTATION);
+            ns, name, ns, name, name, shell_word(hash).text, STABLE_ANNOTATION);
         search->needs_policies = true;
     }
     if (deployment_left_paused(deployment))

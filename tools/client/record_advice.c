@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/shell_word.h"
 
 #define GAIN "keeps what 'why' needs to explain each check"
 
@@ -53,7 +54,9 @@ static bool on_deployment(void *ctx, cJSON *deployment)
                 s->arena,
                 "the operator's flight record explains each check: kubectl -n %s exec deploy/%s -- "
                 "coalmine why %s/%s",
-                json_text(metadata, "namespace"), json_text(metadata, "name"), s->ns, s->name);
+                shell_word(json_text(metadata, "namespace")).text,
+                shell_word(json_text(metadata, "name")).text, shell_word(s->ns).text,
+                shell_word(s->name).text);
         else
             s->advice = arena_printf(
                 s->arena, "the chart's value record.enabled=true (Helm release %s in %s) " GAIN,
@@ -79,5 +82,5 @@ const char *record_advice(struct arena *arena, struct kube_client *kube, const c
         return s.advice;
     return arena_printf(
         arena, "%s " GAIN "; if that is on, read the record with 'coalmine why FLIGHT.db %s/%s'",
-        setting, ns, name);
+        setting, shell_word(ns).text, shell_word(name).text);
 }

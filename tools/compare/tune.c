@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/yaml/yaml_out.h"
 
 /* ---- the patch ---- */
@@ -319,11 +320,9 @@ static void add_command(struct strbuf *out, const struct whatif_source *member)
 {
     const cJSON *meta = json_get(member->object, "metadata");
 
-    strbuf_adds(out, "kubectl patch canary ");
-    quote_line(out, json_str_or(meta, "name", "NAME"));
-    strbuf_adds(out, " -n ");
-    quote_line(out, json_str_or(meta, "namespace", "default"));
-    strbuf_adds(out, " --type merge --patch-file=FILE\n");
+    strbuf_addf(out, "kubectl patch canary %s -n %s --type merge --patch-file=FILE\n",
+                shell_word(json_str_or(meta, "name", "NAME")).text,
+                shell_word(json_str_or(meta, "namespace", "default")).text);
 }
 
 static int recommend_for_others(struct strbuf *out, const struct tuning *t)

@@ -1,4 +1,5 @@
 /* tools/init/input.c — read the user's objects from files or a cluster, and choose a Deployment. */
+#include "adapters/base/shell_word.h"
 #include "tools/init/command.h"
 
 #include <errno.h>
@@ -190,10 +191,10 @@ static bool ask_for_build(const struct init *in)
             fprintf(stderr,
                     "hint: this is a Helm chart; with your release's name, namespace and values, "
                     "run: helm template RELEASE %s | %s\n",
-                    folder, init_piped_command(in));
+                    shell_word(folder).text, init_piped_command(in));
         else if (text_starts(name, "kustomization.y"))
-            fprintf(stderr, "hint: this is an overlay; run: kustomize build %s | %s\n", folder,
-                    init_piped_command(in));
+            fprintf(stderr, "hint: this is an overlay; run: kustomize build %s | %s\n",
+                    shell_word(folder).text, init_piped_command(in));
         else
             continue;
         return true;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "adapters/base/clock.h"
+#include "adapters/base/shell_word.h"
 #include "tools/check/embedded.h"
 #include "tools/playground/child.h"
 #include "tools/playground/shop.h"
@@ -214,7 +215,8 @@ static void print_invitation(const struct playground *p)
            "    coalmine why %s shop\n"
            "    coalmine status --kubeconfig %s\n"
            "kubectl and helm work with that kubeconfig too. Ctrl-C ends the playground.\n\n",
-           p->shop.port, p->shop.port, p->shop.port, p->record, p->kubeconfig);
+           p->shop.port, p->shop.port, p->shop.port, shell_word(p->record).text,
+           shell_word(p->kubeconfig).text);
 }
 
 /* Tell an outcome, and begin what follows it. */

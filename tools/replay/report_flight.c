@@ -7,7 +7,7 @@
 
 #include <sqlite3.h>
 
-#include "adapters/base/quote.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/flight.h"
 #include "adapters/flight/release_rows.h"
@@ -70,15 +70,13 @@ static bool store_release(void *ctx, const struct recorded_release *r)
     struct drawn *d = ctx;
     const struct sink sink = store_sink(d->store, false);
     struct run_info info = release_run_info(r, d->arena);
-    struct strbuf file = STRBUF_INIT;
     char began[KUBE_TIME_MAX];
 
     kube_time_format(began, r->began_ms);
     d->origin->change = r->change ? arena_strdup(d->arena, r->change) : NULL;
-    quote_shell(&file, d->file);
-    d->origin->command = arena_printf(d->arena, "coalmine why %s %s/%s --at %s", strbuf_str(&file),
-                                      r->ns, r->name, began);
-    strbuf_release(&file);
+    d->origin->command =
+        arena_printf(d->arena, "coalmine why %s %s/%s --at %s", shell_word(d->file).text,
+                     shell_word(r->ns).text, shell_word(r->name).text, began);
     info.file = d->file;
     store_begin_run(d->store, &info, NULL);
     (void)release_rows(r, &sink, d->error, sizeof d->error);

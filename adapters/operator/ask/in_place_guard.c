@@ -3,6 +3,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/object.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/operator/ask/in_place.h"
 
 /* ---- the admission policies ---- */
@@ -184,7 +185,8 @@ bool in_place_refuses(struct op_tick *t, const struct replica_sets *s)
                     "%s.%s was restored from a backup, and names a version that was not promoted. "
                     "The version that served before serves again. Revert it, push a fix, or have "
                     "it judged anew with: kubectl -n %s rollout restart deploy/%s",
-                    t->spec->target_name, t->job->ns, t->job->ns, t->spec->target_name);
+                    t->spec->target_name, t->job->ns, t->job->ns,
+                    shell_word(t->spec->target_name).text);
         t->obstacle = arena_strdup(t->arena, strbuf_str(&t->text));
         return true;
     }

@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/operator/ask/in_place.h"
 
 #define OBSERVE_LOOKS 10
@@ -68,7 +69,8 @@ static void tell_paused(struct op_tick *t, const struct replica_sets *s)
         t->arena,
         "Canary %s.%s is deleted, and Deployment %s is left paused because its version %s. %s To "
         "roll out the version that it names, run: kubectl -n %s rollout resume deploy/%s",
-        t->job->name, ns, name, reason_of(why_kept(t, s)), what_resumes(s), ns, name);
+        t->job->name, ns, name, reason_of(why_kept(t, s)), what_resumes(s), ns,
+        shell_word(name).text);
 
     if (text == NULL || t->job->ask->told_unchecked)
         return;
