@@ -1,6 +1,7 @@
 /* The one sentence that says how a release ended, and why. */
 #include <string.h>
 
+#include "adapters/base/shell_word.h"
 #include "adapters/flight/why_int.h"
 
 static const char *times(struct arena *arena, uint32_t count)
@@ -114,7 +115,7 @@ static void say_retry(const struct why *w, struct strbuf *out)
         strbuf_addf(out,
                     "; if that was an incident of both versions, run coalmine retry %s/%s when it "
                     "is over",
-                    w->ns, w->name);
+                    shell_word(w->ns).text, shell_word(w->name).text);
 }
 
 /* The version recovered at each step, as pods do that begin cold. */
@@ -194,6 +195,15 @@ static void say_change(const struct explaining *e, struct strbuf *out)
     why_outcome(c, out);
 }
 
+static bool ran_no_check(const struct explaining *e)
+{
+    for (uint32_t i = 0; i < e->release->heard_count; i++)
+        if (e->release->heard[i].kind == ASK_METRIC)
+            return false;
+    return e->spec && e->spec->analysis.metric_count > 0 && e->why->is_whole &&
+           !has_gap(e->release);
+}
+
 static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
 {
     const struct why *w = e->why;
@@ -235,6 +245,8 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
         if (w->ending == ENDING_PROMOTED && why_any_check_counted(w)) {
             strbuf_adds(out, ", though ");
             say_checks(e, out);
+        } else if (w->ending == ENDING_PROMOTED && ran_no_check(e)) {
+            strbuf_adds(out, ", without checks");
         }
         break;
     case WHY_PROMOTION:

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "engine/hash.h"
 #include "engine/num.h"
@@ -57,6 +58,7 @@ struct sent {
     struct remembered head;
     char *name; /* NULL until the server has it */
     int64_t count, first_ms;
+    bool had_values; /* so the server may still have some */
 };
 
 /* The spam filter of one object: tokens, as a clock of its own. */
@@ -386,6 +388,7 @@ static bool correlate(struct events *e, const struct queued *q, struct outgoing 
         return false;
     if (out->sent->count++ == 0)
         out->sent->first_ms = q->at_ms;
+    out->sent->had_values |= *q->values != '\0';
     if (routine ? spam_allows(e, group_key, q->at_ms)
                 : *q->reason || spam_allows(e, object, q->at_ms))
         return true;
@@ -497,6 +500,9 @@ static int patch(struct events *e, struct outgoing *out, struct kube_error *err)
     json_set_str(body, "lastTimestamp", last);
     if (*out->q->values)
         add_values(json_child_object(body, "metadata"), out->q);
+    else if (out->sent->had_values) /* they would get the new time */
+        build_set(build_child(build_child(body, "metadata"), "annotations"), EVENT_VALUES,
+                  cJSON_CreateNull());
     r = kube_patch(e->client, &RESOURCE_EVENT, *out->q->ns ? out->q->ns : "default",
                    out->sent->name, NULL, KUBE_PATCH_STRATEGIC, body, NULL, err);
     json_free(body);

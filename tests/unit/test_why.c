@@ -265,7 +265,7 @@ static const struct told {
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .command = COMMAND_ABORT},
      "shop.prod was rolled back at 10% of the traffic: a person asked for it"},
     {{.canary = CANARY(""), .rate = {97.4}, .duration = {120}, .command = COMMAND_PROMOTE},
-     "shop.prod was promoted: a person asked for it"},
+     "shop.prod was promoted: a person asked for it, without checks"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .command = COMMAND_PAUSE},
      "shop.prod is under way at 10% of the traffic: a person has paused it"},
     {{.canary = CANARY(",\"webhooks\":[{\"name\":\"smoke\",\"url\":\"http://t/\"}]"),

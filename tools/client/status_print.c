@@ -139,6 +139,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
         strbuf_adds(out, json_bool(row, "quickRevert", false) ? "quick revert " : "");
         add_short_change(out, json_text(row, "change"));
         strbuf_adds(out, json_bool(row, "cancelled", false) ? " was cancelled" : "");
+        strbuf_adds(out, json_bool(row, "byPerson", false) ? ", promoted by a person" : "");
     }
 }
 
@@ -486,6 +487,7 @@ static void add_earlier(struct strbuf *out, const cJSON *earlier, const struct s
         quote_line(&line, json_bool(release, "late", false)
                               ? "its promotion was late"
                               : json_str_or(release, "result", "Replaced"));
+        strbuf_adds(&line, json_bool(release, "byPerson", false) ? ", promoted by a person" : "");
         add_line(out, &line, "", form);
         strbuf_release(&when);
         strbuf_release(&line);

@@ -10,6 +10,7 @@
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/release_record.h"
+#include "adapters/base/shell_word.h"
 #include "tools/client/rollout_find.h"
 #include "adapters/kube/client.h"
 #include "tools/client/record_advice.h"
@@ -38,7 +39,7 @@ static void read_record(struct arena *arena, const cJSON *canary, const char **r
     json_free(record);
 }
 
-/* After a rollback, or a version that was let through: which version serves, and what to do. */
+/* After a rollback, or a version without a verdict: which version serves, and what to do. */
 static cJSON *read_serving(struct kube_client *kube, const cJSON *canary)
 {
     const struct clock *clock = clock_real();
@@ -48,7 +49,8 @@ static cJSON *read_serving(struct kube_client *kube, const cJSON *canary)
     struct outlook o;
 
     if (outlook_read(&o, &options, canary, NULL) == 0 &&
-        (o.status.phase == PHASE_FAILED || json_bool(o.record, "letThrough", false))) {
+        (o.status.phase == PHASE_FAILED || o.by_person ||
+         json_bool(o.record, "letThrough", false))) {
         pods = pods_build(&o, kube);
         serving = serving_build(&o, pods);
     }
@@ -135,7 +137,7 @@ static void hint_at_missing(const struct args *args, struct arena *arena, struct
         offered_printf(stderr, args,
                        "hint: coalmine status -n %s lists the Canaries there, and Deployments that "
                        "a deleted Canary left blocked\n",
-                       c->ns);
+                       shell_word(c->ns).text);
 }
 
 static int ask(const struct args *args, struct arena *arena, struct rollout_name *c)

@@ -1,11 +1,133 @@
 #include "tools/ui/checks.h"
 
 #include <math.h>
+#include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why.h"
 #include "engine/pod_split.h"
+
+/* ---- which values belong to the newest release ---- */
+
+/* A version that rolled out without a verdict continues the course of the release before it. */
+static uint32_t first_point(const struct outlook *o)
+{
+    uint32_t point = 0;
+
+    while (point < o->last_check.point_count && o->last_check.points[point].at_ms < o->began_ms)
+        point++;
+    return point;
+}
+
+static size_t first_event(const struct outlook *o, const struct event_text *texts)
+{
+    size_t i = o->events.count;
+
+    if (o->status.phase == PHASE_WAITING)
+        return i; /* the release has had no check, and has no Event of its start yet */
+    while (i > 0 && o->events.items[i - 1].at_ms >= o->began_ms &&
+           !event_text_is_start(&texts[i - 1]))
+        i--;
+    return i;
+}
+
+/* What the tick at this time has measured; NULL = nothing. */
+static cJSON *values_in_course(const struct outlook *o, int64_t at_ms)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+    const struct last_check *c = &o->last_check;
+    uint32_t point = first_point(o);
+    cJSON *values = NULL;
+
+    while (point < c->point_count && c->points[point].at_ms < at_ms - 1000)
+        point++;
+    if (point == c->point_count || c->points[point].at_ms > at_ms + TOGETHER_MS)
+        return NULL;
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        double value;
+
+        if (!last_check_value(c, a->metrics[i].name, point, &value))
+            continue;
+        values = values ? values : build_object(NULL);
+        build_set(values, a->metrics[i].name, cJSON_CreateNumber(value));
+    }
+    return values;
+}
+
+/*
+ * When an Event came again without values, operators before 0.12 left the old ones on it. So if it
+ * is older than the release, the course says what was measured. Without a course, only a step is
+ * known to bring its own values.
+ */
+static cJSON *values_of(const struct telling *tell, size_t index)
+{
+    const struct outlook *o = tell->o;
+    const struct canary_event *e = &o->events.items[index];
+    const bool is_step =
+        (tell->texts[index].id == EVENT_ADV_W || tell->texts[index].id == EVENT_ADV_IT) &&
+        event_text_without_prefix(e->message) == e->message;
+    const int64_t start_ms = tell->first > 0 ? o->events.items[tell->first - 1].at_ms : 0;
+    const bool is_repeated = e->count > 1 && index + 1 >= tell->first && e->at_ms >= o->began_ms &&
+                             e->first_ms <= (o->began_ms > start_ms ? o->began_ms : start_ms);
+
+    if (e->values == NULL)
+        return NULL;
+    if (is_repeated && (o->last_check.point_count > 0 || !is_step))
+        return values_in_course(o, e->at_ms);
+    return json_parse(e->values, strlen(e->values), NULL);
+}
+
+/*
+ * The Event of a failed built-in query does not name its metric. Assume the first built-in metric
+ * without a value.
+ */
+static void name_unread(const struct outlook *o, struct event_text *r, const cJSON *values)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+
+    for (uint32_t i = 0; r->id == EVENT_M_PROM_ERR && i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+
+        if ((metric_is_success_rate(m) || metric_is_duration(m)) && !json_get(values, m->name)) {
+            r->index = (uint16_t)i;
+            return;
+        }
+    }
+}
+
+bool checks_read_events(struct telling *tell)
+{
+    const struct outlook *o = tell->o;
+    struct event_text *texts = arena_alloc(o->arena, (o->events.count + 1) * sizeof *texts);
+
+    tell->texts = texts;
+    tell->values = arena_alloc(o->arena, (o->events.count + 1) * sizeof(cJSON *));
+    if (!texts || !tell->values)
+        return false;
+    for (size_t i = 0; i < o->events.count; i++)
+        texts[i] = event_text_read(&o->canary.spec, o->events.items[i].message);
+    tell->first = first_event(o, texts);
+    for (size_t i = 0; i < o->events.count; i++) {
+        tell->values[i] = values_of(tell, i);
+        name_unread(o, &texts[i], tell->values[i]);
+    }
+    return true;
+}
+
+bool checks_never_ran(const struct outlook *o)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+    double unused;
+
+    for (uint32_t point = first_point(o); point < o->last_check.point_count; point++)
+        for (uint32_t i = 0; i < a->metric_count; i++)
+            if (last_check_value(&o->last_check, a->metrics[i].name, point, &unused))
+                return false;
+    return a->metric_count > 0 && o->last_check.point_count > 0;
+}
+
+/* ---- the last check of each metric ---- */
 
 /* What is known of the last look at one metric. */
 struct metric_check {
@@ -47,16 +169,17 @@ static struct metric_check check_in_course(const struct outlook *o, uint32_t ind
 {
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
     const struct last_check *c = &o->last_check;
+    const uint32_t first = first_point(o);
     double value;
 
-    for (uint32_t i = c->point_count; i > 0; i--)
+    for (uint32_t i = c->point_count; i > first; i--)
         if (last_check_value(c, m->name, i - 1, &value))
             return (struct metric_check){c->points[i - 1].at_ms, value, true,
                                          is_beyond(m, value) ? "fail" : "pass", NULL};
     return (struct metric_check){0};
 }
 
-/* The newest Event of this rollout that says something of metric `index`. */
+/* The newest Event of this release that says something of metric `index`. */
 static struct metric_check newest_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
@@ -65,7 +188,7 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
     /* A tick goes on after an observed metric has failed, or to roll back. All its Events count. */
     const bool goes_on = m->observe_only || o->status.phase == PHASE_FAILED;
 
-    for (size_t i = o->events.count; i > 0; i--) {
+    for (size_t i = o->events.count; i > tell->first; i--) {
         const struct canary_event *t = &o->events.items[i - 1];
         const struct event_text *r = &tell->texts[i - 1];
         const cJSON *value = json_get(tell->values[i - 1], m->name);
@@ -79,8 +202,6 @@ static struct metric_check newest_check(const struct telling *tell, uint32_t ind
         if (cJSON_IsNumber(value))
             c = (struct metric_check){t->at_ms, value->valuedouble, true,
                                       is_beyond(m, value->valuedouble) ? "fail" : "pass", NULL};
-        if (event_text_is_start(r) || t->at_ms < o->last_check.began_ms)
-            break;
     }
     /* Checks at a closed gate have no Event of their own. */
     return c.at_ms > 0 && c.at_ms + TOGETHER_MS >= in_course.at_ms ? c : in_course;
@@ -185,7 +306,7 @@ cJSON *build_course(const struct outlook *o)
     if (c->point_count == 0)
         return cJSON_CreateNull();
     list = build_list(NULL);
-    for (uint32_t i = 0; i < c->point_count; i++)
+    for (uint32_t i = first_point(o); i < c->point_count; i++)
         build_append(list, build_point(o, i));
     return list;
 }

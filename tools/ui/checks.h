@@ -10,7 +10,13 @@ struct telling {
     const struct event_text *texts; /* what each of its Events means */
     cJSON **values;           /* what was measured with each, or NULL; the timeline takes them */
     struct kube_client *kube; /* NULL = nobody is asked */
+    size_t first;             /* the Events before this one belong to earlier releases */
 };
+
+/* Read the Events of tell->o into `texts`, `values` and `first`. False when memory is out. */
+bool checks_read_events(struct telling *tell);
+/* Does the status show that no metric of the newest release was measured? */
+bool checks_never_ran(const struct outlook *o);
 
 cJSON *build_checks(const struct telling *tell);
 /* The weights and values of the release, as the status carries them; null where it does not. */

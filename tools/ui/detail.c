@@ -16,14 +16,17 @@
 
 /* ---- what was, and what comes ---- */
 
-static cJSON *build_holder(const struct holder *h)
+static cJSON *build_holder(const struct outlook *o)
 {
+    const struct holder *h = &o->holder;
+
     if (h->kind == HOLDER_NONE)
         return cJSON_CreateNull();
     return build_object("kind", build_str(holder_kind_name(h->kind)), "name",
                         build_text_or_null(h->name), "answer", build_text_or_null(h->answer),
                         "since", build_time(h->since_ms), "until", build_time(h->until_ms),
-                        "advice", build_text_or_null(h->advice), NULL);
+                        "advice", build_text_or_null(h->advice), "promoteSkips",
+                        o->waiting.what == FOR_OLD_ERRORS ? build_bool(true) : NULL, NULL);
 }
 
 /* The versions of a release, from its record or from an entry of the record's list "earlier". */
@@ -37,7 +40,8 @@ static cJSON *build_release(const struct outlook *o, const cJSON *record)
                         "before", build_copy(json_get(record, "before")), "after",
                         build_copy(json_get(record, "after")), "configs",
                         build_copy(json_get(record, "configs")), "result",
-                        build_text_or_null(json_str(record, "result")), NULL);
+                        build_text_or_null(json_str(record, "result")), "byPerson",
+                        build_copy(json_get(record, "byPerson")), NULL);
 }
 
 /* A late promotion has the result Failed, but the next release then finds its images in the
@@ -209,44 +213,6 @@ const char *detail_version(const struct outlook *o)
     return o->release;
 }
 
-/*
- * The Event of a failed built-in query does not name its metric. Assume the first built-in metric
- * without a value.
- */
-static void name_unread(const struct outlook *o, struct event_text *r, const cJSON *values)
-{
-    const struct analysis_spec *a = &o->canary.spec.analysis;
-
-    for (uint32_t i = 0; r->id == EVENT_M_PROM_ERR && i < a->metric_count; i++) {
-        const struct metric_spec *m = &a->metrics[i];
-
-        if ((metric_is_success_rate(m) || metric_is_duration(m)) && !json_get(values, m->name)) {
-            r->index = (uint16_t)i;
-            return;
-        }
-    }
-}
-
-/* False when memory is out. */
-static bool understand(struct telling *tell)
-{
-    const struct outlook *o = tell->o;
-    struct event_text *texts = arena_alloc(o->arena, (o->events.count + 1) * sizeof *texts);
-
-    tell->texts = texts;
-    tell->values = arena_alloc(o->arena, (o->events.count + 1) * sizeof(cJSON *));
-    if (!texts || !tell->values)
-        return false;
-    for (size_t i = 0; i < o->events.count; i++) {
-        const struct canary_event *t = &o->events.items[i];
-
-        texts[i] = event_text_read(&o->canary.spec, t->message);
-        tell->values[i] = t->values ? json_parse(t->values, strlen(t->values), NULL) : NULL;
-        name_unread(o, &texts[i], tell->values[i]);
-    }
-    return true;
-}
-
 /* How far the watch or a long step has come; NULL = the release is in neither. */
 static cJSON *build_stay(const struct outlook *o)
 {
@@ -295,9 +261,9 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
 
     build_set(row, "version", build_str(detail_version(o)));
     add_releases(row, o);
-    if (!o->readable || !understand(&tell)) {
+    if (!o->readable || !checks_read_events(&tell)) {
         build_set(row, "checks", build_list(NULL));
-        build_set(row, "holder", build_holder(&o->holder));
+        build_set(row, "holder", build_holder(o));
         build_set(row, "timeline", build_list(NULL));
         build_set(row, "steps", build_list(NULL));
         build_set(row, "actions", build_actions(o, &(struct actor){kube, rights}));
@@ -323,7 +289,7 @@ cJSON *detail_build(const struct outlook *o, struct kube_client *kube, struct ac
     build_set(row, "why", build_text_or_null(o->failure));
     build_set(row, "checks", build_checks(&tell));
     build_set(row, "course", build_course(o));
-    build_set(row, "holder", build_holder(&o->holder));
+    build_set(row, "holder", build_holder(o));
     build_set(row, "timeline", build_timeline(&tell));
     build_set(row, "steps", build_steps(o));
     build_set(row, "actions", build_actions(o, &(struct actor){kube, rights}));

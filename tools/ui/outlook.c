@@ -5,6 +5,7 @@
 
 #include "adapters/base/release_record.h"
 #include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/kube/events.h"
 #include "adapters/manifest/group.h"
@@ -262,6 +263,34 @@ static void hear_last_check(struct outlook *o)
             .version = ""});
 }
 
+/* ---- the newest release ---- */
+
+/* The two conditions read the clock one after the other, so they may be a second apart. */
+static int64_t release_began_ms(const struct outlook *o)
+{
+    const int64_t recorded_ms = json_time(o->record, "began") - 1000;
+
+    return recorded_ms > o->last_check.began_ms ? recorded_ms : o->last_check.began_ms;
+}
+
+/* Operators before 0.12 say so only in an Event. */
+static bool is_promoted_by_person(const struct outlook *o)
+{
+    const enum phase phase = o->status.phase;
+
+    if (o->cancelled ||
+        !(outlook_promotes(o) || phase == PHASE_FINALISING || phase == PHASE_SUCCEEDED))
+        return false;
+    for (size_t i = o->events.count; i > 0 && o->began_ms > 0; i--) {
+        const struct canary_event *e = &o->events.items[i - 1];
+
+        if (e->at_ms >= o->began_ms && strcmp(e->reason, "Command") == 0 &&
+            event_text_read(&o->canary.spec, e->message).id == EVENT_PROMOTED_NOW)
+            return true;
+    }
+    return json_bool(o->record, "byPerson", false);
+}
+
 /* ---- all of it ---- */
 
 /*
@@ -367,6 +396,8 @@ int outlook_read(struct outlook *o, const struct outlook_options *options, const
     o->events = canary_events_read(events, o->arena, json_text(metadata, "namespace"),
                                    json_text(metadata, "name"), json_text(metadata, "uid"));
     hear_last_check(o);
+    o->began_ms = release_began_ms(o);
+    o->by_person = is_promoted_by_person(o);
     o->canary.spec.pods = pod_total_of_record(o->record);
     read_weight(o);
     o->is_quick_revert = is_quick_revert(o, options->now_ms);

@@ -74,6 +74,8 @@ struct outlook {
     bool is_matched; /* ... the requests that match */
     struct last_check last_check;
     struct canary_events events; /* with that of the last check, if the API server has none */
+    int64_t began_ms;            /* of the newest release; 0 = the status does not say */
+    bool by_person;              /* a person has promoted that release */
     struct holder holder;
     uint64_t open_gates; /* a bit for each webhook that is a gate, and open for every release */
     struct forecast forecast; /* from the next tick on; no ticks at rest */

@@ -12,6 +12,7 @@
 #include "tools/ui/members.h"
 #include "tools/ui/past.h"
 #include "tools/ui/pods.h"
+#include "tools/ui/revert.h"
 #include "tools/ui/turns.h"
 
 #define REASON_BYTES_MAX 900 /* an Event has room for 1024, with who it was */
@@ -199,6 +200,7 @@ static void run_detail(void *arg)
     detail = detail_build(&a->outlook, a->user->kube, a->ui->o.read_only ? NULL : a->user->rights);
     detail_add_pods(detail, &a->outlook, pods);
     json_free(pods);
+    revert_add(detail, &a->outlook, a->user->kube);
     build_set(detail, "members", members);
     build_set(detail, "now", build_time(ui_now_ms(a->ui)));
     build_set(detail, "kubectl", build_kubectl(a->ui));

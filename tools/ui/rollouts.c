@@ -116,8 +116,8 @@ cJSON *build_row(const struct outlook *o)
         "nextStep", build_next_step(o), "podShare", build_pod_share(o, weight), "inSync",
         o->in_sync ? build_bool(true) : NULL, "promotionAt", build_time(outlook_promotion_ms(o)),
         "openGates", build_open_gates(o), "change", build_text_or_null(o->change), "cancelled",
-        o->cancelled ? build_bool(true) : NULL, "quickRevert",
-        o->is_quick_revert ? build_bool(true) : NULL, "rollingBack",
+        o->cancelled ? build_bool(true) : NULL, "byPerson", o->by_person ? build_bool(true) : NULL,
+        "quickRevert", o->is_quick_revert ? build_bool(true) : NULL, "rollingBack",
         o->is_rolling_back ? build_bool(true) : NULL, "group", build_str(o->group), "hasTurn",
         turns_has_turn(o->record) ? build_bool(true) : NULL, "queue", build_str(turns_queue(o)),
         NULL);

@@ -3,8 +3,10 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/shell_word.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/manifest/in_place.h"
+#include "tools/ui/checks.h"
 
 struct versions {
     const struct outlook *o;
@@ -165,7 +167,7 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
                                       v->target));
     build_append(list, build_strf("deploy a fix, or revert your manifest; 'coalmine retry %s/%s' "
                                   "tries the same version again",
-                                  spec->ns, spec->name));
+                                  shell_word(spec->ns).text, shell_word(spec->name).text));
     build_append(
         list,
         build_str(spec->in_place
@@ -275,6 +277,16 @@ static void say_of_running_release(cJSON *list, const struct outlook *o)
         build_append(list, build_str(json_text(scaled, "message")));
 }
 
+static void say_who_promoted(cJSON *list, const struct outlook *o)
+{
+    if (o->by_person)
+        build_append(list,
+                     build_str(checks_never_ran(o)
+                                   ? "a person promoted this release without checks"
+                                   : "a person promoted this release, and skipped the rest of "
+                                     "its analysis"));
+}
+
 cJSON *serving_build(const struct outlook *o, const cJSON *pods)
 {
     const cJSON *service = condition_find(json_get(o->object, "status"), REJECTED_SERVICE_TYPE);
@@ -285,6 +297,7 @@ cJSON *serving_build(const struct outlook *o, const cJSON *pods)
         build_append(list, build_str(json_text(service, "message")));
     if (*rejected_config(o))
         build_append(list, build_str(rejected_config(o)));
+    say_who_promoted(list, o);
     say_of_running_release(list, o);
     if (o->canary.spec.in_place && say_pods_differ(list, o, pods))
         return list;

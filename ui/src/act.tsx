@@ -138,7 +138,9 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
         {chosen && (
           <form onSubmit={send}>
             <h2 id="act-name">
-              {nameOf(chosen)}: <bdi>{rollout.name}</bdi>
+              {nameOf(chosen)}
+              {chosen.gate ? " of " : chosen.action === "promote" ? ": " : " "}
+              <bdi>{idOf(rollout)}</bdi>
             </h2>
             {rollout.change && (
               <p class="change">

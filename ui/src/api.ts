@@ -44,6 +44,8 @@ export interface Row {
   change: string | null;
   /** Its target went back. The phase may be Succeeded all the same. */
   cancelled?: boolean;
+  /** A person has promoted its newest release. */
+  byPerson?: boolean;
   group?: string;
   /** Its release counts against the limits on rollouts. */
   hasTurn?: boolean;
@@ -103,6 +105,8 @@ export interface Past {
   waitMs: number | null;
   why: string | null;
   change: string | null;
+  /** Only of a release that the status remembers; the record says it in `why`. */
+  byPerson?: boolean;
 }
 /** A release as the Canary's status has it. */
 export interface Release {
@@ -114,6 +118,7 @@ export interface Release {
   result: string | null;
   /** Its result is Failed only because its promotion missed the deadline. */
   late?: boolean;
+  byPerson?: boolean;
 }
 export interface Pod {
   name: string;
@@ -151,6 +156,8 @@ export interface Holder {
   /** Its deadline, or when its window opens. */
   until: string | null;
   advice: string | null;
+  /** The advice is to promote. */
+  promoteSkips?: boolean;
 }
 export interface Action {
   action: string;
@@ -186,6 +193,13 @@ export interface Rollout extends Row {
   pods: Pods | null;
   /** Between releases: which version serves, and what to do. */
   serving: string[];
+  /**
+   * After a rollback: a command that restores the whole revision that serves, or else the first
+   * thing that differs.
+   */
+  revert?: { command?: string; differs?: string };
+  /** After a promotion: a command that restores the whole revision before it, if there is one. */
+  wayBack?: { command?: string };
   release: Release | null;
   earlier: Release[];
   timeline: Happening[];

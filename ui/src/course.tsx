@@ -6,6 +6,7 @@ import { clock, isPromoted, percent, when } from "./words";
 /** What stands before the text of the newest of Events that are kept as one, with one value for all of them. */
 const combined = "(combined from similar events): ";
 export const isCombined = (h: Happening) => h.message.startsWith(combined);
+export const isStart = ({ event }: Happening) => event === "NEWREV" || event === "RESTART" || event === "TURN_BACK";
 export const plain = (message: string) => message.replace(combined, "");
 
 const HALF_A_DAY_MS = 43_200_000;
@@ -42,7 +43,7 @@ function begin(h: Happening, since: number) {
 
 /** From Events. The API server does not get all of them: between two that are far apart the weight is not known, unless it stayed. */
 function fromEvents(r: Rollout): Known {
-  const began = r.timeline.findLastIndex((h) => h.event === "NEWREV");
+  const began = r.timeline.findLastIndex(isStart);
   const happened = r.timeline.slice(Math.max(0, began));
   const since = began >= 0 ? Date.parse(happened[0].at) : 0;
   const far = 2.5 * (r.intervalMs ?? 60_000);
@@ -64,7 +65,8 @@ function fromEvents(r: Rollout): Known {
     metrics: r.checks.map((c) => ({
       ...c,
       points: happened.flatMap((h) => {
-        const value = h.values?.[c.metric];
+        // A release that waits for its start has no such Event yet.
+        const value = r.phase === "Waiting" ? undefined : h.values?.[c.metric];
         if (value === undefined) return [];
         const good = h.metric !== c.metric;
         const last = { at: Date.parse(h.at), value, good };

@@ -32,6 +32,12 @@ function toDiagnostic(state: EditorState, f: Finding): Diagnostic {
   return { from, to: line.to, severity: f.severity, message: f.hint ? `${f.message}\n${f.hint}` : f.message, source: f.id };
 }
 
+/** Where the document of the first Canary begins. A rendered chart has many others before it. */
+function canaryStart(text: string) {
+  const kind = text.search(/^kind:\s*["']?Canary\b/m);
+  return kind < 0 ? 0 : text.lastIndexOf("\n---", kind) + 1;
+}
+
 interface Props {
   text: string;
   findings: Finding[];
@@ -47,10 +53,13 @@ export function Editor({ text, findings, change }: Props) {
   changed.current = change;
 
   useEffect(() => {
+    const doc = text.replace(/\r\n?/g, "\n"); // the editor counts a line's end as one character
+    const start = canaryStart(doc);
     view.current = new EditorView({
       parent: frame.current!,
       state: EditorState.create({
-        doc: text,
+        doc,
+        selection: { anchor: start },
         extensions: [
           EditorView.cspNonce.of(document.querySelector<HTMLMetaElement>('meta[name="coalmine-nonce"]')!.content),
           lineNumbers(),
@@ -80,6 +89,12 @@ export function Editor({ text, findings, change }: Props) {
         ],
       }),
     });
+    // Only the editor scrolls: scrollIntoView would move the page too.
+    if (start > 0)
+      view.current.requestMeasure({
+        read: (editor) => editor.lineBlockAt(start).top,
+        write: (top, editor) => void (editor.scrollDOM.scrollTop = top),
+      });
     return () => view.current!.destroy();
   }, []);
   useEffect(() => {
@@ -91,5 +106,12 @@ export function Editor({ text, findings, change }: Props) {
       ),
     );
   }, [findings]);
-  return <div ref={frame} class="editor" />;
+  return (
+    <>
+      <p class="editor-keys" aria-hidden="true">
+        Tab indents. Escape, then Tab, leaves the editor.
+      </p>
+      <div ref={frame} class="editor" />
+    </>
+  );
 }

@@ -113,6 +113,7 @@ export const Gist = ({ text, children }: { text: string; children?: ComponentChi
     </details>
   );
 
-/** Words of the server begin small, some of them with a name, and end without a full stop. */
+/** Words of the server begin small, some of them with a name or a command, and end without a full stop. */
 export const sentence = (text: string) =>
-  (/^[a-z]+[ ,:]/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text) + (/[.!?…]$/.test(text) ? "" : ".");
+  (/^(?!coalmine |kubectl )[a-z]+[ ,:]/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text) +
+  (/[.!?…]$/.test(text) ? "" : ".");

@@ -79,8 +79,9 @@ function Findings({ answer, lacksFiles }: { answer: Answer; lacksFiles: boolean 
 
 /** A link to this machine leads everybody else to their own: they need the command that opens it there. */
 const isLocal = ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+const quoted = (word: string) => `'${word.replaceAll("'", `'"'"'`)}'`;
 const Share = ({ link }: { link: string }) =>
-  link ? <Copy name={isLocal ? "as a command" : "link"} text={isLocal ? `coalmine ui --play '${link}'` : link} /> : null;
+  link ? <Copy name={isLocal ? "as a command" : "link"} text={isLocal ? `coalmine ui --play ${quoted(link)}` : link} /> : null;
 
 export function Play({ about }: { about: About | null }) {
   const files = about?.files ?? [];

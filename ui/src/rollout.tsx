@@ -15,11 +15,11 @@ import {
   type Row,
   type Step,
 } from "./api";
-import { Copy } from "./copy";
-import { Course, isCombined, plain } from "./course";
+import { Course, isCombined, isStart, plain } from "./course";
 import { idOf, setServerNow, useClock, useLive } from "./live";
 import { Pods, Serving } from "./pods";
 import { Ending, Fact, gist, Gist, hasRelease, Icon, Phase, phaseWords, sentence, Share, Unheard, Warning } from "./parts";
+import { Revert, WayBack } from "./revert";
 import {
   afterwards,
   ago,
@@ -215,7 +215,7 @@ const verdicts = {
   wait: ["wait", "waits"],
 } as const;
 
-function Checks({ checks, now }: { checks: Check[]; now: number }) {
+function Checks({ checks, now, isSkipped }: { checks: Check[]; now: number; isSkipped: boolean }) {
   if (checks.length === 0) return null;
   return (
     <section>
@@ -235,7 +235,8 @@ function Checks({ checks, now }: { checks: Check[]; now: number }) {
         <tbody>
           {checks.map((c) => {
             // The first metric that fails ends the check. After one that cannot be read, the others may still be asked.
-            const missed = checks.some(({ verdict }) => verdict === "fail" || verdict === "none") ? "not asked" : "not known";
+            const missed =
+              isSkipped || checks.some(({ verdict }) => verdict === "fail" || verdict === "none") ? "not asked" : "not known";
             const old = c.verdict === "pass" && checks.some(({ at, verdict }) => verdict !== "pass" && at && c.at && at > c.at);
             const [mood, words] = c.verdict && !old ? verdicts[c.verdict] : (["rest", old ? "not asked since" : missed] as const);
             return (
@@ -303,8 +304,6 @@ function gatherSteps(steps: Step[]): Step[][] {
   }
   return runs;
 }
-
-const isStart = ({ event }: Happening) => event === "NEWREV" || event === "RESTART";
 
 /** Events, the newest first. `starts` holds the times at which releases began. */
 function Happenings({ list, starts, now }: { list: Happening[]; starts: number[]; now: number }) {
@@ -399,51 +398,11 @@ const pastOf = (release: Release): Past => ({
   waitMs: null,
   why: null,
   change: release.change,
+  byPerson: release.byPerson,
 });
 
 /** The status and the flight record date one release differently, by the length of a tick at most. */
 const SAME_RELEASE_MS = 60_000;
-
-type Images = Record<string, string> | undefined;
-
-/** The command that gives the target the images `wanted`, where it `has` others. */
-function setImages(r: One, wanted: Images, has: Images) {
-  const images = Object.entries(wanted ?? {}).filter(([container, image]) => has?.[container] && has[container] !== image);
-  if (images.length === 0 || !r.target) return null;
-  const workload = r.target.toLowerCase().replace(" ", "/");
-  return `${r.kubectl} -n ${r.namespace} set image ${workload} ${images.map((pair) => pair.join("=")).join(" ")}`;
-}
-
-/** After a rollback: how to make the target name the version that serves. */
-function Revert({ r }: { r: One }) {
-  if (r.phase !== "Failed" || r.inSync || r.weight > 0 || !r.release || r.release.late) return null;
-  // In place, only the images of pods are known, and webhooks may have changed those.
-  const live = r.inPlace ? null : r.pods;
-  const command = setImages(r, live?.primary?.images ?? r.release.before, live?.canary?.images ?? r.release.after);
-  if (!command) return null;
-  return (
-    <section class="revert" aria-label="Revert">
-      <p>
-        <b>Revert to the images that serve now.</b> With GitOps, revert the commit. Otherwise run:
-      </p>
-      <code>{command}</code>
-      <Copy name="command" text={command} />
-    </section>
-  );
-}
-
-/** How to return to the version that was promoted before the one that serves. After a rollback, it would be mistaken for Revert. */
-function WayBack({ r }: { r: One }) {
-  const serves = [r.release, ...r.earlier].find((release) => release?.result === "Succeeded");
-  const command = setImages(r, serves?.before, serves?.after);
-  if (!command || r.phase === "Failed") return null;
-  return (
-    <p class="soft">
-      To return to the images from before the last promotion, revert that commit. Without Git, run <code>{command}</code>. Either
-      starts a release of that older version.
-    </p>
-  );
-}
 
 function Before({ r }: { r: One }) {
   const changes = r.explanation?.changes.filter((c) => c.to && ["promoted", "go on"].includes(c.would)) ?? [];
@@ -478,6 +437,7 @@ function Before({ r }: { r: One }) {
               </td>
               <td data-label="ended">
                 <Ending words={p.result} />
+                {p.byPerson && <small>by a person</small>}
               </td>
               {recorded && (
                 <>
@@ -507,14 +467,15 @@ function Before({ r }: { r: One }) {
 }
 
 /** When the wait ends, and what a person can do about it. */
-function Wait({ holder, now, hasButton }: { holder: Holder; now: number; hasButton: boolean }) {
+function Wait({ holder, now, hasButton, canPromote }: { holder: Holder; now: number; hasButton: boolean; canPromote: boolean }) {
   const end = (at: string) => {
     if (holder.kind === "window") return `It opens ${until(at, now)}.`;
     return Date.parse(at) > now ? `Its deadline is ${until(at, now)}.` : `Its deadline passed ${ago(at, now)}.`;
   };
   // The buttons below serve a gate, a window and a turn. A pod that is named says why itself.
   const needless = hasButton || ["gate", "window", "turn"].includes(holder.kind) || (holder.kind === "pods" && holder.name);
-  const advice = holder.advice && !needless && sentence(holder.advice);
+  const how = holder.promoteSkips && canPromote ? "the button “Promote now” skips the analysis" : holder.advice;
+  const advice = how && !needless && sentence(how);
   const words = [holder.since && `For ${duration(now - Date.parse(holder.since))}.`, holder.until && end(holder.until), advice];
   return <small>{words.filter(Boolean).join(" ")}</small>;
 }
@@ -534,7 +495,8 @@ function Why({ r, now }: { r: Shown; now: number }) {
       : "Nothing blocks it.";
   };
   const answer = r.holder?.answer;
-  const canApprove = !!r.actions?.some((a) => a.action === "approve" && a.allowed) && !!r.holder?.advice?.includes("approve");
+  const can = (action: string) => !!r.actions?.some((a) => a.action === action && a.allowed);
+  const canApprove = can("approve") && !!r.holder?.advice?.includes("approve");
   return (
     <p class={`why${(r.phase === "Failed" && !r.inSync) || r.trouble > 0 ? " bad" : r.needsPerson ? " person" : ""}`}>
       <span aria-live="polite">
@@ -546,7 +508,7 @@ function Why({ r, now }: { r: Shown; now: number }) {
           </small>
         )}
       </span>{" "}
-      {r.holder && !r.why && <Wait holder={r.holder} now={now} hasButton={canApprove} />}
+      {r.holder && !r.why && <Wait holder={r.holder} now={now} hasButton={canApprove} canPromote={can("promote")} />}
     </p>
   );
 }
@@ -584,7 +546,7 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
         <>
           <Why r={shown} now={now} />
           <Serving sentences={shown.serving ?? []} />
-          {r && <Revert r={r} />}
+          <Revert revert={r?.revert} />
           {shown.openGates.length > 0 && (
             <p class="gates">
               <bdi>{openGates(shown.openGates)}</bdi>
@@ -599,11 +561,11 @@ export function Rollout({ namespace, name, readOnly }: { namespace: string; name
           <Members r={r} />
           <Course r={r} now={now} />
           <Pods pods={r.pods} now={now} />
-          <Checks checks={r.checks} now={now} />
+          <Checks checks={r.checks} now={now} isSkipped={!!r.byPerson} />
           <Lists r={r} now={now} />
           {r.recordProblem && <p class="problem">{sentence(`the flight record cannot be read: ${r.recordProblem}`)}</p>}
           <Before r={r} />
-          <WayBack r={r} />
+          <WayBack wayBack={r.wayBack} />
         </>
       )}
     </main>

@@ -19,6 +19,8 @@ export interface Taken {
   problem?: string;
 }
 
+const nameOf = ({ name }: File) => (name === "-" ? "standard input" : name.split("/").pop());
+
 const HEALTHY_ERRORS = 0.001;
 
 export const playedOf = ({ yaml, file, measured }: Taken): Played => ({ ...fresh(yaml, yaml), file: file?.name, ...measured });
@@ -48,7 +50,7 @@ export async function begin(files: File[]): Promise<{ played: Played; taken: Tak
   const linked = link && (await fromLink(link));
   if (linked) return { played: linked, taken: { yaml: linked.yaml, rollout } };
   const otherwise: Taken = files[0] ? { yaml: files[0].yaml, file: files[0] } : { yaml: example };
-  const instead = files[0] ? files[0].name : "an example";
+  const instead = files[0] ? nameOf(files[0]) : "an example";
   const taken: Taken = rollout
     ? await fromCluster(rollout).catch((error: Error) => ({
         ...otherwise,
@@ -79,7 +81,7 @@ export function Take({ files, taken, take, fail }: Props) {
     <div class="bar">
       {files.map((file) => (
         <button aria-pressed={taken.file?.name === file.name} onClick={() => take({ yaml: file.yaml, file })}>
-          {file.name.split("/").pop()}
+          {nameOf(file)}
         </button>
       ))}
       <select aria-label="Choose a Canary" onChange={choose}>

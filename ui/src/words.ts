@@ -83,8 +83,9 @@ const resting: Record<string, string> = {
   Terminating: "Is being deleted",
 };
 /** For a rollout that has neither a holder nor a next step. */
-export function atRest({ phase, cancelled }: { phase: string; cancelled?: boolean }): string {
+export function atRest({ phase, cancelled, byPerson }: { phase: string; cancelled?: boolean; byPerson?: boolean }): string {
   if (cancelled && phase === "Succeeded") return "Its last release was cancelled, because the target was reverted";
+  if (byPerson && phase === "Succeeded") return "Its last release was promoted by a person";
   return resting[phase] ?? "What comes next is not known";
 }
 

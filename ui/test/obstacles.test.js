@@ -119,11 +119,12 @@ test("a cancelled release is not called promoted, and earlier ones need no fligh
   await page.getByText("Its last release was cancelled").waitFor();
   await page.getByRole("row", { name: /app:2 → app:3.*rolled back/ }).waitFor();
   await page.getByRole("row", { name: /app:1 → app:2.*promoted/ }).waitFor();
-  await page.getByText(`kubectl ${world.options} -n prod set image deployment/pay c=shop/app:1`).waitFor();
+  // Nothing says that the older version differs only in its image.
+  await page.getByText("Without Git, revert with your deploy tool").waitFor();
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
-test("after a rollback, the only command sets the images that serve", limit, async () => {
+test("after a rollback, a command is offered only while it restores all that serves", limit, async () => {
   const at = "2026-05-01T11:00:00Z";
   const release = (from, to, result) => ({
     began: at,
@@ -139,9 +140,12 @@ test("after a rollback, the only command sets the images that serve", limit, asy
     lastUpdateTime: at,
     message: `\n${JSON.stringify(record)}`,
   };
-  await world.patch("/apis/apps/v1/namespaces/prod/deployments/pay", {
-    spec: { template: { spec: { containers: [{ name: "c", image: "shop/app:3" }] } } },
-  });
+  const deploy = (container) =>
+    world.patch("apis/apps/v1/namespaces/prod/deployments/pay", { spec: { template: { spec: { containers: [container] } } } });
+  const [primary] = application("pay-primary");
+  primary.spec.template.spec.containers = [{ name: "c", image: "shop/app:2" }];
+  await world.create("apis/apps/v1/namespaces/prod/deployments", primary);
+  await deploy({ name: "c", image: "shop/app:3" });
   await world.patch(`${path("pay")}/status`, {
     status: { phase: "Failed", canaryWeight: 0, lastTransitionTime: at, conditions: [condition] },
   });
@@ -154,6 +158,10 @@ test("after a rollback, the only command sets the images that serve", limit, asy
     .getByText(/^context \w/)
     .waitFor();
   assert.equal(await page.getByText("set image").count(), 1);
+  await deploy({ name: "c", image: "shop/app:3", env: [{ name: "MODE", value: "b" }] });
+  await page.reload();
+  await page.getByText(/Revert with your deploy tool.*spec\.containers\[c\]\.env\[MODE\] differs/).waitFor();
+  assert.equal(await page.getByText("set image").count(), 0);
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 

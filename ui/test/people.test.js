@@ -141,7 +141,7 @@ test("abort another with the keyboard, and a reason that is kept", async () => {
     /traffic back to the old version: \d+% → 0%/.test(await abort.innerText()),
   );
   await abort.press("Enter");
-  const dialog = page.getByRole("dialog", { name: /Abort: shop/ });
+  const dialog = page.getByRole("dialog", { name: "Abort prod/shop" });
   await dialog.waitFor();
   await page.keyboard.press("Enter");
   assert.ok(await dialog.isVisible(), "without a reason nothing happens");

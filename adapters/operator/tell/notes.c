@@ -465,6 +465,7 @@ void tell_notes(struct op_tick *t, const struct step *step)
             t->tell->cancels = t->tell->cancels || n->id == EVENT_REVERTED;
             t->tell->lets_through = t->tell->lets_through || n->id == EVENT_LET_THROUGH;
             t->tell->skips_checks |= n->id == EVENT_PROMOTED_NOW || n->id == EVENT_QUICK_REVERT;
+            t->tell->person_promotes |= n->id == EVENT_PROMOTED_NOW;
             message = message_of(t, n);
             if (message)
                 tell_event_for(t, reason_for(n), event_level((enum event_id)n->id),

@@ -1,0 +1,17 @@
+/*
+ * tools/ui/revert.h — the commands that take a target back to an earlier revision. One is offered
+ * only if the target then has the hash of that revision. docs/reference/ui.md has the JSON.
+ */
+#ifndef COALMINE_UI_REVERT_H
+#define COALMINE_UI_REVERT_H
+
+#include "adapters/kube/client.h"
+#include "tools/ui/outlook.h"
+
+/*
+ * Set the member "revert" of `detail` after a rollback, and "wayBack" after a promotion. Reads the
+ * workloads with the user's permissions, and waits. `kube` may be NULL.
+ */
+void revert_add(cJSON *detail, const struct outlook *o, struct kube_client *kube);
+
+#endif
