@@ -1,13 +1,16 @@
 /*
  * A scenario file: it is refused with at least one finding, or it can be played. What was played is
  * true of the world: routed weights add up to 100, a rollout that failed or succeeded in the
- * default profile leaves no mirror behind, and the run ends in time.
+ * default profile leaves no mirror behind, and the run ends in time. What follows the line
+ * "# export.csv" is that file.
  */
 #include "tools/scenario/scenario.h"
 #include "tools/scenario/show.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -65,25 +68,48 @@ static void play(const struct scenario *s, const struct scenario_run *run)
     free(results);
 }
 
+/* Write the export into a new `folder`, and cut it off the scenario. Returns its path, or NULL. */
+static const char *split_export(struct arena *arena, char *folder, const char *source, size_t *size)
+{
+    static const char mark[] = "\n# export.csv\n";
+    const char *export = source ? strstr(source, mark) : NULL;
+    const char *path =
+        export && mkdtemp(folder) ? arena_printf(arena, "%s/export.csv", folder) : NULL;
+    FILE *file = path ? fopen(path, "wb") : NULL;
+    const size_t whole = *size;
+
+    if (file == NULL)
+        return NULL;
+    *size = (size_t)(export - source);
+    fwrite(export + strlen(mark), 1, whole - *size - strlen(mark), file);
+    fclose(file);
+    return path;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    char folder[] = "/tmp/coalmine-fuzz-XXXXXX";
     struct arena *arena = arena_new(256u << 20);
     struct scenario_options options = {0};
     struct scenario *s = NULL;
     struct diags diags;
-    const char *source;
+    const char *source, *export, *path;
 
     if (!arena)
         return 0;
     diags_init(&diags, arena);
     source = arena_strndup(arena, (const char *)data, size);
-    if (scenario_load(arena, &diags, "fuzz/none.yaml", source, size, &options, &s) == 0) {
+    export = split_export(arena, folder, source, &size);
+    path = export ? arena_printf(arena, "%s/none.yaml", folder) : "fuzz/none.yaml";
+    if (scenario_load(arena, &diags, path, source, size, &options, &s) == 0) {
         for (uint32_t i = 0; i < s->run_count && i < 2; i++)
             play(s, &s->runs[i]);
         scenario_free(s);
     } else if (diags.errors == 0 && !arena_failed(arena)) {
         abort();
     }
+    if (export && unlink(export) == 0)
+        rmdir(folder);
     diags_release(&diags);
     arena_free(arena);
     return 0;
