@@ -27,6 +27,7 @@ enum word {
     STATUS,
     CODES,
     GOOD,
+    MISSING_STATUS,
     NAMESPACE,
     POD,
     PERCENTILE,
@@ -34,8 +35,8 @@ enum word {
     WORD_COUNT
 };
 static const char *const word_names[] = {
-    "duration", "unit",       "histogram", "status",       "codes",      "good", "namespace",
-    "pod",      "percentile", "prefix",    "ignore.LABEL", "only.LABEL", NULL};
+    "duration",  "unit", "histogram",  "status", "codes",        "good",       "missing-status",
+    "namespace", "pod",  "percentile", "prefix", "ignore.LABEL", "only.LABEL", NULL};
 
 struct words {
     const struct annotation *a;
@@ -186,12 +187,12 @@ static const char *pod_matcher(const struct words *w, const struct spec *s)
 
 /* ---- the application's own series ---- */
 
-/* With a misspelt label, `!~` would call every request good. So the label must exist. */
+/* No `good` lets an empty status through. So with a misspelt label, no request succeeds. */
 static void read_status(const struct words *w, struct requests *r)
 {
     const char *label = label_name(w, or_default(w->values[STATUS], "status"));
 
-    r->matchers = arena_printf(w->arena, "%s, %s!=\"\"", r->matchers, label);
+    r->status_label = or_default(w->values[STATUS], "status");
     if (w->values[GOOD] && w->values[CODES])
         annotation_wrong(w->a, "keep one of them", "good= and codes= exclude each other");
     if (w->values[GOOD]) {
@@ -202,10 +203,9 @@ static void read_status(const struct words *w, struct requests *r)
                              "good= counts even a 500 as a success");
         r->good = arena_printf(w->arena, "%s=~\"%s\"", label, good.value);
     } else if (says(w, CODES, "grpc", "http")) {
-        r->good = arena_printf(w->arena, EXCEPT("%s", GRPC_FAILURE_NUMBERS "|" GRPC_FAILURE_NAMES),
-                               label);
+        r->good = arena_printf(w->arena, GRPC_GOOD("%s"), label);
     } else {
-        r->good = arena_printf(w->arena, "%s=~\"" HTTP_NO_FAILURES "\"", label);
+        r->good = arena_printf(w->arena, HTTP_GOOD("%s"), label);
         r->refused = arena_printf(w->arena, REFUSED("%s"), label);
     }
 }
@@ -244,7 +244,8 @@ static struct requests of_application(const struct words *w, const struct spec *
     r.duration_matchers = r.matchers;
     read_status(w, &r);
     read_duration(w, &r);
-    return r;
+    r.counts_missing_status = true;
+    return says(w, MISSING_STATUS, "failed", "ignored") ? r : requests_with_status(&r, w->arena);
 }
 
 /* ---- those of a proxy ---- */

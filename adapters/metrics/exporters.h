@@ -24,6 +24,9 @@
     "UNKNOWN|DEADLINE_EXCEEDED|UNIMPLEMENTED|INTERNAL|UNAVAILABLE|DATA_LOSS"
 #define REFUSED(label) label "=~\"" HTTP_REFUSALS "\""
 #define EXCEPT(label, pattern) label "!~\"" pattern "\""
+/* For an application's own series. A request without a status passes neither. */
+#define HTTP_GOOD(label) label "=~\"" HTTP_NO_FAILURES "\""
+#define GRPC_GOOD(label) EXCEPT(label, GRPC_FAILURE_NUMBERS "|" GRPC_FAILURE_NAMES "|")
 
 /*
  * _DURATION is named without _bucket, _sum or _count. _GOOD is the matcher for requests that

@@ -173,10 +173,13 @@ const char *requests_success_query(const struct requests *r, struct arena *arena
     return percentage(r, arena, r->good);
 }
 
+/* Among all requests, a misspelt label would give 0 %, which passes. */
 const char *requests_refusal_query(const struct requests *r, struct arena *arena)
 {
+    const struct requests known = requests_with_status(r, arena);
+
     assert(r->refused != NULL);
-    return percentage(r, arena, r->refused);
+    return percentage(&known, arena, r->refused);
 }
 
 bool requests_has_only_http_status(const struct requests *r)
@@ -235,6 +238,26 @@ struct requests requests_with(const struct requests *r, struct arena *arena, con
     changed.trial_matchers = around(arena, before, r->trial_matchers, after);
     changed.duration_matchers = around(arena, before, r->duration_matchers, after);
     return changed;
+}
+
+/*
+ * Histories are kept under the text of their selectors. So the new matcher stands before the
+ * filters, which begin on the second line, and `good` loses its empty alternative.
+ */
+struct requests requests_with_status(const struct requests *r, struct arena *arena)
+{
+    const char *filters = r->matchers ? strstr(r->matchers, ",\n") : NULL;
+    struct requests known = *r;
+
+    if (!r->counts_missing_status || !r->matchers || !r->good)
+        return known;
+    filters = filters ? filters : strchr(r->matchers, '\0');
+    known.counts_missing_status = false;
+    known.matchers = arena_printf(arena, "%.*s, %s!=\"\"%s", (int)(filters - r->matchers),
+                                  r->matchers, prometheus_quoted(arena, r->status_label), filters);
+    if (ends_with(r->good, "|\""))
+        known.good = arena_printf(arena, "%.*s\"", (int)strlen(r->good) - 2, r->good);
+    return known;
 }
 
 /* A gateway names each version's Service, and ingress-nginx marks the canary's requests. */

@@ -16,6 +16,8 @@ struct requests {
     const char *counter, *matchers;
     const char *good;    /* more matchers, for the requests that succeed */
     const char *refused; /* the same for those that get a 4xx; NULL = the status is not HTTP's */
+    const char *status_label;   /* of an application's series, without quotes; else NULL */
+    bool counts_missing_status; /* a request without that label counts, as a failure */
     /* In place of all other matchers, for a trial before the Service NAME-canary exists; or NULL.
      */
     const char *trial_matchers;
@@ -68,6 +70,8 @@ const char *requests_counted(const struct requests *r, struct arena *arena, cons
 /* The same series, with a text before and after each list of matchers. */
 struct requests requests_with(const struct requests *r, struct arena *arena, const char *before,
                               const char *after);
+/* The same series without the requests that have no status. */
+struct requests requests_with_status(const struct requests *r, struct arena *arena);
 /* The same series of either version, for a model from metric_model_of_side(). */
 struct requests requests_of_side(const struct requests *r, struct arena *arena);
 

@@ -252,6 +252,25 @@ bool status_may_be_in(const char *label)
     return strstr(label, "status") || strstr(label, "code"); /* such as statusCode */
 }
 
+/* A pattern for gRPC's codes or for words treats both alike. */
+bool status_tells_http_failures(const struct promql_matcher *m)
+{
+    return status_may_be_in(m->label) && promql_can_apply(m) &&
+           promql_lets_through(m, "200") != promql_lets_through(m, "500");
+}
+
+bool status_is_only_http(const struct promql_tree *selector)
+{
+    bool has_http_status = false;
+
+    for (const struct promql_matcher *m = selector->matchers; m; m = m->next) {
+        if (strstr(m->label, "rpc") && status_may_be_in(m->label))
+            return false;
+        has_http_status = has_http_status || status_tells_http_failures(m);
+    }
+    return has_http_status;
+}
+
 bool status_is_failure(const char *value)
 {
     const struct promql_matcher failures = {"", "=~", HTTP_FAILURES "|" GRPC_FAILURE_NAMES, NULL};
@@ -266,9 +285,9 @@ const struct status_form *status_form_of(const char *series, const char *label, 
         const char *in_name, *seen; /* the name is that of the series or of the label */
         struct status_form form;
     } rows[] = {
-        {"",     "[1-5][0-9xX]{2}",          {STATUS_HTTP, "", EXCEPT("", HTTP_FAILURES), REFUSED("")}},
-        {"rpc_", "0",                        {STATUS_GRPC, "codes=grpc", EXCEPT("", GRPC_FAILURE_NUMBERS), NULL}},
-        {"rpc_", "OK",                       {STATUS_GRPC, "codes=grpc", EXCEPT("", GRPC_FAILURE_NAMES), NULL}},
+        {"",     "[1-5][0-9xX]{2}",          {STATUS_HTTP, "", HTTP_GOOD(""), REFUSED("")}},
+        {"rpc_", "0",                        {STATUS_GRPC, "codes=grpc", GRPC_GOOD(""), NULL}},
+        {"rpc_", "OK",                       {STATUS_GRPC, "codes=grpc", GRPC_GOOD(""), NULL}},
         {"",     "succeeded|completed|done", {STATUS_WORDS, "good=success,ok,succeeded,completed,done",
                                               "=~\"success|ok|succeeded|completed|done\"", NULL}},
         {"",     "success|ok",               {STATUS_WORDS, "good=success,ok", "=~\"success|ok\"", NULL}},

@@ -29,6 +29,10 @@ bool status_needs_trouble(const struct promql_matcher *m);
 bool status_excludes_trouble(const struct promql_matcher *m);
 /* May a label of this name tell how a request has ended? */
 bool status_may_be_in(const char *label);
+/* Does it tell a 500 from a 200? */
+bool status_tells_http_failures(const struct promql_matcher *m);
+/* Does the selector have such a matcher, and none on a gRPC status? */
+bool status_is_only_http(const struct promql_tree *selector);
 /* Is this an HTTP status or the name of a gRPC status, and a failure of the server? */
 bool status_is_failure(const char *value);
 

@@ -72,6 +72,16 @@ test_a_warm_up_excuses_the_mean_but_no_metric_that_only_has_its_name() {
     "$coalmine" simulate release.yaml | grep -q Failed
 }
 
+test_the_word_for_a_missing_status_changes_no_simulation() {
+    for words in '' codes=grpc good=paid; do
+        canary "$usual $words missing-status=failed" /4xx/d
+        exits 0 "$coalmine" check --fail-on warning canary.yaml
+        ends Failed 'v2: {errors: 10%}'
+        ends Succeeded 'v2: {errors: 0%}'
+        stops 100 --error-rate 0.2
+    done
+}
+
 test_check_names_each_mistake() {
     refuses "$usual percentil=95" 'did you mean percentile=?'
     refuses "$usual percentile=0.95" 'a whole number from 50 to 99'
@@ -81,6 +91,8 @@ test_check_names_each_mistake() {
     refuses "$usual ignore.path=/a," 'has an empty value'
     refuses "$usual ignore.path=/a|/b" 'separate values by commas'
     refuses "$usual ignore.path=\"/a\"" 'without quotes'
+    refuses "$usual missing-status=fail" "missing-status= is ignored or failed, not 'fail'"
+    refuses 'istio missing-status=failed' 'missing-status= does not apply to istio'
     refuses "$usual unit=us" "unit= is ms or s, not 'us'"
     refuses "$usual codes=grpc" 'request-4xx-rate needs the status codes of HTTP'
     refuses 'http_total{code="200"}' 'is not the name of a series'

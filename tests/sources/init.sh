@@ -130,7 +130,7 @@ PROBE=/actuator/health/readiness init spring && judges_users_only
 PORT=grpc init grpc && judges_users_only
 NAMESPACE='' init express && says 'last hour   98.00%'
 init seldom && says 'interval: 5m' && judges_users_only
-init caddy && says 'probes may count as requests' && measures success-rate 98 99.9
+init caddy && says 'probes may count as requests' && says 'no failure was ever counted' && measures success-rate 100 100
 PROBE=/ init express && says 'a probe asks for /'
 init istio && measures success-rate 97.99 98.01
 init linkerd && measures success-rate 97.99 98.01

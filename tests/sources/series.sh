@@ -16,6 +16,9 @@ gateway() { grows "envoy_cluster_upstream_rq{instance=\"$1\",envoy_cluster_name=
 {
     own /axb 200 70 && own /axb 404 20 && own /axb 500 10
     own /a.b 200 100 && own '/{{name}}/[id]#(' 200 100 && own 'GET /up' 200 100
+    for pair in OK:60 NotFound:10 Internal:10 :20; do
+        grows "rpc_total{namespace=\"shop\",pod=\"web-5d4f8b7c9-x2k4p\"$([[ $pair = :* ]] || echo ",code=\"${pair%:*}\"")}" "${pair#*:}"
+    done
     # Prometheus has only two scrapes of one gateway. The other has long been scraped, and has just seen its first errors.
     gateway lost 200 90 1000000 2 && gateway lost 500 10 100 2 && grows 'up{instance="lost"}' 0 1 2
     gateway kept 200 40 1000000 && gateway kept 500 0 20 1 && grows 'up{instance="kept"}' 0 1
@@ -27,9 +30,9 @@ server=$!
 trap 'kill "$server"; wait; rm -rf "$work"' EXIT
 curl -fs --retry 60 --retry-delay 1 --retry-all-errors "$address/-/ready" >/dev/null || fail "$(cat "$work/server.log")"
 
-value() { # METRIC WORDS
+value() { # METRIC WORDS [SED-SCRIPT]
     local text
-    text=$(sed '/duration/d; /weight-by/d; s/provider: kubernetes/provider: contour/' "$root/tests/golden/series/canary.yaml")
+    text=$(sed "${3-}"';/duration/d; /weight-by/d; s/provider: kubernetes/provider: contour/' "$root/tests/golden/series/canary.yaml")
     echo "${text/http_seconds_count status=code/"$2"}" >canary.yaml
     "$coalmine" metric --canary canary.yaml --metrics-server "http://$address" --at "$(date -u -d "@$now" +%FT%TZ)" -o json "request-$1" |
         jq -r '.value // .text'
@@ -44,6 +47,19 @@ test_values_stay_text() {
 test_a_wrong_label_for_the_status_never_passes() {
     [[ $(value success-rate http_total) == *'no values'* ]]
     equals "$(value success-rate 'http_total status=outcome')" 0
+}
+
+test_a_request_without_a_status_fails_only_with_the_word() {
+    equals "$(value success-rate 'rpc_total status=code codes=grpc' /4xx/d)" 87.5
+    equals "$(value success-rate 'rpc_total status=code codes=grpc missing-status=failed' /4xx/d)" 70
+    equals "$(value success-rate 'rpc_total status=code good=OK missing-status=failed' /4xx/d)" 60
+}
+
+test_with_that_word_a_wrong_label_never_passes_either() {
+    for words in http_total 'rpc_total codes=grpc' 'rpc_total good=OK'; do
+        equals "$(value success-rate "$words missing-status=failed" /4xx/d)" 0
+    done
+    [[ $(value 4xx-rate 'http_total missing-status=failed') == *'no values'* ]]
 }
 
 test_without_a_past_a_gateway_counts_from_its_first_sample() {

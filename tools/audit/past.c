@@ -619,6 +619,10 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
         if (rc == 0 && (variant & SERIES_OF_OTHER_PROFILE))
             whatif_note(&s->plan.notes, s->arena,
                         "the history of the other profile's built-in queries", NULL);
+        if (rc == 0 && (variant & SERIES_WITH_STATUS))
+            whatif_note(&s->plan.notes, s->arena, "a request without a status",
+                        "the history was fetched without missing-status=failed; --prometheus "
+                        "fetches it again");
     }
     if (rc == -ENOENT && !survey && past_has_incident(p))
         why.text = why_other_period(p, s, series);

@@ -7,6 +7,7 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 #include "adapters/metrics/query_side.h"
+#include "adapters/metrics/requests.h"
 
 /* ---- one selector ---- */
 
@@ -222,7 +223,14 @@ struct primary_series series_variant(const struct whatif_setup *s, unsigned vari
 {
     const char *why_not[POLICY_METRICS_MAX];
     struct spec spec = s->source.canary.spec;
+    const struct requests *named = builtin_named_series(&spec);
 
+    if ((variant & SERIES_WITH_STATUS) && named) {
+        const struct requests known = requests_with_status(named, s->arena);
+        const struct builtin *older = builtin_new(s->arena, &known);
+
+        spec.series = older ? older : spec.series;
+    }
     if (variant & SERIES_OF_OTHER_PROFILE)
         spec.deviations = deviates(&spec, CURRENT_SERIES) ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT;
     return list_series(s, &spec, !(variant & SERIES_WITHOUT_MEANS), false, why_not);

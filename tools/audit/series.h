@@ -33,9 +33,14 @@ struct primary_series {
 struct primary_series series_of_primary(struct whatif_setup *s);
 /*
  * Other series whose history will do. The other profile's built-in queries differ a little, and
- * older versions fetched no means. The setup stays.
+ * older versions fetched neither means nor requests without a status. The setup stays.
  */
-enum { SERIES_WITHOUT_MEANS = 1, SERIES_OF_OTHER_PROFILE = 2, SERIES_VARIANTS = 4 };
+enum {
+    SERIES_WITHOUT_MEANS = 1,
+    SERIES_OF_OTHER_PROFILE = 2,
+    SERIES_WITH_STATUS = 4,
+    SERIES_VARIANTS = 8
+};
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
 /* The same series of the new version. The key is "" unless each differs from the primary's. */
 struct primary_series series_of_canary(const struct whatif_setup *s,

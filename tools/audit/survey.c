@@ -8,6 +8,7 @@
  *   requests, buckets  {selector, matched, instead}: of the new version; `instead` has matched
  *   missingLabel       the label that tells failures apart is on no series; statusLabel is
  *   missedStatus       failures that the query counts as successes, such as code="503"
+ *   withoutStatus      {label, isLeftOut}: some requests lack the label, and count as no failures
  *   versions           of an incident: the ReplicaSets that have a history; "" = the target
  *   unanswered         why the server did not tell
  */
@@ -16,7 +17,10 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/requests.h"
 #include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 #include "tools/audit/fetching.h"
@@ -216,6 +220,52 @@ static int ask_statuses(struct fetching *f, const struct fetch_request *r,
     return rc;
 }
 
+/* Only an application leaves a status out, as some do after an unhandled exception. */
+static bool may_overlook_missing_status(const struct fetch_request *r, struct arena *arena)
+{
+    const struct primary_series *s = r->series;
+    const struct promql_tree *all = s->all ? promql_tree(arena, s->all, strlen(s->all)) : NULL;
+    const struct exporter *e = all ? exporter_of_series(all->name) : NULL;
+
+    return all && !(e && e->words[0]) && s->outcome_count == 1 &&
+           is_on_every_series(s->outcomes[0]) && status_may_be_in(s->outcomes[0]->label) &&
+           !json_get(r->survey, "missingLabel");
+}
+
+static int ask_missing_status(struct fetching *f, const struct fetch_request *r)
+{
+    const struct primary_series *s = r->series;
+    const char *label, *demand, *selector, *query;
+    int rc;
+
+    if (!may_overlook_missing_status(r, f->arena))
+        return 0;
+    label = or_default(prometheus_quoted(f->arena, s->outcomes[0]->label), "");
+    demand = strstr(s->all, or_abort(arena_printf(f->arena, ",%s!=\"\"", label)));
+    if (!demand && is_counted_as_failure(s, NULL))
+        return 0;
+    if (demand) /* without the `!`, it selects the others */
+        selector = arena_printf(f->arena, "%.*s,%s%s", (int)(demand - s->all), s->all, label,
+                                demand + strlen(",!") + strlen(label));
+    else
+        selector = series_narrowed(f->arena, s, arena_printf(f->arena, "%s=\"\"", label)).all;
+    fetching_use_probes(f);
+    f->provider = r->of_errors;
+    f->series = build_list(NULL);
+    query = arena_printf(
+        f->arena, "sum(%s(last_over_time(%s[%llds]) or last_over_time(%s[%llds]))) > 0",
+        s->counts_natively ? "histogram_count" : "", selector, fetching_whole_step_s(f),
+        series_of_target(f->arena, s, selector), fetching_whole_step_s(f));
+    rc = fetching_ask(f, query, FETCH_PROBE);
+    if (rc == 0 && f->series->child)
+        build_set(r->survey, "withoutStatus",
+                  build_object("label", build_str(s->outcomes[0]->label), "isLeftOut",
+                               build_bool(demand != NULL), NULL));
+    json_free(f->series);
+    f->series = NULL;
+    return rc;
+}
+
 int survey_ask(struct fetching *f, const struct fetch_request *r, const struct origin *origin,
                const struct history *h)
 {
@@ -226,6 +276,8 @@ int survey_ask(struct fetching *f, const struct fetch_request *r, const struct o
         kube_time_format(until, origin->target_until_ms);
     if (origin->target_until_ms > 0)
         build_set(r->survey, "targetUntil", build_str(until));
+    if (rc == 0)
+        rc = ask_missing_status(f, r);
     if (rc == 0)
         rc = ask_releases(f, r, origin, false);
     if (rc == 0)
@@ -306,6 +358,32 @@ static void apply_statuses(struct whatif_setup *s, const cJSON *survey, const bo
                            missed));
 }
 
+static void apply_missing_status(struct whatif_setup *s, const cJSON *said,
+                                 const struct primary_series *series)
+{
+    const bool is_left_out = cJSON_IsTrue(json_get(said, "isLeftOut"));
+    const struct requests *named =
+        series->of_errors && series->of_errors->series ? builtin_named_series(series->spec) : NULL;
+    struct whatif_note *note;
+
+    if (!said || !series->of_errors || (named && named->counts_missing_status))
+        return;
+    note = whatif_note(
+        &s->plan.notes, s->arena,
+        arena_printf(
+            s->arena,
+            "metric %s as it is written, but some requests have no status in the label %s, "
+            "as after an unhandled exception, and it %s; %s",
+            series->of_errors->name, json_text(said, "label"),
+            is_left_out ? "leaves them out" : "counts them as successes",
+            named ? "to count them as failed, add missing-status=failed to "
+                    "coalmine.dev/series"
+                  : "`coalmine init` writes a metric that counts them as failed"),
+        NULL);
+    if (note)
+        note->is_simplified = true;
+}
+
 void survey_apply(const cJSON *survey, const struct primary_series *series, struct whatif_setup *s)
 {
     const char *until = json_str(survey, "targetUntil"), *target = series->spec->target_name;
@@ -326,6 +404,7 @@ void survey_apply(const cJSON *survey, const struct primary_series *series, stru
         whatif_note(&s->plan.notes, s->arena, "what its queries have matched in the past",
                     arena_strdup(s->arena, unanswered));
     apply_statuses(s, survey, series->reads_errors);
+    apply_missing_status(s, json_get(survey, "withoutStatus"), series);
     apply_releases(s, json_get(survey, "requests"), series->reads_errors);
     apply_releases(s, json_get(survey, "buckets"), series->reads_latency);
     s->was_rollout = s->was_rollout || json_get(survey, "rollout");

@@ -7,8 +7,6 @@
 #define HTTP_STATUS_TEXT "counts a failed gRPC call as a success: its HTTP status is 200"
 #define HTTP_STATUS_HINT "read a counter with the gRPC status"
 
-/* These are the Canary's spec.service and annotations. Both may be NULL. */
-bool check_serves_grpc(const struct node *service, const struct node *annotations);
 /* Is it a success or error rate by HTTP's codes alone? `text` is from rules_filled(). */
 bool query_has_only_http_status(struct check *c, const char *text);
 /* The metric of this index, unless it has a MetricTemplate. */

@@ -426,6 +426,9 @@ static void set_status(struct arena *arena, const char *label, const struct stat
     r->good = arena_printf(arena, "%s%s", quoted, form->good);
     r->refused = form->refused ? arena_printf(arena, "%s%s", quoted, form->refused) : NULL;
     r->words = series_words_join(arena, series_label_word(arena, "status", label), form->word);
+    r->words = series_words_join(arena, r->words, "missing-status=failed");
+    r->status_label = label;
+    r->counts_missing_status = true;
 }
 
 /* A code is preferred to a word, which may call a 404 a failure. Only gRPC's shows a failed call. */

@@ -2,13 +2,55 @@
 
 #include "adapters/base/words.h"
 
+/* Is `value` one of those in `list`, which ends at a blank? */
+static bool has_value(const char *list, const char *value, size_t value_len)
+{
+    for (size_t len; *list != '\0' && *list != ' '; list += len + (list[len] == ',')) {
+        len = strcspn(list, ", ");
+        if (len == value_len && strncmp(list, value, len) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* The values of the word ignore.LABEL in `words` that has the same label as `word`; or NULL. */
+static const char *values_beside(const char *words, const char *word)
+{
+    const size_t name_len = strcspn(word, "= ") + 1;
+
+    for (; text_starts(word, "ignore.") && *words != '\0'; words += strspn(words, " ")) {
+        if (strncmp(words, word, name_len) == 0)
+            return words + name_len;
+        words += strcspn(words, " ");
+    }
+    return NULL;
+}
+
+static const char *with_values_of(struct arena *arena, const char *words, const char *word)
+{
+    const char *value = word + strcspn(word, "=");
+
+    while (words && (*value == '=' || *value == ',')) {
+        const char *known = values_beside(words, word), *end = known + strcspn(known, " ");
+        const size_t len = strcspn(++value, ", ");
+
+        if (!has_value(known, value, len))
+            words =
+                arena_printf(arena, "%.*s,%.*s%s", (int)(end - words), words, (int)len, value, end);
+        value += len;
+    }
+    return words;
+}
+
 const char *series_words_join(struct arena *arena, const char *words, const char *more)
 {
     if (more == NULL)
         return NULL;
     for (size_t len; words && *more; more += len + strspn(more + len, " ")) {
         len = strcspn(more, " ");
-        if (len > 0 && !part_is_listed(more, len, words))
+        if (values_beside(words, more))
+            words = with_values_of(arena, words, more);
+        else if (len > 0 && !part_is_listed(more, len, words))
             words = arena_printf(arena, "%s%s%.*s", words, *words ? " " : "", (int)len, more);
     }
     return words;

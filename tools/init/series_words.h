@@ -4,7 +4,10 @@
 
 #include "tools/init/app.h"
 
-/* Add those of the words in `more` that `words` lacks. NULL in either gives NULL. */
+/*
+ * Add those of the words in `more` that `words` lacks. Two words ignore.LABEL of one label become
+ * one. NULL in either gives NULL.
+ */
 const char *series_words_join(struct arena *arena, const char *words, const char *more);
 /* "NAME=VALUE", or "" if the value is the default, which is the name itself. */
 const char *series_label_word(struct arena *arena, const char *name, const char *value);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/manifest/protocol.h"
 #include "adapters/metrics/statuses.h"
 #include "tools/scenario/query_source.h"
 
@@ -104,7 +105,6 @@ static void find_purpose(struct own_query *q, const struct metric_spec *m)
 const char *own_query_select(struct own_query *q, struct arena *arena, const struct metric_spec *m,
                              const struct node *canary)
 {
-    const struct node *service = node_at(canary, "spec", "service", NULL);
     const struct selection_context x = {
         arena,
         q->spec,
@@ -113,8 +113,7 @@ const char *own_query_select(struct own_query *q, struct arena *arena, const str
         .has_namespace =
             node_at(canary, "metadata", "namespace", NULL) && !q->has_made_up_namespace,
         .is_generated = m->series != NULL,
-        .is_grpc = node_is(node_get(service, "appProtocol"), "grpc") ||
-                   node_is(node_get(service, "portName"), "grpc")};
+        .is_grpc = canary_serves_grpc(canary)};
     const char *why = q->meaning.why_not;
 
     q->selections = (struct selections){0};

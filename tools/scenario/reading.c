@@ -285,6 +285,8 @@ static bool differs_from_model(struct reader trial)
     if (!trial.m->series || understand(&trial, NULL) != NULL)
         return false;
     trial.reading->idle_words = s->idle_words;
+    if (s->misses_grpc)
+        return true;
     if (trial.q.known)
         return s->mistake || s->empty || metric_is_any_duration(trial.m);
     return s->reads_time && fabs(s->first->unit_ms - trial.q.meaning.measures.series_unit_ms) > 1;

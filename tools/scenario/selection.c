@@ -3,10 +3,12 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_eval.h"
 #include "adapters/metrics/query_labels.h"
+#include "adapters/metrics/requests.h"
 #include "adapters/metrics/statuses.h"
 
 enum { SELECTORS_MAX = 32 };
@@ -67,6 +69,16 @@ static bool is_idle_grpc_status(const struct selecting *s, const struct selectio
            promql_lets_through(m, "0");
 }
 
+/* An application counts a failed gRPC call with the HTTP status 200. */
+static bool hides_failed_calls(const struct selecting *s, const struct selection *one,
+                               const struct promql_matcher *m)
+{
+    const struct exporter *e = exporter_of_series(one->selector->name);
+
+    return s->x->is_grpc && !(e && e->words[0]) && status_is_only_http(one->selector) &&
+           status_tells_http_failures(m);
+}
+
 /* A proxy has its classes from the start. A new pod gets a series with its first such answer. */
 static bool names_pods(const struct promql_tree *selector)
 {
@@ -90,6 +102,13 @@ static bool apply_status(struct selecting *s, struct selection *one, const struc
     query_labels_add(s->x->arena, &s->all->status_labels, m->label);
     if (is_idle_grpc_status(s, one, m))
         return true;
+    if (hides_failed_calls(s, one, m)) {
+        if (!promql_lets_through(m, "200"))
+            one->outcomes = one->outcomes_of_500 = QUERY_NO_REQUESTS;
+        s->all->tells_failures = s->all->misses_grpc = true;
+        s->all->empty = about(s, m, "sees no failed gRPC call, whose HTTP status is 200");
+        return true;
+    }
     one->outcomes &= r.is_partial ? r.meant : r.outcomes;
     one->outcomes_of_500 &= r.outcomes;
     one->takes_refusals = one->takes_refusals && r.takes_refusals;
@@ -106,7 +125,7 @@ static bool apply_status(struct selecting *s, struct selection *one, const struc
     return true;
 }
 
-/* A generated query asks that its status label is not empty. */
+/* A generated query may ask that its status label is not empty. */
 static bool demands_status(const struct promql_matcher *m)
 {
     return is_same_text(m->op, "!=") && !*m->value;
@@ -116,11 +135,10 @@ static bool demands_status(const struct promql_matcher *m)
 static bool apply_good(struct selecting *s, struct selection *one, const struct promql_matcher *m)
 {
     const char *const *listed = listed_values(one, m->label);
-    const struct promql_matcher *status = one->selector->matchers;
+    const struct requests *named = builtin_named_series(s->x->spec);
 
-    while (status && !demands_status(status))
-        status = status->next;
-    if (!s->x->is_generated || !status || !is_same_text(m->label, status->label) || *m->op != '=')
+    if (!s->x->is_generated || !named || !is_same_text(m->label, named->status_label) ||
+        *m->op != '=')
         return false;
     query_labels_add(s->x->arena, &s->all->status_labels, m->label);
     s->all->tells_failures = true;
@@ -293,19 +311,42 @@ static bool lacks_label(struct selecting *s, struct selection *one, const struct
     return true;
 }
 
-/* A word ignore.LABEL of coalmine.dev/series that matches nothing lets probes count as users. */
+/* Do the selector's words ignore.LABEL leave out a value that this series has, or may have? */
+static bool ignores_value_of(const struct selecting *s, const struct selection *one,
+                             const char *label, const char *series)
+{
+    const struct known_family *family = series ? known_family_of(s->x->known, series) : NULL;
+    const char *const *values = family ? known_values_of(family, label) : NULL;
+
+    for (const struct promql_matcher *m = one->selector->matchers; values && m; m = m->next)
+        for (const char *const *v = values; *v; v++)
+            if (is_same_text(m->label, label) && is_same_text(m->op, "!~") &&
+                !promql_lets_through(m, *v))
+                return true;
+    return values && !*values;
+}
+
+/*
+ * A word ignore.LABEL of coalmine.dev/series that matches nothing lets probes count as users. It
+ * applies to the counter and to the duration, and a library may count its probes in only one.
+ */
 static void check_ignored(struct selecting *s, const struct selection *one,
                           const struct promql_matcher *m)
 {
     const char *const *values = listed_values(one, m->label);
-    const char *note;
+    const struct requests *named = builtin_named_series(s->x->spec);
+    const char *note, *timed;
 
-    if (!s->x->is_generated || !one->family || !is_same_text(m->op, "!~") ||
-        status_may_be_in(m->label) || (values && !*values))
+    if (!s->x->is_generated || !named || !one->family || !is_same_text(m->op, "!~") ||
+        status_may_be_in(m->label))
         return;
-    for (const char *const *v = values; v && *v; v++)
-        if (!promql_lets_through(m, *v))
-            return;
+    timed = named->duration ? arena_printf(s->x->arena, "%s%s", named->duration,
+                                           named->duration_is_native ? "" : "_count")
+                            : NULL;
+    if (ignores_value_of(s, one, m->label, one->selector->name) ||
+        (values && (ignores_value_of(s, one, m->label, named->counter) ||
+                    ignores_value_of(s, one, m->label, timed))))
+        return;
     note = arena_printf(s->x->arena, "ignore.%s= leaves nothing out: %s lists no such %s of %s\n",
                         m->label, s->x->known->file, values ? "value" : "label",
                         one->selector->name);

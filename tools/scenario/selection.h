@@ -50,6 +50,7 @@ struct selections {
     struct promql_label *version_labels, *status_labels;
     bool reads_time;
     bool tells_failures;  /* a selector is meant to tell successes from failures */
+    bool misses_grpc;     /* a status is that of HTTP, although the requests are gRPC calls */
     bool is_elsewhere;    /* it asks about another workload or namespace */
     const char *doubt;    /* why a cluster may answer differently, or NULL */
     const char *empty;    /* a matcher that selects nothing of the new version, as a sentence */

@@ -1,7 +1,8 @@
 """Small servers on the real libraries: servers.py NAME PORT.
 
-Each answers /healthz and /items/N, and fails for item 0. gRPC exports its series on PORT + 1.
+Each answers /healthz and /items/N, and throws an exception for item 0. gRPC exports its series on PORT + 1.
 """
+import os
 import sys
 import time
 
@@ -32,18 +33,91 @@ def run_flask():
     app.run(port=port)
 
 
-def run_opentelemetry():
-    import os
+def serve_with_workers(exporter):
+    from gunicorn.app.base import BaseApplication
 
+    class Server(BaseApplication):
+        def load_config(self):
+            self.cfg.set("bind", "127.0.0.1:%d" % port)
+            self.cfg.set("workers", 4)
+
+        def load(self):
+            app = flask_app()
+            exporter(app)
+            return app
+
+    Server().run()
+
+
+def run_gunicorn():
+    from prometheus_flask_exporter import PrometheusMetrics
+
+    serve_with_workers(PrometheusMetrics)
+
+
+def run_multiprocess():
+    from prometheus_flask_exporter.multiprocess import GunicornInternalPrometheusMetrics
+
+    serve_with_workers(GunicornInternalPrometheusMetrics)
+
+
+def meter_provider():
     os.environ["OTEL_SEMCONV_STABILITY_OPT_IN"] = "http"
-    import prometheus_client
     from opentelemetry.exporter.prometheus import PrometheusMetricReader
-    from opentelemetry.instrumentation.flask import FlaskInstrumentor
     from opentelemetry.sdk.metrics import MeterProvider
+
+    return MeterProvider([PrometheusMetricReader()])
+
+
+def run_aiohttp():
+    from opentelemetry import metrics
+
+    metrics.set_meter_provider(meter_provider())
+    import prometheus_client
+    from aiohttp import web
+    from opentelemetry.instrumentation.aiohttp_server import AioHttpServerInstrumentor
+
+    async def healthz(_):
+        return web.Response(text="ok")
+
+    async def item(request):
+        return web.Response(text=work(request.match_info["item"]))
+
+    async def scrape(_):
+        return web.Response(body=prometheus_client.generate_latest())
+
+    AioHttpServerInstrumentor().instrument()
+    app = web.Application()
+    app.add_routes([web.get("/healthz", healthz), web.get("/items/{item}", item), web.get("/metrics", scrape)])
+    web.run_app(app, host="127.0.0.1", port=port)
+
+
+def run_starlette():
+    provider = meter_provider()
+    import prometheus_client
+    import uvicorn
+    from opentelemetry.instrumentation.starlette import StarletteInstrumentor
+    from starlette.applications import Starlette
+    from starlette.responses import Response
+    from starlette.routing import Route
+
+    app = Starlette(routes=[
+        Route("/healthz", lambda _: Response("ok")),
+        Route("/items/{item}", lambda request: Response(work(request.path_params["item"]))),
+        Route("/metrics", lambda _: Response(prometheus_client.generate_latest())),
+    ])
+    StarletteInstrumentor.instrument_app(app, meter_provider=provider)
+    uvicorn.run(app, port=port)
+
+
+def run_opentelemetry():
+    provider = meter_provider()
+    import prometheus_client
+    from opentelemetry.instrumentation.flask import FlaskInstrumentor
 
     app = flask_app()
     app.add_url_rule("/metrics", "metrics", lambda: (prometheus_client.generate_latest(), {"Content-Type": "text/plain"}))
-    FlaskInstrumentor().instrument_app(app, meter_provider=MeterProvider([PrometheusMetricReader()]))
+    FlaskInstrumentor().instrument_app(app, meter_provider=provider)
     app.run(port=port)
 
 
@@ -88,11 +162,8 @@ def run_grpc():
     from grpc_health.v1 import health, health_pb2_grpc
     from py_grpc_prometheus.prometheus_server_interceptor import PromServerInterceptor
 
-    def get(item, context):
-        time.sleep(0.02)
-        if int(item) == 0:
-            context.set_code(grpc.StatusCode.INTERNAL)
-        return b"item"
+    def get(item, _):
+        return work(item).encode()
 
     server = grpc.server(ThreadPoolExecutor(), interceptors=[PromServerInterceptor(enable_handling_time_histogram=True)])
     server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("shop.Items", {"Get": grpc.unary_unary_rpc_method_handler(get)})])

@@ -1,4 +1,5 @@
 /* The queries of a Canary as the operator fills them in, each alone and all together: CM313, CM401. */
+#include "adapters/manifest/protocol.h"
 #include "adapters/metrics/template.h"
 #include "tools/check/cross/cross.h"
 #include "tools/check/grpc.h"
@@ -11,7 +12,7 @@ void cross_read_queries(struct check *c, const struct canary_view *v, struct can
     const struct analysis_spec *analysis = &v->said.spec.analysis;
     const char *unused;
 
-    cd->serves_grpc = check_serves_grpc(v->service, node_get(v->metadata, "annotations"));
+    cd->serves_grpc = canary_serves_grpc(v->root);
     cd->has_many_metrics = analysis->metric_count > SAFE_BYTES / TEMPLATE_OUTPUT_MAX;
     for (uint32_t i = 0; cd->has_many_metrics && i < analysis->metric_count; i++) {
         const struct node *metric = node_item(v->metrics, i);

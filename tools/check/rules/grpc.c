@@ -4,26 +4,11 @@
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "adapters/manifest/protocol.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/requests.h"
 #include "adapters/metrics/statuses.h"
-#include "adapters/router/gateway_grpc.h"
 #include "adapters/yaml/node.h"
-
-bool check_serves_grpc(const struct node *service, const struct node *annotations)
-{
-    const struct node *protocol = node_get(service, "appProtocol");
-
-    return starts_with(node_text(protocol ? protocol : node_get(service, "portName")), "grpc") ||
-           node_is(node_get(annotations, ROUTE_KIND_ANNOTATION), "GRPCRoute");
-}
-
-/* Does it tell a 500 from a 200? A pattern for gRPC's codes or for words treats both alike. */
-static bool tells_http_failures(const struct promql_matcher *m)
-{
-    return status_may_be_in(m->label) && promql_can_apply(m) &&
-           promql_lets_through(m, "200") != promql_lets_through(m, "500");
-}
 
 bool query_has_only_http_status(struct check *c, const char *text)
 {
@@ -31,16 +16,8 @@ bool query_has_only_http_status(struct check *c, const char *text)
         query_meaning(text ? promql_tree(check_scratch(c), text, strlen(text)) : NULL);
     const struct promql_tree *part = q.failed ? q.failed : q.succeeded;
     const struct exporter *proxy = part ? exporter_of_series(part->name) : NULL;
-    bool has_http_status = false;
 
-    if (!part || (proxy && proxy->words[0] && !proxy->misses_grpc))
-        return false;
-    for (const struct promql_matcher *m = part->matchers; m; m = m->next) {
-        if (strstr(m->label, "rpc") && status_may_be_in(m->label))
-            return false;
-        has_http_status = has_http_status || tells_http_failures(m);
-    }
-    return has_http_status;
+    return part && !(proxy && proxy->words[0] && !proxy->misses_grpc) && status_is_only_http(part);
 }
 
 static void check_success_rate(struct check *c, const struct canary_view *v, size_t i)
@@ -66,7 +43,7 @@ void rules_grpc(struct check *c, const struct canary_view *v, size_t i)
 {
     const struct node *query = node_get(node_item(v->metrics, i), "query");
 
-    if (!check_serves_grpc(v->service, node_get(v->metadata, "annotations")))
+    if (!canary_serves_grpc(v->root))
         return;
     if (metric_is_success_rate(&v->said.spec.analysis.metrics[i]))
         check_success_rate(c, v, i);

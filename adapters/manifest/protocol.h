@@ -1,0 +1,10 @@
+/* adapters/manifest/protocol.h — what a Canary says about the protocol of its port. */
+#ifndef COALMINE_MANIFEST_PROTOCOL_H
+#define COALMINE_MANIFEST_PROTOCOL_H
+
+#include "adapters/yaml/node.h"
+
+/* By its appProtocol, or else its portName, or because it asks for a GRPCRoute. */
+bool canary_serves_grpc(const struct node *canary);
+
+#endif
