@@ -13,13 +13,14 @@ at() { # MINUTES [FORMAT]: so long after the beginning
 
 # service NAME RPM ERRORS SLOW [POD]: RPM, ERRORS and SLOW are expressions of awk in `m`, the minutes since the beginning.
 # It is scraped every 30 s, unless RPM is negative. Requests take at most 100 ms, and the share SLOW takes 1 to 2.5 s.
-# Services named app... count their own requests and have no primary. Istio counts those of the others: of NAME-primary, or with POD of NAME itself.
+# Services named app... count their own requests and have no primary. Istio counts those of the others: of NAME-primary, or of NAME itself if POD does not begin with primary.
 service() {
     awk -v name="$1" -v pod="${5-}" -v begin="$begin" -v now="$now" 'BEGIN {
         split("- - 0.05 0.1 0.25 0.5 1 2.5 +Inf", le)
         is_app = name ~ /^app/
         who = is_app ? "namespace=\"shop\",pod=\"" name "-" pod "\"" : \
-            "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"" name (pod ? "\",pod=\"" name "-" pod : "-primary") "\""
+            "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"" name \
+            (pod ~ /^primary/ || !pod ? "-primary" : "") (pod ? "\",pod=\"" name "-" pod : "") "\""
         for (i = 1; i <= (is_app ? 11 : 9); i++) {
             if (i <= 2)
                 series = (is_app ? "http_requests_total{" who ",code" : "istio_requests_total{" who ",response_code") "=\"" (i == 1 ? 200 : 503) "\"}"
@@ -70,6 +71,24 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
     # The old pods begin to fail, and a new version ends that.
     service fixed 'm < 20 ? 6000 : -1' 'm > 0 ? 0.3 : 0.001' 0 $old-aaaaa
     service fixed 'm > 19 ? 6000 : -1' 0.001 0 $fix-aaaaa
+    # Versions that pass their analysis. They fail after 40 minutes, after three hours, or once they have all traffic.
+    for name in leak:40 lateleak:180 load:6; do
+        fault="m > ${name#*:} && m < ${name#*:} + 30 ? 0.2 : 0.001" name=${name%:*}
+        service "$name" 'm < 6 ? 6000 : -1' 0.001 0 primary-$old-aaaaa
+        service "$name" 'm > 0 && m < 8 ? 600 : -1' "$fault" 0 $new-aaaaa
+        service "$name" 'm > 5 ? 6000 : -1' "$fault" 0 primary-$fix-aaaaa
+    done
+    service podless 6000 'm > 40 && m < 70 ? 0.2 : 0.001' 0
+    service podless 'm > 0 && m < 8 ? 600 : -1' 0.001 0 $new-aaaaa
+    service appleak 'm < 6 ? 6000 : -1' 0.001 0 $old-aaaaa
+    service appleak 'm > 0 ? 6000 : -1' 'm > 12 && m < 13 || m > 90 && m < 120 ? 0.2 : 0.001' 0 $new-aaaaa
+    # A release is rolled back, and the old version has an incident of its own later.
+    service unrelated 6000 'm > 40 && m < 70 ? 0.2 : 0.001' 0
+    service unrelated 'm > 0 && m < 6 ? 600 : -1' 0.3 0 $new-aaaaa
+    # A bad version follows a promoted one at once.
+    service hurried 'm < 6 ? 6000 : -1' 0.001 0 primary-$old-aaaaa
+    service hurried 'm > 0 && m < 15 ? 600 : -1' 'm > 9 ? 0.3 : 0.001' 0 $new-aaaaa
+    service hurried 'm > 5 ? 6000 : -1' 0.001 0 primary-$fix-aaaaa
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -272,6 +291,57 @@ test_a_promoted_version_is_followed_to_the_primary() {
     has ".rollback.weight == 10 and .incident.to >= \"$(at 30)\" and .incident.to <= \"$(at 31)\""
 }
 
+fails_late() { # NAME MINUTES TIME...: its fault begins after so many minutes, whichever time is given
+    local minutes
+    for minutes in "${@:3}"; do
+        replay 1 "${fetch[@]}" --incident "$(at "$minutes")"
+        says "No: shop/$1 would have promoted this release."
+        says "The fault began at $(at "$2" '%F %R') UTC"
+        says 'a bake time (coalmine.dev/watch) or an alert'
+        has ".incident | .from <= \"$(at 1)\" and .during.errors > 0.18"
+    done
+}
+
+test_a_version_that_fails_after_its_analysis_is_promoted() {
+    canary leak
+    fails_late leak 40 0 40 55
+    canary lateleak
+    fails_late lateleak 180 0 182
+    canary load "$errors" 'stepWeights: [10, 25, 50]'
+    fails_late load 6 0 6 7 12
+    canary podless
+    fails_late podless 40 0 42
+    deployment appleak
+    for options in '' --in-place; do
+        # shellcheck disable=SC2086 # none, or one word
+        exits 0 "$coalmine" init app.yaml "${fetch[@]}" $options
+        cp "$out" canary.yaml
+        fails_late appleak 90 92
+    done
+}
+
+test_a_bake_time_catches_a_late_fault() {
+    canary leak
+    sed -i 's|namespace: shop|&, annotations: {coalmine.dev/watch: 1h}|' canary.yaml
+    replay 0 "${fetch[@]}" --incident "$(at 42)" --save tests/leak.yaml
+    does_not_say 'bake time ('
+    has '.rollback.medianSeconds >= 2400'
+    after_edit 1 's/watch: 1h/watch: 20m/'
+}
+
+test_a_rejected_release_does_not_explain_a_later_incident() {
+    canary unrelated
+    replay 0 "${fetch[@]}" --incident "$(at 40)"
+    says 'The series show no deploy that explains the incident'
+    has '.incident.source == "service"'
+}
+
+test_a_deploy_right_after_a_promotion_is_replayed_alone() {
+    canary hurried
+    replay 0 "${fetch[@]}" --incident "$(at 9)"
+    has '.incident | .source == "target" and .during.errors > 0.25'
+}
+
 test_a_rolling_update_is_read_from_the_new_pods_alone() {
     canary stuck
     replay 0 "${fetch[@]}"
@@ -311,7 +381,7 @@ test_only_the_time_around_the_incident_is_fetched() {
     before=$(wc -l <"$work/queries")
     replay 0 "${fetch[@]}"
     tail -n "+$((before + 1))" "$work/queries" | jq -s 'map(.params)' >json
-    has "length > 3 and all(.start >= \"$(at -120)\" and .end <= \"$(at 241)\")"
+    has "length > 3 and all(.start >= \"$(at -300)\" and .end <= \"$(at 241)\")"
 }
 
 test_the_kept_history_is_a_regression_test() {

@@ -213,10 +213,21 @@ static bool use_own_series(struct whatif_setup *s, struct incident *x)
     return own != NULL;
 }
 
-/* False: memory is out. */
-static bool measure_periods(struct arena *arena, struct incident *x)
+static bool begins_too_late(const struct spec *spec, const struct incident *x)
 {
-    struct history *usual = copy_history(arena, x->history);
+    /* One starts the pods, one has the last check, and two promote the version. */
+    enum { SPARE_INTERVALS = 4 };
+    const ms_t healthy_ms =
+        x->period.worse_ms - incident_slot_ms(x->history, x->period.during.first);
+
+    return incident_is_seen(x) && healthy_ms >= INCIDENT_OFF_MS &&
+           healthy_ms + SPARE_INTERVALS * spec->analysis.interval_ms >= pace_release_ms(spec);
+}
+
+/* False: memory is out. */
+static bool measure_periods(struct whatif_setup *s, struct incident *x)
+{
+    struct history *usual = copy_history(s->arena, x->history);
 
     if (!usual)
         return false;
@@ -224,7 +235,12 @@ static bool measure_periods(struct arena *arena, struct incident *x)
     x->usual = usual;
     x->earlier_ms = incident_period_earlier(x->history, &x->period);
     x->before = incident_measure(x, x->history, x->period.before);
-    x->during = incident_measure(x, x->history, x->period.during);
+    x->is_late = begins_too_late(&s->source.canary.spec, x);
+    /* The healthy time of a version may be much longer than its fault, and would hide it. */
+    x->during = incident_measure(x, x->history,
+                                 x->is_late && x->deploys.suspect.version
+                                     ? incident_period_worse(x->history, &x->period)
+                                     : x->period.during);
     return true;
 }
 
@@ -347,7 +363,7 @@ struct why_not incident_replay(const struct incident_time *time, const struct bu
     note_lacks(s, series, x->time->from_ms);
     x->history = h;
     x->has_errors = series->of_errors || s->is_generated;
-    if (h && !(use_own_series(s, x) && measure_periods(s->arena, x)))
+    if (h && !(use_own_series(s, x) && measure_periods(s, x)))
         return (struct why_not){OBSTACLE_OTHER, "out of memory"};
     if (x->period.vanished_ms > 0)
         return (struct why_not){OBSTACLE_VANISHED,

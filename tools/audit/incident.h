@@ -6,6 +6,7 @@
 #include "tools/audit/versions.h"
 
 #define INCIDENT_RARE 0.05 /* so few replays do not decide the answer */
+#define INCIDENT_OFF_MS (3 * CALENDAR_MINUTE_MS) /* FROM may be off by less without a remark */
 
 /* What the service did in some time. NaN = the history does not tell. */
 struct incident_figures {
@@ -32,6 +33,7 @@ struct incident {
     /* With a suspect, the history and the period are that version's from its first request on. */
     struct deploys deploys;
     ms_t service_worse_ms; /* the worse_ms of the whole service */
+    bool is_late;          /* the fault began too late for the last check */
     ms_t earlier_ms;       /* as incident_period_earlier() */
     const struct history *usual; /* the history without the bad slots of the hour before */
     bool has_errors;             /* the history counts them */
@@ -61,8 +63,7 @@ struct incident_figures incident_measure(const struct incident *x, const struct 
 /* Has the service, or the new version, become worse within the replayed period? */
 static inline bool incident_is_seen(const struct incident *x)
 {
-    return x->history && x->period.worse_ms > 0 &&
-           x->period.worse_ms < incident_slot_ms(x->history, x->period.during.end);
+    return x->history && incident_period_is_seen(x->history, &x->period);
 }
 
 /* ---- what is said (incident_write.c) ---- */

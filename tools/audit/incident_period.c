@@ -264,8 +264,24 @@ static ms_t find_vanishing(const struct history *h, const struct incident_period
 
 /* ---- all of it ---- */
 
+/* The first stretch that is not over by the slot `from`. If there is none soon, the last before. */
+static struct slots find_worse_near(const struct search *x, struct slots in, uint32_t from)
+{
+    struct slots worse = find_worse(x, in);
+
+    while (worse.first < worse.end && worse.end <= from) {
+        const struct slots next = find_worse(x, (struct slots){worse.end, in.end});
+
+        if (next.first >= least(from + slots_of(x->h, ASSUMED_MS), in.end))
+            break;
+        worse = next;
+    }
+    return worse;
+}
+
+/* `after` begins at FROM. A stretch that begins at `too_late` or later is not the incident. */
 static void find_end(const struct history *h, const struct incident_time *time, struct slots worse,
-                     struct slots after, struct incident_period *p)
+                     struct slots after, uint32_t too_late, struct incident_period *p)
 {
     const uint32_t assumed = least(after.first + slots_of(h, ASSUMED_MS), after.end);
 
@@ -274,8 +290,8 @@ static void find_end(const struct history *h, const struct incident_time *time, 
 
         p->during.end = least(given, h->count);
         p->end = given <= h->count ? INCIDENT_END_GIVEN : INCIDENT_END_OF_DATA;
-    } else if (worse.first >= assumed) {
-        p->during.end = assumed;
+    } else if (worse.first >= least(too_late, after.end)) {
+        p->during.end = least(assumed, too_late);
         p->end = INCIDENT_END_ASSUMED;
     } else {
         p->during.end = worse.end;
@@ -283,29 +299,44 @@ static void find_end(const struct history *h, const struct incident_time *time, 
     }
 }
 
+static uint32_t slot_at(const struct history *h, ms_t at_ms)
+{
+    return (uint32_t)((at_ms - h->start_ms) / h->step_ms);
+}
+
 bool incident_period_find(const struct history *h, const struct incident_time *time,
                           struct incident_period *ret_period)
 {
-    struct incident_period p = {0};
+    struct slots life;
+
+    if (time->from_ms < h->start_ms || time->from_ms >= incident_slot_ms(h, h->count))
+        return false;
+    life.first = slot_at(h, time->from_ms);
+    life.end = life.first + slots_of(h, ASSUMED_MS);
+    return incident_period_find_in_life(h, time, life, ret_period);
+}
+
+bool incident_period_find_in_life(const struct history *h, const struct incident_time *time,
+                                  struct slots life, struct incident_period *ret_period)
+{
+    struct incident_period p = {.during.first = life.first};
     struct search x = {.h = h};
     struct slots after, worse;
     struct history_sum before;
 
-    if (time->from_ms < h->start_ms || time->from_ms >= incident_slot_ms(h, h->count))
-        return false;
-    after.first = p.during.first = (uint32_t)((time->from_ms - h->start_ms) / h->step_ms);
+    after.first = slot_at(h, time->from_ms);
     after.end = least(after.first + slots_of(h, INCIDENT_AFTER_MS), h->count);
-    p.before.first = after.first - least(after.first, slots_of(h, INCIDENT_BEFORE_MS));
-    p.before.end = after.first;
+    p.before.first = life.first - least(life.first, slots_of(h, INCIDENT_BEFORE_MS));
+    p.before.end = life.first;
     before = history_sum(h, p.before.first, p.before.end - p.before.first);
     if (before.slots * h->step_ms < BEFORE_LEAST_MS || before.requests == 0)
         return false;
 
     add_signals(&x, p.before);
-    worse = find_worse(&x, after);
-    find_end(h, time, worse, after, &p);
+    worse = find_worse_near(&x, (struct slots){life.first, after.end}, after.first);
+    find_end(h, time, worse, after, life.end, &p);
     if (worse.first < worse.end) {
-        while (worse.first <= after.first && worse.first > p.before.first &&
+        while (worse.first <= life.first && worse.first > p.before.first &&
                is_bad_slot(&x, worse.first - 1))
             worse.first--;
         p.worse_ms = incident_slot_ms(h, worse.first);

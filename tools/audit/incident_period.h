@@ -7,6 +7,7 @@
 
 #define INCIDENT_BEFORE_MS (60 * CALENDAR_MINUTE_MS) /* tells how the old version behaves */
 #define INCIDENT_AFTER_MS (240 * CALENDAR_MINUTE_MS) /* the recovery is looked for so long */
+#define INCIDENT_AGE_MS (240 * CALENDAR_MINUTE_MS)   /* so is the deploy, before FROM */
 
 /* Why the incident is taken to end where it does. */
 enum incident_end {
@@ -33,6 +34,12 @@ struct incident_period {
 /* Returns false if the history lacks the time of FROM, or has hardly any data before it. */
 bool incident_period_find(const struct history *h, const struct incident_time *time,
                           struct incident_period *ret_period);
+/*
+ * The same for a version that has served since the slot `life.first`, which may be long before
+ * FROM. What begins at `life.end` or later is another version's fault.
+ */
+bool incident_period_find_in_life(const struct history *h, const struct incident_time *time,
+                                  struct slots life, struct incident_period *ret_period);
 /* The slots of `during` that are worse than usual, or all of them if none is. */
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
 /* If the hour before is clearly worse than the incident, when its worst stretch began; or 0. */
@@ -45,6 +52,12 @@ uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32
 static inline ms_t incident_slot_ms(const struct history *h, uint32_t slot)
 {
     return h->start_ms + slot * h->step_ms;
+}
+
+/* Has it become worse within the period? */
+static inline bool incident_period_is_seen(const struct history *h, const struct incident_period *p)
+{
+    return p->worse_ms > 0 && p->worse_ms < incident_slot_ms(h, p->during.end);
 }
 
 #endif

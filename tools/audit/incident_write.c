@@ -11,7 +11,6 @@
 
 #define WRAP 100
 #define FEW_REQUESTS 100
-#define OFF_MS (3 * CALENDAR_MINUTE_MS) /* FROM may be off by less without a remark */
 
 struct subject {
     const struct audit *audit;
@@ -254,6 +253,7 @@ static void add_period(struct strbuf *out, const struct subject *of)
 /* ---- doubts; each is a line of its own ---- */
 
 #define TRY_THAT_TIME ". If the release began then, give that time to --incident."
+#define ONLY_LATER "you would need a bake time or an alert to catch so late a fault."
 
 static void add_doubt(struct strbuf *out, const char *text)
 {
@@ -273,6 +273,25 @@ static void add_doubt_at(struct strbuf *out, const struct incident *x, const cha
     add_lines(out, "", &text);
 }
 
+static bool is_missed_for_lateness(const struct incident *x)
+{
+    return x->is_late && !x->is_caught && x->promoted > 0;
+}
+
+static void add_late_fault(struct strbuf *out, const struct incident *x)
+{
+    const ms_t healthy_ms = x->period.worse_ms - from_ms(x);
+    struct strbuf text = STRBUF_INIT;
+
+    strbuf_adds(&text, "The fault began at ");
+    incident_time_add(&text, x->time, x->period.worse_ms);
+    strbuf_addf(&text,
+                ", %s after the version's first request, which is too late for the analysis. To "
+                "catch it, you would need a bake time (coalmine.dev/watch) or an alert.",
+                duration_text(healthy_ms).text);
+    add_lines(out, "", &text);
+}
+
 /* A FROM that is off, or in another zone, gives a right answer to the wrong question. */
 static void add_service_doubts(struct strbuf *out, const struct incident *x)
 {
@@ -282,9 +301,10 @@ static void add_service_doubts(struct strbuf *out, const struct incident *x)
         add_doubt_at(out, x, "An earlier release of the target got its first request at",
                      incident_slot_ms(x->history, x->deploys.ended.served.first),
                      ". To replay that one, give that time to --incident.");
-    else if (worse_ms >= from_ms(x) + OFF_MS)
-        add_doubt_at(out, x, "The service only became worse at", worse_ms, TRY_THAT_TIME);
-    else if (worse_ms > 0 && worse_ms <= from_ms(x) - OFF_MS)
+    else if (worse_ms >= from_ms(x) + INCIDENT_OFF_MS)
+        add_doubt_at(out, x, "The service only became worse at", worse_ms,
+                     x->is_caught ? TRY_THAT_TIME : TRY_THAT_TIME " If it began earlier, " ONLY_LATER);
+    else if (worse_ms > 0 && worse_ms <= from_ms(x) - INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The service had already become worse at", worse_ms, TRY_THAT_TIME);
     else if (x->rollback.share < INCIDENT_RARE &&
              (x->during.errors > x->allowed_errors || x->during.latency_ms > x->allowed_latency_ms))
@@ -297,21 +317,28 @@ static void add_version_doubts(struct strbuf *out, const struct incident *x)
 {
     const ms_t began_ms = incident_slot_ms(x->history, x->deploys.suspect.served.first);
 
-    if (began_ms >= x->time->from_ms + OFF_MS)
+    if (began_ms >= x->time->from_ms + INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The new version only got its first request at", began_ms,
                      ", so the replay begins then.");
-    if (began_ms <= from_ms(x) - OFF_MS)
+    if (from_ms(x) <= x->time->from_ms - INCIDENT_OFF_MS)
+        add_doubt_at(out, x, "The new version got its first request at", from_ms(x),
+                     ", so the replay begins then.");
+    if (began_ms <= from_ms(x) - INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The new version had already served since", began_ms,
                      ". To replay its first minutes too, give that time to --incident.");
-    if (incident_is_seen(x) && x->period.worse_ms >= from_ms(x) + OFF_MS)
+    if (is_missed_for_lateness(x))
+        add_late_fault(out, x);
+    else if (incident_is_seen(x) && x->period.worse_ms >= from_ms(x) + INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The new version only became worse at", x->period.worse_ms, ".");
     if (!incident_is_seen(x) && x->service_worse_ms > 0)
         add_doubt_at(out, x, "The whole service became worse at", x->service_worse_ms,
                      ". If another release began then, give that time to --incident.");
 }
 
-static void add_doubts(struct strbuf *out, const struct incident *x)
+static void add_doubts(struct strbuf *out, const struct subject *of)
 {
+    const struct incident *x = of->x;
+
     if (x->earlier_ms > 0)
         add_doubt_at(out, x, "The hour before is clearly worse than the incident, beginning at",
                      x->earlier_ms, TRY_THAT_TIME);
@@ -323,6 +350,10 @@ static void add_doubts(struct strbuf *out, const struct incident *x)
         add_version_doubts(out, x);
     else
         add_service_doubts(out, x);
+    if (!x->deploys.suspect.version && of->setup->versions && x->is_caught)
+        add_doubt(out, "The series show no deploy that explains the incident, so the replay assumes "
+                       "a new version that fails from its start. If an older version failed, "
+                       ONLY_LATER);
     if (x->during.requests < FEW_REQUESTS)
         strbuf_addf(out, "The replay rests on fewer than %d recorded requests.\n", FEW_REQUESTS);
     if (x->before.data_ms < INCIDENT_BEFORE_MS * 3 / 4)
@@ -335,7 +366,7 @@ static void add_vanishing_hint(struct strbuf *out, const struct incident *x)
     strbuf_adds(out, "Pods that crash report no requests, and neither do pods that Prometheus "
                      "fails to scrape. `coalmine test` shows what the Canary does with a version "
                      "that crashes.");
-    if (x->period.vanished_ms < from_ms(x) + OFF_MS)
+    if (x->period.vanished_ms < from_ms(x) + INCIDENT_OFF_MS)
         return;
     strbuf_adds(out, " To replay the time before that, end the period at ");
     incident_time_add(out, x->time, x->period.vanished_ms);
@@ -385,7 +416,7 @@ static void add_text(struct strbuf *out, const struct subject *of, const char *n
         add_doubt(out, "If the release began then, give that time to --incident. A time without a "
                        "zone is in UTC.");
     if (x->is_replayed && x->history)
-        add_doubts(out, x);
+        add_doubts(out, of);
     if (x->is_replayed) {
         strbuf_addc(out, '\n');
         add_outcome(&text, of);

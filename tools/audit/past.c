@@ -26,6 +26,10 @@
 #define FRESH_MS CALENDAR_DAY_MS /* a history that has ended less long ago is not fetched again */
 #define SETTLED_MS 120000        /* the newest samples may still be on their way */
 #define LENGTH_KEY "seconds of the incident" /* the note that keeps TO */
+/* An incident is fetched with the oldest deploy that may explain it, and the hour before that. */
+#define LEAD_MS (INCIDENT_AGE_MS + INCIDENT_BEFORE_MS)
+/* The period in its name begins so long before FROM. Up to 0.11, so did its history. */
+#define NAMED_LEAD_MS (2 * INCIDENT_BEFORE_MS)
 
 static int fail(const struct past *p, int code, const char *what)
 {
@@ -69,7 +73,6 @@ static ms_t incident_until_ms(const struct incident_time *t)
     return t->to_ms + CALENDAR_MINUTE_MS > until_ms ? t->to_ms + CALENDAR_MINUTE_MS : until_ms;
 }
 
-/* It takes two hours before the incident, so that the file also answers for an earlier FROM. */
 static bool read_incident(struct past *p, struct arena *arena)
 {
     const char *text = args_get(p->args, "incident", ""), *wrong;
@@ -86,8 +89,8 @@ static bool read_incident(struct past *p, struct arena *arena)
     s->until_ms = incident_until_ms(&p->incident);
     s->until_ms = s->until_ms < now_ms - SETTLED_MS ? s->until_ms : now_ms - SETTLED_MS;
     s->until_ms -= s->until_ms % CALENDAR_MINUTE_MS;
-    s->since_ms = s->until_ms - p->incident.from_ms + p->incident.from_ms % CALENDAR_MINUTE_MS +
-                  2 * INCIDENT_BEFORE_MS;
+    s->since_ms =
+        s->until_ms - p->incident.from_ms + p->incident.from_ms % CALENDAR_MINUTE_MS + LEAD_MS;
     return true;
 }
 
@@ -245,6 +248,11 @@ static struct history_label label_of(struct whatif_setup *s, const struct primar
                                   series->key, "", ""};
 }
 
+static ms_t named_length_ms(const struct past *p)
+{
+    return p->server.since_ms - (past_has_incident(p) ? LEAD_MS - NAMED_LEAD_MS : 0);
+}
+
 /* Under which a history of the wanted period is kept. */
 static struct history_label label_to_keep(const struct past *p, struct whatif_setup *s,
                                           const struct primary_series *series)
@@ -253,7 +261,7 @@ static struct history_label label_to_keep(const struct past *p, struct whatif_se
 
     if (past_has_incident(p) && label.canary)
         label.canary = history_name_of_period(
-            s->arena, label.canary, p->server.until_ms - p->server.since_ms, p->server.until_ms);
+            s->arena, label.canary, p->server.until_ms - named_length_ms(p), p->server.until_ms);
     return label;
 }
 
@@ -282,7 +290,7 @@ static bool is_kept(const struct past *p, struct whatif_setup *s,
         return false;
     length_ms = h.count * h.step_ms;
     age_ms = want->until_ms - h.start_ms - length_ms;
-    return length_ms <= want->since_ms && length_ms > want->since_ms - h.step_ms && age_ms >= 0 &&
+    return length_ms <= want->since_ms && length_ms > named_length_ms(p) - h.step_ms && age_ms >= 0 &&
            age_ms < (args_has(p->args, "until") ? h.step_ms : FRESH_MS);
 }
 
@@ -660,7 +668,7 @@ const struct past_incident *past_list_incidents(struct past *p, struct whatif_se
     while (p->db &&
            (name = history_next_period(p->db, s->arena, canary, name, &start_ms)) != NULL) {
         const char *length = history_note_get(p->db, s->arena, name, LENGTH_KEY);
-        const ms_t from_ms = start_ms + 2 * INCIDENT_BEFORE_MS;
+        const ms_t from_ms = start_ms + NAMED_LEAD_MS;
         double seconds;
 
         list = with_incident(s->arena, list, from_ms, 0);

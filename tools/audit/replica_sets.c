@@ -56,14 +56,15 @@ static void add_beginnings(cJSON *beginnings, const cJSON *all)
 /* A ReplicaSet that was there from the start is old, however many pods it gains. */
 static cJSON *nearest_new(const struct fetching *f, const cJSON *beginnings, ms_t incident_ms)
 {
-    double least_ms = 2 * INCIDENT_BEFORE_MS;
+    double least_ms = INCIDENT_AGE_MS + INCIDENT_BEFORE_MS;
     cJSON *nearest = NULL;
 
     for (cJSON *b = beginnings->child; b; b = b->next) {
         const double after_ms = 1000 * b->valuedouble - (double)incident_ms;
         const double distance_ms = after_ms < 0 ? -after_ms : after_ms;
 
-        if (1000 * b->valuedouble > (double)(f->first_ms + f->step_ms) && distance_ms < least_ms) {
+        if (1000 * b->valuedouble > (double)(f->first_ms + f->step_ms) &&
+            after_ms < 2 * INCIDENT_BEFORE_MS && distance_ms < least_ms) {
             least_ms = distance_ms;
             nearest = b;
         }

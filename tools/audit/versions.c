@@ -55,35 +55,96 @@ static ms_t distance_ms(const struct deploy *d, const struct incident_period *p)
     return llabs((ms_t)d->served.first - p->during.first) * d->version->history.step_ms;
 }
 
+/* An older deploy counts only if there is an incident to explain. */
+static bool is_near(const struct deploy *d, const struct incident_period *p)
+{
+    const bool is_seen = incident_period_is_seen(&d->version->history, p);
+
+    return distance_ms(d, p) <=
+           (is_seen && d->served.first < p->during.first ? INCIDENT_AGE_MS : NEAR_MS);
+}
+
 /* A version that came after the service had become worse is a revert or a fix. */
-static bool can_be_cause(const struct deploy *d, const struct incident_period *p)
+static bool came_in_time(const struct deploy *d, const struct incident_period *p)
 {
     const ms_t began_ms = incident_slot_ms(&d->version->history, d->served.first);
 
-    return d->served.first < p->during.end && d->served.end > p->during.first &&
-           distance_ms(d, p) <= NEAR_MS && (p->worse_ms == 0 || began_ms <= p->worse_ms + BLUR_MS);
+    return d->served.first < p->during.end && is_near(d, p) &&
+           (p->worse_ms == 0 || began_ms <= p->worse_ms + BLUR_MS);
+}
+
+static struct deploy next_deploy(const struct recorded_version *v, uint32_t from)
+{
+    struct deploy d = {.version = v, .served = next_served(v, from)};
+
+    d.replay_first = d.served.first;
+    d.next_first = next_served(v, d.served.end).first;
+    return d;
+}
+
+/* The release of the target during which the primary got these pods; or else the pods. */
+static struct deploy release_of(const struct recorded_versions *versions, struct deploy pods)
+{
+    const struct history *h = &pods.version->history;
+
+    for (const struct recorded_version *v = versions->items; v < versions->items + versions->count;
+         v++)
+        for (struct deploy d = next_deploy(v, 0);
+             version_is_target(v) && d.served.first <= pods.served.first;
+             d = next_deploy(v, d.served.end))
+            if (incident_slot_ms(h, pods.served.first) <=
+                incident_slot_ms(h, d.served.end) + BLUR_MS)
+                return d;
+    return pods;
+}
+
+/*
+ * A target that serves at FROM may have got a newer version, which its series do not show. So FROM
+ * stays, unless the primary had the target's version by then, and was failing.
+ */
+static struct deploy trace_back(const struct recorded_versions *versions, struct deploy nearest,
+                                const struct incident_period *p)
+{
+    const ms_t from_ms = incident_slot_ms(&nearest.version->history, p->during.first);
+    const bool is_pods = !version_is_target(nearest.version);
+    const bool pods_fail = is_pods && nearest.served.first <= p->during.first && p->worse_ms > 0 &&
+                           p->worse_ms <= from_ms + BLUR_MS;
+    struct deploy d = is_pods ? release_of(versions, nearest) : nearest;
+
+    if (version_is_target(d.version) && d.served.end > p->during.first && !pods_fail)
+        d.replay_first = (uint32_t)most(d.served.first, p->during.first);
+    return d;
 }
 
 struct deploys versions_find_deploys(const struct recorded_versions *versions,
                                      const struct history *service,
                                      const struct incident_period *period)
 {
+    const bool is_seen = incident_period_is_seen(service, period);
     struct deploys found = {0};
 
     for (uint32_t i = 0; versions && i < versions->count; i++) {
         const struct recorded_version *v = &versions->items[i];
 
-        for (struct deploy d = {v, next_served(v, 0)}; d.served.first < d.served.end;
-             d.served = next_served(v, d.served.end)) {
+        for (struct deploy d = next_deploy(v, 0); d.served.first < d.served.end;
+             d = next_deploy(v, d.served.end)) {
+            const bool is_over = d.served.end <= period->during.first;
+
             if (history_sum(service, 0, d.served.first).requests == 0)
                 continue; /* no version served before this one */
-            if (version_is_target(v) && d.served.end <= period->during.first)
+            if (version_is_target(v) && is_over)
                 found.ended = d;
-            if (can_be_cause(&d, period) &&
+            if (!is_over && came_in_time(&d, period) &&
                 (!found.suspect.version ||
                  distance_ms(&d, period) < distance_ms(&found.suspect, period)))
                 found.suspect = d;
         }
+    }
+    if (found.suspect.version) {
+        found.suspect = trace_back(versions, found.suspect, period);
+    } else if (is_seen && found.ended.version && came_in_time(&found.ended, period)) {
+        found.suspect = found.ended; /* the series of a gateway name no pods */
+        found.suspect.may_be_rejected = true;
     }
     return found;
 }
@@ -115,18 +176,33 @@ static ms_t vanished_during(const struct deploy *d, struct slots during, ms_t va
     return vanished_ms;
 }
 
+/* Was the target worse than usual, and did that end with it, before the service's incident? */
+static bool seems_rejected(const struct deploy *d, const struct history *h,
+                           const struct incident_period *service)
+{
+    const struct incident_time time = {.from_ms = incident_slot_ms(h, d->served.first)};
+    const ms_t end_ms = incident_slot_ms(h, d->served.end);
+    struct incident_period p;
+
+    return incident_period_find(h, &time, &p) && p.worse_ms > 0 && p.worse_ms < end_ms &&
+           service->worse_ms > end_ms + BLUR_MS &&
+           incident_slot_ms(h, p.worse_end) <= end_ms + BLUR_MS;
+}
+
 bool versions_follow(const struct deploy *deploy, struct history *h, struct incident_period *period)
 {
-    const uint32_t first = (uint32_t)most(deploy->served.first, period->during.first);
-    const uint32_t end = deploy->served.end;
-    const struct incident_time time = {.from_ms = incident_slot_ms(h, first)};
+    const uint32_t first = deploy->replay_first, end = deploy->served.end;
+    const uint32_t from = (uint32_t)most(first, period->during.first);
+    const struct incident_time time = {.from_ms = incident_slot_ms(h, from)};
+    const struct slots life = {first, deploy->next_first > from ? deploy->next_first : h->count};
     struct incident_period p;
     bool goes_on;
 
     /* A promotion moves the target's version to the primary, so the primary's later slots stay. */
     for (uint32_t i = first; i < (version_is_target(deploy->version) ? end : h->count); i++)
         copy_slot(&deploy->version->history, i, h);
-    if (!incident_period_find(h, &time, &p))
+    if ((deploy->may_be_rejected && seems_rejected(deploy, h, period)) ||
+        !incident_period_find_in_life(h, &time, life, &p))
         return false;
     goes_on = p.end != INCIDENT_END_ASSUMED && p.during.end > end;
     if (period->end == INCIDENT_END_GIVEN) {

@@ -29,10 +29,15 @@ static inline bool version_is_target(const struct recorded_version *v)
 struct deploy {
     const struct recorded_version *version; /* NULL = there is none */
     struct slots served;
+    uint32_t replay_first; /* the slot in which its replay begins */
+    uint32_t next_first;   /* of the next release of the target; or else the end of the history */
+    bool may_be_rejected;  /* no series shows that this release of the target was promoted */
 };
 
 struct deploys {
-    struct deploy suspect; /* the nearest to FROM of those that can have caused the incident */
+    /* The nearest to FROM of those that can have caused the incident. For the new pods of a
+     * primary, it is the release of the target that was promoted to them. */
+    struct deploy suspect;
     struct deploy ended;   /* the last release of the target that was over by FROM */
 };
 /* `period` is that of the whole service. `versions` may be NULL. */
