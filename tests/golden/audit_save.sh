@@ -67,6 +67,7 @@ test_a_test_that_disagrees_with_the_replay_says_so() {
     save 1 deploy
     says 'Not reliably'
     says 'the test disagrees with the replay'
+    grep -F "with a chance of $(sed -n 's/.* with a chance of \([0-9.]*%\).*/\1/p' "$out")." tests/outage.yaml
 }
 
 test_a_control_that_fails_is_left_out() {
@@ -137,6 +138,102 @@ END
     both_pass
     sed -i 's/min: 99/min: 80/' deploy/canary.yaml
     tests 1
+}
+
+own_query() { # STATUS [SERIES]: the Canary of the case gets a query of errors
+    canary '/- name: request-success-rate/,/min:/d' <<END
+      - {name: errors, templateRef: {name: errors}, thresholdRange: {max: 1}, interval: 1m}
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: errors, namespace: prod}
+spec:
+  provider: {type: prometheus, address: "http://prometheus:9090"}
+  query: |
+    100 * (sum(rate(${2:-istio_requests_total}{destination_workload="{{ target }}",response_code$1}[{{ interval }}])) or vector(0))
+    / sum(rate(${2:-istio_requests_total}{destination_workload="{{ target }}"}[{{ interval }}]))
+END
+}
+
+test_a_narrowed_query_fails_with_the_incident_as_it_does_without() {
+    own_query '=~"5.."'
+    save 0 deploy
+    both_pass
+    own_query '="503"'
+    exits 1 "$coalmine" test --require-expect deploy
+    tests 1
+    says 'warning: only metric errors stops the release'
+    exits 1 "$coalmine" test --require-expect deploy tests/outage-healthy.yaml
+    exits 0 "$coalmine" test tests
+    says 'warning: only metric errors stops the release'
+}
+
+test_too_few_requests_are_no_stated_cause() {
+    canary 's|^  namespace: prod|&\n  annotations: {coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=10m}|; s/min: 99/min: 80/'
+    mkdir tests
+    echo '{canary: ../deploy, model: {requests: 1, versions: {v2: {errors: 5%}}}, expect: {phase: Failed}}' >tests/few.yaml
+    tests 1
+    says 'warning: no value broke a bound, but request-success-rate had too few requests'
+    exits 0 "$coalmine" test tests
+    sed -i 's/phase: Failed/&, events: [\/^Wait for more requests\/]/' tests/few.yaml
+    tests 0
+}
+
+test_the_saved_files_refer_to_the_series() {
+    local series='{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: checkout},
+        spec: {series: [{name: istio_requests_total, labels: {destination_workload: [], response_code: []}}]}}'
+    own_query '=~"5.."'
+    save 0 deploy
+    says 'coalmine init deploy --prometheus URL --save-series tests/series.yaml'
+    for place in tests elsewhere; do
+        rm -r tests
+        mkdir -p tests $place
+        echo "$series" >$place/series.yaml
+        own_query '=~"5.."'
+        if [ $place = tests ]; then save 0 deploy; else save 0 deploy $place; fi
+        does_not_say save-series
+        exits 0 "$coalmine" test tests/outage*.yaml
+        does_not_say save-series
+        own_query '=~"5.."' istio_request_total
+        exits 1 "$coalmine" test tests/outage*.yaml
+        says 'did you mean "istio_requests_total"'
+    done
+}
+
+test_a_loosened_bound_is_named_first() {
+    canary
+    save 0 deploy
+    canary 's/min: 99/min: 80/'
+    exits 1 "$coalmine" test tests/outage.yaml
+    equals "$(sed -n 2p "$out")" "  deploy/canary.yaml:$(grep -n 'min: 80' deploy/canary.yaml | cut -d: -f1): metric request-success-rate: its bound (min 80%) lets 87.30% pass"
+    does_not_say 'request-duration: its bound'
+}
+
+test_a_new_manual_step_gets_the_lines_that_approve_it() {
+    manual() { canary "s|^  namespace: prod|&\n  annotations: {coalmine.dev/step-lengths: '$1'}|"; }
+    follow_the_advice() {
+        exits 1 "$coalmine" test tests/outage-healthy.yaml
+        says 'waits at a manual step'
+        sed -nE 's/^    (timeline:|  - \{at: )/\1/p' "$out" >>tests/outage-healthy.yaml
+        both_pass
+    }
+    canary
+    save 0 deploy
+    manual 20=manual
+    follow_the_advice
+    manual '20=manual 40=manual promotion=manual'
+    follow_the_advice
+}
+
+test_a_new_rollback_webhook_or_other_metric_gets_its_line() {
+    canary
+    save 0 deploy
+    canary <<<'    webhooks: [{name: stop, type: rollback, url: "http://tester/rollback/check"}]'
+    tests 1
+    says 'hooks: {stop: closed}'
+    canary <<<'      - {name: memory, query: "sum(container_memory_usage_bytes)", thresholdRange: {max: 500}}'
+    tests 3
+    says 'memory: good'
 }
 
 test_it_needs_an_incident_and_one_canary_in_a_file() {

@@ -160,8 +160,11 @@ test_plain_values_feed_a_metric_that_counts_requests() {
     expect='checks: {request-success-rate: 1}' rate 99 20
     passes 'rolled back because request-success-rate was 20.00% (min 99%)'
     rate 99 100 'model: {requests: 0.5}' # 30 requests in ten minutes, at a weight of 10%
-    passes 'rolled back because request-success-rate had too few requests'
+    exits 0 "$coalmine" test s.yaml
+    says 'ok     s.yaml: rolled back because request-success-rate had too few requests'
     does_not_say 'enough requests'
+    exits 1 "$coalmine" test --require-expect s.yaml
+    says 'warning: no value broke a bound, but request-success-rate had too few requests at 11m'
     rate 99 '[few, 97]'
     exits 3 "$coalmine" test s.yaml
 }

@@ -12,10 +12,10 @@ at() { # MINUTES [FORMAT]: so long after the beginning
 }
 
 # service NAME RPM ERRORS SLOW [POD]: RPM, ERRORS and SLOW are expressions of awk in `m`, the minutes since the beginning.
-# It is scraped every 30 s, unless RPM is negative. Requests take at most 100 ms, and the share SLOW takes 1 to 2.5 s.
+# It is scraped every 30 s from $hours (3) before the beginning, unless RPM is negative. Requests take at most 100 ms, and the share SLOW takes 1 to 2.5 s.
 # Services named app... count their own requests and have no primary. Istio counts those of the others: of NAME-primary, or of NAME itself if POD does not begin with primary.
 service() {
-    awk -v name="$1" -v pod="${5-}" -v begin="$begin" -v now="$now" 'BEGIN {
+    awk -v name="$1" -v pod="${5-}" -v hours="${hours:-3}" -v begin="$begin" -v now="$now" 'BEGIN {
         split("- - 0.05 0.1 0.25 0.5 1 2.5 +Inf", le)
         is_app = name ~ /^app/
         who = is_app ? "namespace=\"shop\",pod=\"" name "-" pod "\"" : \
@@ -31,7 +31,7 @@ service() {
             else
                 series = "istio_request_duration_milliseconds_bucket{" who ",le=\"" (i == 9 ? le[i] : 1000 * le[i]) "\"}"
             n = 0
-            for (t = begin - 3 * 3600 + 1; t < now + 1800; t += 30) {
+            for (t = begin - hours * 3600 + 1; t < now + 1800; t += 30) {
                 m = (t - 15 - begin) / 60; rpm = '"$2"'; errors = '"$3"'; slow = '"$4"'
                 if (rpm < 0) continue
                 n += rpm / 2 * (i == 1 ? 1 - errors : i == 2 ? errors : i == 3 ? (1 - slow) / 2 : i <= 7 ? 1 - slow : i == 11 ? 0.05 + 1.7 * slow : 1)
@@ -47,6 +47,7 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
     service app 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
     service mild 6000 "$during ? 0.005 : 0.001" 0
     service borderline 600 "$during ? 0.012 : 0" 0
+    hours=21 service uncertain 600 "$during ? 0.014 : 0.003" 0
     service brief 6000 'm > 0 && m < 2 ? 0.3 : 0.001' 0
     service slow 6000 0.001 "$during ? 0.5 : 0"
     service flaky 6000 "$during ? 0.3 : 0.03" 0
@@ -154,6 +155,17 @@ test_the_required_chance_is_that_of_catch() {
     replay 0 "${fetch[@]}" --catch 50%
     replay 1 "${fetch[@]}" --catch 5%
     says 'the required chance stays 95%'
+}
+
+test_tune_keeps_an_incident_that_is_not_always_stopped() {
+    canary uncertain "${errors/1m/2m}" 'stepWeights: [10, 25, 50]'
+    sed -i 's/threshold: 3/threshold: 2/' canary.yaml
+    exits 0 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h --runs 400
+    says 'threshold: 2 →'
+    replay 1 "${fetch[@]}"
+    has '.rollback.p > 0.6 and .rollback.p < 0.9'
+    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h --runs 400
+    sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
 }
 
 test_a_brief_incident_repeats() {

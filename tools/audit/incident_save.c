@@ -13,9 +13,11 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
 #include "tools/files/scenario_file.h"
+#include "tools/files/scenario_inputs.h"
 #include "tools/paths/folders.h"
 #include "tools/paths/input.h"
 #include "tools/scenario/endings.h"
+#include "tools/scenario/named_paths.h"
 #include "tools/scenario/stated.h"
 
 #define CONTROL_SUFFIX "-healthy"
@@ -32,6 +34,7 @@ struct test_file {
 struct saving {
     struct saved_incident saved;
     struct test_file incident, control;
+    struct named_paths *paths; /* with the command's files, and those beside the scenarios */
     struct sim *sim;
     struct record record; /* of the last run */
     struct strbuf *talk;
@@ -83,7 +86,9 @@ static int open_scenario(struct saving *v, struct test_file *t, bool assumes,
                          struct scenario_file *ret_file)
 {
     const struct scenario_options options = {
-        .assume = assumes, .ns = args_get(v->saved.audit->past.args, "namespace", NULL)};
+        .assume = assumes,
+        .ns = args_get(v->saved.audit->past.args, "namespace", NULL),
+        .paths = v->paths};
     struct strbuf errors = STRBUF_INIT;
     int rc;
 
@@ -102,8 +107,32 @@ static int open_scenario(struct saving *v, struct test_file *t, bool assumes,
     return rc;
 }
 
-/* A metric passes if the replay has left it out, or if a scenario cannot evaluate its query. */
-static int find_passing_metrics(struct saving *v)
+/* `coalmine test` will be given the folder of the scenarios too, so a MetricSeries there counts. */
+static struct named_paths *find_files(const struct saved_incident *saved)
+{
+    const struct args *args = saved->audit->past.args;
+    struct strbuf told_before = STRBUF_INIT;
+    struct inputs given = {.talk = &told_before}, beside = {.talk = &told_before};
+    const char *pattern = or_no_memory(arena_printf(saved->setup->arena, "%s*.y*ml", saved->folder));
+    struct named_paths *paths;
+
+    inputs_find(&given, args->values, args->value_count);
+    inputs_find(&beside, &pattern, 1);
+    paths = named_paths_of(saved->setup->arena, &given);
+    for (size_t i = 0; i < beside.count; i++)
+        if (input_kind_below(pattern, beside.items[i]) == INPUT_OBJECTS)
+            named_paths_give(paths, beside.items[i]);
+    inputs_release(&given);
+    inputs_release(&beside);
+    strbuf_release(&told_before);
+    return paths;
+}
+
+/*
+ * A first reading finds the MetricSeries, and the metrics that must pass: those that the replay has
+ * left out, and those whose query a scenario cannot evaluate.
+ */
+static int read_draft(struct saving *v)
 {
     const struct spec *spec = &v->saved.setup->source.canary.spec;
     struct policy_options o;
@@ -119,6 +148,9 @@ static int find_passing_metrics(struct saving *v)
          rc == 0 && i < f.scenario->canaries->readings.count && i < POLICY_METRICS_MAX; i++)
         if (f.scenario->canaries->readings.items[i].how == READ_ASSUMED)
             v->saved.why_good[i] = "a scenario cannot evaluate its query";
+    if (rc == 0 && f.scenario->canaries->readings.series_file)
+        v->saved.series =
+            arena_strdup(v->saved.setup->arena, f.scenario->canaries->readings.series_file);
     scenario_file_close(&f);
     return rc;
 }
@@ -192,7 +224,7 @@ static void find_unrelated_metrics(struct saved_incident *saved, const struct re
 
 static int run_both(struct saving *v)
 {
-    int rc = find_passing_metrics(v);
+    int rc = read_draft(v);
 
     if (rc == 0)
         rc = run_scenario(v, &v->control);
@@ -298,6 +330,33 @@ static void tell_control(const struct saving *v)
             whatif_percent(share, sizeof share, x->healthy_promoted));
 }
 
+static void tell_series(const struct saving *v)
+{
+    const struct args *args = v->saved.audit->past.args;
+    struct strbuf command = STRBUF_INIT, file = STRBUF_INIT;
+
+    if (v->saved.series)
+        return;
+    for (size_t i = 0; i < args->value_count; i++) {
+        quote_shell(&command, args->values[i]);
+        strbuf_addc(&command, ' ');
+    }
+    if (args_has(args, "namespace")) {
+        strbuf_adds(&command, "-n ");
+        quote_shell(&command, args_get(args, "namespace", ""));
+        strbuf_addc(&command, ' ');
+    }
+    strbuf_addf(&file, "%sseries.yaml", v->saved.folder);
+    strbuf_adds(&command, "--prometheus URL --save-series ");
+    quote_shell(&command, strbuf_str(&file));
+    say(v->talk,
+        "without a MetricSeries, the tests cannot notice a misspelt series; this writes one: "
+        "coalmine init %s",
+        strbuf_str(&command));
+    strbuf_release(&command);
+    strbuf_release(&file);
+}
+
 static void release_file(struct test_file *t)
 {
     strbuf_release(&t->text);
@@ -324,6 +383,7 @@ int incident_save(const struct audit *a, const struct whatif_setup *s, const str
     v.saved.folder = path_folder(s->arena, path);
     if (!folders_make(s->arena, v.saved.folder) || access(v.saved.folder, X_OK) != 0)
         return tell_errno(&v, v.saved.folder);
+    v.paths = find_files(&v.saved);
     v.sim = or_abort(sim_new());
     record_init(&v.record);
     rc = run_both(&v);
@@ -332,6 +392,7 @@ int incident_save(const struct audit *a, const struct whatif_setup *s, const str
     if (rc == 0) {
         tell_incident(&v);
         tell_control(&v);
+        tell_series(&v);
     }
     release_file(&v.incident);
     release_file(&v.control);

@@ -3,13 +3,11 @@
 
 #include "adapters/base/words.h"
 #include "adapters/yaml/yaml_out.h"
-#include "engine/duration.h"
 #include "engine/least.h"
-#include "engine/pace.h"
 #include "tools/audit/incident_save.h"
 #include "tools/paths/folders.h"
+#include "tools/scenario/approvals.h"
 
-#define HOUR_MS (60 * CALENDAR_MINUTE_MS)
 #define MORE_CHECKS_MAX 5 /* the threshold may double, but not grow by more than this */
 
 static void add_field(struct strbuf *out, const char *start, const char *text)
@@ -63,6 +61,12 @@ static void add_manifests(struct strbuf *out, const struct saved_incident *saved
             start = "  - ";
         }
     }
+    /* Its folder may be that of the tests. A later command is given what came from a pipe. */
+    if (saved->series && strcmp(saved->series, "-") != 0 &&
+        strcmp(saved->series, saved->setup->source.doc->file) != 0)
+        add_field(out, start,
+                  or_default(path_from(saved->setup->arena, saved->folder, saved->series),
+                             saved->series));
 }
 
 static void add_canary(struct strbuf *out, const struct saved_incident *saved)
@@ -121,19 +125,11 @@ static void add_assumptions(struct strbuf *out, const struct saved_incident *sav
             add_entry(out, &hooks, a->hooks[i].name, "closed", "nobody asks for a rollback");
 }
 
-/* Each approval comes when the release has surely reached its manual step. */
 static void add_approvals(struct strbuf *out, const struct spec *spec)
 {
-    const ms_t gap_ms = (pace_release_ms(spec) / HOUR_MS + 2) * HOUR_MS;
-    ms_t at_ms = spec->calendar ? CALENDAR_WEEK_MS : 0;
-
     if (spec_has_manual_steps(spec))
-        strbuf_adds(out, "timeline:\n  - {at: 0s, deploy: v2}\n");
-    for (int32_t weight = 0; weight <= WEIGHT_TOTAL; weight++)
-        if (spec_step_is_manual(spec, weight)) {
-            at_ms += gap_ms;
-            strbuf_addf(out, "  - {at: %s, command: approve}\n", duration_text(at_ms).text);
-        }
+        approvals_begin_timeline(out, "");
+    approvals_add(out, "", spec, 0, spec->calendar ? CALENDAR_WEEK_MS : 0);
 }
 
 /* ---- both files ---- */
@@ -171,11 +167,15 @@ void incident_add_scenario(struct strbuf *out, const struct saved_incident *save
 {
     const struct incident *x = saved->x;
     const int64_t threshold = saved->setup->source.canary.spec.analysis.threshold;
+    char chance[16];
 
     strbuf_adds(out, "# Written by `coalmine audit --incident`. Run it with `coalmine test`.\n"
                      "# v2 behaves as ");
     incident_add_source(out, x);
-    strbuf_adds(out, ".\n");
+    strbuf_addf(out, ".\n# When this was saved, the replay rolled it back with a chance of %s.\n",
+                whatif_percent(chance, sizeof chance, x->rollback.share));
+    if (!x->is_caught && x->rollback.share > 0)
+        strbuf_adds(out, "# A scenario has no chance in it, so a pass does not mean a sure stop.\n");
     add_setting(out, saved, "the incident of", "is rolled back");
     incident_add_bad_version(out, saved);
     strbuf_adds(out, "expect:\n  phase: Failed\n");

@@ -9,6 +9,8 @@
 #include "tools/audit/incident.h"
 
 #define STOPPED_LEAST 0.95 /* the default of `audit --incident` */
+#define KEPT_LEAST 0.5     /* an incident that is stopped less often is not protected */
+#define CHANCE_NOISE 0.05  /* an unrelated change may move the chance so far */
 
 struct kept_incident {
     const struct kept_incident *next;
@@ -38,11 +40,13 @@ static double share_stopped(const struct kept_incident *k, const struct whatif_s
     return counts ? x.rollback.share : 0;
 }
 
-/* Each of the two chances that the Canary reaches today must stay. 0 = it reaches neither. */
+/* The chance that must stay, which may be that of the budget. 0 = the incident is not kept. */
 static double chance_to_keep(double today, const struct budget *budget)
 {
-    const double usual = today >= STOPPED_LEAST ? STOPPED_LEAST : 0;
+    double usual = today >= KEPT_LEAST ? KEPT_LEAST : 0;
 
+    if (today >= KEPT_LEAST + CHANCE_NOISE)
+        usual = today >= STOPPED_LEAST ? STOPPED_LEAST : today - CHANCE_NOISE;
     return today >= budget->catch_share && budget->catch_share > usual ? budget->catch_share
                                                                        : usual;
 }

@@ -398,6 +398,7 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
     }
     c->readings = (struct metric_readings){items, an->metric_count,
                                            evaluates ? assumption_of(l, c, guesses_version) : NULL,
+                                           c->series ? c->series->file : NULL,
                                            c->healthy && c->healthy->latency_from};
 }
 

@@ -52,6 +52,7 @@ struct metric_readings {
     struct metric_reading *items; /* in the order of the Canary's metrics */
     size_t count;
     const char *assumption; /* what the evaluated queries took for granted, in one line; or NULL */
+    const char *series_file; /* of the Canary's MetricSeries; or NULL */
     bool knows_latency;     /* the latency of the healthy service is not assumed */
 };
 

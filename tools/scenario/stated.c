@@ -1,6 +1,7 @@
 /*
  * Compares the cause of each rollback with what the scenario states. A test that expects a rollback
- * is worthless if missing values, a default answer or a wrong scale bring it about at any bound.
+ * is worthless if missing values, a default answer or a wrong scale bring it about at any bound,
+ * or if the query that fails here may pass in a cluster.
  */
 #include "tools/scenario/stated.h"
 
@@ -35,6 +36,7 @@ struct inquiry {
     const struct record *record;
     const struct canary_plan *plan;
     const struct stated *stated;
+    const struct metric_readings *readings;
     struct rollback rollback;
 };
 
@@ -109,6 +111,58 @@ static bool say_gap(struct strbuf *out, const struct inquiry *q)
     return true;
 }
 
+static bool say_few_requests(struct strbuf *out, const struct inquiry *q)
+{
+    const struct row *check = q->rollback.failure;
+    const struct stated_metric *m;
+
+    if (!check || check->kind != ROW_CHECK || !check->u.check.has_value ||
+        check->u.check.event != EVENT_M_WAIT || expects_gap(q, check))
+        return false;
+    m = stated_find(q->stated, part_metric(check));
+    if ((m && m->has_few) || states_no_traffic(q, time_of(q, check)))
+        return false;
+    strbuf_addf(out,
+                "no value broke a bound, but %s had too few requests at %s, so a healthy version "
+                "is rolled back too. Give the model more `requests`, or let the Canary wait longer",
+                part_metric(check), duration_text(time_of(q, check)).text);
+    return true;
+}
+
+/* ---- doubtful queries ---- */
+
+static const char *doubt_of(const struct inquiry *q, const struct row *check)
+{
+    for (size_t i = 0; i < q->readings->count; i++)
+        if (strcmp(q->readings->items[i].name, part_metric(check)) == 0)
+            return q->readings->items[i].doubt;
+    return NULL;
+}
+
+/* A failure that is not in doubt clears the rollback. */
+static bool say_doubt(struct strbuf *out, const struct inquiry *q)
+{
+    const struct row *breach = q->rollback.breach;
+
+    for (size_t i = (size_t)(q->rollback.trigger - q->record->rows); i-- > 0;) {
+        const struct row *row = &q->record->rows[i];
+
+        if (row->canary != breach->canary)
+            continue;
+        if (row->kind == ROW_ROLLOUT)
+            break;
+        if (part_is_failure(row) && (row->kind != ROW_CHECK || !doubt_of(q, row)))
+            return false;
+    }
+    if (!doubt_of(q, breach))
+        return false;
+    strbuf_addf(out,
+                "only metric %s stops the release, and a cluster may answer its query differently: "
+                "%s. Correct the query, or state its values under `metrics`",
+                part_metric(breach), doubt_of(q, breach));
+    return true;
+}
+
 /* ---- rollback webhooks ---- */
 
 static bool states_answer(const struct inquiry *q, const struct row *call)
@@ -159,8 +213,8 @@ static bool say_cause(struct strbuf *out, const struct inquiry *q)
     if (!q->stated->metrics && !q->stated->has_versions)
         return false;
     if (q->rollback.breach)
-        return q->rollback.failure && say_fraction(out, q);
-    return say_gap(out, q) || say_default_answer(out, q);
+        return q->rollback.failure && (say_fraction(out, q) || say_doubt(out, q));
+    return say_gap(out, q) || say_few_requests(out, q) || say_default_answer(out, q);
 }
 
 /* ---- impossible values ---- */
@@ -202,6 +256,7 @@ bool stated_warn(struct strbuf *out, const struct scenario *s, const struct scen
             s->canaries[row->canary].healthy || !rollback_at(record, i, &q.rollback))
             continue;
         q.plan = &run->plan.canaries[row->canary];
+        q.readings = &s->canaries[row->canary].readings;
         q.stated = s->canaries[row->canary].stated;
         strbuf_clear(&line);
         strbuf_adds(&line, "warning: ");

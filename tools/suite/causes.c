@@ -12,9 +12,10 @@ struct causes {
     const struct spec *spec;
     size_t start; /* of these lines in `out` */
     bool is_converted; /* from a Rollout, so only its queries have lines */
+    bool has_remedy;   /* the report has a better pointer than the place of the bounds */
 };
 
-static const struct node *metric_node(const struct node *canary, uint32_t index)
+const struct node *suite_metric_node(const struct node *canary, uint32_t index)
 {
     const struct node *list = node_at(canary, "spec", "analysis", "metrics", NULL);
 
@@ -30,7 +31,8 @@ static void add_line(const struct causes *x, uint32_t index, bool is_about_query
                                    : NULL;
     const char *line = arena_printf(
         x->arena, "  %s:%u: metric %s: %s", query ? m->template->file : x->canary->file,
-        (query ? query : metric_node(x->canary->object, index))->line, m->name, or_no_memory(what));
+        (query ? query : suite_metric_node(x->canary->object, index))->line, m->name,
+        or_no_memory(what));
 
     if (line && strstr(strbuf_str(x->out) + x->start, line))
         return;
@@ -60,7 +62,7 @@ static void add_metric(const struct causes *x, const struct findings *all, uint3
         return;
     if (m->template)
         add_line(x, index, true, "its query is here");
-    if (!x->is_converted)
+    if (!x->is_converted && !x->has_remedy)
         add_line(x, index, false, "its bounds and its window are here");
 }
 
@@ -76,8 +78,13 @@ void suite_tell_causes(struct player *p, struct test_case *c, const struct scena
                        const struct spec *spec, const struct metric_reading *culprit)
 {
     const struct metric_readings *all = &canary->readings;
-    const struct causes x = {arena_new_small(0), &c->report,        canary, spec,
-                             c->report.len,      c->rollout != NULL};
+    const struct causes x = {.arena = arena_new_small(0),
+                             .out = &c->report,
+                             .canary = canary,
+                             .spec = spec,
+                             .start = c->report.len,
+                             .is_converted = c->rollout != NULL,
+                             .has_remedy = c->has_remedy};
     const uint32_t count = all->count == spec->analysis.metric_count ? (uint32_t)all->count : 0;
     /* The report names all judged metrics, or those without a template would seem innocent. */
     const bool suspects_all = culprit == NULL && has_evaluated_template(all);

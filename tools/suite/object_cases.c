@@ -55,9 +55,22 @@ static void note_played_once(struct search *x)
 static struct played_canary *find_played(const struct search *x, const struct document *canary)
 {
     const struct played_canary key = {input_id_of(canary->file), canary->root->line,
-                                      canary->root->col, false};
+                                      .col = canary->root->col};
 
     return bsearch(&key, x->played, x->played_count, sizeof key, by_position);
+}
+
+/* A scenario that has the same doubt as the four releases cannot settle it. */
+static bool has_sure_scenario(const struct search *x, const struct played_canary *one)
+{
+    const struct played_canary *p = one;
+
+    while (p > x->played && by_position(p - 1, one) == 0)
+        p--;
+    for (; p < x->played + x->played_count && by_position(p, one) == 0; p++)
+        if (!p->doubts_errors)
+            return true;
+    return false;
 }
 
 static void add_left_out(void *ctx, const struct finding *f)
@@ -168,8 +181,13 @@ static void add_canary(struct search *x, size_t index)
 
     if (!c)
         return;
-    if (played)
-        c->has_scenario = played->is_noted = true;
+    if (played) {
+        played->is_noted = true;
+        c->has_scenario = has_sure_scenario(x, played);
+    }
+    if (played && !c->has_scenario)
+        suite_note(c, "its scenarios cannot stand in for these releases, because they evaluate a "
+                      "doubtful query of errors");
     look_for_parts(x, c);
 }
 

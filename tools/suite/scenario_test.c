@@ -84,11 +84,15 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
 {
     struct canary_result *results = arena_alloc(f->arena, run->plan.canary_count * sizeof *results);
     struct mismatches mismatches = {.arena = f->arena};
+    const size_t report_len = c->report.len;
     uint32_t before = c->mismatches;
 
     if (!results || !suite_play(p, run, results))
         return false;
     scenario_judge(run, &p->record, results, &mismatches);
+    if (mismatches.count > 0)
+        suite_tell_remedies(&c->report, f, run, &p->record, results);
+    c->has_remedy = c->report.len > report_len;
     report_mismatches(c, run, &mismatches);
     if (!c->idle)
         c->idle = scenario_idle(run, &p->record);
@@ -149,6 +153,14 @@ void suite_note_readings(struct test_case *c, const struct metric_readings *read
         suite_note(c, "%s", readings->assumption);
 }
 
+static bool doubts_errors(const struct metric_readings *readings)
+{
+    for (size_t i = 0; i < readings->count; i++)
+        if (readings->items[i].doubt && readings->items[i].sees_errors)
+            return true;
+    return false;
+}
+
 static void remember_canaries(struct test_case *c, const struct scenario *s)
 {
     c->played = calloc(s->canary_count + 1, sizeof *c->played);
@@ -157,7 +169,8 @@ static void remember_canaries(struct test_case *c, const struct scenario *s)
 
         if (strcmp(canary->file, s->file) != 0)
             c->played[c->played_count++] = (struct played_canary){
-                input_id_of(canary->file), canary->object->line, canary->object->col, false};
+                input_id_of(canary->file), canary->object->line, canary->object->col,
+                .doubts_errors = doubts_errors(&canary->readings)};
         suite_note_readings(c, &canary->readings);
     }
 }

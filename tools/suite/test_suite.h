@@ -30,6 +30,7 @@ struct played_canary {
     struct input_id file;
     uint32_t line, col;
     bool is_noted;
+    bool doubts_errors; /* the scenario evaluates a doubtful query of errors */
 };
 
 /* A scenario file, with a run for every way to play it; or a Canary that no scenario plays. */
@@ -48,6 +49,7 @@ struct test_case {
     uint32_t line;     /* of that, or of the Canary */
     bool has_namesake; /* another Canary has the same name and namespace */
     bool has_scenario; /* it may judge what the four releases of this Canary leave open */
+    bool has_remedy;   /* the report of the last run begins with one */
     bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
     struct rollout_test *rollout;  /* if `canary` is an Argo Rollout */
@@ -98,6 +100,12 @@ void suite_note_readings(struct test_case *c, const struct metric_readings *read
 /* causes.c: report what to change in a metric; with NULL, in each one that was evaluated. */
 void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
                        const struct spec *spec, const struct metric_reading *culprit);
+/* The metric's entry in a Canary, or else the Canary. */
+const struct node *suite_metric_node(const struct node *canary, uint32_t index);
+/* remedies.c: for a run that has failed, the bounds that let it through, and missing approvals. */
+void suite_tell_remedies(struct strbuf *out, const struct scenario_file *f,
+                         const struct scenario_run *run, const struct record *record,
+                         const struct canary_result *results);
 /* canary_test.c */
 void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */
