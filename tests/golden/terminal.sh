@@ -36,6 +36,19 @@ test_the_first_steps_fit() {
     fits check no-such-file-with-a-name-that-is-long-enough-to-break-the-line.yaml
 }
 
+test_results_have_colours_and_each_note_comes_once() {
+    cp "$root/docs/whatif/deploy/shop.yaml" .
+    for errors in 0 1 2; do
+        echo "{canary: shop.yaml, model: {requests: 100, versions: {v2: {errors: 0.$errors}}}, expect: {phase: Failed}}" >s$errors.yaml
+    done
+    NO_COLOR='' fits test .
+    grep -F $'\e[32mok\e[0m' raw
+    grep -F $'\e[1;31mFAILED\e[0m' raw
+    equals "$(grep -c 'series and labels exist.*(also for 2 more below)' piped) $(grep -c 'series and labels exist' piped)" '1 1'
+    NO_COLOR=1 in_terminal test .
+    ! grep -E $'\e\\[[0-9;]*m' raw piped || fail 'these lines have colours'
+}
+
 test_advice_is_wrapped_but_the_canary_is_not() {
     in_terminal init "$root/docs/guides/shop/app.yaml"
     "$coalmine" init "$root/docs/guides/shop/app.yaml" >canary.yaml 2>/dev/null

@@ -57,8 +57,11 @@ static void note_warnings(struct test_case *c, const struct scenario *s,
     exports_tell_clock(&lines, s, record);
     if (stated_warn(&lines, s, run, record) && !c->idle)
         c->idle = "its result has a cause that it does not state";
+    if (c->warnings_end == 0)
+        c->warnings_at = c->notes.len;
     for (const char *line = strbuf_str(&lines); *line; line = line_end(line))
         suite_note(c, "%.*s", (int)strcspn(line, "\n"), line);
+    c->warnings_end = c->notes.len;
     strbuf_release(&lines);
 }
 

@@ -1,4 +1,4 @@
-/* What `coalmine test` prints: for people, as TAP, JUnit or JSON. */
+/* What `coalmine test` prints for programs: TAP, JUnit or JSON. */
 #include <stdio.h>
 #include <string.h>
 
@@ -15,18 +15,8 @@ static void print_quoted(void (*quote)(struct strbuf *b, const char *s), const c
     strbuf_release(&b);
 }
 
-/* A scenario has a summary too, but TAP and JUnit know it by its path alone. */
-static bool has_summary(const struct test_case *c)
-{
-    return c->canary || c->is_left_out;
-}
-
-static bool is_skipped(const struct test_case *c)
-{
-    return c->outcome == CASE_PASSED && (c->is_left_out || (c->canary && c->idle));
-}
-
-static void print_name(void (*quote)(struct strbuf *b, const char *s), const struct test_case *c)
+void suite_add_name(struct strbuf *out, void (*quote)(struct strbuf *b, const char *s),
+                    const struct test_case *c)
 {
     struct strbuf name = STRBUF_INIT;
 
@@ -40,7 +30,16 @@ static void print_name(void (*quote)(struct strbuf *b, const char *s), const str
         strbuf_addf(&name, ":%u", c->line);
     if (c->has_namesake)
         strbuf_addf(&name, " (%s:%u)", c->path, c->line);
-    print_quoted(quote, strbuf_str(&name));
+    quote(out, strbuf_str(&name));
+    strbuf_release(&name);
+}
+
+static void print_name(void (*quote)(struct strbuf *b, const char *s), const struct test_case *c)
+{
+    struct strbuf name = STRBUF_INIT;
+
+    suite_add_name(&name, quote, c);
+    fputs(strbuf_str(&name), stdout);
     strbuf_release(&name);
 }
 
@@ -53,87 +52,6 @@ static void print_lines(const char *prefix, const char *text)
     }
 }
 
-static void print_summary(const struct test_case *c)
-{
-    static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
-
-    printf("%-6s ", is_skipped(c) ? "-" : marks[c->outcome]);
-    print_name(quote_line, c);
-    fputs(": ", stdout);
-    print_quoted(quote_line, strbuf_str(&c->summary));
-    putchar('\n');
-}
-
-static void print_scenario(const struct test_case *c)
-{
-    struct strbuf prefix = STRBUF_INIT;
-
-    if (c->outcome != CASE_PASSED) {
-        printf("%s ", c->outcome == CASE_FAILED ? "FAILED" : "ERROR ");
-        print_quoted(quote_line, c->path);
-        printf("\n%s\n", strbuf_str(&c->report));
-    } else {
-        print_summary(c);
-        if (c->report.len > 0) { /* warnings */
-            (void)fflush(stdout);
-            fputs(strbuf_str(&c->report), stderr);
-        }
-    }
-    strbuf_adds(&prefix, "note: ");
-    quote_line(&prefix, c->path);
-    strbuf_adds(&prefix, ": ");
-    if (c->outcome == CASE_PASSED && c->idle)
-        print_lines(strbuf_str(&prefix), c->idle);
-    print_lines(strbuf_str(&prefix), strbuf_str(&c->notes));
-    strbuf_release(&prefix);
-}
-
-static void print_canary(const struct test_case *c)
-{
-    print_summary(c);
-    print_lines("       note: ", strbuf_str(&c->notes));
-    if (c->report.len > 0)
-        printf("%s\n", strbuf_str(&c->report));
-}
-
-static void report_text(const struct suite *s, const struct totals *t)
-{
-    const size_t canaries = t->canaries - t->rollouts;
-
-    for (size_t i = 0; i < s->count; i++) {
-        if (has_summary(&s->cases[i]))
-            print_canary(&s->cases[i]);
-        else
-            print_scenario(&s->cases[i]);
-    }
-    if (t->scenarios > 0 || t->canaries == 0)
-        printf("%zu scenario%s, ", t->scenarios, t->scenarios == 1 ? "" : "s");
-    if (canaries > 0)
-        printf("%zu %s, ", canaries, canaries == 1 ? "Canary" : "Canaries");
-    if (t->rollouts > 0)
-        printf("%zu Rollout%s, ", t->rollouts, t->rollouts == 1 ? "" : "s");
-    if (t->scenarios > 0 || t->canaries == 0)
-        printf("%llu run%s, %llu expectation%s", (unsigned long long)t->runs,
-               t->runs == 1 ? "" : "s", (unsigned long long)t->expectations,
-               t->expectations == 1 ? "" : "s");
-    else
-        printf("%llu release%s", (unsigned long long)t->runs, t->runs == 1 ? "" : "s");
-    printf(": %zu passed, %zu failed, %zu unreadable", t->passed - t->not_tested, t->failed,
-           t->unreadable + t->broken);
-    if (t->unreadable > 0)
-        fputs(" or invalid", stdout);
-    if (t->not_tested > 0)
-        printf(", %zu not tested", t->not_tested);
-    if (t->left_out > 0)
-        printf(", %zu left out", t->left_out);
-    if (t->idle > 0)
-        printf("; %zu of those that passed tested nothing", t->idle);
-    if (s->left_out > 0 && t->scenarios > 0)
-        printf("; %zu %s with other Kubernetes objects left out", s->left_out,
-               s->left_out == 1 ? "file" : "files");
-    putchar('\n');
-}
-
 static void report_tap(const struct suite *s)
 {
     printf("TAP version 13\n1..%zu\n", s->count);
@@ -143,8 +61,8 @@ static void report_tap(const struct suite *s)
 
         printf("%s %zu - ", c->outcome == CASE_PASSED ? "ok" : "not ok", i + 1);
         print_name(quote_tap, c);
-        if (has_summary(c)) {
-            fputs(is_skipped(c) ? " # SKIP " : ": ", stdout);
+        if (case_has_summary(c)) {
+            fputs(case_is_skipped(c) ? " # SKIP " : ": ", stdout);
             print_quoted(quote_tap, strbuf_str(&c->summary));
         }
         putchar('\n');
@@ -161,7 +79,7 @@ static void print_junit_failure(const struct test_case *c)
     const char *kind = c->outcome == CASE_FAILED ? "failure" : "error";
 
     printf("<%s message=\"", kind);
-    if (has_summary(c))
+    if (case_has_summary(c))
         print_quoted(quote_markup, strbuf_str(&c->summary));
     else if (c->outcome == CASE_FAILED)
         printf("%u expectations were not met", c->mismatches);
@@ -180,20 +98,20 @@ static void print_junit_case(const struct test_case *c)
     const bool passed = c->outcome == CASE_PASSED;
     struct strbuf out = STRBUF_INIT;
 
-    if (passed && (has_summary(c) || c->idle))
-        strbuf_addf(&out, "%s%s", has_summary(c) ? strbuf_str(&c->summary) : c->idle,
+    if (passed && (case_has_summary(c) || c->idle))
+        strbuf_addf(&out, "%s%s", case_has_summary(c) ? strbuf_str(&c->summary) : c->idle,
                     c->notes.len > 0 ? "\n" : "");
     strbuf_adds(&out, strbuf_str(&c->notes));
     printf("    <testcase classname=\"%s\" name=\"", c->is_manifest ? "canary" : "scenario");
     print_name(quote_markup, c);
-    if (has_summary(c)) {
+    if (case_has_summary(c)) {
         fputs("\" file=\"", stdout);
         print_quoted(quote_markup, c->path);
     }
     fputs(passed && out.len == 0 ? "\"/>\n" : "\">", stdout);
     if (!passed)
         print_junit_failure(c);
-    else if (is_skipped(c))
+    else if (case_is_skipped(c))
         printf("<skipped message=\"%s\"/>", c->is_left_out ? "left out" : c->idle);
     if (out.len > 0) {
         fputs("<system-out>", stdout);
@@ -322,8 +240,6 @@ static void report_json(const struct suite *s, const struct totals *t,
 void suite_report(const struct suite *s, const char *output, const struct totals *totals,
                   const struct coverage *coverage)
 {
-    struct strbuf b = STRBUF_INIT;
-
     if (strcmp(output, "tap") == 0)
         report_tap(s);
     else if (strcmp(output, "junit") == 0)
@@ -331,9 +247,5 @@ void suite_report(const struct suite *s, const char *output, const struct totals
     else if (strcmp(output, "json") == 0)
         report_json(s, totals, coverage);
     else
-        report_text(s, totals);
-    if (coverage && strcmp(output, "text") == 0)
-        coverage_write_text(&b, coverage);
-    fputs(strbuf_str(&b), stdout);
-    strbuf_release(&b);
+        suite_report_text(s, totals, coverage);
 }

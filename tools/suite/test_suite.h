@@ -40,6 +40,7 @@ struct test_case {
     struct strbuf report; /* what is wrong, as text */
     const char *idle;     /* why it says little, NULL = it does not */
     struct strbuf notes;  /* a line each */
+    size_t warnings_at, warnings_end; /* the part of `notes` that is about its verdicts */
     struct strbuf summary;   /* how the releases ended, in one line */
     size_t first_ending_len; /* of the part of `summary` about a scenario's first run */
     uint32_t runs, expectations, mismatches;
@@ -113,7 +114,22 @@ bool suite_has_trace(const struct test_case *c, const struct scenario *scenario)
 /* Hold the runs of such a case to its trace, or write that anew. */
 void suite_judge_trace(struct suite *s, struct test_case *c, const struct scenario *scenario,
                        const struct trace *trace);
-/* test_report.c: `output` is text, tap, junit or json; `coverage` may be NULL. */
+/* A scenario has a summary too, but TAP and JUnit know it by its path alone. */
+static inline bool case_has_summary(const struct test_case *c)
+{
+    return c->canary || c->is_left_out;
+}
+static inline bool case_is_skipped(const struct test_case *c)
+{
+    return c->outcome == CASE_PASSED && (c->is_left_out || (c->canary && c->idle));
+}
+/* test_text.c */
+void suite_report_text(const struct suite *s, const struct totals *totals,
+                       const struct coverage *coverage);
+/* test_report.c: the name of a case, quoted for the format. */
+void suite_add_name(struct strbuf *out, void (*quote)(struct strbuf *b, const char *s),
+                    const struct test_case *c);
+/* `output` is text, tap, junit or json; `coverage` may be NULL. */
 void suite_report(const struct suite *s, const char *output, const struct totals *totals,
                   const struct coverage *coverage);
 /* The start of the next line, or the end of the text. */
