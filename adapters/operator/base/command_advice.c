@@ -1,7 +1,9 @@
 #include "adapters/operator/command_advice.h"
 
 #define REVERT "To go back, revert the deploy, so that the target has the previous version again"
-#define RETRY "To release the rejected version after all, run coalmine retry, and then promote"
+#define RETRY                                                                                      \
+    "To release the rejected version after all, run coalmine retry, and then promote. If you "     \
+    "mean a fix or a revert, do not retry: send the command again once it has reached the target"
 
 static const char *advice_in_phase(enum command command, enum phase phase)
 {
