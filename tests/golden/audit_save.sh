@@ -236,6 +236,26 @@ test_a_new_rollback_webhook_or_other_metric_gets_its_line() {
     says 'memory: good'
 }
 
+test_a_day_needs_its_time() {
+    canary
+    save 2 deploy --incident 'last Tuesday'
+    says 'add the time of day'
+}
+
+test_4xx_that_no_history_has_cast_no_doubt() {
+    canary 's/min: 99/min: 70/; s|^  namespace: prod|&\n  annotations: {coalmine.dev/series: istio}|' <<<'      - {name: request-4xx-rate, thresholdRange: {max: 30}}'
+    save 1 deploy
+    does_not_say 'could not be replayed'
+    does_not_say request-4xx-rate
+    save 1 deploy -o wide
+    says 'Not replayed: metric request-4xx-rate'
+    exits 1 "$coalmine" audit deploy --history "$work/shop.db" --runs 100 --incident '2026-01-10 10:00'
+    says 'could not be replayed'
+    canary 's|^  namespace: prod|&\n  annotations: {coalmine.dev/series: istio}|' <<<'      - {name: request-4xx-rate, thresholdRange: {max: 30}}'
+    exits 0 "$coalmine" audit deploy --history "$work/shop.db" --runs 100
+    does_not_say 'only in part'
+}
+
 test_it_needs_an_incident_and_one_canary_in_a_file() {
     canary
     exits 2 "$coalmine" audit deploy --save a.yaml

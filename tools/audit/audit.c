@@ -57,11 +57,14 @@ static const char *find_blindness(const struct whatif_setup *s)
 static void note_refusals(struct whatif_setup *s)
 {
     const struct analysis_spec *a = &s->source.canary.spec.analysis;
+    struct whatif_note *note = NULL;
 
     for (uint32_t i = 0; i < a->metric_count; i++)
         if (a->metrics[i].is_refusal_rate && !a->metrics[i].observe_only)
-            whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
-                        "the history does not record 4xx responses, so it always passes here");
+            note = whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
+                               "the history does not record 4xx responses, so it always passes here");
+    if (note)
+        note->is_minor = true;
 }
 
 /*
@@ -244,7 +247,7 @@ static void count(struct audit_totals *t, const struct audit_entry *e, const str
     bool leaves_out = false;
 
     for (const struct whatif_note *n = s->plan.notes; n; n = n->next)
-        leaves_out = leaves_out || n->why;
+        leaves_out = leaves_out || (n->why && !n->is_minor);
     t->partly += e->verdict != VERDICT_NOT_MODELLED && leaves_out;
     t->unmodelled += e->verdict == VERDICT_NOT_MODELLED;
     t->vanished += e->canary.why_not.obstacle == OBSTACLE_VANISHED;

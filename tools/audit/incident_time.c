@@ -87,6 +87,15 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
     return days_ago >= 0;
 }
 
+/* "Tuesday" or "yesterday" */
+static bool is_only_a_day(struct arena *arena, const char *text, ms_t local_now_ms)
+{
+    const char *midnight = arena_printf(arena, "%s 00:00", text);
+    ms_t unused;
+
+    return is_letter(*text) && midnight && read_recent(midnight, local_now_ms, &unused);
+}
+
 static const char *read_moment(struct arena *arena, const struct typed_date *side, ms_t now_ms,
                                ms_t *ret_ms)
 {
@@ -97,6 +106,9 @@ static const char *read_moment(struct arena *arena, const struct typed_date *sid
         *ret_ms = now_ms - ms;
     else if (read_recent(side->text, local_now_ms, &ms))
         *ret_ms = typed_date_to_utc(side, ms);
+    else if (is_only_a_day(arena, side->text, local_now_ms))
+        return "add the time of day, as in 'Tuesday 14:30'; a guess up to four hours too early "
+               "will do, because the answer says when the service became worse";
     else
         return typed_date_read(arena, side, now_ms, EXAMPLES, ret_ms);
     return NULL;

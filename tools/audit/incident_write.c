@@ -375,12 +375,20 @@ static void add_vanishing_hint(struct strbuf *out, const struct incident *x)
 
 /* ---- the text ---- */
 
-static void add_notes(struct strbuf *out, const struct whatif_note *notes, bool wide)
+/* If the history shows no incident, the incident may be in what no history has. */
+static bool is_minor(const struct subject *of, const struct whatif_note *n)
+{
+    return n->is_minor && (of->x->is_caught || incident_is_seen(of->x));
+}
+
+static void add_notes(struct strbuf *out, const struct subject *of, bool wide)
 {
     struct strbuf text = STRBUF_INIT;
     const char *gap = "\n";
 
-    for (const struct whatif_note *n = notes; n; n = n->next) {
+    for (const struct whatif_note *n = of->setup->plan.notes; n; n = n->next) {
+        if (!wide && is_minor(of, n))
+            continue;
         if (n->why)
             strbuf_addf(&text, "Not replayed: %s (%s).", n->what, n->why);
         else if (wide || n->is_flaw || n->is_simplified)
@@ -393,9 +401,11 @@ static void add_notes(struct strbuf *out, const struct whatif_note *notes, bool 
     }
 }
 
-static bool lacks_a_metric(const struct whatif_note *n)
+static bool lacks_a_metric(const struct subject *of)
 {
-    while (n && !(n->why && starts_with(n->what, "metric ")))
+    const struct whatif_note *n = of->setup->plan.notes;
+
+    while (n && !(n->why && !is_minor(of, n) && starts_with(n->what, "metric ")))
         n = n->next;
     return n != NULL;
 }
@@ -409,7 +419,7 @@ static void add_text(struct strbuf *out, const struct subject *of, const char *n
     if (of->entry->canary.is_first && x->is_replayed)
         strbuf_adds(&text,
                     " It has no Canary yet; this is the one that `coalmine init` would write.");
-    if (x->is_replayed && !x->is_caught && lacks_a_metric(of->setup->plan.notes))
+    if (x->is_replayed && !x->is_caught && lacks_a_metric(of))
         strbuf_adds(&text, " A metric that could not be replayed might still have stopped it.");
     add_lines(out, "", &text);
     if (of->entry->canary.why_not.obstacle == OBSTACLE_WORSE_BEFORE)
@@ -572,8 +582,8 @@ bool incident_describe(const struct audit *a, const struct audit_entry *e,
     add_text(&texts[RESULT_REMARKS], &of, name);
     strbuf_adds(&texts[RESULT_DETAILS], strbuf_str(&texts[RESULT_REMARKS]));
     if (incident->is_replayed)
-        add_notes(&texts[RESULT_REMARKS], s->plan.notes, false);
-    add_notes(&texts[RESULT_DETAILS], s->plan.notes, true);
+        add_notes(&texts[RESULT_REMARKS], &of, false);
+    add_notes(&texts[RESULT_DETAILS], &of, true);
     for (int i = 0; i < RESULT_TEXTS; i++) {
         r.texts[i] = strbuf_str(&texts[i]);
         ok = ok && !texts[i].failed;

@@ -143,6 +143,7 @@ struct whatif_note {
     bool is_flaw; /* then `what` is a sentence about a mistake */
     bool is_service; /* then `what` is the line about the healthy service */
     bool is_simplified; /* the model has less than the query */
+    bool is_minor;      /* it is true of every history, so only the details mention it */
 };
 struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
                                 const char *why);
