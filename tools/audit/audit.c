@@ -61,8 +61,9 @@ static void note_refusals(struct whatif_setup *s)
 
     for (uint32_t i = 0; i < a->metric_count; i++)
         if (a->metrics[i].is_refusal_rate && !a->metrics[i].observe_only)
-            note = whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
-                               "the history does not record 4xx responses, so it always passes here");
+            note =
+                whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
+                            "the history does not record 4xx responses, so it always passes here");
     if (note)
         note->is_minor = true;
 }

@@ -113,7 +113,8 @@ static struct named_paths *find_files(const struct saved_incident *saved)
     const struct args *args = saved->audit->past.args;
     struct strbuf told_before = STRBUF_INIT;
     struct inputs given = {.talk = &told_before}, beside = {.talk = &told_before};
-    const char *pattern = or_no_memory(arena_printf(saved->setup->arena, "%s*.y*ml", saved->folder));
+    const char *pattern =
+        or_no_memory(arena_printf(saved->setup->arena, "%s*.y*ml", saved->folder));
     struct named_paths *paths;
 
     inputs_find(&given, args->values, args->value_count);

@@ -175,7 +175,8 @@ void incident_add_scenario(struct strbuf *out, const struct saved_incident *save
     strbuf_addf(out, ".\n# When this was saved, the replay rolled it back with a chance of %s.\n",
                 whatif_percent(chance, sizeof chance, x->rollback.share));
     if (!x->is_caught && x->rollback.share > 0)
-        strbuf_adds(out, "# A scenario has no chance in it, so a pass does not mean a sure stop.\n");
+        strbuf_adds(out,
+                    "# A scenario has no chance in it, so a pass does not mean a sure stop.\n");
     add_setting(out, saved, "the incident of", "is rolled back");
     incident_add_bad_version(out, saved);
     strbuf_adds(out, "expect:\n  phase: Failed\n");

@@ -303,7 +303,8 @@ static void add_service_doubts(struct strbuf *out, const struct incident *x)
                      ". To replay that one, give that time to --incident.");
     else if (worse_ms >= from_ms(x) + INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The service only became worse at", worse_ms,
-                     x->is_caught ? TRY_THAT_TIME : TRY_THAT_TIME " If it began earlier, " ONLY_LATER);
+                     x->is_caught ? TRY_THAT_TIME
+                                  : TRY_THAT_TIME " If it began earlier, " ONLY_LATER);
     else if (worse_ms > 0 && worse_ms <= from_ms(x) - INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The service had already become worse at", worse_ms, TRY_THAT_TIME);
     else if (x->rollback.share < INCIDENT_RARE &&
@@ -351,9 +352,10 @@ static void add_doubts(struct strbuf *out, const struct subject *of)
     else
         add_service_doubts(out, x);
     if (!x->deploys.suspect.version && of->setup->versions && x->is_caught)
-        add_doubt(out, "The series show no deploy that explains the incident, so the replay assumes "
-                       "a new version that fails from its start. If an older version failed, "
-                       ONLY_LATER);
+        add_doubt(
+            out,
+            "The series show no deploy that explains the incident, so the replay assumes "
+            "a new version that fails from its start. If an older version failed, " ONLY_LATER);
     if (x->during.requests < FEW_REQUESTS)
         strbuf_addf(out, "The replay rests on fewer than %d recorded requests.\n", FEW_REQUESTS);
     if (x->before.data_ms < INCIDENT_BEFORE_MS * 3 / 4)

@@ -290,8 +290,8 @@ static bool is_kept(const struct past *p, struct whatif_setup *s,
         return false;
     length_ms = h.count * h.step_ms;
     age_ms = want->until_ms - h.start_ms - length_ms;
-    return length_ms <= want->since_ms && length_ms > named_length_ms(p) - h.step_ms && age_ms >= 0 &&
-           age_ms < (args_has(p->args, "until") ? h.step_ms : FRESH_MS);
+    return length_ms <= want->since_ms && length_ms > named_length_ms(p) - h.step_ms &&
+           age_ms >= 0 && age_ms < (args_has(p->args, "until") ? h.step_ms : FRESH_MS);
 }
 
 static const char *metrics_of(struct whatif_setup *s, const struct primary_series *series,

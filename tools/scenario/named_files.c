@@ -96,8 +96,8 @@ static bool gives_new_canary(const struct loader *l, const char *name)
 static struct named_path *read_dash(struct loader *l, const char *ns, const char *name)
 {
     l->given = (struct named_source){named_paths_read_given(l->paths, GIVEN_MANIFESTS), ns};
-    if (l->given.path &&
-        (named_paths_is_given(l->paths, "-") || (input_is_piped("-") && !gives_new_canary(l, name))))
+    if (l->given.path && (named_paths_is_given(l->paths, "-") ||
+                          (input_is_piped("-") && !gives_new_canary(l, name))))
         return named_paths_read(l->paths, "-");
     return l->given.path;
 }

@@ -183,7 +183,8 @@ struct named_path *named_paths_read(struct named_paths *all, const char *word)
 void named_paths_give(struct named_paths *all, const char *file)
 {
     const char *copy = all ? arena_strdup(all->arena, file) : NULL;
-    const char **slot = copy ? (const char **)grow_add(all->arena, &all->given, sizeof *slot) : NULL;
+    const char **slot =
+        copy ? (const char **)grow_add(all->arena, &all->given, sizeof *slot) : NULL;
 
     if (slot)
         *slot = copy;

@@ -396,10 +396,9 @@ void bind_metrics(struct loader *l, struct canary_draft *c)
         if (!l->scenario->manifest_only && items[i].how != READ_ASSUMED)
             check_judge(&r);
     }
-    c->readings = (struct metric_readings){items, an->metric_count,
-                                           evaluates ? assumption_of(l, c, guesses_version) : NULL,
-                                           c->series ? c->series->file : NULL,
-                                           c->healthy && c->healthy->latency_from};
+    c->readings = (struct metric_readings){
+        items, an->metric_count, evaluates ? assumption_of(l, c, guesses_version) : NULL,
+        c->series ? c->series->file : NULL, c->healthy && c->healthy->latency_from};
 }
 
 struct grow metrics_of_run(struct loader *l, const struct canary_draft *c, const struct spec *spec)

@@ -52,7 +52,8 @@ static double worsening(const struct subject *of, const struct metric_reading *m
     if (m->how == READ_ASSUMED)
         return 0;
     for (uint32_t i = 0; t && i + 1 < t->version_count; i++) { /* the last is the default */
-        const struct version_model *v = &t->versions[i], *usual = &t->versions[t->version_count - 1];
+        const struct version_model *v = &t->versions[i],
+                                   *usual = &t->versions[t->version_count - 1];
         const double errors = v->has_onset ? v->onset_errors : v->errors;
 
         if (m->sees_errors)
@@ -82,7 +83,8 @@ static const struct check_row *nearest_pass(const struct subject *of, uint32_t m
             (!nearest || (c->has_min ? c->value < nearest->value : c->value > nearest->value)))
             nearest = c;
     }
-    if (nearest && (nearest->has_min ? nearest->value < nearest->min : nearest->value > nearest->max))
+    if (nearest &&
+        (nearest->has_min ? nearest->value < nearest->min : nearest->value > nearest->max))
         return NULL; /* its judge has let it pass, and not its bound */
     return nearest;
 }

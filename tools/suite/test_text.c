@@ -148,8 +148,8 @@ static void add_totals(struct printer *p, const struct suite *s, const struct to
         strbuf_addf(out, "%zu Rollout%s, ", t->rollouts, t->rollouts == 1 ? "" : "s");
     if (t->scenarios > 0 || t->canaries == 0)
         strbuf_addf(out, "%llu run%s, %llu expectation%s", (unsigned long long)t->runs,
-               t->runs == 1 ? "" : "s", (unsigned long long)t->expectations,
-               t->expectations == 1 ? "" : "s");
+                    t->runs == 1 ? "" : "s", (unsigned long long)t->expectations,
+                    t->expectations == 1 ? "" : "s");
     else
         strbuf_addf(out, "%llu release%s", (unsigned long long)t->runs, t->runs == 1 ? "" : "s");
     strbuf_adds(out, ": ");
@@ -168,14 +168,15 @@ static void add_totals(struct printer *p, const struct suite *s, const struct to
         strbuf_addf(out, "; %zu of those that passed tested nothing", t->idle);
     if (s->left_out > 0 && t->scenarios > 0)
         strbuf_addf(out, "; %zu %s with other Kubernetes objects left out", s->left_out,
-               s->left_out == 1 ? "file" : "files");
+                    s->left_out == 1 ? "file" : "files");
     strbuf_addc(out, '\n');
 }
 
 void suite_report_text(const struct suite *s, const struct totals *totals,
                        const struct coverage *coverage)
 {
-    struct printer p = {.text = STRBUF_INIT, .has_color = color_wanted(stdout), .notes = build_object(NULL)};
+    struct printer p = {
+        .text = STRBUF_INIT, .has_color = color_wanted(stdout), .notes = build_object(NULL)};
 
     for (size_t i = 0; i < s->count; i++)
         count_notes(&p, &s->cases[i]);
