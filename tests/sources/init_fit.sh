@@ -32,7 +32,7 @@ service() {
     service office 7 'hour >= 8 && hour < 17 && !weekend ? 5 : 0.05' 0
     service closed 7 'hour >= 8 && hour < 17 && !weekend ? 5 : 0' 0
     service scanned 7 5 'ago > 50 && ago < 70 ? 0.95 : 0.02'
-    service lookup 7 5 'ago > 48 && ago <= 96 ? 0.3 : 0.02'
+    service lookup 7 5 'ago % 48 > 24 && ago % 48 < 47 ? 0.3 : 0.02'
     service lost 2 5 0.8
     echo '# EOF'
 } >"$work/history"
@@ -108,7 +108,7 @@ test_one_day_of_a_scanner_is_not_ordinary() {
     sweeps '.rollback.p == 0' --rps 5 --error-rate 0.95 --base-error-rate 0.95 --error-status 4xx
 }
 
-test_two_days_with_many_4xx_are_ordinary() {
+test_many_4xx_every_other_day_are_ordinary() {
     init lookup
     sweeps '.rollback.p == 0' --rps 5 --error-rate 0.45 --base-error-rate 0.3 --error-status 4xx
     sweeps '.rollback.p == 1' --rps 5 --error-rate 1 --base-error-rate 0.3 --error-status 4xx

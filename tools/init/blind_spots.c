@@ -78,7 +78,6 @@ void blind_spots_add_conditions(const struct app *app, const char *head, struct 
     }
     if (j->traffic.probes > 0)
         strbuf_addf(out,
-                    "%sprobes or scrapes cannot be left out, so a pod without traffic would "
-                    "pass;\n" INDENT "%s\n",
+                    "%sprobes that count cannot be left out, so a pod without traffic would pass;\n" INDENT "%s\n",
                     head, j->requests.remedy);
 }

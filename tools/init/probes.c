@@ -288,7 +288,7 @@ static void find_missed_probes(struct arena *arena, const struct paths *paths, c
             arena, "no `%s` of %s names the probe %s, so probes may count as requests", label, name,
             paths->items[i]);
         filter->remedy = arena_printf(
-            arena, "find the `%s` that counts %s, and leave it out with the word ignore.%s=VALUE",
+            arena, "if another `%s` counts %s, leave it out with the word ignore.%s=VALUE",
             label, paths->items[i], label);
     }
     if (missed == 1 && has_unnamed_probe(series, label, paths)) {
