@@ -6,7 +6,7 @@ import { lintGutter, lintKeymap, setDiagnostics, type Diagnostic } from "@codemi
 import { EditorState } from "@codemirror/state";
 import { drawSelection, EditorView, highlightActiveLine, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 
 export interface Finding {
   file: string;
@@ -51,14 +51,14 @@ export function Editor({ text, findings, change }: Props) {
   const view = useRef<EditorView>(null);
   const changed = useRef(change);
   changed.current = change;
+  // The editor counts a line's end as one character.
+  const [start] = useState(() => canaryStart(text.replace(/\r\n?/g, "\n")));
 
   useEffect(() => {
-    const doc = text.replace(/\r\n?/g, "\n"); // the editor counts a line's end as one character
-    const start = canaryStart(doc);
     view.current = new EditorView({
       parent: frame.current!,
       state: EditorState.create({
-        doc,
+        doc: text,
         selection: { anchor: start },
         extensions: [
           EditorView.cspNonce.of(document.querySelector<HTMLMetaElement>('meta[name="coalmine-nonce"]')!.content),
@@ -111,7 +111,7 @@ export function Editor({ text, findings, change }: Props) {
       <p class="editor-keys" aria-hidden="true">
         Tab indents. Escape, then Tab, leaves the editor.
       </p>
-      <div ref={frame} class="editor" />
+      <div ref={frame} class={start > 0 ? "editor scrolled" : "editor"} />
     </>
   );
 }

@@ -42,6 +42,8 @@ import {
 } from "./words";
 
 const PODS_MS = 10_000;
+/** So soon after its first Event, a release is in the status. */
+const TICK_MS = 5_000;
 
 /** The answer of the server, asked again whenever the stream tells of a change. */
 function useRollout(namespace: string, name: string) {
@@ -340,7 +342,9 @@ function Happenings({ list, starts, now }: { list: Happening[]; starts: number[]
 function Lists({ r, now }: { r: One; now: number }) {
   const coming = gatherSteps(r.steps);
   // A release that waits for its start has no such Event yet.
-  const began = r.phase === "Waiting" ? 0 : Math.max(0, r.timeline.findLastIndex(isStart));
+  const started = r.phase === "Waiting" ? 0 : r.timeline.findLastIndex(isStart);
+  const earlierUntil = Date.parse(r.release?.began ?? "") - TICK_MS;
+  const began = started > 0 ? started : r.timeline.findLastIndex(({ at }) => Date.parse(at) < earlierUntil) + 1;
   // The reason of a rollback stands at the top, and only there.
   const happened = r.timeline.slice(began).filter((h) => plain(h.message) !== r.why);
   const starts = r.timeline.filter(isStart).flatMap(({ first, at }) => [Date.parse(first), Date.parse(at)]);
