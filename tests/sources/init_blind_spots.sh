@@ -77,6 +77,8 @@ test_a_counter_that_keeps_resetting_is_a_warning() {
     says 'http_requests_total has reset 40 times in the last hour'
     does_not_say 'stops 95%'
     does_not_say 'requests a second'
+    exits 3 "$coalmine" audit app.yaml --prometheus "http://$address" -o wide
+    says 'resets all the time'
     init 0 restarted
 }
 test_a_single_failure_shows_that_failures_are_counted() {

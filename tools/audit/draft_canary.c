@@ -81,6 +81,11 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
     else if (app.judging.metrics == METRICS_NONE)
         draft.why_not = (struct why_not){
             OBSTACLE_NO_SERVER, "its series are needed to choose metrics; give --prometheus URL"};
+    else if (app.judging.blind_spots.resets > 0)
+        draft.why_not.text = arena_printf(
+            d->all.arena,
+            "%s resets all the time, as with several worker processes; `coalmine init` says more",
+            app.judging.requests.counter);
     if (!draft.why_not.text) {
         app_write(&app, &yaml);
         draft.yaml = arena_strdup(d->all.arena, strbuf_str(&yaml));

@@ -434,11 +434,9 @@ static void set_status(struct arena *arena, const char *label, const struct stat
 /* A code is preferred to a word, which may call a 404 a failure. Only gRPC's shows a failed call. */
 static int rank_of_status(const struct app *app, const struct status_form *form)
 {
-    if (form == NULL)
-        return 0;
     if (form->kind == STATUS_WORDS)
-        return app->grpc ? 2 : 1;
-    return app->grpc && form->kind == STATUS_HTTP ? 1 : 3;
+        return 1;
+    return app->grpc && form->kind == STATUS_GRPC ? 3 : 2;
 }
 
 static void find_status(const struct app *app, const char *name, const cJSON *series,
@@ -456,7 +454,7 @@ static void find_status(const struct app *app, const char *name, const cJSON *se
                                                  ? status_form_of(name, label->string, value)
                                                  : NULL;
 
-            if (rank_of_status(app, form) <= best)
+            if (form == NULL || rank_of_status(app, form) <= best)
                 continue;
             best = rank_of_status(app, form);
             set_status(app->all->arena, label->string, form, r);

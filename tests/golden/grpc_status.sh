@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# A failed gRPC call has the HTTP status 200. `check` reports a rate that knows no other status, and `test` lets errors through.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+canary() { # SERVICE ANNOTATIONS METRIC
+    echo "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop, annotations: {$2}},
+      spec: {provider: istio, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, $1},
+        analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50], metrics: [{interval: 2m, thresholdRange: {min: 99}, $3}]}}}" >canary.yaml
+}
+named() { canary "$1" "coalmine.dev/series: $2" 'name: request-success-rate'; } # SERVICE WORDS
+written() { # SERIES MATCHER
+    local pods='namespace="shop", pod=~"{{ pods }}"'
+    canary 'portName: grpc' '' "name: ok, query: '100 * (sum(rate($1{$pods, $2}[2m])) or vector(0)) / sum(rate($1{$pods}[2m]))'"
+}
+is_blind() {
+    exits 1 "$coalmine" check --fail-on warning canary.yaml
+    says CM313
+    exits 1 "$coalmine" test --require-expect canary.yaml
+    does_not_say 'stops 50% errors'
+}
+sees() {
+    exits 0 "$coalmine" check canary.yaml
+    does_not_say CM313
+    exits 0 "$coalmine" test --require-expect canary.yaml
+    says 'stops 50% errors'
+}
+
+test_a_named_series_with_http_statuses_is_blind() {
+    for service in 'portName: grpc' 'portName: grpc-api' 'appProtocol: grpc'; do
+        named "$service" http_requests_total
+        is_blind
+    done
+    named 'portName: grpc, appProtocol: http' http_requests_total
+    sees
+}
+test_the_status_of_grpc_and_a_sidecar_see_failed_calls() {
+    for words in 'grpc_server_handled_total status=grpc_code codes=grpc' 'calls_total good=ok' istio; do
+        named 'portName: grpc' "$words"
+        sees
+    done
+}
+test_a_query_is_read_in_the_same_way() {
+    written http_requests_total 'code!~"5.."'
+    is_blind
+    written grpc_server_handled_total 'grpc_code="OK"'
+    sees
+}
+
+run_cases
