@@ -116,6 +116,25 @@ test_standard_input_is_read_only_if_the_arguments_lack_the_canary() {
     exits 3 "$coalmine" test tests -n prod
     says 'name their folder too'
 }
+test_the_options_that_name_manifests_take_a_folder_and_a_pipe() {
+    local way
+    gzip -dc "$root/tests/golden/stored/flight-0.10.1.db.gz" >flight.db
+    mkdir deploy
+    cp "$work/before.yaml" deploy/another.yaml
+    sed 's/checkout/podinfo/; s/min: 99/min: 100.5/' "$work/before.yaml" >deploy/podinfo.yaml
+    for way in deploy -; do
+        exits 0 "$coalmine" why flight.db test/podinfo --canary $way <deploy/podinfo.yaml
+        exits 0 "$coalmine" prove -n prod "$work/before" --against $way --no-stories --mishaps 0 <deploy/another.yaml
+        # An unknown name ends the command after it has read the files, and before it asks a server.
+        exits 2 "$coalmine" metric --canary $way -n prod --name checkout "$work/tests" request-success <deploy/another.yaml
+        says 'nor a metric of checkout'
+        # No version meets that bound, so each of the three complete promotions becomes a rollback.
+        exits 1 "$coalmine" replay flight.db test/podinfo --spec $way --fail-on flip --assume-last -q <deploy/podinfo.yaml
+        says '3 of 4 releases would have ended differently'
+    done
+    exits 0 "$coalmine" scenario flight.db test/podinfo --at 2026-01-01T00:01:00Z --refer-to - -o release.yaml <deploy/podinfo.yaml
+    exits 0 "$coalmine" simulate deploy release.yaml
+}
 
 plays_with_the_series() { # ARGUMENT...
     local url key

@@ -47,7 +47,9 @@ static int write_out(const struct job *j, const char *path)
         struct strbuf word = STRBUF_INIT;
 
         quote_shell(&word, path);
-        printf("%s: try it with: coalmine test %s\n", path, strbuf_str(&word));
+        printf("%s: try it with: coalmine test %s%s\n", path,
+               strcmp(args_get(j->args, "refer-to", ""), "-") == 0 ? "MANIFESTS " : "",
+               strbuf_str(&word));
         strbuf_release(&word);
     }
     return EXIT_YES;

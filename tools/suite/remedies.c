@@ -159,9 +159,9 @@ void suite_tell_remedies(struct strbuf *out, const struct scenario_file *f,
                          const struct scenario_run *run, const struct record *record,
                          const struct canary_result *results)
 {
-    for (uint16_t i = 0; i < f->scenario->canary_count; i++) {
+    for (uint32_t i = 0; i < f->scenario->canary_count; i++) {
         const struct subject of = {run, record, &f->scenario->canaries[i], &run->plan.canaries[i],
-                                   i};
+                                   (uint16_t)i};
         const struct status *end = &results[i].status;
 
         if (results[i].failed == 0 && expects_rollback(&of))
