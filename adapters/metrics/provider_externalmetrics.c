@@ -67,7 +67,7 @@ static bool is_one_segment(const char *escaped)
     bool has_only_dots = *escaped != '\0';
 
     for (const char *c = escaped; *c; c += *c == '%' && c[1] && c[2] ? 3 : 1) {
-        if (strncasecmp(c, "%2f", 3) == 0 || strncmp(c, "%25", 3) == 0)
+        if (strncasecmp(c, "%2f", 3) == 0)
             return false;
         has_only_dots &= *c == '.' || strncasecmp(c, "%2e", 3) == 0;
     }

@@ -276,6 +276,20 @@ static const struct {
     {"", STEPS ", " OWN_METRIC, "type: externalmetrics", "a/x%252ferrors", true, "errors"},
 };
 
+static const char *const queries_of_other_paths[] = {"../MARK", "%2e%2E/MARK", "a/..%2F..%2fMARK",
+                                                     "a%2F..%2F../MARK"};
+
+START_TEST(an_external_metric_chooses_no_other_path_of_the_api)
+{
+    begin();
+    add_template("a", "type: externalmetrics", queries_of_other_paths[_i]);
+    add_shop("", "", STEPS ", " OWN_METRIC);
+    release_shop(50000);
+    ck_assert(!was(&asked, "MARK") && opworld_said(&w, "is not a name"));
+    end();
+}
+END_TEST
+
 START_TEST(references_work_until_they_are_forbidden)
 {
     for (int forbidden = 0; forbidden < 3; forbidden++) { /* 1: by the flag, 2: by the chart */
@@ -493,6 +507,7 @@ static const struct test tests[] = {
     TEST_TIMES(large_canaries_do_not_blind_the_operator, 2),
     TEST(a_release_that_grows_too_large_is_never_promoted_and_keeps_its_spec),
     TEST_TIMES(a_hanging_chat_or_hook_loses_no_message_of_others, 2),
+    TEST_EACH(an_external_metric_chooses_no_other_path_of_the_api, queries_of_other_paths),
     TEST_EACH(references_work_until_they_are_forbidden, references),
     TEST_TIMES(a_query_may_always_name_its_own_namespace, 2),
     TEST(a_target_is_always_in_the_namespace_of_its_canary),
