@@ -6,6 +6,7 @@
  * `form` is prefix, exact, regex or tcp. `when` marks a rule with more conditions than its path.
  * `to` is a Service of another app, or "" if the rule leads nowhere. `needs` is a field of
  * spec.service that must repeat what the rule does, and `how` a hash of all that it does.
+ * `does` has a hash for each of those settings, by its name.
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
  * primary already. `backends` lists the Services that get requests without a split, as {service:
  * "NAME.NAMESPACE", port}; behind one of Gloo's Upstreams, the Service is "NAMESPACE-NAME".
@@ -240,22 +241,37 @@ static void note_backend(cJSON *reach, cJSON *like, const struct route_backend *
 
 /* ---- what a rule does besides routing ---- */
 
+/* 0 if the rule does not have that setting. With `needs_members`, an empty map is none either. */
+static uint32_t hash_treatment(const char *key, const struct node *treatment, bool needs_members)
+{
+    cJSON *json = treatment && treatment->kind != NODE_NULL ? node_to_json(treatment) : NULL;
+    const bool is_empty = !json || (needs_members && cJSON_IsObject(json) && json_is_empty(json));
+    char *text = is_empty ? NULL : json_print_sorted(json);
+    const uint32_t hash = text ? fnv1a_32_text(fnv1a_32_text(FNV1A_32_INIT, key), text) : 0;
+
+    free(text);
+    json_free(json);
+    return hash;
+}
+
+static void mix_in(cJSON *object, const char *name, uint32_t hash)
+{
+    build_set(object, name, build_int(json_int(object, name, 0) ^ hash));
+}
+
 /* Note one thing that a rule does to its requests. `treatment` and `needs` may be NULL. */
 static void note_treatment(cJSON *like, const char *key, const struct node *treatment,
                            const char *needs)
 {
-    cJSON *json = treatment && treatment->kind != NODE_NULL ? node_to_json(treatment) : NULL;
-    char *text = json && !(needs && cJSON_IsObject(json) && json_is_empty(json)) ? json_print_sorted(json) : NULL;
+    const uint32_t hash = hash_treatment(key, treatment, needs != NULL);
 
-    if (text != NULL) {
-        build_set(like, "how",
-                  build_int(json_int(like, "how", 0) ^
-                            fnv1a_32_text(fnv1a_32_text(FNV1A_32_INIT, key), text)));
-        if (needs != NULL)
-            build_set(build_child(like, "needs"), needs, build_bool(true));
-    }
-    free(text);
-    json_free(json);
+    if (hash == 0)
+        return;
+    mix_in(like, "how", hash);
+    if (needs != NULL || *key != '\0')
+        mix_in(build_child(like, "does"), needs ? needs : key, hash);
+    if (needs != NULL)
+        build_set(build_child(like, "needs"), needs, build_bool(true));
 }
 
 static void note_lacks(cJSON *like, const struct node *object, const char *const *settings)
@@ -337,7 +353,11 @@ static void note_filter(cJSON *like, const struct node *filter, size_t index)
 static void note_gateway_settings(cJSON *like, const struct node *rule)
 {
     const struct node *filters = node_get(rule, "filters");
+    const uint32_t backend_timeout =
+        hash_treatment("", node_at(rule, "timeouts", "backendRequest", NULL), true);
 
+    if (backend_timeout != 0)
+        mix_in(build_child(like, "does"), "backendTimeout", backend_timeout);
     build_set(like, "name", build_given(node_text(node_get(rule, "name"))));
     note_treatment(like, "request", node_at(rule, "timeouts", "request", NULL), "timeout");
     note_lacks(like, rule, (const char *const[]){"retry", "sessionPersistence", NULL});

@@ -60,10 +60,11 @@ bool reach_hides(const cJSON *other, const cJSON *own, struct strbuf *what);
 struct reach_bypass {
     const char *effect; /* as in "ROUTE leads to Service NAME, so EFFECT" */
     const char *hint;   /* what to change */
+    bool keeps_route;   /* the hint advises against a merge */
 };
-#define REACH_KEEP_ROUTE                                                                           \
-    "keep that route, because a Canary serves each of its paths on all its gateways and hosts; "   \
-    "in-place mode includes the requests of every route"
+#define REACH_ONE_SET                                                                              \
+    "a Canary has one set of settings for all its paths, so keep the rules that differ in a "      \
+    "route with another name, and leave their paths out of spec.service.match; or use in-place mode"
 #define REACH_LEADS_TO " leads to Service "
 /*
  * Does `other` lead other requests straight to the Canary's Service? Proxies do not chain routes,

@@ -167,6 +167,14 @@ static bool loses_plugin(const struct loss *l, const cJSON *rule)
     return true;
 }
 
+static void advise_repeating(const struct loss *l, const char *field)
+{
+    if (reach_would_spread(l->found, l->canary, field))
+        strbuf_adds(l->instead, REACH_ONE_SET);
+    else
+        strbuf_addf(l->instead, "repeat that in spec.service.%s", field);
+}
+
 /* Has the rule a filter or a name that the Canary's rules lack? `except` is a field, or "". */
 static bool loses_protection(const struct loss *l, const cJSON *rule, const char *except)
 {
@@ -178,12 +186,12 @@ static bool loses_protection(const struct loss *l, const cJSON *rule, const char
     if (field != NULL) {
         strbuf_addf(l->what, "applies %s to %s", field, path);
         if (*field >= 'a') /* the types of filters have capitals */
-            strbuf_addf(l->instead, "repeat that in spec.service.%s", field);
+            advise_repeating(l, field);
         else
             strbuf_adds(l->instead, NO_SUCH_FILTER);
     } else if (header != NULL) {
         strbuf_addf(l->what, "applies headers (%s) to %s", header, path);
-        strbuf_adds(l->instead, "repeat that in spec.service.headers");
+        advise_repeating(l, "headers");
     } else if (json_str(rule, "backendFilter")) {
         strbuf_addf(l->what, "has filters on the backend %s for %s",
                     json_text(rule, "backendFilter"), path);
@@ -571,7 +579,23 @@ static void find_backend(void *ctx, const char *service)
     "set spec.service.delegation"
 #define MOVE_TO_GATEWAY "move its hosts and paths into spec.service, and remove that rule"
 
-static const char *bypass_hint(const cJSON *other, const cJSON *own)
+#define KEEP_ROUTE(why)                                                                            \
+    "keep that route, because " why "; in-place mode includes the requests of every route"
+
+/* Has the Canary a rewrite or a timeout that a rule of `other` for its Service lacks? */
+static bool adds_setting(const cJSON *own, const cJSON *other)
+{
+    for (const cJSON *rule = first_of(other, "rules"); rule != NULL; rule = rule->next) {
+        if (rule_leads_to_app(rule, own) &&
+            ((says(own, "rewrite") && !json_at(rule, "does", "rewrite", NULL)) ||
+             (says(own, "timeout") && !json_at(rule, "does", "timeout", NULL))))
+            return true;
+    }
+    return false;
+}
+
+/* `ret_keeps` is set if the hint advises against a merge. */
+static const char *bypass_hint(const cJSON *other, const cJSON *own, bool *ret_keeps)
 {
     if (json_get(own, "ref") != NULL)
         return "let those requests in through the route that the Canary refers to, but only if "
@@ -582,8 +606,12 @@ static const char *bypass_hint(const cJSON *other, const cJSON *own)
         return "delegate those requests to the Canary's RouteTable";
     if (is(own, "kind", "HTTPProxy"))
         return "let those requests in through an HTTPProxy that includes the Canary's";
+    *ret_keeps = true;
     if (!reach_may_merge(own, other))
-        return REACH_KEEP_ROUTE;
+        return KEEP_ROUTE("a Canary serves each of its paths on all its gateways and hosts");
+    if (adds_setting(own, other))
+        return KEEP_ROUTE("its requests would get the Canary's rewrite or timeout");
+    *ret_keeps = false;
     if (is_istio(own))
         return has_protected_rule(other, own) ? MOVE_TO_ISTIO KEEP_RULES : MOVE_TO_ISTIO;
     if (has_more_plugins(other, own))
@@ -603,14 +631,14 @@ bool reach_bypasses(const cJSON *other, const cJSON *own, struct reach_bypass *r
     strbuf_release(&unused);
     if (!bypasses)
         return false;
-    if (is_in_mesh(own) && is(other, "kind", "Ingress"))
-        *ret_bypass = (struct reach_bypass){
-            "its requests reach the new version only if its controller calls the Service through "
-            "the mesh",
-            "add the controller to the mesh, and give the Ingress the annotation "
-            "nginx.ingress.kubernetes.io/service-upstream: \"true\""};
-    else
-        *ret_bypass = (struct reach_bypass){"its requests never reach the new version",
-                                            bypass_hint(other, own)};
+    *ret_bypass = (struct reach_bypass){.effect = "its requests never reach the new version"};
+    if (is_in_mesh(own) && is(other, "kind", "Ingress")) {
+        ret_bypass->effect = "its requests reach the new version only if its controller calls the "
+                             "Service through the mesh";
+        ret_bypass->hint = "add the controller to the mesh, and give the Ingress the annotation "
+                           "nginx.ingress.kubernetes.io/service-upstream: \"true\"";
+    } else {
+        ret_bypass->hint = bypass_hint(other, own, &ret_bypass->keeps_route);
+    }
     return true;
 }

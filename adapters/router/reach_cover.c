@@ -173,25 +173,32 @@ static struct combination next_combination(const cJSON *reach, struct combinatio
     return (struct combination){0};
 }
 
-bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out)
+/* Takes over the list `found`. False if it is empty. */
+static bool print_found(cJSON *found, struct strbuf *out)
 {
-    struct combination c = {first_of(reach, "parents"), first_of(reach, "hosts"),
-                            first_of(reach, "rules")};
-    cJSON *found = build_list(NULL);
     size_t count = 0;
 
-    for (size_t i = 0; c.rule && i < COMBINATIONS_MAX && json_count(found) <= SHOWN_MAX; i++) {
-        if (!is_added_name(reach, c.host) && !is_served(others, c))
-            build_append_once(found, describe(c));
-        c = next_combination(reach, c);
-    }
-    for (const cJSON *text = found->child; text != NULL; text = text->next, count++) {
+    for (const cJSON *text = found->child; text && count <= SHOWN_MAX; text = text->next, count++) {
         if (out != NULL)
             strbuf_addf(out, "%s%s", count > 0 ? ", " : "",
                         count < SHOWN_MAX ? text->valuestring : "and more");
     }
     json_free(found);
     return count > 0;
+}
+
+bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out)
+{
+    struct combination c = {first_of(reach, "parents"), first_of(reach, "hosts"),
+                            first_of(reach, "rules")};
+    cJSON *found = build_list(NULL);
+
+    for (size_t i = 0; c.rule && i < COMBINATIONS_MAX && json_count(found) <= SHOWN_MAX; i++) {
+        if (!is_added_name(reach, c.host) && !is_served(others, c))
+            build_append_once(found, describe(c));
+        c = next_combination(reach, c);
+    }
+    return print_found(found, out);
 }
 
 bool reach_repeats_part(const cJSON *own, const cJSON *other)
@@ -253,4 +260,155 @@ bool reach_may_merge(const cJSON *own, const cJSON *other)
         return have_same_paths(own, other);
     return have_same(own, "parents", other) && have_same(own, "parentPorts", other) &&
            (have_same(own, "hosts", other) || have_same_paths(own, other));
+}
+
+/* ---- what a Canary widens ---- */
+
+/* A route without hosts has no list of Services, and says only where else it leads. */
+static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
+{
+    const char *to = json_str(rule, "to");
+
+    if (to == NULL && is(reach, "name", json_text(own, "name")))
+        return true;
+    if (to == NULL || json_get(rule, "services") != NULL)
+        return rule_leads_to_app(rule, own);
+    return part_is(to, strcspn(to, "."), json_text(own, "name"));
+}
+
+/* The rule for the Canary's Service after `rule`, or the first of all after NULL. */
+static const cJSON *next_for_app(const cJSON *reach, const cJSON *own, const cJSON *rule)
+{
+    rule = rule ? rule->next : first_of(reach, "rules");
+    while (rule != NULL && !serves_app(reach, rule, own))
+        rule = rule->next;
+    return rule;
+}
+
+static bool leads_path_to_app(const cJSON *reach, const cJSON *own, const cJSON *path)
+{
+    const cJSON *rule = next_for_app(reach, own, NULL);
+
+    while (rule != NULL && !rule_covers(reach, rule, path))
+        rule = next_for_app(reach, own, rule);
+    return rule != NULL;
+}
+
+/* 0 if the rule lacks the setting. */
+static int64_t value_of(const cJSON *rule, const char *setting)
+{
+    return json_int(json_get(rule, "does"), setting, 0);
+}
+
+bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting)
+{
+    const cJSON *first = next_for_app(other, own, NULL);
+
+    for (const cJSON *rule = first; rule != NULL; rule = next_for_app(other, own, rule)) {
+        if (setting ? value_of(rule, setting) != value_of(first, setting)
+                    : !json_equal(json_get(rule, "does"), json_get(first, "does")))
+            return true;
+    }
+    if (setting ? value_of(first, setting) == 0 : json_get(first, "does") == NULL)
+        return false;
+    /* A Canary that has no match yet is told to repeat the route's paths too. */
+    for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {
+        if (!rule_has_all_paths(mine) && !leads_path_to_app(other, own, mine))
+            return true;
+    }
+    return false;
+}
+
+struct spread {
+    const cJSON *own, *routes;
+    const char *setting;
+};
+
+/* The first rule that has the setting with another value than `rule`, and covers `path` if given.
+ */
+static const cJSON *source_of(const struct spread *s, const cJSON *rule, const cJSON *path)
+{
+    for (const cJSON *reach = s->routes->child; reach != NULL; reach = reach->next) {
+        for (const cJSON *r = NULL; (r = next_for_app(reach, s->own, r)) != NULL;) {
+            const int64_t value = value_of(r, s->setting);
+
+            if (value != 0 && value != value_of(rule, s->setting) &&
+                (path == NULL || rule_covers(reach, r, path)))
+                return r;
+        }
+    }
+    return NULL;
+}
+
+/* `rule` itself, or a narrower rule of the Canary that takes some of its requests; or NULL. */
+static const cJSON *taken_part(const struct spread *s, const cJSON *rule)
+{
+    const cJSON *mine = first_of(s->own, "rules");
+
+    if (has_path(s->own, rule))
+        return rule;
+    while (mine != NULL && (!rule_covers(s->own, rule, mine) || source_of(s, rule, mine)))
+        mine = mine->next;
+    return mine;
+}
+
+bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out)
+{
+    const cJSON *mine = first_of(own, "rules");
+    cJSON *found = build_list(NULL);
+
+    for (const cJSON *does = build_members(json_get(mine, "does")); does; does = does->next) {
+        const struct spread s = {own, routes, does->string};
+
+        for (const cJSON *rule = next_for_app(other, own, NULL);
+             rule && json_count(found) <= SHOWN_MAX; rule = next_for_app(other, own, rule)) {
+            const bool changes = value_of(rule, s.setting) != value_of(mine, s.setting);
+            const cJSON *source = changes ? source_of(&s, rule, NULL) : NULL;
+            const cJSON *part = source ? taken_part(&s, rule) : NULL;
+
+            if (part != NULL)
+                build_append_once(found, build_strf("%s gets the %s of %s", json_text(part, "path"),
+                                                    s.setting, json_text(source, "path")));
+        }
+    }
+    return print_found(found, out);
+}
+
+static bool is_served_at(const cJSON *routes, const cJSON *own, struct combination c)
+{
+    const cJSON *reach = routes->child;
+
+    while (reach != NULL && !(has_one(reach, "parents", parent_covers, c.parent) &&
+                              leads_path_to_app(reach, own, c.rule)))
+        reach = reach->next;
+    return reach != NULL;
+}
+
+/* Callers in the mesh reach every path of the Service without a route. */
+static void add_published(cJSON *found, const cJSON *own, const cJSON *routes, const cJSON *rule)
+{
+    for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {
+        const cJSON *both = rule_covers(own, mine, rule)   ? rule
+                            : rule_covers(own, rule, mine) ? mine
+                                                           : NULL;
+
+        for (const cJSON *at = both ? first_of(own, "parents") : NULL; at; at = at->next) {
+            const struct combination c = {.parent = at, .rule = both};
+
+            if (json_count(found) <= SHOWN_MAX && !parent_is_mesh(at->valuestring) &&
+                !is_served_at(routes, own, c))
+                build_append_once(found, describe(c));
+        }
+    }
+}
+
+bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out)
+{
+    cJSON *found = build_list(NULL);
+
+    for (const cJSON *reach = routes->child; reach != NULL; reach = reach->next) {
+        for (const cJSON *rule = NULL; (rule = next_for_app(reach, own, rule)) != NULL;)
+            add_published(found, own, routes, rule);
+    }
+    return print_found(found, out);
 }

@@ -34,4 +34,19 @@ bool reach_adds_gateway(const cJSON *own, const cJSON *other);
 /* Can the Canary take the requests of `other` without serving a path on a new gateway or host? */
 bool reach_may_merge(const cJSON *own, const cJSON *other);
 
+/* ---- what a Canary widens; `routes` is a list of the user's reaches ---- */
+
+/*
+ * A Canary has one value of each setting for all its paths. Would this setting of `other` reach
+ * more requests if the Canary repeated it? With NULL, any setting counts.
+ */
+bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting);
+/*
+ * The paths of `other` that get a setting from `own`, which only other rules of `routes` had, as in
+ * "/message gets the rewrite of /web". `own` is the reach of the rendered route. False for none.
+ */
+bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out);
+/* The paths of `routes` that `own` serves at a gateway where they do not. False for none. */
+bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out);
+
 #endif

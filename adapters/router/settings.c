@@ -47,11 +47,13 @@ void settings_add(struct settings *s, const struct setting *setting)
     s->count++;
 }
 
-static void add(struct settings *s, const char *text, const char *value, const struct setting *port)
+static void add(struct settings *s, const char *text, struct setting setting)
 {
     const uint64_t id = text ? fnv1a_64(FNV1A_64_INIT, text, strlen(text) + 1) : 0;
 
-    settings_add(s, &(struct setting){fnv1a_64_text(id, value), text, port, NULL});
+    setting.id = fnv1a_64_text(id, setting.value);
+    setting.text = text;
+    settings_add(s, &setting);
 }
 
 bool settings_have(const struct settings *s, const struct setting *setting)
@@ -112,12 +114,15 @@ static void add_plugins(struct settings *s, const char *value)
         return;
     kong_plugins_add(plugins, value);
     for (const cJSON *name = plugins->child; name != NULL; name = name->next)
-        add(s, arena_printf(s->arena, "Kong plugin %s", name->valuestring), "", NULL);
+        add(s, arena_printf(s->arena, "Kong plugin %s", name->valuestring),
+            (struct setting){SETTING_KONG_PLUGIN, KONG_PLUGINS, .value = ""});
     json_free(plugins);
 }
 
-static void add_keys(struct settings *s, const char *noun, const struct node *map)
+static void add_keys(struct settings *s, enum setting_kind kind, const struct node *map)
 {
+    const char *noun = kind == SETTING_LABEL ? "label" : "annotation";
+
     for (size_t i = 0; i < node_member_count(map); i++) {
         const struct member *m = &map->u.map.members[i];
         const char *value = or_default(node_scalar(m->value), "");
@@ -125,14 +130,15 @@ static void add_keys(struct settings *s, const char *noun, const struct node *ma
         if (strcmp(m->key, KONG_PLUGINS) == 0)
             add_plugins(s, value);
         else if (!is_of_deploy_tool(m->key))
-            add(s, arena_printf(s->arena, "%s %s", noun, m->key), value, NULL);
+            add(s, arena_printf(s->arena, "%s %s", noun, m->key),
+                (struct setting){kind, m->key, .value = value});
     }
 }
 
 void settings_of_metadata(struct settings *s, const struct node *root)
 {
-    add_keys(s, "annotation", node_at(root, "metadata", "annotations", NULL));
-    add_keys(s, "label", node_at(root, "metadata", "labels", NULL));
+    add_keys(s, SETTING_ANNOTATION, node_at(root, "metadata", "annotations", NULL));
+    add_keys(s, SETTING_LABEL, node_at(root, "metadata", "labels", NULL));
 }
 
 /* ---- fields ---- */
@@ -179,7 +185,8 @@ static void add_field(const struct walk *w, const char *path, const char *value)
         return;
     if (w->port != NULL)
         text = arena_printf(w->out->arena, "%s of %s", text, w->port->text);
-    add(w->out, w->service ? path : text, value, w->port);
+    add(w->out, w->service ? path : text,
+        (struct setting){SETTING_FIELD, path, value, .port = w->port});
 }
 
 static void add_fields(const struct walk *w, const char *path, const struct node *n)
@@ -269,7 +276,7 @@ void settings_of_ports(struct settings *s, const struct node *root, const struct
         add(s,
             strcmp(protocol, "TCP") == 0 ? arena_printf(s->arena, "port %s", number)
                                          : arena_printf(s->arena, "port %s/%s", number, protocol),
-            "", NULL);
+            (struct setting){SETTING_PORT, number, .value = ""});
         w.port = s->last;
         add_fields(&w, "", port);
         target = port_number(node_get(pod_spec, "containers"), target);

@@ -9,8 +9,18 @@
 
 #include "adapters/router/route_view.h"
 
+enum setting_kind {
+    SETTING_FIELD,
+    SETTING_PORT,
+    SETTING_LABEL,
+    SETTING_ANNOTATION,
+    SETTING_KONG_PLUGIN
+};
+
 struct setting {
-    uint64_t id;                /* a hash of the path and the value */
+    enum setting_kind kind;
+    const char *key, *value;    /* the key of a field is its path, such as "http.timeout" */
+    uint64_t id;                /* a hash of the text and the value */
     const char *text;           /* for messages: "sessionAffinity=ClientIP", "label tier" */
     const struct setting *port; /* the port that it is a field of, or NULL */
     struct setting *next;

@@ -17,6 +17,8 @@ route() { # NAME GATEWAY HOST PATH [RULE [RULES]]
     object gateway.networking.k8s.io/v1 HTTPRoute "$1" "parentRefs: [{name: $2}], hostnames: [$3],
       rules: [{matches: [{path: {value: $4}}], backendRefs: [{name: web, port: 80}], ${5-}}, ${6-}]"
 }
+virtual_service() { object networking.istio.io/v1 VirtualService "$1" "hosts: [shop.test], gateways: [public], http: [$2]"; } # NAME RULES
+http() { echo "{match: [{uri: {prefix: $1}}], route: [{destination: {host: web}}], ${2-}}"; }                                 # PATH [SETTING]
 rule() { object networking.istio.io/v1 DestinationRule "$1" "host: $1.shop.svc.cluster.local, trafficPolicy: {connectionPool: {tcp: {maxConnections: 100}}}"; }
 canary() { # PROVIDER [SERVICE [ANNOTATIONS]]
     echo "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop, annotations: {${3-}}},
@@ -24,6 +26,7 @@ canary() { # PROVIDER [SERVICE [ANNOTATIONS]]
         analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50], metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}}" >canary.yaml
 }
 public='gatewayRefs: [{name: public}], hosts: [shop.test], match: [{uri: {prefix: /api}}]'
+both_paths='gateways: [public], hosts: [shop.test], match: [{uri: {prefix: /web}}, {uri: {prefix: /message}}]'
 check() { exits 0 "$coalmine" check app.yaml canary.yaml "$@"; }
 init() { exits 0 "$coalmine" init app.yaml --name web "$@" && cp "$out" canary.yaml; }
 rendered() { "$coalmine" render -o json "${@:4}" | jq -c ".items[] | select(.kind == \"$1\" and .metadata.name == \"$2\") | $3"; } # KIND NAME FILTER WORDS...
@@ -152,7 +155,105 @@ test_a_merged_route_names_what_it_publishes() {
     route staff internal shop.test /admin
     canary gatewayapi:v1 'gatewayRefs: [{name: public}, {name: internal}], hosts: [shop.test], match: [{uri: {prefix: /api}}, {uri: {prefix: /admin}}]'
     check
-    says 'none of your routes serves: shop.test/admin at Gateway shop/public, shop.test/api at Gateway shop/internal [CM739]'
+    says 'warning: .metadata.name: Canary web serves paths at a gateway where your routes do not: /api at Gateway shop/internal, /admin at Gateway shop/public [CM734]'
+    does_not_say CM739
+}
+
+test_a_canary_without_a_match_publishes_the_internal_path() {
+    application
+    route front public shop.test /api
+    route staff internal corp.test /admin
+    canary gatewayapi:v1 'gatewayRefs: [{name: public}], hosts: [shop.test]'
+    check
+    says 'your routes do not: /admin at Gateway shop/public [CM734]'
+    canary gatewayapi:v1 "$public"
+    check
+    does_not_say CM734
+}
+
+test_a_new_host_or_the_mesh_publishes_no_path() {
+    application
+    route web public shop.test /api
+    canary gatewayapi:v1 "${public/shop.test/shop.test, www.test}"
+    check --fail-on warning
+    says 'none of your routes serves: www.test/api at Gateway shop/public [CM739]'
+    application
+    virtual_service web "$(http /api)"
+    canary istio 'gateways: [public, mesh], hosts: [shop.test], match: [{uri: {prefix: /api}}]'
+    check --fail-on warning
+}
+
+test_a_setting_of_one_rule_spreads_unreported_under_no_name() {
+    local name setting
+    for setting in 'rewrite: {uri: /}' 'timeout: 5s' 'retries: {attempts: 2}' 'headers: {request: {set: {x-user: web}}}'; do
+        for name in front web; do
+            application
+            virtual_service $name "$(http /web "$setting"), $(http /message)"
+            exits 1 "$coalmine" init app.yaml
+            says 'another name'
+            does_not_say 'repeat that in spec.service'
+            does_not_say 'can express'
+            equals "$(sed -n "/^    ${setting%%:*}:/p" "$out")" ''
+            canary istio "$both_paths, $setting"
+            exits 1 "$coalmine" check --fail-on warning app.yaml canary.yaml
+            does_not_say 'remove that route'
+            case $name in
+            front) says "to other paths: /message gets the ${setting%%:*} of /web [CM734]" ;;
+            web) says 'treats /message differently from /web' ;;
+            esac
+        done
+    done
+}
+
+test_a_setting_spreads_between_routes_of_the_gateway_api() {
+    local both='gatewayRefs: [{name: public}], hosts: [shop.test], match: [{uri: {prefix: /web}}, {uri: {prefix: /message}}]' name
+    while IFS='|' read -r rule field; do
+        for name in front web; do
+            application
+            route $name public shop.test /web "$rule"
+            route messages public shop.test /message
+            canary gatewayapi:v1 "$both"
+            check
+            does_not_say 'repeat that in spec.service'
+            does_not_say 'can express'
+            canary gatewayapi:v1 "$both, $field"
+            check
+            says "/message gets the ${field%%:*} of /web [CM734]"
+        done
+    done <<END
+timeouts: {request: 5s}|timeout: 5s
+timeouts: {backendRequest: 5s}|backendTimeout: 5s
+filters: [{type: URLRewrite, urlRewrite: {hostname: inner.test}}]|rewrite: {authority: inner.test}
+END
+}
+
+test_a_setting_of_all_rules_or_of_none_does_not_spread() {
+    application
+    virtual_service front "$(http /web 'timeout: 5s'), $(http /message 'timeout: 5s')"
+    "$coalmine" init app.yaml >canary.yaml 2>"$err" || true
+    equals "$(rendered VirtualService web '.spec.http[0].timeout' canary.yaml)" '"5s"'
+    does_not_say 'lacks this route'
+    canary istio "$both_paths, timeout: 9s, retries: {attempts: 2}"
+    check
+    does_not_say CM734
+}
+
+test_a_rule_that_stays_in_its_route_keeps_its_settings() {
+    application
+    virtual_service front "$(http /web 'rewrite: {uri: /}'), $(http /message)"
+    for service in '/message}}]' '/web}}], rewrite: {uri: /}'; do
+        canary istio "gateways: [public], hosts: [shop.test], match: [{uri: {prefix: $service"
+        check
+        does_not_say CM734
+        does_not_say CM722
+    done
+    application
+    route web public shop.test /api 'timeouts: {request: 5s}'
+    route uploads public shop.test /api/upload
+    canary gatewayapi:v1 "$public, timeout: 5s"
+    check
+    does_not_say CM734
+    says "hint: keep that route, because its requests would get the Canary's rewrite or timeout"
 }
 
 test_copies_of_a_destination_rule_keep_its_settings() {

@@ -197,6 +197,7 @@ enum finding_group {
     X(CM729, INFO, POLICY, "object in another folder that was left out")                           \
     X(CM730, ERROR, POLICY, "one autoscaler in two Canaries")                                      \
     X(CM731, WARNING, POLICY, "no room for both versions")                                         \
+    X(CM734, WARNING, POLICY, "route that the Canary widens")                                      \
     X(CM735, WARNING, POLICY, "route that bypasses the weights")                                   \
     X(CM736, ERROR, POLICY, "mirror behind a Gateway that cannot mirror")                          \
     X(CM737, WARNING, POLICY, "policy for a route that the Canary replaces")                       \

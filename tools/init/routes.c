@@ -193,29 +193,61 @@ bool route_filters(const struct route *r, struct strbuf *out)
     return agree;
 }
 
-/* A Canary has one set of settings for all its matches, so only those of a single rule fit. */
-static void add_settings(cJSON *service, const struct route *r, struct strbuf *lost)
+static bool all_rules_agree(const struct route *r, const struct member *setting)
+{
+    cJSON *value = node_to_json(setting->value);
+    bool agree = true;
+
+    for (size_t i = 0; i < r->rule_count && agree; i++) {
+        const struct node *other = node_get(r->rules[i], setting->key);
+        cJSON *json = other ? node_to_json(other) : NULL;
+
+        agree = json_equal(value, json);
+        json_free(json);
+    }
+    json_free(value);
+    return agree;
+}
+
+static bool is_in_earlier_rule(const struct route *r, size_t index, const char *key)
+{
+    while (index > 0 && node_get(r->rules[index - 1], key) == NULL)
+        index--;
+    return index > 0;
+}
+
+static void add_setting(cJSON *service, const struct route *r, const struct member *m,
+                        struct route_losses *lost)
+{
+    static const char *const as_in_istio[] = {"rewrite", "retries",    "timeout",
+                                              "headers", "corsPolicy", NULL};
+    const bool is_timeouts = text_is(m->key, "timeouts");
+    const bool has_field = r->kind == ROUTE_ISTIO ? is_one_of(m->key, as_in_istio) : is_timeouts;
+    struct strbuf *list = has_field ? &lost->differing : &lost->without_field;
+
+    if (!has_field || !all_rules_agree(r, m)) {
+        strbuf_addf(list, "%s%s", list->len > 0 ? ", " : "", m->key);
+    } else if (is_timeouts) {
+        copy_member(service, "timeout", node_get(m->value, "request"));
+        copy_member(service, "backendTimeout", node_get(m->value, "backendRequest"));
+    } else {
+        copy_member(service, m->key, m->value);
+    }
+}
+
+/* A Canary has one set of settings for all its matches, so it takes only those of every rule. */
+static void add_settings(cJSON *service, const struct route *r, struct route_losses *lost)
 {
     /* `check` names the filters and the names that would be lost. */
     static const char *const read[] = {"name",        "match",   "matches", "route",
                                        "backendRefs", "filters", NULL};
-    static const char *const as_in_istio[] = {"rewrite", "retries",    "timeout",
-                                              "headers", "corsPolicy", NULL};
 
     for (size_t i = 0; i < r->rule_count; i++) {
         for (size_t k = 0; k < r->rules[i]->u.map.count; k++) {
             const struct member *m = &r->rules[i]->u.map.members[k];
 
-            if (is_one_of(m->key, read) || strstr(strbuf_str(lost), m->key))
-                continue;
-            if (r->rule_count == 1 && r->kind == ROUTE_ISTIO && is_one_of(m->key, as_in_istio)) {
-                copy_member(service, m->key, m->value);
-            } else if (r->rule_count == 1 && text_is(m->key, "timeouts")) {
-                copy_member(service, "timeout", node_get(m->value, "request"));
-                copy_member(service, "backendTimeout", node_get(m->value, "backendRequest"));
-            } else {
-                strbuf_addf(lost, "%s%s", lost->len > 0 ? ", " : "", m->key);
-            }
+            if (!is_one_of(m->key, read) && !is_in_earlier_rule(r, i, m->key))
+                add_setting(service, r, m, lost);
         }
     }
 }
@@ -237,11 +269,12 @@ static void complete_parents(cJSON *service, const struct object *route, const c
     }
 }
 
-cJSON *route_as_service(const struct route *r, const char *canary_ns, struct strbuf *ret_lost)
+cJSON *route_as_service(const struct route *r, const char *canary_ns, struct route_losses *ret_lost)
 {
     struct arena *arena = arena_new(0);
     const struct route_view view = route_view_read(arena, r->kind, r->object->root);
     cJSON *service = cJSON_CreateObject();
+    struct route_losses lost = {STRBUF_INIT, STRBUF_INIT};
 
     copy_member(service, r->kind == ROUTE_ISTIO ? "gateways" : "gatewayRefs", view.parents);
     complete_parents(service, r->object, canary_ns);
@@ -249,9 +282,19 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns, struct str
     if (r->kind == ROUTE_ISTIO && node_length(view.hosts) == 0)
         json_set_bool(service, "delegation", true);
     add_matches(service, r, view.rules);
-    add_settings(service, r, ret_lost);
+    add_settings(service, r, &lost);
+    if (ret_lost != NULL)
+        *ret_lost = lost;
+    else
+        route_losses_release(&lost);
     arena_free(arena);
     return service;
+}
+
+void route_losses_release(struct route_losses *lost)
+{
+    strbuf_release(&lost->differing);
+    strbuf_release(&lost->without_field);
 }
 
 void route_add_prefix(cJSON *service, const struct route *r)

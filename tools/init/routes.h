@@ -20,14 +20,21 @@ struct route {
     bool shared;                /* it also leads somewhere else */
 };
 
+/* The names of the rules' settings that a Canary does not get, with commas. */
+struct route_losses {
+    struct strbuf differing;     /* the rules differ in them */
+    struct strbuf without_field; /* spec.service has no field for them */
+};
+
 /* Is `o` a route that leads to `service`? */
 bool route_read(const struct object *o, const struct object *service, struct route *ret_route);
 /*
  * What spec.service must say to replace this HTTPRoute, GRPCRoute or VirtualService: its parents,
- * hosts, matches and settings. The caller frees it.
- *   ret_lost  gets the names of the rules' settings that were not carried over
+ * hosts, matches and settings. The caller frees it, and releases `ret_lost` unless that is NULL.
  */
-cJSON *route_as_service(const struct route *r, const char *canary_ns, struct strbuf *ret_lost);
+cJSON *route_as_service(const struct route *r, const char *canary_ns,
+                        struct route_losses *ret_lost);
+void route_losses_release(struct route_losses *lost);
 /*
  * Append the value of coalmine.dev/route-filters that repeats the ExtensionRefs of its rules. False
  * if the rules differ in them.

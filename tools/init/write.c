@@ -98,7 +98,7 @@ static void set_parent(const struct app *app, cJSON *service)
 static void add_route(const struct app *app, struct strbuf *out)
 {
     struct strbuf text = STRBUF_INIT;
-    cJSON *service = app_replaces_route(app) ? route_as_service(&app->route, app->ns, &text)
+    cJSON *service = app_replaces_route(app) ? route_as_service(&app->route, app->ns, NULL)
                                              : cJSON_CreateObject();
 
     if (provider_features_find(app->provider)->needs_gateway_refs &&
@@ -109,7 +109,6 @@ static void add_route(const struct app *app, struct strbuf *out)
     if (app->gateway && !json_get(service, "hosts"))
         strbuf_adds(out,
                     "    # hosts: [app.example.com]  # without it, the route takes every host\n");
-    strbuf_clear(&text);
     if (cJSON_GetArraySize(service) > 0)
         yaml_write(&text, service);
     add_lines(out, "    ", strbuf_str(&text));

@@ -1,6 +1,7 @@
 /*
- * CM739: what copy mode changes. The user's Service, routes and DestinationRules are compared with
- * the objects that the Canary renders from its target alone, as it does in a new cluster.
+ * CM739 for what copy mode changes, and CM734 for what it widens. The user's Service, routes and
+ * DestinationRules are compared with the objects that the Canary renders from its target alone, as
+ * it does in a new cluster.
  */
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
@@ -151,13 +152,13 @@ static const struct node *generated(struct comparison *c, const char *kind, cons
 /* ---- findings ---- */
 
 /* The finding is "Canary NAME `verb`: `list`". An empty list is no finding. */
-static void report(const struct comparison *c, const struct compared *o, const char *verb,
-                   const char *list, const char *hint)
+static void report(const struct comparison *c, enum rule_id rule, const struct compared *o,
+                   const char *verb, const char *list, const char *hint)
 {
     const struct node *name = node_at(o->root, "metadata", "name", NULL);
 
     if (*list != '\0' && !check_has_variable(list))
-        check_find_at(c->p->c, check_rules[CM739].severity, CM739, o->seat.file, name->line,
+        check_find_at(c->p->c, check_rules[rule].severity, rule, o->seat.file, name->line,
                       name->col, ".metadata.name", hint,
                       check_text(c->p->c, "Canary %s %s: %s", c->canary, verb, list));
 }
@@ -169,14 +170,20 @@ static const char *lost_text(struct settings had, struct settings has)
     return settings_text(&lost);
 }
 
+/* `path` stands for itself, or for all fields below it if it ends with a dot. */
+static bool is_field(const struct setting *s, const char *path)
+{
+    return s->kind == SETTING_FIELD &&
+           (path[strlen(path) - 1] == '.' ? starts_with(s->key, path) : strcmp(s->key, path) == 0);
+}
+
 /* The field of spec.service for a setting of a Service or a route, or NULL. */
 static const char *field_for(const struct setting *s)
 {
     /* clang-format off */
-    static const struct { const char *start, *field; } fields[] = {
-        {"port ", "portDiscovery"}, {"name=", "portName"}, {"targetPort=", "targetPort"},
-        {"appProtocol=", "appProtocol"}, {"clusterIP=None", "headless"},
-        {"trafficDistribution=", "trafficDistribution"},
+    static const struct { const char *path, *field; } fields[] = {
+        {"name", "portName"}, {"targetPort", "targetPort"}, {"appProtocol", "appProtocol"},
+        {"trafficDistribution", "trafficDistribution"},
         /* HTTPRoute */
         {"parentRefs.", "gatewayRefs"}, {"rules.matches.", "match"}, {"rules.timeouts.", "timeout"},
         {"rules.filters.urlRewrite.", "rewrite"}, {"rules.filters.cors.", "corsPolicy"},
@@ -192,42 +199,57 @@ static const char *field_for(const struct setting *s)
         {"routes.services.port", "port"}};
     /* clang-format on */
 
+    if (s->kind == SETTING_PORT)
+        return "portDiscovery";
+    if (is_field(s, "clusterIP") && strcmp(s->value, "None") == 0)
+        return "headless";
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        if (starts_with(s->text, fields[i].start))
+        if (is_field(s, fields[i].path))
             return fields[i].field;
     }
     return NULL;
 }
 
-/* Labels and annotations go under `metadata_fields`. `remedy` is for settings without a field. */
+struct remedies {
+    const char *metadata_fields; /* where labels and annotations go */
+    const char *without_field;   /* for the settings that a Canary has no field for */
+    bool would_spread;           /* the settings of a rule would reach other paths in the Canary */
+};
+
 static void report_lost(const struct comparison *c, const struct compared *o, const char *verb,
-                        struct settings had, struct settings has, const char *metadata_fields,
-                        const char *remedy)
+                        struct settings had, struct settings has, struct remedies remedies)
 {
+    static const char *const of_rules[] = {"timeout", "retries",    "rewrite", "headers",
+                                           "mirror",  "corsPolicy", NULL};
     const struct settings lost = settings_lost(&had, &has);
     struct settings fields = {.arena = c->arena};
     size_t metadata = 0;
+    bool spreads = false;
     const char *hint = "";
 
     for (const struct setting *s = lost.first; s != NULL; s = s->next) {
-        metadata += starts_with(s->text, "label ") || starts_with(s->text, "annotation ") ||
-                    starts_with(s->text, "Kong plugin ");
-        if (field_for(s) != NULL)
-            settings_add(&fields, &(struct setting){.text = field_for(s)});
+        const char *field = field_for(s);
+
+        metadata += s->kind != SETTING_FIELD && s->kind != SETTING_PORT;
+        spreads |= field && remedies.would_spread && is_one_of(field, of_rules);
+        if (field != NULL)
+            settings_add(&fields, &(struct setting){.text = field});
     }
-    if (fields.count > 0)
+    if (spreads)
+        hint = REACH_ONE_SET;
+    else if (fields.count > 0)
         hint = check_text(
             c->p->c, "see whether spec.service can express what you need (%s); for the rest, %s",
-            settings_text(&fields), remedy);
+            settings_text(&fields), remedies.without_field);
     else if (metadata < lost.count)
         hint = check_text(c->p->c, "a Canary has no field for %s settings; if you need them, %s",
-                          metadata > 0 ? "the other" : "these", remedy);
+                          metadata > 0 ? "the other" : "these", remedies.without_field);
     if (metadata > 0)
         hint = check_text(
             c->p->c,
             "labels and annotations may switch on authentication, so repeat them under %s%s%s",
-            metadata_fields, *hint ? "; " : "", hint);
-    report(c, o, verb, settings_text(&lost), hint);
+            remedies.metadata_fields, *hint ? "; " : "", hint);
+    report(c, CM739, o, verb, settings_text(&lost), hint);
 }
 
 static struct settings metadata_of(const struct comparison *c, const struct node *root)
@@ -286,18 +308,14 @@ static struct settings backend_settings(struct comparison *c)
 /* These fields give a Service its own address, which a route's backend does not need. */
 static bool is_address(const struct setting *s)
 {
-    static const char *const starts[] = {"type=",
-                                         "clusterIP",
-                                         "external",
-                                         "loadBalancer",
-                                         "healthCheckNodePort=",
-                                         "allocateLoadBalancer"};
+    static const char *const starts[] = {"clusterIP", "external", "loadBalancer",
+                                         "healthCheckNodePort", "allocateLoadBalancer"};
 
-    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++) {
-        if (starts_with(s->text, starts[i]))
+    for (size_t i = 0; s->kind == SETTING_FIELD && i < sizeof starts / sizeof *starts; i++) {
+        if (starts_with(s->key, starts[i]))
             return true;
     }
-    return false;
+    return is_field(s, "type");
 }
 
 /* The operator copies the ports and some annotations, as long as the user's Service exists. */
@@ -308,8 +326,8 @@ static struct settings kept_behind_route(struct comparison *c, const struct node
     struct settings has = backend_settings(c);
 
     for (const struct setting *s = had.first; s != NULL; s = s->next) {
-        const bool is_copied = starts_with(s->text, "annotation ") &&
-                               service_annotation_is_copied(s->text + strlen("annotation "));
+        const bool is_copied =
+            s->kind == SETTING_ANNOTATION && service_annotation_is_copied(s->key);
 
         if (is_address(s) || (is_copied && !settings_have(apex, s)))
             settings_add(&has, s);
@@ -325,10 +343,15 @@ static void compare_service(struct comparison *c, const struct summary *service)
 
     if (made == NULL)
         return;
-    report_lost(c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
-                service_settings(c, o.root, true), apex, "spec.service.apex",
-                "create your Service before the Canary in each new cluster, or " USE_IN_PLACE);
-    report(c, &o, check_text(c->p->c, "creates Service %s in a new cluster with more", c->apex),
+    report_lost(
+        c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
+        service_settings(c, o.root, true), apex,
+        (struct remedies){
+            "spec.service.apex",
+            .without_field =
+                "create your Service before the Canary in each new cluster, or " USE_IN_PLACE});
+    report(c, CM739, &o,
+           check_text(c->p->c, "creates Service %s in a new cluster with more", c->apex),
            lost_text(metadata_of(c, made), metadata_of(c, o.root)),
            "spec.service.apex applies to both the Service and the route; make sure that it suits "
            "the Service's other callers");
@@ -337,13 +360,14 @@ static void compare_service(struct comparison *c, const struct summary *service)
             c, &o,
             check_text(c->p->c, "routes to %s-primary and %s-canary, which lack", c->apex, c->apex),
             service_settings(c, o.root, false), kept_behind_route(c, o.root, &apex),
-            "spec.service.primary and spec.service.canary", USE_IN_PLACE);
+            (struct remedies){"spec.service.primary and spec.service.canary",
+                              .without_field = USE_IN_PLACE});
 }
 
 /* ---- routes ---- */
 
 static void compare_route_settings(struct comparison *c, const struct compared *o,
-                                   const struct node *made)
+                                   const struct node *made, bool would_spread)
 {
     const struct settings backends = backend_settings(c);
     struct settings had = {.arena = c->arena};
@@ -352,13 +376,13 @@ static void compare_route_settings(struct comparison *c, const struct compared *
     settings_of_route(&had, o->root, c->apex);
     settings_of_route(&has, made, c->apex);
     for (const struct setting *s = backends.first; s != NULL; s = s->next) {
-        if (starts_with(s->text, "Kong plugin ")) /* it runs for a backend as for a route */
+        if (s->kind == SETTING_KONG_PLUGIN) /* it runs for a backend as for a route */
             settings_add(&has, s);
     }
     report_lost(c, o,
                 check_text(c->p->c, "writes its route without these settings of %s %s",
                            kind_of(made), cross_text(c->p->x, o->name)),
-                had, has, "spec.service.apex", USE_IN_PLACE);
+                had, has, (struct remedies){"spec.service.apex", USE_IN_PLACE, would_spread});
 }
 
 static void report_excess(const struct comparison *c, const struct compared *o, const cJSON *reach,
@@ -367,55 +391,124 @@ static void report_excess(const struct comparison *c, const struct compared *o, 
     struct strbuf list = STRBUF_INIT;
 
     if (reach_exceeds(reach, others, &list))
-        report(c, o, verb, strbuf_str(&list), hint);
+        report(c, CM739, o, verb, strbuf_str(&list), hint);
     strbuf_release(&list);
+}
+
+static bool is_taken_over(const struct comparison *c, const struct compared *o)
+{
+    return o->name == c->cd->apex && same_namespace(o->ns, c->cd->ns);
+}
+
+/* The caller frees it. */
+static cJSON *reach_of(const struct comparison *c, const struct compared *o)
+{
+    return reach_of_route(o->root, route_of(o->root),
+                          o->ns && c->cd->ns ? cross_text(c->p->x, o->ns) : c->ns);
 }
 
 /* `own` is a list with the reach of `made`. True if that route takes the place of this one. */
 static bool compare_route(struct comparison *c, const struct compared *o, const cJSON *reach,
                           const struct node *made, const cJSON *own)
 {
-    const bool is_taken = o->name == c->cd->apex && same_namespace(o->ns, c->cd->ns);
-    const bool is_replaced = is_taken || reach_repeats_part(own->child, reach);
+    const bool is_replaced = is_taken_over(c, o) || reach_repeats_part(own->child, reach);
 
     if (json_bool(reach, "written", false) || !(is_replaced || reach_may_merge(own->child, reach)))
         return false;
-    compare_route_settings(c, o, made);
-    if (is_taken)
+    compare_route_settings(c, o, made, reach_would_spread(reach, own->child, NULL));
+    if (is_taken_over(c, o))
         report_excess(
             c, o, reach, own, "replaces this route, and does not serve",
             "move those requests into a route with another name, or correct spec.service");
     return is_replaced;
 }
 
+static void report_new_requests(const struct comparison *c, const struct compared *replaced,
+                                const cJSON *own, const cJSON *theirs)
+{
+    const char *hint = "a Canary serves each of its paths on all its gateways and hosts; keep "
+                       "internal paths in a route of their own";
+    struct strbuf list = STRBUF_INIT;
+
+    if (reach_publishes(own, theirs, &list))
+        report(c, CM734, replaced, "serves paths at a gateway where your routes do not",
+               strbuf_str(&list), hint);
+    else
+        report_excess(c, replaced, own, theirs, "serves requests that none of your routes serves",
+                      hint);
+    strbuf_release(&list);
+}
+
+/* Does the Canary's route get requests of this one? Without hosts, that cannot be ruled out. */
+static bool gets_requests(const struct comparison *c, const struct compared *o, const cJSON *reach,
+                          const cJSON *own)
+{
+    return !json_bool(reach, "written", false) &&
+           (is_taken_over(c, o) || json_is_empty(json_get(own, "hosts")) ||
+            reach_takes(reach, own, ""));
+}
+
+/* CM722 reports the route that cannot be taken over. */
+static bool blocks_takeover(const struct comparison *c, const struct compared *o,
+                            const cJSON *reach)
+{
+    struct strbuf what = STRBUF_INIT;
+    struct strbuf instead = STRBUF_INIT;
+    const bool blocks = is_taken_over(c, o) && reach_is_lost(reach, c->cd->reach, &what, &instead);
+
+    strbuf_release(&what);
+    strbuf_release(&instead);
+    return blocks;
+}
+
+/* `taken` has the reaches of the routes in `list` whose requests the Canary's route gets. */
+static void report_spread(const struct comparison *c, const void *const *list, const cJSON *own,
+                          const cJSON *taken)
+{
+    for (const struct compared *o = next_object(c, &list); o != NULL; o = next_object(c, &list)) {
+        cJSON *reach = reach_of(c, o);
+        struct strbuf paths = STRBUF_INIT;
+
+        if (gets_requests(c, o, reach, own) && reach_spreads(own, taken, reach, &paths) &&
+            !blocks_takeover(c, o, reach))
+            report(c, CM734, o, "applies the settings of one rule to other paths",
+                   strbuf_str(&paths), REACH_ONE_SET);
+        strbuf_release(&paths);
+        json_free(reach);
+    }
+}
+
 static void compare_routes(struct comparison *c)
 {
     const char *kind = json_text(c->cd->reach, "kind");
-    const void *const *list = objects_for(c, kind, "");
+    const void *const *all = objects_for(c, kind, "");
+    const void *const *list = all;
     const struct node *made = *list ? generated(c, kind, "") : NULL;
     const struct compared *replaced = NULL;
     cJSON *own;
     cJSON *theirs;
+    cJSON *taken;
 
     if (made == NULL)
         return;
     own = build_list(reach_of_route(made, route_of(made), c->ns), NULL);
     theirs = build_list(NULL);
+    taken = build_list(NULL);
     for (const struct compared *o = next_object(c, &list); o != NULL; o = next_object(c, &list)) {
-        cJSON *reach = reach_of_route(o->root, route_of(o->root),
-                                      o->ns && c->cd->ns ? cross_text(c->p->x, o->ns) : c->ns);
+        cJSON *reach = reach_of(c, o);
 
         if (route_of(o->root) == route_of(made) && compare_route(c, o, reach, made, own))
             replaced = replaced ? replaced : o;
+        if (gets_requests(c, o, reach, own->child))
+            build_append(taken, build_copy(reach));
         build_append(theirs, reach);
     }
     if (replaced != NULL)
-        report_excess(c, replaced, own->child, theirs,
-                      "serves requests that none of your routes serves",
-                      "a Canary serves each of its paths on all its gateways and hosts; keep "
-                      "internal paths in a route of their own");
+        report_new_requests(c, replaced, own->child, theirs);
+    report_spread(c, all, own->child, taken);
     json_free(own);
     json_free(theirs);
+    json_free(taken);
 }
 
 /* ---- DestinationRules ---- */
@@ -444,7 +537,7 @@ static void compare_rules(struct comparison *c, const char *suffix)
 
         cross_use(c->p->x, RULE_KIND, &o->seat, o->ns, o->name);
         settings_of_spec(&had, o->root);
-        report(c, o,
+        report(c, CM739, o,
                check_text(c->p->c, "routes to %s%s without these settings of " RULE_KIND " %s",
                           c->apex, side, cross_text(c->p->x, o->name)),
                lost_text(had, rule_settings(c, side)),

@@ -279,6 +279,8 @@ static const char *hidden_hint(struct pass *p, const struct route_record *cd,
 
     if (other->canary)
         return "give each its own host, or use provider gatewayapi:v1";
+    if (reach_would_spread(reach, cd->reach, NULL))
+        return REACH_ONE_SET;
     return with_policy(
         p, cd, other,
         reach_repeats_all(cd->reach, reach)
@@ -320,13 +322,12 @@ static void report_bypass(struct pass *p, const struct route_record *cd, struct 
         return;
     other->bypassed = cd->canary;
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
-    check_find_at(
-        p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col, ".spec.service",
-        strcmp(bypass.hint, REACH_KEEP_ROUTE) == 0 ? bypass.hint
-                                                   : with_policy(p, cd, other, bypass.hint),
-        check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
-                   cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
-                   bypass.effect));
+    check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
+                  ".spec.service",
+                  bypass.keeps_route ? bypass.hint : with_policy(p, cd, other, bypass.hint),
+                  check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
+                             cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
+                             bypass.effect));
 }
 
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)
