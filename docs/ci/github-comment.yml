@@ -1,11 +1,11 @@
 # .github/workflows/canary-comment.yml: comments on a pull request with the effect of its Canary changes, and updates the comment at each push.
 # It shows how long a release takes, what a bad version costs, and which recorded releases would have ended differently.
-# Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from. If they exist, the job also uses scenarios/
-# (for coalmine test) and flight.db (a copy of production's flight record, from coalmine replay --copy-to).
+# Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from. If they exist, the job also uses tests/
+# (scenarios and series) and flight.db (a copy of production's flight record, from coalmine replay --copy-to).
 name: canary comment
 on:
   pull_request:
-    paths: ["deploy/**", "scenarios/**"]
+    paths: ["deploy/**", "tests/**"]
 permissions:
   contents: read
   pull-requests: write
@@ -39,7 +39,7 @@ jobs:
           git worktree add --detach before HEAD^1
           mkdir -p before/deploy
           set --
-          if [ -d scenarios ]; then set -- "$@" --scenarios scenarios; fi
+          if [ -d tests ]; then set -- "$@" tests; fi
           if [ -f flight.db ]; then set -- "$@" --record flight.db; fi
           echo '<!-- coalmine diff -->' > comment.md
           coalmine diff before/deploy deploy "$@" >> comment.md

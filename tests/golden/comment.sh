@@ -35,10 +35,15 @@ canary cart 1 >repo/deploy/cart.yaml
 canary new >repo/deploy/new.yaml
 web '' >repo/deploy/web.yaml
 "$program" diff before repo/deploy --runs 300 --record flight.db --scenarios repo/scenarios >comment.md 2>err || fail "diff of two folders: exit $?: $(cat err)"
-for line in '^3 changed or new, 1 as they were, 1 removed: `test/old`.$' '^| `test/new` (new) |' '^| `default/web` |.*\*\*1 of 3\*\* would have ended differently |$' \
+for line in '^The scenario `repo/scenarios/cart.yaml` ends differently: Succeeded → \*\*Failed\*\*.$' '^3 changed or new, 1 as they were, 1 removed: `test/old`.$' '^| `test/new` (new) |' '^| `default/web` |.*\*\*1 of 3\*\* would have ended differently |$' \
     '^| 2026-12-18T19:03:47Z | rolled back | \*\*promoted\*\* |$' 'a bad minute for the cart.*| Succeeded → \*\*Failed\*\* |'; do
     grep -q "$line" comment.md || fail "the comment lacks $line: $(cat comment.md)"
 done
+[ "$(head -n 5 comment.md)" = '`test/cart`: `threshold: 5 → 1`
+
+`test/new` is new
+
+`default/web`: `gate` removed from `webhooks`' ] || fail "the comment does not begin with the edits: $(cat comment.md)"
 [ "$(grep -c 'a bad minute' comment.md)" = 1 ] || fail 'a scenario of one Canary is played with another'
 "$program" replay flight.db default/web --quiet --spec repo/deploy/web.yaml | grep -q '^default/web: 1 of 3 releases would have ended differently' || fail 'replay says otherwise'
 "$program" diff before repo/deploy --runs 300 --record flight.db -o json 2>/dev/null | jq -e '.unchanged == 1 and .removed == 1 and (.canaries | map({key: .canary, value: .}) | from_entries
@@ -79,35 +84,12 @@ done
 # the workflow: the steps as GitHub runs them, in the merge of a pull request, with a gh that keeps comments in a file
 step() { awk -v name="- name: $1" 'index($0, name) { on = 1 } on && /run: \|/ { on = 2; next } on == 2 { if ($0 !~ /^          / && NF) exit; print substr($0, 11) }' "$root/docs/ci/github-comment.yml"; }
 mkdir bin
-cat >bin/gh <<'END'
-#!/usr/bin/env bash
-# api PATH [--paginate] [--jq FILTER] [--method PATCH] [--field body=@FILE]
-shift
-store=$GH_STORE method= body= filter=.
-while [ $# -gt 0 ]; do
-    case $1 in
-    --paginate) ;;
-    --jq) filter=$2; shift ;;
-    --method) method=$2; shift ;;
-    --field) body=${2#body=@}; shift ;;
-    *) path=$1 ;;
-    esac
-    shift
-done
-case $method$path in
-PATCHrepos/me/shop/issues/comments/*) jq --argjson id "${path##*/}" --rawfile body "$body" 'map(if .id == $id then .body = $body else . end)' "$store" >"$store.new" ;;
-repos/me/shop/issues/7/comments) [ -z "$body" ] && exec jq -r "$filter" "$store"
-    jq --rawfile body "$body" '. + [{id: (length + 1), body: $body}]' "$store" >"$store.new" ;;
-*) echo "gh: what is $method $path?" >&2; exit 1 ;;
-esac
-mv "$store.new" "$store"
-END
-chmod +x bin/gh
+ln -s "$root/tests/support/gh" bin/gh
 export GH_STORE=$work/comments.json GITHUB_REPOSITORY=me/shop NUMBER=7 GITHUB_STEP_SUMMARY=$work/summary.md
 echo '[{"id": 1, "body": "looks good"}]' >"$GH_STORE"
 git init -q merge && cd merge || exit 1
 git config user.name test && git config user.email test@example.com
-cp -r ../before deploy && cp -r ../repo/scenarios . && git add . && git commit -qm before
+cp -r ../before deploy && cp -r ../repo/scenarios tests && git add . && git commit -qm before
 git checkout -qb change && rm -r deploy && cp -r ../repo/deploy . && git add -A && git commit -qm after
 git checkout -q - && git merge -q --no-ff -m merge change
 cp ../flight.db .
@@ -116,7 +98,8 @@ for push in 1 2; do
     for shell in Compare Comment; do
         bash --noprofile --norc -eo pipefail -c "$(step $shell)" >../out 2>&1 || fail "push $push, step $shell: exit $?: $(tail -n 3 ../out)"
     done
-    jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n### What `before/deploy` → `deploy` means")
+    jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n`test/cart`: `treshold: 5 → (unset)`")
+        and contains("`default/web`: `gate` removed")
         and contains("**1 of 3** would have ended differently"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
 done
 exit $failed

@@ -266,7 +266,7 @@ test_old_option_names_keep_their_meanings() {
     equals "$("$coalmine" sweep c.yaml --runs 50 --rps 20 --errors 0 --latency 499ms -o json | jq '.cells[0].promote.p')" 1
 }
 
-first_line() { grep -v '^###\|^$' "$out" | head -n 1; }
+first_line() { grep -v '^$\|^.\?prod/[a-z]*.\?: ' "$out" | head -n 1; } # after the edits
 test_diff_leads_with_a_release_that_is_no_longer_stopped() {
     local refusals='{name: request-4xx-rate, thresholdRange: {max: 30}}' series='coalmine.dev/series: http_requests_total'
     mkdir old new

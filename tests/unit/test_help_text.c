@@ -97,8 +97,8 @@ static void audit_main(struct audit *a, struct help_entry *e)
 
 static bool is_known(const char *key)
 {
-    static const char *const keys[] = {"purpose", "description", "example", "title", "exit 0",
-                                       "exit 1",  "exit 2",      "exit 3",  "exit 4"};
+    static const char *const keys[] = {"purpose", "description", "example", "title",  "others",
+                                       "exit 0",  "exit 1",      "exit 2",  "exit 3", "exit 4"};
 
     for (int i = 0; i < COUNT(keys); i++)
         if (strcmp(keys[i], key) == 0)

@@ -128,16 +128,21 @@ static void walk_group(const struct option_walk *w, const struct option_spec *op
             w->each(w, o);
 }
 
+static void walk_main_options(const struct option_walk *w)
+{
+    const struct option_spec *o = w->verb->options;
+
+    while (o && o->name && !is_main(w, o))
+        o++;
+    if (o && o->name)
+        walk_group(w, w->verb->options, o);
+}
+
 static void walk_options(const struct option_walk *w)
 {
     const struct option_spec *lists[2] = {w->verb->options, common_options};
 
-    for (const struct option_spec *o = lists[0]; o && o->name; o++) {
-        if (is_main(w, o)) {
-            walk_group(w, lists[0], o);
-            break;
-        }
-    }
+    walk_main_options(w);
     for (size_t i = 0; i < 2; i++) {
         for (const struct option_spec *o = lists[i]; o && o->name; o++) {
             bool seen = is_main(w, o);
@@ -178,6 +183,7 @@ static void help_exits(FILE *out, const char *verb)
 void help_verb(FILE *out, const struct verb *verb)
 {
     const struct help_entry first = help_text(verb->name, "main");
+    const struct help_entry others = help_text(verb->name, "others");
     const struct option_walk w = {out, verb, help_heading, help_each, first.text};
 
     fprintf(out, "coalmine %s: ", verb->name);
@@ -189,7 +195,13 @@ void help_verb(FILE *out, const struct verb *verb)
     fputs("\nExample:\n  ", out);
     put_placed(out, help_text(verb->name, "example").text);
     putc('\n', out);
-    walk_options(&w);
+    if (others.file != NULL) {
+        walk_main_options(&w);
+        putc('\n', out);
+        wrap(out, others.text, 0, 0);
+    } else {
+        walk_options(&w);
+    }
     help_exits(out, verb->name);
     put_placed(out, "\nRead more: man coalmine, docs/reference/cli.md\n");
 }

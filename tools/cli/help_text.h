@@ -14,7 +14,8 @@
  *     --db: add the sweep to a SQLite database
  *     exit 0: joined
  *
- * `main` names the options that most people need, which --help shows first.
+ * `main` names the options that most people need, which --help shows first. With an entry `others`,
+ * --help shows that text in place of the remaining options.
  * The files NAME-options.txt hold what several verbs share, and have a `title` for the reference
  * page. Every verb includes common-options.txt. tests/unit/test_help_text.c names each text that
  * is missing or that no verb uses.

@@ -7,6 +7,7 @@
 #include "adapters/base/quote.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
+#include "tools/compare/diff_edits.h"
 #include "tools/compare/diff_inputs.h"
 #include "tools/compare/diff_pair.h"
 #include "tools/files/scenario_file.h"
@@ -14,7 +15,8 @@
 enum {
     COMMENT_MAX = 59900,    /* characters, and a line of the poster's own: GitHub takes 65,536 */
     SUMMARY_MAX = 30000,    /* of them for the table of all Canaries */
-    WORST_MAX = 10000,      /* of those for the lines above it */
+    WORST_MAX = 20000,      /* of those for the lines above it */
+    EDITS_MAX = 10000,      /* of those for the edits */
     ROOM_FOR_WORDS = 500,   /* what is said when something is left out */
     ROOM_FOR_FIGURES = 6000 /* tables of a Canary, beside its releases */
 };
@@ -62,18 +64,10 @@ static const struct document *find(const struct manifests *m, const struct docum
 
 static bool is_same(const struct diffing *d, const struct document *a, const struct document *b)
 {
-    cJSON *x = node_to_json(a->root), *y = node_to_json(b->root);
-    cJSON *templates_x = manifests_templates(&d->a, a),
-          *templates_y = manifests_templates(&d->b, b);
-    bool same = json_equal(json_get(x, "spec"), json_get(y, "spec")) &&
-                json_equal(templates_x, templates_y) &&
-                json_equal(json_at(x, "metadata", "annotations", NULL),
-                           json_at(y, "metadata", "annotations", NULL));
+    cJSON *edits = edits_between(&d->a, a, &d->b, b);
+    const bool same = edits->child == NULL;
 
-    json_free(x);
-    json_free(y);
-    json_free(templates_x);
-    json_free(templates_y);
+    json_free(edits);
     return same;
 }
 
@@ -166,6 +160,7 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
         rc = play_side(&p->a, d);
     }
     p->name = full_name(d, b);
+    p->edits = a ? edits_between(&d->a, a, &d->b, b) : NULL;
     p->is_new = a == NULL || rc == EXIT_INPUT;
     p->was_wrong = a != NULL && rc == EXIT_INPUT;
     if (p->was_wrong && !d->single) /* the change may be what mends it */
@@ -222,6 +217,17 @@ static size_t room_left(const struct strbuf *out)
     return taken < COMMENT_MAX ? COMMENT_MAX - taken : 0;
 }
 
+static void add_edits(struct strbuf *out, const struct diffing *d, bool markdown)
+{
+    size_t i = 0;
+
+    for (; i < d->count && (!markdown || out->len < EDITS_MAX); i++)
+        if (markdown || d->pairs[i].edits != NULL) /* the text names new ones below */
+            edits_write(out, d->pairs[i].name, d->pairs[i].edits, markdown);
+    if (i < d->count)
+        strbuf_addf(out, "… and %zu more Canaries.\n\n", d->count - i);
+}
+
 /* What is shown to be worse comes before any doubt. */
 static void add_worst(struct strbuf *out, const struct diffing *d, bool markdown)
 {
@@ -241,11 +247,7 @@ static void add_table(struct strbuf *out, const struct diffing *d)
         diff_write_summary(out, &d->pairs[shown]);
     if (shown < d->count)
         strbuf_addf(out, "\n… and %zu more Canaries.\n", d->count - shown);
-    if (d->count > 0)
-        strbuf_adds(out,
-                    "\nAt the highest rate of traffic: the median time until a healthy release "
-                    "is promoted, and how many failed requests a bad one costs on average until "
-                    "it is rolled back or promoted.\n\n");
+    strbuf_adds(out, d->count > 0 ? "\n" : "");
 }
 
 /* Figures that are those of no traffic, and not of the policy. */
@@ -294,8 +296,8 @@ static bool add_details(struct strbuf *out, const struct diffing *d, const struc
             strbuf_adds(&part, "<details><summary>");
             quote_markdown(&part, p->name);
             strbuf_adds(&part, "</summary>\n\n");
-            diff_write_marks(&part, p, true);
         }
+        diff_write_marks(&part, p, true);
         diff_write_markdown(&part, p,
                             releases && room > ROOM_FOR_FIGURES ? room - ROOM_FOR_FIGURES : 0);
         strbuf_adds(&part, d->single ? "" : "\n</details>\n\n");
@@ -307,22 +309,14 @@ static bool add_details(struct strbuf *out, const struct diffing *d, const struc
     return fits;
 }
 
-static void write_markdown(struct strbuf *out, const struct diffing *d)
+static void add_folded(struct strbuf *out, const struct diffing *d)
 {
     size_t left_out = 0;
 
-    strbuf_adds(out, "### What ");
-    quote_markdown_code(out, d->args->values[0]);
-    strbuf_adds(out, " → ");
-    quote_markdown_code(out, d->args->values[1]);
-    strbuf_adds(out, " means for releases\n\n");
-    if (d->single)
-        diff_write_marks(out, &d->pairs[0], true);
-    else
-        add_worst(out, d, true);
-    add_others(out, d);
-    add_table(out, d);
-    add_silent(out, d);
+    strbuf_adds(out, "<details><summary>Details</summary>\n\n"
+                     "The table is for the highest rate of traffic. It has the median time until a "
+                     "healthy release is promoted, and how many failed requests a bad one costs on "
+                     "average until it is rolled back or promoted.\n\n");
     for (size_t i = 0; i < d->count; i++)
         if (!d->pairs[i].is_new)
             left_out += !add_details(out, d, &d->pairs[i]);
@@ -331,10 +325,30 @@ static void write_markdown(struct strbuf *out, const struct diffing *d)
                     "For the details of %zu more there is no room here: coalmine diff --output "
                     "json has them all.\n",
                     left_out);
+    strbuf_adds(out, "\n</details>\n");
+}
+
+/* A reviewer reads what was edited, then its consequence, and unfolds the rest if needed. */
+static void write_markdown(struct strbuf *out, const struct diffing *d)
+{
+    add_edits(out, d, true);
+    if (d->single)
+        diff_write_consequence(out, &d->pairs[0]);
+    else
+        add_worst(out, d, true);
+    for (size_t i = 0; i < d->count && out->len < WORST_MAX; i++)
+        diff_write_other_end(out, &d->pairs[i]);
+    add_others(out, d);
+    strbuf_adds(out, strbuf_str(&d->omitted));
+    add_table(out, d);
+    add_silent(out, d);
+    if (d->count > 0)
+        add_folded(out, d);
 }
 
 static void write_text(struct strbuf *out, const struct diffing *d)
 {
+    add_edits(out, d, false);
     if (d->count > 1)
         add_worst(out, d, false);
     for (size_t i = 0; i < d->count; i++) {
@@ -381,7 +395,6 @@ static int print(const struct diffing *d)
     struct strbuf out = STRBUF_INIT;
     bool failed, worse = false;
 
-    strbuf_adds(&out, form[0] == 'm' ? strbuf_str(&d->omitted) : "");
     if (form[0] == 'm')
         write_markdown(&out, d);
     else if (form[0] == 't')
@@ -461,6 +474,7 @@ static int run(const struct args *args)
     int rc = d.arena ? compare(&d) : whatif_failed("diff", -ENOMEM);
 
     for (size_t i = 0; i < d.count; i++) {
+        json_free(d.pairs[i].edits);
         corpus_release(&d.pairs[i].corpus);
         recorded_forget(&d.pairs[i].record);
         release_side(&d.pairs[i].a);

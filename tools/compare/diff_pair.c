@@ -363,6 +363,33 @@ void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdo
         loss_write(out, &p->losses.items[0], p->name, markdown);
 }
 
+void diff_write_consequence(struct strbuf *out, const struct diff_pair *p)
+{
+    if (has_shown_loss(p) || (p->losses.count > 0 && p->exposure.verdict != CLAIM_BROKEN))
+        loss_write(out, &p->losses.items[0], NULL, true);
+    else
+        exposure_write_line(out, &p->exposure, true);
+    write_trade_off(out, p, true);
+}
+
+void diff_write_other_end(struct strbuf *out, const struct diff_pair *p)
+{
+    const size_t count = p->corpus.changes[CORPUS_ENDS];
+    const struct corpus_row *first = p->corpus.rows;
+
+    if (count == 0)
+        return;
+    strbuf_adds(out, "The scenario ");
+    quote_markdown_code(out, first->file);
+    strbuf_adds(out, " ends differently");
+    if (first->a.phase != first->b.phase && *phase_name(first->a.phase) &&
+        *phase_name(first->b.phase))
+        strbuf_addf(out, ": %s → **%s**", phase_name(first->a.phase), phase_name(first->b.phase));
+    if (count > 1)
+        strbuf_addf(out, ". So %s %zu more", count == 2 ? "does" : "do", count - 1);
+    strbuf_adds(out, ".\n\n");
+}
+
 void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t room)
 {
     const struct side *a = &p->a, *b = &p->b;

@@ -22,6 +22,7 @@ struct diff_pair {
     const char *name; /* NAMESPACE/NAME of the Canary */
     bool is_new;      /* there was none before that could be played: `a` is empty */
     bool was_wrong;   /* there was one, and it was not valid */
+    cJSON *edits;     /* see diff_edits.h; NULL if there was none before */
     struct side a, b;
     struct claim exposure;
     struct losses losses;
@@ -40,6 +41,10 @@ bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */
 void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* Only the worst of them, with the Canary's name; nothing unless it is a ✗ or a loss. */
 void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown);
+/* As Markdown: only the first of those lines, and then the trade-off if there is one. */
+void diff_write_consequence(struct strbuf *out, const struct diff_pair *p);
+/* As Markdown: the first scenario that ends differently, if there is one. */
+void diff_write_other_end(struct strbuf *out, const struct diff_pair *p);
 /* A row for each pair: what most people want to know. */
 void diff_write_summary_head(struct strbuf *out);
 void diff_write_summary(struct strbuf *out, const struct diff_pair *p);

@@ -1,0 +1,199 @@
+/* An edit is {code, words, place}, and reads "`code` words `place`". Only `code` is always there.
+ */
+#include "tools/compare/diff_edits.h"
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
+#include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
+
+enum { VALUE_MAX = 80, SHOWN_MAX = 12 };
+
+struct walk {
+    cJSON *edits;
+    const char *place; /* the metric, webhook or field around the edit; or NULL */
+    bool is_in_item;   /* `place` is the name of an item, which says more than a field does */
+    bool hides_values;
+};
+
+static void compare(struct walk w, const char *key, const cJSON *was, const cJSON *is);
+
+/* Takes over `code`. */
+static void add(struct walk w, cJSON *code, const char *words, const char *place)
+{
+    build_append(w.edits, build_object("code", code, "words", build_str(words), "place",
+                                       build_str(place), NULL));
+}
+
+static void add_value(struct strbuf *out, const cJSON *value)
+{
+    if (value == NULL || cJSON_IsNull(value)) {
+        strbuf_adds(out, "(unset)");
+    } else if (cJSON_IsString(value) && *value->valuestring != '\0') {
+        strbuf_adds(out, value->valuestring);
+    } else if (cJSON_IsArray(value)) {
+        strbuf_addc(out, '[');
+        for (const cJSON *item = value->child; item != NULL; item = item->next) {
+            strbuf_adds(out, item == value->child ? "" : ", ");
+            add_value(out, item);
+        }
+        strbuf_addc(out, ']');
+    } else {
+        json_add_to(out, value);
+    }
+}
+
+static void add_change(struct walk w, const char *key, const cJSON *was, const cJSON *is)
+{
+    struct strbuf values = STRBUF_INIT;
+    const char *verb = !was ? "added" : !is ? "removed" : "changed";
+    const char *verb_in = !was ? "added to" : !is ? "removed from" : "changed in";
+
+    add_value(&values, was);
+    strbuf_adds(&values, " → ");
+    add_value(&values, is);
+    if (w.hides_values || values.len > (size_t)2 * VALUE_MAX)
+        add(w, build_str(key), w.place ? verb_in : verb, w.place);
+    else
+        add(w, build_strf("%s: %s", key, strbuf_str(&values)), w.place ? "in" : NULL, w.place);
+    strbuf_release(&values);
+}
+
+/* ---- lists of metrics, webhooks and alerts ---- */
+
+static bool has_named_items(const cJSON *list)
+{
+    const cJSON *item = cJSON_IsArray(list) ? list->child : NULL;
+
+    while (item != NULL && json_str(item, "name") != NULL)
+        item = item->next;
+    return list == NULL || (cJSON_IsArray(list) && item == NULL);
+}
+
+/* The n-th item with a name in `list` belongs to the n-th one with that name in `other`. */
+static const cJSON *counterpart(const cJSON *list, const cJSON *item, const cJSON *other)
+{
+    const char *name = json_text(item, "name");
+    size_t earlier = 0;
+
+    for (const cJSON *one = list->child; one != item; one = one->next)
+        earlier += is_same_text(json_text(one, "name"), name);
+    for (const cJSON *one = other ? other->child : NULL; one != NULL; one = one->next) {
+        if (is_same_text(json_text(one, "name"), name) && earlier-- == 0)
+            return one;
+    }
+    return NULL;
+}
+
+static void compare_members(struct walk w, const cJSON *was, const cJSON *is)
+{
+    for (const cJSON *m = build_members(was); m != NULL; m = m->next)
+        compare(w, m->string, m, json_get(is, m->string));
+    for (const cJSON *m = build_members(is); m != NULL; m = m->next) {
+        if (json_get(was, m->string) == NULL)
+            compare(w, m->string, NULL, m);
+    }
+}
+
+static void compare_items(struct walk w, const char *key, const cJSON *was, const cJSON *is)
+{
+    w.is_in_item = true;
+    for (const cJSON *item = was ? was->child : NULL; item != NULL; item = item->next) {
+        const cJSON *now = counterpart(was, item, is);
+
+        w.place = json_text(item, "name");
+        if (now != NULL)
+            compare_members(w, item, now);
+        else
+            add(w, build_str(w.place), "removed from", key);
+    }
+    for (const cJSON *item = is ? is->child : NULL; item != NULL; item = item->next) {
+        if (counterpart(is, item, was) == NULL)
+            add(w, build_str(json_text(item, "name")), "added to", key);
+    }
+}
+
+/* ---- any value ---- */
+
+static void compare(struct walk w, const char *key, const cJSON *was, const cJSON *is)
+{
+    /* CI may have rendered a credential into these, and a comment is often public. */
+    static const char *const hidden[] = {"url",     "address",  "metricsServer",
+                                         "headers", "metadata", "templateVariables",
+                                         "match",   NULL};
+    const size_t count = json_count(w.edits);
+    struct walk inner;
+
+    if (json_equal(was, is))
+        return;
+    w.hides_values |= is_one_of(key, hidden);
+    inner = w;
+    if (!w.is_in_item && strcmp(key, "analysis") != 0)
+        inner.place = key;
+    if ((!was || cJSON_IsObject(was)) && (!is || cJSON_IsObject(is)))
+        compare_members(inner, was, is);
+    else if (has_named_items(was) && has_named_items(is))
+        compare_items(w, key, was, is);
+    if (json_count(w.edits) == count) /* a plain value, or only the order of a list */
+        add_change(w, key, was, is);
+}
+
+/* A template that only one side refers to shows as an edit of the metric. */
+static void compare_templates(struct walk w, const cJSON *was, const cJSON *is)
+{
+    w.is_in_item = true;
+    for (const cJSON *t = build_members(was); t != NULL; t = t->next) {
+        const cJSON *now = json_get(is, t->string);
+
+        w.place = t->string;
+        if (cJSON_IsObject(t) && cJSON_IsObject(now))
+            compare_members(w, t, now);
+        else if (now != NULL && !json_equal(t, now))
+            add(w, build_strf("MetricTemplate %s", t->string),
+                cJSON_IsNull(now) ? "removed" : "added", NULL);
+    }
+}
+
+cJSON *edits_between(const struct manifests *old_files, const struct document *old_canary,
+                     const struct manifests *new_files, const struct document *new_canary)
+{
+    const struct walk w = {.edits = build_list(NULL)};
+    cJSON *was = node_to_json(old_canary->root);
+    cJSON *is = node_to_json(new_canary->root);
+    cJSON *old_templates = manifests_templates(old_files, old_canary);
+    cJSON *new_templates = manifests_templates(new_files, new_canary);
+
+    compare_members(w, json_get(was, "spec"), json_get(is, "spec"));
+    compare_members(w, json_at(was, "metadata", "annotations", NULL),
+                    json_at(is, "metadata", "annotations", NULL));
+    compare_templates(w, old_templates, new_templates);
+    json_free(was);
+    json_free(is);
+    json_free(old_templates);
+    json_free(new_templates);
+    return w.edits;
+}
+
+void edits_write(struct strbuf *out, const char *name, const cJSON *edits, bool markdown)
+{
+    void (*const quote)(struct strbuf *, const char *) =
+        markdown ? quote_markdown_query : quote_line;
+    size_t count = 0;
+
+    quote(out, name);
+    strbuf_adds(out, !edits ? " is new" : !edits->child ? " was not edited" : ": ");
+    for (const cJSON *e = edits ? edits->child : NULL; e != NULL && count < SHOWN_MAX;
+         e = e->next, count++) {
+        strbuf_adds(out, count > 0 ? "; " : "");
+        quote(out, json_text(e, "code"));
+        if (json_str(e, "words") != NULL)
+            strbuf_addf(out, " %s", json_text(e, "words"));
+        if (json_str(e, "place") != NULL) {
+            strbuf_addc(out, ' ');
+            quote(out, json_text(e, "place"));
+        }
+    }
+    if (count < json_count(edits))
+        strbuf_addf(out, "; and %zu more", json_count(edits) - count);
+    strbuf_adds(out, markdown ? "\n\n" : "\n");
+}
