@@ -81,6 +81,13 @@ docs/guides/first-canary.md)
     { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/docs/guides/providers.md"; sed -n '/^---$/,$p' first.yaml; } >deploy/canary.yaml
     coalmine check --fail-on warning deploy/canary.yaml
     ;;
+docs/guides/in-place.md)
+    helm() { # the simulated cluster has the policies built in, but lacks their API
+        if [ "$3" = coalmine ]; then command helm template "${@:3}" --kube-version 1.36 >/dev/null; else command helm "$@"; fi
+    }
+    rm -r deploy
+    eval "$(sed -n 's/^\$ //p' "$ROOT/$page")"
+    ;;
 docs/guides/deploy-tools.md)
     rm -rf deploy
     mkdir deploy policy
