@@ -638,6 +638,9 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
     if (rc == 0) {
         s->is_generated = !*label.queries;
         s->history.latency_is_assumed = s->is_generated;
+        /* The same series may have been fetched for metrics with other names. */
+        if (!s->is_generated && strcmp(label.queries, series->key) == 0)
+            label.metrics = or_default(metrics_of(s, series, &s->history), label.metrics);
         whatif_use_history(s, &s->history, label.metrics);
         if (!s->is_generated)
             survey_apply(survey, series, s);
