@@ -565,6 +565,8 @@ static double latency_mean(const struct latency *l)
 {
     double mean = 0;
 
+    if (l->mean_ms > 0)
+        return l->mean_ms;
     for (uint32_t i = 1; i < l->count; i++)
         mean += (l->q[i] - l->q[i - 1]) * (l->ms[i] + l->ms[i - 1]) / 2;
     return mean;

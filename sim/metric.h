@@ -160,6 +160,7 @@ uint32_t metric_samples(const struct metric_source *source, const struct metric_
 struct latency {
     uint32_t count;
     double q[LATENCY_KNOTS_MAX], ms[LATENCY_KNOTS_MAX];
+    double mean_ms; /* as measured; 0 = that of the straight lines */
 };
 
 /* How a version behaves once its fault has set in (`onset`), and before. */

@@ -149,9 +149,10 @@ double model_latency_mean(const struct whatif_model *m, double bound_ms)
     if (m->histogram)
         return m->slowdown * histogram_mean(m->histogram, bound);
     sigma = real_log(m->p99_ms / m->median_ms) / Z99;
+    mean = m->mean_ms > 0 ? m->slowdown * m->mean_ms
+                          : m->slowdown * m->median_ms * real_exp(sigma * sigma / 2);
     if (sigma <= 0)
-        return bound >= m->median_ms ? m->slowdown * m->median_ms : 0;
-    mean = m->slowdown * m->median_ms * real_exp(sigma * sigma / 2);
+        return bound >= m->median_ms ? mean : 0;
     if (bound_ms >= MODEL_NO_BOUND)
         return mean;
     return mean * real_normal_cdf(real_log(bound / m->median_ms) / sigma - sigma);

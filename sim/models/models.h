@@ -87,6 +87,7 @@ struct whatif_model {
     /* latency: log-normal by its median and 99th percentile, or a recorded histogram */
     bool latency, latency_counts; /* counts: requests over the bound, instead of buckets */
     double median_ms, p99_ms, slowdown;
+    double mean_ms;                          /* as measured; 0 = that of the log-normal */
     const struct model_histogram *histogram; /* NULL = log-normal */
 
     /* measurement */

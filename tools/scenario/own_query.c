@@ -138,6 +138,7 @@ static struct latency slowed(struct latency latency, double factor)
 {
     for (uint32_t i = 0; i < latency.count; i++)
         latency.ms[i] *= factor;
+    latency.mean_ms *= factor;
     return latency;
 }
 

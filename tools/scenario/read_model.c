@@ -64,6 +64,19 @@ static void read_recorded_latency(struct loader *l, struct latency *out, const s
     field_leave(&l->r);
 }
 
+/* A mean may be far below a millisecond, so it keeps its fraction. */
+static void read_mean(struct loader *l, const struct node *n, double *ret_ms)
+{
+    const char *text = node_text(n), *unit;
+    size_t unit_len;
+    int64_t ns;
+
+    if (duration_parse(text, strlen(text), &ns, &unit, &unit_len) == DURATION_OK && ns > 0)
+        *ret_ms = (double)ns / NS_PER_MS;
+    else
+        field_error(&l->r, n, "such as 80ms or 2.5ms", "expected a duration above 0");
+}
+
 /* {p50: 80ms, p99: 300ms}; from 0 at the bottom, and the last one is the top. */
 void read_latency(struct loader *l, struct latency *out, const struct node *n)
 {
@@ -90,9 +103,11 @@ void read_latency(struct loader *l, struct latency *out, const struct node *n)
         ms_t ms;
 
         field_enter(&l->r, m->key);
-        if (m->key[0] != 'p' || !num_parse(m->key + 1, m->key_len - 1, &percent) ||
-            !(percent > 0 && percent <= 100))
-            field_key_error(&l->r, m, "such as p50, p99 or p99.9; or histogram: FILE",
+        if (strcmp(m->key, "mean") == 0)
+            read_mean(l, m->value, &made.mean_ms);
+        else if (m->key[0] != 'p' || !num_parse(m->key + 1, m->key_len - 1, &percent) ||
+                 !(percent > 0 && percent <= 100))
+            field_key_error(&l->r, m, "such as p50, p99 or p99.9; or mean, or histogram: FILE",
                             "expected a percentile");
         else if (made.count > LATENCY_KNOTS_MAX - 2)
             field_key_error(&l->r, m, NULL, "more than %d percentiles", LATENCY_KNOTS_MAX - 2);
@@ -111,6 +126,8 @@ void read_latency(struct loader *l, struct latency *out, const struct node *n)
         made.ms[made.count] = made.ms[made.count - 1];
         made.count++;
         *out = made;
+    } else if (made.mean_ms > 0) {
+        *out = (struct latency){2, {0, 1}, {0, 2 * made.mean_ms}, made.mean_ms};
     }
     field_leave(&l->r);
 }

@@ -26,6 +26,8 @@ static cJSON *version_of(const struct playing *p, double errors, double slowdown
         build_set(
             latency, knots[i].name,
             build_strf("%.0fms", slowdown * healthy_latency_ms(&p->healthy, knots[i].quantile)));
+    if (p->healthy.latency.mean_ms > 0)
+        build_set(latency, "mean", build_strf("%.6fms", slowdown * p->healthy.latency.mean_ms));
     return build_object("errors", cJSON_CreateNumber(errors), "latency", latency, NULL);
 }
 

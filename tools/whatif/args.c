@@ -473,6 +473,7 @@ static void slow_down(struct whatif_setup *s)
 
     m->latency = true;
     m->p99_ms = m->median_ms = m->median_ms > 0 ? m->median_ms : HEALTHY_MEDIAN_MS;
+    m->mean_ms = 0;
     m->slowdown *= (double)s->each_ms / m->median_ms;
 }
 
