@@ -40,7 +40,7 @@ static void *pack(const struct history *h, size_t *ret_len)
 /* No slot has more failures than requests, or more slow requests above a higher bound. */
 static bool is_consistent(const struct history *h)
 {
-    for (uint32_t column = HISTORY_FAILED; column < history_column_count(h); column++) {
+    for (uint32_t column = HISTORY_FAILED; column < HISTORY_SLOWER + h->bound_count; column++) {
         const uint32_t *part = history_column(h, column), *whole = history_column(h, column - 1);
 
         for (uint32_t i = 0; column != HISTORY_TIMED && i < h->count; i++)
@@ -50,12 +50,17 @@ static bool is_consistent(const struct history *h)
     return true;
 }
 
+/* Only its length tells whether a history has the column of means. */
 static int unpack(struct history *h, const void *packed, size_t len)
 {
-    size_t count = value_count(h);
-    unsigned char *bytes = malloc(4 * count + 1);
-    int rc = bytes ? history_allocate(h) : -ENOMEM;
+    unsigned char *bytes;
+    size_t count;
+    int rc;
 
+    h->has_means = ZSTD_getFrameContentSize(packed, len) == 4 * (value_count(h) + h->count);
+    count = value_count(h);
+    bytes = malloc(4 * count + 1);
+    rc = bytes ? history_allocate(h) : -ENOMEM;
     if (rc == 0 && ZSTD_decompress(bytes, 4 * count, packed, len) != 4 * count)
         rc = -EINVAL;
     for (size_t i = 0; rc == 0 && i < count; i++)

@@ -10,6 +10,7 @@
 #define USUAL_STRIDE 13             /* so few slots tell what is usual */
 #define RECENT_SLOTS 5              /* of an incident: a load test looks back so far ... */
 #define RECENT_REQUESTS 1000        /* ... or until it has so many recorded requests */
+#define TIMED_REQUESTS 30           /* so many in a slot tell its latency */
 
 /* ---- made ready once ---- */
 
@@ -154,6 +155,15 @@ static void list_filled(struct whatif_case *c)
     }
 }
 
+static bool reads_recorded_means(const struct whatif_case *c)
+{
+    for (uint32_t i = 0; c->model.latency && i < c->policy->metric_count; i++)
+        if (metric_is_latency(&c->policy->metrics[i]) &&
+            policy_is_mean(c->policy->metrics[i].quantile))
+            return c->model.history->has_means;
+    return false;
+}
+
 int backtest_prepare(struct whatif_case *c)
 {
     const size_t slots = (size_t)c->model.history->count + 1;
@@ -169,6 +179,9 @@ int backtest_prepare(struct whatif_case *c)
         (!c->model.history->latency_is_assumed || c->model.slowdown != 1 || c->model.incident);
     c->model.latency_counts = false;
     choose_bounds(c);
+    c->has_times = reads_recorded_means(c);
+    if (c->has_times)
+        times_prepare(c, answers_of(c));
     for (uint32_t mark = 0; mark < c->bucket_count; mark++)
         c->usual[mark] = usual_share(c, mark);
     list_starts(c);
@@ -299,6 +312,37 @@ static uint64_t add_load(const struct whatif_case *c, struct rng *rng, uint32_t 
     return n;
 }
 
+/* `cell` has only the requests of this slot so far. */
+static void add_times(const struct whatif_case *c, const struct history *h, uint32_t slot,
+                      double slowdown, struct cell *cell)
+{
+    double ms[MODEL_BUCKETS];
+
+    times_of_slot(c, h, slot, slowdown, ms);
+    cell->bucket[c->bucket_count] = 0;
+    times_add(c, ms, cell->bucket, cell);
+}
+
+/* As with its shares, a few recorded requests say little about the times of a load test. */
+static uint64_t add_timed_load(const struct whatif_case *c, struct rng *rng, uint32_t slot,
+                               double mean, struct cell *cell)
+{
+    const struct history *h = answers_of(c);
+    struct cell load = {0};
+    const uint64_t n = add_load(c, rng, slot, mean, &load);
+    double ms[MODEL_BUCKETS];
+
+    if (n == 0)
+        return 0;
+    times_of_slot(c, h, slot, c->model.slowdown, ms);
+    times_add(c, history_column(h, HISTORY_TIMED)[slot] < TIMED_REQUESTS ? c->means : ms,
+              load.bucket, cell);
+    cell->failed += load.failed;
+    for (uint32_t b = 0; b < c->bucket_count; b++)
+        cell->bucket[b] += load.bucket[b];
+    return n;
+}
+
 uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct serving *s,
                        struct cell *ret_canary, struct cell *ret_primary)
 {
@@ -313,11 +357,15 @@ uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct servin
     recall(c, recorded, answers_of(c), answers_slot, c->model.slowdown, dice, ret_canary);
     n = thin(rng, c->bucket_count, part * (s->mirrored ? 1 : s->share), ret_canary);
     live = s->mirrored ? (uint64_t)((double)n * s->share) : n;
-    n += add_load(c, rng, answers_slot, s->load, ret_canary);
+    if (c->has_times)
+        add_times(c, answers_of(c), answers_slot, c->model.slowdown, ret_canary);
+    n += (c->has_times ? add_timed_load : add_load)(c, rng, answers_slot, s->load, ret_canary);
     ret_canary->failed += stat_binomial(rng, n - ret_canary->failed, s->errors);
     if (ret_primary) {
         recall(c, recorded, c->model.history, slot, 1, 0.5, ret_primary);
         thin(rng, c->bucket_count, part * (1 - s->share), ret_primary);
+        if (c->has_times)
+            add_times(c, c->model.history, slot, 1, ret_primary);
     }
     return live;
 }
@@ -341,10 +389,14 @@ uint64_t backtest_scrape(const struct run *r, uint32_t tick, ms_t span_ms, struc
 {
     struct rng rng = rng_init(r->seed, r->number, STREAM_SCRAPE);
     const ms_t unit_ms = r->c->unit_ms, cells_ms = (span_ms + unit_ms - 1) / unit_ms * unit_ms;
+    const struct cell whole = *seen;
+    uint64_t n;
 
     rng.next = (uint64_t)tick << 20;
-    return thin(&rng, r->c->bucket_count, span_ms > 0 ? (double)span_ms / (double)cells_ms : 0,
-                seen);
+    n = thin(&rng, r->c->bucket_count, span_ms > 0 ? (double)span_ms / (double)cells_ms : 0, seen);
+    if (r->c->has_times)
+        times_thin(r->c, &whole, seen);
+    return n;
 }
 
 /* `mark` is that of the metric's bound. */
@@ -358,6 +410,13 @@ static bool is_usually_slow(const struct whatif_case *c, const struct policy_met
     for (uint32_t b = 1; b < c->bucket_count; b++)
         mean_ms += c->usual[b] * (c->means[b] - c->means[b - 1]);
     return mean_ms > metric_bound_ms(m);
+}
+
+/* The mean of fewer requests may be high by chance. */
+static bool is_slow_minute(const struct history *h, uint32_t slot, double bound_ms)
+{
+    return history_column(h, HISTORY_TIMED)[slot] >= TIMED_REQUESTS &&
+           history_mean_ms(h, slot, slot + 1) > bound_ms;
 }
 
 enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum check_digit digit,
@@ -380,6 +439,9 @@ enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum chec
     for (ms_t ago = 1; ago <= m->window_ms && ago <= at_ms; ago += h->step_ms) {
         uint32_t slot = backtest_slot(r, at_ms - ago);
 
+        if (latency && c->has_times && policy_is_mean(m->quantile) &&
+            is_slow_minute(h, slot, metric_bound_ms(m)))
+            return FAILED_IN_SLOW_MINUTES;
         if (is_unusual(share_of(c, h, slot, mark, 1), history_column(h, HISTORY_REQUESTS)[slot],
                        c->usual[mark]))
             return latency ? FAILED_IN_SLOW_MINUTES : FAILED_IN_ERROR_BURSTS;

@@ -279,6 +279,7 @@ static int add_member(struct whatif_case **list, const struct policy *policy,
         rc = backtest_prepare(c);
     else if (rc == 0)
         choose_buckets(c);
+    c->columns = 1 + c->bucket_count + c->has_times;
     if (rc == 0)
         rc = choose_samplers(c);
     c->ticks_max = choose_ticks(c);

@@ -34,7 +34,7 @@ static void read_window(struct run *r, const struct policy_metric *m, ms_t at_ms
     if (m->diluted) {
         r->seen.n += run_look_back(r, r->old_sums, at_ms, span_ms, &old.failed, old.bucket);
         seen->failed += old.failed;
-        for (uint32_t b = 0; b < r->c->bucket_count; b++)
+        for (uint32_t b = 0; b + 1 < r->c->columns; b++)
             seen->bucket[b] += old.bucket[b];
     }
     if (r->c->model.history)
@@ -65,7 +65,7 @@ static bool finds_no_series(const struct run *r, const struct policy_metric *m, 
     const struct whatif_case *c = r->c;
 
     if ((m->quirks & QUIRK_NEEDS_FAILURE) && !m->diluted &&
-        r->sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * (c->bucket_count + 1)] == 0)
+        r->sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * c->columns] == 0)
         return true;
     return (m->quirks & QUIRK_FINDS_NOTHING) != 0;
 }

@@ -28,17 +28,24 @@ struct history {
     double bounds_ms[HISTORY_BOUNDS_MAX]; /* the histogram's bucket bounds, ascending */
     /* The latency was not measured, so a backtest checks it only with a slowdown or an incident. */
     bool latency_is_assumed;
+    bool has_means;                       /* a last column has the mean latency of each slot */
     uint32_t *values;                     /* column after column */
 };
 
 static inline uint32_t history_column_count(const struct history *h)
 {
-    return HISTORY_SLOWER + h->bound_count;
+    return HISTORY_SLOWER + h->bound_count + h->has_means;
 }
 
 static inline uint32_t *history_column(const struct history *h, uint32_t column)
 {
     return h->values + (size_t)column * h->count;
+}
+
+/* With `has_means`: in microseconds; 0 = not recorded. It is the only column that is no count. */
+static inline uint32_t *history_means(const struct history *h)
+{
+    return history_column(h, HISTORY_SLOWER + h->bound_count);
 }
 
 /* Make room for `count` slots with `bound_count` bounds, all 0. Returns 0 or -ENOMEM. */
@@ -51,6 +58,11 @@ double history_slower(const struct history *h, uint32_t slot, double ms);
  * the last bucket, which has no upper bound.
  */
 double history_middle_ms(const double *bounds_ms, uint32_t bound_count, uint32_t bucket);
+/* The mean latency of the slots [first, end): as recorded, or else by the buckets. 0 = unknown. */
+double history_mean_ms(const struct history *h, uint32_t first, uint32_t end);
+void history_set_mean(const struct history *h, uint32_t slot, double mean_ms);
+/* Add the column of means, all 0. Returns 0 or -ENOMEM. */
+int history_add_means(struct history *h);
 
 struct history_sum {
     uint64_t requests, failed;

@@ -17,7 +17,9 @@
 #define BLOCKS_PER_CELL 64u /* of random bits: a cell's draws have a place of their own */
 #define TICKS_LIMIT 20000u
 #define RING_LIMIT (1u << 16)
-#define COLUMNS (MODEL_BUCKETS + 1) /* failed requests, then requests by bucket of latency */
+/* Requests by bucket of latency. With `has_times`, the microseconds that they all took follow. */
+#define CELL_COUNTS (MODEL_BUCKETS + 1)
+#define COLUMNS (CELL_COUNTS + 1) /* failed requests, and then those counts */
 
 /* Requests of one weight in one cell of time, as tables. */
 struct sampler {
@@ -39,6 +41,8 @@ struct whatif_case {
     uint32_t cells_per_tick, ring; /* cells kept: a power of two */
     uint32_t ticks_max;
     uint32_t bucket_count;
+    bool has_times;   /* a metric reads the means that the history has recorded */
+    uint32_t columns; /* of COLUMNS, those in use */
     double bounds[MODEL_BUCKETS];                            /* of the buckets; the last has none */
     double shares[MODEL_BUCKETS], old_shares[MODEL_BUCKETS]; /* of the new and the old version */
     double cold_shares[COLD_STAGES + 1][MODEL_BUCKETS];      /* of its pods while they warm up */
@@ -63,7 +67,7 @@ struct samples {
 
 /* What was counted in one cell, or in a window. */
 struct cell {
-    uint64_t failed, bucket[MODEL_BUCKETS];
+    uint64_t failed, bucket[CELL_COUNTS];
 };
 
 /* What reaches the canary in one cell. */
@@ -231,5 +235,16 @@ ms_t backtest_span(const struct run *r, uint32_t tick, ms_t window_ms);
 uint64_t backtest_scrape(const struct run *r, uint32_t tick, ms_t span_ms, struct cell *seen);
 enum whatif_cause backtest_cause(const struct run *r, uint32_t metric, enum check_digit digit,
                                  ms_t at_ms);
+
+/* times.c: only with `has_times`. Preparing sets c->means to the usual times of `h`. */
+void times_prepare(struct whatif_case *c, const struct history *h);
+/* How long a request of each bucket took in this slot. */
+void times_of_slot(const struct whatif_case *c, const struct history *h, uint32_t slot,
+                   double slowdown, double *ret_ms);
+/* Add the time of these requests to the cell. Both arrays are by bucket. */
+void times_add(const struct whatif_case *c, const double *bucket_ms, const uint64_t *requests,
+               struct cell *cell);
+/* `after` has kept some requests of `before`. Give it their part of the time. */
+void times_thin(const struct whatif_case *c, const struct cell *before, struct cell *after);
 
 #endif

@@ -9,6 +9,8 @@ static double mean_latency(const struct whatif_case *c, uint64_t n, const uint64
 {
     double total = 0;
 
+    if (c->has_times)
+        return (double)buckets[c->bucket_count] / 1000 / (double)n;
     for (uint32_t b = 0; b < c->bucket_count; b++)
         total += (double)buckets[b] * c->means[b];
     return total / (double)n;
@@ -77,7 +79,7 @@ static bool read_best_quantile(void *self, uint64_t requests, double *ret_value)
 /* What the primary served in the window that ends at at_ms: drawn by itself, since checks of these
  * judges do not share windows. */
 struct served {
-    uint64_t n, failed, buckets[MODEL_BUCKETS];
+    uint64_t n, failed, buckets[CELL_COUNTS];
 };
 
 uint64_t run_draw_primary(const struct run *r, struct rng *rng, ms_t from_ms, ms_t length_ms,
@@ -131,7 +133,7 @@ static void add_samples(struct run *r, uint32_t metric, ms_t at_ms, uint32_t tic
     for (uint32_t k = 0; k < windows; k++) {
         ms_t end_ms = at_ms - (ms_t)(windows - 1 - k) * window;
         struct served primary;
-        uint64_t buckets[MODEL_BUCKETS], failed;
+        uint64_t buckets[CELL_COUNTS], failed;
         uint64_t n = run_look_back(r, r->sums, end_ms, window, &failed, buckets);
 
         draw_primary(r, metric, end_ms, tick * windows + k, weight, &primary);
@@ -210,7 +212,7 @@ static const struct primary_window *primary_in_window(const struct run_reading *
     const ms_t from_ms = at->at_ms > window_ms ? at->at_ms - window_ms : 0;
     struct primary_window *w = &r->primary[at->metric];
     struct rng rng = rng_init(r->seed, r->number, STREAM_PRIMARY + at->metric);
-    uint64_t buckets[MODEL_BUCKETS];
+    uint64_t buckets[CELL_COUNTS];
 
     if (!gathers(at) || c->model.history || w->from_ms != from_ms)
         *w = (struct primary_window){.from_ms = from_ms, .to_ms = from_ms};

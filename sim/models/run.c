@@ -274,7 +274,7 @@ static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, stru
 static inline uint64_t add_cell(const struct run *r, uint64_t *ring, const struct cell *cell)
 {
     const struct whatif_case *c = r->c;
-    uint32_t columns = c->bucket_count + 1;
+    uint32_t columns = c->columns;
     const uint64_t *before = &ring[(size_t)((r->cell - 1) % c->ring) * columns];
     uint64_t *sums = &ring[(size_t)(r->cell % c->ring) * columns], n = 0;
 
@@ -282,6 +282,8 @@ static inline uint64_t add_cell(const struct run *r, uint64_t *ring, const struc
         n += cell->bucket[b];
         sums[b + 1] = before[b + 1] + cell->bucket[b];
     }
+    if (c->has_times)
+        sums[columns - 1] = before[columns - 1] + cell->bucket[c->bucket_count];
     sums[0] = before[0] + cell->failed;
     return n;
 }
@@ -386,7 +388,7 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
                        uint64_t *ret_failed, uint64_t *ret_buckets)
 {
     const struct whatif_case *c = r->c;
-    uint32_t columns = c->bucket_count + 1;
+    uint32_t columns = c->columns;
     ms_t to = at_ms, from = at_ms - window_ms;
     uint64_t n = 0;
 
@@ -406,6 +408,8 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
         ret_buckets[b] = end[b + 1] - begin[b + 1];
         n += ret_buckets[b];
     }
+    if (c->has_times)
+        ret_buckets[c->bucket_count] = end[columns - 1] - begin[columns - 1];
     return n;
 }
 
@@ -455,9 +459,9 @@ static void begin_run(struct run *r, uint32_t number)
         scaler_init(&r->scaler, &r->c->model.capacity, run_rate(r, 0));
     r->served_all = r->scaler.ready;
     r->share = 0;
-    memset(r->sums, 0, (r->c->bucket_count + 1) * sizeof *r->sums);
+    memset(r->sums, 0, r->c->columns * sizeof *r->sums);
     if (r->old_sums)
-        memset(r->old_sums, 0, (r->c->bucket_count + 1) * sizeof *r->old_sums);
+        memset(r->old_sums, 0, r->c->columns * sizeof *r->old_sums);
     memset(r->causes, 0, sizeof r->causes);
     memset(r->judges, 0, r->c->policy->metric_count * sizeof *r->judges);
     r->waits.state = 0;
@@ -556,7 +560,7 @@ static int run_init(struct run *r, const struct whatif_case *c, uint64_t seed)
 {
     bool reads_primary = c->policy->dilutes ||
                          ((c->policy->compares || c->policy->asks_primary) && c->model.history);
-    size_t ring = (size_t)c->ring * (c->bucket_count + 1);
+    size_t ring = (size_t)c->ring * c->columns;
 
     *r = (struct run){.c = c, .seed = seed};
     r->sums = malloc((reads_primary ? 2 : 1) * ring * sizeof *r->sums);

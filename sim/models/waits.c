@@ -10,7 +10,7 @@
 static void total_at(const struct run *r, const uint64_t *sums, ms_t at_ms, uint64_t *ret_columns)
 {
     const struct whatif_case *c = r->c;
-    const uint32_t columns = c->bucket_count + 1;
+    const uint32_t columns = c->columns;
 
     memcpy(ret_columns, &sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * columns],
            columns * sizeof *sums);
@@ -67,6 +67,8 @@ uint64_t waits_add_side(const struct run *r, const struct policy_metric *m, bool
         counts->bucket[b] += now[b + 1] - before[b + 1];
         n += now[b + 1] - before[b + 1];
     }
+    if (r->c->has_times)
+        counts->bucket[r->c->bucket_count] += now[r->c->columns - 1] - before[r->c->columns - 1];
     return n;
 }
 

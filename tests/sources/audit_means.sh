@@ -80,7 +80,7 @@ done
 canary rare 200
 holds 'one slow request among few' '.falseRollbacks.p | . > 0.22 and . < 0.32' "${fetch[@]}"
 
-# A history has one histogram. Its buckets cannot tell 110 ms from 240 ms, so a mean beside a quantile is left out, and audit says so.
+# A history has one histogram, and this quantile selects other series than the mean. So the mean is left out, and audit says so.
 canary busy 100
 cat >>canary.yaml <<'END'
     - {name: p99, interval: 2m, thresholdRange: {max: 1}, templateRef: {name: p99}}
@@ -92,9 +92,13 @@ spec:
   provider: {type: prometheus, address: "http://prometheus"}
   query: histogram_quantile(0.99, sum by (le) (rate(nginx_ingress_controller_response_duration_seconds_bucket{ingress="busy",canary!=""}[2m])))
 END
-holds 'a mean beside a quantile' '.notModelled[0] | .what == "metric request-duration" and (.why | contains("histogram of metric p99"))' "${fetch[@]}"
+holds 'a mean beside a quantile' '.notModelled[0] | .what == "metric request-duration" and (.why | contains("that of metric p99"))' "${fetch[@]}"
 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" >out 2>err
 grep -q 'only in part' out || { echo "FAILED the table hides it: $(cat out)"; failed=1; }
+
+# With the same series, the mean is the recorded one, although the buckets cannot tell 110 ms from 240 ms.
+sed -i 's/{ingress="busy",/{namespace="shop",ingress="busy",/; s/{max: 100}/{max: 125}/' canary.yaml
+holds 'a mean beside its own quantile' '.notModelled == null and (.falseRollbacks | (.p - 0.1 | fabs) < 0.01 and .byCause.slowMinutes > 85)' "${fetch[@]}"
 
 # This is also what versions before 0.7.1 have kept for the whole Canary.
 canary busy 100

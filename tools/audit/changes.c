@@ -5,9 +5,11 @@
 #include "tools/audit/advice.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
+#include "tools/init/means.h"
 
 #define THRESHOLD_MAX 10 /* CM205 */
 #define WINDOW_MAX_MS 600000
+#define MEAN_MAX 1e9
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
 struct listing {
@@ -151,6 +153,19 @@ static void add_latency_bounds(struct listing *l, uint32_t metric)
     }
 }
 
+/* A mean has no buckets, so any round number will do. */
+static void add_mean_bounds(struct listing *l, uint32_t metric)
+{
+    static const double factors[] = {1.2, 1.5, 2, 2.5};
+    const double unit_ms = l->options.kinds[metric] == POLICY_LATENCY_S ? 1000 : 1;
+    struct threshold_range b;
+
+    metric_bounds(&l->spec->analysis.metrics[metric], &b);
+    for (size_t i = 0; b.has_max && b.max > 0 && b.max < MEAN_MAX && i < COUNT(factors); i++)
+        add_bound(l, metric, false, b.max,
+                  means_bound_from(factors[i] * b.max * unit_ms) / unit_ms);
+}
+
 /* ---- times and steps ---- */
 
 /* All metrics together: one that finds no values fails the check for the others, too. */
@@ -252,8 +267,12 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
         if (policy_sees_errors(l.options.kinds[i]))
             add_error_bounds(&l, i, budget);
-        else if (policy_sees_latency(l.options.kinds[i]) &&
-                 today->figures.false_rollbacks > budget->false_rollbacks)
+        else if (!policy_sees_latency(l.options.kinds[i]) ||
+                 today->figures.false_rollbacks <= budget->false_rollbacks)
+            continue;
+        else if (policy_is_mean(l.options.quantiles[i]) && s->plan.model.history->has_means)
+            add_mean_bounds(&l, i);
+        else
             add_latency_bounds(&l, i);
     add_times(&l);
     add_steps(&l);

@@ -251,6 +251,23 @@ static int take_buckets(struct fetching *f, double unit_ms, struct history *h)
     return rc;
 }
 
+/* The buckets have just come, and the last one counts the requests that the sum has timed. */
+static int fetch_means(struct fetching *f, const struct plan *plan, struct history *h)
+{
+    const struct primary_series *s = plan->series;
+    float *counts = f->rows[--f->row_count].values;
+    int rc = ask_counts(f, plan, s->sum_beside, s->times_natively ? NATIVE_SUM : COUNTERS);
+
+    if (rc == 0)
+        rc = history_add_means(h);
+    for (uint32_t i = 0; rc == 0 && f->row_count > 0 && i < h->count; i++)
+        if (value_at(counts, i) > 0 && !isnan(f->rows[0].values[i]))
+            history_set_mean(
+                h, i, value_at(f->rows[0].values, i) / value_at(counts, i) * s->bucket_unit_ms);
+    free(counts);
+    return rc;
+}
+
 static int fetch_latency(struct fetching *f, const struct plan *plan, struct history *h)
 {
     const struct primary_series *s = plan->series;
@@ -262,6 +279,8 @@ static int fetch_latency(struct fetching *f, const struct plan *plan, struct his
         rc = ask_counts(f, plan, buckets, s->times_natively ? NATIVE_BUCKETS : BUCKETS);
     if (rc == 0)
         rc = take_buckets(f, s->bucket_unit_ms, h);
+    if (rc == 0 && s->sum_beside && h->bound_count > 0)
+        return fetch_means(f, plan, h);
     if (rc != 0 || !s->sum)
         return rc;
     rc = ask_counts(f, plan, s->buckets, s->times_natively ? NATIVE_COUNT : COUNTERS);

@@ -14,7 +14,6 @@ static void measure_latency(const struct history *h, struct slots slots, double 
 {
     const uint64_t timed = incident_period_sum(h, slots, HISTORY_TIMED);
     uint64_t buckets[HISTORY_BOUNDS_MAX + 1], left = timed;
-    double total_ms = 0;
 
     if (h->bound_count == 0 || timed == 0)
         return;
@@ -24,10 +23,11 @@ static void measure_latency(const struct history *h, struct slots slots, double 
 
         buckets[b] = left - slower;
         left = slower;
-        total_ms += (double)buckets[b] * history_middle_ms(h->bounds_ms, h->bound_count, b);
     }
+    if (h->has_means)
+        f->mean_ms = history_mean_ms(h, slots.first, slots.end);
     if (policy_is_mean(quantile)) {
-        f->latency_ms = total_ms / (double)timed;
+        f->latency_ms = history_mean_ms(h, slots.first, slots.end);
         return;
     }
     f->latency_ms = model_histogram_quantile(quantile, buckets, h->bounds_ms, h->bound_count + 1);
@@ -42,7 +42,8 @@ struct incident_figures incident_measure(const struct incident *x, const struct 
                                  .failed = sum.failed,
                                  .data_ms = sum.slots * h->step_ms,
                                  .errors = (double)NAN,
-                                 .latency_ms = (double)NAN};
+                                 .latency_ms = (double)NAN,
+                                 .mean_ms = (double)NAN};
 
     if (x->has_errors && sum.requests > 0)
         f.errors = (double)sum.failed / (double)sum.requests;
@@ -50,30 +51,37 @@ struct incident_figures incident_measure(const struct incident *x, const struct 
     return f;
 }
 
-/* The latency is reported as the Canary's first metric of latency measures it. */
-static void read_bounds(const struct whatif_setup *s, struct incident *x)
+/* The latency is reported as the Canary's first metric of latency measures it, and as a mean. */
+static void read_bounds(const struct whatif_setup *s, const struct primary_series *series,
+                        struct incident *x)
 {
     const struct spec *spec = &s->source.canary.spec;
     struct policy_options o;
 
     x->quantile = 0.99;
-    x->allowed_errors = x->allowed_latency_ms = (double)NAN;
+    x->allowed_errors = x->allowed_latency_ms = x->allowed_mean_ms = (double)NAN;
     whatif_choose_metrics(spec, &s->metrics, &o);
     for (uint32_t i = spec->analysis.metric_count; i-- > 0;) {
         const struct metric_spec *m = &spec->analysis.metrics[i];
         const bool decides =
             !m->observe_only && !(judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES));
         struct threshold_range bounds;
+        double allowed_ms;
 
         metric_bounds(m, &bounds);
         if (policy_sees_errors(o.kinds[i]) && decides && (bounds.has_min || bounds.has_max))
             x->allowed_errors = whatif_allowed_errors(spec, &o);
         if (!policy_sees_latency(o.kinds[i]))
             continue;
-        x->quantile = o.quantiles[i];
-        x->allowed_latency_ms = decides && bounds.has_max
-                                    ? bounds.max * (o.kinds[i] == POLICY_LATENCY_S ? 1000 : 1)
-                                    : (double)NAN;
+        allowed_ms = decides && bounds.has_max
+                         ? bounds.max * (o.kinds[i] == POLICY_LATENCY_S ? 1000 : 1)
+                         : (double)NAN;
+        if (series->reads_sum_beside[i]) {
+            x->allowed_mean_ms = allowed_ms;
+        } else {
+            x->quantile = o.quantiles[i];
+            x->allowed_latency_ms = allowed_ms;
+        }
     }
 }
 
@@ -165,7 +173,14 @@ static void copy_slots(const struct incident *x, struct slots part, struct slots
                        struct history *to)
 {
     copy_columns(x, HISTORY_REQUESTS, HISTORY_TIMED, part, alike, to);
-    copy_columns(x, HISTORY_TIMED, history_column_count(to), part, alike, to);
+    copy_columns(x, HISTORY_TIMED, HISTORY_SLOWER + to->bound_count, part, alike, to);
+    for (uint32_t i = part.first; to->has_means && i < part.end; i++) {
+        const double mean_ms = history_mean_ms(x->history, i, i + 1);
+
+        history_set_mean(to, i - x->period.during.first,
+                         mean_ms > 0 ? mean_ms
+                                     : history_mean_ms(x->history, alike.first, alike.end));
+    }
 }
 
 /* Empty slots before the fault began are filled with healthy requests. */
@@ -359,7 +374,7 @@ struct why_not incident_replay(const struct incident_time *time, const struct bu
                                 text_with_time(s->arena, x,
                                                "the history has too little data of the hour before",
                                                x->time->from_ms, " to tell what is healthy")};
-    read_bounds(s, x);
+    read_bounds(s, series, x);
     note_lacks(s, series, x->time->from_ms);
     x->history = h;
     x->has_errors = series->of_errors || s->is_generated;

@@ -13,6 +13,7 @@ struct incident_figures {
     uint64_t requests, failed;
     ms_t data_ms;
     double errors, latency_ms;
+    double mean_ms;       /* as recorded beside the histogram */
     bool exceeds_buckets; /* the latency is above latency_ms, the highest bound of the histogram */
 };
 
@@ -40,6 +41,7 @@ struct incident {
     struct incident_figures before, during;
     double quantile;                           /* of the latency, or POLICY_MEAN */
     double allowed_errors, allowed_latency_ms; /* by the Canary's bounds; NaN = it has none */
+    double allowed_mean_ms;                    /* the same for the mean beside a quantile */
     /* The rest is set only if the replay has run. */
     bool is_replayed;
     struct incident_rollback rollback;

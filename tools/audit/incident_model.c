@@ -96,6 +96,13 @@ static void add_latency(struct strbuf *out, const struct history *h, struct slot
     for (uint32_t i = 0; i < p.count; i++)
         strbuf_addf(out, "%sp%g: %.0fms", i > 0 ? ", " : "", 100.0 * (double)p.items[i].share / ALL,
                     p.items[i].ms / divisor);
+    if (h->has_means) {
+        const double mean_ms = history_mean_ms(h, slots.first, slots.end) / divisor;
+
+        strbuf_adds(out, p.count > 0 ? ", mean: " : "mean: ");
+        add_decimal(out, mean_ms > 0.001 ? mean_ms : 0.001);
+        strbuf_adds(out, "ms");
+    }
     strbuf_adds(out, divisor > 1 ? "}  # times the slowdown\n" : "}\n");
 }
 
@@ -118,21 +125,29 @@ void incident_add_healthy_model(struct strbuf *out, const struct saved_incident 
     add_latency(out, x->usual, x->period.before, 1);
 }
 
-/*
- * An onset can only multiply the latency. So the incident's latency is written divided by a factor
- * that makes it healthy. These factors divide the usual bounds of buckets without a remainder.
- */
-static int choose_slowdown(const struct incident *x, double latency_ms)
+/* These factors divide the usual bounds of buckets without a remainder. */
+static int factor_between(double usual_ms, double latency_ms, double allowed_ms)
 {
     static const int factors[] = {2, 5, 10, 25, 50, 100, 250, 1000};
-    const double usual_ms = incident_measure(x, x->usual, x->period.before).latency_ms;
     size_t i = 0;
 
-    if (!(latency_ms > SLOWER * usual_ms || latency_ms > x->allowed_latency_ms))
+    if (!(latency_ms > SLOWER * usual_ms || latency_ms > allowed_ms))
         return 1;
     while (i + 1 < sizeof factors / sizeof *factors && latency_ms > factors[i] * usual_ms)
         i++;
     return factors[i];
+}
+
+/*
+ * An onset can only multiply the latency. So the incident's latency is written divided by a factor
+ * that makes it healthy.
+ */
+static int choose_slowdown(const struct incident *x, const struct incident_figures *f)
+{
+    const struct incident_figures usual = incident_measure(x, x->usual, x->period.before);
+
+    return (int)most(factor_between(usual.latency_ms, f->latency_ms, x->allowed_latency_ms),
+                     factor_between(usual.mean_ms, f->mean_ms, x->allowed_mean_ms));
 }
 
 void incident_add_bad_version(struct strbuf *out, const struct saved_incident *saved)
@@ -144,7 +159,7 @@ void incident_add_bad_version(struct strbuf *out, const struct saved_incident *s
     const ms_t healthy_ms = (worse.first - x->period.during.first) * x->history->step_ms;
     /* An onset counts from the start of the pods, and the replay from their first request. */
     const ms_t idle_ms = spec->in_place ? POD_START_MS : spec->analysis.interval_ms;
-    const int slowdown = healthy_ms > 0 ? choose_slowdown(x, f.latency_ms) : 1;
+    const int slowdown = healthy_ms > 0 ? choose_slowdown(x, &f) : 1;
 
     strbuf_adds(out, "    v2:  # the incident\n      ");
     if (healthy_ms > 0)

@@ -8,6 +8,8 @@
 #define LULL_MS (3 * CALENDAR_MINUTE_MS)  /* a restart of all pods leaves a shorter gap */
 #define LULL_SHARE 0.1                    /* of the usual requests */
 #define LULL_REQUESTS 20                  /* fewer may be missing by chance */
+#define SLOWER_MEAN 1.5                   /* times the usual one ... */
+#define SLOWER_SLOTS 5                    /* ... in so many slots in a row is no chance */
 #define SIGNALS_MAX (HISTORY_BOUNDS_MAX + 1)
 
 /* Requests that failed, or that were slower than one bound. */
@@ -132,6 +134,28 @@ static struct slots find_worse(const struct search *x, struct slots in)
                 found[i].first < all.end + slots_of(x->h, CALM_MS))
                 all.end = found[i].end;
     return all;
+}
+
+/* A mean can double while every request stays in its bucket. Empty slots tell nothing. */
+static struct slots find_slower_mean(const struct history *h, struct slots before, struct slots in)
+{
+    const double limit_ms = SLOWER_MEAN * history_mean_ms(h, before.first, before.end);
+    struct slots found = {in.end, in.end};
+    uint32_t first = in.first, in_a_row = 0;
+
+    for (uint32_t i = in.first; i < in.end && limit_ms > 0; i++) {
+        const double mean_ms = history_mean_ms(h, i, i + 1);
+
+        if (found.first < found.end && i - found.end >= slots_of(h, CALM_MS))
+            break;
+        if (mean_ms <= 0)
+            continue;
+        first = in_a_row == 0 ? i : first;
+        in_a_row = mean_ms > limit_ms ? in_a_row + 1 : 0;
+        if (in_a_row >= SLOWER_SLOTS)
+            found = (struct slots){least(found.first, first), i + 1};
+    }
+    return found;
 }
 
 static bool is_bad_slot(const struct search *x, uint32_t slot)
@@ -334,6 +358,8 @@ bool incident_period_find_in_life(const struct history *h, const struct incident
 
     add_signals(&x, p.before);
     worse = find_worse_near(&x, (struct slots){life.first, after.end}, after.first);
+    if (worse.first == worse.end && h->has_means)
+        worse = find_slower_mean(h, p.before, after);
     find_end(h, time, worse, after, life.end, &p);
     if (worse.first < worse.end) {
         while (worse.first <= life.first && worse.first > p.before.first &&

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "adapters/base/words.h"
@@ -193,7 +194,8 @@ static void add_row(struct strbuf *out, const char *name, const char *before, co
 static void add_table(struct strbuf *out, const struct incident *x)
 {
     const struct incident_figures *before = &x->before, *during = &x->during;
-    const bool has_bounds = !isnan(x->allowed_errors) || !isnan(x->allowed_latency_ms);
+    const bool has_bounds =
+        !isnan(x->allowed_errors) || !isnan(x->allowed_latency_ms) || !isnan(x->allowed_mean_ms);
     char latency[48] = "latency";
 
     if (!isnan(before->latency_ms) && policy_is_mean(x->quantile))
@@ -207,6 +209,10 @@ static void add_table(struct strbuf *out, const struct incident *x)
     add_row(out, latency, latency_cell(before->latency_ms, before->exceeds_buckets, "unknown").text,
             latency_cell(during->latency_ms, during->exceeds_buckets, "unknown").text,
             latency_cell(x->allowed_latency_ms, false, "").text);
+    if (!isnan(before->mean_ms))
+        add_row(out, "latency (mean)", latency_cell(before->mean_ms, false, "").text,
+                latency_cell(during->mean_ms, false, "unknown").text,
+                latency_cell(x->allowed_mean_ms, false, "").text);
 }
 
 /* ---- the period ---- */
@@ -308,7 +314,8 @@ static void add_service_doubts(struct strbuf *out, const struct incident *x)
     else if (worse_ms > 0 && worse_ms <= from_ms(x) - INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The service had already become worse at", worse_ms, TRY_THAT_TIME);
     else if (x->rollback.share < INCIDENT_RARE &&
-             (x->during.errors > x->allowed_errors || x->during.latency_ms > x->allowed_latency_ms))
+             (x->during.errors > x->allowed_errors || x->during.mean_ms > x->allowed_mean_ms ||
+              x->during.latency_ms > x->allowed_latency_ms))
         add_doubt(out, "The incident as a whole breaks a bound. If a rolling update brought the "
                        "new version in slowly, its first minutes look milder than it was; give a "
                        "later time to --incident.");
@@ -485,6 +492,22 @@ static void add_figures_json(struct strbuf *out, const char *key, const struct i
     strbuf_addf(out, ",\"latencyIsHigher\":%s}", f->exceeds_buckets ? "true" : "false");
 }
 
+static cJSON *build_ms(double ms)
+{
+    return or_abort(isnan(ms) ? cJSON_CreateNull() : cJSON_CreateNumber(round(1000 * ms) / 1000));
+}
+
+static void add_mean_json(struct strbuf *out, const struct incident *x)
+{
+    cJSON *mean =
+        build_object("before", build_ms(x->before.mean_ms), "during", build_ms(x->during.mean_ms),
+                     "allowed", build_ms(x->allowed_mean_ms), NULL);
+
+    strbuf_adds(out, ",\"meanLatencyMs\":");
+    json_add_to(out, mean);
+    json_free(mean);
+}
+
 static void add_incident_json(struct strbuf *out, const struct incident *x)
 {
     static const char *const ends[] = {[INCIDENT_END_GIVEN] = "given",
@@ -509,6 +532,8 @@ static void add_incident_json(struct strbuf *out, const struct incident *x)
                ",\"latencyQuantile\":", policy_is_mean(x->quantile) ? (double)NAN : x->quantile);
     add_figures_json(out, ",\"before\":", &x->before);
     add_figures_json(out, ",\"during\":", &x->during);
+    if (x->history->has_means)
+        add_mean_json(out, x);
     add_number(out, ",\"allowed\":{\"errors\":", x->allowed_errors);
     add_number(out, ",\"latencyMs\":", x->allowed_latency_ms);
     strbuf_adds(out, "}}");

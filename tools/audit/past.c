@@ -294,6 +294,14 @@ static bool is_kept(const struct past *p, struct whatif_setup *s,
            age_ms >= 0 && age_ms < (args_has(p->args, "until") ? h.step_ms : FRESH_MS);
 }
 
+static bool has_a_mean(const struct history *h)
+{
+    for (uint32_t i = 0; h->has_means && i < h->count; i++)
+        if (history_means(h)[i] > 0)
+            return true;
+    return false;
+}
+
 static const char *metrics_of(struct whatif_setup *s, const struct primary_series *series,
                               const struct history *h)
 {
@@ -302,7 +310,9 @@ static const char *metrics_of(struct whatif_setup *s, const struct primary_serie
     const char *text;
 
     for (uint32_t i = 0; i < a->metric_count && i < POLICY_METRICS_MAX; i++)
-        if (series->reads_errors[i] || (series->reads_latency[i] && h->bound_count > 0)) {
+        if (series->reads_sum_beside[i]
+                ? has_a_mean(h)
+                : series->reads_errors[i] || (series->reads_latency[i] && h->bound_count > 0)) {
             strbuf_adds(&names, names.len > 0 ? "," : "");
             strbuf_add_json(&names, a->metrics[i].name, strlen(a->metrics[i].name));
         }
@@ -578,6 +588,17 @@ static void assume_latency(const struct whatif_setup *s, struct history *h)
         h->bounds_ms[b] *= factor;
 }
 
+/* Scale the means that the buckets suggest to the measured one. Returns 0 or -ENOMEM. */
+static int add_measured_mean(struct history *h, double mean_ms)
+{
+    const double of_buckets_ms = history_mean_ms(h, 0, h->count);
+    const int rc = mean_ms > 0 && of_buckets_ms > 0 ? history_add_means(h) : 0;
+
+    for (uint32_t i = 0; h->has_means && i < h->count; i++)
+        history_set_mean(h, i, history_mean_ms(h, i, i + 1) * mean_ms / of_buckets_ms);
+    return rc;
+}
+
 /* The typical service, or one like it with what the Canary's MetricSeries has measured. */
 static bool use_typical(const struct past *p, struct whatif_setup *s)
 {
@@ -597,7 +618,8 @@ static bool use_typical(const struct past *p, struct whatif_setup *s)
         t.median_ms = knows_latency ? healthy_latency_ms(known, 0.5) : t.median_ms;
         t.p99_ms = knows_latency ? healthy_latency_ms(known, 0.99) : t.p99_ms;
         t.stumble_slowdown = 1; /* nobody has measured slow minutes */
-        if (service_history(&s->history, &t, 1, days_of(p)) != 0)
+        if (service_history(&s->history, &t, 1, days_of(p)) != 0 ||
+            add_measured_mean(&s->history, known->latency.mean_ms) != 0)
             return false;
         *h = s->history;
         whatif_note_healthy(&s->plan.notes, s->arena, known, NULL);
@@ -699,9 +721,18 @@ int past_load_incident(struct past *p, struct whatif_setup *s, const struct prim
         json_free(survey);
     }
     pthread_mutex_unlock(&p->lock);
-    if (rc == 0)
-        whatif_use_history(s, &s->history, "");
-    return rc;
+    if (rc != 0)
+        return rc;
+    for (uint32_t i = 0; i < POLICY_METRICS_MAX; i++)
+        if (series->reads_sum_beside[i] && !has_a_mean(&s->history))
+            whatif_add_metric(
+                &s->metrics, s->arena,
+                &(struct whatif_metric){.name = series->spec->analysis.metrics[i].name,
+                                        .canary = series->spec->name,
+                                        .ns = series->spec->ns,
+                                        .why_not = "the history lacks the mean"});
+    whatif_use_history(s, &s->history, "");
+    return 0;
 }
 
 void past_end_reading(struct past *p)

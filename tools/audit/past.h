@@ -81,7 +81,7 @@ struct past_incident {
 };
 /* The Canary's incidents in the file, in the setup's arena. One with a TO also comes without it. */
 const struct past_incident *past_list_incidents(struct past *p, struct whatif_setup *s);
-/* Give the setup the history of one of them, and change none of its metrics. As history_get. */
+/* Give the setup the history of one of them. It adds no notes. Returns as history_get. */
 int past_load_incident(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                        const struct incident_time *time);
 void past_release(struct past *p);

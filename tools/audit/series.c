@@ -139,23 +139,26 @@ static const char *add_metric(struct primary_series *all, const struct whatif_se
         return "its query for the primary measures something else";
     requests = selector_of(s->arena, spec, query, q.all);
     if (q.kind == QUERY_MEAN || (q.kind == QUERY_QUANTILE && !q.is_summary)) {
-        if (all->buckets && q.sum && !all->sum)
-            return arena_printf(s->arena,
-                                "the history has the histogram of metric %s, whose buckets give "
-                                "no mean; to simulate this one, audit a copy without that metric",
-                                all->of_latency->name);
-        if (all->buckets && !is_same_text(all->buckets, requests))
+        const char *spread = q.is_native ? requests : buckets_beside(s->arena, requests);
+        const bool is_beside = all->buckets && q.sum && !all->sum;
+
+        if (all->buckets && !is_same_text(all->buckets, is_beside ? spread : requests))
             return arena_printf(s->arena, "the past has one latency, that of metric %s",
                                 all->of_latency->name);
+        all->reads_latency[index] = true;
+        all->reads_sum_beside[index] = is_beside;
+        if (is_beside) {
+            all->sum_beside = selector_of(s->arena, spec, query, q.sum);
+            return NULL;
+        }
         all->sum = selector_of(s->arena, spec, query, q.sum);
         if (q.sum)
-            all->spread = q.is_native ? requests : buckets_beside(s->arena, requests);
+            all->spread = spread;
         all->buckets = requests;
         all->bucket_unit_ms = q.series_unit_ms;
         all->times_natively = q.is_native;
         all->own_buckets = own ? selector_of(s->arena, spec, own, of_own.all) : all->own_buckets;
         all->of_latency = all->of_latency ? all->of_latency : m;
-        all->reads_latency[index] = true;
         return NULL;
     }
     if (q.kind != QUERY_SUCCESS_RATE && q.kind != QUERY_ERROR_RATE)
@@ -258,7 +261,8 @@ struct primary_series series_narrowed(struct arena *arena, const struct primary_
                                       const char *matcher)
 {
     struct primary_series s = *series;
-    const char **selectors[] = {&s.all, &s.succeeded, &s.failed, &s.buckets, &s.sum, &s.spread};
+    const char **selectors[] = {&s.all, &s.succeeded, &s.failed,    &s.buckets,
+                                &s.sum, &s.spread,    &s.sum_beside};
 
     for (size_t i = 0; i < sizeof selectors / sizeof *selectors; i++) {
         const char *text = *selectors[i], *brace = text ? strrchr(text, '}') : NULL;

@@ -13,10 +13,12 @@ struct primary_series {
     const char *all, *succeeded, *failed; /* two of them, or none */
     const char *buckets;                  /* of a quantile; NAME_count of a mean */
     const char *sum, *spread;             /* of a mean: NAME_sum, and buckets that may not exist */
+    const char *sum_beside;               /* NAME_sum of a mean beside the quantile */
     double bucket_unit_ms;
     const struct metric_spec *of_errors, *of_latency; /* whose source is asked */
     /* By metric: does it read the counters, or the buckets? */
     bool reads_errors[POLICY_METRICS_MAX], reads_latency[POLICY_METRICS_MAX];
+    bool reads_sum_beside[POLICY_METRICS_MAX];
     const char *key; /* all selectors as one text; "" = there are none */
     bool counts_natively, times_natively; /* in native histograms */
 

@@ -25,27 +25,13 @@ static bool has_data(const struct history *h, uint32_t slot)
 
 /* ---- finding the periods ---- */
 
-static double total_ms(const struct history *h, uint32_t slot)
-{
-    double ms = 0;
-
-    for (uint32_t b = 0; b <= h->bound_count; b++) {
-        const uint32_t slower =
-            b < h->bound_count ? history_column(h, HISTORY_SLOWER + b)[slot] : 0;
-
-        ms += (history_column(h, HISTORY_TIMED + b)[slot] - slower) *
-              history_middle_ms(h->bounds_ms, h->bound_count, b);
-    }
-    return ms;
-}
-
 /* The bad requests of a slot; for a mean, the time that all its requests took. */
 static double value_of(const struct history *h, uint32_t slot, struct limit limit)
 {
     if (limit.ms <= 0)
         return history_column(h, HISTORY_FAILED)[slot];
     if (limit.is_mean)
-        return total_ms(h, slot);
+        return history_mean_ms(h, slot, slot + 1) * history_column(h, HISTORY_TIMED)[slot];
     return history_slower(h, slot, limit.ms) * history_column(h, HISTORY_TIMED)[slot];
 }
 
@@ -137,6 +123,21 @@ static void make_usual(struct history *h, uint32_t column, const bool *is_rare)
         }
 }
 
+static void make_means_usual(struct history *h, const bool *is_rare)
+{
+    const uint32_t *timed = history_column(h, HISTORY_TIMED);
+    double total_ms = 0, requests = 0;
+
+    for (uint32_t i = 0; i < h->count; i++)
+        if (has_data(h, i) && !is_rare[coarse_slot(h, i)]) {
+            total_ms += timed[i] * history_mean_ms(h, i, i + 1);
+            requests += timed[i];
+        }
+    for (uint32_t i = 0; requests > 0 && i < h->count; i++)
+        if (is_rare[coarse_slot(h, i)])
+            history_set_mean(h, i, total_ms / requests);
+}
+
 int usual_past_make(const struct history *h, const struct rare_periods *rare,
                     struct history *ret_history)
 {
@@ -148,6 +149,8 @@ int usual_past_make(const struct history *h, const struct rare_periods *rare,
     make_usual(&usual, HISTORY_FAILED, rare->is_rare);
     for (uint32_t b = 0; b < h->bound_count; b++)
         make_usual(&usual, HISTORY_SLOWER + b, rare->is_rare);
+    if (usual.has_means)
+        make_means_usual(&usual, rare->is_rare);
     *ret_history = usual;
     return 0;
 }

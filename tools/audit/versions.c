@@ -161,6 +161,8 @@ static void copy_slot(const struct history *from, uint32_t slot, struct history 
     for (uint32_t b = 0; b < to->bound_count; b++)
         history_column(to, HISTORY_SLOWER + b)[slot] =
             (uint32_t)(timed * history_slower(from, slot, to->bounds_ms[b]) + 0.5);
+    if (to->has_means)
+        history_set_mean(to, slot, history_mean_ms(from, slot, slot + 1));
 }
 
 /* The service's requests have not vanished if the target got them, or if the deploy was over. */

@@ -55,6 +55,13 @@ static const struct history *as_counted(struct whatif_setup *s, const struct his
     return whole;
 }
 
+static const char *why_not_listed(const struct history *h, double quantile)
+{
+    if (policy_is_mean(quantile) && h->bound_count > 0 && !h->has_means)
+        return "the history was fetched without the mean; `audit --prometheus URL --refresh` adds it";
+    return "the history lacks its series";
+}
+
 void whatif_use_history(struct whatif_setup *s, const struct history *h, const char *metrics)
 {
     const struct spec *spec = &s->source.canary.spec;
@@ -65,7 +72,7 @@ void whatif_use_history(struct whatif_setup *s, const struct history *h, const c
     whatif_choose_metrics(spec, &s->metrics, &o);
     for (uint32_t i = 0; *metrics && i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
         if (o.kinds[i] != POLICY_PASSES && !is_listed(names, spec->analysis.metrics[i].name))
-            whatif_leave_out(s, spec->analysis.metrics[i].name, "the history lacks its series");
+            whatif_leave_out(s, spec->analysis.metrics[i].name, why_not_listed(h, o.quantiles[i]));
     json_free(names);
     s->plan.model.history = as_counted(s, h, &o);
     s->plan.model.latency = h->bound_count > 0;
