@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/statuses.h"
 #include "sim/rng.h"
@@ -163,14 +164,14 @@ static bool is_asked_about(void *ctx, const cJSON *canary)
     return true;
 }
 
-static bool is_about_latency(const char *query)
+static enum query_kind kind_of(const char *query)
 {
     struct arena *arena = arena_new_small(0);
     const enum query_kind kind =
         query_meaning(arena ? promql_tree(arena, query, strlen(query)) : NULL).kind;
 
     arena_free(arena);
-    return kind == QUERY_QUANTILE || kind == QUERY_MEAN;
+    return kind;
 }
 
 /* Does a judge ask for a number of requests? The queries of named series do without increase(). */
@@ -185,13 +186,19 @@ static bool is_count(const char *query)
 static const char *metric_of(const struct stage *s, const char *query)
 {
     struct template_search t = {query, NULL};
+    enum query_kind kind;
 
     simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
     if (t.name)
         return t.name;
     if (strstr(query, REFUSED("")))
         return METRIC_REFUSAL_RATE;
-    return is_about_latency(query) ? "request-duration" : "request-success-rate";
+    kind = kind_of(query);
+    /* Some providers' request-duration is a mean too, but only named series do without rate(). */
+    if (kind == QUERY_MEAN && strstr(query, "last_over_time"))
+        return METRIC_MEAN_DURATION;
+    return kind == QUERY_QUANTILE || kind == QUERY_MEAN ? "request-duration"
+                                                        : "request-success-rate";
 }
 
 static bool has_config(const struct stage *s, const char *version)

@@ -8,6 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/least.h"
 #include "testbed/story/rules_parts.h"
 
@@ -146,7 +147,8 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct asked *
     const char *judge = judge_of(s, w, metric);
     const enum quality quality = quality_of_reading(s, w, metric, r);
     const bool is_enough = has_enough_requests(judge, r);
-    const bool warms_up = a->warm_up_checks > 0 && strcmp(r->metric, "request-duration") == 0;
+    const bool warms_up = a->warm_up_checks > 0 && (strcmp(r->metric, "request-duration") == 0 ||
+                                                    strcmp(r->metric, METRIC_MEAN_DURATION) == 0);
     const bool may_fail = r->kind == READING_NONE
                               ? !is_empty_by_chance(s, w, r)
                               : r->kind == READING_VALUE && quality != QUALITY_GOOD;

@@ -43,11 +43,13 @@ void draw_first_canary(struct draft *d)
                                 "coalmine.dev/series: http_seconds_count status=code");
     add_judge(d, "request-success-rate", gather, " disaster=50");
     add_judge(d, "request-duration", gather, "");
+    add_judge(d, "request-mean-duration", gather, "");
     add_judge(d, "request-4xx-rate", gather, "");
     draft_item(&d->analysis,
                "interval: 1m, threshold: 3, stepWeights: [%d, 50], metrics: ["
                "{name: request-success-rate, thresholdRange: {min: 99}}, "
                "{name: request-duration, thresholdRange: {max: 500}}, "
+               "{name: request-mean-duration, thresholdRange: {max: 200}}, "
                "{name: request-4xx-rate, thresholdRange: {max: 30}}]",
                FIRST_WEIGHT);
 }
@@ -111,7 +113,9 @@ static void secret_is_rotated(struct draft *d)
 static void pods_are_cold(struct draft *d)
 {
     draft_item(&d->metrics, "request-duration: {versions: {v2: 5000}}");
-    draft_happen(d, (d->release_s + 3 * d->interval_s) * 1000, "metrics: {request-duration: 100}");
+    draft_item(&d->metrics, "request-mean-duration: {versions: {v2: 2000}}");
+    draft_happen(d, (d->release_s + 3 * d->interval_s) * 1000,
+                 "metrics: {request-duration: 100, request-mean-duration: 100}");
 }
 
 static void night_falls(struct draft *d)
@@ -141,7 +145,8 @@ void draw_first_releases(struct draft *d)
 {
     static const char *const faults[] = {
         "request-success-rate: {versions: {v2: 10}}", "request-success-rate: {versions: {v2: 70}}",
-        "request-duration: {versions: {v2: 5000}}", "request-4xx-rate: {versions: {v2: 100}}"};
+        "request-duration: {versions: {v2: 5000}}", "request-mean-duration: {versions: {v2: 300}}",
+        "request-4xx-rate: {versions: {v2: 100}}"};
     static void (*const events[])(struct draft *) = {is_reverted,
                                                      is_paused,
                                                      is_replaced,
@@ -164,6 +169,6 @@ void draw_first_releases(struct draft *d)
     } else if (d->good && draft_chance(d, 80)) {
         is_cold = draw_mishap(d);
     }
-    if (is_cold || draft_chance(d, 30))
+    if (is_cold || draft_chance(d, 70))
         draft_item(&d->annotations, "coalmine.dev/warm-up: 1m");
 }

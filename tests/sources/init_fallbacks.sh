@@ -24,7 +24,6 @@ timer() { # APP RATE SECONDS: as Spring Boot exports it, with its probes
 probes=0.933 # four pods, each with two probes in 10 seconds and a scrape in 30
 {
     timer spring 5 0.108 && timer slowed 5 0.324 && timer seldom 0.02 0.108 && timer batches 5 'hour % 4 < 1 ? 0.4 : 0.1'
-    timer java 5 0.108 && counter java jvm_gc_pause_seconds_count 'action="minor"' 0.1
     counter django django_http_responses_total_by_status_total 'status="200"' "0.5 + $probes"
     counter django django_http_responses_total_by_status_view_total 'status="200",view="items"' 0.5
     counter django django_http_responses_total_by_status_view_total 'status="200",view="shop.views.health_check"' $probes
@@ -66,25 +65,20 @@ duration_of() { # APP: the verdict of Prometheus on its pods
 
 test_a_mean_stops_three_times_the_latency() {
     init 0 spring
-    says 'the mean must be at most 250 ms; stops a version that is 3 times as slow'
+    says 'the mean must be at most 220 ms; stops a version that is 3 times as slow'
     says 'management.metrics.distribution.percentiles-histogram.http.server.requests=true'
     equals "$(duration_of spring) $(duration_of slowed)" 'pass fail'
     # A median of 48 ms and a 99th percentile of 920 ms have that mean, and the spread that init assumes.
     sweeps '. <= 0.02' --rps 5 --error-rate 0.001 --latency 48,920
     sweeps '. >= 0.95' --rps 5 --error-rate 0 --latency 48,920 --slowdown 3
 }
-test_a_jvm_gets_a_warm_up() {
-    init 0 java
-    says 'coalmine.dev/warm-up: 1m  # new pods of a JVM'
+test_any_runtime_gets_a_warm_up() {
+    init 0 spring
+    says 'coalmine.dev/warm-up: 1m  #'
     exits 0 "$coalmine" check canary.yaml app.yaml --fail-on error
-    init 0 java --queries
+    init 0 spring --queries
     exits 0 "$coalmine" explain canary.yaml
     says 'these metrics block the step and fail no check: duration'
-    init 0 spring
-    does_not_say warm-up
-    sed -i 's/image: app,/& env: [{name: ASPNETCORE_URLS, value: x}],/' app.yaml
-    exits 0 "$coalmine" init app.yaml --prometheus "$address"
-    says 'new pods of .NET'
 }
 test_a_mean_of_few_requests_needs_more_room_and_says_the_price() {
     init 0 seldom

@@ -21,7 +21,7 @@ service() {
                 ago = (now - t) / 3600; hour = t % 86400 / 3600; weekend = (int(t / 86400) + 3) % 7 >= 5
                 refused = '"$4"'; slow = '"${5:-0}"'
                 printf "%s{namespace=\"shop\",pod=\"%s-5d4f8b7c9-x2k4p\",path=\"/items\"%s} %d %d\n", metric, name, label, n, t
-                n += step * ('"$3"') * (i == 1 ? 1 - refused : i == 2 ? refused : below[i] * (i <= 7 ? 1 - slow : 1))
+                n += step * ('"$3"') * (i == 1 ? 1 - refused : i == 2 ? refused : i == 12 ? below[i] + 1.7 * slow : below[i] * (i <= 7 ? 1 - slow : 1))
             }
         }
     }'
@@ -61,7 +61,8 @@ keeps_the_budget() {
 
 test_a_slow_tail_costs_no_release_and_three_times_the_latency_is_stopped() {
     init reports
-    says '95% must take at most 250 ms; stops a version that is 3 times as slow'
+    says '95% must take at most 250 ms, and the mean at most'
+    says 'stops a version that is 3 times as slow'
     keeps_the_budget
     says 'request-4xx-rate is not modelled'
     sweeps '.rollback.p >= 0.95' --history history.db --error-rate 0 --slowdown 3

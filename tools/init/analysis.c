@@ -111,7 +111,7 @@ struct latency {
     int percentile; /* 0 = the mean */
     double max_ms;
     double stopped; /* good releases, beside those that errors stop */
-    int slowdown;   /* the smallest that is stopped; 0 = none is known */
+    int slowdown;   /* the smallest that a percentile stops without a warm-up; 0 = none is known */
 };
 
 /* Probes are quick. What was measured has them too, but the new version may get more of them. */
@@ -125,54 +125,44 @@ static double users_as_measured(const struct app *app)
     return users > 0 ? forecast_users(app, &app->analysis, t->usual) * t->usual / users : 0;
 }
 
-static double stopped_by_mean(const struct app *app, double mean_ms, double max_ms)
+static double verdict_fails(const struct app *app, double mean_ms, double max_ms)
 {
-    const double requests = (double)forecast_requests(app, &app->analysis);
-
-    return forecast_stopped(app, &app->analysis, means_exceed(mean_ms, requests, max_ms));
+    return means_exceed(mean_ms, (double)forecast_requests(app, &app->analysis), max_ms);
 }
 
-static double stopped_if_slower(const struct app *app, const struct latency *l, int slowdown)
+static double stopped_if_slower(const struct app *app, const struct latency *l, int slowdown,
+                                bool is_excused)
 {
     const struct judging *j = &app->judging;
-    struct version slower = {.percentile = l->percentile};
+    const double users = users_as_measured(app);
+    struct version slower = {.percentile = l->percentile, .is_excused = is_excused};
 
     if (l->percentile == 0)
-        return stopped_by_mean(app, j->means.low_ms * users_as_measured(app) * slowdown, l->max_ms);
-    slower.slow = tail_slower_than(&j->tail, l->max_ms / slowdown) * users_as_measured(app);
+        return forecast_stopped_after_warm_up(
+            app, &app->analysis, verdict_fails(app, j->means.low_ms * users * slowdown, l->max_ms));
+    slower.slow = tail_slower_than(&j->tail, l->max_ms / slowdown) * users;
     return forecast_risk(app, &app->analysis, slower).least;
 }
 
-static int least_slowdown(const struct app *app, const struct latency *l)
+static int least_slowdown(const struct app *app, const struct latency *l, bool is_excused)
 {
     static const int slowdowns[] = {CATCH_SLOWDOWN, 4, 5, 7, 10, 20, 50};
 
     for (size_t i = 0; i < COUNT(slowdowns) && !traffic_may_lack_users(&app->judging.traffic); i++)
-        if (stopped_if_slower(app, l, slowdowns[i]) >= CAUGHT_LEAST)
+        if (l->max_ms > 0 && stopped_if_slower(app, l, slowdowns[i], is_excused) >= CAUGHT_LEAST)
             return slowdowns[i];
     return 0;
-}
-
-static struct latency mean_of(const struct app *app, double max_ms)
-{
-    const struct means *means = &app->judging.means;
-    struct latency l = {.max_ms = max_ms};
-
-    for (size_t i = 0; i < means->count; i++)
-        l.stopped += stopped_by_mean(app, means->slots_ms[i], max_ms) / (double)means->count;
-    l.slowdown = least_slowdown(app, &l);
-    return l;
 }
 
 static struct latency latency_of(const struct app *app, size_t percentile,
                                  const struct tail_bound *bound, double by_errors)
 {
     struct latency l = {.percentile = tail_percentiles[percentile], .max_ms = bound->ms};
-    const struct version healthy = {forecast_errors(app, 0), bound->slower, l.percentile};
+    const struct version healthy = {forecast_errors(app, 0), bound->slower, l.percentile, false};
 
     l.stopped =
         forecast_risk(app, &app->analysis, healthy).most - by_errors + bound->broken[percentile];
-    l.slowdown = least_slowdown(app, &l);
+    l.slowdown = least_slowdown(app, &l, false);
     return l;
 }
 
@@ -196,6 +186,8 @@ static bool try_bound(struct latency l, struct latency *best, double allowance)
     return l.stopped > allowance || l.slowdown == CATCH_SLOWDOWN;
 }
 
+/* Good releases come first, then the smallest slowdown, the highest percentile and the most room.
+ */
 static struct latency best_percentile(const struct app *app, double by_errors, double allowance)
 {
     const struct tail *tail = &app->judging.tail;
@@ -209,31 +201,78 @@ static struct latency best_percentile(const struct app *app, double by_errors, d
     return best;
 }
 
-static struct latency best_mean(const struct app *app, double allowance)
+/* Good releases that are lost in slow periods, or by the usual scatter of the requests. */
+static double stopped_by_mean(const struct app *app, double max_ms)
 {
-    double ms = means_bound_from(DURATION_ROOM * app->judging.means.high_ms);
-    struct latency best = {0};
+    const struct means *means = &app->judging.means;
+    double stopped = 0;
 
-    for (int i = 0; i < MEAN_BOUNDS_TRIED && try_bound(mean_of(app, ms), &best, allowance); i++)
-        ms = means_bound_from(ms + 1);
-    return best;
+    for (size_t i = 0; i < means->count; i++)
+        stopped +=
+            forecast_stopped(app, &app->analysis, verdict_fails(app, means->slots_ms[i], max_ms));
+    return stopped / (double)means->count;
 }
 
-/* Good releases come first, then the smallest slowdown, the highest percentile and the most room.
+/*
+ * Good releases that are lost to rare requests which are slow enough to fail a verdict alone. The
+ * buckets tell how many there are, and they cannot hold more time than the mean has.
  */
+static double stopped_by_one_request(const struct app *app, double max_ms)
+{
+    const struct judging *j = &app->judging;
+    const uint64_t requests = forecast_requests(app, &app->analysis);
+    const double enough_ms = (double)requests * (max_ms - j->means.high_ms);
+    const double most = j->means.high_ms / max_ms;
+    const double fails =
+        j->has_tail ? 1 - forecast_within(requests, 0, tail_seen_slower(&j->tail, enough_ms)) : 0;
+
+    return forecast_stopped(app, &app->analysis, fails < most ? fails : most);
+}
+
+/* The least bound that good releases can afford. */
+static struct latency best_mean(const struct app *app, double allowance)
+{
+    struct latency l = {.max_ms = means_least_bound(app->judging.means.high_ms)};
+
+    for (int i = 1;; i++) {
+        const double by_periods = stopped_by_mean(app, l.max_ms);
+        const double by_one = stopped_by_one_request(app, l.max_ms);
+
+        l.stopped = by_periods > by_one ? by_periods : by_one;
+        if (l.stopped <= allowance || i == MEAN_BOUNDS_TRIED)
+            return l;
+        l.max_ms = means_bound_from(l.max_ms + 1);
+    }
+}
+
+static int smaller_slowdown(int a, int b)
+{
+    return a == 0 || (b > 0 && b < a) ? b : a;
+}
+
 static void choose_latency(struct app *app)
 {
     struct judging *j = &app->judging;
-    const double by_errors = forecast_error_risk(app, &app->analysis, 0).most;
+    struct analysis *a = &app->analysis;
+    const double by_errors = forecast_error_risk(app, a, 0).most;
     const double left = STOPPED_MOST - by_errors;
     const double allowance = left > 0 && left < STOPPED_BY_LATENCY ? left : STOPPED_BY_LATENCY;
-    const struct latency best =
-        j->has_tail ? best_percentile(app, by_errors, allowance) : best_mean(app, allowance);
+    struct latency percentile = {0}, mean = {0};
 
-    j->requests.percentile = best.percentile;
-    j->duration_max_ms = best.max_ms;
-    app->analysis.slowdown = best.slowdown;
-    app->analysis.stopped_by_latency = best.stopped;
+    if (j->has_tail) {
+        percentile = best_percentile(app, by_errors, allowance);
+        j->requests.percentile = percentile.percentile;
+        j->duration_max_ms = percentile.max_ms;
+    }
+    if (j->means.count > 0)
+        mean = best_mean(app, allowance);
+    if (j->requests.is_mean)
+        j->duration_max_ms = mean.max_ms;
+    else
+        a->mean_max_ms = mean.max_ms;
+    a->slowdown =
+        smaller_slowdown(least_slowdown(app, &percentile, true), least_slowdown(app, &mean, true));
+    a->stopped_by_latency = percentile.stopped + mean.stopped;
 }
 
 /* ---- 4xx ---- */

@@ -14,11 +14,12 @@ struct analysis {
     int refused_max; /* percent of 4xx; 0 = they are not judged */
     int disaster;    /* so many times the allowed errors end a release at once; 0 = none do */
     ms_t max_wait_ms;
+    double mean_max_ms; /* of a metric beside the percentile; 0 = there is none */
     int slowdown; /* the smallest factor of the latency that is stopped; 0 = none is known */
     double stopped_by_latency; /* the share of the good releases */
 };
 
-/* Set app->analysis, and the percentile and its bound, once the metrics are known. */
+/* Set app->analysis, and the bound of request-duration, once the metrics are known. */
 void analysis_choose(struct app *app);
 /* Lines of the summary: the traffic, what the checks stop, and how long a release takes. */
 void analysis_add_summary(const struct app *app, struct strbuf *out);

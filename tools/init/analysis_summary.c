@@ -135,13 +135,15 @@ static void add_latency(const struct app *app, struct strbuf *out)
     else
         strbuf_addf(out, "  latency     %d%% must take at most %.0f ms",
                     requests_percentile(&j->requests), j->duration_max_ms);
+    if (app->analysis.mean_max_ms > 0)
+        strbuf_addf(out, ", and the mean at most %.0f ms", app->analysis.mean_max_ms);
+    strbuf_adds(out, app->analysis.mean_max_ms > 0 ? ";\n" INDENT : "; ");
     if (slowdown == CATCH_SLOWDOWN)
-        strbuf_addf(out, "; stops a version that is %d times as slow", slowdown);
+        strbuf_addf(out, "stops a version that is %d times as slow", slowdown);
     else if (slowdown > 0)
-        strbuf_addf(out, "; a version that is less than %d times as slow may get through",
-                    slowdown);
+        strbuf_addf(out, "a version that is less than %d times as slow may get through", slowdown);
     else
-        strbuf_adds(out, "; a version that is many times as slow may get through");
+        strbuf_adds(out, "a version that is many times as slow may get through");
     strbuf_addc(out, '\n');
     if (j->requests.is_mean)
         add_way_to_buckets(j, out);
@@ -257,6 +259,18 @@ static void add_duration(const struct app *app, struct strbuf *out)
                 app->wishes->in_place ? ", which is the timeout for deploy tools" : "");
 }
 
+static void add_warm_up(const struct app *app, struct strbuf *out)
+{
+    const ms_t ms = forecast_warm_up_ms(app, &app->analysis);
+    const int count = forecast_warm_ups(app, &app->analysis);
+
+    strbuf_addf(
+        out,
+        "  warm-up     slow answers do not count in the first %s%s, so a slow version is\n" INDENT
+        "stopped that much later; with cold pods, a release takes up to %s longer\n",
+        duration_text(ms).text, count > 1 ? " of each step" : "", duration_text(count * ms).text);
+}
+
 static void add_takes(const struct app *app, double rps, struct strbuf *out)
 {
     const ms_t ms = forecast_release_ms(app, &app->analysis, rps);
@@ -316,6 +330,8 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
     if (j->metrics != METRICS_NONE)
         add_blind_spots(app, out);
     add_duration(app, out);
+    if (j->metrics != METRICS_NONE && forecast_warm_up_checks(app, &app->analysis) > 0)
+        add_warm_up(app, out);
     if (gathers && j->traffic.has_nights)
         add_quiet_hours(app, out);
     if (gathers)

@@ -71,7 +71,6 @@ struct judging {
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
-    const char *runtime;         /* whose new pods are slow, as its series show; or NULL */
     const char *why_no_duration;  /* or NULL */
     const char *ns;               /* in which the series were found; or NULL */
     const char *breach;           /* how the running version breaks a bound right now; or NULL */

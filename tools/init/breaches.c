@@ -131,6 +131,9 @@ int breaches_ask(struct app *app, const char **reterr)
     j->breach = breach_of_errors(&t, app->analysis.success_min);
     if (j->breach == NULL)
         j->breach = breach_of_latency(&t, j->duration_max_ms);
+    t.requests.is_mean = true; /* for the metric beside the percentile */
+    if (j->breach == NULL)
+        j->breach = breach_of_latency(&t, app->analysis.mean_max_ms);
     if (j->breach == NULL)
         j->breach = breach_of_refusals(&t, app->analysis.refused_max);
     if (t.search.error == NULL)

@@ -13,7 +13,6 @@
 #include "engine/duration.h"
 #include "tools/init/probes.h"
 #include "tools/init/series_words.h"
-#include "tools/init/runtimes.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define DIGITS "0123456789"
@@ -288,7 +287,6 @@ static void meet_name(struct search *s, struct names *names, const struct pod_la
     }
     s->ns = s->ns ? s->ns : ns;
     s->saw_pods = s->saw_pods || (name && !is_about_any_pod(name));
-    s->runtime = s->runtime ? s->runtime : runtime_of_series(name);
     s->saw_target_info = s->saw_target_info || text_is(name, "target_info");
     if (text_is(name, "up") && s->up == NULL)
         s->up = prometheus_selector(arena, name, "", matchers_of_pods(s->app, labels->pod, label));

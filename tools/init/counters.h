@@ -16,7 +16,6 @@ struct search {
     struct search_gaps gaps;
     const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
-    const char *runtime;   /* of its pods, see runtime_of_series(); or NULL */
     const char *up;        /* the selector of its pods' series `up`; or NULL */
     bool saw_namesakes; /* such pods run in several namespaces, and nobody has said which counts */
 };

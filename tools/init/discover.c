@@ -66,7 +66,15 @@ static int success_min(double success)
     return allowed >= 99 || allowed < 50 ? 99 : (int)allowed;
 }
 
-/* Where the buckets end too early for a percentile, the mean is judged. */
+static void try_mean(struct search *s, const struct requests *trial, struct judging *j)
+{
+    double mean_ms;
+
+    if (search_value(s, requests_mean_query(trial, s->app->all->arena), j->past, &mean_ms))
+        means_ask(s, trial, mean_ms, &j->means);
+}
+
+/* Where the buckets end too early for a percentile, only the mean is judged. */
 static void try_duration(struct search *s, struct requests trial, struct judging *j)
 {
     struct arena *arena = s->app->all->arena;
@@ -86,17 +94,22 @@ static void try_duration(struct search *s, struct requests trial, struct judging
         !trial.is_mean &&
         search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms) &&
         tail_ask(s, &trial, &j->tail);
-    if (j->has_tail)
+    if (j->has_tail) {
+        try_mean(s, &trial, j);
         return;
+    }
     j->buckets_end_early = !trial.is_mean;
     j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
-    if (!search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms))
+    if (!search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
         j->why_no_duration =
             arena_printf(arena, "%s has no value for these requests", trial.duration);
-    else if (trial.is_mean)
+    } else if (trial.is_mean) {
         means_ask(s, &trial, j->duration_ms, &j->means);
-    else
-        j->duration_max_ms = means_bound_from(2 * j->duration_ms);
+    } else {
+        j->duration_max_ms = means_bound_from(
+            2 * j->duration_ms > DURATION_MIN_MS ? 2 * j->duration_ms : DURATION_MIN_MS);
+        try_mean(s, &trial, j);
+    }
 }
 
 static bool ask_success(struct search *s, const struct requests *r, const char *window,
@@ -372,7 +385,6 @@ static void search(struct search *s, struct judging *j)
     struct counters own;
 
     counters_find(s, &own);
-    j->runtime = s->runtime;
     for (size_t i = 0; i < sizeof pasts / sizeof *pasts; i++)
         try_candidates(s, &own, &pasts[i], j);
     /* Some providers have built-in metrics that cannot be tried before the Canary exists. */

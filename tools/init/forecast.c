@@ -1,13 +1,18 @@
 #include "tools/init/forecast.h"
 
+#include <assert.h>
+#include <string.h>
+
 #include "adapters/metrics/query_window.h"
 #include "sim/stat.h"
 
 #define ERRORS_LEAST 0.001 /* an hour without errors does not prove that there are none */
+#define WARM_UP_INTERVAL_MAX_MS (2 * MINUTE_MS)
 
 enum {
     THRESHOLD = 3,
     ITERATIONS = 5,
+    EXCUSED_MOST = 6,       /* checks of a minute, with a window of five */
     REQUESTS_MOST = 2000,   /* with more in one verdict, chance hardly matters */
     REQUESTS_OF_LOAD = 100, /* assumed where checks do not wait for users */
 };
@@ -106,13 +111,38 @@ ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double
     return (ms_t)(ticks + 0.5) * interval_ms(app);
 }
 
+/* Where checks are minutes apart, a cold start is only a small part of each. */
+int forecast_warm_up_checks(const struct app *app, const struct analysis *a)
+{
+    const ms_t interval = interval_ms(app);
+
+    if (app->judging.duration_max_ms <= 0 || interval > WARM_UP_INTERVAL_MAX_MS)
+        return 0;
+    return (int)((WARM_UP_MS + (a->gather > 0 ? interval : query_span_ms(app->judging.window)) +
+                  interval - 1) /
+                 interval);
+}
+
+int forecast_warm_ups(const struct app *app, const struct analysis *a)
+{
+    const bool starts_pods = app->by_pods || app->wishes->in_place || app->autoscaler;
+
+    return app_has_steps(app) && starts_pods ? (int)(app->step_count - a->first_step) : 1;
+}
+
+ms_t forecast_warm_up_ms(const struct app *app, const struct analysis *a)
+{
+    return forecast_warm_up_checks(app, a) * interval_ms(app);
+}
+
 ms_t forecast_longest_ms(const struct app *app, const struct analysis *a)
 {
     const ms_t check_ms = app->judging.metrics != METRICS_NONE ? DEADLINE_MS : interval_ms(app);
     const ms_t verdict_ms = a->gather > 0 ? a->max_wait_ms : check_ms;
 
     return (ms_t)(passes_of(app, a) + THRESHOLD - 1) * verdict_ms + 2 * DEADLINE_MS +
-           ticks_beside_checks(app) * interval_ms(app);
+           ticks_beside_checks(app) * interval_ms(app) +
+           forecast_warm_ups(app, a) * forecast_warm_up_ms(app, a);
 }
 
 /* ---- chances ---- */
@@ -120,6 +150,42 @@ ms_t forecast_longest_ms(const struct app *app, const struct analysis *a)
 double forecast_stopped(const struct app *app, const struct analysis *a, double fails)
 {
     return 1 - stat_binomial_cdf(THRESHOLD - 1, passes_of(app, a) + THRESHOLD - 1, fails);
+}
+
+/*
+ * A verdict that fails in a warm-up costs nothing, so a slow version gets more tries. A check of a
+ * quiet service may end without a verdict, which uses up the warm-up too.
+ */
+double forecast_stopped_after_warm_up(const struct app *app, const struct analysis *a, double fails)
+{
+    const int excused = forecast_warm_up_checks(app, a);
+    /* From the next pass on, by the failed checks and by the checks that are still excused. */
+    double next[THRESHOLD + 1][EXCUSED_MOST + 1] = {{0}};
+    double now[THRESHOLD + 1][EXCUSED_MOST + 1] = {{0}};
+
+    assert(excused <= EXCUSED_MOST);
+    for (size_t n = passes_of(app, a); n-- > 0;) {
+        const bool warms_up_again = (int)n + 1 < forecast_warm_ups(app, a);
+        const double requests =
+            a->gather > 0 ? per_check(app, a, n, app->judging.traffic.usual) : 0;
+        const double decides = requests < a->gather ? requests / a->gather : 1;
+
+        now[THRESHOLD][0] = 1;
+        for (int failed = THRESHOLD - 1; failed >= 0; failed--) {
+            const double *passed = next[failed];
+
+            now[failed][0] =
+                fails * now[failed + 1][0] + (1 - fails) * passed[warms_up_again ? excused : 0];
+            for (int left = 1; left <= excused; left++) {
+                const double passes = decides * (1 - fails);
+
+                now[failed][left] = passes * passed[warms_up_again ? excused : left - 1] +
+                                    (1 - passes) * now[failed][left - 1];
+            }
+        }
+        memcpy(next, now, sizeof next);
+    }
+    return next[0][excused];
 }
 
 double forecast_within(uint64_t requests, int percent, double bad)
@@ -162,7 +228,8 @@ struct risk forecast_risk(const struct app *app, const struct analysis *a, struc
     for (uint64_t n = forecast_requests(app, a); n <= most; n += 1 + n / 200) {
         const double passes = forecast_within(n, 100 - a->success_min, v.errors) *
                               forecast_within(n, 100 - v.percentile, v.slow);
-        const double stopped = forecast_stopped(app, a, 1 - passes);
+        const double stopped = v.is_excused ? forecast_stopped_after_warm_up(app, a, 1 - passes)
+                                            : forecast_stopped(app, a, 1 - passes);
 
         risk.least = stopped < risk.least ? stopped : risk.least;
         risk.most = stopped > risk.most ? stopped : risk.most;

@@ -8,6 +8,8 @@
 #define HOUR_MS (60 * MINUTE_MS)
 #define DEADLINE_MS (10 * MINUTE_MS) /* the default of progressDeadlineSeconds */
 
+#define WARM_UP_MS MINUTE_MS
+
 /* The default budget of `audit`, and the slowdown that should be stopped as often as its errors. */
 #define STOPPED_MOST 0.02
 #define CATCH_ERRORS 0.05
@@ -19,11 +21,23 @@ bool app_has_steps(const struct app *app);
 /* At so many requests a second: the wait for the first verdict, and a whole healthy release. */
 ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
 ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps);
-/* Each verdict and both waits for pods end just before their limits, and two checks fail. */
+/* The checks that one warm-up excuses; 0 = the Canary has no warm-up. */
+int forecast_warm_up_checks(const struct app *app, const struct analysis *a);
+/* How often a release warms up: once, or at each step that starts new pods. */
+int forecast_warm_ups(const struct app *app, const struct analysis *a);
+/* The time that one warm-up can hold a step. */
+ms_t forecast_warm_up_ms(const struct app *app, const struct analysis *a);
+/*
+ * Each warm-up is used up, each verdict and both waits for pods end just before their limits, and
+ * two checks fail.
+ */
 ms_t forecast_longest_ms(const struct app *app, const struct analysis *a);
 
 /* The chance of a rollback, if each verdict fails with this chance. */
 double forecast_stopped(const struct app *app, const struct analysis *a, double fails);
+/* The same for verdicts on latency, which the warm-up excuses. */
+double forecast_stopped_after_warm_up(const struct app *app, const struct analysis *a,
+                                      double fails);
 /* The chance that at most `percent` of so many requests are bad, if each is with chance `bad`. */
 double forecast_within(uint64_t requests, int percent, double bad);
 /* The share of a first verdict's requests that come from users. The others may be probes. */
@@ -35,6 +49,7 @@ uint64_t forecast_requests(const struct app *app, const struct analysis *a);
 struct version {
     double errors, slow;
     int percentile;
+    bool is_excused; /* by the warm-up; only for a version without errors */
 };
 /* The share of errors of a version that has so many more than today's. */
 double forecast_errors(const struct app *app, double more_errors);

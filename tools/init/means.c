@@ -11,6 +11,7 @@
  * twice their mean, as it is if the 99th percentile is about 19 times the median.
  */
 #define SPREAD 2.0
+#define MARGIN_MS 10.0 /* quick services differ by some milliseconds from pod to pod */
 #define RARE_BOUNDS 32 /* up to a hundred times the first */
 
 /* The mean of so many requests is taken as log-normal. This is the deviation of its logarithm. */
@@ -28,14 +29,23 @@ double means_exceed(double mean_ms, double requests, double bound_ms)
     return real_normal_cdf(real_log(mean_ms / bound_ms) / deviation - deviation / 2);
 }
 
-static void ask_slots(struct search *s, const struct requests *r, const char *suffix,
-                      double *ret_values)
+/* `part` is "sum" or "count". */
+static const char *slots_query(struct arena *arena, const struct requests *r, const char *part)
 {
-    const struct metric_range range = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
-    struct arena *arena = s->app->all->arena, *scratch = arena_new(0);
+    const char *suffix = r->duration_is_native ? "" : arena_printf(arena, "_%s", part);
     const char *query =
         arena_printf(arena, "sum(increase(%s[{{ interval }}]))",
                      prometheus_selector(arena, r->duration, suffix, r->duration_matchers));
+
+    return r->duration_is_native ? arena_printf(arena, "histogram_%s(%s)", part, query) : query;
+}
+
+static void ask_slots(struct search *s, const struct requests *r, const char *part,
+                      double *ret_values)
+{
+    const struct metric_range range = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
+    struct arena *scratch = arena_new(0);
+    const char *query = slots_query(s->app->all->arena, r, part);
 
     /* If the days are too much for the server, today's mean must do. */
     prometheus_values(cJSON_GetArrayItem(search_try_range(s, scratch, query, &range), 0), &range,
@@ -46,7 +56,7 @@ static void ask_slots(struct search *s, const struct requests *r, const char *su
 /* Returns whether any slot is rare. */
 static bool find_rare(struct search *s, const double *slots_ms, double usual_ms, bool *is_rare)
 {
-    double bound_ms = means_bound_from(DURATION_ROOM * usual_ms);
+    double bound_ms = means_least_bound(usual_ms);
 
     for (int i = 0; i < RARE_BOUNDS; i++) {
         recurrence_mark_rare(&(struct slot_series){RECENT_SLOTS, slots_ms, NULL}, bound_ms,
@@ -57,6 +67,12 @@ static bool find_rare(struct search *s, const double *slots_ms, double usual_ms,
     return rare_periods_exist(&(struct rare_periods){.count = RECENT_SLOTS, .is_rare = is_rare});
 }
 
+/* A rare period begins and ends within a slot, which may then be just below the bound. */
+static bool touches_rare(const bool *is_rare, size_t i)
+{
+    return is_rare[i] || (i > 0 && is_rare[i - 1]) || (i + 1 < RECENT_SLOTS && is_rare[i + 1]);
+}
+
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means)
 {
@@ -65,8 +81,8 @@ void means_ask(struct search *s, const struct requests *trial, double today_ms,
     struct means *m = ret_means;
     size_t known = 0;
 
-    ask_slots(s, trial, "_sum", sums);
-    ask_slots(s, trial, "_count", counts);
+    ask_slots(s, trial, "sum", sums);
+    ask_slots(s, trial, "count", counts);
     for (size_t i = 0; i < RECENT_SLOTS; i++) {
         m->slots_ms[i] = -1;
         if (counts[i] <= 0 || sums[i] < 0)
@@ -80,7 +96,7 @@ void means_ask(struct search *s, const struct requests *trial, double today_ms,
         today_ms = usual_ms; /* today's mean may include a rare period */
     m->count = 0;
     for (size_t i = 0; i < RECENT_SLOTS; i++)
-        if (m->slots_ms[i] >= 0 && !is_rare[i])
+        if (m->slots_ms[i] >= 0 && !touches_rare(is_rare, i))
             m->slots_ms[m->count++] = m->slots_ms[i];
     if (m->count == 0)
         m->slots_ms[m->count++] = today_ms;
@@ -94,7 +110,7 @@ double means_bound_from(double ms)
 {
     static const double tenths[] = {10, 12, 15, 18, 20, 22, 25, 30, 35, 40, 45, 50, 60, 70, 80, 90};
     const size_t count = sizeof tenths / sizeof *tenths;
-    double unit = DURATION_MIN_MS / 10;
+    double unit = 1;
     size_t i = 0;
 
     while (tenths[i] * unit < ms) {
@@ -102,4 +118,11 @@ double means_bound_from(double ms)
         unit *= i == 0 ? 10 : 1;
     }
     return tenths[i] * unit;
+}
+
+/* Rates are not exact, and a mean of 50 ms should get 100, not 120. */
+double means_least_bound(double usual_ms)
+{
+    return means_bound_from((usual_ms + (usual_ms > MARGIN_MS ? usual_ms : MARGIN_MS)) *
+                            (1 - 1e-6));
 }

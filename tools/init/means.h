@@ -1,4 +1,4 @@
-/* tools/init/means.h — the latency of a service that exports only a sum and a count. */
+/* tools/init/means.h — the mean latency of a service, from a sum and a count. */
 #ifndef COALMINE_INIT_MEANS_H
 #define COALMINE_INIT_MEANS_H
 
@@ -19,7 +19,9 @@ void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means);
 /* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
 double means_exceed(double mean_ms, double requests, double bound_ms);
-/* The first round bound from `ms` on: 100, 120, 150, 180, 200, and so on. */
+/* The first round bound from `ms` on: 10, 12, 15, 18, 20, and so on. */
 double means_bound_from(double ms);
+/* The first round bound from twice the usual mean on, and at least 10 ms above it. */
+double means_least_bound(double usual_ms);
 
 #endif

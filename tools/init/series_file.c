@@ -198,38 +198,51 @@ static double whole_ms(const struct requests *r, double value)
     return ms < 1 ? 1 : ms;
 }
 
+static bool ask_mean(struct search *s, const struct requests *r, double *ret_mean)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *matchers = duration_matchers_of(r);
+    const char *query =
+        r->duration_is_native
+            ? arena_printf(arena, "histogram_sum(%s) / histogram_count(%s)",
+                           rate_of(s->app, r->duration, "", matchers),
+                           rate_of(s->app, r->duration, "", matchers))
+            : arena_printf(arena, "%s / %s", rate_of(s->app, r->duration, "_sum", matchers),
+                           rate_of(s->app, r->duration, "_count", matchers));
+
+    return ask(s, query, ret_mean);
+}
+
 static bool write_percentiles(struct search *s, const struct requests *r, const char *suffix,
                               struct strbuf *out)
 {
     static const int percents[] = {50, 90, 95, 99};
     struct arena *arena = s->app->all->arena;
     const char *rate = rate_of(s->app, r->duration, suffix, duration_matchers_of(r));
-    double values[4];
+    double values[4], mean;
 
     for (size_t i = 0; i < 4; i++)
         if (!ask(s, arena_printf(arena, "histogram_quantile(0.%d, %s)", percents[i], rate),
                  &values[i]))
             return false;
-    strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p95: %.0fms, p99: %.0fms}\n",
+    strbuf_addf(out, "  latency: {p50: %.0fms, p90: %.0fms, p95: %.0fms, p99: %.0fms",
                 whole_ms(r, values[0]), whole_ms(r, values[1]), whole_ms(r, values[2]),
                 whole_ms(r, values[3]));
+    if (ask_mean(s, r, &mean))
+        strbuf_addf(out, ", mean: %.*fms", whole_ms(r, mean) < 10, whole_ms(r, mean));
+    strbuf_adds(out, "}\n");
     return true;
 }
 
 static void write_latency(struct search *s, const struct requests *r, struct strbuf *out)
 {
-    struct arena *arena = s->app->all->arena;
-    const char *matchers = duration_matchers_of(r);
     double mean;
 
     /* init takes the mean where the buckets end too early to tell a percentile. */
     if (!r->duration || (!r->is_mean && (write_percentiles(s, r, "_bucket", out) ||
                                          write_percentiles(s, r, "", out))))
         return;
-    if (ask(s,
-            arena_printf(arena, "%s / %s", rate_of(s->app, r->duration, "_sum", matchers),
-                         rate_of(s->app, r->duration, "_count", matchers)),
-            &mean))
+    if (ask_mean(s, r, &mean))
         strbuf_addf(out, "  latency: {p50: %.0fms, p100: %.0fms} # only the mean is known\n",
                     whole_ms(r, mean), whole_ms(r, 2 * mean));
 }

@@ -101,6 +101,14 @@ static double share_slower(const struct bucket *b, const struct bucket *all, siz
     return slow / requests;
 }
 
+static bool is_exceeded(const struct bucket *b, const struct bucket *all)
+{
+    for (size_t i = 0; i < SLOTS; i++)
+        if (has_requests(b, all, i) && slow_in(b, all, i) >= 0.5)
+            return true;
+    return false;
+}
+
 static double share_broken(const struct bucket *b, const struct bucket *all, int percentile)
 {
     int slots = 0, broken = 0;
@@ -162,6 +170,7 @@ static void measure(struct tail *t, const struct bucket *buckets, const struct b
         bound->ms = b->ms;
         bound->slower = share_slower(b, all, 0, 3 * share_slower(b, all, 0, 1));
         bound->slower_lately = share_slower(b, all, first_recent_slot(all), 1);
+        bound->is_exceeded = is_exceeded(b, all);
         for (size_t p = 0; p < TAIL_PERCENTILES; p++)
             bound->broken[p] = share_broken(b, all, tail_percentiles[p]);
     }
@@ -230,4 +239,13 @@ double tail_slower_than(const struct tail *t, double ms)
     fall = high->slower > low->slower / 100 ? high->slower / low->slower : 0.01;
     return low->slower *
            real_exp(real_log(fall) * real_log(ms / low->ms) / real_log(high->ms / low->ms));
+}
+
+double tail_seen_slower(const struct tail *t, double ms)
+{
+    size_t i = t->count;
+
+    while (i > 0 && t->bounds[i - 1].ms > ms)
+        i--;
+    return i > 0 && t->bounds[i - 1].is_exceeded ? t->bounds[i - 1].slower : 0;
 }

@@ -10,7 +10,7 @@
 struct requests;
 struct search;
 
-#define DURATION_MIN_MS 100.0 /* a lower bound would fail on a pod that is still warming up */
+#define DURATION_MIN_MS 100.0 /* of a percentile, which a few requests to a cold pod can break */
 #define DURATION_ROOM 1.5     /* a version may be this much slower, and still pass */
 
 enum { TAIL_PERCENTILES = 3 };
@@ -23,6 +23,7 @@ struct tail {
         double ms;
         double slower;        /* the share of the requests, in ordinary minutes of the last days */
         double slower_lately; /* in the last hour, or in as many hours as bring enough requests */
+        bool is_exceeded;     /* by any request of those days; if not, both shares are guesses */
         /* The share of the time in which each percentile was above it, and not by chance. */
         double broken[TAIL_PERCENTILES];
     } bounds[HISTORY_BOUNDS_MAX]; /* the finite ones, growing */
@@ -35,5 +36,7 @@ bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_t
 bool tail_has_room(const struct tail *t, size_t bound, int percentile);
 /* A low estimate of the share of requests that take longer than this. */
 double tail_slower_than(const struct tail *t, double ms);
+/* A high one, by the last bound up to this. It is 0 if no such request was seen. */
+double tail_seen_slower(const struct tail *t, double ms);
 
 #endif

@@ -2,19 +2,18 @@
 #include "tools/init/app.h"
 
 #include "adapters/manifest/annotations.h"
+#include "adapters/metrics/builtin.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/duration.h"
+#include "tools/init/forecast.h"
 #include "tools/init/metadata.h"
 #include "tools/init/monitors.h"
 #include "tools/init/series_words.h"
-#include "tools/init/runtimes.h"
 
-#define WARM_UP_INTERVAL_MAX_MS 120000
-
-enum { QUERIES_MAX = 3, WORDS_WIDTH = 94 };
+enum { QUERIES_MAX = 4, WORDS_WIDTH = 94 };
 
 /* A port is a number or a name, so digits stay without quotes. */
 static void add_port(struct strbuf *out, const char *key, const char *port)
@@ -203,6 +202,13 @@ static const char *duration_bound(const struct app *app)
                         j->tried ? "" : "; raise it above your usual latency");
 }
 
+static const char *mean_bound(const struct app *app)
+{
+    return arena_printf(app->all->arena, "{max: %.0f}  # milliseconds; usually %.*f",
+                        app->analysis.mean_max_ms, app->judging.means.high_ms < 10,
+                        app->judging.means.high_ms);
+}
+
 static const char *refusal_bound(const struct app *app)
 {
     return arena_printf(app->all->arena,
@@ -235,6 +241,10 @@ static size_t query_metrics(const struct app *app, struct query_metric ret_metri
                        : arena_printf(arena, "The %dth percentile of the requests' duration.",
                                       requests_percentile(r)),
             duration_bound(app), requests_duration_query(r, arena)};
+    if (app->analysis.mean_max_ms > 0)
+        ret_metrics[count++] =
+            (struct query_metric){"mean-duration", "The mean duration of the requests.",
+                                  mean_bound(app), requests_mean_query(r, arena)};
     if (app->analysis.refused_max > 0)
         ret_metrics[count++] =
             (struct query_metric){"4xx-rate", "The percentage of requests that get a 4xx.",
@@ -287,6 +297,10 @@ static void add_built_in_metrics(const struct app *app, struct strbuf *out)
     if (app->judging.duration_max_ms > 0) {
         strbuf_adds(out, "      - name: request-duration\n");
         add_bound(app, out, duration_bound(app));
+    }
+    if (app->analysis.mean_max_ms > 0) {
+        strbuf_adds(out, "      - name: " METRIC_MEAN_DURATION "\n");
+        add_bound(app, out, mean_bound(app));
     }
     if (app->analysis.refused_max > 0) {
         strbuf_adds(out, "      - name: " METRIC_REFUSAL_RATE "\n");
@@ -418,16 +432,15 @@ static void add_series(const char *words, struct strbuf *out)
     strbuf_addc(out, '\n');
 }
 
-/* Where checks are minutes apart, a cold start is only a small part of each. */
+/* The history has only warm pods, and any runtime may begin with an empty cache. */
 static void add_warm_up(const struct app *app, struct strbuf *out)
 {
-    const char *runtime = runtime_of_app(app);
+    const bool own = writes_queries(app);
 
-    if (runtime && app->judging.duration_max_ms > 0 &&
-        query_span_ms(app->judging.interval) <= WARM_UP_INTERVAL_MAX_MS)
-        strbuf_addf(out,
-                    "    coalmine.dev/warm-up: 1m%s  # new pods of %s may be slow for this long\n",
-                    writes_queries(app) ? ", duration" : "", runtime);
+    if (forecast_warm_up_checks(app, &app->analysis) > 0)
+        strbuf_addf(out, "    coalmine.dev/warm-up: %s%s%s  # new pods may be slow for this long\n",
+                    duration_text(WARM_UP_MS).text, own ? ", duration" : "",
+                    own && app->analysis.mean_max_ms > 0 ? ", mean-duration" : "");
 }
 
 static void explain_judges(const struct analysis *a, bool has_success_rate, struct strbuf *out)
@@ -462,6 +475,8 @@ static void add_judging(const struct app *app, struct strbuf *out)
         add_judge(app, "success-rate", success_words(app), out);
     if (j->duration_max_ms > 0)
         add_judge(app, "duration", "", out);
+    if (app->analysis.mean_max_ms > 0)
+        add_judge(app, "mean-duration", "", out);
     if (app->analysis.refused_max > 0)
         add_judge(app, "4xx-rate", own ? " if-primary-fails=pass" : "", out);
     if (own)

@@ -11,12 +11,12 @@ edits=(
     'no by (le)@s/ by \(le\)//'
     'a misspelt status label@s/(!~"(5\.\.|[0-9|]*Unknown)|=~"\[1-4)/x\1/'
     'a misspelt label for the workload@s/(pod[a-z_]*|workload)(=~?"\{\{ target)/\1x\2/; s/canary!=/canery!=/'
-    'a misspelt series@s/(_total|_count|_requests)\{/x\1{/'
+    'a misspelt series@/grpc_server_handling/!s/(_total|_count|_requests)\{/x\1{/'
 )
 
 # try_edits CANARY SERIES FOLDER: the unedited Canary passes three tests, and each edit fails one. Sets $applied to the number of edits.
 try_edits() {
-    local folder=$3 edit errors program=${coalmine:?}
+    local folder=$3 edit errors mean='' program=${coalmine:?}
     mkdir -p "$folder/tests"
     cp "$2" "$folder/series.yaml"
     scenario() { # NAME V2 PHASE
@@ -33,7 +33,9 @@ END
     # So few errors that the primary's requests would hide them.
     errors=$(sed -nE 's/.*min: ([0-9.]+).*/\1/p' "$1" | awk 'NR == 1 { print (100 - $1) * 1.15 }')
     scenario errors "errors: $errors%" Failed
-    scenario slow-tail 'latency: {p50: 5ms, p70: 20ms, p99: 60s}' Failed
+    # A second metric for the mean would hide each edit of the percentile.
+    ! grep -q 'name: mean-duration' "$1" || mean=', mean: 8ms'
+    scenario slow-tail "latency: {p50: 5ms, p70: 20ms, p99: 60s$mean}" Failed
     cp "$1" "$folder/canary.yaml"
     "$program" test "$folder/tests" >"$folder/out" 2>&1 || fail "$1, unedited: $(cat "$folder/out")"
     applied=0
