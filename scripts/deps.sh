@@ -63,6 +63,7 @@ cluster  nginx                 nginx
 cluster  openssl               openssl
 cluster  procps                pgrep
 cluster  prometheus            prometheus
+cluster  python3               python3
 cluster  unzip                 unzip
 cluster  util-linux            flock
 cluster  wrk                   wrk
