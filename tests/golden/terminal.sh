@@ -64,7 +64,7 @@ test_json_is_not_wrapped() {
 test_the_first_line_of_a_timeline_is_not_a_row() {
     sed 's/^title: .*/title: a release whose name is so long that it cannot stand in a single line of the terminal/' "$good" >long.yaml
     in_terminal simulate long.yaml
-    equals "$(sed -n 2p screen)" '  the terminal'
+    equals "$(sed -n 2p screen)" '  terminal'
 }
 
 test_a_pipe_gets_no_progress() {

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/terminal.h"
 #include "tools/check/blind.h"
 #include "tools/cli/verbs.h"
 #include "tools/whatif/args.h"
@@ -161,8 +160,8 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     write_answer(out, s, t);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-    strbuf_addf(out, "\n  %-40s %-8s %7s %16s%s\n", "bad release", "required", "stopped",
-                "failed requests", terminal_width(stdout, 100) <= 80 ? "" : "  name");
+    strbuf_addf(out, "\n  %-40s %-8s %7s %16s  name\n", "bad release", "required", "stopped",
+                "failed requests");
     for (int i = 0; i < ROW_KINDS; i++)
         strbuf_adds(out, strbuf_str(&t->rows[i]));
     strbuf_addf(
