@@ -19,7 +19,6 @@
 /* A page is held as text and as a tree, where each value takes about 80 bytes. */
 #define PAGE_BYTES_MAX (4u << 20)
 #define PAGE_VALUES_MAX 200000
-#define TOO_LARGE "the server's answer is too large"
 #define ACCEPT_METADATA                                                                            \
     "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json"
 #define ACCEPT_METADATA_LIST                                                                       \
@@ -61,6 +60,7 @@ struct api_call {
     bool writes;
     bool dry_run;
     bool is_divisible; /* a page of a list, which can be asked for in smaller parts */
+    bool was_too_large; /* set by the answer: a smaller page may fit */
 };
 
 static const char *const verb_names[KUBE_VERB_COUNT] = {"get",    "list",  "watch", "create",
@@ -448,16 +448,17 @@ static bool has_too_many_values(const struct http_response *resp)
     return count > PAGE_VALUES_MAX;
 }
 
-static int parse_object(const struct api_call *call, const struct http_response *resp,
-                        cJSON **ret_object, struct kube_error *reterr)
+static int parse_object(struct api_call *call, const struct http_response *resp, cJSON **ret_object,
+                        struct kube_error *reterr)
 {
     bool changed, too_large = resp->truncated || (call->is_divisible && has_too_many_values(resp));
     /* One odd object must not make a list unreadable, and with it all others. */
     cJSON *object = too_large ? NULL : json_parse_tolerant(resp->body, resp->body_len, &changed);
     const char *wrong = NULL;
 
+    call->was_too_large = too_large;
     if (too_large)
-        wrong = TOO_LARGE;
+        wrong = "the server's answer is too large";
     else if (!cJSON_IsObject(object))
         wrong = "the server's answer is not a JSON object";
     else if (!answers(call, json_str_or(object, "kind", "")))
@@ -626,7 +627,7 @@ static int list_page(struct kube_client *c, const struct resource *r, const char
 
         list_path(&path, r, ns, o, continue_token);
         code = run(c, &call, &path, ret_page, reterr);
-        if (code == 0 || o->page_size == 1 || strcmp(reterr->message, TOO_LARGE) != 0)
+        if (code == 0 || o->page_size == 1 || !call.was_too_large)
             break;
     }
     if (code != -ECANCELED)

@@ -291,22 +291,16 @@ static void check_struct(struct checker *c, const struct answer_json *v, const s
     }
 }
 
-/* A custom reader: its "json: " errors are placed by the outer reader. */
+/* Any error of a custom reader ends the decoding, also a wrong type. */
 static void check_custom(struct checker *c, const struct answer_json *v, const struct go_type *s)
 {
-    static const char prefix[] = "json: cannot unmarshal ", middle[] = " into Go value of type ";
-    const char *what = s->custom(c->arena, v), *at;
+    const char *earlier = c->saved;
 
-    if (!what)
-        return;
-    c->hard = what;
-    at = strstr(what, middle);
-    if (strncmp(what, prefix, sizeof prefix - 1) == 0 && at) {
-        const char *value = arena_strndup(c->arena, what + sizeof prefix - 1,
-                                          (size_t)(at - what) - sizeof prefix + 1);
-
-        c->hard = mismatch(c, value ? value : "", at + sizeof middle - 1);
-    }
+    c->saved = NULL;
+    check(c, v, s->elem);
+    if (!c->hard)
+        c->hard = c->saved ? c->saved : s->custom(c->arena, v);
+    c->saved = earlier;
 }
 
 static void check(struct checker *c, const struct answer_json *v, const struct go_type *s)

@@ -39,7 +39,7 @@ struct go_type {
         const char *name;
         const struct go_type *type;
     } * fields; /* struct; ends with a NULL name */
-    /* custom: NULL when the value is good, else the error; "json: " errors get the place added */
+    /* custom: gets a value that fits `elem`, and returns its error or NULL */
     const char *(*custom)(struct arena *arena, const struct answer_json *v);
 };
 

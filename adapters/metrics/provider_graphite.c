@@ -29,13 +29,11 @@ static const char *printed(struct arena *arena, const char *before, const struct
 /* A pair of value and time: numbers, numbers as text, or null. */
 static const char *check_point(struct arena *arena, const struct answer_json *v)
 {
-    const char *why = answer_json_check(arena, v, &anys_type);
     const struct answer_json *value, *at;
+    const char *why = NULL;
     double real;
     int64_t whole;
 
-    if (why)
-        return why;
     if (v->kind == JSON_NULL)
         return "error unmarshaling data point: []";
     if (v->count != 2)
@@ -55,7 +53,8 @@ static const char *check_point(struct arena *arena, const struct answer_json *v)
 }
 
 static const struct go_type string_type = {.kind = GO_STRING, .printed = "string"};
-static const struct go_type point_type = {.kind = GO_CUSTOM, .custom = check_point};
+static const struct go_type point_type = {
+    .kind = GO_CUSTOM, .elem = &anys_type, .custom = check_point};
 static const struct go_type points_type = {
     .kind = GO_SLICE, .printed = "[]providers.graphiteDataPoint", .elem = &point_type};
 static const struct go_type target_type = {

@@ -24,7 +24,16 @@
 
 struct template;
 
+enum template_fault {
+    TEMPLATE_OTHER_FAULT,
+    TEMPLATE_NO_FUNCTION, /* {{ foo }} */
+    TEMPLATE_NO_DATA,     /* {{ .foo }} */
+    TEMPLATE_NO_KEY       /* {{ variables.foo }} */
+};
+
 struct template_error {
+    enum template_fault fault;
+    const char *name;   /* of the missing function or key, in the arena; else NULL */
     size_t offset;      /* bytes from the start of the template */
     uint32_t line, col; /* from 1, col in characters */
     bool unsupported;   /* Go would go on; this subset does not */

@@ -42,6 +42,8 @@ static void fail_as(struct exec *e, bool unsupported, const char *what)
         return;
     e->failed = true;
     e->err->unsupported = unsupported;
+    e->err->fault = TEMPLATE_OTHER_FAULT;
+    e->err->name = NULL;
     e->err->what = what ? what : "out of memory";
     e->err->offset = e->node->pos;
     template_locate(e->t->text, e->t->len, e->node->pos, &e->err->line, &e->err->col);
@@ -74,6 +76,15 @@ static void fail_name(struct exec *e, const char *before, struct span name, cons
     strbuf_adds(&b, after);
     fail(e, arena_strdup(e->call.arena, strbuf_str(&b)));
     strbuf_release(&b);
+}
+
+static void fail_key(struct exec *e, enum template_fault fault, const char *what, struct span key)
+{
+    if (e->failed)
+        return;
+    fail_name(e, what, key, "");
+    e->err->fault = fault;
+    e->err->name = arena_strndup(e->call.arena, key.s, key.len);
 }
 
 static bool enter(struct exec *e)
@@ -163,7 +174,7 @@ static struct value eval_one_field(struct exec *e, struct value receiver, struct
                                    bool has_args)
 {
     if (receiver.kind == VALUE_NONE) {
-        fail_name(e, "nil data; no entry for key ", name, "");
+        fail_key(e, TEMPLATE_NO_DATA, "nil data; no entry for key ", name);
         return none;
     }
     if (receiver.kind != VALUE_MAP) {
@@ -182,7 +193,7 @@ static struct value eval_one_field(struct exec *e, struct value receiver, struct
         if (span_is(name, e->call.map[i].key))
             return (struct value){.kind = VALUE_STRING, .string = {value, strlen(value)}};
     }
-    fail_name(e, "map has no entry for key ", name, "");
+    fail_key(e, TEMPLATE_NO_KEY, "map has no entry for key ", name);
     return none;
 }
 

@@ -57,6 +57,8 @@ static void fail_at(struct parser *p, size_t offset, bool unsupported, const cha
     p->failed = true;
     p->err->offset = offset;
     p->err->unsupported = unsupported;
+    p->err->fault = TEMPLATE_OTHER_FAULT;
+    p->err->name = NULL;
     p->err->what = what ? what : "out of memory";
     template_locate(p->t->text, p->t->len, offset, &p->err->line, &p->err->col);
     p->err->text =
@@ -268,10 +270,14 @@ static struct tmpl_node *parse_identifier(struct parser *p, const struct token *
     if (template_function_find(t->text) < 0) {
         struct strbuf b = STRBUF_INIT;
 
+        if (p->failed)
+            return NULL;
         strbuf_adds(&b, "function ");
         go_quote(&b, t->text.s, t->text.len);
         strbuf_adds(&b, " not defined");
         fail_at(p, t->pos, false, arena_strdup(p->arena, strbuf_str(&b)));
+        p->err->fault = TEMPLATE_NO_FUNCTION;
+        p->err->name = arena_strndup(p->arena, t->text.s, t->text.len);
         strbuf_release(&b);
         return NULL;
     }

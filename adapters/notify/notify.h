@@ -61,10 +61,11 @@ int notify_request(const struct notify_target *t, const struct notify_message *m
  */
 const char *notify_answer(const struct notify_target *t, const struct http_response *response,
                           struct arena *arena, int64_t *ret_pause_ms);
-/* Send such a request, within five seconds, once. The rest is as for notify_answer. */
+/* Send such a request, within five seconds, once. *ret_answered tells a refusal from a server that
+ * was not reached. The rest is as for notify_answer. */
 const char *notify_perform(const struct notify_target *t, const struct http_request *req,
                            const struct http_client *http, struct arena *arena,
-                           int64_t *ret_pause_ms);
+                           int64_t *ret_pause_ms, bool *ret_answered);
 /* The parts of an address that may be shown: "https://hooks.slack.com/...". */
 const char *notify_redact(struct arena *arena, const char *address);
 

@@ -83,21 +83,23 @@ const char *notify_answer(const struct notify_target *t, const struct http_respo
 
 const char *notify_perform(const struct notify_target *t, const struct http_request *req,
                            const struct http_client *http, struct arena *arena,
-                           int64_t *ret_pause_ms)
+                           int64_t *ret_pause_ms, bool *ret_answered)
 {
     struct http_response response = {0};
     const char *why = url_unusable(arena, "POST", req->url);
     int error;
 
     *ret_pause_ms = 0;
+    *ret_answered = false;
     if (!why && (error = http->perform(http->self, req, &response)) != 0) {
         why = or_no_memory(arena_strdup(arena, response.error));
         if (!t->as_it_is && error != -EINVAL && error != -ECANCELED)
             *ret_pause_ms = PAUSE_MS;
     } else if (!why) {
         why = notify_answer(t, &response, arena, ret_pause_ms);
+        *ret_answered = true;
     }
-    if (why && strncmp(why, "postMessage", 11) != 0)
+    if (why && !*ret_answered)
         why = or_no_memory(
             arena_printf(arena, "postMessage failed: sending notification failed to send: %s",
                          hide_url(t, why, arena)));

@@ -20,31 +20,33 @@ static const struct wording {
     const char *what;    /* ours */
     const char *hint;
     bool at_context; /* where the construct began says more than where it went wrong */
+    bool in_quotes;  /* it is true only within a quoted text */
 } wordings[] = {
     {"mapping values are not allowed in this context", "a ':' is not allowed here",
-     "check the indentation, or quote the text if ': ' belongs to it", false},
-    {"could not find expected ':'", "a ':' is missing after this name", NULL, true},
-    {"did not find expected key", "the indentation does not fit the map above", NULL, false},
+     "check the indentation, or quote the text if ': ' belongs to it", false, false},
+    {"could not find expected ':'", "a ':' is missing after this name", NULL, true, false},
+    {"did not find expected key", "the indentation does not fit the map above", NULL, false, false},
     {"did not find expected '-' indicator", "the indentation does not fit the list above",
-     "start each item with '- ' in the same column", false},
+     "start each item with '- ' in the same column", false, false},
     {"block sequence entries are not allowed in this context", "a list item is not allowed here",
-     "start the list on a line of its own", false},
-    {"found unexpected end of stream", "the quote opened here is never closed", NULL, true},
-    {"found unexpected document indicator", "the quote opened here is never closed", NULL, true},
+     "start the list on a line of its own", false, false},
+    {"found unexpected end of stream", "the quote opened here is never closed", NULL, true, true},
+    {"found unexpected document indicator", "the quote opened here is never closed", NULL, true,
+     true},
     {"did not find expected ',' or '}'", "the { opened here is never closed, or a ',' is missing",
-     NULL, true},
+     NULL, true, false},
     {"did not find expected ',' or ']'", "the [ opened here is never closed, or a ',' is missing",
-     NULL, true},
+     NULL, true, false},
     {"did not find expected <document start>", "there is more text after the document's end",
-     "separate documents with a line '---'", false},
+     "separate documents with a line '---'", false, false},
     {"found character that cannot start any token", "this character cannot start a value",
-     "put the value in quotes", false},
+     "put the value in quotes", false, false},
     {"did not find expected alphabetic or numeric character",
      "an anchor or alias needs a name of letters and digits", "put a text with * or & in quotes",
-     false},
-    {"did not find expected node content", "a value is expected here", NULL, false},
+     false, false},
+    {"did not find expected node content", "a value is expected here", NULL, false, false},
     {"found unknown escape character", "there is no such escape in double quotes",
-     "write \\\\ for a backslash, or use single quotes", false},
+     "write \\\\ for a backslash, or use single quotes", false, false},
 };
 
 /* Byte offset of a line, counted from `line_base` at `from`; breaks as libyaml sees them. */
@@ -178,7 +180,7 @@ static void report_syntax(struct parser *r, const struct range *range, const yam
     for (size_t i = 0; i < sizeof wordings / sizeof wordings[0] && !what; i++) {
         const struct wording *w = &wordings[i];
 
-        if (strcmp(problem, w->problem) != 0 || (strstr(w->what, "quote opened") && !quote))
+        if (strcmp(problem, w->problem) != 0 || (w->in_quotes && !quote))
             continue;
         what = w->what;
         hint = w->hint;

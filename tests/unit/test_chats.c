@@ -237,7 +237,7 @@ START_TEST(a_no_in_an_answer_of_200_is_a_no)
     will_say(answers[_i].status, answers[_i].body);
     replies[0].retry_after = answers[_i].retry_after;
     ck_assert_int_eq(notify_request(&t, &message, arena, &req, &why), 0);
-    why = notify_perform(&t, &req, http, arena, &pause_ms);
+    why = notify_perform(&t, &req, http, arena, &pause_ms, &(bool){false});
     ck_assert_int_eq(pause_ms, answers[_i].pause_ms);
     if (!answers[_i].why) {
         ck_assert_msg(why == NULL, "%s", why);

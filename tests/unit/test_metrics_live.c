@@ -161,7 +161,7 @@ static const char *send_message(const struct notify_target *t, const struct noti
 
     if (notify_request(t, m, arena, &req, &why) != 0)
         return why;
-    return notify_perform(t, &req, http, arena, &pause_ms);
+    return notify_perform(t, &req, http, arena, &pause_ms, &(bool){false});
 }
 
 START_TEST(chat_gets_the_message_and_its_address_stays_secret)

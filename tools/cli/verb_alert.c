@@ -89,10 +89,11 @@ static int send_one(struct alert_job *j, const struct document *d)
     const char *why = find_target(j, d, &target);
     int code = EXIT_INPUT;
     int64_t pause_ms = 0;
+    bool answered;
 
     if (!why && notify_request(&target, &message, j->arena, &req, &why) == 0) {
-        why = notify_perform(&target, &req, j->http, j->arena, &pause_ms);
-        code = why && strstr(why, "failed to send: ") ? EXIT_WORLD : EXIT_NO;
+        why = notify_perform(&target, &req, j->http, j->arena, &pause_ms, &answered);
+        code = answered ? EXIT_NO : EXIT_WORLD;
     }
     if (why) {
         print_failure(d, &target, why);

@@ -86,7 +86,8 @@ static void send(struct line *l, struct alert *a)
     for (int tries = 0; tries < TRIES_MAX && !task_is_cancelled(o->o.tasks); tries++) {
         int64_t pause_ms;
 
-        why = notify_perform(&a->target, &a->request, o->o.web, a->arena, &pause_ms);
+        why =
+            notify_perform(&a->target, &a->request, o->o.web, a->arena, &pause_ms, &(bool){false});
         if (!why || pause_ms <= 0)
             break;
         if (tries > 0 && pause_ms < PAUSE_GROWS_MS)

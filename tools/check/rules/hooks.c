@@ -260,6 +260,8 @@ static bool output_is_judged(const char *cmd)
     return strstr(cmd, "$(") || strchr(cmd, '`') || has_word(cmd, "grep");
 }
 
+static const char curl_passes[] = "curl without --fail exits 0 on HTTP errors";
+
 /* Commands that exit 0 whatever the server answers. */
 static const char *harmless(const char *cmd)
 {
@@ -273,7 +275,7 @@ static const char *harmless(const char *cmd)
     if (has_word(cmd, "wrk") || has_word(cmd, "ab"))
         return "the load generator exits 0 even when every request fails";
     if (has_word(cmd, "curl") && !curl_fails(cmd))
-        return "curl without --fail exits 0 on HTTP errors";
+        return curl_passes;
     return NULL;
 }
 
@@ -333,8 +335,8 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
                : harmless(cmd->text)    ? "use type: bash, and test the answer, for example with "
                                           "curl --fail"
                                         : "use type: bash for tests that should be able to fail",
-               strncmp(why, "curl", 4) == 0 ? "this test passes whatever the server answers: %s"
-                                            : "this test cannot fail: %s",
+               why == curl_passes ? "this test passes whatever the server answers: %s"
+                                  : "this test cannot fail: %s",
                why);
 }
 

@@ -130,18 +130,13 @@ static void template_problem(struct check *c, const struct node *query, const ch
                              const struct template_error *e)
 {
     struct node place = check_inside(c, query, e->line, e->col);
-    const char *name = strstr(e->what, "function \""), *near = NULL;
-    const char *field = strstr(e->what, "no entry for key \""), *meant = NULL;
-    bool unknown = name != NULL && strstr(e->what, "not defined") != NULL;
+    const bool unknown = e->fault == TEMPLATE_NO_FUNCTION;
+    const char *near = NULL, *meant = NULL;
 
-    if (unknown) {
-        name += 10;
-        near = nearest_name(name, strcspn(name, "\""), template_function_names());
-    }
-    if (field) {
-        field = strchr(field, '"') + 1;
-        meant = check_pointed_function(field, strcspn(field, "\""));
-    }
+    if (e->name && unknown)
+        near = nearest_name(e->name, strlen(e->name), template_function_names());
+    else if (e->name)
+        meant = check_pointed_function(e->name, strlen(e->name));
     check_find(c, unknown ? CM402 : CM401, &place, path,
                meant ? check_text(c, "write {{ %s }}, without a point", meant)
                : e->unsupported
@@ -200,7 +195,7 @@ static bool fill(struct check *c, const struct template *t, const struct node *g
     m.variables = all;
     *reterr = (struct template_error){.line = 1, .col = 1, .what = ""};
     failed = template_render(t, &m, check_scratch(c), &out, reterr) == -EINVAL &&
-             strstr(reterr->what, "map has no entry") == NULL;
+             reterr->fault != TEMPLATE_NO_KEY;
     *ret_len = out.len;
     strbuf_release(&out);
     return !failed;
