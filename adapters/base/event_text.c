@@ -197,3 +197,87 @@ int32_t event_text_weight(const struct spec *spec, const struct event_text *r)
         return -1;
     }
 }
+
+/* ---- Events that need no spec to be read ---- */
+
+#define ASKED " asked for by "
+#define ABORTED "a person asked for it" /* as adapters/flight/why.c says it */
+
+/* What follows `words` at the start of `text`, or NULL. `text` may be NULL. */
+static const char *after(const char *text, const char *words)
+{
+    return text && starts_with(text, words) ? text + strlen(words) : NULL;
+}
+
+const char *event_text_asker(const char *message, const char *command)
+{
+    return after(command ? after(message, command) : strstr(message, ASKED), ASKED);
+}
+
+bool event_text_is_refusal(const char *message, const char *command)
+{
+    /* The command stands within the first words: "Too late to", "Nothing to", "cannot". */
+    for (size_t at = 0; at <= strlen("Too late ") && message[at]; at++)
+        if (after(after(message + at, "to "), command) ||
+            after(after(message + at, "not "), command) ||
+            after(after(message + at, command), " is given up"))
+            return true;
+    return false;
+}
+
+bool event_text_is_refusal_untaken(const char *message, const char *command)
+{
+    return after(after(after(message, "cannot "), command), ": ") != NULL;
+}
+
+bool event_text_is_deferral(const char *message)
+{
+    return strstr(message, "waits until its release begins") != NULL;
+}
+
+bool event_text_is_rollback(const char *message)
+{
+    return starts_with(event_text_without_prefix(message), "Rolling back ");
+}
+
+bool event_text_is_promotion_by_person(const char *message)
+{
+    return strstr(message, " now, the rest of the analysis is skipped by a person") != NULL;
+}
+
+bool event_text_is_abort(const char *message)
+{
+    return strstr(message, ABORTED) != NULL;
+}
+
+bool event_text_names_aborter(const char *message)
+{
+    return strstr(message, ABORTED " (") != NULL;
+}
+
+const char *event_text_after_name(const char *message, const char *name, const char *ns)
+{
+    const char *rest = after(after(after(message, name), "."), ns);
+
+    return rest && *rest == ' ' ? rest : NULL;
+}
+
+/* Does the error of this Event contain `first`, directly followed by `second`? */
+static bool error_has(const struct event_text *r, const char *first, const char *second)
+{
+    for (size_t at = 0; at + strlen(first) + strlen(second) <= r->text_len; at++)
+        if (after(after(r->text + at, first), second))
+            return true;
+    return false;
+}
+
+bool event_text_awaits_pods(const struct event_text *r)
+{
+    return r->id == EVENT_HELD_ON_CANARY || error_has(r, "not ready", "") ||
+           error_has(r, "replicas", "");
+}
+
+bool event_text_is_about_primary(const struct spec *spec, const struct event_text *r)
+{
+    return error_has(r, spec->target_name, "-primary");
+}

@@ -32,4 +32,25 @@ bool event_text_is_start(const struct event_text *r);
  * that match; -1 = as before. */
 int32_t event_text_weight(const struct spec *spec, const struct event_text *r);
 
+/* ---- Events about a person's command, and others that need no spec to be read ---- */
+
+/* "ann: lunch" of "pause asked for by ann: lunch", or NULL. A NULL `command` means any. */
+const char *event_text_asker(const char *message, const char *command);
+/* "Too late to abort ...", and other answers that refuse the command. */
+bool event_text_is_refusal(const char *message, const char *command);
+/* "cannot abort: ...": a Canary that gets no tick refuses a command without taking it. */
+bool event_text_is_refusal_untaken(const char *message, const char *command);
+/* The command waits for a release that has not begun. */
+bool event_text_is_deferral(const char *message);
+bool event_text_is_rollback(const char *message);
+bool event_text_is_promotion_by_person(const char *message);
+/* Of the Event Why: was the release aborted, and does the Event also say who did it? */
+bool event_text_is_abort(const char *message);
+bool event_text_names_aborter(const char *message);
+/* What follows NAME.NAMESPACE at the start of the message; NULL if it starts differently. */
+const char *event_text_after_name(const char *message, const char *name, const char *ns);
+/* Is this a wait for pods, which may end by itself, and no refusal by the cluster? */
+bool event_text_awaits_pods(const struct event_text *r);
+bool event_text_is_about_primary(const struct spec *spec, const struct event_text *r);
+
 #endif

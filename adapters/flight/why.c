@@ -36,6 +36,13 @@ double why_round(double value, bool down)
     return (double)cut / scale;
 }
 
+const char *why_unit(const struct metric_spec *m)
+{
+    if (metric_is_success_rate(m) || m->is_refusal_rate)
+        return "%";
+    return metric_is_any_duration(m) ? "ms" : "";
+}
+
 const char *why_amount(struct arena *arena, const struct metric_spec *m, double value)
 {
     char data[64];
@@ -43,10 +50,7 @@ const char *why_amount(struct arena *arena, const struct metric_spec *m, double 
 
     text_init(&text, data, sizeof(data));
     text_add_float(&text, value);
-    if (metric_is_success_rate(m) || m->is_refusal_rate)
-        text_adds(&text, "%");
-    else if (metric_is_any_duration(m))
-        text_adds(&text, "ms");
+    text_adds(&text, why_unit(m));
     return arena_strdup(arena, data);
 }
 

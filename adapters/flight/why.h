@@ -138,6 +138,9 @@ const char *why_query(struct arena *arena, const struct spec *spec, const struct
  */
 const char *why_root(const char *text, size_t len);
 
+/* "%", "ms", or "" if the unit of the metric's values is not known. */
+const char *why_unit(const struct metric_spec *m);
+
 enum why_form { WHY_TEXT, WHY_MARKDOWN, WHY_JSON, WHY_HTML };
 /*
  * The page, with its end of line. `next` = a command that makes a test of it, or NULL. HTML is one

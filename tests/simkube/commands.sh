@@ -15,8 +15,7 @@ test_abort_right_after_a_deploy_fails_that_version() {
 test_promote_right_after_a_deploy_promotes_that_version() {
     deploy fix shop:2
     exits 0 "$coalmine" promote fix --wait
-    says 'promote was carried out'
-    says 'promote applies to the version shop:2'
+    says 'promote was carried out: promoting shop:2 without further checks'
     exits 1 "$coalmine" abort fix
     says 'To go back, revert the deploy'
 }
@@ -63,8 +62,7 @@ test_the_sender_need_not_read_the_target() {
     equals "$(curl -s -o /dev/null -w '%{http_code}' -H 'Authorization: Bearer ann' "$api/apis/apps/v1/namespaces/default/deployments/narrow")" 403
     deploy narrow shop:2
     exits 0 "$coalmine" promote narrow --wait --kubeconfig ann
-    says 'promote was carried out'
-    says 'promote applies to the version shop:2'
+    says 'promote was carried out: promoting shop:2 without further checks'
 }
 
 run_cases

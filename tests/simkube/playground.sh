@@ -59,6 +59,30 @@ eventually says 'request duration 900ms > 500ms'
 eventually printed why 'request-duration was 900'
 echo 'ok - the commands that it prints work'
 
+kubeconfig=$(echo tmp/*/kubeconfig)
+explains() { coalmine why --kubeconfig "$kubeconfig" >answer 2>&1 && grep -q '^default/shop is Failed: it was rolled back' answer; }
+eventually explains
+grep -qE '^Time: 20[0-9-]+T[0-9:]+Z$' answer || fail "why gives no time: $(cat answer)"
+grep -A1 '^Query of request-duration$' answer | grep -q histogram_quantile || fail "why gives no query: $(cat answer)"
+! grep -qE 'Query of request-success-rate|--record' answer || fail "why says too much: $(cat answer)"
+for typed in 'why other/shop' 'why shp' 'status other/shop' 'status default/shp'; do
+    # shellcheck disable=SC2086 # a command and its argument
+    ! coalmine $typed --kubeconfig "$kubeconfig" 2>answer || fail "$typed succeeds"
+    grep -q 'did you mean default/shop?' answer || fail "$typed: $(cat answer)"
+done
+echo 'ok - why explains the failed Canaries without a record, and a wrong name gets a hint'
+
+in_terminal() { TERM=xterm SHELL=/bin/sh script -qec "stty cols 80 rows 50; $1 --kubeconfig $kubeconfig" /dev/null >answer; }
+if in_terminal true </dev/null 2>/dev/null; then
+    in_terminal 'coalmine status shop' </dev/null
+    grep -q $'\e\\[31m  fail   request-duration is 900ms' answer || fail "status has no colour: $(cat answer)"
+    in_terminal 'NO_COLOR=1 coalmine status shop' </dev/null
+    ! grep -q $'\e' answer || fail "status ignores NO_COLOR: $(cat answer)"
+    : >answer
+    { eventually grep -q Failed answer >&2; printf q; eventually test -e ended >&2; } | { in_terminal 'coalmine status -w'; : >ended; }
+    echo 'ok - status has colours, and q ends its watch'
+fi
+
 kill -INT "$pid"
 wait "$pid" || fail "Ctrl-C ends it with $?"
 pid=''

@@ -327,7 +327,7 @@ START_TEST(the_value_that_rolls_back_at_once_is_no_pass)
     opworld_annotate(&w, "rollback", "at-once");
     fail_a_release();
     ask(status);
-    expect_text("  fail   request-success-rate is 98, must be at least 99");
+    expect_text("  fail   request-success-rate is 98%, must be at least 99%");
 }
 END_TEST
 
@@ -398,6 +398,11 @@ START_TEST(a_deletion_is_called_safe_only_if_service_and_route_stay)
     settle(false);
     opworld_patch(&w, CANARY, "{\"spec\":{\"revertOnDeletion\":true}}");
     opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+    refuse_text("delet"); /* while all is well, nobody has asked */
+    fail_a_release();
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+    opworld_run_for(&w, 2 * MINUTE_MS);
     forbidden = d->forbidden;
     ask(status);
     expect_text(d->advice);
@@ -698,8 +703,9 @@ END_TEST
 static void advise(struct kube_client *kube)
 {
     struct arena *arena = arena_new(0);
+    const char *advice = record_advice(arena, kube, "test", "podinfo");
 
-    strbuf_adds(&text, record_advice(arena, kube, "test", "podinfo"));
+    strbuf_adds(&text, advice ? advice : "no advice");
     arena_free(arena);
 }
 
@@ -707,16 +713,15 @@ static const struct installation {
     const char *args; /* of an operator from the chart; NULL = there is none */
     const char *forbidden, *advice;
 } installations[] = {
-    {NULL, NULL, "'coalmine operator --record' keeps"},
-    {NULL, NULL, "read the record with 'coalmine why FLIGHT.db test/podinfo'"},
-    {"", NULL, "the chart's value record.enabled=true (Helm release cm in test) keeps"},
-    {"--namespace=other", NULL, "'coalmine operator --record' keeps"},
+    {NULL, NULL, "no advice"},
+    {"", NULL, "no advice"},
+    {"--namespace=other, --record=/flight/flight.db", NULL, "no advice"},
     {"--record=/flight/flight.db", NULL,
      "kubectl -n test exec deploy/op -- coalmine why test/podinfo"},
-    {"", "/deployments", "record.enabled=true, or 'coalmine operator --record',"},
+    {"--record=/flight/flight.db", "/deployments", "no advice"},
 };
 
-START_TEST(advice_names_the_setting_that_this_user_has)
+START_TEST(why_points_only_to_a_record_that_exists)
 {
     const struct installation *in = &installations[_i];
     struct strbuf yaml = STRBUF_INIT;
@@ -768,7 +773,7 @@ static const struct test tests[] = {
     TEST(in_place_a_rejected_config_is_pending_until_its_pods_are_gone),
     TEST(in_place_a_version_that_is_let_through_is_not_called_old),
     TEST_EACH(the_course_has_the_old_value_that_a_judge_asks_for, judged),
-    TEST_EACH(advice_names_the_setting_that_this_user_has, installations),
+    TEST_EACH(why_points_only_to_a_record_that_exists, installations),
 };
 
 int main(void)

@@ -460,7 +460,7 @@ START_TEST(a_source_that_cannot_be_read_is_trouble)
 
     o.canary.spec.analysis.threshold = 5;
     o.canary.spec.analysis.unread_checks = 12;
-    ck_assert_double_eq_tol(outlook_trouble(&o), 0.25, 1e-9);
+    ck_assert_double_eq_tol(outlook_nearness_to_rollback(&o), 0.25, 1e-9);
 }
 END_TEST
 
@@ -767,7 +767,7 @@ START_TEST(an_invalid_spec_is_the_worst_trouble_and_can_be_aborted)
                   mistakes[_i][0]);
     look(&w, &o);
     ck_assert_msg(strstr(o.holder.sentence, mistakes[_i][1]), "%s", o.holder.sentence);
-    ck_assert(o.holder.needs_person && outlook_trouble(&o) >= 1 && o.next_ms == 0);
+    ck_assert(o.holder.needs_person && outlook_nearness_to_rollback(&o) >= 1 && o.next_ms == 0);
     ck_assert(o.weight > 0 && o.events.count > 0 && o.canary.spec.analysis.metric_count == 1);
     ck_assert(action_fits(&o, ACTION_ABORT, 0) && !action_fits(&o, ACTION_PROMOTE, 0));
     outlook_release(&o);
@@ -791,7 +791,7 @@ START_TEST(an_abort_shows_until_it_is_obeyed)
     outlook_release(&o);
     look(&w, &o);
     ck_assert_pstr_eq(o.holder.sentence, "abort is waiting: no operator has answered");
-    ck_assert(o.holder.needs_person && outlook_trouble(&o) >= 1 && o.next_ms == 0);
+    ck_assert(o.holder.needs_person && outlook_nearness_to_rollback(&o) >= 1 && o.next_ms == 0);
     outlook_release(&o);
     opworld_run_for(&w, 5000);
     look(&w, &o);

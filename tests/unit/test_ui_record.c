@@ -114,7 +114,7 @@ START_TEST(the_approver_sees_the_newest_value)
     w.metric = 99.2;
     opworld_run_for(&w, 15000);
     look();
-    expect_text("pass   request-success-rate is 99.2, must be at least 99 (");
+    expect_text("pass   request-success-rate is 99.2%, must be at least 99% (");
     expect_text("Steps so far: 0, 10, 20");
     ck_assert_uint_eq(json_count(json_get(detail, "course")), COURSE_POINTS_MAX);
 }
@@ -213,7 +213,7 @@ START_TEST(a_turn_says_behind_whom_to_those_who_may_see)
     simkube_each(w.k, "flagger.app", "canaries", "test", add_canary, &sink);
     sink.list_end(sink.ctx, "1");
     ck_assert_int_eq(outlook_read(&o, &options, canary(), NULL), 0);
-    ck_assert_pstr_eq(turns_queue(&o), "cluster");
+    ck_assert_pstr_eq(o.holder.queue, "cluster");
     ck_assert(!turns_has_turn(o.record));
     turns_name_ahead(&o, &source);
     ck_assert_pstr_eq(o.holder.sentence,

@@ -63,7 +63,8 @@ bool flight_args_lacks_file(const struct args *args)
 {
     const char *file = file_of(args);
 
-    return args->value_count == 1 && file != args->values[0] && access(file, F_OK) != 0;
+    return (args->value_count == 0 || (args->value_count == 1 && file != args->values[0])) &&
+           access(file, F_OK) != 0;
 }
 
 /* The record's own names, NULL-terminated. There may be too many, so those like `wanted` come

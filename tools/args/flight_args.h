@@ -19,7 +19,7 @@ struct flight_args {
  * Returns an exit code; what is wrong has been printed.
  */
 int flight_args_open(const struct args *args, struct arena *arena, struct flight_args *ret);
-/* Is a Canary named, and no record there to look into? */
+/* Is no record named, and none in its usual places? */
 bool flight_args_lacks_file(const struct args *args);
 void flight_args_close(struct flight_args *f);
 /* NAMESPACE/NAME into a choice. False after a usage error. */

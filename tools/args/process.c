@@ -119,6 +119,22 @@ struct kube_config_source kube_source(const struct args *args, const struct http
     };
 }
 
+bool environment_has_cluster(const struct args *args, struct arena *arena)
+{
+    const struct http_options proxies = proxies_of_environment();
+    struct kube_config_source source = kube_source(args, &proxies);
+    struct kube_config *config = NULL;
+    struct diags diags;
+    bool has;
+
+    diags_init(&diags, arena);
+    has = args_has(args, "kubeconfig") || args_has(args, "context") ||
+          kube_config_load(&source, &diags, &config) == 0;
+    diags_release(&diags);
+    kube_config_free(config);
+    return has;
+}
+
 struct kube_config *config_of_environment(const struct args *args, struct arena *arena,
                                           const struct http_options *proxies)
 {

@@ -23,6 +23,8 @@ struct kube_config_source kube_source(const struct args *args, const struct http
  */
 struct kube_config *config_of_environment(const struct args *args, struct arena *arena,
                                           const struct http_options *proxies);
+/* Do the options name a cluster, or does the environment have one? It prints nothing. */
+bool environment_has_cluster(const struct args *args, struct arena *arena);
 
 /*
  * Go programs take as many descriptors as they may have, and so do servers here: the soft limit is

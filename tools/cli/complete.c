@@ -161,7 +161,10 @@ void complete_bash(FILE *out)
         if (takes_rollout(verbs[i]))
             fprintf(out,
                     "        mapfile -t COMPREPLY < <(compgen%s -W \"$(" ROLLOUTS
-                    ")\" -- \"$cur\"); return\n",
+                    ")\" -- \"$cur\")\n"
+                    "        # As file names, they would be listed without their namespaces.\n"
+                    "        [ -e \"${COMPREPLY[0]-}\" ] || compopt +o filenames 2>/dev/null\n"
+                    "        return 0\n",
                     takes_files(verbs[i]) ? " -f" : "");
         if (takes_word(verbs[i])) {
             fputs("        mapfile -t COMPREPLY < <(compgen -W '", out);

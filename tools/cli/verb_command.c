@@ -73,6 +73,13 @@ static void print_text(const struct args *args, const char *ns, const char *name
     struct strbuf line = STRBUF_INIT;
 
     strbuf_addf(&line, "%s/%s: %s %s", ns, name, command, outcome_of(a));
+    if (a->promotes && a->images && *a->images) {
+        strbuf_adds(&line, ": promoting ");
+        quote_line(&line, a->images);
+        printf("%s without further checks\n", strbuf_str(&line));
+        strbuf_release(&line);
+        return;
+    }
     strbuf_adds(&line, *a->said ? ": " : "");
     quote_line(&line, a->said);
     if (*a->phase) {

@@ -7,7 +7,6 @@
 
 #include "tools/args/profile.h"
 #include "adapters/base/quote.h"
-#include "adapters/base/terminal.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
@@ -38,21 +37,14 @@ struct simulation {
     bool first;
 };
 
-/* Print what one run has written. A timeline is wrapped to the terminal. */
+/* Print what one run has written. */
 static void print_run(struct simulation *x)
 {
-    struct strbuf wrapped = STRBUF_INIT;
-    size_t columns = x->json ? 0 : terminal_columns();
-    const struct strbuf *text = columns > 0 ? &wrapped : &x->out;
-
     if (!x->first)
         fputs(x->json ? ",\n" : "\n", stdout);
     x->first = false;
-    if (columns > 0)
-        terminal_wrap(&wrapped, strbuf_str(&x->out), columns, TIMELINE_TEXT_COLUMN + 2);
-    fwrite(strbuf_str(text), 1, text->len, stdout);
+    fwrite(strbuf_str(&x->out), 1, x->out.len, stdout);
     strbuf_clear(&x->out);
-    strbuf_release(&wrapped);
 }
 
 /* Nobody has asked about the luck of a healthy release at the default rate. */
@@ -432,7 +424,7 @@ static int run_simulate(const struct args *a)
     x.options.provider = names ? manifests_provider(a, names) : NULL;
     x.options.paths = names ? named_paths_new(names) : NULL;
     x.json = strcmp(args_get(a, "output", "text"), "json") == 0;
-    x.color = !x.json && isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
+    x.color = !x.json && color_wanted(stdout);
     x.sim = sim_new();
     record_init(&x.record);
     if (!x.sim || !names) {

@@ -19,6 +19,7 @@
 #include "tools/client/status_print.h"
 #include "tools/client/status_wait.h"
 #include "tools/client/unseen_pushes.h"
+#include "tools/terminal/keys.h"
 #include "tools/ui/detail.h"
 #include "tools/ui/pods.h"
 #include "tools/ui/turns.h"
@@ -47,7 +48,7 @@ struct view {
     const char *ns;              /* NULL = all */
     struct cond changed;
     bool has_news; /* since the last drawing began, which may wait for the pods */
-    bool events_failed, stopping;
+    bool events_failed, stopping, reads_keys;
     char problem[1024]; /* why there is no list of Canaries; "" = there is */
     int rc;
 };
@@ -134,10 +135,22 @@ static void stop(void *arg, int signo)
 
     (void)signo;
     v->stopping = true;
+    if (v->reads_keys)
+        loop_forget_fd(v->loop, STDIN_FILENO);
+    v->reads_keys = false;
     open_gates_stop(v->gates);
     kube_cache_stop(v->canaries);
     kube_cache_stop(v->events);
     tasks_cancel_all(loop_tasks(v->loop));
+}
+
+static void on_key(void *arg)
+{
+    struct view *v = arg;
+    const int key = keys_read();
+
+    if (key == 'q' || key == EOF)
+        stop(v, 0);
 }
 
 /* ---- showing ---- */
@@ -291,6 +304,9 @@ static int show_one(struct view *v, const struct status_form *form)
 
     if (!detail) {
         fprintf(stderr, "coalmine status: there is no Canary %s/%s\n", v->ns, v->rollout.name);
+        if (!args_has(v->args, "watch"))
+            (void)rollout_hint_at_nearest(v->kube, v->arena,
+                                          &(struct rollout_name){v->ns, v->rollout.name});
         name_held_deployments(v);
         return EXIT_INPUT;
     }
@@ -442,6 +458,8 @@ static int look(struct view *v)
     tasks = loop_tasks(v->loop);
     loop_on_signal(v->loop, SIGINT, stop, v);
     loop_on_signal(v->loop, SIGTERM, stop, v);
+    v->reads_keys = args_has(v->args, "watch") && keys_open() &&
+                    loop_on_readable(v->loop, STDIN_FILENO, on_key, v) == 0;
     if (task_spawn(tasks, watch_canaries, v) == 0 || task_spawn(tasks, watch_events, v) == 0 ||
         task_spawn(tasks, run_view, v) == 0 || loop_run(v->loop) != 0)
         return EXIT_WORLD;
@@ -458,6 +476,7 @@ static int show_status(const struct args *args)
                                    : EXIT_YES;
     if (rc == EXIT_YES)
         rc = look(&v);
+    keys_close();
     json_free(v.pods);
     json_free(v.unseen);
     kube_cache_free(v.canaries);

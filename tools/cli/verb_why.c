@@ -14,6 +14,7 @@
 #include "adapters/flight/releases.h"
 #include "adapters/flight/why.h"
 #include "adapters/manifest/defaults.h"
+#include "tools/args/process.h"
 
 struct job {
     const struct args *args;
@@ -241,6 +242,13 @@ static int print_all(struct job *j)
     return EXIT_YES;
 }
 
+/* A status has only the newest release. Without a cluster, the missing record is the error. */
+static bool may_ask_for_all(const struct job *j)
+{
+    return j->at_ms == 0 && (j->form == WHY_TEXT || j->form == WHY_JSON) &&
+           environment_has_cluster(j->args, j->arena);
+}
+
 static int run(const struct args *args)
 {
     static const char *const forms[] = {"text", "markdown", "json", "html"};
@@ -257,8 +265,8 @@ static int run(const struct args *args)
         arena_free(j.arena);
         return EXIT_USAGE;
     }
-    if (flight_args_lacks_file(args)) {
-        rc = why_of_cluster(args, j.arena, args->values[0]);
+    if (flight_args_lacks_file(args) && (args->value_count > 0 || may_ask_for_all(&j))) {
+        rc = why_of_cluster(args, j.arena, args->value_count > 0 ? args->values[0] : NULL);
         arena_free(j.arena);
         return rc;
     }

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "adapters/base/words.h"
+#include "adapters/base/event_text.h"
 #include "tools/args/prove_args.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
@@ -67,13 +67,19 @@ static cJSON *list_answers(struct kube_client *kube, struct arena *arena, const 
     return NULL;
 }
 
-/* The newest Event that begins with these words and is newer than `after`, or NULL. */
-static const cJSON *find_newest(const cJSON *events, const char *words, const cJSON *after)
+static bool is_request(const char *message, const char *command)
+{
+    return event_text_asker(message, command) != NULL;
+}
+
+/* The newest Event that `fits` the command (NULL = any does) and is newer than `after`, or NULL. */
+static const cJSON *find_newest(const cJSON *events, bool (*fits)(const char *, const char *),
+                                const char *command, const cJSON *after)
 {
     const cJSON *found = after;
 
     for (const cJSON *e = events->child; e; e = e->next) {
-        if (is_newer(e, found) && strncmp(json_text(e, "message"), words, strlen(words)) == 0)
+        if (is_newer(e, found) && (!fits || fits(json_text(e, "message"), command)))
             found = e;
     }
     return found == after ? NULL : found;
@@ -83,7 +89,7 @@ cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const 
                            const char *name)
 {
     cJSON *events = list_answers(kube, arena, ns, name);
-    cJSON *last = events ? build_copy(find_newest(events, "", NULL)) : NULL;
+    cJSON *last = events ? build_copy(find_newest(events, NULL, NULL, NULL)) : NULL;
 
     json_free(events);
     return last;
@@ -92,9 +98,8 @@ cJSON *command_last_answer(struct kube_client *kube, struct arena *arena, const 
 bool command_was_taken(struct kube_client *kube, struct arena *arena, const char *ns,
                        const char *name, const char *command, int64_t sent_ms)
 {
-    const char *words = arena_printf(arena, "%s asked for by ", command);
     cJSON *events = list_answers(kube, arena, ns, name);
-    const cJSON *asked = events && words ? find_newest(events, words, NULL) : NULL;
+    const cJSON *asked = events ? find_newest(events, is_request, command, NULL) : NULL;
     const bool was_taken = asked && json_time(asked, "lastTimestamp") >= sent_ms - 1000;
 
     json_free(events);
@@ -117,49 +122,30 @@ static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
 {
     const cJSON *answer = NULL;
 
-    for (const cJSON *e = find_next(events, asked);
-         e && !strstr(json_text(e, "message"), " asked for by "); e = find_next(events, e))
+    for (const cJSON *e = find_next(events, asked); e && !is_request(json_text(e, "message"), NULL);
+         e = find_next(events, e))
         answer = e;
     return answer;
-}
-
-/* A refusal is a warning that names the command: "Too late to abort ...". */
-static bool is_refusal(const cJSON *event, const char *command, struct arena *arena)
-{
-    const char *message = json_text(event, "message");
-    const char *forms[] = {arena_printf(arena, "to %s", command),
-                           arena_printf(arena, "not %s", command),
-                           arena_printf(arena, "%s is given up", command)};
-
-    for (size_t i = 0; i < sizeof forms / sizeof *forms; i++) {
-        const char *found = forms[i] ? strstr(message, forms[i]) : NULL;
-
-        if (found && (size_t)(found - message) <= strlen("Too late "))
-            return true;
-    }
-    return false;
 }
 
 /* Without the right to list Events, `a` keeps what the annotation has shown. */
 static void read_events(const struct command_sent *sent, struct command_answer *a)
 {
     const char *command = sent->order->command;
-    const char *words = arena_printf(sent->arena, "%s asked for by ", command);
-    const char *refusing = arena_printf(sent->arena, "cannot %s: ", command);
     cJSON *events = list_answers(sent->kube, sent->arena, sent->ns, sent->name);
     const cJSON *asked, *answer, *refusal;
 
     a->lacks_events = events == NULL;
-    if (words && refusing && events) {
-        asked = find_newest(events, words, sent->last_answer);
+    if (events) {
+        asked = find_newest(events, is_request, command, sent->last_answer);
         answer = asked ? find_answer(events, asked) : NULL;
-        /* A Canary that gets no tick refuses a command without taking it. */
-        refusal = find_newest(events, refusing, asked ? asked : sent->last_answer);
+        refusal = find_newest(events, event_text_is_refusal_untaken, command,
+                              asked ? asked : sent->last_answer);
         answer = refusal ? refusal : answer;
         a->taken = asked != NULL;
         if (answer) {
             a->said = arena_strdup(sent->arena, json_text(answer, "message"));
-            a->refused = is_refusal(answer, command, sent->arena);
+            a->refused = event_text_is_refusal(json_text(answer, "message"), command);
         }
     }
     json_free(events);
@@ -221,10 +207,11 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     a.group = group_name_of(arena, canary);
     read_events(sent, &a);
     a.is_replaced = !a.answered && !command_is_open(canary, order);
-    a.rolls_back = !a.answered && !a.is_replaced && starts_with(a.said, "Rolling back ");
+    a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
+    a.promotes = a.answered && event_text_is_promotion_by_person(a.said);
     if (a.is_replaced)
         a.said = "another command has replaced it";
-    if (a.taken && !a.refused && !strstr(a.said, "waits until its release begins"))
+    if (a.taken && !a.refused && !event_text_is_deferral(a.said))
         a.images = recorded_images(arena, canary);
     json_free(canary);
     return a;

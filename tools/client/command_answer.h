@@ -10,6 +10,7 @@ struct command_answer {
     bool answered, refused;
     bool taken;         /* the operator has begun, however long the pods will take */
     bool rolls_back;    /* an abort has begun its rollback, which has not ended */
+    bool promotes;      /* a promotion has begun, and skips the rest of the analysis */
     bool is_replaced;   /* by another command */
     bool lacks_events;  /* the user may not list Events, so `taken` is not known */
     const char *images; /* of the release that the operator obeys it for; NULL = not known */

@@ -5,8 +5,6 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/shell_word.h"
 
-#define GAIN "keeps what 'why' needs to explain each check"
-
 struct search {
     struct arena *arena;
     const char *ns, *name; /* of the Canary */
@@ -47,9 +45,7 @@ static bool on_deployment(void *ctx, cJSON *deployment)
     cJSON_ArrayForEach(container,
                        json_at(deployment, "spec", "template", "spec", "containers", NULL))
     {
-        if (!is_operator(deployment, container, s->ns))
-            continue;
-        if (argument(container, "--record="))
+        if (is_operator(deployment, container, s->ns) && argument(container, "--record="))
             s->advice = arena_printf(
                 s->arena,
                 "the operator's flight record explains each check: kubectl -n %s exec deploy/%s -- "
@@ -57,11 +53,6 @@ static bool on_deployment(void *ctx, cJSON *deployment)
                 shell_word(json_text(metadata, "namespace")).text,
                 shell_word(json_text(metadata, "name")).text, shell_word(s->ns).text,
                 shell_word(s->name).text);
-        else
-            s->advice = arena_printf(
-                s->arena, "the chart's value record.enabled=true (Helm release %s in %s) " GAIN,
-                json_text(json_get(metadata, "labels"), "app.kubernetes.io/instance"),
-                json_text(metadata, "namespace"));
     }
     json_free(deployment);
     return s->advice == NULL;
@@ -72,15 +63,8 @@ const char *record_advice(struct arena *arena, struct kube_client *kube, const c
 {
     const struct kube_list_options of_charts = {.label_selector = "helm.sh/chart"};
     struct search s = {.arena = arena, .ns = ns, .name = name};
-    const char *setting = "'coalmine operator --record'";
     struct kube_error error;
 
-    if (kube_list(kube, &RESOURCE_DEPLOYMENT, NULL, &of_charts, on_deployment, &s, NULL, &error) !=
-        0)
-        setting = "the chart's value record.enabled=true, or 'coalmine operator --record',";
-    if (s.advice)
-        return s.advice;
-    return arena_printf(
-        arena, "%s " GAIN "; if that is on, read the record with 'coalmine why FLIGHT.db %s/%s'",
-        setting, shell_word(ns).text, shell_word(name).text);
+    (void)kube_list(kube, &RESOURCE_DEPLOYMENT, NULL, &of_charts, on_deployment, &s, NULL, &error);
+    return s.advice;
 }

@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/diag.h"
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "tools/client/cluster_reader.h"
 
 /* kubectl takes KIND/NAME where Coalmine takes NAMESPACE/NAME. */
@@ -47,4 +50,44 @@ int rollout_find(const struct args *args, struct arena *arena, const char *text,
                 ret_name->ns, ret_name->name, ret_name->name);
     cluster_reader_close(&reader);
     return EXIT_YES;
+}
+
+struct name_search {
+    struct arena *arena;
+    const struct rollout_name *typed;
+    struct rollout_name nearest;
+};
+
+/* Among equal names, the one in the typed namespace wins. */
+static bool note_name(void *ctx, cJSON *canary)
+{
+    struct name_search *s = ctx;
+    const cJSON *metadata = json_get(canary, "metadata");
+    const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
+    const char *const names[] = {name, s->nearest.name, NULL};
+    const bool is_nearer =
+        is_same_text(s->nearest.name, name)
+            ? is_same_text(ns, s->typed->ns)
+            : nearest_name(s->typed->name, strlen(s->typed->name), names) == name;
+
+    if (is_nearer)
+        s->nearest =
+            (struct rollout_name){arena_strdup(s->arena, ns), arena_strdup(s->arena, name)};
+    json_free(canary);
+    return true;
+}
+
+bool rollout_hint_at_nearest(struct kube_client *kube, struct arena *arena,
+                             const struct rollout_name *missing)
+{
+    const struct kube_list_options names = {.metadata_only = true, .page_size = 500};
+    struct name_search s = {.arena = arena, .typed = missing};
+    struct kube_error error;
+
+    if (kube_list(kube, &RESOURCE_CANARY, NULL, &names, note_name, &s, NULL, &error) != 0)
+        (void)kube_list(kube, &RESOURCE_CANARY, missing->ns, &names, note_name, &s, NULL, &error);
+    if (!s.nearest.ns || !s.nearest.name)
+        return false;
+    fprintf(stderr, "hint: did you mean %s/%s?\n", s.nearest.ns, s.nearest.name);
+    return true;
 }

@@ -2,6 +2,7 @@
 #ifndef COALMINE_CLIENT_ROLLOUT_FIND_H
 #define COALMINE_CLIENT_ROLLOUT_FIND_H
 
+#include "adapters/kube/client.h"
 #include "tools/args/rollout_args.h"
 
 /*
@@ -11,5 +12,8 @@
  */
 int rollout_find(const struct args *args, struct arena *arena, const char *text,
                  struct rollout_name *ret_name);
+/* Suggest the Canary with the nearest name, in any namespace. False if none is near. */
+bool rollout_hint_at_nearest(struct kube_client *kube, struct arena *arena,
+                             const struct rollout_name *missing);
 
 #endif

@@ -17,7 +17,8 @@
 #define STEPS_SHOWN 12u
 #define LATE_MS 30000 /* a step may ask its webhooks and metrics for so long */
 
-static const char red[] = "\033[31m", yellow[] = "\033[33m", plain[] = "\033[0m";
+static const char red[] = "\033[31m", green[] = "\033[32m", yellow[] = "\033[33m",
+                  plain[] = "\033[0m";
 
 /* ---- words ---- */
 
@@ -89,6 +90,10 @@ static void add_when(struct strbuf *out, const cJSON *step, int64_t now_ms)
     int64_t at_ms = now_ms;
 
     (void)kube_time_parse(json_text(step, "at"), &at_ms);
+    if (at_ms - now_ms < 1000 && now_ms - at_ms < 1000) {
+        strbuf_adds(out, "now");
+        return;
+    }
     strbuf_adds(out, at_ms > now_ms ? "in " : "due for ");
     add_duration(out, at_ms - now_ms);
 }
@@ -156,7 +161,9 @@ static const char *color_of(const cJSON *row, const struct status_form *form)
         return "";
     if (trouble_of(row) > 0 || strcmp(json_text(row, "phase"), "Failed") == 0)
         return red;
-    return json_bool(row, "needsPerson", false) ? yellow : "";
+    if (json_bool(row, "needsPerson", false))
+        return yellow;
+    return strcmp(json_text(row, "phase"), "Succeeded") == 0 ? green : "";
 }
 
 /* ---- the order: that of the page ---- */
@@ -267,9 +274,10 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
 
 /* ---- one rollout ---- */
 
-/* "at least 99"; nothing where there is no number. */
-static void add_number(struct strbuf *out, const char *before, const cJSON *number)
+/* "at least 99%"; nothing where the check has no such number. */
+static void add_number(struct strbuf *out, const char *before, const cJSON *check, const char *name)
 {
+    const cJSON *number = json_get(check, name);
     char digits[64];
     struct text text;
 
@@ -277,7 +285,7 @@ static void add_number(struct strbuf *out, const char *before, const cJSON *numb
         return;
     text_init(&text, digits, sizeof digits);
     text_add_float(&text, number->valuedouble);
-    strbuf_addf(out, "%s%s", before, digits);
+    strbuf_addf(out, "%s%s%s", before, digits, json_text(check, "unit"));
 }
 
 /* A check ends at the first metric that fails, so an earlier pass of a later metric is old. */
@@ -302,11 +310,11 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
 
         strbuf_addf(&line, "  %-5s  ", *verdict ? verdict : "-");
         quote_line(&line, json_text(c, "metric"));
-        add_number(&line, old ? " was " : " is ", json_get(c, "value"));
-        add_number(&line, ", must be at least ", json_get(c, "min"));
+        add_number(&line, old ? " was " : " is ", c, "value");
+        add_number(&line, ", must be at least ", c, "min");
         add_number(&line,
-                   cJSON_IsNumber(json_get(c, "min")) ? " and at most " : ", must be at most ",
-                   json_get(c, "max"));
+                   cJSON_IsNumber(json_get(c, "min")) ? " and at most " : ", must be at most ", c,
+                   "max");
         if (kube_time_parse(json_text(c, "at"), &at_ms) && form->now_ms > at_ms) {
             strbuf_adds(&line, " (");
             add_duration(&line, form->now_ms - at_ms);
@@ -318,7 +326,10 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
             strbuf_adds(&line, ": ");
             quote_line(&line, json_text(c, "error"));
         }
-        add_line(out, &line, form->color && *verdict && strcmp(verdict, "pass") != 0 ? red : "",
+        add_line(out, &line,
+                 !form->color || !*verdict      ? ""
+                 : strcmp(verdict, "pass") == 0 ? green
+                                                : red,
                  form);
         strbuf_release(&line);
     }

@@ -1,19 +1,21 @@
 #include "tools/client/why_cluster.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "tools/args/offered_commands.h"
 #include "tools/args/process.h"
-#include "adapters/base/diag.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/last_check.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/shell_word.h"
+#include "adapters/base/words.h"
 #include "tools/client/rollout_find.h"
 #include "adapters/kube/client.h"
 #include "tools/client/record_advice.h"
+#include "tools/ui/checks.h"
 #include "tools/ui/pods.h"
 #include "tools/ui/serving.h"
 
@@ -23,6 +25,11 @@ static void add_line(struct strbuf *out, const char *label, const char *text)
         return;
     strbuf_addf(out, "\n%s", label);
     quote_line(out, text);
+}
+
+static bool wants_json(const struct args *args)
+{
+    return is_same_text(args_get(args, "output", "text"), "json");
 }
 
 /* The two versions, and what the release waits for; NULL where its record does not say. */
@@ -39,105 +46,183 @@ static void read_record(struct arena *arena, const cJSON *canary, const char **r
     json_free(record);
 }
 
+/* The failed checks that have led to a rollback, with their queries. */
+static cJSON *read_failed_checks(const struct outlook *o, struct kube_client *kube)
+{
+    struct telling tell = {.o = o, .kube = kube};
+    cJSON *failed = build_list(NULL), *checks;
+
+    if (!o->readable || !checks_read_events(&tell))
+        return failed;
+    checks = build_checks(&tell);
+    for (const cJSON *c = checks->child; c; c = c->next)
+        if (json_str(c, "verdict") && !is_same_text(json_text(c, "verdict"), "pass") &&
+            !json_bool(c, "observeOnly", false))
+            build_append(failed, build_copy(c));
+    for (size_t i = 0; i < o->events.count; i++)
+        json_free(tell.values[i]);
+    json_free(checks);
+    return failed;
+}
+
 /* After a rollback, or a version without a verdict: which version serves, and what to do. */
-static cJSON *read_serving(struct kube_client *kube, const cJSON *canary)
+static void add_outcome(cJSON *answer, struct kube_client *kube, const cJSON *canary)
 {
     const struct clock *clock = clock_real();
     const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
                                             .now_ms = clock->wall_ms(clock->self)};
-    cJSON *pods = NULL, *serving = NULL;
+    cJSON *pods = NULL;
     struct outlook o;
 
     if (outlook_read(&o, &options, canary, NULL) == 0 &&
         (o.status.phase == PHASE_FAILED || o.by_person ||
          json_bool(o.record, "letThrough", false))) {
         pods = pods_build(&o, kube);
-        serving = serving_build(&o, pods);
+        build_set(answer, "serving", serving_build(&o, pods));
+    }
+    if (o.status.phase == PHASE_FAILED) {
+        build_set(answer, "at", build_time(o.last_check.at_ms));
+        build_set(answer, "checks", read_failed_checks(&o, kube));
     }
     json_free(pods);
     outlook_release(&o);
-    return serving;
+}
+
+/* Events call a Canary NAME.NAMESPACE, and this line has named it already. */
+static void add_headline(struct strbuf *out, const cJSON *answer, bool ended_well)
+{
+    const char *ns = json_text(answer, "namespace"), *name = json_text(answer, "name");
+    const char *why = json_text(answer, "why"), *rest = event_text_after_name(why, name, ns);
+
+    strbuf_addf(out, "%s/%s is %s: ", ns, name, json_text(answer, "phase"));
+    /* The last Event of a promotion reads as if it were still under way. */
+    if (ended_well) {
+        strbuf_adds(out, "its last release has ended");
+        return;
+    }
+    strbuf_adds(out, rest ? "it" : "");
+    quote_line(out, rest ? rest : why);
+}
+
+static void print_text(const struct args *args, const cJSON *answer, bool ended_well)
+{
+    const cJSON *serving = json_get(answer, "serving"), *check;
+    struct strbuf out = STRBUF_INIT;
+
+    add_headline(&out, answer, ended_well);
+    add_line(&out, "It ", json_str(answer, "waits"));
+    add_line(&out, "Time: ", json_str(answer, "at"));
+    add_line(&out, "Change: ", json_str(answer, "change"));
+    cJSON_ArrayForEach(check, json_get(answer, "checks"))
+    {
+        if (!json_str(check, "query"))
+            continue;
+        add_line(&out, "Query of ", json_text(check, "metric"));
+        add_line(&out, "    ", json_text(check, "query"));
+    }
+    for (const cJSON *line = serving ? serving->child : NULL; line; line = line->next)
+        add_line(&out, line == serving->child ? "\n" : "", line->valuestring);
+    offered_printf(stdout, args, "%s\n", strbuf_str(&out));
+    strbuf_release(&out);
 }
 
 static int print(const struct args *args, struct arena *arena, struct kube_client *kube,
-                 const cJSON *canary, const struct rollout_name *c)
+                 const cJSON *canary)
 {
-    const char *phase = json_text(json_get(canary, "status"), "phase"), *change, *wait;
-    struct strbuf out = STRBUF_INIT;
+    const cJSON *metadata = json_get(canary, "metadata");
+    const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
+    const char *phase = json_text(json_get(canary, "status"), "phase"), *change, *wait, *advice;
+    struct strbuf json = STRBUF_INIT;
     struct last_check last;
-    cJSON *answer, *serving;
+    cJSON *answer;
 
     last_check_read(&last, arena, canary);
     if (!last.message) {
         fprintf(stderr,
                 "coalmine why: there is no flight record here, and the status of %s/%s does not "
                 "hold its last check\n",
-                c->ns, c->name);
+                ns, name);
         return EXIT_INPUT;
     }
     read_record(arena, canary, &change, &wait);
-    serving = read_serving(kube, canary);
-    if (strcmp(args_get(args, "output", "text"), "json") == 0) {
-        answer = build_object("namespace", build_str(c->ns), "name", build_str(c->name), "phase",
-                              build_str(phase), "why", build_str(last.message), "change",
-                              build_str(change), "waits", build_str(wait), "serving",
-                              build_copy(serving), NULL);
+    answer = build_object("namespace", build_str(ns), "name", build_str(name), "phase",
+                          build_str(phase), "why", build_str(last.message), "change",
+                          build_str(change), "waits", build_str(wait), NULL);
+    add_outcome(answer, kube, canary);
+    if (wants_json(args)) {
         offered_edit_json(answer, cluster_options_of(args));
-        json_add_to(&out, answer);
-        puts(strbuf_str(&out));
-        json_free(answer);
+        json_add_to(&json, answer);
+        puts(strbuf_str(&json));
     } else {
-        strbuf_addf(&out, "%s/%s is %s: ", c->ns, c->name, phase);
-        /* The last Event of a promotion reads as if it were still under way. */
-        const bool ended_well = strcmp(phase, "Succeeded") == 0 && !last.warning;
-
-        quote_line(&out, ended_well ? "its last release has ended" : last.message);
-        add_line(&out, "It ", wait);
-        add_line(&out, "Change: ", change);
-        for (const cJSON *line = serving ? serving->child : NULL; line; line = line->next)
-            add_line(&out, line == serving->child ? "\n" : "", line->valuestring);
-        offered_printf(stdout, args, "%s\n", strbuf_str(&out));
+        print_text(args, answer, is_same_text(phase, "Succeeded") && !last.warning);
     }
-    if (last.warning) /* else no check has failed, and there is nothing more to explain */
-        offered_printf(stderr, args, "hint: %s\n", record_advice(arena, kube, c->ns, c->name));
-    json_free(serving);
-    strbuf_release(&out);
+    /* Without a warning no check has failed, and there is nothing more to explain. */
+    advice = last.warning ? record_advice(arena, kube, ns, name) : NULL;
+    if (advice)
+        offered_printf(stderr, args, "hint: %s\n", advice);
+    json_free(answer);
+    strbuf_release(&json);
     last_check_release(&last);
     return EXIT_YES;
 }
 
-struct name_search {
-    struct arena *arena;
-    const char *typed, *nearest;
-};
-
-static bool note_name(void *ctx, cJSON *canary)
+static int print_named(const struct args *args, struct arena *arena, struct kube_client *kube,
+                       const struct rollout_name *c)
 {
-    struct name_search *s = ctx;
-    const char *const names[] = {json_text(json_get(canary, "metadata"), "name"), s->nearest, NULL};
-
-    if (nearest_name(s->typed, strlen(s->typed), names) == names[0])
-        s->nearest = arena_strdup(s->arena, names[0]);
-    json_free(canary);
-    return true;
-}
-
-/* A typing mistake is more common than a deleted Canary. */
-static void hint_at_missing(const struct args *args, struct arena *arena, struct kube_client *kube,
-                            const struct rollout_name *c)
-{
-    struct name_search search = {.arena = arena, .typed = c->name};
     struct kube_error error;
+    cJSON *canary = NULL;
+    int rc = EXIT_WORLD;
 
-    (void)kube_list(kube, &RESOURCE_CANARY, c->ns, &(struct kube_list_options){0}, note_name,
-                    &search, NULL, &error);
-    if (search.nearest)
-        fprintf(stderr, "hint: did you mean %s/%s?\n", c->ns, search.nearest);
+    if (kube_get(kube, &RESOURCE_CANARY, c->ns, c->name, &canary, &error) == 0)
+        rc = print(args, arena, kube, canary);
     else
+        fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
+    if (!canary && error.reason == KUBE_NOT_FOUND && !rollout_hint_at_nearest(kube, arena, c))
         offered_printf(stderr, args,
                        "hint: coalmine status -n %s lists the Canaries there, and Deployments that "
                        "a deleted Canary left blocked\n",
                        shell_word(c->ns).text);
+    json_free(canary);
+    return rc;
+}
+
+static bool keep_failed(void *list, cJSON *canary)
+{
+    if (is_same_text(json_text(json_get(canary, "status"), "phase"), "Failed"))
+        build_append(list, canary);
+    else
+        json_free(canary);
+    return true;
+}
+
+/* In all namespaces, or in `own_ns` if the user may not list those. */
+static int print_failed(const struct args *args, struct arena *arena, struct kube_client *kube,
+                        const char *own_ns)
+{
+    const struct kube_list_options pages = {.page_size = 500};
+    const char *ns = args_get(args, "namespace", NULL);
+    cJSON *failed = build_list(NULL);
+    struct kube_error error;
+    int rc = kube_list(kube, &RESOURCE_CANARY, ns, &pages, keep_failed, failed, NULL, &error);
+
+    if (rc == -EACCES && !ns) {
+        ns = own_ns;
+        rc = kube_list(kube, &RESOURCE_CANARY, ns, &pages, keep_failed, failed, NULL, &error);
+    }
+    if (rc != 0)
+        fprintf(stderr, "coalmine why: there is no flight record here, and %s\n", error.message);
+    else if (!failed->child)
+        fprintf(stderr, "no Canary in %s%s is Failed\n", ns ? "namespace " : "this cluster",
+                ns ? ns : "");
+    rc = rc == 0 ? EXIT_YES : EXIT_WORLD;
+    for (const cJSON *c = rc == EXIT_YES ? failed->child : NULL; c; c = c->next) {
+        if (c != failed->child && !wants_json(args))
+            putchar('\n');
+        if (print(args, arena, kube, c) != EXIT_YES)
+            rc = EXIT_INPUT;
+    }
+    json_free(failed);
+    return rc;
 }
 
 static int ask(const struct args *args, struct arena *arena, struct rollout_name *c)
@@ -146,19 +231,12 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
     struct kube_config *config = config_of_environment(args, arena, &proxies);
     struct http_client *http = config ? http_client_curl_new_with(&proxies) : NULL;
     struct kube_client *kube = http ? kube_client_new(config, http, clock_real(), NULL) : NULL;
-    struct kube_error error;
-    cJSON *canary = NULL;
     int rc = config ? EXIT_WORLD : EXIT_INPUT;
 
     if (config)
         c->ns = rollout_namespace(c, config);
-    if (kube && kube_get(kube, &RESOURCE_CANARY, c->ns, c->name, &canary, &error) == 0)
-        rc = print(args, arena, kube, canary, c);
-    else if (kube)
-        fprintf(stderr, "coalmine why: %s/%s: %s\n", c->ns, c->name, error.message);
-    if (kube && canary == NULL && error.reason == KUBE_NOT_FOUND)
-        hint_at_missing(args, arena, kube, c);
-    json_free(canary);
+    if (kube)
+        rc = c->name ? print_named(args, arena, kube, c) : print_failed(args, arena, kube, c->ns);
     kube_client_free(kube);
     http_client_curl_free(http);
     kube_config_free(config);
@@ -167,8 +245,8 @@ static int ask(const struct args *args, struct arena *arena, struct rollout_name
 
 int why_of_cluster(const struct args *args, struct arena *arena, const char *rollout)
 {
-    struct rollout_name name;
-    int rc = rollout_find(args, arena, rollout, &name);
+    struct rollout_name name = {0};
+    int rc = rollout ? rollout_find(args, arena, rollout, &name) : EXIT_YES;
 
     return rc == EXIT_YES ? ask(args, arena, &name) : rc;
 }

@@ -6,7 +6,8 @@
 #include "tools/args/args.h"
 #include "adapters/base/arena.h"
 
-/* Print it. Returns an exit code. */
+/* Print it for this Canary, or for all that are Failed if `rollout` is NULL. Returns an exit code.
+ */
 int why_of_cluster(const struct args *args, struct arena *arena, const char *rollout);
 
 #endif

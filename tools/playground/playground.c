@@ -15,6 +15,7 @@
 #include "tools/ui/ui.h"
 
 #define LOOK_MS 250
+#define LINGER_MS 15000
 /* The operator writes its Events a moment after the status. */
 #define EVENTS_LATE_MS 500
 /* The Events of the setup read like trouble ("not ready"), so they show only if it takes longer. */
@@ -219,6 +220,16 @@ static void print_invitation(const struct playground *p)
            shell_word(p->kubeconfig).text);
 }
 
+/* Leave time to look at the failed release in the dashboard. */
+static void linger(void)
+{
+    const struct clock *clock = clock_real();
+
+    printf("The dashboard shows why. The fix follows in %d seconds.\n", LINGER_MS / 1000);
+    for (int ms = 0; ms < LINGER_MS && !is_ending && fflush(stdout) == 0; ms += LOOK_MS)
+        clock->sleep_ms(clock->self, LOOK_MS);
+}
+
 /* Tell an outcome, and begin what follows it. */
 static bool go_on(struct playground *p, enum shop_outcome outcome)
 {
@@ -233,6 +244,10 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
     if (step == TOUR_LENGTH)
         print_invitation(p);
     if (step >= TOUR_LENGTH)
+        return true;
+    if (outcome == SHOP_ROLLED_BACK)
+        linger();
+    if (is_ending)
         return true;
     printf("\nDeploying %s, %s.\n", tour[step].version.image, tour[step].words);
     if (shop_push(&p->shop, &tour[step].version) || is_ending)

@@ -247,7 +247,8 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
         number_or_null(bounds.has_max, bounds.max), "verdict", build_text_or_null(c.verdict), "at",
         build_time(c.at_ms), "windowMs", build_int(metric_window_ms(m)), "query",
         build_text_or_null(query_of(o, m, tell->kube)), "error", build_text_or_null(c.error),
-        "observeOnly", m->observe_only ? build_bool(true) : NULL, NULL);
+        "observeOnly", m->observe_only ? build_bool(true) : NULL, "unit", build_given(why_unit(m)),
+        NULL);
 }
 
 cJSON *build_checks(const struct telling *tell)

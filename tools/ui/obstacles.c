@@ -17,14 +17,12 @@
  */
 static bool is_taken(const struct outlook *o, const char *text, const char *command, int64_t at_ms)
 {
-    const char *asked = arena_printf(o->arena, "%s asked for by ", command);
-
     if (json_int(o->record, "command", -1) == command_hash(text))
         return true;
-    for (size_t i = 0; asked && at_ms > 0 && i < o->events.count; i++) {
+    for (size_t i = 0; at_ms > 0 && i < o->events.count; i++) {
         const struct canary_event *e = &o->events.items[i];
 
-        if (e->at_ms >= at_ms - 1000 && strncmp(e->message, asked, strlen(asked)) == 0)
+        if (e->at_ms >= at_ms - 1000 && event_text_asker(e->message, command))
             return true;
     }
     return false;

@@ -43,6 +43,8 @@ struct holder {
     const char *advice;   /* what a person can do; NULL */
     bool failed_check;    /* it counts towards the rollback */
     bool is_stuck;        /* it does not go away by itself */
+    bool is_about_primary; /* its Event names the primary */
+    const char *queue;     /* "namespace" or "cluster", if it waits for its turn there; else NULL */
 };
 
 struct outlook {
@@ -128,7 +130,7 @@ void obstacles_compare_target(struct outlook *o, const struct target_version *ve
 /* How near a release that fails is to its rollback: the share of its failed checks, up to 1. 1 also
  * where the cluster refuses what the Canary needs, the spec is invalid, or an abort is unanswered.
  * 0 = all is well. */
-double outlook_trouble(const struct outlook *o);
+double outlook_nearness_to_rollback(const struct outlook *o);
 /* The last Event of the operator's own accord, or NULL. */
 const struct canary_event *outlook_last_told(const struct outlook *o);
 /* Is the old version being replaced, in time or late? */

@@ -392,11 +392,7 @@ cJSON *pods_build(const struct outlook *o, struct kube_client *kube)
 
 static bool waits_for_primary(const struct outlook *o)
 {
-    const char *primary = arena_printf(o->arena, "%s-primary", o->canary.spec.target_name);
-
-    if (o->record)
-        return o->waiting.what == FOR_PRIMARY;
-    return primary && strstr(o->holder.sentence, primary) != NULL;
+    return o->record ? o->waiting.what == FOR_PRIMARY : o->holder.is_about_primary;
 }
 
 void pods_name_holder(struct outlook *o, const cJSON *pods)

@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "tools/ui/outlook.h"
 #include "engine/calendar.h"
 #include "engine/text.h"
+#include "tools/ui/turns.h"
 
 static const char *wait_name(const struct outlook *o)
 {
@@ -120,10 +122,11 @@ static struct holder by_wait(const struct outlook *o)
         return with_answer(o, at_gate(o));
     if (wait == FOR_WINDOW)
         return before_window(o);
-    if (wait == FOR_TURN)
-        return (struct holder){.kind = HOLDER_TURN,
-                               .sentence = arena_printf(o->arena, "it waits for its turn%s%s",
-                                                        *name ? ": " : "", name)};
+    if (wait == FOR_TURN) /* the stored record has only words for which limit it is */
+        return (struct holder){
+            .kind = HOLDER_TURN,
+            .queue = starts_with(name, "its namespace") ? "namespace" : "cluster",
+            .sentence = arena_printf(o->arena, TURNS_WAIT "%s%s", *name ? ": " : "", name)};
     if (wait == FOR_GROUP)
         return (struct holder){
             .kind = HOLDER_GROUP,

@@ -110,7 +110,7 @@ cJSON *build_row(const struct outlook *o)
         build_int(o->memory.unread_checks), "unreadThreshold",
         build_int(spec_unread_checks(&o->canary.spec)), "paused", build_bool(paused), "waits",
         build_text_or_null(o->holder.sentence), "needsPerson", build_bool(o->holder.needs_person),
-        "trouble", cJSON_CreateNumber(outlook_trouble(o)), "since",
+        "trouble", cJSON_CreateNumber(outlook_nearness_to_rollback(o)), "since",
         build_time(o->status.transition_ms), "next",
         o->next_ms > 0 && o->forecast.tick_count > 0 ? build_step(o, 0) : cJSON_CreateNull(),
         "nextStep", build_next_step(o), "podShare", build_pod_share(o, weight), "inSync",
@@ -119,7 +119,7 @@ cJSON *build_row(const struct outlook *o)
         o->cancelled ? build_bool(true) : NULL, "byPerson", o->by_person ? build_bool(true) : NULL,
         "quickRevert", o->is_quick_revert ? build_bool(true) : NULL, "rollingBack",
         o->is_rolling_back ? build_bool(true) : NULL, "group", build_str(o->group), "hasTurn",
-        turns_has_turn(o->record) ? build_bool(true) : NULL, "queue", build_str(turns_queue(o)),
+        turns_has_turn(o->record) ? build_bool(true) : NULL, "queue", build_str(o->holder.queue),
         NULL);
 }
 

@@ -31,7 +31,7 @@ static void read_events(const struct outlook *o, struct rollback *r)
         text = event_text_read(&o->canary.spec, e->message);
         /* The spam filter may drop EVENT_FAILED, but never the reason that follows it. */
         is_end = text.id == EVENT_FAILED || strcmp(e->reason, "Why") == 0;
-        if (is_end || starts_with(event_text_without_prefix(e->message), "Rolling back ")) {
+        if (is_end || event_text_is_rollback(e->message)) {
             r->has_begun = true;
             r->has_moved_traffic |= is_end && !serves_until_stopped(&o->canary.spec);
             r->is_aborted |= text.id == EVENT_ABORTED;

@@ -128,7 +128,8 @@ static void say_in_sync(cJSON *list, const struct versions *v)
         list,
         build_strf("%s names the same version%s, %s", v->target, failed ? " again" : "",
                    edits_wait ? "but other edits wait for a promotion" : "so nothing is pending"));
-    say_deletion(list, v);
+    if (failed)
+        say_deletion(list, v);
 }
 
 static void say_not_begun(cJSON *list, const struct versions *v)

@@ -7,7 +7,6 @@
 #include "adapters/base/json_build.h"
 
 #define AHEAD_NAMES_MAX 5
-#define QUEUED "it waits for its turn"
 
 /* A release that waits for a person has given its turn up. */
 bool turns_has_turn(const cJSON *record)
@@ -17,16 +16,6 @@ bool turns_has_turn(const cJSON *record)
     return json_get(record, "began") && !json_get(record, "result") && !w.alerted &&
            w.what != FOR_SPEC && w.what != FOR_TARGET &&
            (w.what == FOR_NOTHING || w.what == FOR_GROUP || release_wait_has_deadline(w.what));
-}
-
-const char *turns_queue(const struct outlook *o)
-{
-    const char *limit = json_text(json_get(o->record, "waits"), "name");
-
-    if (o->holder.kind != HOLDER_TURN || o->waiting.what != FOR_TURN ||
-        strncmp(o->holder.sentence, QUEUED, strlen(QUEUED)) != 0)
-        return NULL;
-    return strncmp(limit, "its namespace", strlen("its namespace")) == 0 ? "namespace" : "cluster";
 }
 
 static void add_release(cJSON *list, const char *ns, const char *name)
@@ -41,16 +30,16 @@ static const char *with_names(struct strbuf *out, const char *waits, const cJSON
     const bool all = strcmp(queue, "cluster") == 0;
     size_t count = 0;
 
-    assert(strncmp(waits, QUEUED, strlen(QUEUED)) == 0);
+    assert(strncmp(waits, TURNS_WAIT, strlen(TURNS_WAIT)) == 0);
     strbuf_clear(out);
-    strbuf_adds(out, QUEUED);
+    strbuf_adds(out, TURNS_WAIT);
     for (const cJSON *r = ahead ? ahead->child : NULL; r; r = r->next)
         if ((all || strcmp(json_text(r, "namespace"), ns) == 0) && ++count <= AHEAD_NAMES_MAX)
             strbuf_addf(out, ", %s%s/%s", count == 1 ? "behind " : "", json_text(r, "namespace"),
                         json_text(r, "name"));
     if (count > AHEAD_NAMES_MAX)
         strbuf_addf(out, " and %zu more", count - AHEAD_NAMES_MAX);
-    strbuf_adds(out, waits + strlen(QUEUED));
+    strbuf_adds(out, waits + strlen(TURNS_WAIT));
     return out->failed ? waits : strbuf_str(out);
 }
 
@@ -71,7 +60,7 @@ static bool entry_has_turn(struct kube_cache *canaries, const struct kube_entry 
 void turns_name_ahead(struct outlook *o, const struct members_source *source)
 {
     const char *ns = json_text(json_get(o->object, "metadata"), "namespace");
-    const char *queue = turns_queue(o), *sentence;
+    const char *queue = o->holder.queue, *sentence;
     struct strbuf text = STRBUF_INIT;
     cJSON *ahead;
 

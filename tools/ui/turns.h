@@ -9,9 +9,8 @@
 
 /* Does the release of this record count against the limits on rollouts? NULL does not. */
 bool turns_has_turn(const cJSON *record);
-/* Whose limit the release waits at: "namespace" or "cluster". NULL if it is not queued. */
-const char *turns_queue(const struct outlook *o);
-
+/* How the sentence of a holder with a queue begins. The names of those ahead follow it. */
+#define TURNS_WAIT "it waits for its turn"
 /* If the release is queued, let o->holder name the visible releases that have a turn. */
 void turns_name_ahead(struct outlook *o, const struct members_source *source);
 /* The same for `waits` in a list of rows. The page does this itself (ui/src/turns.ts), because

@@ -7,7 +7,6 @@
 #include "tools/ui/outlook.h"
 #include "engine/text.h"
 
-#define PERSON_ASKED "a person asked for it" /* as adapters/flight/why.c says it of an abort */
 #define SILENCE_MS 660000 /* an operator says something at least every five minutes */
 
 const char *holder_kind_name(enum holder_kind kind)
@@ -240,6 +239,7 @@ struct holder holder_of_event(const struct outlook *o, const struct event_text *
                                          ? arena_strndup(o->arena, h->text, h->text_len)
                                          : NULL,
                            .sentence = event_sentence(o->arena, &o->canary.spec, h),
+                           .is_about_primary = event_text_is_about_primary(&o->canary.spec, h),
                            .needs_person = kind == HOLDER_GATE || kind == HOLDER_PERSON,
                            .failed_check = kind == HOLDER_METRIC || kind == HOLDER_HOOK ||
                                            h->id == EVENT_CRASHED};
@@ -256,7 +256,6 @@ const struct canary_event *outlook_last_told(const struct outlook *o)
 /* "paused by ann: lunch", as the person's wish was told. */
 static struct holder by_person(const struct outlook *o)
 {
-    static const char asked[] = "pause asked for by ";
     struct holder h = {.kind = HOLDER_PERSON,
                        .needs_person = true,
                        .since_ms = o->waiting.since_ms,
@@ -269,10 +268,11 @@ static struct holder by_person(const struct outlook *o)
     }
     for (size_t i = o->events.count; i > 0; i--) {
         const struct canary_event *t = &o->events.items[i - 1];
+        const char *who = event_text_asker(t->message, "pause");
 
-        if (strncmp(t->message, asked, strlen(asked)) != 0)
+        if (!who)
             continue;
-        h.sentence = arena_printf(o->arena, "paused by %s", t->message + strlen(asked));
+        h.sentence = arena_printf(o->arena, "paused by %s", who);
         h.since_ms = t->at_ms;
         break;
     }
@@ -282,15 +282,13 @@ static struct holder by_person(const struct outlook *o)
 /* `sentence` with who asked for the end of this release, and why, where somebody did. */
 static const char *with_who_aborted(const struct outlook *o, const char *sentence)
 {
-    static const char asked[] = "abort asked for by ";
-
-    if (!strstr(sentence, PERSON_ASKED) || strstr(sentence, PERSON_ASKED " ("))
+    if (!event_text_is_abort(sentence) || event_text_names_aborter(sentence))
         return sentence; /* only an older operator does not say who */
     for (size_t i = o->events.count; i > 0; i--) {
-        const char *message = o->events.items[i - 1].message;
+        const char *who = event_text_asker(o->events.items[i - 1].message, "abort");
 
-        if (strncmp(message, asked, strlen(asked)) == 0)
-            return arena_printf(o->arena, "%s (%s)", sentence, message + strlen(asked));
+        if (who)
+            return arena_printf(o->arena, "%s (%s)", sentence, who);
     }
     return sentence;
 }
@@ -308,7 +306,7 @@ static struct holder of_failure(const struct outlook *o)
         struct event_text r = event_text_read(&o->canary.spec, t->message);
 
         if (strcmp(t->reason, "Why") == 0)
-            return (struct holder){.needs_person = !strstr(t->message, PERSON_ASKED),
+            return (struct holder){.needs_person = !event_text_is_abort(t->message),
                                    .since_ms = t->at_ms,
                                    .sentence = with_who_aborted(o, t->message)};
         if (event_text_is_start(&r))
@@ -470,13 +468,6 @@ static struct holder unless_silent(const struct outlook *o, struct holder h, int
                            .sentence = "its operator has gone silent"};
 }
 
-/* Something that does not go away by itself, and not a pod that takes its time. */
-static bool is_refusal(const struct holder *h)
-{
-    return h->kind == HOLDER_PODS && h->sentence && !h->failed_check &&
-           strstr(h->sentence, "not ready") == NULL && strstr(h->sentence, "replicas") == NULL;
-}
-
 /* For Canaries without a record: those of Flagger and its profile, and a first installation. */
 static struct holder by_events(const struct outlook *o, int64_t now_ms)
 {
@@ -499,7 +490,8 @@ static struct holder by_events(const struct outlook *o, int64_t now_ms)
     if (telling && h.kind != HOLDER_GATE && o->status.transition_ms > telling->at_ms + TOGETHER_MS)
         h = (struct holder){0}; /* the status has changed since, and nothing was said of why */
     h.since_ms = h.sentence ? said_since(o, telling, heard) : 0;
-    h.is_stuck = is_refusal(&h);
+    h.is_stuck =
+        telling && h.kind == HOLDER_PODS && !h.failed_check && !event_text_awaits_pods(&heard);
     if (!h.sentence)
         h = by_gate(o);
     if (!h.sentence && o->status.failed_checks > 0 &&
@@ -555,7 +547,7 @@ static double share_used(int32_t count, int32_t limit)
     return count <= 0 ? 0 : count >= limit ? 1 : (double)count / limit;
 }
 
-double outlook_trouble(const struct outlook *o)
+double outlook_nearness_to_rollback(const struct outlook *o)
 {
     /* A version that crashes loses its pods, and the release then waits for them. */
     bool fails =
