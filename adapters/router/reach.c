@@ -6,7 +6,8 @@
  * `form` is prefix, exact, regex or tcp. `when` marks a rule with more conditions than its path.
  * `to` is a Service of another app, or "" if the rule leads nowhere. `needs` is a field of
  * spec.service that must repeat what the rule does, and `how` a hash of all that it does.
- * `does` has a hash for each of those settings, by its name.
+ * `does` has a hash for each of those settings, by its name. A rule has `parents` if it applies
+ * only at some of the route's.
  * `lacks` names a setting that no Canary can repeat. `written` marks a route that leads to a
  * primary already. `backends` lists the Services that get requests without a split, as {service:
  * "NAME.NAMESPACE", port}; behind one of Gloo's Upstreams, the Service is "NAMESPACE-NAME".
@@ -176,10 +177,22 @@ static void add_rule(cJSON *reach, const cJSON *like, const char *form, const ch
     build_append(json_get(reach, "rules"), rule);
 }
 
+/* A match of Istio may be limited to some of its route's gateways. */
+static void limit_last_rule(cJSON *reach, const struct node *gateways)
+{
+    cJSON *rules = json_get(reach, "rules");
+
+    for (size_t i = 0; i < node_length(gateways); i++)
+        add_to(cJSON_GetArrayItem(rules, (int)json_count(rules) - 1), "parents",
+               istio_parent(node_text(node_item(gateways, i)), json_text(reach, "ns")));
+}
+
 static void add_matches(cJSON *reach, const cJSON *like, const struct route_match *m, bool when)
 {
-    for (; m != NULL; m = m->next)
+    for (; m != NULL; m = m->next) {
         add_rule(reach, like, path_form_key(m->form), m->path, when || m->when);
+        limit_last_rule(reach, node_get(m->node, "gateways"));
+    }
 }
 
 /* Takes over `service`. `port` is a number, a name, or "". */

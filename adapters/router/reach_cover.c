@@ -285,11 +285,18 @@ static const cJSON *next_for_app(const cJSON *reach, const cJSON *own, const cJS
     return rule;
 }
 
-static bool leads_path_to_app(const cJSON *reach, const cJSON *own, const cJSON *path)
+static bool applies_at(const cJSON *reach, const cJSON *rule, const cJSON *parent)
+{
+    return has_one(json_get(rule, "parents") ? rule : reach, "parents", parent_covers, parent);
+}
+
+/* Without a parent in `c`, any will do. */
+static bool leads_to_app(const cJSON *reach, const cJSON *own, struct combination c)
 {
     const cJSON *rule = next_for_app(reach, own, NULL);
 
-    while (rule != NULL && !rule_covers(reach, rule, path))
+    while (rule != NULL &&
+           !(rule_covers(reach, rule, c.rule) && (!c.parent || applies_at(reach, rule, c.parent))))
         rule = next_for_app(reach, own, rule);
     return rule != NULL;
 }
@@ -313,7 +320,8 @@ bool reach_would_spread(const cJSON *other, const cJSON *own, const char *settin
         return false;
     /* A Canary that has no match yet is told to repeat the route's paths too. */
     for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {
-        if (!rule_has_all_paths(mine) && !leads_path_to_app(other, own, mine))
+        if (!rule_has_all_paths(mine) &&
+            !leads_to_app(other, own, (struct combination){.rule = mine}))
             return true;
     }
     return false;
@@ -378,8 +386,7 @@ static bool is_served_at(const cJSON *routes, const cJSON *own, struct combinati
 {
     const cJSON *reach = routes->child;
 
-    while (reach != NULL && !(has_one(reach, "parents", parent_covers, c.parent) &&
-                              leads_path_to_app(reach, own, c.rule)))
+    while (reach != NULL && !leads_to_app(reach, own, c))
         reach = reach->next;
     return reach != NULL;
 }
@@ -396,7 +403,7 @@ static void add_published(cJSON *found, const cJSON *own, const cJSON *routes, c
             const struct combination c = {.parent = at, .rule = both};
 
             if (json_count(found) <= SHOWN_MAX && !parent_is_mesh(at->valuestring) &&
-                !is_served_at(routes, own, c))
+                applies_at(own, mine, at) && !is_served_at(routes, own, c))
                 build_append_once(found, describe(c));
         }
     }

@@ -171,6 +171,18 @@ test_a_canary_without_a_match_publishes_the_internal_path() {
     does_not_say CM734
 }
 
+test_a_match_that_is_limited_to_a_gateway_is_internal() {
+    local limited='{uri: {prefix: /admin}, gateways: [staff]}' places='hosts: [shop.test], gateways: [public, staff]'
+    application
+    object networking.istio.io/v1 VirtualService front "$places, http: [{match: [$limited], route: [{destination: {host: web}}]}, $(http /api)]"
+    canary istio "$places, match: [{uri: {prefix: /admin}}, {uri: {prefix: /api}}]"
+    check
+    says 'your routes do not: /admin at shop/public [CM734]'
+    canary istio "$places, match: [$limited, {uri: {prefix: /api}}]"
+    check
+    does_not_say CM734
+}
+
 test_a_new_host_or_the_mesh_publishes_no_path() {
     application
     route web public shop.test /api

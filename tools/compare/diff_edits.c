@@ -63,7 +63,7 @@ static void add_change(struct walk w, const char *key, const cJSON *was, const c
 
 static bool has_named_items(const cJSON *list)
 {
-    const cJSON *item = cJSON_IsArray(list) ? list->child : NULL;
+    const cJSON *item = list ? list->child : NULL;
 
     while (item != NULL && json_str(item, "name") != NULL)
         item = item->next;
