@@ -1,6 +1,6 @@
 /*
  * The HPA controller: a look every interval, one resource metric each from the world's hook.
- * Source: pkg/controller/podautoscaler of Kubernetes 1.35, without stabilisation windows and
+ * Source: pkg/controller/podautoscaler of Kubernetes 1.35, without the scale-up window and
  * policies.
  */
 #include "testbed/simkube/workload.h"
@@ -9,8 +9,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/least.h"
+
 #define ACTOR "system:serviceaccount:kube-system:horizontal-pod-autoscaler"
 #define TOLERANCE_PERCENT 10
+#define SCALE_DOWN_WINDOW_S 300
+#define RECOMMENDATIONS_MAX 64
+
+/* What an HPA has wanted within its window. Each entry is newer and lower than the one before. */
+struct recommendations {
+    struct recommendation {
+        int64_t at_ms, replicas;
+    } items[RECOMMENDATIONS_MAX];
+    size_t count;
+};
 
 static void condition(const struct simkube *k, const cJSON *old, cJSON *list, const char *type,
                       bool yes, const char *reason, const char *message)
@@ -71,6 +83,61 @@ static int64_t clamp(const cJSON *spec, int64_t n)
     return n < min ? min : n > max ? max : n;
 }
 
+static void recommend(struct recommendations *r, int64_t now_ms, int64_t replicas)
+{
+    while (r->count == RECOMMENDATIONS_MAX ||
+           (r->count > 0 && r->items[r->count - 1].replicas <= replicas))
+        r->count--;
+    r->items[r->count++] = (struct recommendation){now_ms, replicas};
+}
+
+/* The replicas at an HPA's first look count as a recommendation. NULL when memory is out. */
+static struct recommendations *recommendations_of(struct simkube *k, const struct sk_object *hpa,
+                                                  int64_t have)
+{
+    struct recommendations *r = sk_map_get(&k->recommendations, hpa->uid);
+
+    if (r)
+        return r;
+    r = calloc(1, sizeof(*r));
+    if (r == NULL || !sk_map_put(&k->recommendations, hpa->uid, r)) {
+        free(r);
+        return NULL;
+    }
+    recommend(r, k->now_ms, have);
+    return r;
+}
+
+/* Scale down no further than to the highest recommendation within the window. */
+static int64_t stabilise(struct recommendations *r, const cJSON *spec, int64_t now_ms, int64_t have,
+                         int64_t want)
+{
+    const int64_t window_s = json_int(json_at(spec, "behavior", "scaleDown", (char *)NULL),
+                                      "stabilizationWindowSeconds", SCALE_DOWN_WINDOW_S);
+    size_t expired = 0;
+
+    while (expired < r->count && r->items[expired].at_ms <= now_ms - window_s * 1000)
+        expired++;
+    r->count -= expired;
+    memmove(r->items, r->items + expired, r->count * sizeof(r->items[0]));
+    recommend(r, now_ms, want);
+    return most(want, least(have, r->items[0].replicas));
+}
+
+/* Replicas outside the bounds go to the nearest bound, and that is no recommendation. */
+static int64_t desired_replicas(struct simkube *k, const struct sk_object *hpa, int64_t have,
+                                int64_t proposed)
+{
+    const cJSON *spec = json_get(hpa->tree, "spec");
+    struct recommendations *r = recommendations_of(k, hpa, have);
+
+    if (have == 0)
+        return 0;
+    if (proposed < 0 || r == NULL || clamp(spec, have) != have)
+        return clamp(spec, have);
+    return clamp(spec, stabilise(r, spec, k->now_ms, have, proposed));
+}
+
 static void scale_target(struct simkube *k, struct sk_object *d, int64_t n)
 {
     cJSON *tree = sk_edit(d), *meta = json_get(tree, "metadata");
@@ -108,8 +175,7 @@ static void look(struct simkube *k, struct sk_object *hpa)
         else
             condition(k, hpa->tree, list, "ScalingActive", true, "ValidMetricFound",
                       "the HPA was able to successfully calculate a replica count");
-        if (have != 0)
-            want = clamp(spec, want < 0 ? have : want);
+        want = desired_replicas(k, hpa, have, want);
         json_set_int(status, "currentReplicas",
                      json_int(json_get(d->tree, "status"), "replicas", 0));
         json_set_int(status, "desiredReplicas", want);

@@ -201,6 +201,7 @@ struct simkube {
     struct sk_task *tasks;
     size_t task_count, task_cap;
     struct sk_map queued; /* tasks waiting, so that none is queued twice */
+    struct sk_map recommendations; /* of each HPA, by its uid; a fork begins without them */
     struct {
         simkube_observer *call;
         void *ctx;

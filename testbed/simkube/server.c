@@ -93,6 +93,7 @@ void simkube_free(struct simkube *k)
     }
     free(k->tasks);
     sk_map_release(&k->queued, free);
+    sk_map_release(&k->recommendations, free);
     sk_map_release(&k->uids, free_uid);
     sk_shared_unref(k->builtins);
     free(k);

@@ -6,12 +6,14 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/resource.h"
+#include "adapters/base/time.h"
 #include "testbed/simkube/controllers.h"
 #include "testbed/simkube/guard.h"
 #include "testbed/story/watch.h"
 
 #define MERGE "application/merge-patch+json"
 #define BACK_OFF_MS 10000
+#define DEAD_NODE_MS 300000   /* until Kubernetes evicts the pods of a node that does not answer */
 #define GOES_WITHIN_MS 120000 /* or nobody waits for a Canary that was deleted */
 
 /* ---- objects ---- */
@@ -176,20 +178,21 @@ struct pod_list {
     char names[64][100];
 };
 
+static bool is_ready(const cJSON *pod)
+{
+    return strcmp(json_text(condition_find(json_get(pod, "status"), "Ready"), "status"), "True") ==
+           0;
+}
+
 static bool add_pod(void *ctx, const cJSON *pod)
 {
     struct pod_list *list = ctx;
     const char *name = json_text(json_get(pod, "metadata"), "name");
-    const cJSON *c;
 
     if (side_of_pod(list->stage, name, list->target) != list->side || list->count == 64)
         return true;
     snprintf(list->names[list->count++], sizeof(list->names[0]), "%s", name);
-    cJSON_ArrayForEach(c, json_at(pod, "status", "conditions", NULL))
-    {
-        if (strcmp(json_text(c, "type"), "Ready") == 0)
-            list->ready += strcmp(json_text(c, "status"), "True") == 0;
-    }
+    list->ready += is_ready(pod);
     return true;
 }
 
@@ -230,6 +233,16 @@ static bool can_start(const struct stage *s, const char *pod)
     return !facts_missing_configs(s, story_get(s->k, "", "pods", pod));
 }
 
+/* A pod that is starting takes its time whatever happens, and an evicted one never runs again. */
+static bool has_running_containers(const struct stage *s, const char *name)
+{
+    const cJSON *pod = story_get(s->k, "", "pods", name);
+    const int64_t born_ms = json_time(json_get(pod, "metadata"), "creationTimestamp");
+
+    return simkube_now(s->k) >= born_ms + s->story->startup_ms &&
+           strcmp(json_text(json_get(pod, "status"), "phase"), "Failed") != 0;
+}
+
 /* Those beyond the first `room` fail; with room for all, each that has its configs gets ready. */
 static void set_pods(struct stage *s, const char *target, enum story_side side, int64_t room)
 {
@@ -237,6 +250,8 @@ static void set_pods(struct stage *s, const char *target, enum story_side side, 
 
     simkube_each(s->k, "", "pods", NULL, add_pod, &list);
     for (size_t i = 0; i < list.count; i++) {
+        if (!has_running_containers(s, list.names[i]))
+            continue;
         if (room == PODS_ALL ? can_start(s, list.names[i]) : (int64_t)i >= room)
             (void)simkube_set_pod_ready(s->k, story_namespace_of(s->k, "", "pods", list.names[i]),
                                         list.names[i], room == PODS_ALL);
@@ -293,6 +308,48 @@ static void crash(struct stage *s, const char *target, enum story_side side, int
     }
     if (task_spawn(s->tasks, restart_pods, c) == 0)
         free(c);
+}
+
+struct stranded_pod {
+    struct stage *stage;
+    char name[100];
+};
+
+static void evict_stranded_pod(void *arg)
+{
+    struct stranded_pod *p = arg;
+    struct strbuf path = STRBUF_INIT;
+    const cJSON *pod;
+
+    task_sleep(p->stage->tasks, DEAD_NODE_MS);
+    pod = story_get(p->stage->k, "", "pods", p->name);
+    if (pod && !is_ready(pod) && !p->stage->over) {
+        actions_path(p->stage, &RESOURCE_POD, p->name, &path);
+        stage_ask(p->stage, "DELETE", strbuf_str(&path), NULL, NULL);
+    }
+    strbuf_release(&path);
+    free(p);
+}
+
+/* One pod becomes unready. Its ReplicaSet replaces it only after the eviction. */
+static void kill_node(struct stage *s, const char *target, enum story_side side)
+{
+    struct pod_list list = {.stage = s, .target = target, .side = side};
+    struct stranded_pod *p;
+    size_t i = 0;
+
+    simkube_each(s->k, "", "pods", NULL, add_pod, &list);
+    while (i < list.count && !is_ready(story_get(s->k, "", "pods", list.names[i])))
+        i++;
+    p = i < list.count ? malloc(sizeof(*p)) : NULL;
+    if (p == NULL)
+        return;
+    p->stage = s;
+    memcpy(p->name, list.names[i], sizeof(p->name));
+    (void)simkube_set_pod_ready(s->k, story_namespace_of(s->k, "", "pods", p->name), p->name,
+                                false);
+    if (task_spawn(s->tasks, evict_stranded_pod, p) == 0)
+        free(p);
 }
 
 /* ---- people ---- */
@@ -627,6 +684,8 @@ void actions_do(struct stage *s, const struct story_event *e)
                 set_pods(s, target, (enum story_side)i, e->sides[i]);
             else if (e->sides[i] == PODS_JOB)
                 jobs_start(s, target, (enum story_side)i);
+            else if (e->sides[i] == PODS_DEAD_NODE)
+                kill_node(s, target, (enum story_side)i);
             else if (e->sides[i] <= PODS_EVICT_ONE)
                 evict_one(s, target, (enum story_side)i, e->sides[i] == PODS_PREEMPT_ONE);
             else if (e->sides[i] <= PODS_CRASH)

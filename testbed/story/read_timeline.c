@@ -139,10 +139,12 @@ static void read_sides(struct story_reader *s, const struct node *n, int64_t mos
             e->sides[i] = PODS_EVICT_ONE;
         else if (words && node_is(side, "preempt-one"))
             e->sides[i] = PODS_PREEMPT_ONE;
+        else if (words && node_is(side, "dead-node"))
+            e->sides[i] = PODS_DEAD_NODE;
         else if (words && side && side->kind != NODE_INT)
             field_error(&s->r, side,
-                        "write down, up, crash, crash-one, exit, job, evict-one, preempt-one, or "
-                        "how many of them get ready",
+                        "write down, up, crash, crash-one, exit, job, evict-one, preempt-one, "
+                        "dead-node, or how many of them get ready",
                         "unknown state of pods \"%s\"",
                         side->text ? side->text : node_kind_name(side->kind));
         else

@@ -79,6 +79,19 @@ static bool is_recreated_without_steps(const struct stage *s, struct watched *w,
            (a->skips || reverts || w->checked[checked_index(w, revision)].by_hand);
 }
 
+/* The load may then need the pods of both sides, because nobody knows which of them are idle. */
+static bool both_sides_are_scaled_up(const struct stage *s, const struct watched *w,
+                                     const struct seen *now)
+{
+    for (enum story_side side = 0; side < SIDES; side++) {
+        const cJSON *bounds = json_get(stage_scaler(s, w->name, side), "spec");
+
+        if (bounds == NULL || now->wanted[side] <= json_int(bounds, "minReplicas", 1))
+            return false;
+    }
+    return true;
+}
+
 void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     int was = w->seen.users.share[SIDE_CANARY], share = now->users.share[SIDE_CANARY];
@@ -93,6 +106,8 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
             strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0;
     if (share == 0 || now->alike)
         w->progress.inherited = false;
+    w->progress.needs_both =
+        w->progress.inherited && (w->progress.needs_both || both_sides_are_scaled_up(s, w, now));
     if (share != was)
         w->progress.has_returned_some =
             share < was && share > 0 && (w->progress.inherited || w->called_back);
@@ -121,7 +136,7 @@ void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t m
          can_move = serves_new(&w->seen) && !refusals_of(s).any && !u->fixed && !w->cannot_run;
     /* Those who fit move at once, and the rest within a minute. */
     ms_t most = SLACK_MS + (lost_ticks(s) > 0 ? a->interval_ms : 0) +
-                (w->progress.has_returned_some ? PATIENCE_MS : 0);
+                (w->progress.has_returned_some || w->progress.needs_both ? PATIENCE_MS : 0);
 
     count_time(&w->progress.inherited_ms,
                w->progress.inherited && can_move && has_room && !is_halted(s, w), false, ms);

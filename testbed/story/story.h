@@ -120,6 +120,7 @@ struct deviations story_deviations(const struct story_options *o);
 #define PODS_JOB (-5)  /* a Job with their labels runs, and ends well */
 #define PODS_EVICT_ONE (-6)   /* one is evicted for its own use of storage */
 #define PODS_PREEMPT_ONE (-7) /* one is evicted for the sake of its node */
+#define PODS_DEAD_NODE (-8)   /* the node of one stops answering */
 
 struct story_event {
     ms_t at_ms;

@@ -75,6 +75,7 @@ struct progress {
     ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
     bool pushed_while_down, inherited;
     bool has_returned_some; /* the last move took a part of the users off the canary */
+    bool needs_both;        /* with `inherited`: both autoscalers were above their minimums */
     bool approved; /* a person has approved the step that the release is at */
     bool aborted; /* a person has said abort since the last retry, or deploy at rest */
     /* Of the target's revision: */

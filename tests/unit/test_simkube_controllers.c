@@ -118,7 +118,10 @@ START_TEST(an_hpa_follows_its_metric_within_bounds)
     ck_assert_int_eq(ask("GET", APPS "/deployments/web", NULL), 200);
     ck_assert_int_eq(number("spec", "replicas"), 6);
     percent = 1;
-    later(31000);
+    later(270000); /* within the scale-down window */
+    ck_assert_int_eq(ask("GET", APPS "/deployments/web", NULL), 200);
+    ck_assert_int_eq(number("spec", "replicas"), 6);
+    later(46000);
     ck_assert_int_eq(ask("GET", APPS "/deployments/web", NULL), 200);
     ck_assert_int_eq(number("spec", "replicas"), 2);
 }

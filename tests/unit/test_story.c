@@ -71,7 +71,7 @@ static const struct mistake {
     {LIFE "timeline: [{at: 5s, canary: pofinfo, deploy: v2}]\n",
      "2:29: .timeline[0]: unknown Canary \"pofinfo\"; did you mean podinfo?\n"},
     {LIFE "timeline: [{at: 5s, pods: {canary: gone}}]\n",
-     "2:36: .timeline[0].pods.canary: unknown state of pods \"gone\"; write down, up, crash, crash-one, exit, job, evict-one, preempt-one, or how many of "
+     "2:36: .timeline[0].pods.canary: unknown state of pods \"gone\"; write down, up, crash, crash-one, exit, job, evict-one, preempt-one, dead-node, or how many of "
      "them get ready\n"},
     {LIFE "timeline: [{at: 5s, fail: update VirtualServce}]\n",
      "2:27: .timeline[0].fail: unknown kind \"VirtualServce\"; did you mean VirtualService?\n"},
