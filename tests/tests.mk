@@ -132,6 +132,7 @@ CHECK_SCRIPTS := \
 	tests/proofs/check.sh \
 	tests/proofs/small.sh \
 	tests/sequences/check.sh \
+	tests/sequences/disturbances.sh \
 	tests/swarm/check.sh \
 	tests/web/login.sh \
 	tests/web/page.sh \
@@ -140,7 +141,7 @@ SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,replaced story_rules git git_rev
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/claims/overclaims.sh $(SLOW_SUITES) \
-	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/sequences/check.sh tests/swarm/check.sh
+	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/sequences/check.sh tests/sequences/disturbances.sh tests/swarm/check.sh
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \

@@ -1,20 +1,26 @@
 #!/usr/bin/env bash
 # The small set of sequences gives the rows of table.tsv, and none has a fault.
-# With --update, print what has changed and rewrite that file.
+# With --update, print what has changed and rewrite that file. disturbances.sh puts --disturbances first.
 set -u
 table=tests/sequences/table.tsv
+options=()
+if [ "${1-}" = --disturbances ]; then
+    table=tests/sequences/disturbances.tsv
+    options=("$1")
+    shift
+fi
 step=${SAMPLE_STEP:-1}
 [ "${1-}" != --update ] || step=1
-[ "$step" = 1 ] || echo "left out: all but one sequence in $step"
+[ "$step" = 1 ] || echo "left out: all but one row in $step"
 rows=$(mktemp)
 trap 'rm -f "$rows"' EXIT
 
-"${BUILD:-build}/sequences" --part "1/$step" >"$rows"
+"${BUILD:-build}/sequences" "${options[@]}" --part "1/$step" >"$rows"
 status=$?
 [ "$status" -le 1 ] || exit "$status"
 if ! tests/sequences/compare "$table" "$rows" || { [ "$step" = 1 ] && ! diff "$table" "$rows"; }; then
     if [ "${1-}" != --update ]; then
-        echo "FAILED: the rows differ from $table. If that is intended, run $0 --update, and explain each worse row in the commit."
+        echo "FAILED: the rows differ from $table. If that is intended, run $0 ${options[*]} --update, and explain each worse row in the commit."
         exit 1
     fi
     cat "$rows" >"$table"

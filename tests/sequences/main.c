@@ -1,19 +1,20 @@
 /* Runs a set of sequences, and prints a row for each. README.md explains the rows. */
-#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "engine/hash.h"
+#include "tests/sequences/disturbance.h"
 #include "tests/sequences/sequence.h"
 
 static const char usage[] =
     "usage: sequences [--large] [--part I/N] [--show | --life | --scenario] [PATTERN...]\n"
-    "  PATTERN     only the rows whose key matches, such as 'router+q * again@*'\n"
-    "  --large     the large set\n"
-    "  --part I/N  only part I of N, counted from 1\n"
-    "  --show      also print the traffic and the Events of both drivers\n"
-    "  --life      print a file for coalmine swarm instead of the row\n"
-    "  --scenario  print a file for coalmine simulate instead of the row\n"
+    "       sequences --disturbances [--part I/N] [--show | --life] [PATTERN...]\n"
+    "  PATTERN         only the rows whose key matches, such as 'router+q * again@*'\n"
+    "  --large         the large set\n"
+    "  --disturbances  the table of disturbances\n"
+    "  --part I/N      only part I of N, counted from 1\n"
+    "  --show          also print the traffic and the Events\n"
+    "  --life          print a file for coalmine swarm instead of the row\n"
+    "  --scenario      print a file for coalmine simulate instead of the row\n"
     "Rows go to stdout, and their counts to stderr. Exit 1 if a row has a fault.\n";
 
 static const struct {
@@ -28,9 +29,8 @@ static const struct {
 struct table {
     struct swarm *swarm;
     bool (*is_in_set)(const struct sequence *s);
-    enum { PRINT_ROW, PRINT_RUNS, PRINT_LIFE, PRINT_SCENARIO } output;
-    unsigned long part, part_count;
-    char **patterns; /* ends with NULL */
+    bool of_disturbances;
+    struct selection rows;
     int row_count, compared_count, fault_count, mark_counts[MARK_COUNT];
 };
 
@@ -147,15 +147,7 @@ static bool is_in_part(const struct table *t, const struct sequence *s)
     char key[KEY_SIZE];
 
     sequence_key(s, s->count < 2 ? s->count : 2, key);
-    return (fnv1a_32_text(FNV1A_32_INIT, key) >> 8) % t->part_count == t->part - 1;
-}
-
-static bool matches(const struct table *t, const char *key)
-{
-    for (char **pattern = t->patterns; *pattern; pattern++)
-        if (fnmatch(*pattern, key, 0) == 0)
-            return true;
-    return *t->patterns == NULL;
+    return selection_has_part_of(&t->rows, key);
 }
 
 static void visit(struct table *t, struct branch *b)
@@ -165,20 +157,20 @@ static void visit(struct table *t, struct branch *b)
     bool is_simulated;
 
     sequence_key(s, s->count, key);
-    if (!matches(t, key) || !is_in_part(t, s) || !run_branch(t, b, OPERATOR))
+    if (!selection_matches(&t->rows, key) || !is_in_part(t, s) || !run_branch(t, b, OPERATOR))
         return;
     /* A scenario cannot express kubectl rollout restart. */
     is_simulated = !sequence_has(s, RESTART) && run_branch(t, b, SIMULATOR);
-    if (t->output == PRINT_SCENARIO && !is_simulated)
+    if (t->rows.output == PRINT_SCENARIO && !is_simulated)
         return;
     t->row_count++;
-    if (t->output == PRINT_LIFE || t->output == PRINT_SCENARIO)
-        print_file(b, t->output == PRINT_LIFE ? OPERATOR : SIMULATOR);
+    if (t->rows.output == PRINT_LIFE || t->rows.output == PRINT_SCENARIO)
+        print_file(b, t->rows.output == PRINT_LIFE ? OPERATOR : SIMULATOR);
     else
         print_row(t, b, key);
-    if (t->output == PRINT_RUNS)
+    if (t->rows.output == PRINT_RUNS)
         print_run(s, &b->runs[OPERATOR], "the operator");
-    if (t->output == PRINT_RUNS && is_simulated)
+    if (t->rows.output == PRINT_RUNS && is_simulated)
         print_run(s, &b->runs[SIMULATOR], "the simulator");
 }
 
@@ -199,7 +191,20 @@ static void walk(struct table *t, struct branch *b)
         traffic_log_free(b->runs[driver].log);
 }
 
-static bool read_part(struct table *t, const char *text)
+static struct row_counts print_sequences(struct table *t)
+{
+    for (enum mode mode = 0; mode < MODES; mode++) {
+        for (int quick = 0; quick <= 1; quick++) {
+            walk(t, &(struct branch){.sequence = sequence_empty(mode, quick, 4, 90)});
+            walk(t, &(struct branch){.sequence = sequence_empty(mode, quick, 8, 30)});
+        }
+    }
+    if (t->row_count > 0 && t->rows.output == PRINT_ROW)
+        print_counts(t);
+    return (struct row_counts){t->row_count, t->fault_count};
+}
+
+static bool read_part(struct selection *t, const char *text)
 {
     char *end;
 
@@ -213,24 +218,28 @@ static bool read_arguments(struct table *t, char **arg)
     for (; *arg && **arg == '-'; arg++) {
         if (strcmp(*arg, "--large") == 0)
             t->is_in_set = is_in_large_set;
+        else if (strcmp(*arg, "--disturbances") == 0)
+            t->of_disturbances = true;
         else if (strcmp(*arg, "--show") == 0)
-            t->output = PRINT_RUNS;
+            t->rows.output = PRINT_RUNS;
         else if (strcmp(*arg, "--life") == 0)
-            t->output = PRINT_LIFE;
+            t->rows.output = PRINT_LIFE;
         else if (strcmp(*arg, "--scenario") == 0)
-            t->output = PRINT_SCENARIO;
-        else if (strcmp(*arg, "--part") == 0 && arg[1] && read_part(t, arg[1]))
+            t->rows.output = PRINT_SCENARIO;
+        else if (strcmp(*arg, "--part") == 0 && arg[1] && read_part(&t->rows, arg[1]))
             arg++;
         else
             return false;
     }
-    t->patterns = arg;
-    return true;
+    t->rows.patterns = arg;
+    return !t->of_disturbances ||
+           (t->is_in_set == is_in_small_set && t->rows.output != PRINT_SCENARIO);
 }
 
 int main(int argc, char **argv)
 {
-    struct table t = {.is_in_set = is_in_small_set, .part = 1, .part_count = 1};
+    struct table t = {.is_in_set = is_in_small_set, .rows = {.part = 1, .part_count = 1}};
+    struct row_counts counts;
 
     if (argc < 1 || !read_arguments(&t, argv + 1)) {
         (void)fputs(usage, stderr);
@@ -240,18 +249,11 @@ int main(int argc, char **argv)
     if (t.swarm == NULL)
         return 4;
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
-    for (enum mode mode = 0; mode < MODES; mode++) {
-        for (int quick = 0; quick <= 1; quick++) {
-            walk(&t, &(struct branch){.sequence = sequence_empty(mode, quick, 4, 90)});
-            walk(&t, &(struct branch){.sequence = sequence_empty(mode, quick, 8, 30)});
-        }
-    }
+    counts = t.of_disturbances ? print_disturbances(t.swarm, &t.rows) : print_sequences(&t);
     swarm_free(t.swarm);
-    if (t.row_count == 0) {
+    if (counts.rows == 0) {
         (void)fputs("sequences: no row of this set matches\n", stderr);
         return 2;
     }
-    if (t.output == PRINT_ROW)
-        print_counts(&t);
-    return ferror(stdout) ? 4 : t.fault_count > 0;
+    return ferror(stdout) ? 4 : counts.faults > 0;
 }

@@ -42,10 +42,7 @@ static void add_action(const struct sequence *s, int i, int at_s, enum driver dr
 
 static void add_annotations(const struct sequence *s, struct strbuf *out)
 {
-    static const char *const of_mode[MODES] = {"", "coalmine.dev/weight-by: pods, ",
-                                               "coalmine.dev/in-place: 'true', "};
-
-    strbuf_addf(out, "annotations: {%s%s}", of_mode[s->mode],
+    strbuf_addf(out, "annotations: {%s%s}", mode_annotations[s->mode],
                 s->has_quick_revert ? "coalmine.dev/quick-revert: 24h" : "");
 }
 
@@ -207,27 +204,12 @@ static ms_t analysis_ends_ms(const struct traffic_log *log, ms_t after_ms)
     return MS_NEVER;
 }
 
-/* When do failed checks next begin a rollback? The phase changes only once its pods have drained.
- */
-static ms_t rollback_begins_ms(const struct traffic_log *log, ms_t after_ms)
-{
-    for (const struct log_message *m = log->messages; m < log->messages + log->message_count; m++)
-        if (m->at_ms > after_ms && strstr(m->text, "failed checks threshold reached"))
-            return m->at_ms;
-    return MS_NEVER;
-}
-
 /* When does the Canary next come to rest, or begin another release? */
 static ms_t release_ends_ms(const struct traffic_log *log, ms_t after_ms)
 {
     return least(traffic_log_enters(log, PHASE_PROGRESSING, after_ms),
                  least(traffic_log_enters(log, PHASE_SUCCEEDED, after_ms),
                        traffic_log_enters(log, PHASE_FAILED, after_ms)));
-}
-
-static int seconds_after(ms_t at_ms, int offset_s)
-{
-    return at_ms == MS_NEVER ? 0 : (int)(at_ms / 1000) + offset_s;
 }
 
 int run_moment_s(const struct sequence *s, const struct run *run, enum moment moment)

@@ -24,7 +24,6 @@ const struct action all_actions[ACTION_KINDS] = {
 };
 /* clang-format on */
 
-static const char *const mode_names[MODES] = {"router", "pods", "inplace"};
 static const char *const moment_names[MOMENTS] = {"start",     "analysis", "rollback",
                                                   "promotion", "late",     "rest"};
 
@@ -123,16 +122,6 @@ int sequence_version(const struct sequence *s, const struct commit *c, struct tr
 
 #define CORE_ACTIONS "good good! dead! revert revert! revert2! config restart"
 #define CORE_MOMENTS "analysis promotion rest"
-
-static bool has_word(const char *list, const char *word)
-{
-    const size_t len = strlen(word);
-
-    for (const char *at = strstr(list, word); at; at = strstr(at + len, word))
-        if ((at == list || at[-1] == ' ') && (at[len] == ' ' || at[len] == '\0'))
-            return true;
-    return false;
-}
 
 /* True also if the sequence ends before action `i`. */
 static bool action_is(const struct sequence *s, int i, const char *actions, const char *moments)

@@ -4,13 +4,12 @@
 
 #include <string.h>
 
-#include "tests/support/traffic_log.h"
+#include "tests/sequences/table.h"
 
-enum { ACTIONS_MAX = 3, NAME_SIZE = 32, KEY_SIZE = 128 };
+enum { ACTIONS_MAX = 3, NAME_SIZE = 32 };
 /* A resume follows each pause after this time. */
 enum { PAUSE_S = 100 };
 
-enum mode { MODE_ROUTER, MODE_PODS, MODE_IN_PLACE, MODES };
 enum moment { AT_START, AT_ANALYSIS, AT_ROLLBACK, AT_PROMOTION, AT_LATE, AT_REST, MOMENTS };
 enum driver { OPERATOR, SIMULATOR, DRIVERS };
 

@@ -124,6 +124,7 @@ struct recorder {
     const char *service, *sides[SIDES];
     bool with_configs;
     struct status status;
+    struct service_load services[LOG_SERVICES];
     struct pod {
         const char *name;
         int version;
@@ -190,14 +191,15 @@ static bool is_endpoint(const struct pod *p, const cJSON *selector)
     return true;
 }
 
-static void add_service(const struct recorder *r, const char *name, double share,
-                        struct traffic_state *state)
+static struct service_load add_service(const struct recorder *r, const char *name, int percent,
+                                       struct traffic_state *state)
 {
+    const double share = percent;
     int pods[LOG_VERSIONS_MAX] = {0}, count = 0;
     const cJSON *selector;
 
-    if (share == 0)
-        return;
+    if (percent == 0)
+        return (struct service_load){0};
     selector = json_at(story_get(r->cluster, "", "services", name), "spec", "selector", NULL);
     for (int i = 0; i < r->pod_count; i++) {
         if (is_endpoint(&r->pods[i], selector)) {
@@ -211,9 +213,38 @@ static void add_service(const struct recorder *r, const char *name, double share
         state->share[i] += share * pods[i] / count;
     if (100 * count / share < state->capacity)
         state->capacity = 100 * count / share;
+    return (struct service_load){percent, count};
 }
 
-static void record_state(const struct recorder *r, ms_t at_ms)
+static bool is_same_routing(const struct routing_state *a, const struct routing_state *b)
+{
+    for (int i = 0; i < LOG_SERVICES; i++)
+        if (a->services[i].share != b->services[i].share ||
+            a->services[i].pods != b->services[i].pods)
+            return false;
+    return a->ready[SIDE_PRIMARY] == b->ready[SIDE_PRIMARY] &&
+           a->ready[SIDE_CANARY] == b->ready[SIDE_CANARY];
+}
+
+/* A moment counts the ready pods before its write, so each moment may bring news. */
+static void record_routing(const struct recorder *r, const struct story_moment *m)
+{
+    struct traffic_log *log = r->log;
+    const struct routing_state *last =
+        log->routing_count > 0 ? &log->routings[log->routing_count - 1] : NULL;
+    struct routing_state now = {.at_ms = m->at_ms,
+                                .ready = {(int)m->ready[SIDE_PRIMARY], (int)m->ready[SIDE_CANARY]}};
+
+    memcpy(now.services, r->services, sizeof now.services);
+    if (last && (is_same_routing(last, &now) || now.at_ms - last->at_ms < SAME_CHANGE_MS)) {
+        now.at_ms = last->at_ms;
+        log->routing_count--;
+    }
+    assert(log->routing_count < LOG_STATES_MAX);
+    log->routings[log->routing_count++] = now;
+}
+
+static void record_state(struct recorder *r, ms_t at_ms)
 {
     const struct route_shares routes = users_in_object(
         story_get(r->cluster, "networking.istio.io", "virtualservices", r->service), r->service);
@@ -222,25 +253,14 @@ static void record_state(const struct recorder *r, ms_t at_ms)
                                   .weight = r->status.canary_weight,
                                   .capacity = r->pod_count};
 
-    add_service(r, r->service, routes.known ? 0 : 100, &state);
+    r->services[0] = add_service(r, r->service, routes.known ? 0 : 100, &state);
     for (int side = 0; side < SIDES; side++)
-        add_service(r, r->sides[side], routes.share[side], &state);
+        r->services[1 + side] = add_service(r, r->sides[side], routes.share[side], &state);
     traffic_log_add_state(r->log, &state);
 }
 
-static void on_moment(void *recorder, const struct story_moment *m)
+static void follow_write(struct recorder *r, const struct simkube_write *w, ms_t at_ms)
 {
-    const struct simkube_write *w = m->write;
-    struct recorder *r = recorder;
-
-    if (r->cluster == NULL) {
-        r->cluster = m->cluster;
-        simkube_each(r->cluster, "", "pods", STORY_NS, update_pod, r);
-    }
-    if (m->kind == MOMENT_SAID)
-        traffic_log_add_message(r->log, m->at_ms, m->text);
-    if (w == NULL)
-        return;
     if (strcmp(w->resource, "pods") == 0 && w->after)
         (void)update_pod(r, w->after);
     else if (strcmp(w->resource, "pods") == 0)
@@ -249,7 +269,22 @@ static void on_moment(void *recorder, const struct story_moment *m)
         status_read(w->after, &r->status);
     else if (!strstr(w->resource, "services"))
         return;
-    record_state(r, m->at_ms);
+    record_state(r, at_ms);
+}
+
+static void on_moment(void *recorder, const struct story_moment *m)
+{
+    struct recorder *r = recorder;
+
+    if (r->cluster == NULL) {
+        r->cluster = m->cluster;
+        simkube_each(r->cluster, "", "pods", STORY_NS, update_pod, r);
+    }
+    if (m->kind == MOMENT_SAID)
+        traffic_log_add_message(r->log, m->at_ms, m->text);
+    if (m->write)
+        follow_write(r, m->write, m->at_ms);
+    record_routing(r, m);
 }
 
 struct traffic_log *traffic_log_of_life(struct swarm *from, const char *life, const char *service,

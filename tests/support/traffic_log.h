@@ -23,15 +23,27 @@ struct traffic_state {
     double capacity; /* how many pods would carry all traffic at the load of the busiest pod */
 };
 
+enum { LOG_SERVICES = 1 + SIDES };
+
+/* Where the requests go, whatever the versions. It lasts until the next one. */
+struct routing_state {
+    ms_t at_ms;
+    struct service_load {
+        int share, pods;      /* percent of the requests, and the ready pods that get them */
+    } services[LOG_SERVICES]; /* the main Service, the primary's and the canary's */
+    int ready[SIDES];         /* the pods that `pods:` in a life would act on */
+};
+
 struct traffic_log {
     struct arena *arena;
     const char *versions[LOG_VERSIONS_MAX];
     struct traffic_state states[LOG_STATES_MAX];
+    struct routing_state routings[LOG_STATES_MAX];
     struct log_message {
         ms_t at_ms;
         const char *text;
     } messages[LOG_MESSAGES_MAX]; /* what the operator says about the Canary */
-    int version_count, state_count, message_count;
+    int version_count, state_count, routing_count, message_count;
 };
 
 /* The documents of a life that make podinfo read the ConfigMap "settings", whose color is c0. */
