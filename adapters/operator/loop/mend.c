@@ -133,10 +133,9 @@ void mend_until_first_tick(struct op_tick *t)
         !deviates(&j->op->o, USERS_FOLLOW_PODS))
         return;
     routes_watch(t);
-    target_follow(t, &t->status);
     look_at_service(t, 0);
     j->loop->mend.watches = true;
-    j->loop->mend.reacts |= shifting_of(t)->holds_pushes; /* one may have been waiting */
+    j->loop->mend.reacts = true; /* a deploy may be waiting, or pods may have failed */
 }
 
 void mend_without_ticks(struct op_tick *t)
