@@ -27,11 +27,26 @@ static bool analysis_has_no_objection(const struct rollout *r)
            !r->release.memory.rolling_back && r->command != COMMAND_ABORT;
 }
 
+static bool can_wait(const struct rollout *r, const struct spec *s, const struct second_deploy *d)
+{
+    return deviates(s, CAPACITY_FIRST) && !goes_back(r, d) && !d->cannot_wait &&
+           urgency_of(r, s, &d->version) == URGENCY_NONE;
+}
+
 static bool is_ordinary(const struct rollout *r, const struct spec *s,
                         const struct second_deploy *d)
 {
-    return deviates(s, CAPACITY_FIRST) && analysis_has_no_objection(r) && !goes_back(r, d) &&
-           !d->cannot_wait && urgency_of(r, s, &d->version) == URGENCY_NONE;
+    return analysis_has_no_objection(r) && can_wait(r, s, d);
+}
+
+static bool primary_copes(const struct pods_move *m)
+{
+    return 4 * m->ready >= 3 * m->needed;
+}
+
+static bool promotion_lacks_pods(const struct rollout *r, const struct pods_move *m)
+{
+    return (phase_facts[r->stored.phase] & F_PROMOTING) && !primary_copes(m);
 }
 
 static ms_t longest_wait_ms(const struct spec *s)
@@ -47,9 +62,8 @@ static bool promotion_ends_wait(const struct rollout *r, const struct spec *s,
                                 const struct second_deploy *d, const struct pods_move *m)
 {
     const bool is_promoting = phase_facts[r->stored.phase] & (F_PROMOTING | F_FINALISING);
-    const bool primary_copes = 4 * m->ready >= 3 * m->needed;
 
-    if (!is_promoting || !spec_has_router(s) || !spec_has_shortcuts(s) || !primary_copes ||
+    if (!is_promoting || !spec_has_router(s) || !spec_has_shortcuts(s) || !primary_copes(m) ||
         d->version.is_revert)
         return false;
     return d->has_ready_pods || urgency_of(r, s, &d->version) != URGENCY_NONE;
@@ -67,7 +81,10 @@ ms_t second_deploy_wait_ms(const struct rollout *r, const struct spec *s,
         return 0;
     if (spec_has_hooks(s, HOOK_ROLLBACK)) /* a tick that waits would not hear such an abort */
         return PODS_WAIT_MS_MAX;
-    return is_ordinary(r, s, d) && !new_pods_get_traffic ? longest_wait_ms(s) : PODS_WAIT_MS_MAX;
+    if (new_pods_get_traffic || !can_wait(r, s, d))
+        return PODS_WAIT_MS_MAX;
+    return analysis_has_no_objection(r) || promotion_lacks_pods(r, m) ? longest_wait_ms(s)
+                                                                      : PODS_WAIT_MS_MAX;
 }
 
 ms_t second_deploy_leaving_due_ms(const struct rollout *r, const struct spec *s,

@@ -3,7 +3,8 @@
  *
  * The pods that must take that traffic may not be ready yet. In a rollback, they get a minute. A
  * deploy during the analysis is no rollback, unless the replaced version has failed a check or was
- * aborted. So its pods serve until others are ready, or until the progress deadline.
+ * aborted. So its pods serve until others are ready, or until the progress deadline. In a
+ * promotion, they serve until the primary has three quarters of its pods.
  */
 #ifndef COALMINE_ENGINE_SECOND_DEPLOY_H
 #define COALMINE_ENGINE_SECOND_DEPLOY_H
