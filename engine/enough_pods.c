@@ -64,16 +64,33 @@ static bool is_sized_by_load(const struct side_pods *side)
     return side->held > 0 && side->wanted > side->held;
 }
 
+/*
+ * The canary's pods, as far as they show the load; 0 = they do not. In a promotion, the primary's
+ * raised minimum hides its load, so the canary's size has to do alone. Its last pod may be nearly
+ * idle, and would make the promotion wait for pods that nobody needs.
+ */
+static int64_t busy_canary_pods(const struct pods_facts *f)
+{
+    const struct pod_counts *n = &f->counts;
+
+    if (!is_sized_by_load(&n->canary))
+        return 0;
+    if (is_sized_by_load(&n->primary))
+        return n->canary.ready;
+    return f->phase == PHASE_PROMOTING ? n->canary.ready - 1 : 0;
+}
+
 int64_t pods_for_load(const struct spec *s, const struct pods_facts *f, int32_t weight)
 {
     const struct pod_counts *n = &f->counts;
-    int64_t all = load_has_grown(s, f, weight) ? n->canary.ready : f->served_all, both;
+    const int64_t all = load_has_grown(s, f, weight) ? n->canary.ready : f->served_all;
+    int64_t busy, both;
 
-    if (weight <= 0 || f->split || !pace_has_weights(s) || !is_sized_by_load(&n->primary) ||
-        !is_sized_by_load(&n->canary) || PLANTED(IGNORE_GROWN_LOAD))
+    if (weight <= 0 || f->split || !pace_has_weights(s) || PLANTED(IGNORE_GROWN_LOAD))
         return all;
+    busy = busy_canary_pods(f);
     /* The primary's autoscaler gives idle pods up slowly, so the canary's share is a limit. */
-    both = least(n->primary.ready + n->canary.ready, n->canary.ready * WEIGHT_TOTAL / weight);
+    both = least(n->primary.ready + n->canary.ready, busy * WEIGHT_TOTAL / weight);
     return both > all ? both : all;
 }
 
