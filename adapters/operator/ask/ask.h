@@ -239,6 +239,8 @@ void waiting_edits_review(struct op_tick *t);
 void waiting_edits_see_replicas(struct op_tick *t, int64_t replicas);
 /* git_revert.c: Open the pull request that reverts a failed release, if one is due. */
 void git_revert_request(struct op_tick *t);
+/* enough_pods.c: If this tick has begun the bake time, keep the idle primary from shrinking. */
+void primary_begins_to_stand_by(struct op_tick *t);
 /* old_copies.c: Delete copies of configs that earlier promotions have left behind. */
 void old_copies_drop(struct op_tick *t);
 /*

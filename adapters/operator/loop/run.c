@@ -97,6 +97,7 @@ static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase befo
 {
     /* 1. Users and the other members of a group come first, because chats may be slow. */
     mend_what_was_skipped(t, before);
+    primary_begins_to_stand_by(t);
     group_saw_target(t);
     others_update(t->job);
 
