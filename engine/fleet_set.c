@@ -111,7 +111,10 @@ struct set_hold set_hold_of(const struct fleet_member *m)
 bool set_is_under_way(const struct fleet_member *m)
 {
     for (const struct fleet_member *o = m->set.count > 0 ? m->group->first : NULL; o; o = o->next) {
-        if (o->known && is_under_way(o) && set_find(&m->set, o->id))
+        const struct set_entry *e = o->known ? set_find(&m->set, o->id) : NULL;
+
+        /* A member that was promoted alone has left the set. Its next release is another one. */
+        if (e != NULL && is_under_way(o) && !is_promoted(o, e))
             return true;
     }
     return false;
