@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/least.h"
 #include "sim/run_parts.h"
 
 #define MEND_MS 500 /* how long routes stand that another hand has changed */
@@ -96,8 +97,27 @@ static void delete_canary(struct sim *s, struct actor *a)
         actor_end_rollout(s, a, ROLLOUT_GONE);
 }
 
+/*
+ * A new process waits an interval from the last write of the status, so that a restart shortens no
+ * step. A command or a deletion does not wait.
+ */
+static ms_t first_tick_ms(const struct sim *s, const struct actor *a)
+{
+    const struct world *w = &a->world;
+    const bool is_under_way =
+        w->stored.phase >= PHASE_WAITING && w->stored.phase <= PHASE_FINALISING;
+    const bool has_command = a->command_due || a->rollout.command != COMMAND_NONE;
+
+    if (!is_under_way || has_command || a->deleting || w->plan->world.regular_ticks ||
+        !deviates(w->spec, FIRST_TICK_AT_ONCE))
+        return s->now_ms;
+    return most(w->stored.transition_ms + interval_of(a), s->now_ms);
+}
+
 static void restart_operator(struct sim *s, struct actor *a)
 {
+    const ms_t tick_ms = first_tick_ms(s, a);
+
     if (a->ticking) {
         struct row row = row_begin(s, a, ROW_TICK_END);
 
@@ -111,7 +131,12 @@ static void restart_operator(struct sim *s, struct actor *a)
     a->serial++;
     sim_restart(&a->rollout, &a->world.stored, a->world.memory, false);
     a->armed_ms = interval_of(a);
-    actor_arm(s, a, s->now_ms);
+    actor_arm(s, a, tick_ms);
+    if (tick_ms > s->now_ms) {
+        a->job_ms = tick_ms - a->armed_ms;
+        if (a->world.target != a->world.stored.applied)
+            push(s, s->now_ms + MEND_MS, EV_REACT, index_of(s, a), a->tick);
+    }
 }
 
 static void mend_soon(struct sim *s, struct actor *a)
