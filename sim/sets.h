@@ -10,6 +10,7 @@
 #include "sim/plan.h"
 
 #define SIM_SETS_MAX 8
+#define FRESH_BATCHES_MAX 3
 
 struct sim_set {
     revision_t revision;
@@ -20,6 +21,11 @@ struct sim_set {
     /* At next_ms, `started` becomes `next`. Pods that were requested later start by last_ms. */
     int64_t next;
     ms_t next_ms, last_ms;
+    /* Started pods that wait for minReadySeconds, oldest first. Unused batches have no pods. */
+    struct fresh_batch {
+        int64_t pods;
+        ms_t due_ms;
+    } fresh[FRESH_BATCHES_MAX];
 };
 
 struct sim_sets {
@@ -29,6 +35,9 @@ struct sim_sets {
     ms_t leaving_due_ms;       /* deadline for stopping the SET_LEAVING pods; 0 = there are none */
     ms_t next_due_ms;          /* the caller's next leaving_due_ms; see engine/second_deploy.h */
     ms_t gained_ms;            /* when the stable version last gained a pod */
+    struct recovery_wait recovery;
+    bool awaits_recovery;
+    bool may_grow; /* the caller's part of pods.may_grow */
 };
 
 /* Find or create a revision's set. A new set replaces the smallest one that is not stable. */

@@ -158,15 +158,26 @@ static enum set_role role_of(const struct replica_sets *s, const cJSON *set)
     return set_is_on_trial(set) ? SET_LEAVING : SET_RETIRING;
 }
 
+/* Ready pods get traffic before minReadySeconds has made them available. */
+static int64_t replicas_ready(const cJSON *set)
+{
+    return least(json_int(json_get(set, "status"), "readyReplicas", 0), replicas_of(set));
+}
+
 static void count_pods(const struct spec *spec, const struct status *status, struct replica_sets *s)
 {
     s->pods = (struct in_place_pods){.total = pod_total_of(s->deployment),
                                      .weight = s->canary ? in_place_weight(spec, status) : 0,
+                                     .awaits_first_step = status->canary_weight == 0,
                                      .is_worker = spec->is_worker,
                                      .is_paused = deployment_is_paused(s->deployment)};
     for (const cJSON *set = s->all->child; set; set = set->next) {
-        s->pods.has.pods[role_of(s, set)] += replicas_of(set);
-        s->pods.ready.pods[role_of(s, set)] += replicas_serving(set);
+        const enum set_role role = role_of(s, set);
+        const int64_t available = replicas_serving(set);
+
+        s->pods.has.pods[role] += replicas_of(set);
+        s->pods.ready.pods[role] += available;
+        s->pods.fresh.pods[role] += most(replicas_ready(set) - available, 0);
     }
 }
 

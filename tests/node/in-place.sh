@@ -67,17 +67,36 @@ step_remove-rejected() {
     helm_upgrade --reuse-values --wait=hookOnly && k wait "canary/$name" --for=delete --timeout="${PATIENCE}s" && sleep 5 && started 0 &&
         helm_upgrade --set version=next && serving=next && rests "$name" next && started_only next
 }
+pods_of() { # VERSION: the address of each
+    k get pods -l "app=$name" -o 'jsonpath={range .items[*]}{.spec.containers[0].env[0].value} {.status.podIP}{"\n"}{end}' | sed -n "s/^$1 //p"
+}
+tell_pods() { # VERSION PATH
+    local address
+    for address in $(pods_of "$1"); do
+        curl -sfm 10 --noproxy '*' "http://$address:9898/$2" || return
+    done
+}
+# A dependency is away for some seconds. The new pod fails its probe last, and recovers first. No pod may stop or start for that.
+step_shared-outage() {
+    local pods
+    push blip && until_seen "the first new pod" has_ready_pods 1 blip &&
+        until_seen "the first step" has_ready_pods $((REPLICAS - 1)) "$serving" && until_seen "an old pod to stop" only_pods_of "$name" || return
+    pods=$(k get pods -l "app=$name" -o name)
+    tell_pods "$serving" fall && until_seen "the old pods to fail" ready_pods_are 1 &&
+        tell_pods blip fall && until_seen "the outage" has_no_ready_pod && sleep 10 &&
+        tell_pods blip rise && until_seen "the new pod to recover" ready_pods_are 1 && sleep 3 &&
+        tell_pods "$serving" rise && until_seen "all pods to recover" ready_pods_are "$REPLICAS" || return
+    [ "$(k get pods -l "app=$name" -o name)" = "$pods" ] || { wrong="the outage has stopped or started pods"; return 1; }
+    ends Succeeded && serving=blip && rests "$name" blip && started_only blip
+}
 # No old pod is ready any more. The fix must have all pods before its verdict.
 step_outage() {
-    local address
-    for address in $(k get pods -l "app=$name" -o 'jsonpath={.items[*].status.podIP}'); do
-        curl -sfm 10 --noproxy '*' "http://$address:9898/fall" || return
-    done
-    until_seen "the outage" has_no_ready_pod && push fix && until_seen "all pods of the fix" has_ready_pods "$REPLICAS" fix || return
+    tell_pods "$serving" fall && until_seen "the outage" has_no_ready_pod && push fix && until_seen "all pods of the fix" has_ready_pods "$REPLICAS" fix || return
     phase_is Progressing || { wrong="the fix got its pods only with the promotion"; return 1; }
     ends Succeeded && serving=fix && rests "$name" fix
 }
-has_no_ready_pod() { [ -z "$(k get "deploy/$name" -o 'jsonpath={.status.readyReplicas}')" ]; }
+ready_pods_are() { [ "$(k get "deploy/$name" -o 'jsonpath={.status.readyReplicas}')" = "$1" ]; }
+has_no_ready_pod() { ready_pods_are ''; }
 # The metric must reject the version for its own share of errors, which is not thinned out by the old pods.
 step_tenth() {
     push tenth 10 && ends Failed && rests "$name" "$serving" || return

@@ -4,7 +4,7 @@
 //	                                  With SPARES, requests to a host with that text never fail. With QUEUE, it takes jobs from there.
 //	                                  With BROKEN=yes every request fails. With COUNT_PROBES, probes count as requests that succeed.
 //	                                  Version `cold` fails every second request for 20 seconds after its first one.
-//	                                  After a request for /fall, it is never ready again.
+//	                                  After a request for /fall, it is not ready until a request for /rise.
 //	shop tidy                         a job, which ends well after five seconds
 //	shop users URL HOST RATE [fresh]  one line for each request: when it left (ms), status, and who answered or what went wrong
 //	shop clients URL COUNT LIFETIME   the same from clients that keep their connection for so long, or with 0 until the pod closes it
@@ -84,6 +84,7 @@ func serve() {
 	})
 	var fallen atomic.Bool
 	http.HandleFunc("/fall", func(http.ResponseWriter, *http.Request) { fallen.Store(true) })
+	http.HandleFunc("/rise", func(http.ResponseWriter, *http.Request) { fallen.Store(false) })
 	http.HandleFunc("/readyz", func(w http.ResponseWriter, _ *http.Request) {
 		if fallen.Load() {
 			w.WriteHeader(http.StatusServiceUnavailable)

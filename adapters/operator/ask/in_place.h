@@ -24,6 +24,7 @@ struct in_place_job {
     int32_t full_weight, short_weight;  /* the last weight with all its pods; with too few */
     int64_t woken_ms;                   /* when the stable version was last seen scaled to zero */
     bool has_served;                    /* a stable pod has been ready since then */
+    struct recovery_wait recovery;
     revision_t lacks_room;              /* a version whose extra pod was refused for too long */
     revision_t refused;                 /* a version whose release was refused */
     /* Versions already warned about: admission policy, config. */

@@ -234,12 +234,14 @@ static void hurry_takeover(struct op_tick *t, const struct replica_sets *s)
     j->could_take_over = can_take_over(t, s);
 }
 
-static void watch_leaving_pods(struct op_tick *t)
+static void watch_deadlines(struct op_tick *t)
 {
     struct in_place_job *j = in_place_job(t);
 
     if (j->leaving_due_ms != 0 && !t->ask->in_place->sets.pods.leaving_overdue)
         set_alarm(t, &j->alarms.mend_ms, j->leaving_due_ms - op_now_ms(t->op));
+    if (j->recovery.due_ms > op_now_ms(t->op))
+        set_alarm(t, &j->alarms.mend_ms, j->recovery.due_ms - op_now_ms(t->op));
 }
 
 static void set_alarms(struct op_tick *t, const struct replica_sets *s)
@@ -255,7 +257,7 @@ static void set_alarms(struct op_tick *t, const struct replica_sets *s)
                   in_place_first_pods_delay_ms(t->spec, t->job->rollout, &s->pods));
     else if (news != NEWS_NONE)
         set_alarm(t, &j->alarms.tick_ms, 0);
-    watch_leaving_pods(t);
+    watch_deadlines(t);
 }
 
 void in_place_meanwhile(struct op_tick *t)
@@ -274,7 +276,7 @@ void in_place_meanwhile(struct op_tick *t)
     (void)in_place_note_edits(t);
     s = in_place_look(t);
     if (s)
-        watch_leaving_pods(t);
+        watch_deadlines(t);
     if (s && progress_is_running(s->deployment))
         is_done &= in_place_report(t);
     plan_retry(t, !is_done || t->ask->in_place->lacks_stable);

@@ -17,7 +17,8 @@ static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s
 
     strbuf_addf(out, "the %s version of %s.%s has %lld of %lld pods ready",
                 canary ? "new" : "promoted", t->spec->target_name, t->job->ns,
-                (long long)s->pods.ready.pods[canary ? SET_CANARY : SET_STABLE],
+                (long long)(canary ? in_place_serving(&s->pods, SET_CANARY)
+                                   : s->pods.ready.pods[SET_STABLE]),
                 (long long)(canary ? in_place_canary_goal(&s->pods) : s->pods.total.replicas));
     if (*failure != '\0')
         strbuf_addf(out, ": %s", failure);
@@ -77,7 +78,7 @@ void in_place_canary_ready(struct op_tick *t, struct workload_readiness *ret_rea
     if (s == NULL || in_place_canary_goal(&s->pods) == 0)
         return;
     out->no_pods = false;
-    out->available = s->pods.ready.pods[SET_CANARY];
+    out->available = in_place_serving(&s->pods, SET_CANARY);
     out->ready_pods = out->available > 0 ? PODS_SOME : PODS_NONE;
     if (in_place_canary_is_ready(t->spec, &s->pods))
         return;
@@ -130,10 +131,11 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
     answer->ready_pods = (uint8_t)r.ready_pods;
     answer->lack = (uint8_t)r.lack;
     if (r.available > 0) {
-        const int64_t *ready = t->ask->in_place->sets.pods.ready.pods;
+        const struct in_place_pods *pods = &t->ask->in_place->sets.pods;
 
         answer->canary = (int32_t)r.available;
-        answer->primary = (int32_t)(ready[SET_STABLE] + ready[SET_RETIRING] + ready[SET_LEAVING]);
+        answer->primary =
+            (int32_t)(in_place_old_serving(pods) + in_place_serving(pods, SET_LEAVING));
     }
     /* A step gets its pods a few at a time, so each new one starts the deadline again. */
     if (r.lack == LACK_STANDING && r.available > *most_ready)
@@ -199,9 +201,7 @@ void in_place_perform_primary_ready(struct op_tick *t, const struct ask *ask, st
     answer->no_pods = s->pods.total.replicas == 0;
     answer->promoted = s->stable && text_revision(s->stable_revision) == status->applied &&
                        (is_under_way(status) || status->applied != status->promoted);
-    answer->ready_pods = s->pods.ready.pods[SET_STABLE] + s->pods.ready.pods[SET_RETIRING] > 0
-                             ? PODS_SOME
-                             : PODS_NONE;
+    answer->ready_pods = in_place_old_serving(&s->pods) > 0 ? PODS_SOME : PODS_NONE;
     if (promotes)
         answer_promotion(t, s, answer);
     else if (answer->ready_pods == PODS_NONE && !answer->no_pods)
