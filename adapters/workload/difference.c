@@ -401,12 +401,28 @@ static void compare_primary(const struct workload *p, const cJSON *target, const
     free(source);
 }
 
+/* Unlike workload_configs(), this shows a deleted config as missing. NULL = they are unknown. */
+static cJSON *configs_of_target(const struct workload_request *q)
+{
+    cJSON *target = NULL, *configs = NULL;
+    struct object_plan unused;
+    struct workload p;
+
+    workload_open(&p, q, &unused);
+    if (p.traits->has_template && !p.o->no_config_tracking &&
+        plan_get(p.plan, p.traits->resource, p.target, &target) == 0)
+        configs = configs_of_pods(q, json_at(target, "spec", "template", "spec", NULL));
+    json_free(target);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return configs;
+}
+
 cJSON *difference_in_secrets(const struct workload_request *q)
 {
     static const char prefix[] = "secret/";
     char unused_revision[WORKLOAD_HASH_SIZE];
-    struct strbuf unused = STRBUF_INIT;
-    cJSON *names = build_list(NULL), *has = NULL, *wanted = NULL;
+    cJSON *names = build_object(NULL), *has = NULL, *wanted = NULL;
 
     (void)workload_made_of(q, unused_revision, &has);
     for (const cJSON *c = build_members(has); c != NULL; c = c->next) {
@@ -414,15 +430,14 @@ cJSON *difference_in_secrets(const struct workload_request *q)
 
         if (strncmp(c->string, prefix, strlen(prefix)) != 0)
             continue;
-        if (wanted == NULL && workload_configs(q, &wanted, &unused) != 0)
+        if (wanted == NULL && (wanted = configs_of_target(q)) == NULL)
             break;
         now = json_get(wanted, c->string);
-        if (now != NULL && !config_is_missing(now) && !json_equal(now, c))
-            build_append(names, build_str(c->string + strlen(prefix)));
+        if (now != NULL && !json_equal(now, c))
+            build_set(names, c->string + strlen(prefix), build_bool(config_is_missing(now)));
     }
     json_free(wanted);
     json_free(has);
-    strbuf_release(&unused);
     return names;
 }
 

@@ -33,7 +33,8 @@ int difference_note_originals(const struct workload_request *q, struct object_pl
  * not say. `ret_images` gets the present ones in any case, and may be NULL.
  */
 bool difference_in_images(const struct workload_request *q, struct strbuf *ret_images);
-/* The names of the primary's Secrets that have been rotated since; the caller's. */
+/* {NAME: is it missing?} for the primary's Secrets that were rotated or lost since; the caller's.
+ */
 cJSON *difference_in_secrets(const struct workload_request *q);
 /* Remove the image triggers that an older operator, Flagger or an undo has given the primary. */
 int difference_drop_triggers(const struct workload_request *q, struct object_plan *ret_plan);

@@ -50,16 +50,32 @@ static const char *way_out_for_secret(const struct op_tick *t)
     return "push a fix, or revert the target and keep the new value";
 }
 
-static void add_secrets(const struct op_tick *t, const cJSON *names, cJSON *lacks)
+static cJSON *secret_has_changed(const struct op_tick *t, const char *name)
 {
-    for (const cJSON *name = names->child; name != NULL; name = name->next)
-        build_append(lacks,
-                     build_strf("Secret %s has changed, and %s-primary.%s has its old value until "
-                                "a promotion; to get there, %s. With the annotation "
-                                "flagger.app/config-tracking: disabled, its later changes need no "
-                                "release and restart none",
-                                name->valuestring, t->spec->target_name, t->job->ns,
-                                way_out_for_secret(t)));
+    return build_strf(
+        "Secret %s has changed, and %s-primary.%s has its old value until a promotion; "
+        "to get there, %s. With the annotation flagger.app/config-tracking: disabled, "
+        "its later changes need no release and restart none",
+        name, t->spec->target_name, t->job->ns, way_out_for_secret(t));
+}
+
+static void add_changed_secrets(const struct op_tick *t, const cJSON *secrets, cJSON *lacks)
+{
+    for (const cJSON *secret = secrets->child; secret != NULL; secret = secret->next) {
+        if (!cJSON_IsTrue(secret))
+            build_append(lacks, secret_has_changed(t, secret->string));
+    }
+}
+
+/* During a release, the wait for its pods names a missing Secret. */
+static void add_missing_secrets(const struct op_tick *t, const cJSON *secrets, cJSON *lacks)
+{
+    for (const cJSON *secret = secrets->child; secret != NULL; secret = secret->next) {
+        if (cJSON_IsTrue(secret) && !is_under_way(&t->job->rollout->stored))
+            build_append(lacks, build_strf("Secret %s is missing, and %s-primary.%s keeps its "
+                                           "copy; restore the Secret before the next release",
+                                           secret->string, t->spec->target_name, t->job->ns));
+    }
 }
 
 static cJSON *replicas_are_ignored(const struct op_tick *t, int64_t replicas)
@@ -131,8 +147,12 @@ static enum event_level level_of_lack(const struct op_tick *t)
     return is_usual ? LEVEL_NORMAL : LEVEL_WARNING;
 }
 
-/* The message has the edits that wait in its first sentences, and then each of `lacks`. */
-static void report(struct op_tick *t, const struct settings_difference *d, const cJSON *lacks)
+/*
+ * The message has the edits that wait in its first sentences, and then each of `lacks`. Only the
+ * first `event_count` of those get an Event.
+ */
+static void report(struct op_tick *t, const struct settings_difference *d, const cJSON *lacks,
+                   size_t event_count)
 {
     const char *told = arena_strdup(t->arena, problem_message(t, SCALED_TYPE));
     struct strbuf edits = STRBUF_INIT, message = STRBUF_INIT;
@@ -148,7 +168,7 @@ static void report(struct op_tick *t, const struct settings_difference *d, const
         t->needs_tick = true;
         if (is_stored && has_untold_edit(d, told))
             tell_event_for(t, "Replicas", LEVEL_NORMAL, "", strbuf_str(&edits));
-        for (const cJSON *lack = lacks->child; is_stored && lack != NULL; lack = lack->next) {
+        for (const cJSON *lack = lacks->child; is_stored && event_count-- > 0; lack = lack->next) {
             if (strstr(told, lack->valuestring) == NULL)
                 tell_event_for(t, NOT_ARRIVED_REASON, level_of_lack(t), "", lack->valuestring);
         }
@@ -174,15 +194,18 @@ static void compare_and_report(struct op_tick *t, const struct workload_request 
 {
     const struct rollout *r = t->job->rollout;
     cJSON *lacks = build_copy(d->kept_labels), *secrets = difference_in_secrets(q);
+    size_t event_count;
 
     if (is_under_way(&r->stored) && !r->release.memory.paused && !t->spec->suspend) {
         json_free(d->edits); /* this release brings them along */
         d->edits = build_list(NULL);
     }
-    add_secrets(t, secrets, lacks);
+    add_changed_secrets(t, secrets, lacks);
     add_numbers(t, d, lacks);
+    event_count = (size_t)json_count(lacks);
+    add_missing_secrets(t, secrets, lacks); /* no Event: tools delete a Secret to make it again */
     if (t->reads.failed.len == 0)
-        report(t, d, lacks);
+        report(t, d, lacks, event_count);
     else
         t->needs_tick = true;
     json_free(secrets);
