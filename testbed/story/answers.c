@@ -83,6 +83,19 @@ static struct happened *fault_of(struct stage *s, const struct http_request *req
     return NULL;
 }
 
+static bool stored_object_has(struct stage *s, const struct http_request *req, const char *text)
+{
+    const struct simkube_request get = {
+        .user = "admin", .method = "GET", .target = req->url + strlen(SIMWORLD_API)};
+    struct simkube_reply reply;
+    bool has;
+
+    simkube_call(s->k, simkube_now(s->k), &get, &reply);
+    has = reply.status == 200 && strstr(strbuf_str(&reply.body), text);
+    simkube_reply_release(&reply);
+    return has;
+}
+
 bool answers_api(struct stage *s, const struct http_request *req, struct http_response *response,
                  int *ret_code)
 {
@@ -95,6 +108,9 @@ bool answers_api(struct stage *s, const struct http_request *req, struct http_re
         return false;
     f = &h->event->fault;
     h->met++;
+    h->met_ms = stage_now(s);
+    if (f->holds && strcmp(f->method, "PUT") == 0)
+        h->refuses_all = stored_object_has(s, req, f->holds);
     memset(response, 0, sizeof(*response));
     task_sleep(s->tasks, 1);
     snprintf(seconds, sizeof(seconds), "%lld", (long long)(f->retry_after_ms / 1000));

@@ -237,7 +237,8 @@ static const char *find_gap(const struct stage *s, const struct watched *w, cons
     if (!release_is_explained(s, w, now, has_template)) {
         if (!has_template)
             return "pod template";
-        if (!w->is_in_place && lacks_configs(s, w) && !is_said_to_wait(s, w, "the configs"))
+        if (!w->is_in_place && lacks_configs(s, w) && !is_said_to_wait(s, w, "the configs") &&
+            !(w->lacked && is_said_to_wait(s, w, " is missing")))
             return "configs";
     }
     if (w->is_in_place) /* one Deployment has the autoscaler, the replicas and the configs */

@@ -88,6 +88,15 @@ static bool is_scaled_alike(const struct stage *s, const struct watched *w)
     return alike;
 }
 
+/* Only a release that gets past its gate takes a person's pods from the target. */
+static bool target_was_scaled_at_rest(const struct stage *s, const struct watched *w)
+{
+    const bool knows_gate = is_prompt(s) && w->progress.past_gate_ms < w->written.ended_ms;
+
+    return happened_between(
+        s, ACTION_SCALE, knows_gate ? w->progress.past_gate_ms : w->written.ended_ms, stage_now(s));
+}
+
 static bool is_back_on_primary(const struct stage *s, const struct watched *w, const cJSON *status)
 {
     int64_t said = json_int(status, "canaryWeight", 0);
@@ -101,8 +110,7 @@ static bool is_back_on_primary(const struct stage *s, const struct watched *w, c
     if (json_at(stage_canary(s, w->name), "spec", "service", NULL) == NULL)
         weight = 0; /* a worker has no route: its work goes to the pods that run */
     if (weight == 0 && said == 0 &&
-        (pods_asked_of(stage_workload(s, w->target)) == 0 ||
-         happened_between(s, ACTION_SCALE, w->written.ended_ms, stage_now(s))))
+        (pods_asked_of(stage_workload(s, w->target)) == 0 || target_was_scaled_at_rest(s, w)))
         return true;
     /* After a failed promotion the canary's pods stay, even if its users had to leave them. */
     has_left = weight == 0 && sides_run_alike(s, w) && release_has(s, PODS_FALL);

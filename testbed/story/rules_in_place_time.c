@@ -101,6 +101,18 @@ static ms_t free_since_ms(const struct stage *s)
     return since_ms;
 }
 
+/* After a refused write of the Canary, only the next tick may store what the operator has seen. */
+static bool status_may_lag(const struct stage *s, const struct watched *w)
+{
+    for (const struct happened *h = s->past; h < s->past + s->past_count; h++) {
+        if (h->met > 0 && strcmp(h->event->fault.plural, "canaries") == 0 &&
+            h->met_ms >= w->in_place.pushed_ms &&
+            stage_now(s) < h->met_ms + asked_by(s, w).interval_ms + TICK_MS)
+            return true;
+    }
+    return false;
+}
+
 /* A new process starts these clocks anew. A Canary that cannot be run begins no release. */
 void in_place_rules_time(struct stage *s, struct watched *w, ms_t ms)
 {
@@ -111,7 +123,7 @@ void in_place_rules_time(struct stage *s, struct watched *w, ms_t ms)
                             (is_prompt(s) ? 0 : SLACK_MS);
 
     if (*f->rejected_version && strcmp(f->rejected_version, f->pushed_version) != 0 &&
-        !is_halted(s, w))
+        !is_halted(s, w) && !status_may_lag(s, w))
         f->replaced_ms += ms;
     if (w->cannot_run)
         f->awaits_first_pod = f->lapses[LAPSE_NO_FIRST_POD] = f->lapses[LAPSE_EARLY_VERDICT] =

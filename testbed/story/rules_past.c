@@ -117,7 +117,7 @@ struct refusals refusals_of(const struct stage *s)
         r.were_met |= (f->times >= 0 || !is_of_primary) && s->past[i].met > 0;
         r.go_on |= goes_on;
         r.freeze_primary |= goes_on && is_of_primary;
-        r.block_moves |= goes_on && !is_of_primary && f->holds == NULL;
+        r.block_moves |= goes_on && !is_of_primary && (f->holds == NULL || s->past[i].refuses_all);
     }
     return r;
 }

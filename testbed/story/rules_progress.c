@@ -76,10 +76,14 @@ static bool waits_in_line(const struct stage *s, const struct watched *w)
 /* Has the target something that the status does not name yet, or that has not left Waiting? */
 static bool is_unstarted(const struct watched *w)
 {
+    /* The primary keeps its copy of a config that is gone, so only another image is news. */
+    const bool differs_by_lost_config =
+        w->lacked && strcmp(w->seen.version[SIDE_CANARY], w->seen.version[SIDE_PRIMARY]) == 0;
+
     return !w->seen.alike && w->seen.revision[SIDE_PRIMARY] && w->seen.revision[SIDE_CANARY] &&
            (is_in(&w->seen, "Waiting") ||
             (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms &&
-             !in_place_stays_rejected(w)));
+             !in_place_stays_rejected(w) && !differs_by_lost_config));
 }
 
 static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
@@ -138,10 +142,13 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
     const struct users *u = &w->seen.users;
     const cJSON *status = status_of(s, w);
     struct progress *p = &w->progress;
+    /* Until the tick after a deploy, the status has the iterations of the version before. */
+    const bool has_iterations =
+        json_int(status, "iterations", 0) > 0 && stage_now(s) > w->pushed_ms + a->interval_ms;
 
     count_time(&p->ready_ms, u->ready[SIDE_CANARY] > 0, false, ms);
-    if (p->ready_ms > 0 && (u->work || u->share[SIDE_CANARY] > 0 || p->ready_ms > a->interval_ms ||
-                            json_int(status, "iterations", 0) > 0))
+    if (p->ready_ms > 0 &&
+        (u->work || u->share[SIDE_CANARY] > 0 || p->ready_ms > a->interval_ms || has_iterations))
         p->seen_ready = true;
 }
 
@@ -255,6 +262,8 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion") ||
         (is_in(&w->seen, "Waiting") && is_in(now, "Failed"))) /* rolled back while it waited */
         p->under_way_ms = stage_now(s);
+    if (is_analysing(&w->seen) || is_promoting(&w->seen))
+        p->past_gate_ms = stage_now(s);
     if (is_at_manual_step(s, w, &a) && waits_for_approval(s, w)) /* each quiet night earns a new try */
         p->failures = 0;
     if (moved_on && is_in(now, "Succeeded"))
@@ -279,7 +288,7 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     }
     if (pushed) {
         p->pushed_while_down = now->users.ready[SIDE_PRIMARY] == 0;
-        p->failures = p->crashes = 0;
+        p->failures = p->crashes = p->ready_ms = 0;
         p->was_bad = p->was_quiet = p->seen_ready = false;
     }
 }

@@ -204,8 +204,9 @@ static void hear_other_writer(struct watched *w, const struct seen *now, enum st
     if (pods > 1 && pods < 64)
         r->lower_numbers |= UINT64_C(1) << pods;
     /* The operator cannot tell a manifest's number from one that it has just written itself. */
-    if (pods > 0)
-        r->manifest = pods == r->step_pods[0] || pods == r->step_pods[1] ? 0 : pods;
+    r->manifest = pods == r->step_pods[0] || pods == r->step_pods[1] ? 0 : pods;
+    if (pods == 0 && !is_rest(now->phase))
+        r->owed = 0; /* the number that came with the deploy is gone */
 }
 
 /* Such an edit reaches the canary's running pods, so its users have to leave. */
@@ -248,6 +249,9 @@ static void judge_scaling(struct stage *s, struct watched *w, const struct seen 
     if (side == SIDE_PRIMARY && pods > was && is_progressing(now) &&
         now->revision[SIDE_PRIMARY] == w->seen.revision[SIDE_PRIMARY])
         r->disturbed = true; /* users go back, and cannot wait for a trade of pods */
+    if (side == SIDE_PRIMARY && pods > was && is_promoting(now) && !now->alike &&
+        !now->users.fixed && now->users.share[SIDE_CANARY] > 0)
+        r->disturbed = true; /* a deploy sends them back, and Kubernetes grows both ReplicaSets */
     if (side == SIDE_PRIMARY && pods < was && splits_pods(s, w) && is_autoscaled(s, w))
         rule_broken(s, RULE_REPLICAS, w, "a step takes pods from a primary that has an autoscaler");
     if (side == SIDE_CANARY && pods > was && strcmp(now->phase, "Succeeded") == 0 &&

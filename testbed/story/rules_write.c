@@ -7,6 +7,8 @@
 #include "engine/enough_pods.h"
 #include "testbed/story/rules_parts.h"
 
+#define AUTOSCALER_LOOK_MS 15000
+
 /* Steps by pods lend some to the canary. The primary's note says: "WHOLE.KEPT. ...". */
 static int64_t pods_with_lent(const cJSON *primary)
 {
@@ -61,6 +63,18 @@ static bool is_led_astray(const struct users *was, const struct seen *seen)
            (is_rest(seen->phase) || was->share[SIDE_CANARY] == 0);
 }
 
+/* Has the load grown beyond the pods that last served everybody, and do pods serve it by now? */
+static bool grown_load_is_served(const struct stage *s, const struct watched *w,
+                                 const struct users *u)
+{
+    const size_t analysed = w->progress.inherited ? 0 : u->ready[SIDE_CANARY];
+
+    return s->load_ms > 0 && s->load > (int64_t)w->served &&
+           stage_now(s) >= s->load_ms + AUTOSCALER_LOOK_MS + s->story->startup_ms &&
+           stage_scaler(s, w->name, SIDE_PRIMARY) &&
+           (int64_t)(u->ready[SIDE_PRIMARY] + analysed) >= s->load;
+}
+
 /*
  * Users come back to the primary: it has nine in ten of the pods that served them, or has asked for
  * them a minute ago, or the canary's pods are busier or scaled to zero, or the server refuses them.
@@ -87,10 +101,8 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
         (now->share[SIDE_CANARY] == 0 || (now->share[SIDE_PRIMARY] == 0 && !stray && !w->grown)))
         w->served =
             lasting_pods(w, seen, now->share[SIDE_CANARY] == 0 ? SIDE_PRIMARY : SIDE_CANARY);
-    else if (now->known && s->load_ms > 0 && !now->fixed && s->load > (int64_t)w->served &&
-             stage_scaler(s, w->name, SIDE_PRIMARY) &&
-             (int64_t)(now->ready[SIDE_PRIMARY] + now->ready[SIDE_CANARY]) >= s->load)
-        w->served = (size_t)s->load; /* the load has grown since one side had all users */
+    else if (now->known && !now->fixed && grown_load_is_served(s, w, now))
+        w->served = (size_t)s->load;
     if (json_get(annotations_of(s, w), "coalmine.dev/replicas") && !now->fixed &&
         w->served > (size_t)seen->wanted[SIDE_PRIMARY])
         w->served = (size_t)seen->wanted[SIDE_PRIMARY]; /* the Canary's number was lowered */

@@ -24,6 +24,8 @@ struct happened {
     const struct story_event *event;
     ms_t at_ms;
     int64_t met;                                  /* requests that met this fault */
+    ms_t met_ms;                                  /* when the last one did */
+    bool refuses_all; /* the stored object has the text of `holds`, and so has every update */
     char version[24], release[RELEASE_NAME_SIZE]; /* of the target and its Canary just before */
     unsigned traits;                              /* enum story_trait */
     bool has_ended;                               /* when the last release did */
