@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "sim/run.h"
@@ -28,10 +29,19 @@ static bool is_check_hook(const struct hook_spec *h)
     return h->type == HOOK_ROLLOUT;
 }
 
+static ms_t min_ready_ms(const struct spec *spec)
+{
+    return (ms_t)spec->pods.min_ready_s * 1000;
+}
+
 static ms_t longest_ms(const struct spec *spec)
 {
     int64_t ticks = TICKS_BESIDE_STEPS + pace_long_checks(spec);
 
+    if (spec->pods.min_ready_s > 0) /* each pod may have to wait for the one before */
+        ticks += least(min_ready_ms(spec) / most(spec->analysis.interval_ms, 1) + 1,
+                       FORECAST_TICKS_MAX) *
+                 most(spec->pods.replicas, WEIGHT_TOTAL);
     if (spec->analysis.iterations > 0)
         ticks += spec->analysis.iterations;
     return (ticks < FORECAST_TICKS_MAX ? ticks : FORECAST_TICKS_MAX) * spec->analysis.interval_ms;
@@ -66,7 +76,9 @@ static void plan_world(struct world_parts *p, const struct spec *spec, ms_t bad_
     memset(p, 0, sizeof *p);
     p->specs[0] = spec;
     p->revisions[0] = (struct revision_plan){revision_of("v1"), "v1", 0};
-    p->revisions[1] = (struct revision_plan){revision_of("v2"), "v2", 0};
+    /* In copy mode a pod counts only once it is available. sim/sets.c tells the two apart. */
+    p->revisions[1] =
+        (struct revision_plan){revision_of("v2"), "v2", spec->in_place ? 0 : min_ready_ms(spec)};
     p->changes[0] = (struct change_plan){
         .kind = CHANGE_DEPLOY, .revision = revision_of("v2"), .text = "deploy v2"};
     p->canary.specs = p->specs;
@@ -75,7 +87,7 @@ static void plan_world(struct world_parts *p, const struct spec *spec, ms_t bad_
         .replicas = spec_knows_pods(spec)  ? spec->pods.replicas
                     : spec->weight_by_pods ? WEIGHT_TOTAL /* then weights stand for shares */
                                            : 1,
-        .deployment_deadline_s = 600,
+        .deployment_deadline_s = 600 + (int32_t)least(spec->pods.min_ready_s, INT32_MAX - 600),
         .regular_ticks = !spec->in_place, /* the caller knows when the first one comes */
         .revisions = p->revisions,
         .revision_count = 2,

@@ -2,9 +2,10 @@
  * sim/forecast.h — what a Canary will do: one rollout in a world where all is well, and one for
  * each weight at which a release may turn bad. No estimate: the engine itself is run, tick by tick.
  *
- * The world of a forecast: pods are ready at once, gates approve at once, every check passes until
- * the release turns bad; from then on every check fails. Rollback webhooks stay silent. Times count
- * from the tick that finds the new revision; that tick comes up to one interval after the deploy.
+ * The world of a forecast: pods are ready at once, and available after minReadySeconds. Gates
+ * approve at once, and every check passes until the release turns bad; from then on every check
+ * fails. Rollback webhooks stay silent. Times count from the tick that finds the new revision; that
+ * tick comes up to one interval after the deploy.
  */
 #ifndef COALMINE_SIM_FORECAST_H
 #define COALMINE_SIM_FORECAST_H

@@ -414,6 +414,7 @@ int canary_read(struct arena *arena, struct diags *diags, const struct document 
     if (c->spec.weight_by_pods &&
         service_prefers_nearby(service, node_at(service, "apex", "annotations", NULL)))
         c->spec.pods.prefers_nearby = true;
+    c->spec.pods.min_ready_s = options->pods.min_ready_s;
     c->spec.pods.recreates = options->pods.recreates && !spec_pods_work_at_once(&c->spec);
     return reader_result(&r);
 }

@@ -409,6 +409,17 @@ static void add_warm_up(struct strbuf *out, const struct spec *spec)
                 duration_text(held_ms).text);
 }
 
+static void add_min_ready(struct strbuf *out, const struct spec *spec)
+{
+    if (spec->pods.min_ready_s == 0)
+        return;
+    strbuf_addf(out, "minReadySeconds (%s) is included %s\n",
+                duration_text((ms_t)spec->pods.min_ready_s * 1000).text,
+                spec->in_place
+                    ? "for each wave of pods; it delays neither traffic nor the first check"
+                    : "once for each side; add it again for each further wave of pods");
+}
+
 /* What annotations say, as far as the ladder does not show it. */
 static void add_annotated(struct strbuf *out, const struct spec *spec)
 {
@@ -481,6 +492,7 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
             "(plain Kubernetes shifts no traffic: ten iterations take the place of weights)\n");
     else if (!spec_has_routes(spec))
         strbuf_adds(out, "(no live traffic before the promotion: plain Kubernetes shifts none)\n");
+    add_min_ready(out, spec);
     add_annotated(out, spec);
     add_gathering(out, spec);
 }
