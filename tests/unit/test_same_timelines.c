@@ -46,8 +46,6 @@ static void draw_canary(struct rng *r, struct timeline *t)
     strbuf_addf(&t->annotations, "coalmine.dev/weight-by: %s", by_pods ? "pods" : "requests");
     if (watches)
         strbuf_adds(&t->annotations, ", coalmine.dev/watch: 2m");
-    /* An idle primary shrinks in the watch's first interval, and the canary follows its size. */
-    t->moves_ticks = by_pods && watches && t->load > 0;
     if (t->load > 0)
         strbuf_adds(&t->spec, ", autoscalerRef: {apiVersion: autoscaling/v2, kind: "
                               "HorizontalPodAutoscaler, name: podinfo}");
@@ -77,8 +75,8 @@ static void draw_entries(struct rng *r, struct timeline *t)
 
     strbuf_addf(&t->entries, "[{at: %ds, deploy: v2}, {at: %ds, %s}]", RELEASE_S, at_s,
                 actions[action]);
-    /* A new process starts its own intervals, and a promote may leave pods less time to start. */
-    t->moves_ticks |= strstr(actions[action], "restart") || strstr(actions[action], "promote");
+    /* A promote may leave pods less time to start. */
+    t->moves_ticks = strstr(actions[action], "promote");
 }
 
 static struct timeline draw(uint64_t seed)
@@ -135,6 +133,7 @@ static void write_life(const struct timeline *t, struct strbuf *out)
         strbuf_adds(out, "--- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, "
                          "metadata: {name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, "
                          "kind: Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 30, "
+                         "behavior: {scaleDown: {stabilizationWindowSeconds: 0}}, "
                          "metrics: [{type: Resource, resource: {name: cpu, target: {type: "
                          "Utilization, averageUtilization: 70}}}]}}\n");
 }
