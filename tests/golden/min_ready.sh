@@ -56,7 +56,7 @@ test_explain_takes_as_long_as_the_operator_in_place() {
     exits 0 "$coalmine" explain app.yaml
     says 'shortest time to promote: 6m'
     says 'minReadySeconds (2m) is included'
-    says ' 2s .* analysis starts'
+    grep -qE '^ +2s .* analysis starts' "$out" || fail 'the analysis does not start with the first ready pod'
 }
 
 test_explain_waits_once_for_each_side_in_copy_mode() {
