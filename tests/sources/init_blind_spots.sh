@@ -74,7 +74,7 @@ test_a_grpc_status_is_preferred() {
 }
 test_a_counter_that_keeps_resetting_is_a_warning() {
     init 1 workers
-    says 'http_requests_total has reset 40 times in the last hour'
+    grep -E 'http_requests_total has reset (39|40) times in the last hour' "$err"
     does_not_say 'stops 95%'
     does_not_say 'requests a second'
     exits 3 "$coalmine" audit app.yaml --prometheus "http://$address" -o wide

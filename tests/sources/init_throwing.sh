@@ -25,7 +25,10 @@ server() { # NAME NAMESPACE FROM
         server "$name" shop $((now + 3600))
         server "$name" broken $broke
     done
-    awk -v now="$now" '{ $NF = now + 30 * ($NF - 17); print }' "$recorded/gunicorn.scrapes" | labelled gunicorn shop | sort -s -k1,1
+    # The scrapes fill ten minutes. They are repeated, so that the series last as long as the test.
+    for start in -600 0 600 1200; do
+        awk -v start=$((now + start)) '{ $NF = start + 30 * $NF; print }' "$recorded/gunicorn.scrapes"
+    done | labelled gunicorn shop | sort -s -k1,1
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"

@@ -39,7 +39,7 @@ lately='ago >= 15 && ago < 45' yesterday='ago >= 1200 && ago < 1440' daily='ago 
     service both "$yesterday ? 400 : $daily ? 150 : 80" 0.001
     service slowed 'ago < 600 ? 400 : 80' 0.001
     service slowed-mean 'ago < 600 ? 1000 : 100' 0.001 0 ''
-    service failing 100 'ago < 4 ? 0.05 : 0.001' 0 ''
+    service failing 100 'ago < 4 ? 0.025 : 0.001' 0 ''
     service refusing 100 0.001 'ago < 60 ? 0.6 : 0' ''
     days=7 service relapse 'ago > 1300 && ago < 1320 || ago > 1510 && ago < 1530 ? 500 : 50' 'ago % 1440 >= 600 && ago % 1440 < 720 && ago < 2880 ? 0.15 : 0.001'
     days=7 service long 'ago > 600 && ago < 2400 ? 300 : 50' 'ago > 600 && ago < 2400 ? 0.03 : 0.001'
@@ -115,7 +115,7 @@ test_init_warns_of_each_bound_that_is_broken_right_now() {
     init 1 slowed-mean
     says 'its mean latency is 1000 ms right now'
     init 1 failing
-    says 'only 95.0% of its requests succeed right now'
+    says 'only 97.5% of its requests succeed right now'
     init 1 refusing
     says '60% of its requests get a 4xx right now'
 }

@@ -79,9 +79,9 @@ static void add_verdict(const struct app *app, struct strbuf *out)
     strbuf_addf(out,
                 "  verdict     after %d request%s; stops 95%% of the versions with %d%% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
-    blind_spots_add_conditions(app, INDENT, out);
     strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series, as "
                      "Google's does\n");
+    blind_spots_add_conditions(app, INDENT, out);
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
         strbuf_addf(out,
                     "              errors below %d%% may get through; a load test would help\n",

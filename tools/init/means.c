@@ -43,11 +43,10 @@ static const char *slots_query(struct arena *arena, const struct requests *r, co
 static void ask_slots(struct search *s, const struct requests *r, const char *part,
                       double *ret_values)
 {
-    const struct metric_range range = prometheus_last(s->server, RECENT_SLOTS, RECURRENCE_SLOT_MS);
+    const struct metric_range range = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
     struct arena *scratch = arena_new(0);
     const char *query = slots_query(s->app->all->arena, r, part);
 
-    /* If the days are too much for the server, today's mean must do. */
     prometheus_values(cJSON_GetArrayItem(search_try_range(s, scratch, query, &range), 0), &range,
                       ret_values);
     arena_free(scratch);
@@ -59,31 +58,30 @@ static bool find_rare(struct search *s, const double *slots_ms, double usual_ms,
     double bound_ms = means_least_bound(usual_ms);
 
     for (int i = 0; i < RARE_BOUNDS; i++) {
-        recurrence_mark_rare(&(struct slot_series){RECENT_SLOTS, slots_ms, NULL}, bound_ms,
-                             is_rare);
+        recurrence_mark_rare(&(struct slot_series){WEEK_SLOTS, slots_ms, NULL}, bound_ms, is_rare);
         bound_ms = means_bound_from(bound_ms + 1);
     }
-    search_note_rare(s, is_rare, RECENT_SLOTS);
-    return rare_periods_exist(&(struct rare_periods){.count = RECENT_SLOTS, .is_rare = is_rare});
+    search_note_rare(s, is_rare, WEEK_SLOTS);
+    return rare_periods_exist(&(struct rare_periods){.count = WEEK_SLOTS, .is_rare = is_rare});
 }
 
 /* A rare period begins and ends within a slot, which may then be just below the bound. */
 static bool touches_rare(const bool *is_rare, size_t i)
 {
-    return is_rare[i] || (i > 0 && is_rare[i - 1]) || (i + 1 < RECENT_SLOTS && is_rare[i + 1]);
+    return is_rare[i] || (i > 0 && is_rare[i - 1]) || (i + 1 < WEEK_SLOTS && is_rare[i + 1]);
 }
 
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means)
 {
-    double sums[RECENT_SLOTS], counts[RECENT_SLOTS], sorted[RECENT_SLOTS], usual_ms;
-    bool is_rare[RECENT_SLOTS] = {false};
+    double sums[WEEK_SLOTS], counts[WEEK_SLOTS], sorted[WEEK_SLOTS], usual_ms;
+    bool is_rare[WEEK_SLOTS] = {false};
     struct means *m = ret_means;
     size_t known = 0;
 
     ask_slots(s, trial, "sum", sums);
     ask_slots(s, trial, "count", counts);
-    for (size_t i = 0; i < RECENT_SLOTS; i++) {
+    for (size_t i = 0; i < WEEK_SLOTS; i++) {
         m->slots_ms[i] = -1;
         if (counts[i] <= 0 || sums[i] < 0)
             continue;
@@ -95,7 +93,7 @@ void means_ask(struct search *s, const struct requests *trial, double today_ms,
     if (find_rare(s, m->slots_ms, usual_ms, is_rare) && today_ms > usual_ms)
         today_ms = usual_ms; /* today's mean may include a rare period */
     m->count = 0;
-    for (size_t i = 0; i < RECENT_SLOTS; i++)
+    for (size_t i = 0; i < WEEK_SLOTS; i++)
         if (m->slots_ms[i] >= 0 && !touches_rare(is_rare, i))
             m->slots_ms[m->count++] = m->slots_ms[i];
     if (m->count == 0)

@@ -10,7 +10,7 @@ struct search;
 struct means {
     double low_ms, high_ms; /* the lower and the higher of today's mean and the usual one */
     /* Of each ordinary slot: `high_ms`, or its own mean less what chance may have added. */
-    double slots_ms[RECENT_SLOTS];
+    double slots_ms[WEEK_SLOTS];
     size_t count; /* 0 = the mean is not judged */
 };
 

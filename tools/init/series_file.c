@@ -286,7 +286,8 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
         return s.error ? -EIO : -ENOENT;
     }
     write_head(app, out);
-    write_requests(&app->judging.traffic, out);
+    if (app->judging.blind_spots.resets == 0)
+        write_requests(&app->judging.traffic, out);
     write_latency(&s, chosen, out);
     write_names(out, &names, chosen);
     *reterr = s.error ? s.error : s.gaps.refusal;

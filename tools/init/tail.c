@@ -7,7 +7,7 @@
 #include "engine/real.h"
 #include "tools/init/counters.h"
 
-enum { SLOTS = RECENT_SLOTS, REQUESTS_LATELY = 1000 };
+enum { SLOTS = WEEK_SLOTS, REQUESTS_LATELY = 1000 };
 
 const int tail_percentiles[TAIL_PERCENTILES] = {99, 95, 90};
 
@@ -32,17 +32,6 @@ static const char *buckets_query(struct arena *arena, const struct requests *r)
     query = arena_strdup(arena, strbuf_str(&cut));
     strbuf_release(&cut);
     return query;
-}
-
-/* If the days are too much for the server, the last hour must do. */
-static const cJSON *ask_buckets(struct search *s, struct arena *arena, const struct requests *r,
-                                struct metric_range range)
-{
-    const char *query = buckets_query(s->app->all->arena, r);
-    const cJSON *answer = search_try_range(s, arena, query, &range);
-
-    range.start_ms = range.end_ms - (SLOTS_AN_HOUR - 1) * range.step_ms;
-    return answer ? answer : search_ask_range(s, arena, query, &range);
 }
 
 static int by_bound(const void *a, const void *b)
@@ -180,7 +169,8 @@ bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_t
 {
     const struct metric_range range = prometheus_last(s->server, SLOTS, RECURRENCE_SLOT_MS);
     struct arena *scratch = arena_new(0);
-    const cJSON *answer = ask_buckets(s, scratch, trial, range);
+    const cJSON *answer =
+        search_try_range(s, scratch, buckets_query(s->app->all->arena, trial), &range);
     struct bucket *buckets = calloc((size_t)cJSON_GetArraySize(answer) + 1, sizeof *buckets);
     const size_t count =
         buckets ? read_buckets(answer, &range, trial->in_seconds ? 1000 : 1, buckets) : 0;
