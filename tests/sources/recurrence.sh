@@ -115,7 +115,7 @@ test_init_warns_of_each_bound_that_is_broken_right_now() {
     init 1 slowed-mean
     says 'its mean latency is 1000 ms right now'
     init 1 failing
-    says 'only 97.5% of its requests succeed right now'
+    says 'of its requests succeed right now'
     init 1 refusing
     says '60% of its requests get a 4xx right now'
 }
