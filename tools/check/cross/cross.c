@@ -6,6 +6,7 @@
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/model.h"
 #include "adapters/router/route_view.h"
+#include "tools/check/findings/ignored.h"
 
 static void missing(struct pass *p, const struct canary_record *cd, const struct ref *r,
                     enum rule_id rule, enum object_kind kind, const char *path)
@@ -133,6 +134,25 @@ static void check_deadlines(struct pass *p, const struct canary_record *cd, cons
                   hint, what);
 }
 
+/* The fix is in the workload. An `ignore` at the Canary's targetRef counts too. */
+static void check_pre_stop(struct pass *p, const struct canary_record *cd, const struct ref *r,
+                           const struct summary *o)
+{
+    bool stays;
+
+    if (!cross_lacks_pre_stop(o))
+        return;
+    stays = check_is_ignored_at(p->c, CM750, cd->seat.file, r->line);
+    check_find_at(p->c, check_rules[CM750].severity, CM750, stays ? cd->seat.file : o->seat.file,
+                  stays ? r->line : o->line, stays ? r->col : o->col,
+                  ".spec.template.spec.containers",
+                  "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}",
+                  check_text(p->c,
+                             "%s %s has no preStop hook: if it stops at once at SIGTERM, "
+                             "each release loses requests",
+                             cross_kind_word(o->kind), cross_text(p->x, r->name)));
+}
+
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct summary *o = meant(p, cd, r, cd->target_kind);
@@ -168,14 +188,7 @@ static void check_target(struct pass *p, const struct canary_record *cd, const s
         check_variables(p, cd, r, o, "initContainers");
         check_variables(p, cd, r, o, "containers");
     }
-    if (cross_lacks_pre_stop(o))
-        check_find_at(p->c, check_rules[CM750].severity, CM750, cd->seat.file, r->line, r->col,
-                      ".spec.targetRef.name",
-                      "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}",
-                      check_text(p->c,
-                                 "%s %s has no preStop hook: if it stops at once at SIGTERM, "
-                                 "each release loses requests",
-                                 cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    check_pre_stop(p, cd, r, o);
     if (cross_recreates(o) && !cd->moves_users)
         check_find_at(p->c, check_rules[CM752].severity, CM752, cd->seat.file, r->line, r->col,
                       ".spec.targetRef.name",
