@@ -39,15 +39,15 @@ static void read_generators(struct cross *x, struct generated_config g, const st
 {
     const struct node *list = node_get(root, key), *common = node_get(root, "generatorOptions");
 
-    g.by_kustomize = true;
     for (size_t i = 0; i < node_length(list); i++) {
         const struct node *item = list->u.list.items[i], *own = node_get(item, "options");
         const struct node *behavior = node_get(item, "behavior");
 
-        g.is_kept = keeps(node_get(own, "annotations")) || keeps(node_get(common, "annotations")) ||
-                    keeps(node_get(root, "commonAnnotations")) ||
-                    check_bool(node_get(own, "disableNameSuffixHash")) ||
-                    check_bool(node_get(common, "disableNameSuffixHash"));
+        g.by_kustomize = !check_bool(node_get(own, "disableNameSuffixHash")) &&
+                         !check_bool(node_get(common, "disableNameSuffixHash"));
+        g.is_kept = !g.by_kustomize || keeps(node_get(own, "annotations")) ||
+                    keeps(node_get(common, "annotations")) ||
+                    keeps(node_get(root, "commonAnnotations"));
         if (g.is_kept || behavior == NULL || node_is(behavior, "create"))
             add_generated(x, g, kind, node_get(item, "name"));
     }
@@ -89,12 +89,14 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
     const char *config = check_text(p->c, "%s %s", kind, name);
     const struct generated_config *g = find_generated(p, cd, cross_key(kind, name));
 
-    check_find_at(
-        p->c, check_rules[CM762].severity, CM762, cd->seat.file, r->line, r->col, TARGET_PATH, NULL,
-        check_text(
-            p->c,
-            "the pods read %s: an edit of it is not analysed, and a rollback does not restore it",
-            config));
+    /* An edit of a config with a hash in its name changes the pod template. */
+    if (!config_name_is_generated(name) && !(g && g->by_kustomize))
+        check_find_at(p->c, check_rules[CM762].severity, CM762, cd->seat.file, r->line, r->col,
+                      TARGET_PATH, NULL,
+                      check_text(p->c,
+                                 "the pods read %s: an edit of it is not analysed, and a rollback "
+                                 "does not restore it",
+                                 config));
     if (check_options(p->c)->whole_cluster) /* the annotations of configs are not read there */
         return;
     if (g && !g->is_kept)
