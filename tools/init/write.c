@@ -5,6 +5,7 @@
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
+#include "adapters/router/service_fields.h"
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/duration.h"
@@ -141,7 +142,17 @@ static bool is_headless(const struct app *app)
     return app->service && text_is(text_of(app->service->spec, "clusterIP"), "None");
 }
 
-/* Append a part of the former Canary as it is. False if it has none. */
+/* The former Canary may have had another provider. */
+static void drop_ignored_fields(const struct app *app, const struct node *service, cJSON *copy)
+{
+    const struct provider_features *f = provider_features_find(app->provider);
+
+    for (size_t i = 0; i < node_member_count(service); i++)
+        if (provider_ignores_service_field(f, service->u.map.members[i].key))
+            json_remove(copy, service->u.map.members[i].key);
+}
+
+/* Append a part of the former Canary. False if it has none. */
 static bool add_former(const struct app *app, struct strbuf *out, const char *indent,
                        const char *parent, const char *key)
 {
@@ -154,6 +165,8 @@ static bool add_former(const struct app *app, struct strbuf *out, const char *in
         return false;
     json = cJSON_CreateObject();
     json_set(json, key, node_to_json(part));
+    if (text_is(key, "service"))
+        drop_ignored_fields(app, part, json_get(json, key));
     yaml_write(&text, json);
     add_lines(out, indent, strbuf_str(&text));
     strbuf_release(&text);

@@ -5,6 +5,7 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "adapters/router/limits.h"
+#include "adapters/router/service_fields.h"
 
 static bool any(const struct node *n)
 {
@@ -156,38 +157,17 @@ static void host_names(struct check *c, const struct canary_view *v)
 static void service_fields(struct check *c, const struct canary_view *v)
 {
     const struct provider_features *f = v->features;
-    const struct {
-        const char *name;
-        bool used;
-    } fields[] = {
-        {"hosts", f->hosts},
-        {"gateways", f->gateways},
-        {"rewrite", f->rewrite || f->rewrite_authority},
-        {"retries", f->retries},
-        {"timeout", f->timeout},
-        {"backendTimeout", f->backend_timeout},
-        {"headers", f->headers},
-        {"corsPolicy", f->cors_policy},
-        {"trafficPolicy", f->traffic_policy},
-        {"mirror", f->service_mirror},
-        {"gatewayRefs", f->gateway_refs},
-        {"match", f->service_match || f->service_match_prefix},
-        {"delegation", f->delegation},
-        {"backends", f->backends},
-    };
 
     if (f->gone)
         return; /* with the next provider it may count */
-    for (size_t i = 0; v->service && i < sizeof fields / sizeof *fields; i++) {
-        const struct member *m;
+    for (size_t i = 0; i < node_member_count(v->service); i++) {
+        const struct member *m = &v->service->u.map.members[i];
 
-        if (fields[i].used)
-            continue;
-        m = node_member(v->service, fields[i].name);
-        if (m && any(m->value) && !(m->value->kind == NODE_BOOL && !m->value->u.boolean))
-            check_find_member(c, CM611, m, check_text(c, ".spec.service.%s", fields[i].name),
+        if (provider_ignores_service_field(f, m->key) && any(m->value) &&
+            !(m->value->kind == NODE_BOOL && !m->value->u.boolean))
+            check_find_member(c, CM611, m, check_text(c, ".spec.service.%s", m->key),
                               v->provider_given ? "remove it" : "remove it, or set spec.provider",
-                              "provider %s ignores %s", v->provider, fields[i].name);
+                              "provider %s ignores %s", v->provider, m->key);
     }
     if (f->cors_since && any(node_get(v->service, "corsPolicy")))
         check_find_member(c, CM623, node_member(v->service, "corsPolicy"),
