@@ -34,12 +34,13 @@ flux_pass() { # APP WANTED BEFORE
 }
 
 # Argo CD applies as kubectl does. It prunes what has its tracking annotation and no owner. If the file APP.ignores exists, the Application has
-# the settings of deploy-tools.md: three fields keep their live values, and it prunes in the background.
+# the settings of deploy-tools.md: three fields and the spec of an HTTPRoute keep their live values, and it prunes in the background.
 # Between commits it then applies only what differs. Otherwise a live value that was read before a write of the operator would undo that write.
 argo_pass() { # APP WANTED BEFORE
     local kinds=deployments,daemonsets,services,configmaps,hpa,ingresses,canaries live=$2.live cascade=foreground is_new=true
     ! cmp -s "$2" "$3" || is_new=false
     ! k get crd virtualservices.networking.istio.io >/dev/null 2>&1 || kinds+=,virtualservices.networking.istio.io,destinationrules
+    ! grep -q '"HTTPRoute"' "$2" || kinds+=,httproutes
     : >"$live"
     if [ -e "${2%.*}.ignores" ]; then
         cascade=background
@@ -47,6 +48,7 @@ argo_pass() { # APP WANTED BEFORE
     fi
     pick 'objects | id as $id | {Deployment: "replicas", Service: "selector", HorizontalPodAutoscaler: "minReplicas"}[.kind] as $ignored
       | reduce ($live[] | objects | select($ignored and id == $id)) as $found (.; .spec[$ignored] = $found.spec[$ignored])
+      | reduce ($live[] | objects | select(.kind == "HTTPRoute" and id == $id)) as $found (.; .spec = $found.spec)
       | .metadata.annotations["argocd.argoproj.io/tracking-id"] = "\($app):/\(.kind):\(.metadata.name)"
       | select($is_new or ([is_part_of($live[] | objects | select(id == $id))] | any | not))' \
         --arg app "$1" --argjson is_new $is_new --slurpfile live "$live" <"$2" >"$2.due" || return

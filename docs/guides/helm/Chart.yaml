@@ -1,4 +1,4 @@
 apiVersion: v2
 name: web
-description: The application of the guide for Helm, before it has a Canary
+description: The application of the guide for Helm, with a Canary that each environment turns on
 version: 1.0.0

@@ -1,8 +1,10 @@
-# Merge this into your Argo CD Application, before you add the Canary.
+# Merge this into your Argo CD Application, before you add the Canary. Take it out again after you have removed the Canary.
 spec:
   ignoreDifferences:
     - {group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}
     - {group: "", kind: Service, jsonPointers: [/spec/selector]}
     - {group: autoscaling, kind: HorizontalPodAutoscaler, jsonPointers: [/spec/minReplicas]}
+    # The route that the Canary takes over. Write its name, and its group and kind if it is not an HTTPRoute.
+    - {group: gateway.networking.k8s.io, kind: HTTPRoute, name: web, jsonPointers: [/spec]}
   syncPolicy:
     syncOptions: [RespectIgnoreDifferences=true, PrunePropagationPolicy=background]

@@ -9,12 +9,22 @@ in_repo() { command git -C "$repo" -c user.name=test -c user.email=test@example.
 in_repo init -q -b main
 revision() { in_repo rev-parse HEAD; }
 
+# While the file `layer/kustomization.yaml` exists, a layer patches what Helm builds.
+mkdir -p "$dir/layer"
+render() {
+    command helm template "$@" >"$dir/layer/app.yaml" || return
+    if [ -e "$dir/layer/kustomization.yaml" ]; then kubectl kustomize "$dir/layer"; else cat "$dir/layer/app.yaml"; fi
+}
+patch_replicas_out() {
+    { echo 'resources: [app.yaml]' && sed -n '/^patches: # for Flux/,/^```/p' "$root/docs/guides/deploy-tools.md" | sed '$d'; } >"$dir/layer/kustomization.yaml"
+    grep -q replicas "$dir/layer/kustomization.yaml" || fail "the guide has no patch for Flux"
+}
 helm() {
     local verb=$1 word words=()
     shift
-    for word; do [[ $word =~ ^--(install|wait|create-namespace|take-ownership)$ ]] || words+=("$word"); done
+    for word; do [[ $word =~ ^--(install|wait|create-namespace|take-ownership|force-conflicts)$ ]] || words+=("$word"); done
     case $verb in
-    upgrade) command helm template "${words[@]}" >"$repo/app.yaml" && in_repo add . && in_repo commit -q --allow-empty -m upgrade && "${tool}_sync" ;;
+    upgrade) render "${words[@]}" >"$repo/app.yaml" && in_repo add . && in_repo commit -q --allow-empty -m upgrade && "${tool}_sync" ;;
     rollback) in_repo revert --no-edit HEAD && "${tool}_sync" ;;
     uninstall) "${tool}_delete" ;;
     *) command helm "$verb" "$@" ;;
@@ -24,7 +34,9 @@ shows() { [[ $tool != @(argocd|flux) ]] || await 240 "$tool shows $1" is "$1" "$
 # Prints a file of the manual as JSON.
 json_of() { kubectl patch --local -f - --type merge --patch-file "$1" -o json <<<'{"apiVersion": "v1", "kind": "List_", "metadata": {}}'; }
 
-# ---- Argo CD
+# ---- Argo CD. The Application has the manual's settings while this file exists.
+ignores=$git/argo/web.ignores
+has unprepared || has inplace || touch "$ignores"
 application() { k -n argocd get application "$ns" -o "jsonpath=$1"; }
 argocd_has_synced() {
     local ended='(Succeeded|Failed)'
@@ -34,7 +46,7 @@ argocd_has_synced() {
 argocd_sync() { argocd_notify && await 240 "Argo CD syncs" argocd_has_synced; }
 argocd_notify() {
     local prepared='{}'
-    has unprepared || has inplace || prepared=$(json_of "$settings/application.yaml")
+    [ ! -e "$ignores" ] || prepared=$(json_of "$settings/application.yaml")
     ! has hook || prepared=$(jq '.spec.syncPolicy.retry = {limit: 5, refresh: true}' <<<"$prepared")
     jq --arg ns "$ns" --arg repo "file://$repo" '{spec: (.spec // {})} * {apiVersion: "argoproj.io/v1alpha1", kind: "Application",
         metadata: {name: $ns, annotations: {"argocd.argoproj.io/refresh": "normal"}, finalizers: ["resources-finalizer.argocd.argoproj.io"]},
@@ -102,5 +114,4 @@ if [ "$tool" = fluxlib ]; then
         "${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster/flux-apply" "$1" "$ns" "$2" "${before[@]}"
     }
 fi
-[ "$tool" != argomock ] || touch "$git/argo/web.ignores"
 [[ $tool = @(argocd|flux) ]] || start_syncers

@@ -12,7 +12,7 @@ if [[ $tool != helm* ]]; then
 elif [ "$tool" = helm4 ] && { has hpa || has unprepared; }; then
     helm() { if [[ $1 =~ upgrade|rollback ]]; then command helm "$@" --force-conflicts; else command helm "$@"; fi; }
 fi
-upgrade() { helm upgrade --install web ./web -n "$ns" "$@" >"$dir/helm.log" 2>&1 || fail "helm upgrade $*: $(tail -n 1 "$dir/helm.log")"; }
+upgrade() { helm upgrade --install web ./web -n "$ns" -f prod.yaml "$@" >"$dir/helm.log" 2>&1 || fail "helm upgrade $*: $(tail -n 1 "$dir/helm.log")"; }
 roll_back() {
     helm rollback web -n "$ns" >"$dir/helm.log" 2>&1 || fail "helm rollback: $(tail -n 1 "$dir/helm.log")"
     await 180 "nothing is pending" is True in_sync
@@ -26,12 +26,19 @@ is_at_a_step() {
 }
 # An autoscaler gets no metrics here, which Argo CD would call Degraded.
 ignore_hpa_health() { sed -i '/^metadata:/a\  annotations: {argocd.argoproj.io/ignore-healthcheck: "true"}' web/templates/hpa.yaml; }
-write_canary() { # HEADING in the guide
+write_canary() { # HEADING in the guide. In place, init's Canary replaces the chart's own.
     local edit=
-    ! has inplace || edit='s/coalmine init/& --in-place/'
+    ! has inplace || edit='s/coalmine init/& --in-place/; s|>canary.yaml|& \&\& mv canary.yaml web/templates|'
     follow "$1" "$edit"
     add_test web/templates/canary.yaml
     [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/guides/deploy-tools.md") web/templates/canary.yaml
+}
+# The commands of remove.md, as it tells this tool's users to change them
+removal() { # HEADING [SED SCRIPT]
+    local edit=
+    has_route || edit='/if you have a route/d;'
+    [ "$tool" != helm3 ] || edit+='s/--force-conflicts//;'
+    follow "$1" "$edit${2-}"
 }
 left() {
     kn get deployments,services,hpa,canaries -o name

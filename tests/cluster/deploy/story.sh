@@ -7,13 +7,16 @@ export KUBECONFIG=$config KUBECACHEDIR=$dir/kube-cache HELM_CACHE_HOME=$dir/helm
 ln -s "$root/docs" "$dir/docs"
 cd "$dir" || exit 2
 has() { [[ $ns- = *-$1-* ]]; } # WORD of the life's name
-has_route() { [ "$ns" = helm4 ]; }
-options=()
-! has_route || options=(--set 'providers={gatewayapi}')
-! has keda || options=(--set keda=true)
-! has inplace || options=(--set "inPlace.enabled=true,namespace=$ns" -s templates/in-place.yaml -a admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy)
-rights "$ns" --set 'providers={}' "${options[@]}"
-operator operator
+has_route() { [[ $ns = @(helm4|overlay|flux*|argo*) && $ns != *-* ]] || has environments; }
+start_operator() {
+    local options=()
+    ! has_route || options=(--set 'providers={gatewayapi}')
+    ! has keda || options=(--set keda=true)
+    ! has inplace || options=(--set "inPlace.enabled=true,namespace=$ns" -s templates/in-place.yaml -a admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy)
+    rights "$ns" --set 'providers={}' "${options[@]}"
+    operator operator
+}
+start_operator
 loadtester
 
 # ---- The guide
@@ -57,21 +60,25 @@ END
 # In place, the second number counts the pods outside the largest ReplicaSet.
 on_trial="map(select(startswith(\"$app-primary-\") | not)) | length"
 ! has inplace || on_trial='length - (group_by(split("-")[-2]) | map(length) | max // 0)'
-kubectl get --raw "/apis/discovery.k8s.io/v1/namespaces/$ns/endpointslices?watch=1&timeoutSeconds=3000&labelSelector=kubernetes.io/service-name=$app" > >(
-    jq -nr --unbuffered 'foreach inputs as $e ({};
-        .[$e.object.metadata.name] = [$e | select(.type != "DELETED").object.endpoints[]? | select(.conditions.ready).targetRef.name];
-        add | unique | "\(length) \('"$on_trial"')")' >"$dir/endpoints"
-) &
-pids+=($!)
-counted=1
+watch_endpoints() {
+    kubectl get --raw "/apis/discovery.k8s.io/v1/namespaces/$ns/endpointslices?watch=1&timeoutSeconds=3000&labelSelector=kubernetes.io/service-name=$app" > >(
+        jq -nr --unbuffered 'foreach inputs as $e ({};
+            .[$e.object.metadata.name] = [$e | select(.type != "DELETED").object.endpoints[]? | select(.conditions.ready).targetRef.name];
+            add | unique | "\(length) \('"$on_trial"')")' >"$dir/endpoints"
+    ) &
+    pids+=($!)
+    echo 1 >"$dir/counted"
+}
+watch_endpoints
 endpoints() { tail -n 1 "$dir/endpoints"; }
+counts() { tail -n "+$(cat "$dir/counted")" "$dir/endpoints"; }
 serve() { await 180 "$1 pods serve, $2 of them the target's" is "$1 $2" endpoints; } # ALL TARGET
-start_counting() { counted=$(wc -l <"$dir/endpoints"); }
-fewest() { tail -n "+$counted" "$dir/endpoints" | cut -d' ' -f1 | sort -n | head -n 1; }
+start_counting() { wc -l <"$dir/endpoints" >"$dir/counted"; }
+fewest() { counts | cut -d' ' -f1 | sort -n | head -n 1; }
 kept() { # FEWEST WHAT: since the last count
     local had
     had=$(fewest)
-    [ "$had" -ge "$1" ] || fail "$2: only $had ready endpoints, where $1 are needed: $(tail -n "+$counted" "$dir/endpoints" | uniq | paste -sd,)"
+    [ "$had" -ge "$1" ] || fail "$2: only $had ready endpoints, where $1 are needed: $(counts | uniq | paste -sd,)"
     ok "$2: at least $had ready endpoints"
     start_counting
 }
@@ -79,11 +86,13 @@ kept() { # FEWEST WHAT: since the last count
 kept_in_release() { kept $(($1 - $1 / 4)) "$2"; } # PODS WHAT
 target_had_at_most() { # PODS
     local had
-    had=$(tail -n "+$counted" "$dir/endpoints" | cut -d' ' -f2 | sort -n | tail -n 1)
+    had=$(counts | cut -d' ' -f2 | sort -n | tail -n 1)
     [ "$had" -le "$1" ] || fail "the bad version had $had endpoints, but its first step has $1"
 }
 address() {
     get service "$app" '{.metadata.uid} {.spec.clusterIP}'
     ! has_route || get httproute "$app" ' {.metadata.uid}'
 }
+hosts() { get httproute "$app" '{.spec.hostnames[*]}'; }
+backends() { get httproute "$app" '{.spec.rules[*].backendRefs[*].name}'; }
 in_sync() { get canary "$app" '{.status.conditions[?(@.type=="InSync")].status}'; }

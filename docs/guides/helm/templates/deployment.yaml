@@ -3,7 +3,7 @@ kind: Deployment
 metadata:
   name: {{ .Release.Name }}
 spec:
-  {{- if not .Values.autoscaling.enabled }}
+  {{- if not (or .Values.autoscaling.enabled .Values.canary.handedOver) }}
   replicas: {{ .Values.replicaCount }}
   {{- end }}
   selector:

@@ -1,3 +1,4 @@
+{{- if not .Values.canary.handedOver }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -5,3 +6,4 @@ metadata:
 spec:
   selector: {app: {{ .Release.Name }}}
   ports: [{name: http, port: 80, targetPort: http}]
+{{- end }}

@@ -1,5 +1,9 @@
 namespace: shop
-namePrefix: prod-
-replicas: [{name: web, count: 4}]
 resources:
   - ../base
+replicas: [{name: web, count: 4}]
+patches:
+  - target: {kind: HTTPRoute, name: web}
+    patch: |
+      - {op: replace, path: /spec/parentRefs/0/name, value: public}
+      - {op: replace, path: /spec/hostnames, value: [shop.example.com]}

@@ -1,0 +1,37 @@
+{{- if .Values.canary.enabled }}
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: {{ .Release.Name }}
+  annotations:
+    coalmine.dev/rollback: at-once
+    coalmine.dev/quick-revert: 24h
+    {{- if not .Values.autoscaling.enabled }}
+    coalmine.dev/replicas: {{ .Values.replicaCount | quote }}
+    {{- end }}
+    {{- if not .Values.gateway }}
+    coalmine.dev/weight-by: pods
+    {{- end }}
+spec:
+  provider: {{ if .Values.gateway }}gatewayapi:v1{{ else }}kubernetes{{ end }}
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ .Release.Name }}}
+  {{- if .Values.autoscaling.enabled }}
+  autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: {{ .Release.Name }}}
+  {{- end }}
+  revertOnDeletion: true
+  service:
+    port: 80
+    targetPort: http
+    {{- if .Values.gateway }}
+    gatewayRefs: [{name: {{ .Values.gateway }}}]
+    hosts: {{ toJson .Values.hosts }}
+    {{- end }}
+  analysis:
+    interval: 1m
+    threshold: 3
+    stepWeights: [25, 50]
+    {{- if and .Values.gateway .Values.autoscaling.enabled }}
+    stepWeightPromotion: 25
+    {{- end }}
+    metrics: [] # coalmine: ignore CM301 until there is a metric
+{{- end }}
