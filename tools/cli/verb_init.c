@@ -7,6 +7,7 @@
 #include "tools/client/metric_ask.h"
 #include "tools/init/clusters.h"
 #include "tools/init/command.h"
+#include "tools/init/overlays.h"
 #include "tools/init/series_file.h"
 #include "tools/paths/kustomizations.h"
 
@@ -21,6 +22,22 @@ static void keep_way_of_release(const struct object *former, struct app_wishes *
     wishes->in_place = text_is(text_of(annotations, "coalmine.dev/in-place"), "true");
     if (wishes->provider && !provider_features_find(wishes->provider))
         wishes->provider = NULL;
+}
+
+/* In copy mode, a Canary with the hosts or replicas of a base would replace the overlay's. */
+static bool needs_built_overlay(const struct init *in, const struct object *deployment,
+                                const struct app_wishes *wishes)
+{
+    const struct patched_object patched =
+        overlays_find_patched(in->files.kustomizations, &in->all, deployment, *wishes);
+
+    if (patched.object)
+        fprintf(stderr,
+                "coalmine init: no Canary for Deployment %s: an overlay patches %s %s\n"
+                "hint: run: kustomize build %s | %s\n",
+                deployment->name, patched.object->kind, patched.object->name, patched.overlay,
+                init_piped_command(in));
+    return patched.object != NULL;
 }
 
 static int init_deployment(struct init *in, const struct object *deployment)
@@ -38,7 +55,6 @@ static int init_deployment(struct init *in, const struct object *deployment)
                                 .load_tester = args_get(args, "load-tester", NULL),
                                 .metrics_label = args_get(args, "metrics-label", NULL),
                                 .overlay = overlay.folder,
-                                .is_patched = overlay.patches,
                                 .in_place = args_has(args, "in-place"),
                                 .queries = args_has(args, "queries"),
                                 .saves_series = args_has(args, "save-series")};
@@ -52,6 +68,10 @@ static int init_deployment(struct init *in, const struct object *deployment)
     }
     if (former)
         keep_way_of_release(former, &wishes);
+    if (wishes.in_place || (former && wishes.saves_series))
+        wishes.is_patched = overlay.patches;
+    else if (in->files.kustomizations && needs_built_overlay(in, deployment, &wishes))
+        return EXIT_INPUT;
     if (args_has(args, "prometheus"))
         return init_write_with_prometheus(in, deployment, wishes);
     /* --metrics-server may name another server than the one that would be found. */

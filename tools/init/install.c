@@ -1,14 +1,25 @@
 /*
  * The steps that add a first Canary. Their order matters: a Deployment without `replicas` has one
  * pod, and a Service that leaves the files is pruned, until the operator has taken both over.
+ * Each environment reaches that point at its own time, so no step deletes from shared files.
  */
 #include "tools/init/app.h"
 
+#include "adapters/manifest/deploy_tools.h"
 #include "tools/init/series_words.h"
 
+#define GUIDE "docs/guides/deploy-tools.md"
+#define LAYER "(" GUIDE "#add-a-layer-for-the-canary)"
+
+/* A chart may set them in another environment, which has no autoscaler. */
 static bool has_replicas(const struct app *app)
 {
-    return node_get(app->deployment->spec, "replicas") || app->wishes->is_patched;
+    return node_get(app->deployment->spec, "replicas") || app->tool == TOOL_HELM;
+}
+
+static bool is_applied_by_flux(const struct app *app)
+{
+    return node_at(app->deployment->root, "metadata", "labels", FLUX_NAME, NULL) != NULL;
 }
 
 static const struct object *taken_route(const struct app *app)
@@ -16,79 +27,106 @@ static const struct object *taken_route(const struct app *app)
     return app_takes_route_over(app) ? app->route.object : NULL;
 }
 
-/* What the operator writes from now on, and where it stands. */
-static void add_removal(const struct app *app, struct strbuf *out, const char *what,
-                        const struct object *o, const struct node *at)
+/* The files of a kustomization are not named, because the user must not edit them. */
+static void add_object(const struct app *app, struct strbuf *out, const char *what,
+                       const struct object *o, const struct node *at)
 {
     strbuf_addf(out, "       %s%s %s", what, o->kind, o->name);
     if (o->template_file)
         strbuf_addf(out, " (%s)", o->template_file);
-    else if (!app->all->from_cluster && !text_is(o->file, "-"))
+    else if (!app->all->from_cluster && !text_is(o->file, "-") && app->tool != TOOL_KUSTOMIZE)
         strbuf_addf(out, " (%s:%u)", o->file, (at ? at : o->root)->line);
     strbuf_addc(out, '\n');
 }
 
-static void add_first_step(const struct app *app, struct strbuf *out)
+/* What the operator writes from now on. Flux skips the Service and the route by itself. */
+static void list_handed_over(const struct app *app, struct strbuf *out)
 {
-    const char *caution = app->wishes->in_place
-                              ? "Change nothing else, because this deploy is not analysed."
-                              : "Remove nothing yet.";
+    const struct object *d = app->deployment, *route = taken_route(app);
 
-    if (app->tool == TOOL_HELM)
-        strbuf_addf(out,
-                    "  1. Save the Canary as templates/canary.yaml in the chart, and run helm "
-                    "upgrade. %s\n",
-                    caution);
-    else if (app->tool == TOOL_KUSTOMIZE)
-        strbuf_addf(
-            out,
-            "  1. List the Canary under `resources` in the kustomization of %s, and deploy. "
-            "%s\n",
-            app->wishes->overlay, caution);
-    else
-        strbuf_addf(out, "  1. Add the Canary to your manifests, and deploy. %s\n", caution);
-    if (app_may_be_renamed(app))
-        strbuf_adds(out, "     The Canary uses the final names. If a kustomization has a namePrefix or "
-                         "nameSuffix, add the Canary in a layer above that one.\n");
-    if (app->tool == TOOL_HELM && app_holds_replicas(app))
-        strbuf_adds(out, "     To keep the number of pods in the values, write "
-                         "`coalmine.dev/replicas: {{ .Values.replicaCount | quote }}`.\n");
-    if (app->tool == TOOL_HELM && !app->as_helm_template &&
-        app->judging.metrics == METRICS_QUERIES && !series_words(app))
+    if (has_replicas(app))
+        add_object(app, out, "`replicas` of ", d, node_get(d->spec, "replicas"));
+    if (is_applied_by_flux(app))
+        return;
+    if (app->service)
+        add_object(app, out, "", app->service, NULL);
+    if (route)
+        add_object(app, out, "", route, NULL);
+}
+
+static void add_wait(const struct app *app, const char *number, struct strbuf *out)
+{
+    strbuf_addf(out,
+                "%s Wait: kubectl%s%s wait canary/%s --for=jsonpath='{.status.phase}'=Initialized "
+                "--timeout=10m\n",
+                number, app->ns ? " -n " : "", app->ns ? app->ns : "", app->deployment->name);
+}
+
+static void add_query_escape(const struct app *app, struct strbuf *out)
+{
+    if (!app->as_helm_template && app->judging.metrics == METRICS_QUERIES && !series_words(app))
         strbuf_adds(out, "     Put {{` before and `}} after each query, so that Helm leaves its "
                          "variables alone.\n");
 }
 
-static void add_wait(const struct app *app, struct strbuf *out)
+static void add_steps_for_chart(const struct app *app, struct strbuf *out)
 {
-    strbuf_addf(
-        out,
-        "  2. Wait: kubectl%s%s wait canary/%s --for=jsonpath='{.status.phase}'=Initialized "
-        "--timeout=10m\n",
-        app->ns ? " -n " : "", app->ns ? app->ns : "", app->deployment->name);
-}
-
-static void add_later_steps(const struct app *app, struct strbuf *out)
-{
-    const struct object *d = app->deployment, *route = taken_route(app);
-    const bool is_helm = app->tool == TOOL_HELM;
-
-    add_wait(app, out);
-    if (has_replicas(app) || app->service) {
-        strbuf_addf(out, "  3. Only then remove these from %s, and %s again:\n",
-                    is_helm ? "the chart" : "your files", is_helm ? "upgrade" : "deploy");
-        if (has_replicas(app))
-            add_removal(app, out, "`replicas` of ", d, node_get(d->spec, "replicas"));
-        if (app->service)
-            add_removal(app, out, "", app->service, NULL);
-        if (route)
-            add_removal(app, out, "", route, NULL);
-        strbuf_adds(out, "     Removing them before step 2 would cut off traffic. "
-                         "Delete nothing in the cluster, where the operator now manages them.\n");
-    }
-    if (is_helm && app->autoscaler)
+    strbuf_adds(out,
+                "When you are ready for a cluster, follow these steps in order (" GUIDE "#helm):\n"
+                "  1. Prepare the chart. Delete no template, because every environment uses it.\n"
+                "     Add `canary: {enabled: false, handedOver: false}` to values.yaml.\n"
+                "     Copy docs/guides/helm/templates/canary-guard.yaml, and set the name in it.\n"
+                "     Save the Canary as templates/canary.yaml, inside "
+                "`{{- if .Values.canary.enabled }}`.\n");
+    add_query_escape(app, out);
+    strbuf_adds(out, "     Put these inside `{{- if not .Values.canary.handedOver }}`:\n");
+    list_handed_over(app, out);
+    if (app->route.object && !taken_route(app) && app_has_weights(app))
+        strbuf_adds(out, "     If a note above says to change a route, make that change depend on "
+                         "canary.handedOver too.\n");
+    strbuf_adds(out, "  2. Run `coalmine check` on each environment's render, with "
+                     "canary.enabled=true.\n"
+                     "  3. Hand over in each environment, without --atomic or "
+                     "--rollback-on-failure:\n"
+                     "     a. Upgrade with canary.enabled=true, and change nothing else.\n");
+    add_wait(app, "     b.", out);
+    strbuf_adds(out, "     c. Only then upgrade with canary.handedOver=true as well.\n");
+    if (app->autoscaler)
         strbuf_adds(out, "With Helm 4, add --force-conflicts to every helm upgrade and helm "
                          "rollback, because releases raise the autoscaler's minimum.\n");
+}
+
+/* A pipe or a cluster does not show whether the objects come from a shared base. */
+static void add_shared_files(const struct app *app, struct strbuf *out)
+{
+    if (app->tool == TOOL_KUSTOMIZE && !app->wishes->in_place)
+        strbuf_adds(out, "Leave the base and other shared files alone. Make every change in a "
+                         "layer above each overlay " LAYER ".\n");
+    else if (app->tool != TOOL_HELM)
+        strbuf_adds(out, "If environments share files, such as a Kustomize base, leave those "
+                         "alone. Make every change in a layer above each overlay " LAYER ".\n");
+}
+
+static void add_steps_for_files(const struct app *app, struct strbuf *out)
+{
+    const bool has_layer = app->tool == TOOL_KUSTOMIZE;
+    struct strbuf list = STRBUF_INIT;
+
+    strbuf_addf(out,
+                "When you are ready for a cluster, follow these steps in order:\n"
+                "  1. Add the Canary to %s, and deploy. Remove nothing yet.\n",
+                has_layer ? "the layer" : "this environment's manifests");
+    add_wait(app, "  2.", out);
+    list_handed_over(app, &list);
+    if (list.len > 0)
+        strbuf_addf(out,
+                    "  3. Only then %s, and deploy again:\n%s"
+                    "     Doing that before step 2 would cut off traffic. Delete nothing in the "
+                    "cluster, where the operator now manages them.\n",
+                    has_layer ? "patch these out in the layer"
+                              : "take these out of this environment's manifests",
+                    strbuf_str(&list));
+    strbuf_release(&list);
 }
 
 /* Argo CD compares its files with what the operator has written, and would undo these fields. */
@@ -119,12 +157,32 @@ static void add_ignored_fields(const struct app *app, struct strbuf *out)
                      "PrunePropagationPolicy=background]}\n");
 }
 
+static void add_first_step_in_place(const struct app *app, struct strbuf *out)
+{
+    if (app->tool == TOOL_HELM)
+        strbuf_adds(out, "  1. Save the Canary as templates/canary.yaml in the chart, and run helm "
+                         "upgrade.");
+    else if (app->tool == TOOL_KUSTOMIZE)
+        strbuf_addf(
+            out, "  1. List the Canary under `resources` in the kustomization of %s, and deploy.",
+            app->wishes->overlay);
+    else
+        strbuf_adds(out, "  1. Add the Canary to your manifests, and deploy.");
+    strbuf_adds(out, " Change nothing else, because this deploy is not analysed.\n");
+    if (app_may_be_renamed(app))
+        strbuf_adds(out, "     The Canary uses the final names. If a kustomization has a "
+                         "namePrefix or nameSuffix, add the Canary in a layer above that one.\n");
+    if (app->tool == TOOL_HELM)
+        add_query_escape(app, out);
+}
+
 static void add_steps_in_place(const struct app *app, struct strbuf *out)
 {
     strbuf_adds(out, "In-place mode needs Coalmine's chart with `inPlace.enabled: true`, and "
                      "Kubernetes 1.36 or the feature gate MutatingAdmissionPolicy.\n");
-    add_first_step(app, out);
-    add_wait(app, out);
+    add_shared_files(app, out);
+    add_first_step_in_place(app, out);
+    add_wait(app, "  2.", out);
     strbuf_adds(out, "  3. Raise the timeout of each tool that waits for the Deployment, because "
                      "it now waits for the verdict (docs/guides/in-place.md).\n"
                      "Your other manifests stay where they are, and no pod restarts, unless your "
@@ -144,26 +202,43 @@ static void add_new_name(const struct app *app, struct strbuf *out)
                 name, name, name, name);
 }
 
+static bool changes_to_in_place(const struct app *app)
+{
+    const struct node *annotations = node_at(app->former->root, "metadata", "annotations", NULL);
+
+    return app->wishes->in_place && !text_is(text_of(annotations, "coalmine.dev/in-place"), "true");
+}
+
 void app_install_steps(const struct app *app, struct strbuf *out)
 {
+    if (app->former && !changes_to_in_place(app))
+        return;
+    if (app->former)
+        strbuf_adds(out, "A running Canary cannot change its mode. If you have deployed the old "
+                         "one, delete it first (docs/guides/remove.md).\n");
     if (app->wishes->in_place) {
         add_steps_in_place(app, out);
         return;
     }
     add_new_name(app, out);
+    add_shared_files(app, out);
     if (app->tool == TOOL_ARGO_CD) {
         strbuf_adds(out,
                     "Argo CD deploys it. First add this to the Application's spec, then commit "
                     "the Canary. Remove nothing:\n");
-    } else {
-        strbuf_adds(out, "When you are ready for a cluster, follow these steps in order:\n");
-        add_first_step(app, out);
-        add_later_steps(app, out);
-        strbuf_adds(out,
-                    "With Argo CD, remove nothing. Instead, add this to the Application's spec "
-                    "before step 1:\n");
+        add_ignored_fields(app, out);
+        return;
     }
-    add_ignored_fields(app, out);
+    if (app->tool == TOOL_HELM)
+        add_steps_for_chart(app, out);
+    else
+        add_steps_for_files(app, out);
+    if (is_applied_by_flux(app))
+        strbuf_adds(out,
+                    "Flux deploys it, so the Service and the route stay in Git (" GUIDE "#flux).\n");
+    else
+        strbuf_adds(out, "With Argo CD or Flux the steps differ, so read " GUIDE
+                         "#the-hand-over first.\n");
 }
 
 /* The values of headers may be secrets, so only their names are printed. */

@@ -6,6 +6,7 @@
 #include "adapters/base/file_write.h"
 #include "tools/args/offered_commands.h"
 #include "tools/init/chart_names.h"
+#include "tools/init/fixed_values.h"
 #include "tools/init/series_file.h"
 
 /* Print a part of standard error after an empty line, and clear it. */
@@ -17,8 +18,8 @@ static void print_section(const struct args *args, struct strbuf *text)
 }
 
 /* The warnings come last, where a terminal shows them. Returns an exit code. */
-static int print_advice(struct init *in, const struct app *app, const struct strbuf *rendered,
-                        struct strbuf *notes)
+static int print_advice(struct init *in, const struct app *app, const struct strbuf *canary,
+                        const struct strbuf *rendered, struct strbuf *notes)
 {
     struct strbuf text = STRBUF_INIT, warnings = STRBUF_INIT;
     bool has_warnings;
@@ -31,8 +32,9 @@ static int print_advice(struct init *in, const struct app *app, const struct str
     print_section(in->args, notes);
     app_chart_values(app, &text);
     print_section(in->args, &text);
-    if (!app->former)
-        app_install_steps(app, &text);
+    app_list_fixed_values(app, canary, &text);
+    print_section(in->args, &text);
+    app_install_steps(app, &text);
     print_section(in->args, &text);
     has_warnings = warnings.len > 0;
     if (has_warnings)
@@ -104,7 +106,7 @@ int init_write_canary(struct init *in, const struct object *deployment,
         app_follow_release(&app, &canary, &notes);
     fputs(strbuf_str(&canary), stdout);
     (void)fflush(stdout);
-    rc = print_advice(in, &app, &rendered, &notes);
+    rc = print_advice(in, &app, &canary, &rendered, &notes);
     strbuf_release(&canary);
     strbuf_release(&rendered);
     strbuf_release(&notes);

@@ -16,6 +16,12 @@ struct texts {
     size_t count, cap;
 };
 
+/* The objects that a kustomization may change. NULL stands for every kind, or every name. */
+struct target {
+    const char *kind, *name;
+    const struct target *next;
+};
+
 /* A folder that has been looked at. */
 struct folder {
     const char *path;      /* from the root */
@@ -29,6 +35,7 @@ struct folder {
     bool is_given;         /* its kustomization, or one of its patches, is among the user's files */
     bool brings_ours;      /* a given object of flagger.app */
     struct left_outs ours; /* its patches of such objects */
+    const struct target *targets;
 };
 
 /* A file or folder that a kustomization lists. */
@@ -153,6 +160,52 @@ static void add_entry(struct kustomizations *k, size_t folder, const char *path,
             (struct entry){whole_path(k, k->folders[folder].path, path), folder, patch, ours};
 }
 
+/* NULL for a regular expression, which may mean any object. */
+static const char *literal_name(struct kustomizations *k, const struct node *name)
+{
+    const char *text = node_text(name);
+
+    return *text && !strpbrk(text, ".*+?|()[]{}^$\\") ? arena_strdup(k->arena, text) : NULL;
+}
+
+static void add_target(struct kustomizations *k, size_t folder, const struct node *kind,
+                       const struct node *name)
+{
+    struct target *t = arena_alloc(k->arena, sizeof *t);
+
+    if (t == NULL)
+        return;
+    *t = (struct target){literal_name(k, kind), literal_name(k, name), k->folders[folder].targets};
+    k->folders[folder].targets = t;
+}
+
+static void add_selected(struct kustomizations *k, size_t folder, const struct node *selector)
+{
+    add_target(k, folder, node_get(selector, "kind"), node_get(selector, "name"));
+}
+
+/* A patch without a `target` names its objects itself. An unreadable one may be for any. */
+static void add_targets_of_text(struct kustomizations *k, size_t folder, const char *text)
+{
+    struct arena *arena = arena_new(0);
+    struct documents documents = {NULL, 0};
+    struct diags ignored;
+
+    if (arena && text) {
+        diags_init(&ignored, arena);
+        node_parse_all(arena, &ignored, "patch", text, strlen(text), NULL, &documents);
+        diags_release(&ignored);
+    }
+    if (documents.count == 0)
+        add_selected(k, folder, NULL);
+    for (size_t i = 0; i < documents.count; i++) {
+        const struct node *root = documents.items[i].root;
+
+        add_target(k, folder, node_get(root, "kind"), node_at(root, "metadata", "name", NULL));
+    }
+    arena_free(arena);
+}
+
 /* Is this a list, and so operations of JSON 6902? */
 static bool is_list(const char *text)
 {
@@ -192,6 +245,10 @@ static void read_patch(struct kustomizations *k, size_t folder, const struct nod
         text = NULL;
     if (text)
         add_operations(k, target, text);
+    if (target)
+        add_selected(k, folder, target);
+    else
+        add_targets_of_text(k, folder, text);
     if (file)
         add_entry(k, folder, file, true, left_out_kind_patched(target, text) != NULL);
     add_if_ours(k, folder, left_out_kind_patched(target, text), item);
@@ -202,9 +259,30 @@ static void read_replacements(struct kustomizations *k, size_t folder, const str
 {
     const struct node *item, *target;
 
-    for (size_t i = 0; (item = node_item(list, i)) != NULL; i++)
-        for (size_t n = 0; (target = node_item(node_get(item, "targets"), n)) != NULL; n++)
+    for (size_t i = 0; (item = node_item(list, i)) != NULL; i++) {
+        if (node_get(item, "path")) /* its targets are in another file */
+            add_selected(k, folder, NULL);
+        for (size_t n = 0; (target = node_item(node_get(item, "targets"), n)) != NULL; n++) {
             add_if_ours(k, folder, left_out_kind_patched(node_get(target, "select"), NULL), target);
+            add_selected(k, folder, node_get(target, "select"));
+        }
+    }
+}
+
+/* The targets of the other fields that change objects. */
+static void read_transformers(struct kustomizations *k, size_t folder, const struct node *root)
+{
+    static const char *const for_all[] = {"labels",       "commonLabels", "components",
+                                          "transformers", "namePrefix",   "nameSuffix"};
+    const struct node *item;
+
+    for (size_t i = 0; i < sizeof for_all / sizeof *for_all; i++)
+        if (node_length(node_get(root, for_all[i])) > 0 ||
+            node_member_count(node_get(root, for_all[i])) > 0 ||
+            *node_text(node_get(root, for_all[i])))
+            add_selected(k, folder, NULL);
+    for (size_t i = 0; (item = node_item(node_get(root, "replicas"), i)) != NULL; i++)
+        add_selected(k, folder, item);
 }
 
 /* github.com/fluxcd/flagger/kustomize?ref=main, https://…, git@…: not among any files. */
@@ -229,6 +307,7 @@ static void read_kustomization(struct kustomizations *k, size_t folder, const st
 
     k->folders[folder].is_component = node_is(node_get(root, "kind"), "Component");
     read_replacements(k, folder, node_get(root, "replacements"));
+    read_transformers(k, folder, root);
     if (ns && *ns)
         k->folders[folder].ns = arena_strdup(k->arena, ns);
     for (size_t i = 0; i < sizeof makers / sizeof *makers; i++)
@@ -450,9 +529,21 @@ static int overlay_rank(const struct overlay *o)
     return 4 * o->renames + 2 * o->patches + (o->folder != NULL);
 }
 
+/* Without an `object`, any patch counts. */
+static bool patches_object(const struct folder *f, const struct target *object)
+{
+    if (object == NULL)
+        return f->patches;
+    for (const struct target *t = f->targets; t; t = t->next)
+        if ((!t->kind || strcmp(t->kind, object->kind) == 0) &&
+            (!t->name || strcmp(t->name, object->name) == 0))
+            return true;
+    return false;
+}
+
 /* `below` is what the kustomizations between the file and `path` do. `visits` ends circles. */
 static struct overlay overlay_above(const struct kustomizations *k, const char *path,
-                                    struct overlay below, int *visits)
+                                    const struct target *object, struct overlay below, int *visits)
 {
     struct overlay best = below;
     bool is_listed = false;
@@ -460,12 +551,13 @@ static struct overlay overlay_above(const struct kustomizations *k, const char *
     for (size_t i = find(k, path);
          i < k->entry_count && strcmp(k->entries[i].path, path) == 0 && *visits > 0; i++) {
         const struct folder *f = &k->folders[k->entries[i].folder];
-        struct overlay o = {f->shown, below.renames || f->renames, below.patches || f->patches};
+        struct overlay o = {f->shown, below.renames || f->renames,
+                            below.patches || patches_object(f, object)};
 
         if (k->entries[i].patch)
             continue;
         --*visits;
-        o = overlay_above(k, f->path, o, visits);
+        o = overlay_above(k, f->path, object, o, visits);
         if (!is_listed || overlay_rank(&o) > overlay_rank(&best))
             best = o;
         is_listed = true;
@@ -478,7 +570,19 @@ struct overlay kustomizations_overlay(struct kustomizations *k, const char *path
     int visits = 1000;
 
     sort(k);
-    return overlay_above(k, whole_path(k, k->here, path), (struct overlay){0}, &visits);
+    return overlay_above(k, whole_path(k, k->here, path), NULL, (struct overlay){0}, &visits);
+}
+
+const char *kustomizations_patcher(struct kustomizations *k, const char *path, const char *kind,
+                                   const char *name)
+{
+    const struct target object = {kind, name, NULL};
+    struct overlay o;
+    int visits = 1000;
+
+    sort(k);
+    o = overlay_above(k, whole_path(k, k->here, path), &object, (struct overlay){0}, &visits);
+    return o.patches ? o.folder : NULL;
 }
 
 /* ---- patches of our objects ---- */

@@ -48,5 +48,8 @@ struct overlay {
     bool patches; /* it may change the objects in other ways than their images and namespace */
 };
 struct overlay kustomizations_overlay(struct kustomizations *k, const char *path);
+/* The folder of an overlay that may patch this object of the file; NULL if none does. */
+const char *kustomizations_patcher(struct kustomizations *k, const char *path, const char *kind,
+                                   const char *name);
 
 #endif
