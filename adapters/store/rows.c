@@ -8,6 +8,7 @@
 
 #include "adapters/base/release_value.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/pod_split.h"
 #include "engine/render.h"
 #include "sim/record.h"
@@ -418,11 +419,15 @@ void rows_flush_ticks(struct store *s)
 static void put_check(struct store *s, const struct row *row)
 {
     const struct check_row *c = &row->u.check;
+    const struct analysis_spec *a = &row->spec->analysis;
+    /* The engine asks for the mean as for an inline query, but reports need its unit. */
+    const bool is_mean =
+        c->index < a->metric_count && metric_is_mean_duration(&a->metrics[c->index]);
     struct filling f = begin(s, TABLE_CHECKS, row);
 
     put_int(&f, "weight", c->canary_weight);
     put_text(&f, "metric", metric_name(row, c->index));
-    put_text(&f, "kind", metric_kind_name(c->metric));
+    put_text(&f, "kind", metric_kind_name(is_mean ? METRIC_DURATION : c->metric));
     put_count(&f, "window_ms", (uint64_t)c->window_ms, c->window_ms > 0);
     put_real(&f, "value", c->value, c->has_value);
     put_real(&f, "min", c->min, c->has_min);

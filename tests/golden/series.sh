@@ -50,7 +50,12 @@ test_every_verb_knows_the_mean() {
         exits 0 "$coalmine" prove canary.yaml --mishaps 0
         ends Succeeded "$usual_latency"
         ends Failed "$usual_latency, v2: {latency: {p50: 150ms, p100: 300ms}}"
-        says 'request-mean-duration was 150'
+        says 'request-mean-duration was 150.00ms (max 100ms)'
+        rm -f run.db
+        exits 0 "$coalmine" simulate release.yaml --db run.db
+        exits 0 "$coalmine" report run.db --html -o run.html
+        grep -q 'at most 100 ms' run.html
+        ends Succeeded 'default: {latency: {p50: 150ms, p100: 300ms, mean: 99.5ms}}'
         stops 0 --error-rate 0 --latency 50ms,100ms
         stops 100 --error-rate 0 --latency 50ms,100ms --slowdown 2.5
     done

@@ -101,11 +101,11 @@ static void say_check(struct strbuf *out, const struct row *row)
         strbuf_adds(out, c->event == EVENT_M_WAIT ? " had too few requests" : " got no verdict");
     } else {
         strbuf_adds(out, c->event == EVENT_M_JUDGED ? " failed its statistical test at " : " was ");
-        part_value(out, c, c->value, false);
+        part_value(out, row, c->value, false);
     }
     if (c->has_bound) {
         strbuf_adds(out, c->has_min && c->bound <= c->min ? " (min " : " (max ");
-        part_value(out, c, c->bound, true);
+        part_value(out, row, c->bound, true);
         strbuf_addc(out, ')');
     }
 }

@@ -99,17 +99,17 @@ static void add_check(struct strbuf *out, const struct row *row)
     quote_line(out, part_metric(row));
     strbuf_addc(out, ' ');
     if (c->has_value)
-        part_value(out, c, c->value, true);
+        part_value(out, row, c->value, true);
     else
         strbuf_adds(out, "-");
     strbuf_addf(out, " %s", check_verdict_name((enum check_verdict)c->verdict));
     if (c->has_min) {
         strbuf_adds(out, " min ");
-        part_value(out, c, c->min, true);
+        part_value(out, row, c->min, true);
     }
     if (c->has_max) {
         strbuf_adds(out, " max ");
-        part_value(out, c, c->max, true);
+        part_value(out, row, c->max, true);
     }
     strbuf_addf(out, " at %d%%", c->canary_weight);
     if (c->canary_requests > 0)

@@ -51,8 +51,11 @@ static void add_latency(struct strbuf *out, double ms)
     strbuf_adds(out, bytes);
 }
 
-void part_value(struct strbuf *out, const struct check_row *c, double value, bool exact)
+void part_value(struct strbuf *out, const struct row *check, double value, bool exact)
 {
+    const struct analysis_spec *an = &check->spec->analysis;
+    const struct check_row *c = &check->u.check;
+
     if (c->metric == METRIC_DURATION && value > -9e12 && value < 9e12) {
         add_latency(out, value);
     } else {
@@ -62,6 +65,8 @@ void part_value(struct strbuf *out, const struct check_row *c, double value, boo
             strbuf_add_fixed2(out, value);
         if (c->metric == METRIC_RATE)
             strbuf_addc(out, '%');
+        else if (c->index < an->metric_count && metric_is_mean_duration(&an->metrics[c->index]))
+            strbuf_adds(out, "ms");
     }
 }
 

@@ -13,7 +13,7 @@
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);
 /* A value or bound in the unit of its metric. */
-void part_value(struct strbuf *out, const struct check_row *c, double value, bool exact);
+void part_value(struct strbuf *out, const struct row *check, double value, bool exact);
 /* `before`, and the row's own text as a piece of a line. */
 void part_text(struct strbuf *out, const char *before, const struct row *row);
 /* The row's message as a piece of a line. */

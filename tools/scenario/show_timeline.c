@@ -47,16 +47,16 @@ static void line_check(struct canvas *c, struct strbuf *out, const struct row *r
     quote_line(out, part_metric(row));
     strbuf_addc(out, ' ');
     if (k->has_value)
-        part_value(out, k, k->value, false);
+        part_value(out, row, k->value, false);
     else
         strbuf_adds(out, k->verdict == VERDICT_NO_VALUE ? "no value" : "query failed");
     if (k->has_min) {
         strbuf_adds(out, !good && k->has_bound && k->bound <= k->min ? " < min " : ", min ");
-        part_value(out, k, k->min, true);
+        part_value(out, row, k->min, true);
     }
     if (k->has_max) {
         strbuf_adds(out, !good && k->has_bound && k->bound >= k->max ? " > max " : ", max ");
-        part_value(out, k, k->max, true);
+        part_value(out, row, k->max, true);
     }
     strbuf_adds(out, is_observed(row) ? " (only observed)" : "");
     ink(c, out, INK_NONE);

@@ -66,9 +66,10 @@ static double worsening(const struct subject *of, const struct metric_reading *m
 }
 
 /* The check whose value came nearest to a bound. NULL if there is none, or if one has failed. */
-static const struct check_row *nearest_pass(const struct subject *of, uint32_t metric)
+static const struct row *nearest_pass(const struct subject *of, uint32_t metric)
 {
     const struct check_row *nearest = NULL;
+    const struct row *found = NULL;
 
     for (size_t i = 0; i < of->record->count; i++) {
         const struct row *row = &of->record->rows[i];
@@ -80,18 +81,21 @@ static const struct check_row *nearest_pass(const struct subject *of, uint32_t m
         if (part_is_failure(row))
             return NULL;
         if (c->verdict == VERDICT_PASS && c->has_value && c->has_min != c->has_max &&
-            (!nearest || (c->has_min ? c->value < nearest->value : c->value > nearest->value)))
+            (!nearest || (c->has_min ? c->value < nearest->value : c->value > nearest->value))) {
             nearest = c;
+            found = row;
+        }
     }
     if (nearest &&
         (nearest->has_min ? nearest->value < nearest->min : nearest->value > nearest->max))
         return NULL; /* its judge has let it pass, and not its bound */
-    return nearest;
+    return found;
 }
 
 static void name_bound(struct strbuf *out, const struct subject *of, uint32_t metric)
 {
-    const struct check_row *c = nearest_pass(of, metric);
+    const struct row *row = nearest_pass(of, metric);
+    const struct check_row *c = row ? &row->u.check : NULL;
     const struct node *node = suite_metric_node(of->canary->object, metric);
     const struct node *bound;
 
@@ -103,9 +107,9 @@ static void name_bound(struct strbuf *out, const struct subject *of, uint32_t me
     strbuf_addf(out, ":%u: metric ", (bound ? bound : node)->line);
     quote_line(out, of->canary->readings.items[metric].name);
     strbuf_adds(out, c->has_min ? ": its bound (min " : ": its bound (max ");
-    part_value(out, c, c->has_min ? c->min : c->max, true);
+    part_value(out, row, c->has_min ? c->min : c->max, true);
     strbuf_adds(out, ") lets ");
-    part_value(out, c, c->value, false);
+    part_value(out, row, c->value, false);
     strbuf_adds(out, " pass\n");
 }
 
