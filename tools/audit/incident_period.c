@@ -136,8 +136,12 @@ static struct slots find_worse(const struct search *x, struct slots in)
     return all;
 }
 
-/* A mean can double while every request stays in its bucket. Empty slots tell nothing. */
-static struct slots find_slower_mean(const struct history *h, struct slots before, struct slots in)
+/*
+ * A mean can double while every request stays in its bucket. Empty slots tell nothing. A stretch
+ * that is over by the slot `from` gives way to a later one.
+ */
+static struct slots find_slower_mean(const struct history *h, struct slots before, struct slots in,
+                                     uint32_t from)
 {
     const double limit_ms = SLOWER_MEAN * history_mean_ms(h, before.first, before.end);
     struct slots found = {in.end, in.end};
@@ -145,15 +149,16 @@ static struct slots find_slower_mean(const struct history *h, struct slots befor
 
     for (uint32_t i = in.first; i < in.end && limit_ms > 0; i++) {
         const double mean_ms = history_mean_ms(h, i, i + 1);
+        const bool is_over = found.first < found.end && i - found.end >= slots_of(h, CALM_MS);
 
-        if (found.first < found.end && i - found.end >= slots_of(h, CALM_MS))
+        if (is_over && found.end > from)
             break;
         if (mean_ms <= 0)
             continue;
         first = in_a_row == 0 ? i : first;
         in_a_row = mean_ms > limit_ms ? in_a_row + 1 : 0;
         if (in_a_row >= SLOWER_SLOTS)
-            found = (struct slots){least(found.first, first), i + 1};
+            found = (struct slots){is_over ? first : least(found.first, first), i + 1};
     }
     return found;
 }
@@ -359,7 +364,7 @@ bool incident_period_find_in_life(const struct history *h, const struct incident
     add_signals(&x, p.before);
     worse = find_worse_near(&x, (struct slots){life.first, after.end}, after.first);
     if (worse.first == worse.end && h->has_means)
-        worse = find_slower_mean(h, p.before, after);
+        worse = find_slower_mean(h, p.before, (struct slots){life.first, after.end}, after.first);
     find_end(h, time, worse, after, life.end, &p);
     if (worse.first < worse.end) {
         while (worse.first <= life.first && worse.first > p.before.first &&
