@@ -15,6 +15,8 @@
 # Of 0.10.1 (commit c5e6d2ae):
 #   flight-0.10.1.db       a release and its revert; then the same with quick-revert
 #   NAME-0.10.1.json       its Canary at the points where tests/unit/test_history_upgrade.c takes over
+# Of 0.11.1 (commit ee9aed97):
+#   history-0.11.1.db      coalmine audit tests/golden/stored/history-0.11.1.yaml --prometheus URL --since 1h
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -24,7 +26,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
+for name in audit-1 history-0.11.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -46,6 +48,12 @@ for how in --history --db; do # the first only reads the file, and the second ad
     "$coalmine" audit tests/golden/stored/audit-1.yaml $how "$work/audit-1.db" --runs 100 --profile flagger-1.44 >"$work/audit" 2>&1
     grep -q 'prod/reports .*on its usual latency' "$work/audit" || fail "an old history, $how: $(cat "$work/audit")"
 done
+
+# A history has had no mean beside its buckets. The real one is 206 ms, but this bound must not be judged by a guess.
+echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat tests/golden/stored/history-0.11.1.yaml - >"$work/mean.yaml"
+"$coalmine" audit "$work/mean.yaml" --history "$work/history-0.11.1.db" --runs 100 -o json >"$work/audit" 2>"$work/err"
+jq -e '.canaries[0] | .falseRollbacks.p == 0 and any(.notModelled[]; .what == "metric request-mean-duration" and (.why | contains("--refresh")))' \
+    "$work/audit" >/dev/null || fail "a history without means: $(cat "$work/audit" "$work/err")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

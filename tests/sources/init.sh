@@ -314,7 +314,12 @@ if has_native_histograms; then
     server=$!
     until_true curl -fs "$address/-/ready"
     perl tests/sources/native.pl $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items | remote_write
-    init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 400'
+    init native && measures success-rate 100 100 && measures duration 200 250 && says 'max: 400' &&
+        measures mean-duration 59.99 60.01 && says 'max: 120}'
     strictly audits # its query of the buckets is too long for an address
+    for canary in canary queries; do
+        sed 's/max: 120}/max: 55}/' "$dir/$canary.yaml" | "$coalmine" audit - --prometheus "$address" --history "$dir/mean-$canary.db" --runs 100 --since 5h -o json 2>"$dir/said" |
+            jq -e '.canaries[0].falseRollbacks.p == 1' >/dev/null || fail "native, $canary: audit misses the mean of 60 ms: $(cat "$dir/said")"
+    done
 fi
 exit $failed

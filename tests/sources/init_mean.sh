@@ -9,24 +9,30 @@ now=$(($(date +%s) / 60 * 60))
 # service NAME HOURS RPS MEAN BOUND:SHARE...: MEAN is an expression of awk in `ago` (minutes), and all times are in ms.
 # So is $SLOW, the share of the requests beyond the last bound.
 service() {
-    awk -v name="$1" -v first=$((now - $2 * 3600)) -v now="$now" -v rps="$3" -v buckets="${*:5}${5:+ +Inf:1}" '
+    awk -v name="$1" -v first=$((now - $2 * 3600)) -v now="$now" -v rps="$3" -v unit="${UNIT_MS-1000}" -v buckets="${*:5}${5:+ +Inf:1}" '
         function series(part, label, share, is_sum,    t, n, ago) {
             for (t = first; t < now + 1800; t += 30) {
                 ago = (now - t) / 60
                 printf "http_request_duration_seconds_%s{namespace=\"shop\",pod=\"%s-5d4f8b7c9-x2k4p\",path=\"/items\",code=\"200\"%s} %.*f %d\n",
                     part, name, label, 3 * is_sum, n, t
-                n += 30 * rps * (is_sum ? ('"$4"') / 1000 : label ~ /[0-9]/ ? share * (1 - ('"${SLOW-0}"')) : 1)
+                n += 30 * rps * (is_sum ? ('"$4"') / unit : label ~ /[0-9]/ ? share * (1 - ('"${SLOW-0}"')) : 1)
             }
         }
         BEGIN {
             count = split(buckets, all, " ")
             for (i = 1; i <= count; i++) {
                 split(all[i], one, ":")
-                series("bucket", ",le=\"" (i < count ? one[1] / 1000 : one[1]) "\"", one[2], 0)
+                series("bucket", ",le=\"" (i < count ? one[1] / unit : one[1]) "\"", one[2], 0)
             }
             series("count", "", 1, 0)
             series("sum", "", 0, 1)
         }'
+}
+proxy() { # COUNTER STATUS DURATION LABELS: what `pay` serves, as a proxy exports it
+    UNIT_MS=$([[ $3 == *_seconds ]] && echo 1000 || echo 1) service pay 2 5 206 "${pay[@]}" |
+        sed -E "s/namespace=.*code=\"200\"/$4,$2/; s/^http_request_duration_seconds/$3/" |
+        tee "$work/timed"
+    [ "$1" = "$3_count" ] || sed -n "s/^$3_count/$1/p" "$work/timed"
 }
 pay=(100:0.2 250:0.75 500:0.97 1000:0.999 2500:1 5000:1)
 {
@@ -42,6 +48,14 @@ pay=(100:0.2 250:0.75 500:0.97 1000:0.999 2500:1 5000:1)
     service sick 5 20 'ago <= 20 ? 80 : 20' 100:1 250:1 1000:1
     # Four times a day, it takes 95 ms for an hour.
     service batches 50 20 'ago % 360 > 300 ? 95 : 20' 100:1 250:1 1000:1
+    proxy istio_requests_total 'response_code="200"' istio_request_duration_milliseconds \
+        'reporter="destination",destination_workload_namespace="shop",destination_workload="istio"'
+    proxy response_total 'status_code="200",classification="success"' response_latency_ms \
+        'namespace="shop",deployment="linkerd",direction="inbound"'
+    for side in '' -canary; do
+        proxy envoy_cluster_upstream_rq 'envoy_response_code="200"' envoy_cluster_upstream_rq_time "envoy_cluster_name=\"shop_web${side}_80\""
+        proxy traefik_service_request_duration_seconds_count 'code="200"' traefik_service_request_duration_seconds "service=\"shop-web$side-80@kubernetescrd\""
+    done
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -86,6 +100,26 @@ test_the_bound_is_twice_the_mean_and_at_least_10_ms_more() {
     says '206'
     init quick pods
     equals "$(bound_of request-mean-duration)" 15
+}
+
+has_the_mean_of_pay() {
+    equals "$(bound_of request-mean-duration)" 450
+    "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}" -o json | jq -e '.value | round == 206'
+    sed -i 's/{max: 450}/{max: 150}/' canary.yaml
+    audits '.falseRollbacks.p > 0.9' "${server_options[@]}" --since 1h --runs 100
+}
+
+test_the_sum_of_a_proxy_serves_too() {
+    local name
+    for name in istio linkerd; do
+        init $name router
+        has_the_mean_of_pay
+    done
+    for name in contour traefik; do
+        sed 's/, namespace: [a-z]*//' "$root/tests/golden/init/$name.yaml" >app.yaml
+        "$coalmine" init app.yaml -n shop "${server_options[@]}" >canary.yaml
+        has_the_mean_of_pay
+    done
 }
 
 test_without_buckets_one_metric_gets_that_bound() {
