@@ -168,7 +168,7 @@ test("follow a chat's link to what it asks", async () => {
   await row(page, "cart").getByText("Failed").waitFor();
   const link = (await page.getByRole("link", { name: "cart", exact: true }).getAttribute("href")) ?? "";
   await page.evaluate((to) => void (location.hash = to), `${link}?do=retry`);
-  const dialog = page.getByRole("dialog", { name: /Retry: cart/ });
+  const dialog = page.getByRole("dialog", { name: "Retry prod/cart" });
   await dialog.getByRole("button", { name: "Cancel" }).click();
   await page.evaluate((to) => void (location.hash = to), `${link}?do=promote`);
   await page.getByText("Promote now: not possible now").waitFor();
