@@ -69,4 +69,17 @@ test_explain_waits_once_for_each_side_in_copy_mode() {
     says 'shortest time to promote: 13m' # each side takes five ticks instead of one
 }
 
+# init estimates one wave more than the operator needs, because it lets each step wait for the one before.
+test_init_counts_the_waves_of_pods() {
+    application 0 >app.yaml
+    exits 0 "$coalmine" init --in-place app.yaml
+    says 'usually 5m; at most 27m'
+    application 120 >app.yaml
+    exits 0 "$coalmine" init --in-place app.yaml
+    says 'usually 10m; at most 35m'
+    says 'stepWeights: [10, 25, 50]'
+    canary "$in_place" kubernetes '10, 25, 50' >>app.yaml
+    operator_takes 7
+}
+
 run_cases

@@ -23,7 +23,7 @@ enum {
 
 static bool is_quick(const struct app *app, const struct analysis *a)
 {
-    return forecast_release_ms(app, a, app->judging.traffic.usual) <= RELEASE_MS;
+    return forecast_ticks_ms(app, a, app->judging.traffic.usual) <= RELEASE_MS;
 }
 
 /* Lower the bound as far as healthy versions need. False if that is not enough. */

@@ -5,6 +5,7 @@
 
 #include "adapters/metrics/query_window.h"
 #include "sim/stat.h"
+#include "tools/init/min_ready.h"
 
 #define ERRORS_LEAST 0.001 /* an hour without errors does not prove that there are none */
 #define WARM_UP_INTERVAL_MAX_MS (2 * MINUTE_MS)
@@ -102,13 +103,19 @@ ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rp
     return (ms_t)(checks_for_verdict(app, a, 0, rps) * (double)interval_ms(app));
 }
 
-ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps)
+ms_t forecast_ticks_ms(const struct app *app, const struct analysis *a, double rps)
 {
     double ticks = ticks_beside_checks(app);
 
     for (size_t n = 0; n < passes_of(app, a); n++)
         ticks += checks_for_verdict(app, a, n, rps);
     return (ms_t)(ticks + 0.5) * interval_ms(app);
+}
+
+ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps)
+{
+    return forecast_ticks_ms(app, a, rps) +
+           min_ready_delay_ms(app, a, forecast_wait_ms(app, a, rps));
 }
 
 /* Where checks are minutes apart, a cold start is only a small part of each. */
@@ -141,7 +148,7 @@ ms_t forecast_longest_ms(const struct app *app, const struct analysis *a)
     const ms_t verdict_ms = a->gather > 0 ? a->max_wait_ms : check_ms;
 
     return (ms_t)(passes_of(app, a) + THRESHOLD - 1) * verdict_ms + 2 * DEADLINE_MS +
-           ticks_beside_checks(app) * interval_ms(app) +
+           ticks_beside_checks(app) * interval_ms(app) + min_ready_delay_ms(app, a, 0) +
            forecast_warm_ups(app, a) * forecast_warm_up_ms(app, a);
 }
 
