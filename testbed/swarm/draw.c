@@ -8,9 +8,11 @@
 #include <string.h>
 
 #include "testbed/story/rules.h"
+#include "engine/least.h"
 #include "testbed/swarm/draft.h"
 
 #define REST_S 1500 /* after the last thing that happens */
+#define MIN_READY_STREAM 21 /* of the seed's randomness */
 
 int64_t draft_between(struct draft *d, int64_t low, int64_t high)
 {
@@ -319,6 +321,19 @@ static void write_and_free(struct draft *d, uint64_t seed, struct strbuf *out)
     free(d);
 }
 
+/* It is short enough for the takeover, the deadline and the end of the life. */
+static void draw_min_ready(struct draft *d, uint64_t seed)
+{
+    struct rng r = rng_init(seed, 0, MIN_READY_STREAM);
+    const int64_t most_s = least(least(d->release_s, d->deadline_s) - 25, REST_S / 3 / d->replicas);
+
+    if (d->in_place && d->startup_s == 0 && most_s > 1 && rng_below(&r, 4) == 0)
+        strbuf_addf(&d->documents,
+                    "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
+                    "{minReadySeconds: %d}}\n",
+                    (int)(most_s - (int64_t)rng_below(&r, (uint64_t)most_s / 2)));
+}
+
 void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
 {
     struct draft *d = new_draft(seed, troubles);
@@ -340,6 +355,7 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
     if (troubles & TROUBLES_EVERYDAY)
         draw_everyday(d, seed);
     draw_quota(d);
+    draw_min_ready(d, seed);
     write_and_free(d, seed, out);
 }
 
