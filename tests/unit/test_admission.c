@@ -119,7 +119,45 @@ START_TEST(warn_only_refuses_nothing)
 }
 END_TEST
 
+#define LONG "0123456789012345678901234567890123456789"
+static const char *const passwords[] = {
+    "ftp://ann:hush@server/",       "ann:hush@server/",
+    "http://ann:hush hush@server/", "http://ann:hush" LONG LONG "@s /",
+    "http://ann:hush%zz@server/",   "http://server/ ?token=hush12345",
+};
+static struct strbuf logged;
+
+static void log_line(const char *line)
+{
+    strbuf_adds(&logged, line);
+}
+
+START_TEST(the_password_of_a_refused_address_is_neither_logged_nor_answered)
+{
+    int64_t looks = 0;
+    const struct clock clock = {.self = &looks, .mono_ms = count_looks};
+    const struct admission_options options = {.clock = &clock, .log = log_line};
+    struct strbuf text = STRBUF_INIT, out = STRBUF_INIT;
+
+    strbuf_addf(&text,
+                "{'request':{'uid':'7','operation':'CREATE','object':{'kind':'Canary','apiVersion':"
+                "'flagger.app/v1beta1','metadata':{'name':'shop'},'spec':{'metricsServer':'%s',"
+                "'targetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'shop'},'service':"
+                "{'port':80},'analysis':{'iterations':1,'webhooks':[{'name':'a','url':'%s'}]}}}}}",
+                passwords[_i], passwords[_i]);
+    for (char *quote = text.data; (quote = strchr(quote, '\'')) != NULL;)
+        *quote = '"';
+    ck_assert(admission_review(&options, text.data, text.len, MS_NEVER, &out));
+    ck_assert_msg(strstr(strbuf_str(&logged), "CM501"), "%s", out.data);
+    ck_assert_msg(!strstr(logged.data, "hush") && !strstr(out.data, "hush"), "%s", logged.data);
+    strbuf_release(&text);
+    strbuf_release(&out);
+    strbuf_release(&logged);
+}
+END_TEST
+
 static const struct test tests[] = {
+    TEST_EACH(the_password_of_a_refused_address_is_neither_logged_nor_answered, passwords),
     TEST_EACH(only_a_changed_policy_is_refused, requests),
     TEST(a_review_that_takes_too_long_admits_with_a_warning),
     TEST(warn_only_refuses_nothing),

@@ -84,6 +84,11 @@ const size_t *check_first_alike(struct check *c, const char *const *keys, size_t
 /* http or https with a host, as Go's url.Parse and an HTTP client accept it. NULL when it is one,
    else what is wrong with it ("has no scheme …"). */
 const char *check_url_problem(const char *url);
+/* A faulty address for a message: without all that may be a password, and at most 80 bytes. */
+struct shown_url {
+    char text[81];
+};
+struct shown_url check_url_shown(const char *url);
 
 /* ---- the document being checked ---- */
 

@@ -118,6 +118,17 @@ const char *check_url_problem(const char *url)
     return NULL;
 }
 
+struct shown_url check_url_shown(const char *url)
+{
+    const char *scheme_end = strstr(url, "://"), *at = strrchr(url, '@');
+    const int kept = scheme_end && at && scheme_end < at ? (int)(scheme_end + 3 - url) : 0;
+    struct shown_url shown;
+
+    (void)snprintf(shown.text, sizeof shown.text, "%.*s%s%s", kept, url, at ? "(secret)" : "",
+                   at ? at : url);
+    return shown;
+}
+
 const struct embedded_file *embedded_find(const struct embedded_file *files, const char *name)
 {
     for (; files->name; files++)

@@ -28,7 +28,7 @@ static void url(struct check *c, const struct hook *h)
     problem = check_url_problem(h->url->text);
     if (problem)
         check_find(c, CM501, h->url, HOOK_PATH(".url"), "such as http://flagger-loadtester.test/",
-                   "'%.80s' %s", h->url->text, problem);
+                   "'%s' %s", check_url_shown(h->url->text).text, problem);
     else if (strchr(h->url->text, '@') && strstr(h->url->text, "://") &&
              strchr(h->url->text, '@') <
                  strstr(h->url->text, "://") + 3 + strcspn(strstr(h->url->text, "://") + 3, "/"))

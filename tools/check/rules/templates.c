@@ -42,8 +42,8 @@ static void provider_settings(struct check *c, const struct node *provider, cons
     if (*node_text(address) && (t->used & SET_URL)) {
         problem = check_url_problem(address->text);
         if (problem)
-            check_find(c, CM406, address, ".spec.provider.address", NULL, "'%.80s' %s",
-                       address->text, problem);
+            check_find(c, CM406, address, ".spec.provider.address", NULL, "'%s' %s",
+                       check_url_shown(address->text).text, problem);
     }
 }
 
@@ -127,8 +127,8 @@ void rules_alert_provider(struct check *c, const struct node *root)
     if (*node_text(address)) {
         problem = check_url_problem(address->text);
         if (problem)
-            check_find(c, CM802, address, ".spec.address", NULL, "'%.80s' %s", address->text,
-                       problem);
+            check_find(c, CM802, address, ".spec.address", NULL, "'%s' %s",
+                       check_url_shown(address->text).text, problem);
         else if (strstr(address->text, ".webhook.office.com/") ||
                  strstr(address->text, "//outlook.office.com/webhook"))
             check_find(
@@ -142,7 +142,8 @@ void rules_alert_provider(struct check *c, const struct node *root)
                        "anyone who can read this object can write to the channel");
     }
     if (*node_text(proxy) && (problem = check_url_problem(proxy->text)) != NULL)
-        check_find(c, CM802, proxy, ".spec.proxy", NULL, "'%.80s' %s", proxy->text, problem);
+        check_find(c, CM802, proxy, ".spec.proxy", NULL, "'%s' %s",
+                   check_url_shown(proxy->text).text, problem);
 }
 
 void rules_alerts(struct check *c, const struct canary_view *v)
