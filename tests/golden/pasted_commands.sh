@@ -30,6 +30,8 @@ test_the_folder_of_an_overlay() {
     cp "$root/docs/guides/shop/app.yaml" "$evil"
     exits 3 "$coalmine" init "$evil"
     paste_has 'kustomize build .*' "$evil"
+    exits 3 "$coalmine" init "$evil/app.yaml"
+    paste_has 'kustomize build .*' "$evil"
 }
 
 test_the_mark_of_a_deployment() {

@@ -1,4 +1,7 @@
 /* coalmine init: write a first Canary for a Deployment. */
+#include <sys/stat.h>
+
+#include "adapters/base/shell_word.h"
 #include "adapters/base/words.h"
 #include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
@@ -35,8 +38,8 @@ static bool needs_built_overlay(const struct init *in, const struct object *depl
         fprintf(stderr,
                 "coalmine init: no Canary for Deployment %s: an overlay patches %s %s\n"
                 "hint: run: kustomize build %s | %s\n",
-                deployment->name, patched.object->kind, patched.object->name, patched.overlay,
-                init_piped_command(in));
+                deployment->name, patched.object->kind, patched.object->name,
+                shell_word(patched.overlay).text, init_piped_command(in));
     return patched.object != NULL;
 }
 
@@ -63,7 +66,7 @@ static int init_deployment(struct init *in, const struct object *deployment)
         fprintf(stderr,
                 "coalmine init: no Canary for Deployment %s: Kustomize gives it another name\n"
                 "hint: run: kustomize build %s | %s\n",
-                deployment->name, overlay.folder, init_piped_command(in));
+                deployment->name, shell_word(overlay.folder).text, init_piped_command(in));
         return EXIT_INPUT;
     }
     if (former)
@@ -125,10 +128,13 @@ static int read_options(struct init *in, bool from_cluster)
 }
 
 /* Returns an exit code. */
-static int refuse_foreign_series_file(const struct args *args)
+static int read_series_file(struct init *in)
 {
-    const char *path = args_get(args, "save-series", NULL);
+    const char *path = args_get(in->args, "save-series", NULL);
+    struct stat found;
 
+    if (path && stat(path, &found) == 0 && S_ISREG(found.st_mode))
+        (void)file_read(in->all.arena, path, 0, &in->series_file.bytes, &in->series_file.len);
     if (path == NULL || series_file_may_replace(path))
         return EXIT_YES;
     fprintf(stderr,
@@ -153,7 +159,7 @@ static int run(const struct args *args)
     if (rc == EXIT_YES)
         rc = read_options(&in, from_cluster);
     if (rc == EXIT_YES)
-        rc = refuse_foreign_series_file(args);
+        rc = read_series_file(&in);
     if (rc == EXIT_YES)
         rc = from_cluster ? init_read_cluster(&in) : init_read_files(&in);
     if (rc == EXIT_YES && !objects_index(&in.all))

@@ -1,4 +1,5 @@
 /* What the chosen analysis stops, what it cannot see, and how long it takes. */
+#include "adapters/base/shell_word.h"
 #include "engine/duration.h"
 #include "tools/init/forecast.h"
 
@@ -306,8 +307,9 @@ static void add_waiting(const struct app *app, struct strbuf *out)
         "  waiting     after %s with too few requests, a release is rolled back, and tried once "
         "more\n"
         "              when traffic returns; `coalmine promote %s%s%s` skips the analysis\n",
-        duration_text(app->analysis.max_wait_ms).text, app->ns ? app->ns : "", app->ns ? "/" : "",
-        app->former ? app->former->name : app->deployment->name);
+        duration_text(app->analysis.max_wait_ms).text, app->ns ? shell_word(app->ns).text : "",
+        app->ns ? "/" : "",
+        shell_word(app->former ? app->former->name : app->deployment->name).text);
 }
 
 void analysis_add_summary(const struct app *app, struct strbuf *out)

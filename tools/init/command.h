@@ -5,6 +5,7 @@
 #ifndef COALMINE_INIT_COMMAND_H
 #define COALMINE_INIT_COMMAND_H
 
+#include "adapters/base/file_write.h"
 #include "tools/args/rollout_args.h"
 #include "tools/check/check.h"
 #include "tools/files/inputs.h"
@@ -27,6 +28,7 @@ struct init {
     struct inputs files;
     struct manifests read; /* owns their documents */
     struct source *sources, *last_source;
+    struct file_seen series_file; /* of --save-series, before Prometheus was asked */
 };
 
 /* input.c: read the user's objects, and choose the Deployment among them. */

@@ -60,8 +60,8 @@ static int save_series(const struct init *in, const struct app *app)
         fprintf(stderr, "coalmine init: cannot save the series of Deployment %s: %s\n",
                 app->deployment->name, why);
         rc = rc == -EIO ? EXIT_WORLD : EXIT_INPUT;
-    } else if (!file_write(path, &text)) {
-        fprintf(stderr, "coalmine init: cannot write %s: %s\n", path, strerror(errno));
+    } else if (!file_rewrite(path, in->series_file, &text)) {
+        fprintf(stderr, "coalmine init: cannot write %s: %s\n", path, file_write_problem(errno));
         rc = EXIT_WORLD;
     } else {
         fprintf(stderr, "The names of the application's series are in %s, for 'coalmine test'.\n",
