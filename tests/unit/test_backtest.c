@@ -52,7 +52,8 @@ static void release(void)
 /* Two days of 6,000 fast requests a minute, none of which fails. */
 static void make_calm_days(void)
 {
-    setup.history = (struct history){SERVICE_START_MS, 60000, 0, 2 * DAY, 2, {500, 1000}, false, NULL};
+    setup.history =
+        (struct history){SERVICE_START_MS, 60000, 0, 2 * DAY, 2, {500, 1000}, false, false, NULL};
     ck_assert_int_eq(history_allocate(&setup.history), 0);
     for (uint32_t i = 0; i < 2 * DAY; i++)
         history_column(&setup.history, HISTORY_REQUESTS)[i] =
