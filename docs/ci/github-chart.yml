@@ -69,6 +69,7 @@ jobs:
           if [ -d "$TESTS" ]; then set -- "$TESTS"; fi
           echo "<!-- coalmine diff: $NAME -->" > comment.md
           coalmine diff -n "$NAMESPACE" rendered/before.yaml rendered/after.yaml "$@" >> comment.md
+          printf '\nEnvironment: %s\n' "$NAME" >> comment.md
           cat comment.md >> "$GITHUB_STEP_SUMMARY"
       - name: Comment # a fork's run may not write, so it has only the job's summary
         if: ${{ !cancelled() && steps.compare.outcome == 'success' && github.event.pull_request.head.repo.full_name == github.repository }}

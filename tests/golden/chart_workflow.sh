@@ -94,6 +94,7 @@ test_a_loosened_bound_fails_a_saved_incident_and_each_environment_has_one_commen
     step 0 Test
     post
     equals "$(comment 1 | head -n 1)" '`staging/web-chart`: `min: 99 → 80` in `request-success-rate`'
+    equals "$(comment 1 | grep '^Environment')" 'Environment: staging'
     equals "$(jq length "$GH_STORE")" 2
 }
 
