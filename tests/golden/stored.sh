@@ -54,6 +54,7 @@ echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat te
 "$coalmine" audit "$work/mean.yaml" --history "$work/history-0.11.1.db" --runs 100 -o json >"$work/audit" 2>"$work/err"
 jq -e '.canaries[0] | .falseRollbacks.p == 0 and any(.notModelled[]; .what == "metric request-mean-duration" and (.why | contains("--refresh")))' \
     "$work/audit" >/dev/null || fail "a history without means: $(cat "$work/audit" "$work/err")"
+"$coalmine" audit "$work/mean.yaml" --history "$work/history-0.11.1.db" --runs 100 | grep -q -- --refresh || fail 'the table does not name --refresh'
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

@@ -656,6 +656,9 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
     }
     if (rc == -ENOENT && !survey && past_has_incident(p))
         why.text = why_other_period(p, s, series);
+    if (rc == 0 && *label.queries && series->sum_beside && s->history.bound_count > 0 &&
+        !s->history.has_means)
+        p->lacks_means = true;
     pthread_mutex_unlock(&p->lock);
     if (rc == 0) {
         s->is_generated = !*label.queries;

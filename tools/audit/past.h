@@ -45,6 +45,7 @@ struct past {
     struct healthy_service stated; /* what the options and .coalmine.yaml say about that one */
     const char *typical_text;
     size_t added, reused;
+    bool lacks_means; /* a history that was loaded has none, and its Canary reads them */
     struct incident_time incident; /* of --incident: only the time around it is wanted */
 };
 

@@ -83,6 +83,8 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
     }
     if (c.partly > 0)
         strbuf_addf(out, " %zu could be modelled only in part.", c.partly);
+    if (a->past.lacks_means)
+        strbuf_adds(out, " A history lacks the mean latency; --prometheus with --refresh adds it.");
     if (a->past.kind == PAST_TYPICAL && c.unmodelled < a->count)
         strbuf_addf(out, " This is not your traffic; --prometheus URL takes that. The model: %s.",
                     a->past.typical_text);
