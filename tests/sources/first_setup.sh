@@ -82,6 +82,17 @@ test_all_buckets_of_spring_boot_are_saved() {
     equals "$(awk -F, '/ le: / { print NF }' series.yaml)" 69
     exits 0 "$coalmine" test canary.yaml app.yaml series.yaml
 }
+test_a_series_file_that_is_edited_meanwhile_stays() {
+    init 0 spring --save-series series.yaml
+    chmod 600 series.yaml
+    init 0 spring --save-series series.yaml
+    equals "$(stat -c %a series.yaml)" 600
+    mkfifo piped.yaml # init opens it after it has read the series file
+    { echo '# an edit' >>series.yaml && cat app.yaml; } >piped.yaml &
+    exits 4 "$coalmine" init piped.yaml --prometheus "$address" --save-series series.yaml
+    says 'it has changed since it was read'
+    grep -q 'an edit' series.yaml
+}
 test_all_buckets_of_spring_boot_are_replayed() {
     init 0 spring
     exits 0 "$coalmine" audit app.yaml --prometheus "$address" --incident $((now - 3600)) --runs 100 -o json
