@@ -18,6 +18,10 @@ test_promote_right_after_a_deploy_promotes_that_version() {
     says 'promote was carried out: promoting shop:2 without further checks'
     exits 1 "$coalmine" abort fix
     says 'To go back, revert the deploy'
+    exits 0 "$coalmine" status fix --wait
+    says 'a person promoted it'
+    exits 0 "$coalmine" why fix
+    says 'a person promoted this release'
 }
 
 test_a_changed_config_is_a_deploy_too() {

@@ -122,7 +122,7 @@ END_TEST
 #define LONG "0123456789012345678901234567890123456789"
 static const char *const passwords[] = {
     "ftp://ann:hush@server/",       "ann:hush@server/",
-    "http://ann:hush hush@server/", "http://ann:hush" LONG LONG "@s /",
+    "http://ann:hush hush@server/", ("http://ann:hush" LONG LONG "@s /"),
     "http://ann:hush%zz@server/",   "http://server/ ?token=hush12345",
 };
 static struct strbuf logged;

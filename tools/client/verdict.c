@@ -198,7 +198,9 @@ static enum verdict judge(struct look *l)
         return say(l, VERDICT_REFUSED, message);
     if (o->is_rejected)
         return rejected(l);
-    return o->in_sync ? say(l, VERDICT_PROMOTED, "") : VERDICT_NONE;
+    if (!o->in_sync)
+        return VERDICT_NONE;
+    return say(l, VERDICT_PROMOTED, o->by_person ? "a person promoted it" : "");
 }
 
 /* ---- progress ---- */
