@@ -556,11 +556,18 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
 }
 END_TEST
 
+static int64_t start_in_25_seconds(void *ctx, const cJSON *pod, int64_t otherwise)
+{
+    (void)ctx;
+    (void)pod;
+    (void)otherwise;
+    return 25000;
+}
+
 START_TEST(in_place_pods_that_start_slowly_cause_no_warning)
 {
     settle_in_place();
-    opworld_patch(&w, TARGET, "{\"spec\":{\"minReadySeconds\":25}}");
-    opworld_run_for(&w, MINUTE_MS);
+    simkube_set_world(w.k, &(struct simkube_world){.pod_start_ms = start_in_25_seconds});
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 10 * MINUTE_MS);
     ask(list_events);

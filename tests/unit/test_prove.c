@@ -179,8 +179,8 @@ START_TEST(a_skipped_check_in_place_counts_once)
     options.mishaps = 1;
     c = claim_of(canary, "judged-or-ended");
     ck_assert_msg(c->verdict == CLAIM_HOLDS, "%s", c->text);
-    /* The wait, the deadline, the rollback's tick, and three ticks before checks begin. */
-    ck_assert_int_eq(c->value, MINUTES(25 + 6 + 1 + 3));
+    /* The wait, the deadline, the rollback's tick, and two ticks before checks begin. */
+    ck_assert_int_eq(c->value, MINUTES(25 + 6 + 1 + 2));
 }
 END_TEST
 
