@@ -38,7 +38,10 @@ bool held_has_words(const struct held_by *held);
 const char *held_reason_name(unsigned reason);
 /* Does it end in time without anybody's help, as a window does or a check that gathers requests? */
 bool held_is_planned(unsigned reason);
-/* Make one line of at most CAUSE_BYTES_MAX bytes. Hide secrets first: half a one is not found. */
+/*
+ * Make one line of at most CAUSE_BYTES_MAX bytes. The caller must hide secrets before, because a
+ * secret that is cut in two no longer matches.
+ */
 void cause_shorten(struct strbuf *cause);
 
 #endif

@@ -26,7 +26,10 @@ struct metric_model metric_model_of_side(struct arena *arena, const struct metri
 const char *metric_render(struct arena *arena, const char *text, const struct metric_model *model,
                           const char **reterr);
 
-/* A definite no fails its check. Where the metric's bounds would accept it, it becomes no value. */
+/*
+ * A source may report a verdict instead of a number, as Keptn does for a failed Analysis. That must
+ * fail the check. So if the metric's bounds would accept its value, the answer becomes "no value".
+ */
 void metric_keep_no(const struct metric_spec *metric, struct metric_answer *answer);
 
 #endif

@@ -184,41 +184,58 @@ static flow_t give_step_its_time(struct tick *t)
 flow_t run_check(struct tick *t)
 {
     RESUMABLE(t) {
+        /*
+         * A member of a group passes each step once. Further checks while it waits for the others
+         * would only give a good version more chances to fail.
+         */
         if (has_passed_in_group(t)) {
             if (has_kept_its_place(t))
                 return NEXT;
+            /* Its traffic has changed since, so that check says nothing about the present step. */
             lose_place_in_group(t);
+            /* The new check needs a regular tick, after the traffic has had its interval. */
             if (has(t, F_COMMAND_ONLY))
                 return END;
         }
         t->r->observed = true;
+        /* Its pods are the only evidence about a quick revert, so a crash delays the promotion. */
         if (is_quick_revert(t) && t->r->pods_failed) {
             note_wait(t, FOR_NOTHING);
-            return END; /* no promotion after an interval with a crash */
+            return END;
         }
+        /* Pods that have only just become ready have had no time to crash. */
         if (is_quick_revert(t) && t->r->too_soon && spec_hurries(t->s)) {
-            note_wait(t, FOR_CANARY); /* its pods are still observed for crashes */
+            note_wait(t, FOR_CANARY);
             tick_does_not_count(t);
             return END;
         }
+        /* This version has served production a short time ago, so it needs no analysis. */
         if (is_quick_revert(t)) {
             event(t, EVENT_QUICK_REVERT);
             RETURN(promote(t));
         }
+        /* A check counts towards the bake time only if the canary has all the traffic. */
         if (watch_lacks_users(t))
             RETURN(give_watch_its_users(t));
+        /* The metrics would still show the previous step's traffic. */
         if (t->r->too_soon && has_taken_a_step(t))
             RETURN(give_step_its_time(t));
         note_waiting_worker(t);
+
+        /* Without traffic there are no metrics, so only the pre-rollout hooks can decide. */
         if (!has_taken_a_step(t))
             CALL(check_before_first_step(t));
+        /* A worker is the exception: its pods take jobs while it waits for its first step. */
         if (!has_taken_a_step(t) && !memory(t)->worker_waits)
             return NEXT;
+        /* The canary got all traffic because the primary broke, and still owes those hooks. */
         if (skips_steps(t) && t->r->status.iterations == 0 && may_advance(t))
             CALL(call_pre_rollout_hooks(t));
+        /* The usual check. Hooks come before metrics, because a hook may start the load test. */
         count_warm_up(t);
         CALL(call_rollout_hooks(t));
         CALL(check_metrics(t));
+        /* A metric without a verdict, such as one that gathers requests, is no pass. */
         if (t->r->gaps)
             CALL(end_incomplete_check(t));
     }

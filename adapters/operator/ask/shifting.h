@@ -4,7 +4,8 @@
  * The engine asks for weights and pods in the same way for every Canary. Depending on the mode, the
  * operator writes routes, changes the replicas of both sides (behind one Service, or of a worker),
  * or resizes the ReplicaSets of the user's Deployment. shifting.c has a struct shifting for each
- * mode. Other files use that struct instead of testing the spec.
+ * mode. Code that moves traffic or pods calls that struct. Rules that exist in one mode only, such
+ * as those for the guard of in-place mode, test the spec themselves.
  */
 #ifndef COALMINE_OPERATOR_ASK_SHIFTING_H
 #define COALMINE_OPERATOR_ASK_SHIFTING_H

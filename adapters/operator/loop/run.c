@@ -126,6 +126,48 @@ static void after_engine(struct op_tick *t, enum tick_kind kind, enum phase befo
     extra_target_note(t);
 }
 
+/* Between the regular ticks: repair routes and Services, or react to a deploy or to lost pods. */
+static void run_repair(struct op_tick *t, enum tick_kind kind)
+{
+    if (kind == TICK_REACT && t->job->loop->held) /* the deploy may have fixed the template too */
+        (void)note_uncheckable(t, measure_is_refused(t));
+    mend_tick(t);
+    if (kind == TICK_REACT && !tick_is_orphan(t))
+        others_hear_of_push(t);
+}
+
+/* Nothing can be checked and no release has to end, so only the objects are looked after. */
+static void run_without_engine(struct op_tick *t, enum phase before)
+{
+    struct job *j = t->job;
+
+    j->loop->looked = j->loop->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
+    mend_what_was_skipped(t, before);
+    group_saw_target(t);
+    waiting_edits_review(t);
+    changed_primary_keep(t);
+}
+
+/* A tick for commands alone ends here if it has none left for the engine. */
+static void run_engine(struct op_tick *t, enum tick_kind kind)
+{
+    struct job *j = t->job;
+
+    if (j->commands && canary_is_deleted(t->canary))
+        command_refuse(t, "the Canary is being deleted");
+    command_take(t);
+    if (kind != TICK_COMMAND || j->rollout->command != COMMAND_NONE)
+        steps_run(t);
+}
+
+static bool may_rest(const struct op_tick *t, enum tick_kind kind)
+{
+    const struct job *j = t->job;
+
+    return kind == TICK_ANALYSIS && !j->commands && !t->needs_tick &&
+           j->loop->state == JOB_TICKING && phase_is_at_rest(j->rollout->stored.phase);
+}
+
 /* Returns whether the Canary is at rest with nothing left to do. */
 static bool run_once(struct op_tick *t, enum tick_kind kind)
 {
@@ -135,39 +177,34 @@ static bool run_once(struct op_tick *t, enum tick_kind kind)
 
     assert(j->loaded == t->uid); /* the rollout belongs to this Canary */
     t->kind = kind;
+
+    /* 1. Some ticks cannot move the release on. */
     if (kind == TICK_ANALYSIS && canary_is_deleted(t->canary))
         return false; /* it was planned from a list that did not show the deletion yet */
     if (kind == TICK_MEND || kind == TICK_REACT) {
-        if (kind == TICK_REACT && j->loop->held) /* the push may have mended the template too */
-            (void)note_uncheckable(t, measure_is_refused(t));
-        mend_tick(t);
-        if (kind == TICK_REACT && !tick_is_orphan(t))
-            others_hear_of_push(t);
+        run_repair(t, kind);
         return false;
     }
     if (cannot_check(t)) {
         if (!release_needs_end(t)) {
-            j->loop->looked = j->loop->looked == LOOKED_STARTS ? LOOKED_STARTS : LOOKED_QUIET;
-            mend_what_was_skipped(t, (enum phase)before.phase);
-            group_saw_target(t);
-            waiting_edits_review(t);
-            changed_primary_keep(t);
+            run_without_engine(t, (enum phase)before.phase);
             return false;
         }
-        t->kind = kind = TICK_UNCHECKED;
+        t->kind = kind = TICK_UNCHECKED; /* the engine counts these, and rolls back in the end */
     }
-    if (j->commands && canary_is_deleted(t->canary))
-        command_refuse(t, "the Canary is being deleted");
-    command_take(t);
-    if (kind != TICK_COMMAND || j->rollout->command != COMMAND_NONE)
-        steps_run(t);
+
+    /* 2. The engine decides, with a person's command if there is one. */
+    run_engine(t, kind);
     if (tick_is_orphan(t))
         return false;
+
+    /* 3. Announce and record its result. */
     if (kind == TICK_ANALYSIS && j->loop->looked != LOOKED_STARTS)
         survey_note(t, &before);
     after_engine(t, kind, (enum phase)before.phase);
-    rests = kind == TICK_ANALYSIS && !j->commands && !t->needs_tick &&
-            j->loop->state == JOB_TICKING && phase_is_at_rest(j->rollout->stored.phase);
+
+    /* 4. Find out whether more ticks are needed. */
+    rests = may_rest(t, kind);
     if (!rests)
         extra_metrics_ask(t);
     end_refused_release(t);
@@ -249,48 +286,83 @@ static void end_without_target(struct op_tick *t)
     (void)finalizer_set(t, false, &t->text);
 }
 
+/* The conditions Held and InSync. The Event about a blocked deploy needs both. */
+static void keep_conditions(struct op_tick *t)
+{
+    held_keep(t);
+    if (!t->refused && !t->obstacle)
+        in_sync_keep(t);
+    else if (in_sync_refuse(t) != 0)
+        mend_stores_refusal(t->job);
+    held_tell(t);
+}
+
+/* Say what must wake this Canary before its next regular tick. */
+static void plan_wake_ups(struct op_tick *t)
+{
+    struct job *j = t->job;
+
+    hurry_follow(t);
+    target_follow(t, &j->rollout->stored);
+    j->loop->mend.reacts |= t->ask->pod_list.is_outdated || t->ask->wait_news != WAIT_GOES_ON;
+}
+
+/* The tick, and what follows a tick of any kind. Returns as run_once. */
+static bool run_and_follow_up(struct op_tick *t, enum tick_kind kind)
+{
+    struct job *j = t->job;
+    bool rests;
+
+    j->tick = t;
+    rests = run_once(t, kind);
+    j->tick = NULL;
+    tick_take_back(t);
+
+    keep_conditions(t);
+    rests &= !t->needs_tick;
+    j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
+    shifting_of(t)->hold(t); /* bring the pods to the sizes that the status now calls for */
+    plan_wake_ups(t);
+    if (kind != TICK_REACT)
+        count_tick(t);
+    return rests;
+}
+
+/* A spec that cannot be run gets only repairs, and the ticks that end a release. */
+static bool is_refused_a_tick(const struct op_tick *t, enum tick_kind kind)
+{
+    return t->refused && kind != TICK_MEND && kind != TICK_REACT && kind != TICK_GROUP &&
+           !release_needs_end(t);
+}
+
 bool job_tick(struct job *j, enum tick_kind kind)
 {
     struct whole_tick whole;
     struct op_tick *t = &whole.t;
-    bool rests = false;
-    int code;
+    bool rests = false, is_read;
 
+    /* 1. Read the Canary, and tell its group and the queue that a tick begins. */
     if (j->loop->state > JOB_REFUSED)
         j->loop->state = JOB_TICKING;
-    code = open_tick(&whole, j);
-    if (code == 0 && j->ask->member)
+    is_read = open_tick(&whole, j) == 0;
+    if (is_read && j->ask->member)
         fleet_tick_begins(j->ask->member, kind);
-    if (code == 0 && t->refused && kind != TICK_MEND && kind != TICK_REACT && kind != TICK_GROUP &&
-        !release_needs_end(t)) {
+
+    /* 2. Run the tick, unless one of three reasons prevents it. */
+    if (is_read && is_refused_a_tick(t, kind)) {
         end_refused(t, kind);
         group_saw_target(t);
     } else if (kind == TICK_FINALIZE && deviates(&j->op->o, WHOLE_SELECTOR) &&
                shared_target_owner(t)) {
         end_without_target(t);
-    } else if (code != 0) {
+    } else if (!is_read) {
         end_unread(j);
     } else {
-        j->tick = t;
-        rests = run_once(t, kind);
-        j->tick = NULL;
-        tick_take_back(t);
-        held_keep(t);
-        if (!t->refused && !t->obstacle)
-            in_sync_keep(t);
-        else if (in_sync_refuse(t) != 0)
-            mend_stores_refusal(j);
-        held_tell(t);
-        rests &= !t->needs_tick;
-        j->loop->left_overs = t->reads.met_left_over ? count_up(j->loop->left_overs) : 0;
-        shifting_of(t)->hold(t);
-        hurry_follow(t);
-        target_follow(t, &j->rollout->stored);
-        j->loop->mend.reacts |= t->ask->pod_list.is_outdated || t->ask->wait_news != WAIT_GOES_ON;
-        if (kind != TICK_REACT)
-            count_tick(t);
+        rests = run_and_follow_up(t, kind);
     }
-    if (code == 0)
+
+    /* 3. Close it. Canaries that wait for this one may now go on. */
+    if (is_read)
         others_set_patience(t);
     if (rests)
         settle(j, t); /* it gives the spec up, so it comes last */
