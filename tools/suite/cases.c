@@ -1,4 +1,5 @@
 /* What `coalmine test` plays: the scenarios among its files, then the Canaries that are left. */
+#include <stdatomic.h>
 #include <stdlib.h>
 
 #include "adapters/base/pattern.h"
@@ -7,6 +8,7 @@
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 #include "tools/suite/search.h"
+#include "tools/terminal/screen.h"
 
 struct test_case *search_add_case(struct search *x, const char *path)
 {
@@ -82,6 +84,7 @@ static void add_scenarios(struct search *x)
 struct round {
     struct player players[WORKERS_MAX];
     size_t first; /* case */
+    atomic_size_t done;
 };
 
 static void play_piece(void *ctx, size_t worker, size_t piece)
@@ -96,6 +99,7 @@ static void play_piece(void *ctx, size_t worker, size_t piece)
         suite_test_canary(p, c);
     else if (!c->is_manifest)
         suite_test_scenario(p, c);
+    screen_show_step("testing", round->first + ++round->done, p->suite->count);
 }
 
 /* Cases are taken in turn by as many threads as there are cores. */

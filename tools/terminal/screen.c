@@ -173,7 +173,8 @@ void screen_show_step(const char *doing, size_t done, size_t count)
         return;
     pthread_mutex_lock(&screen.lock);
     screen.is_within_step = done < count;
-    screen.draw_ms = 0; /* a step may be long, and nothing is drawn until it ends */
+    if (done == 0) /* the first step may be long, and nothing is drawn until it ends */
+        screen.draw_ms = 0;
     if (screen.is_within_step)
         draw_progress(doing, done + 1, count);
     else
