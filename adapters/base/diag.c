@@ -74,6 +74,12 @@ static size_t rank_of_file(const struct ranked *ranked, size_t i, size_t *files)
     return (*files)++;
 }
 
+void diags_mark_hints(struct diags *d, size_t first, enum hint_kind kind)
+{
+    for (size_t i = first; i < d->count; i++)
+        d->items[i].hint_kind = kind;
+}
+
 void diags_sort(struct diags *d)
 {
     struct ranked *ranked = d->count ? malloc(d->count * sizeof *ranked) : NULL;

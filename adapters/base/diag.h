@@ -14,6 +14,9 @@
 
 enum severity { SEVERITY_ERROR, SEVERITY_WARNING, SEVERITY_INFO };
 
+/* The hints that other code treats differently. */
+enum hint_kind { HINT_OTHER, HINT_REMOVE_QUOTES, HINT_USE_COPY_MODE };
+
 struct diag {
     const char *id; /* stable, such as "CM102"; NULL = a plain reading error */
     enum severity severity;
@@ -23,6 +26,7 @@ struct diag {
     const char *path;   /* ".spec.steps[2].weight", or NULL */
     const char *what;   /* "120 is more than 100": no capital, no full stop */
     const char *hint;   /* what to do about it, or NULL */
+    enum hint_kind hint_kind;
 };
 
 /* Findings in the order they were made; the texts live in `arena`. */
@@ -40,6 +44,8 @@ void diags_init(struct diags *d, struct arena *arena);
 void diags_release(struct diags *d);
 /* Append a copy; `what` and `hint` must live as long as the arena (arena_printf). */
 void diags_add(struct diags *d, const struct diag *item);
+/* Give the findings from index `first` on this kind of hint. */
+void diags_mark_hints(struct diags *d, size_t first, enum hint_kind kind);
 /* Sort by file (in order of first mention), line, col, then order of finding. */
 void diags_sort(struct diags *d);
 

@@ -79,18 +79,12 @@ void hook_event_body(const struct hook_payload *p, const char *message, const ch
 
 /* ---- retries ---- */
 
-static bool contains(const char *text, const char *what)
+bool hook_is_retried(int error, const struct http_response *response)
 {
-    return text && strstr(text, what) != NULL;
-}
+    const int status = response->status;
 
-bool hook_is_retried(int error, int status, const char *error_text)
-{
     if (error != 0)
-        return error != -EINVAL && error != -ECANCELED && error != -ENOMEM &&
-               !contains(error_text, "certificate") && !contains(error_text, "x509:") &&
-               !contains(error_text, "unsupported protocol scheme") &&
-               !contains(error_text, "stopped after ") && !contains(error_text, "is refused");
+        return error != -EINVAL && error != -ECANCELED && error != -ENOMEM && !response->is_final;
     return status == 429 || status == 0 || (status >= 500 && status != 501);
 }
 

@@ -84,7 +84,7 @@ const char *hook_full_text(struct arena *arena, const struct hook_answer *a);
 /* ---- pure parts, for tests and for the simulated world ---- */
 
 /* Is this outcome tried again? `error`: 0, or the client's negative error. */
-bool hook_is_retried(int error, int status, const char *error_text);
+bool hook_is_retried(int error, const struct http_response *response);
 /* The pause before the attempt after `attempt` (from 0). retry_after: the header or NULL; now_ms:
  * wall time. */
 int64_t hook_pause_ms(unsigned attempt, int status, const char *retry_after, int64_t now_ms);

@@ -81,7 +81,7 @@ static const char *words(struct arena *arena, const struct http_response *r)
 static void judge(const struct hook_call *call, struct arena *arena, int error,
                   const struct http_response *r, struct hook_answer *a)
 {
-    bool retried = hook_is_retried(error, r->status, r->error);
+    bool retried = hook_is_retried(error, r);
 
     a->status = error == 0 ? r->status : 0;
     if (error != 0 || retried) {
@@ -139,7 +139,7 @@ void hook_perform(const struct hook_call *call, const struct http_client *http,
             error = http->perform(http->self, &req, &r);
         }
         a.attempts++;
-        done = left-- == 0 || !hook_is_retried(error, r.status, r.error);
+        done = left-- == 0 || !hook_is_retried(error, &r);
         pause = hook_pause_ms(a.attempts - 1, error == 0 ? r.status : 0,
                               error == 0 ? http_response_header(&r, "Retry-After") : NULL,
                               clock->wall_ms(clock->self));

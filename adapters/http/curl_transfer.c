@@ -789,6 +789,10 @@ int transfer_finish(struct transfer *t, CURLcode code, struct http_response *ret
     if (code == CURLE_OK || (code == CURLE_WRITE_ERROR && t->cut))
         return take_answer(t, ret_response);
     r = transfer_explain(t, code, cause, sizeof cause);
+    ret_response->is_final =
+        r == -EPROTO && (t->has_bad_cas || code == CURLE_PEER_FAILED_VERIFICATION ||
+                         code == CURLE_SSL_CACERT_BADFILE || code == CURLE_SSL_CERTPROBLEM ||
+                         code == CURLE_TOO_MANY_REDIRECTS);
     http_error_text(ret_response->error, sizeof ret_response->error, t->req->method, t->req->url,
                     cause);
     return r;

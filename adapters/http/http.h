@@ -81,6 +81,9 @@ struct http_response {
     /* Of a stream with pings where there are none, over HTTP/1.1: it was silent for long, and ended
      * by us in good order, as nobody could ask whether its connection lives. */
     bool unpinged;
+    /* There was no answer, and a retry cannot help: a certificate is not trusted, or redirects
+     * never end. */
+    bool is_final;
     char error[512]; /* why there was no answer; Go-like wording, see http_error_text */
     void *storage;   /* what the headers live in; private to http_response_fill and _release */
 };

@@ -90,6 +90,7 @@ static void check_target(const struct annotation *a, const struct spec *s)
 void annotation_read_in_place(const struct annotation *a, struct spec *s)
 {
     static const char *const words[] = {"true", "false", NULL};
+    const size_t first = a->reader->diags->count;
 
     if (spelling_says(a->text, "false"))
         return;
@@ -106,6 +107,7 @@ void annotation_read_in_place(const struct annotation *a, struct spec *s)
                          "a release in place needs the rule %s", missing_rule(s));
     check_target(a, s);
     check_analysis(a, s);
+    diags_mark_hints(a->reader->diags, first, HINT_USE_COPY_MODE);
 }
 
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what)

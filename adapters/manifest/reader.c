@@ -119,18 +119,21 @@ static const char *shown(struct reader *r, const struct node *n)
 }
 
 static bool wrong_kind(struct reader *r, const struct node *n, const struct place *at,
-                       const char *wanted)
+                       enum node_kind kind, const char *wanted)
 {
+    const bool wants_string = kind == NODE_STRING;
+    const bool has_quotes_too_many = n->kind == NODE_STRING && n->quoted && !wants_string;
     const char *got = shown(r, n), *hint = NULL;
+    const size_t first = r->diags->count;
 
-    if (n->kind == NODE_STRING && strcmp(wanted, "a string") != 0 && n->quoted)
+    if (has_quotes_too_many)
         hint = "remove the quotes";
-    else if (strcmp(wanted, "a string") == 0 && n->kind != NODE_LIST && n->kind != NODE_MAP &&
-             n->kind != NODE_NULL)
+    else if (wants_string && n->kind != NODE_LIST && n->kind != NODE_MAP && n->kind != NODE_NULL)
         hint = arena_printf(r->arena, "YAML reads it as %s; put it in quotes",
                             node_kind_name(n->kind));
     reader_error(r, n, at, arena_printf(r->arena, "%s is not %s", got ? got : "this", wanted),
                  hint);
+    diags_mark_hints(r->diags, first, has_quotes_too_many ? HINT_REMOVE_QUOTES : HINT_OTHER);
     return false;
 }
 
@@ -140,7 +143,7 @@ bool reader_expect(struct reader *r, const struct node *n, const struct place *a
     if (n && n->kind == kind)
         return true;
     if (n)
-        wrong_kind(r, n, at, node_kind_name(kind));
+        wrong_kind(r, n, at, kind, node_kind_name(kind));
     else
         add_diag(r, 0, 0, 0, at, "missing", NULL);
     return false;
@@ -176,7 +179,7 @@ bool reader_string(struct reader *r, const struct node *n, const struct place *a
     if (absent(n))
         return false;
     if (n->kind != NODE_STRING)
-        return wrong_kind(r, n, at, "a string");
+        return wrong_kind(r, n, at, NODE_STRING, "a string");
     *ret_text = n->text;
     return true;
 }
@@ -192,7 +195,7 @@ bool reader_int64(struct reader *r, const struct node *n, const struct place *at
         return true;
     }
     if (n->kind != NODE_INT)
-        return wrong_kind(r, n, at, "an integer");
+        return wrong_kind(r, n, at, NODE_INT, "an integer");
     *ret_value = n->u.integer;
     return true;
 }
@@ -204,7 +207,7 @@ bool reader_int(struct reader *r, const struct node *n, const struct place *at, 
     if (!reader_int64(r, n, at, &wide))
         return false;
     *ret_value = wide < INT32_MIN ? INT32_MIN : wide > INT32_MAX ? INT32_MAX : (int32_t)wide;
-    return *ret_value == wide || wrong_kind(r, n, at, "within 32 bits");
+    return *ret_value == wide || wrong_kind(r, n, at, NODE_INT, "within 32 bits");
 }
 
 bool reader_number(struct reader *r, const struct node *n, const struct place *at,
@@ -217,7 +220,7 @@ bool reader_number(struct reader *r, const struct node *n, const struct place *a
         return true;
     }
     if (n->kind != NODE_FLOAT)
-        return wrong_kind(r, n, at, "a number");
+        return wrong_kind(r, n, at, NODE_FLOAT, "a number");
     *ret_value = n->u.number;
     return true;
 }
@@ -227,7 +230,7 @@ bool reader_bool(struct reader *r, const struct node *n, const struct place *at,
     if (absent(n))
         return false;
     if (n->kind != NODE_BOOL)
-        return wrong_kind(r, n, at, "true or false");
+        return wrong_kind(r, n, at, NODE_BOOL, "true or false");
     *ret_value = n->u.boolean;
     return true;
 }

@@ -16,7 +16,7 @@ const char *canary_first_mistake(struct arena *arena, const struct diags *diags)
 {
     const struct diag *first = diags->count ? &diags->items[0] : NULL;
     const char *path = first && first->path ? first->path : "";
-    const bool points_to_copy = first && first->hint && strstr(first->hint, IN_PLACE_HINT);
+    const bool points_to_copy = first && first->hint_kind == HINT_USE_COPY_MODE;
 
     return arena_printf(arena, INVALID_SPEC "%s%s%s%s%s", path, *path ? ": " : "",
                         first ? first->what : "cannot be read", points_to_copy ? "; " : "",

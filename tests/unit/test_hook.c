@@ -65,17 +65,18 @@ END_TEST
 
 START_TEST(only_what_may_pass_is_tried_again)
 {
-    ck_assert(hook_is_retried(0, 429, ""));
-    ck_assert(hook_is_retried(0, 500, ""));
-    ck_assert(hook_is_retried(0, 503, ""));
-    ck_assert(!hook_is_retried(0, 501, ""));
-    ck_assert(!hook_is_retried(0, 403, ""));
-    ck_assert(!hook_is_retried(0, 200, ""));
-    ck_assert(hook_is_retried(-ECONNREFUSED, 0, "Post \"http://h\": dial tcp: connection refused"));
-    ck_assert(hook_is_retried(-ETIMEDOUT, 0, "timeout"));
-    ck_assert(
-        !hook_is_retried(-EPROTO, 0, "tls: failed to verify certificate: x509: unknown authority"));
-    ck_assert(!hook_is_retried(-ECANCELED, 0, "shutting down"));
+    ck_assert(hook_is_retried(0, &(struct http_response){.status = 429}));
+    ck_assert(hook_is_retried(0, &(struct http_response){.status = 500}));
+    ck_assert(hook_is_retried(0, &(struct http_response){.status = 503}));
+    ck_assert(!hook_is_retried(0, &(struct http_response){.status = 501}));
+    ck_assert(!hook_is_retried(0, &(struct http_response){.status = 403}));
+    ck_assert(!hook_is_retried(0, &(struct http_response){.status = 200}));
+    ck_assert(hook_is_retried(
+        -ECONNREFUSED,
+        &(struct http_response){.error = "Post \"http://certificate-test\": connection refused"}));
+    ck_assert(hook_is_retried(-ETIMEDOUT, &(struct http_response){0}));
+    ck_assert(!hook_is_retried(-EPROTO, &(struct http_response){.is_final = true}));
+    ck_assert(!hook_is_retried(-ECANCELED, &(struct http_response){0}));
 }
 END_TEST
 

@@ -13,6 +13,7 @@
 #include "adapters/store/history.h"
 #include "engine/pod_split.h"
 #include "sim/models/service.h"
+#include "tools/terminal/screen.h"
 
 static int out_of_memory(void)
 {
@@ -61,9 +62,9 @@ static void note_refusals(struct whatif_setup *s)
 
     for (uint32_t i = 0; i < a->metric_count; i++)
         if (a->metrics[i].is_refusal_rate && !a->metrics[i].observe_only)
-            note =
-                whatif_note(&s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
-                            "the history does not record 4xx responses, so it always passes here");
+            note = whatif_note_metric(
+                &s->plan.notes, s->arena, "metric " METRIC_REFUSAL_RATE,
+                "the history does not record 4xx responses, so it always passes here");
     if (note)
         note->is_minor = true;
 }
@@ -152,8 +153,8 @@ static struct why_not load_history(struct audit *a, struct whatif_setup *s,
 /* A terminal gets one line that changes; a log gets a line for each tenth of a long task. */
 static void show_progress(const char *doing, size_t done, size_t count)
 {
-    if (color_wanted(stderr))
-        fprintf(stderr, done < count ? "\r%s %zu of %zu" : "\r\033[K", doing, done + 1, count);
+    if (screen_shows_progress())
+        screen_show_step(doing, done, count);
     else if (count >= 20 && done > 0 && done * 10 / count != (done - 1) * 10 / count)
         fprintf(stderr, "coalmine audit: %s %zu of %zu\n", doing, done, count);
 }
@@ -183,8 +184,7 @@ int audit_fetch(struct audit *a)
             quote_line(&line, e.name);
             strbuf_adds(&line, ": ");
             quote_line(&line, why.text);
-            fprintf(stderr, "%scoalmine audit: %s\n", color_wanted(stderr) ? "\r\033[K" : "",
-                    strbuf_str(&line));
+            fprintf(stderr, "coalmine audit: %s\n", strbuf_str(&line));
             strbuf_release(&line);
             a->code = code;
             rc = p->server.is_down || p->kind != PAST_FETCHED ? code : 0;

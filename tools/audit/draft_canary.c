@@ -17,6 +17,7 @@ struct drafting {
     struct audit *audit;
     const struct args *args;
     struct objects all; /* of one namespace */
+    int refusal;        /* the HTTP status with which the metric server has refused; or 0 */
 };
 
 /* The Canary as YAML, or why it can have no figures. Both are in the arena. */
@@ -69,6 +70,7 @@ static int write_draft(struct drafting *d, const struct object *deployment, stru
         wishes.prometheus = &server;
     }
     rc = app_find(&app, &d->all, deployment, &wishes, reterr);
+    d->refusal = server.refusal;
     if (rc == -EIO)
         return rc;
     if (rc == -EDOM)
@@ -165,7 +167,7 @@ static bool is_wanted(const struct drafting *d, const struct object *o, const ch
     return wanted ? text_is(wanted, name) || text_is(wanted, o->name) : !is_load_tester(o);
 }
 
-static int fail(const char *name, const char *why)
+static int fail(const char *name, const char *why, int status)
 {
     struct strbuf line = STRBUF_INIT;
 
@@ -173,7 +175,7 @@ static int fail(const char *name, const char *why)
     strbuf_adds(&line, ": ");
     quote_line(&line, why);
     fprintf(stderr, "coalmine audit: %s\n", strbuf_str(&line));
-    if (strstr(why, "401") || strstr(why, "403"))
+    if (status == 401 || status == 403)
         fputs("hint: --metrics-header sends a tenant's header, and --metrics-token-file a token\n",
               stderr);
     strbuf_release(&line);
@@ -197,7 +199,7 @@ static int draft_namespace(struct drafting *d, const char *ns)
         is_kept = p->kind == PAST_FILED && (load_draft(d, name, draft_key(d), &draft) ||
                                             load_draft(d, name, DRAFT_KEY, &draft));
         if (!is_kept && write_draft(d, o, &draft, &why) != 0)
-            return fail(name, why);
+            return fail(name, why, d->refusal);
         if (p->kind == PAST_FETCHED)
             keep_draft(d, name, &draft);
         spool_draft(d, o, draft);
@@ -221,7 +223,7 @@ int audit_add_first_canaries(struct audit *a, const struct args *args)
     if (rc == 0 && a->past.kind == PAST_FILED)
         rc = past_begin_reading(&a->past, NULL);
     while (rc == 0 && (ns = spool_next_namespace(a->spool, a->arena, ns)) != NULL) {
-        struct drafting d = {a, args, {.arena = arena_new(0), .from_cluster = a->of_cluster}};
+        struct drafting d = {a, args, {.arena = arena_new(0), .from_cluster = a->of_cluster}, 0};
 
         if (!d.all.arena)
             rc = whatif_failed("audit", -ENOMEM);

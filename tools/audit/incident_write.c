@@ -4,13 +4,14 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/terminal.h"
 #include "adapters/base/time.h"
 #include "adapters/base/words.h"
 #include "engine/duration.h"
 #include "engine/pod_split.h"
 #include "tools/audit/incident.h"
 
-#define WRAP 100
+#define WRAP terminal_width(stdout, 100)
 #define FEW_REQUESTS 100
 
 struct subject {
@@ -414,7 +415,7 @@ static bool lacks_a_metric(const struct subject *of)
 {
     const struct whatif_note *n = of->setup->plan.notes;
 
-    while (n && !(n->why && !is_minor(of, n) && starts_with(n->what, "metric ")))
+    while (n && !(n->why && !is_minor(of, n) && n->is_metric))
         n = n->next;
     return n != NULL;
 }

@@ -56,19 +56,18 @@ static const char *primary_of(const struct app *app, const char *name)
     return arena_printf(app->all->arena, "%s-primary", name);
 }
 
-static bool is_invalid_query(const char *error)
+static bool is_invalid_query(int status)
 {
-    return text_starts(error, "status 400") || text_starts(error, "status 422") ||
-           text_starts(error, "status 501");
+    return status == 400 || status == 422 || status == 501;
 }
 
 /* Stores refuse with any status. A server that is down, or denies access, fails every query. */
-static bool is_refusal(const struct search *s, const char *error)
+static bool is_refusal(const struct search *s, int status)
 {
     const char *unused;
 
-    return is_invalid_query(error) ||
-           (text_starts(error, "status ") && !s->server->is_unavailable &&
+    return is_invalid_query(status) ||
+           (status != 0 && !s->server->is_unavailable &&
             prometheus_ask(s->server, s->app->all->arena, "vector(1)", NULL, &unused) != NULL);
 }
 
@@ -96,7 +95,8 @@ static const cJSON *ask(struct search *s, struct arena *arena, const char *query
     if (series != NULL)
         return series;
     why = or_default(arena_strdup(app->all->arena, why), "out of memory");
-    if (!is_refusal(s, why))
+    s->status = query ? s->server->refusal : 0;
+    if (!is_refusal(s, s->status))
         s->error = why;
     else if (s->gaps.refusal == NULL)
         s->gaps.refusal = why;
@@ -114,7 +114,7 @@ static const cJSON *ask_if_understood(struct search *s, const char *query)
     const char *before = s->gaps.refusal;
     const cJSON *series = search_ask(s, query, "");
 
-    if (before == NULL && is_invalid_query(s->gaps.refusal))
+    if (before == NULL && is_invalid_query(s->status))
         s->gaps.refusal = NULL;
     return series;
 }
@@ -134,7 +134,7 @@ static const cJSON *try_range(struct search *s, struct arena *arena, const char 
 
     trial.gaps.refusal = NULL;
     series = search_ask_range(&trial, arena, query, range);
-    if (s->server->is_unavailable || text_starts(trial.error, "status "))
+    if (s->server->is_unavailable || (trial.error && trial.status != 0))
         s->error = trial.error;
     if (series == NULL)
         *reterr = or_default(trial.gaps.refusal, trial.error);

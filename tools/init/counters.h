@@ -10,6 +10,7 @@ struct search {
     struct prometheus *server;
     const char *ns;        /* of the application; NULL until the files or the series tell */
     const char *error;     /* of the server, or NULL */
+    int status;            /* with which the last query that failed was answered; 0 = it was not */
     bool saw_pods;         /* Prometheus has some series that its pods export */
     bool saw_target_info;  /* OpenTelemetry's series with the attributes of its pods */
     bool keeps_probes;     /* the matchers of the counters that are found leave no path out */

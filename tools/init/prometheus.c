@@ -103,6 +103,7 @@ static const cJSON *ask_list(struct prometheus *server, struct arena *arena, con
     const cJSON *list = NULL;
     const char *why = request(server, arena, query, range, &response);
 
+    server->refusal = 0;
     if (why) {
         *reterr = why;
     } else if (response.status == 200 && matrix_is_partial(response.body, response.body_len)) {
@@ -110,6 +111,7 @@ static const cJSON *ask_list(struct prometheus *server, struct arena *arena, con
         *reterr = MATRIX_PARTIAL_WORDS;
     } else {
         list = list_of(arena, &response, query ? "result" : NULL, reterr);
+        server->refusal = list ? 0 : response.status;
     }
     http_response_release(&response);
     return list;

@@ -11,6 +11,7 @@ struct prometheus {
     const struct clock *clock;
     int64_t at_ms; /* ask as of this time, since 1970; 0 = now */
     bool has_answered;
+    int refusal; /* the HTTP status of the last response, if it had no result; else 0 */
     /* The last request was throttled, lost or answered in part, so its query is not to blame. */
     bool is_unavailable;
 };

@@ -86,7 +86,7 @@ static void blame_axes(const struct whatif_plan *plan, struct arena *arena, cons
             hint = deeper_path(plan, arena, a);
             if (hint)
                 d->hint = hint;
-            else if (d->hint && strcmp(d->hint, "remove the quotes") == 0)
+            else if (d->hint_kind == HINT_REMOVE_QUOTES)
                 d->hint = NULL; /* there are none on the command line */
             break;
         }

@@ -118,9 +118,9 @@ static void read_metrics(const struct whatif_files *f, const struct whatif_sourc
             found.why_not = recognise(f, &meaning, &found);
         }
         if (!m->series)
-            found.note =
-                whatif_note(f->notes, f->arena,
-                            found.why_not ? name : describe(f->arena, name, &found), found.why_not);
+            found.note = whatif_note_metric(f->notes, f->arena,
+                                            found.why_not ? name : describe(f->arena, name, &found),
+                                            found.why_not);
         whatif_add_metric(f->metrics, f->arena, &found);
     }
 }

@@ -15,7 +15,7 @@ void whatif_leave_out(struct whatif_setup *s, const char *metric, const char *wh
     const char *what = arena_printf(s->arena, "metric %s", metric);
 
     m.note = known && known->note && what ? known->note
-                                          : whatif_note(&s->plan.notes, s->arena, what, why);
+                                          : whatif_note_metric(&s->plan.notes, s->arena, what, why);
     if (m.note)
         *m.note = (struct whatif_note){.what = what, .why = why, .next = m.note->next};
     whatif_add_metric(&s->metrics, s->arena, &m);

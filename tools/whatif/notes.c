@@ -26,6 +26,16 @@ struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, 
     return *list;
 }
 
+struct whatif_note *whatif_note_metric(struct whatif_note **list, struct arena *arena,
+                                       const char *what, const char *why)
+{
+    struct whatif_note *note = whatif_note(list, arena, what, why);
+
+    if (note)
+        note->is_metric = true;
+    return note;
+}
+
 void whatif_note_healthy(struct whatif_note **list, struct arena *arena,
                          const struct healthy_service *h, const char *rates)
 {

@@ -140,6 +140,7 @@ struct whatif_note {
     const char *what; /* "metric errors" */
     const char *why;  /* it is not modelled; NULL = it is, as `what` says */
     struct whatif_note *next;
+    bool is_metric; /* then `what` names a metric of the Canary */
     bool is_flaw; /* then `what` is a sentence about a mistake */
     bool is_service; /* then `what` is the line about the healthy service */
     bool is_simplified; /* the model has less than the query */
@@ -147,6 +148,9 @@ struct whatif_note {
 };
 struct whatif_note *whatif_note(struct whatif_note **list, struct arena *arena, const char *what,
                                 const char *why);
+/* The same for a note that names a metric. */
+struct whatif_note *whatif_note_metric(struct whatif_note **list, struct arena *arena,
+                                       const char *what, const char *why);
 /* The first note, in place of an earlier one of its kind. `rates` is as for healthy_say(). */
 void whatif_note_healthy(struct whatif_note **list, struct arena *arena,
                          const struct healthy_service *h, const char *rates);
@@ -243,8 +247,6 @@ struct whatif_plan {
                               none */
     struct whatif_end *ends;     /* [runs], for one cell on a history; or NULL */
     uint32_t shard, shard_count; /* of so many, cells n with n % shard_count == shard */
-    void (*progress)(void *ctx, size_t done, size_t count);
-    void *ctx;
 };
 /* The Canary of a cell, as the API would hold it; NULL with `*ret_wrong` said, or when memory is
  * out. */
