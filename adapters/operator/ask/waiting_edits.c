@@ -168,7 +168,8 @@ static void report(struct op_tick *t, const struct settings_difference *d, const
         t->needs_tick = true;
         if (is_stored && has_untold_edit(d, told))
             tell_event_for(t, "Replicas", LEVEL_NORMAL, "", strbuf_str(&edits));
-        for (const cJSON *lack = lacks->child; is_stored && event_count-- > 0; lack = lack->next) {
+        for (const cJSON *lack = lacks->child; is_stored && lack && event_count-- > 0;
+             lack = lack->next) {
             if (strstr(told, lack->valuestring) == NULL)
                 tell_event_for(t, NOT_ARRIVED_REASON, level_of_lack(t), "", lack->valuestring);
         }
