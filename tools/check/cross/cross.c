@@ -6,7 +6,7 @@
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/model.h"
 #include "adapters/router/route_view.h"
-#include "tools/check/findings/ignored.h"
+#include "tools/check/run/accepted.h"
 
 static void missing(struct pass *p, const struct canary_record *cd, const struct ref *r,
                     enum rule_id rule, enum object_kind kind, const char *path)
@@ -134,23 +134,25 @@ static void check_deadlines(struct pass *p, const struct canary_record *cd, cons
                   hint, what);
 }
 
-/* The fix is in the workload. An `ignore` at the Canary's targetRef counts too. */
+/* The fix is in the workload. The finding stays at the Canary if the user has accepted it there. */
 static void check_pre_stop(struct pass *p, const struct canary_record *cd, const struct ref *r,
                            const struct summary *o)
 {
-    bool stays;
+    static const char hint[] = "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}";
+    const enum severity severity = check_rules[CM750].severity;
+    struct finding f = {.rule = CM750, .line = r->line, .path = ".spec.targetRef.name"};
 
     if (!cross_lacks_pre_stop(o))
         return;
-    stays = check_is_ignored_at(p->c, CM750, cd->seat.file, r->line);
-    check_find_at(p->c, check_rules[CM750].severity, CM750, stays ? cd->seat.file : o->seat.file,
-                  stays ? r->line : o->line, stays ? r->col : o->col,
-                  ".spec.template.spec.containers",
-                  "give its container lifecycle: {preStop: {sleep: {seconds: 10}}}",
-                  check_text(p->c,
-                             "%s %s has no preStop hook: if it stops at once at SIGTERM, "
-                             "each release loses requests",
-                             cross_kind_word(o->kind), cross_text(p->x, r->name)));
+    f.what = check_text(p->c,
+                        "%s %s has no preStop hook: if it stops at once at SIGTERM, each release "
+                        "loses requests",
+                        cross_kind_word(o->kind), cross_text(p->x, r->name));
+    if (check_is_accepted(p->c, f, cd->seat.file))
+        check_find_at(p->c, severity, CM750, cd->seat.file, r->line, r->col, f.path, hint, f.what);
+    else
+        check_find_at(p->c, severity, CM750, o->seat.file, o->line, o->col,
+                      ".spec.template.spec.containers", hint, f.what);
 }
 
 static void check_target(struct pass *p, const struct canary_record *cd, const struct ref *r)

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/check/findings/ignored.h"
 #include "tools/check/state.h"
 
 static bool grow_findings(struct check *c)
@@ -220,13 +219,6 @@ void check_find_member(struct check *c, enum rule_id rule, const struct member *
     check_find_here(c, c->severities[rule], rule, where->line, where->col,
                     where->col + (uint32_t)where->key_len, path, hint, strbuf_str(&what));
     strbuf_release(&what);
-}
-
-bool check_is_ignored_at(struct check *c, enum rule_id rule, uint32_t file, uint32_t line)
-{
-    const struct finding f = {.rule = rule, .file = c->files[file], .line = line};
-
-    return suppressions_cover(c->suppressions, &f, file);
 }
 
 void check_find_at(struct check *c, enum severity severity, enum rule_id rule, uint32_t file,

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include "adapters/base/json.h"
+#include "tools/check/run/accepted.h"
 #include "tools/check/state.h"
 #include "adapters/manifest/spelling.h"
 #include "engine/duration.h"
@@ -202,6 +203,17 @@ static bool in_baseline(struct check *c, const struct finding *f)
         if (take_from_baseline(c, f, CM003, nulls[i]))
             return true;
     return false;
+}
+
+bool check_is_accepted(struct check *c, struct finding f, uint32_t file)
+{
+    const uint64_t hash = fingerprint(c->files[file], check_rules[f.rule].id, f.path, f.what);
+
+    for (size_t i = 0; i < c->baseline_count; i++)
+        if (c->baseline[i].hash == hash)
+            return true;
+    f.file = c->files[file];
+    return suppressions_cover(c->suppressions, &f, file);
 }
 
 struct sort_key {
