@@ -107,6 +107,18 @@ test_a_missing_pre_stop_hook_is_reported_at_the_deployment() {
     does_not_say CM750
 }
 
+test_a_baseline_with_that_finding_at_the_canary_still_covers_it() {
+    grep -v preStop "$guide/shop/app.yaml" >app.yaml
+    coalmine init app.yaml >canary.yaml 2>said
+    coalmine check -o json app.yaml canary.yaml >new.json
+    equals "$(jq -r '.findings[] | select(.id == "CM750").file' new.json)" app.yaml
+    jq '(.findings[] | select(.id == "CM750")) += {file: "canary.yaml", path: ".spec.targetRef.name"}' new.json >old.json
+    exits 0 coalmine check --fail-on info --baseline old.json app.yaml canary.yaml
+    exits 0 coalmine check --fail-on info --baseline new.json app.yaml canary.yaml
+    jq 'del(.findings[] | select(.id == "CM750"))' new.json >none.json
+    exits 1 coalmine check --fail-on info --baseline none.json app.yaml canary.yaml
+}
+
 # ---- Kustomize
 layers() {
     ln -s "$root/docs" docs
@@ -189,6 +201,12 @@ test_an_overlay_that_patches_other_objects_is_read() {
     says 'Leave the base and other shared files alone'
     says 'patch these out in the layer'
     ! sed -n '/^When you are ready/,$p' "$err" | grep 'base/' || fail 'the steps name a file of the base'
+}
+test_a_route_with_another_name_leaves_in_the_layer() {
+    overlay 0 'namespace: shop'
+    sed -i 's/^  name: web/  name: site/' app/base/route.yaml
+    exits 0 coalmine init app
+    says 'delete HTTPRoute site with a patch in the layer'
 }
 test_in_place_a_generated_config_is_analysed() {
     overlay 0 'namespace: shop'

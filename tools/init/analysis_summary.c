@@ -80,8 +80,8 @@ static void add_verdict(const struct app *app, struct strbuf *out)
     strbuf_addf(out,
                 "  verdict     after %d request%s; stops 95%% of the versions with %d%% errors\n",
                 a->gather, a->gather == 1 ? "" : "s", caught);
-    strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series, as "
-                     "Google's does\n");
+    strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series "
+                     "(docs/reference/series.md)\n");
     blind_spots_add_conditions(app, INDENT, out);
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
         strbuf_addf(out,
