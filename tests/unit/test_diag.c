@@ -65,7 +65,7 @@ END_TEST
 
 START_TEST(long_lines_are_cut_around_the_culprit)
 {
-    const struct diag d = {NULL, SEVERITY_ERROR, "f", 1, 3000, 0, NULL, "w", NULL};
+    const struct diag d = {.file = "f", .line = 1, .col = 3000, .what = "w"};
     char line[5001];
     const char *caret;
 
