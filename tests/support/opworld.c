@@ -210,6 +210,8 @@ static int api_perform(void *self, const struct http_request *req,
         return -ECANCELED;
     if (read_fails(w, req))
         return fail_read(w, req, ret_response);
+    if (w->now_ms < w->starting_until_ms)
+        return http_response_fill(ret_response, 403, NULL, 0, refused, strlen(refused));
     if (w->undeletable && req->method && strcmp(req->method, "DELETE") == 0 &&
         strstr(req->url, w->undeletable))
         return http_response_fill(ret_response, 403, NULL, 0, refused, strlen(refused));
@@ -245,6 +247,8 @@ static int api_stream(void *self, const struct http_request *req, http_on_data *
         return -ECANCELED;
     if (read_fails(w, req))
         return fail_read(w, req, ret_response);
+    if (w->now_ms < w->starting_until_ms)
+        return http_response_fill(ret_response, 403, NULL, 0, refused, strlen(refused));
     call(w, req, &reply);
     if (reply.watch == NULL) {
         code = http_response_fill(ret_response, reply.status, NULL, 0, strbuf_str(&reply.body),
@@ -256,7 +260,7 @@ static int api_stream(void *self, const struct http_request *req, http_on_data *
     if (req->on_answer)
         req->on_answer(req->answer_ctx, 200);
     while (open && wanted && code == 0) {
-        if (w->k != k) {
+        if (w->k != k || w->now_ms < w->starting_until_ms) {
             code = -ECONNRESET;
             break;
         }

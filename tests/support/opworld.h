@@ -79,6 +79,8 @@ struct opworld {
     } failing;
     const char *user;        /* whose rights the operator has; NULL = all */
     uint64_t refusals;       /* how many of its calls these rights have refused */
+    /* Until this time the API server is starting: it has dropped its watches, and refuses all. */
+    int64_t starting_until_ms;
     const char *undeletable; /* a DELETE whose path holds this is forbidden; NULL = none is */
     bool refuses_owners;     /* a PUT of a Service with an owner is forbidden, as on OpenShift */
     /* How the API server prints pod templates: as simkube does; with a null in their metadata, as

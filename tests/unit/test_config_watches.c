@@ -254,6 +254,77 @@ START_TEST(a_revoked_permission_brings_back_the_watches_of_namespaces)
 }
 END_TEST
 
+static void revoke_list(struct opworld *world)
+{
+    opworld_apply(world, CLUSTER_WIDE("ClusterRole", "watch",
+                                      "rules: [{apiGroups: [''], resources: [secrets], verbs: "
+                                      "[watch]}]"));
+    opworld_apply(world, CLUSTER_WIDE("ClusterRoleBinding", "watch", BINDS("watch")));
+    opworld_delete(world, "/apis/" RBAC "/clusterrolebindings/secrets");
+    set_secret(0, "unrelated", "new");
+    simkube_compact(world->k);
+    wait_for(12 * MINUTE);
+    expect_a_watch_for_each(world);
+}
+
+START_TEST(so_does_the_loss_of_list_alone)
+{
+    add_teams(MANY);
+    allow_secrets_by_namespace();
+    opworld_apply(&w, CLUSTER_WIDE("ClusterRoleBinding", "secrets", BINDS("secrets")));
+    run(revoke_list, 20 * MINUTE);
+}
+END_TEST
+
+/* ---- a restart of the API server ---- */
+
+static const int64_t starts_ms[] = {3000, 15000, MINUTE};
+static int64_t start_ms;
+
+static void restart_twice(struct opworld *world)
+{
+    strbuf_clear(&world->watches);
+    for (int i = 0; i < 2; i++) {
+        world->starting_until_ms = world->now_ms + start_ms;
+        wait_for(4 * MINUTE);
+    }
+    ck_assert_int_eq(open_watches("/v1/secrets?"), 0); /* as many have begun as ended */
+    ck_assert_ptr_null(strstr(strbuf_str(&world->watches), "/namespaces/"));
+    change_secrets();
+    expect_releases();
+}
+
+START_TEST(the_shared_watch_outlives_a_restart)
+{
+    start_ms = starts_ms[_i];
+    add_teams(MANY);
+    run(restart_twice, 12 * MINUTE);
+}
+END_TEST
+
+/* The watch is `start_ms` old when the server restarts. */
+static void restart_beside_routes(struct opworld *world)
+{
+    const struct feed *f = feed_find_optional(world->op, &RESOURCE_INGRESS);
+
+    if (start_ms > 0)
+        wait_for(start_ms);
+    world->starting_until_ms = world->now_ms + 15000;
+    for (int second = 0; second < 120; second++) {
+        wait_for(1000);
+        ck_assert(!f->absent);
+    }
+    ck_assert_int_eq(open_watches("/ingresses?"), 1);
+}
+
+START_TEST(an_optional_watch_of_routes_outlives_a_restart)
+{
+    start_ms = _i * MINUTE;
+    add_teams(1);
+    run(restart_beside_routes, 4 * MINUTE);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("watches", .setup = setup, .teardown = teardown),
     TEST(few_namespaces_need_no_list_of_the_cluster),
@@ -263,6 +334,9 @@ static const struct test tests[] = {
     TEST(a_slow_list_of_the_cluster_delays_no_release),
     TEST(without_the_cluster_wide_permission_each_namespace_is_watched),
     TEST(a_revoked_permission_brings_back_the_watches_of_namespaces),
+    TEST(so_does_the_loss_of_list_alone),
+    TEST_TIMES(the_shared_watch_outlives_a_restart, (int)COUNT(starts_ms)),
+    TEST_TIMES(an_optional_watch_of_routes_outlives_a_restart, 2),
 };
 
 int main(void)

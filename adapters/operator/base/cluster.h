@@ -34,6 +34,7 @@ struct feed {
     bool optional; /* no Canary needs this kind; see feed_find_optional */
     bool absent;   /* it is optional, and not installed or forbidden */
     bool awaited;  /* a tick searched it before its first list, and must run again afterwards */
+    uint32_t refusals; /* in a row, of an optional kind that does not yet count as absent */
     uint32_t list; /* ConfigMaps and Secrets: the number of its last list */
     uint64_t seed; /* spreads the objects of different kinds over the counters of changes */
     struct cond changed;

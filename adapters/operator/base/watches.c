@@ -13,6 +13,9 @@
 /* Pauses before the operator asks again for an optional kind. */
 #define ABSENT_PAUSE_MS 3600000
 #define UNANSWERED_PAUSE_MS 60000
+/* An API server that is starting refuses everything, even the question what is allowed. */
+#define REFUSAL_PAUSE_MS 10000
+#define REFUSALS_MAX 6U
 
 /*
  * Each watch takes a connection. So only this many namespaces get their own watch of ConfigMaps or
@@ -86,6 +89,7 @@ static void on_feed_recovery(void *ctx)
     struct feed *f = ctx;
 
     f->absent = false;
+    f->refusals = 0;
     end_waiting(f);
 }
 
@@ -109,11 +113,41 @@ static bool pause_absent(struct feed *f)
     return cond_wait(f->op->o.tasks, &f->changed, ABSENT_PAUSE_MS) != -ECANCELED;
 }
 
+static int ask_for_right(struct feed *f, const char *verb, bool *ret_allowed)
+{
+    const struct access access = {
+        verb, f->resource->group, f->resource->plural, "", or_default(f->op->o.ns, ""), ""};
+
+    return kube_may(f->client, &access, ret_allowed);
+}
+
+static bool is_denied(struct feed *f, const char *verb)
+{
+    bool allowed = false;
+
+    return ask_for_right(f, verb, &allowed) == 0 && !allowed;
+}
+
+/* Is the kind really forbidden or gone? It may take a pause to find that out. */
+static bool refusal_lasts(struct feed *f, const struct kube_error *error)
+{
+    const struct clock *clock = f->op->o.clock;
+
+    if (f->absent || ++f->refusals > REFUSALS_MAX)
+        return true;
+    if (error->reason == KUBE_NOT_FOUND && (!f->listed || f->refusals > 2))
+        return true;
+    clock->sleep_ms(clock->self, REFUSAL_PAUSE_MS);
+    return !f->cancelled && (is_denied(f, "watch") || is_denied(f, "list"));
+}
+
 static void on_feed_failure(void *ctx, const struct kube_error *error, int64_t pause_ms)
 {
     struct feed *f = ctx;
 
-    if (f->optional && (error->reason == KUBE_NOT_FOUND || error->reason == KUBE_FORBIDDEN)) {
+    if (!f->optional || (error->reason != KUBE_NOT_FOUND && error->reason != KUBE_FORBIDDEN)) {
+        f->refusals = 0;
+    } else if (refusal_lasts(f, error) && f->optional) { /* a Canary may need it by now */
         (void)pause_absent(f);
         return;
     }
@@ -152,18 +186,19 @@ static bool keep_object(void *ctx, cJSON *object)
 /* Ask first, because a refused list would stand in the audit log. False if the operator stops. */
 static bool wait_for_right(struct feed *f)
 {
-    const struct access watch = {
-        "watch", f->resource->group, f->resource->plural, "", or_default(f->op->o.ns, ""), ""};
     bool allowed = false, goes_on = true;
 
     while (f->optional && goes_on) {
-        const int code = kube_may(f->client, &watch, &allowed);
+        const int code = ask_for_right(f, "watch", &allowed);
 
         if (allowed || !f->optional)
             break;
-        goes_on = code == 0 || code == -EACCES
-                      ? pause_absent(f)
-                      : cond_wait(f->op->o.tasks, &f->changed, UNANSWERED_PAUSE_MS) != -ECANCELED;
+        if (code == 0 || (code == -EACCES && ++f->refusals > REFUSALS_MAX))
+            goes_on = pause_absent(f);
+        else
+            goes_on =
+                cond_wait(f->op->o.tasks, &f->changed,
+                          code == -EACCES ? REFUSAL_PAUSE_MS : UNANSWERED_PAUSE_MS) != -ECANCELED;
     }
     return goes_on;
 }
