@@ -1,6 +1,7 @@
 /* The annotations about pods: coalmine.dev/weight-by and coalmine.dev/replicas. */
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/pod_total.h"
 #include "adapters/manifest/spelling.h"
@@ -40,15 +41,36 @@ struct pod_total pod_total_of(const cJSON *deployment)
     return pods;
 }
 
+size_t service_nearby_settings(const struct node *spec, const struct node *annotations,
+                               struct nearby_setting ret_all[NEARBY_SETTINGS_MAX])
+{
+    /* clang-format off */
+    static const struct { bool is_annotation; const char *key, *values; } known[] = {
+        {false, "trafficDistribution", NULL}, /* with any value */
+        {false, "internalTrafficPolicy", "Local"},
+        {true, "service.kubernetes.io/topology-mode", "Auto auto"},
+        {true, "service.kubernetes.io/topology-aware-hints", "Auto auto"},
+        {true, "networking.istio.io/traffic-distribution", "PreferClose PreferSameZone PreferSameNode"}};
+    /* clang-format on */
+    size_t count = 0;
+
+    _Static_assert(sizeof known / sizeof *known == NEARBY_SETTINGS_MAX, "all may be set");
+    for (size_t i = 0; i < NEARBY_SETTINGS_MAX; i++) {
+        const struct member *m =
+            node_member(known[i].is_annotation ? annotations : spec, known[i].key);
+        const char *value = m ? node_text(m->value) : "";
+
+        if (*value && (!known[i].values || part_is_listed(value, strlen(value), known[i].values)))
+            ret_all[count++] = (struct nearby_setting){m, known[i].is_annotation};
+    }
+    return count;
+}
+
 bool service_prefers_nearby(const struct node *spec, const struct node *annotations)
 {
-    const char *distribution = node_str(node_get(spec, "trafficDistribution"));
-    const struct node *mode = node_get(annotations, "service.kubernetes.io/topology-mode");
+    struct nearby_setting unused[NEARBY_SETTINGS_MAX];
 
-    if (mode == NULL)
-        mode = node_get(annotations, "service.kubernetes.io/topology-aware-hints");
-    return (distribution && *distribution) || node_is(mode, "Auto") || node_is(mode, "auto") ||
-           node_is(node_get(spec, "internalTrafficPolicy"), "Local");
+    return service_nearby_settings(spec, annotations, unused) > 0;
 }
 
 static bool can_split_pods(const struct annotation *a, const struct spec *s)

@@ -11,4 +11,14 @@ struct pod_total pod_total_of(const cJSON *deployment);
 /* Does a Service with this spec and these annotations prefer pods near the client? */
 bool service_prefers_nearby(const struct node *spec, const struct node *annotations);
 
+/* A field or an annotation that makes it do so. */
+struct nearby_setting {
+    const struct member *member;
+    bool is_annotation;
+};
+enum { NEARBY_SETTINGS_MAX = 5 };
+/* Returns how many the Service has. */
+size_t service_nearby_settings(const struct node *spec, const struct node *annotations,
+                               struct nearby_setting ret_all[NEARBY_SETTINGS_MAX]);
+
 #endif

@@ -62,9 +62,13 @@ struct reach_bypass {
     const char *hint;   /* what to change */
     bool keeps_route;   /* the hint advises against a merge */
 };
-#define REACH_ONE_SET                                                                              \
+/* Hints offer in-place mode in these words, which are left out where the routing rules it out. */
+#define REACH_OR_IN_PLACE "; or use in-place mode"
+#define REACH_ALL_IN_PLACE "; in-place mode includes the requests of every route"
+#define REACH_OWN_ROUTES                                                                           \
     "a Canary has one set of settings for all its paths, so keep the rules that differ in a "      \
-    "route with another name, and leave their paths out of spec.service.match; or use in-place mode"
+    "route with another name, and leave their paths out of spec.service.match"
+#define REACH_ONE_SET REACH_OWN_ROUTES REACH_OR_IN_PLACE
 #define REACH_LEADS_TO " leads to Service "
 /*
  * Does `other` lead other requests straight to the Canary's Service? Proxies do not chain routes,

@@ -579,8 +579,7 @@ static void find_backend(void *ctx, const char *service)
     "set spec.service.delegation"
 #define MOVE_TO_GATEWAY "move its hosts and paths into spec.service, and remove that rule"
 
-#define KEEP_ROUTE(why)                                                                            \
-    "keep that route, because " why "; in-place mode includes the requests of every route"
+#define KEEP_ROUTE(why) "keep that route, because " why REACH_ALL_IN_PLACE
 
 /* Has the Canary a rewrite or a timeout that a rule of `other` for its Service lacks? */
 static bool adds_setting(const cJSON *own, const cJSON *other)

@@ -169,21 +169,27 @@ static void istio_match(struct reader *r, const struct node *node)
     add_match(r, match);
 }
 
-/* The host of a Service is NAME, NAME.NAMESPACE, or more of its DNS name. */
-static void istio_destination(struct reader *r, const struct node *item)
+struct route_backend route_view_host(struct arena *arena, const char *host)
 {
-    const struct node *to = node_get(item, "destination");
-    const char *host = text_at(to, "host"), *dot = strchr(host, '.');
-    const char *domain = dot ? strchr(dot + 1, '.') : NULL;
-    struct route_backend backend = {BACKEND_SERVICE, host, "",
-                                    text_at(node_get(to, "port"), "number"), .node = to};
+    const char *dot = strchr(host, '.'), *domain = dot ? strchr(dot + 1, '.') : NULL;
+    struct route_backend backend = {BACKEND_SERVICE, host, "", .port = ""};
 
     if (domain && strncmp(domain, ".svc", strlen(".svc")) != 0) {
         backend.kind = BACKEND_OTHER;
     } else if (dot) {
-        backend.name = arena_strndup(r->arena, host, (size_t)(dot - host));
-        backend.ns = arena_strndup(r->arena, dot + 1, strcspn(dot + 1, "."));
+        backend.name = arena_strndup(arena, host, (size_t)(dot - host));
+        backend.ns = arena_strndup(arena, dot + 1, strcspn(dot + 1, "."));
     }
+    return backend;
+}
+
+static void istio_destination(struct reader *r, const struct node *item)
+{
+    const struct node *to = node_get(item, "destination");
+    struct route_backend backend = route_view_host(r->arena, text_at(to, "host"));
+
+    backend.port = text_at(node_get(to, "port"), "number");
+    backend.node = to;
     add_backend(r, backend);
 }
 

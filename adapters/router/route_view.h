@@ -85,6 +85,8 @@ struct route_view route_view_read(struct arena *arena, enum route_kind kind,
                                   const struct node *root);
 /* spec.service.match of a Canary, which has the form of Istio's. `list` may be NULL. */
 struct route_match *route_view_matches(struct arena *arena, const struct node *list);
+/* An Istio host: NAME, NAME.NAMESPACE, or more of a DNS name. Texts are NULL if memory is out. */
+struct route_backend route_view_host(struct arena *arena, const char *host);
 /* "exact", "regex" or "prefix": the key in spec.service.match. */
 const char *path_form_key(enum path_form form);
 

@@ -230,6 +230,10 @@ static void doubt_weight(struct claiming *c, int64_t weight)
         claim_say(c, "; the Service prefers nearby pods, so zones and nodes decide its share");
         claim_doubt(c);
     }
+    if (c->graph->options->uneven_share && weight > 0 && weight < WEIGHT_TOTAL) {
+        claim_say(c, "; %s", c->graph->options->uneven_share);
+        claim_doubt(c);
+    }
 }
 
 /*

@@ -60,9 +60,11 @@ test_init_names_lost_ports_and_fields_and_the_mode_that_keeps_them() {
     says '    trafficDistribution: PreferClose'
     says 'without: port 50051, port 80/UDP, appProtocol=grpc of port 9090, type=LoadBalancer, sessionAffinity=ClientIP, future.field=1 [CM739]'
     says 'web-canary, which lack: sessionAffinity=ClientIP, future.field=1 [CM739]'
-    says 'with --in-place, your Service'
     check --fail-on warning
     says 'port 50051'
+    sed -i 's/trafficDistribution: PreferClose, //' app.yaml
+    init --provider istio
+    says 'with --in-place, your Service'
     init --in-place
     does_not_say CM739
     does_not_say 'copy mode loses'
@@ -93,19 +95,6 @@ test_a_hint_names_only_fields_that_a_canary_has() {
     canary gatewayapi:v1 "$public, timeout: 5s, trafficDistribution: PreferClose, apex: $labels, primary: $labels, canary: $labels"
     check
     does_not_say CM739
-}
-
-test_init_warns_of_subsets_where_it_suggests_in_place_mode() {
-    local name
-    application
-    for name in web web-admin; do
-        object networking.istio.io/v1 DestinationRule $name "host: $name.shop.svc, subsets: [{name: v1, labels: {version: v1}}]"
-    done
-    init --provider istio
-    says 'DestinationRule web has subsets'
-    init --in-place
-    says 'DestinationRule web has subsets'
-    does_not_say web-admin
 }
 
 test_the_host_of_a_root_proxy_is_named() {

@@ -215,6 +215,10 @@ enum finding_group {
     X(CM763, ERROR, POLICY, "generated config that the next deploy deletes")                       \
     X(CM764, INFO, POLICY, "port number that both versions must keep")                             \
     X(CM765, WARNING, POLICY, "replicas beside an autoscaler in place")                            \
+    X(CM766, WARNING, POLICY, "route to a subset that has only one version")                       \
+    X(CM767, WARNING, POLICY, "zone preference that starves or floods the new pods")               \
+    X(CM768, WARNING, POLICY, "hash of the source address")                                        \
+    X(CM769, WARNING, POLICY, "outlier detection with a metric that counts probes")                \
     X(CM801, WARNING, POLICY, "alert without severity")                                            \
     X(CM802, ERROR, POLICY, "alert address is not a URL")                                          \
     X(CM803, WARNING, POLICY, "chat webhook address in plain text")                                \

@@ -8,6 +8,8 @@
 #include "adapters/base/file_write.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/manifest/labels.h"
+#include "adapters/router/balancing.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/manifests.h"
 #include "tools/paths/folders.h"
@@ -197,6 +199,39 @@ static void add_flagger(const struct proving *p, const struct document *doc, str
     diags_release(&diags);
 }
 
+static const struct node *root_of(const struct manifests *m, const char *kind, const char *name)
+{
+    const struct document *doc = manifests_find(m, kind, document_namespace(m->from), name);
+
+    return doc ? doc->root : NULL;
+}
+
+/* For prove_options. The spec already says whether the Service itself prefers nearby pods. */
+static const char *uneven_share(struct manifests m, const struct document *doc,
+                                const struct subject *s)
+{
+    const struct spec *spec = &s->canary.spec;
+    struct balancing b = {
+        .arena = m.arena, .ns = document_namespace(doc), .name = canary_glance(s->object).service};
+    unsigned skews;
+
+    if (!spec->weight_by_pods || spec->is_worker)
+        return NULL;
+    m.from = doc;
+    b.service = root_of(&m, "Service", b.name);
+    b.deployment = root_of(&m, "Deployment", spec->target_name);
+    if (!spec->in_place)
+        b.renamed_label =
+            version_label_of(node_at(b.deployment, "spec", "selector", "matchLabels", NULL));
+    balancing_add_all(&b, &m.objects, &m.objects.items[doc - m.items]);
+    skews = balancing_skew_bits(&b) & ~SKEW_BIT(SKEW_NEARBY);
+    if (skews & SKEW_BIT(SKEW_SUBSET))
+        return "a route uses a subset that has only one version, which then gets all requests";
+    if (skews & SKEW_BIT(SKEW_SOURCE_HASH))
+        return "Istio hashes the source address, so the callers' addresses decide its share";
+    return skews & SKEWS_OF_ZONES ? "Istio routes by zone, so zones decide its share" : NULL;
+}
+
 /* A Canary that has no old one is proved by itself. */
 static void prove_canary(struct proving *p, const struct document *doc)
 {
@@ -209,6 +244,7 @@ static void prove_canary(struct proving *p, const struct document *doc)
         (!old_doc || read_subject(p, &p->old, old_doc, &old))) {
         options.budget_only =
             old_doc && !args_has(p->args, "strict") && !args_has(p->args, "rules");
+        options.uneven_share = uneven_share(p->manifests, doc, &s);
         prove(r.spec, &options, &r.proof);
         if (old_doc)
             add_comparison(p, &s, &old, &r);

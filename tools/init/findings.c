@@ -1,8 +1,8 @@
 /* tools/init/findings.c — run `check` on the new Canary, and keep the findings that it causes. */
 #include "tools/init/command.h"
 
-#include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
+#include "tools/init/skews.h"
 
 /* The name under which `check` sees the result. */
 #define RESULT "(the new Canary)"
@@ -102,23 +102,6 @@ static bool is_loss_of_copy_mode(const struct finding *f)
     return false;
 }
 
-/* A subset may select a label that an in-place deploy changes. */
-static void note_subsets(const struct app *app, struct strbuf *notes)
-{
-    for (const struct object *o = app_next(app, NULL); o && app->service_name;
-         o = app_next(app, o)) {
-        const char *host = node_text(node_get(o->spec, "host"));
-
-        if (strcmp(o->kind, "DestinationRule") == 0 && node_item(node_get(o->spec, "subsets"), 0) &&
-            starts_with(host, app->service_name) && strcspn(host, ".") == strlen(app->service_name))
-            strbuf_addf(notes,
-                        "note: DestinationRule %s has subsets; if they select a label that changes "
-                        "with each release, such as version, use copy mode, because an in-place "
-                        "deploy can cut off the old pods\n",
-                        o->name);
-    }
-}
-
 void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
                        struct strbuf *notes, struct strbuf *warnings)
 {
@@ -144,12 +127,10 @@ void init_add_findings(struct init *in, const struct app *app, const struct strb
         loses |= is_loss_of_copy_mode(&f);
     }
     suggests_in_place =
-        loses && !app->wishes->in_place &&
+        loses && !app->wishes->in_place && app_suits_in_place(app) &&
         !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate");
     if (suggests_in_place)
         strbuf_adds(notes,
                     "note: copy mode loses or changes some of your settings; with --in-place, your "
                     "Service, routes and pod labels stay as they are (docs/start/choose.md)\n");
-    if (suggests_in_place || app->wishes->in_place)
-        note_subsets(app, notes);
 }

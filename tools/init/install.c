@@ -7,6 +7,7 @@
 
 #include "adapters/manifest/deploy_tools.h"
 #include "tools/init/series_words.h"
+#include "tools/init/skews.h"
 
 #define GUIDE "docs/guides/deploy-tools.md"
 #define LAYER "(" GUIDE "#add-a-layer-for-the-canary)"
@@ -197,9 +198,11 @@ static void add_new_name(const struct app *app, struct strbuf *out)
     strbuf_addf(out,
                 "Production will run as Deployment %s-primary, and %s will have no pods between "
                 "releases.\n"
-                "Alerts and dashboards that watch %s must then watch %s-primary. To keep the name, "
-                "use in-place mode (--in-place, Kubernetes 1.36).\n\n",
-                name, name, name, name);
+                "Alerts and dashboards that watch %s must then watch %s-primary.%s\n\n",
+                name, name, name, name,
+                app_suits_in_place(app)
+                    ? " To keep the name, use in-place mode (--in-place, Kubernetes 1.36)."
+                    : "");
 }
 
 static bool changes_to_in_place(const struct app *app)

@@ -13,7 +13,6 @@
 #include "tools/check/cross/cross.h"
 
 #define RULE_KIND "DestinationRule"
-#define USE_IN_PLACE "use in-place mode"
 
 static const char *kind_of(const struct node *root)
 {
@@ -159,7 +158,7 @@ static void report(const struct comparison *c, enum rule_id rule, const struct c
 
     if (*list != '\0' && !check_has_variable(list))
         check_find_at(c->p->c, check_rules[rule].severity, rule, o->seat.file, name->line,
-                      name->col, ".metadata.name", hint,
+                      name->col, ".metadata.name", cross_suitable_hint(c->p, c->cd, hint),
                       check_text(c->p->c, "Canary %s %s: %s", c->canary, verb, list));
 }
 
@@ -208,6 +207,14 @@ static const char *field_for(const struct setting *s)
             return fields[i].field;
     }
     return NULL;
+}
+
+static const char *other_mode(const struct comparison *c)
+{
+    return cross_suits_in_place(c->p, c->cd)
+               ? "use in-place mode"
+               : "change your routing so that another mode fits "
+                 "(docs/start/choose.md#routing-that-starves-or-floods-the-new-pods)";
 }
 
 struct remedies {
@@ -343,13 +350,13 @@ static void compare_service(struct comparison *c, const struct summary *service)
 
     if (made == NULL)
         return;
-    report_lost(
-        c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
-        service_settings(c, o.root, true), apex,
-        (struct remedies){
-            "spec.service.apex",
-            .without_field =
-                "create your Service before the Canary in each new cluster, or " USE_IN_PLACE});
+    report_lost(c, &o, check_text(c->p->c, "creates Service %s in a new cluster without", c->apex),
+                service_settings(c, o.root, true), apex,
+                (struct remedies){
+                    "spec.service.apex",
+                    .without_field = check_text(
+                        c->p->c, "create your Service before the Canary in each new cluster, or %s",
+                        other_mode(c))});
     report(c, CM739, &o,
            check_text(c->p->c, "creates Service %s in a new cluster with more", c->apex),
            lost_text(metadata_of(c, made), metadata_of(c, o.root)),
@@ -361,7 +368,7 @@ static void compare_service(struct comparison *c, const struct summary *service)
             check_text(c->p->c, "routes to %s-primary and %s-canary, which lack", c->apex, c->apex),
             service_settings(c, o.root, false), kept_behind_route(c, o.root, &apex),
             (struct remedies){"spec.service.primary and spec.service.canary",
-                              .without_field = USE_IN_PLACE});
+                              .without_field = other_mode(c)});
 }
 
 /* ---- routes ---- */
@@ -382,7 +389,7 @@ static void compare_route_settings(struct comparison *c, const struct compared *
     report_lost(c, o,
                 check_text(c->p->c, "writes its route without these settings of %s %s",
                            kind_of(made), cross_text(c->p->x, o->name)),
-                had, has, (struct remedies){"spec.service.apex", USE_IN_PLACE, would_spread});
+                had, has, (struct remedies){"spec.service.apex", other_mode(c), would_spread});
 }
 
 static void report_excess(const struct comparison *c, const struct compared *o, const cJSON *reach,

@@ -393,6 +393,7 @@ static void check_around(struct pass *p, const struct canary_record *cd)
     cross_check_fit(p, cd);
     cross_check_room(p, cd);
     cross_check_changes(p, cd);
+    cross_check_balancing(p, cd);
     cross_check_neighbours(p, cd);
     cross_check_monitors(p, cd);
     if (cd->reach && cd->name) {

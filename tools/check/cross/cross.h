@@ -73,9 +73,12 @@ struct canary_record {
     const struct node *service; /* spec.service */
     const struct node *route_annotations; /* all of them if one shapes the route; else NULL */
     cJSON *reach; /* as in struct route_record; NULL = its route is of no kind that is compared */
+    struct own_query *own_queries; /* of balancing.c, with is_balanced */
     uint8_t target_kind; /* enum object_kind */
     uint8_t flags;       /* CANARY_… */
     bool is_worker, moves_users, in_place, serves_grpc;
+    bool is_balanced; /* its steps rely on one Service that spreads requests over all pods */
+    bool skips_analysis;
     bool may_be_blind;      /* unless a MetricTemplate sees wrong answers (CM317) */
     bool needs_requests;    /* its strategy fails if sidecars read none on mesh_port */
     bool names_protocol;    /* of mesh_port, so that what its Service says does not count */
@@ -374,6 +377,19 @@ void cross_check_fit(struct pass *p, const struct canary_record *cd);
 void cross_read_compared(struct cross *x, struct check *c, const struct node *root,
                          struct compared o, uint32_t line_base);
 void cross_check_changes(struct pass *p, const struct canary_record *cd);
+
+/* ---- balancing.c ---- */
+
+/* Keeps a DestinationRule whose host has a wildcard. `o` has the seat and the namespace. */
+void cross_read_wildcard_rule(struct cross *x, const struct node *root, struct compared o,
+                              uint32_t line_base);
+void cross_read_balanced(struct cross *x, struct check *c, const struct canary_view *v,
+                         struct canary_record *cd);
+void cross_check_balancing(struct pass *p, const struct canary_record *cd);
+/* May a hint recommend in-place mode, as far as the routing to the Canary's Service goes? */
+bool cross_suits_in_place(struct pass *p, const struct canary_record *cd);
+/* The hint without REACH_OR_IN_PLACE and REACH_ALL_IN_PLACE, unless it may. */
+const char *cross_suitable_hint(struct pass *p, const struct canary_record *cd, const char *hint);
 
 /* ---- neighbours.c ---- */
 

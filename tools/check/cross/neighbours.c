@@ -141,7 +141,9 @@ void cross_check_neighbours(struct pass *p, const struct canary_record *cd)
         check_find_at(
             p->c, SEVERITY_INFO, CM721, s->seat.file, s->line, s->col,
             ".spec.template.metadata.labels",
-            "keep one workload behind the Service, or use in-place mode",
+            cross_suits_in_place(p, cd)
+                ? "keep one workload behind the Service, or use in-place mode"
+                : "keep one workload behind the Service",
             check_text(
                 p->c,
                 "%s %s also serves Service %s, but Canary %s gives all its requests to %s-primary",

@@ -119,6 +119,7 @@ int cross_add_canary(struct cross *x, struct check *c, const struct canary_view 
     }
     if (cd.in_place)
         cross_read_deciding(x, c, v);
+    cross_read_balanced(x, c, v, &cd);
     cross_read_hosts(x, v, line_base);
     cd.reach = cross_read_reach(x, v, cd.ns);
     cross_read_queries(c, v, &cd);
@@ -174,6 +175,8 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
                          line_base);
         cross_read_compared(x, c, root, (struct compared){.seat = like.seat, .ns = like.ns},
                             line_base);
+        cross_read_wildcard_rule(x, root, (struct compared){.seat = like.seat, .ns = like.ns},
+                                 line_base);
         cross_read_foreign(x, kind, root, like, line_base);
         cross_read_neighbour(x, root, like, line_base);
     }

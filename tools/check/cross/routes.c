@@ -237,7 +237,8 @@ static bool report_opened(struct pass *p, const struct route_record *cd, struct 
 
     if (opens && other->compared != cd->canary)
         check_find_at(p->c, check_rules[CM722].severity, CM722, other->seat.file, other->line,
-                      other->col, ".metadata.name", check_text(p->c, "%s", strbuf_str(&instead)),
+                      other->col, ".metadata.name",
+                      cross_suitable_hint(p, cd->of, check_text(p->c, "%s", strbuf_str(&instead))),
                       check_text(p->c, "%s", strbuf_str(&what)));
     if (opens)
         cross_use(p->x, json_text(other->reach, "kind"), &other->seat, other->ns, other->name);
@@ -259,13 +260,15 @@ static const cJSON *reach_beside(struct pass *p, const struct route_record *rout
                        : route->reach;
 }
 
-static void report_loss(struct pass *p, const struct route_record *found, const cJSON *own)
+static void report_loss(struct pass *p, const struct route_record *cd,
+                        const struct route_record *found, const cJSON *own)
 {
     struct strbuf what = STRBUF_INIT, instead = STRBUF_INIT;
 
     if (reach_is_lost(reach_beside(p, found, own), own, &what, &instead))
         check_find_at(p->c, check_rules[CM722].severity, CM722, found->seat.file, found->line,
-                      found->col, ".metadata.name", check_text(p->c, "%s", strbuf_str(&instead)),
+                      found->col, ".metadata.name",
+                      cross_suitable_hint(p, cd->of, check_text(p->c, "%s", strbuf_str(&instead))),
                       check_text(p->c, "%s", strbuf_str(&what)));
     strbuf_release(&what);
     strbuf_release(&instead);
@@ -304,7 +307,7 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
     if (hides)
         check_find_at(
             p->c, check_rules[CM723].severity, CM723, cd->seat.file, cd->line, cd->col,
-            ".spec.service", hidden_hint(p, cd, other),
+            ".spec.service", cross_suitable_hint(p, cd->of, hidden_hint(p, cd, other)),
             check_text(p->c, "if %s %s is older, it takes %s, whatever the weights of Canary %s",
                        other->canary ? "Canary" : json_text(reach, "kind"),
                        cross_full_name(p, other->ns, other->canary ? other->canary : other->name),
@@ -324,7 +327,8 @@ static void report_bypass(struct pass *p, const struct route_record *cd, struct 
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
     check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
                   ".spec.service",
-                  bypass.keeps_route ? bypass.hint : with_policy(p, cd, other, bypass.hint),
+                  bypass.keeps_route ? cross_suitable_hint(p, cd->of, bypass.hint)
+                                     : with_policy(p, cd, other, bypass.hint),
                   check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
                              cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
                              bypass.effect));
@@ -350,7 +354,7 @@ static void compare(struct pass *p, struct route_record *cd, struct route_record
         if (!other->canary)
             cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
         if (same_name)
-            report_loss(p, other, own);
+            report_loss(p, cd, other, own);
         other->told |= same_name;
         cd->told |= !same_name && !cd->told && report_hidden(p, cd, other, reach, own);
     }

@@ -1,0 +1,61 @@
+/*
+ * adapters/router/balancing.h — settings that starve or flood the new pods behind a shared Service.
+ *
+ * In in-place mode and with replica-based steps, the new version gets its share only if requests
+ * are spread over all pods of the Service. `check`, `init` and `prove` all ask here.
+ */
+#ifndef COALMINE_ROUTER_BALANCING_H
+#define COALMINE_ROUTER_BALANCING_H
+
+#include "adapters/manifest/objects.h"
+
+enum skew_kind {
+    SKEW_SUBSET,      /* a route uses a subset that has only one version */
+    SKEW_NEARBY,      /* the Service prefers the pods of a zone or node */
+    SKEW_FAILOVER,    /* outlier detection turns Istio's zone preference on */
+    SKEW_DISTRIBUTE,  /* Istio gives each zone a fixed share */
+    SKEW_SOURCE_HASH, /* the source address chooses the pod */
+    SKEW_EJECTION     /* Istio may eject a failing pod, which goes on answering probes */
+};
+#define SKEW_BIT(kind) (1U << (kind))
+#define SKEWS_OF_ZONES (SKEW_BIT(SKEW_NEARBY) | SKEW_BIT(SKEW_FAILOVER) | SKEW_BIT(SKEW_DISTRIBUTE))
+/* With these, the number of new pods does not decide their share. */
+#define SKEWS_OF_SHARE (SKEWS_OF_ZONES | SKEW_BIT(SKEW_SUBSET) | SKEW_BIT(SKEW_SOURCE_HASH))
+
+struct skew {
+    enum skew_kind kind;
+    const struct member *setting;
+    const char *path;   /* of the map that has the setting, such as ".spec.trafficPolicy" */
+    const char *subset; /* the name, with SKEW_SUBSET */
+    const void *origin; /* of its DestinationRule; NULL for the Service */
+    struct skew *next;
+};
+
+/* Fill in the public fields, add the objects around the Service, and then ask for the skews. */
+struct balancing {
+    struct arena *arena;
+    const char *ns, *name;                   /* of the Service; an unknown namespace is "" */
+    const struct node *service, *deployment; /* whole objects; NULL = not given */
+    const char *renamed_label;               /* that has another value on the primary; or NULL */
+    /* private */
+    struct balancing_rule *rules;
+    struct balancing_subset *subsets;
+    struct skew *skews;
+};
+
+/*
+ * Reads a DestinationRule or a VirtualService whose namespace is `ns`, or "". Returns false for
+ * any other object, and for a DestinationRule of another host.
+ */
+bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
+                   const void *origin);
+/* Adds those of `all` that are nearest to `from`, which may be NULL. */
+void balancing_add_all(struct balancing *b, const struct objects *all, const struct object *from);
+/* Each setting comes once for each of its kinds. Call only one of these two, and only once. */
+const struct skew *balancing_skews(struct balancing *b);
+unsigned balancing_skew_bits(struct balancing *b);
+
+/* The HTTP and gRPC probes of a Deployment's running pods. `*cursor` begins at 0. */
+const struct node *balancing_next_probe(const struct node *deployment, size_t *cursor);
+
+#endif
