@@ -356,7 +356,9 @@ static void explain_silence(struct op_tick *t)
         strbuf_addf(&t->text,
                     "%sonly the old pods have answered requests: either the new version hangs, or "
                     "callers keep their connections (then limit the age of connections, add a "
-                    "load test, or use a router)",
+                    "load test, or use a router); or a proxy has ejected the new pods, or routes "
+                    "by zone, source address or subset (see coalmine check); or the new version "
+                    "has renamed the series or its labels",
                     t->text.len > 0 ? "; " : "");
 }
 
