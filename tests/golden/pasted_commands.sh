@@ -32,6 +32,20 @@ test_the_folder_of_an_overlay() {
     paste_has 'kustomize build .*' "$evil"
     exits 3 "$coalmine" init "$evil/app.yaml"
     paste_has 'kustomize build .*' "$evil"
+    printf 'patches: [{path: more.yaml}]\nresources: [app.yaml]\n' >"$evil/kustomization.yaml"
+    exits 3 "$coalmine" init "$evil/app.yaml"
+    paste_has 'kustomize build .*' "$evil"
+}
+
+test_the_name_and_the_namespace_of_an_application() {
+    local field
+    for field in name namespace; do
+        jq -n --arg field "$field" --arg word "$evil" '{apiVersion: "apps/v1", kind: "Deployment", metadata: {name: "web", namespace: "shop", ($field): $word},
+            spec: {replicas: 4, selector: {matchLabels: {app: "web"}}, template: {metadata: {labels: {app: "web"}},
+                spec: {containers: [{name: "c", image: "web", ports: [{containerPort: 80}]}]}}}}' >web.json
+        "$coalmine" init web.json >"$out" 2>"$err" || true # it also says that Kubernetes refuses such a name
+        paste_has 'kubectl .* wait .*' "$([ $field = namespace ] || echo -n canary/)$evil"
+    done
 }
 
 test_the_mark_of_a_deployment() {

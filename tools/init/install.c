@@ -3,6 +3,7 @@
  * pod, and a Service that leaves the files is pruned, until the operator has taken both over.
  * Each environment reaches that point at its own time, so no step deletes from shared files.
  */
+#include "adapters/base/shell_word.h"
 #include "tools/init/app.h"
 
 #include "adapters/manifest/deploy_tools.h"
@@ -60,7 +61,8 @@ static void add_wait(const struct app *app, const char *number, struct strbuf *o
     strbuf_addf(out,
                 "%s Wait: kubectl%s%s wait canary/%s --for=jsonpath='{.status.phase}'=Initialized "
                 "--timeout=10m\n",
-                number, app->ns ? " -n " : "", app->ns ? app->ns : "", app->deployment->name);
+                number, app->ns ? " -n " : "", app->ns ? shell_word(app->ns).text : "",
+                shell_word(app->deployment->name).text);
 }
 
 static void add_query_escape(const struct app *app, struct strbuf *out)
