@@ -1,6 +1,7 @@
 /*
- * The requests that one release by pods makes to the API server, from the push to its success: ten
- * pods, and the steps 10, 25 and 50. It runs in the simulated cluster, so the counts never vary.
+ * The requests that one release makes to the API server, from the deploy to its success: ten pods,
+ * and the steps 10, 25 and 50, with replica-based steps and in in-place mode. It runs in the
+ * simulated cluster, so the counts never vary.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -10,13 +11,17 @@
 
 #define POD_LISTS_MAX 6.0 /* the release has six ticks */
 
-#define LIFE(timeline)                                                                             \
+#define BY_PODS "coalmine.dev/weight-by: pods"
+#define IN_PLACE "coalmine.dev/in-place: 'true'"
+#define RELEASE "timeline: [{at: 270s, deploy: v2}]\nexpect: {promoted: v2}\n"
+
+#define LIFE(mode, timeline)                                                                       \
     "life: v1\n"                                                                                   \
     "canary: {provider: kubernetes, analysis: {interval: 1m, stepWeights: [10, 25, 50]}}\n"        \
     "world: {replicas: 10, startup: 5s}\n"                                                         \
     "until: 20m\n" timeline                                                                        \
     "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: "  \
-    "{coalmine.dev/weight-by: pods}}}\n"
+    "{" mode "}}}\n"
 
 static void play(struct swarm *swarm, const char *life, struct story_result *ret_result)
 {
@@ -41,12 +46,16 @@ int main(void)
 
     if (swarm == NULL)
         return 4;
-    play(swarm, LIFE(""), &rest);
-    play(swarm, LIFE("timeline: [{at: 270s, deploy: v2}]\nexpect: {promoted: v2}\n"), &release);
+    play(swarm, LIFE(BY_PODS, ""), &rest);
+    play(swarm, LIFE(BY_PODS, RELEASE), &release);
     figure("release-by-pods-requests", (double)(release.api_requests - rest.api_requests),
            "requests", NO_LIMIT);
     figure_at_most("release-by-pods-pod-lists", (double)(release.pod_lists - rest.pod_lists),
                    "requests", NO_LIMIT, POD_LISTS_MAX);
+    play(swarm, LIFE(IN_PLACE, ""), &rest);
+    play(swarm, LIFE(IN_PLACE, RELEASE), &release);
+    figure("release-in-place-requests", (double)(release.api_requests - rest.api_requests),
+           "requests", NO_LIMIT);
     swarm_free(swarm);
     return 0;
 }

@@ -39,6 +39,8 @@ struct in_place_job {
 struct in_place_tick {
     struct replica_sets sets;
     int64_t read_ms;
+    bool is_confirmed; /* the API server has given the Deployment after the list of `sets` */
+    bool trusts_cache; /* nothing was to be written so far; see in_place_glance() */
     enum { GUARD_UNTESTED, GUARD_WORKS, GUARD_GONE } guard;
     bool lacks_stable; /* the stable ReplicaSet is gone, and could not be recreated */
     bool knows_scalers, scales_by_memory;
@@ -53,6 +55,15 @@ struct in_place_job *in_place_job(struct op_tick *t);
  * the Deployment is gone.
  */
 const struct replica_sets *in_place_look(struct op_tick *t);
+/*
+ * The first look of a tick that will probably write nothing. This look and the later ones take the
+ * Deployment from the cache, until in_place_can_write() is called.
+ */
+const struct replica_sets *in_place_glance(struct op_tick *t);
+/* Call this before a write that rests on the last look. If it is false, look and decide again. */
+bool in_place_can_write(struct op_tick *t);
+/* A look on which writes may rest. */
+const struct replica_sets *in_place_look_to_write(struct op_tick *t);
 /* Make the next in_place_look() read from the API server. */
 void in_place_forget(struct op_tick *t);
 /* The pod-template-hash of a side, in the tick's arena; NULL = unknown. */
@@ -63,6 +74,9 @@ typedef void in_place_planner(struct op_tick *t, const struct replica_sets *s,
                               struct object_plan *plan);
 /* Read the ReplicaSets, plan and write; retry after a conflict. False with t->text on error. */
 bool in_place_change(struct op_tick *t, in_place_planner *planner);
+
+/* change_write() for a plan from the last look. It may look again, and ask for a new plan. */
+bool in_place_write(struct op_tick *t, struct change *c, struct answer *answer);
 
 /* ---- in_place_guard.c: preconditions of a release ---- */
 

@@ -106,6 +106,10 @@ bool in_place_note_edits(struct op_tick *t)
     do {
         requests_init(t, &r);
         (void)stable_note_edits(&r.workload, s, &m, &c.plan);
+        if (c.plan.count > 0 && !in_place_can_write(t)) {
+            plan_release(&c.plan);
+            return in_place_note_edits(t);
+        }
     } while (change_write(t, &c, &answer));
     *watches = answer.outcome == OUTCOME_OK && !read_has_failed(t);
     strbuf_clear(&t->text);
@@ -213,8 +217,9 @@ static bool note_trial(struct op_tick *t, const struct replica_sets *s, const cJ
 bool in_place_follow_config(struct op_tick *t)
 {
     const cJSON *old = condition_find(json_get(newest(t), "status"), REJECTED_CONFIG_TYPE);
-    const struct replica_sets *s = in_place_look(t);
     const struct status *status = &t->job->rollout->stored;
+    const struct replica_sets *s =
+        old || status->phase == PHASE_FAILED ? in_place_look_to_write(t) : NULL;
     struct strbuf text = STRBUF_INIT;
     struct requests r;
     int64_t edit_ms;

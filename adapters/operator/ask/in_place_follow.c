@@ -47,7 +47,7 @@ static bool write_note(struct op_tick *t, const struct replica_sets *s,
     do {
         requests_init(t, &r);
         (void)plan(&r.workload, s, &c.plan);
-    } while (change_write(t, &c, &answer));
+    } while (in_place_write(t, &c, &answer));
     return answer.outcome == OUTCOME_OK;
 }
 
@@ -95,6 +95,8 @@ static void plan_takeover(struct op_tick *t, const struct replica_sets *s, struc
         return;
     if (s->stable_hash && (!sets_hold_a_push(s) || s->pods.total.replicas == 0))
         return;
+    if (!in_place_can_write(t))
+        return;
     /* The one pod of a trial may be all that is left of a Deployment with one replica. */
     if (!guard_is_gone(t, s) && s->stable_hash && set_is_on_trial(s->newest))
         return;
@@ -128,7 +130,7 @@ static void plan_sizes(struct op_tick *t, const struct replica_sets *s, struct o
         return;
     }
     sets_plan_sizes(s, plan);
-    if (plan->count > 0 && sets_hold_a_push(s) && guard_is_gone(t, s)) {
+    if (plan->count > 0 && sets_hold_a_push(s) && in_place_can_write(t) && guard_is_gone(t, s)) {
         plan_release(plan);
         *plan = (struct object_plan){0};
         set_alarm(t, &in_place_job(t)->alarms.mend_ms, GUARD_AGAIN_MS);
@@ -158,6 +160,8 @@ static bool correct_installed(struct op_tick *t)
     if (revision == NULL || *revision == '\0' || status.phase != PHASE_INITIALIZED ||
         !sets_hold_restored(s) || status.promoted == text_revision(revision))
         return true;
+    if (!in_place_can_write(t))
+        return correct_installed(t);
     return status_set_installed(t, revision) == 0;
 }
 
@@ -293,7 +297,7 @@ void in_place_follow(struct op_tick *t)
         tick_is_orphan(t))
         return;
     strbuf_clear(&t->reads.failed);
-    s = in_place_look(t);
+    s = in_place_glance(t);
     is_done = !read_has_failed(t);
     if (s && !canary_is_installed(newest(t))) {
         hurry_takeover(t, s);

@@ -88,6 +88,8 @@ bool in_place_follow_service(struct op_tick *t)
         return false;
     if (strcmp(old, message) == 0)
         return true;
+    if (!in_place_can_write(t))
+        return in_place_follow_service(t);
     if (problem_store(t, &(struct problem){REJECTED_SERVICE_TYPE, "True", "NoEndpoints", message, 0,
                                            0}) != 0)
         return false;

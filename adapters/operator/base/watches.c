@@ -115,8 +115,8 @@ static bool pause_absent(struct feed *f)
 
 static int ask_for_right(struct feed *f, const char *verb, bool *ret_allowed)
 {
-    const struct access access = {
-        verb, f->resource->group, f->resource->plural, "", or_default(f->op->o.ns, ""), ""};
+    const struct access access = {verb, f->resource->group,          f->resource->plural,
+                                  "",   or_default(f->op->o.ns, ""), ""};
 
     return kube_may(f->client, &access, ret_allowed);
 }
