@@ -46,7 +46,8 @@ static void add_reference(struct strbuf *out, const char *key, const struct obje
 static bool is_same_everywhere(const struct member *m)
 {
     return text_is(m->key, "portName") || text_is(m->key, "appProtocol") ||
-           text_is(m->key, "portDiscovery") || (text_is(m->key, "targetPort") && node_str(m->value));
+           text_is(m->key, "portDiscovery") ||
+           (text_is(m->key, "targetPort") && node_str(m->value));
 }
 
 static void add_spec(const struct app *app, const struct node *spec, struct strbuf *out)

@@ -239,8 +239,8 @@ void app_install_steps(const struct app *app, struct strbuf *out)
     else
         add_steps_for_files(app, out);
     if (is_applied_by_flux(app))
-        strbuf_adds(out,
-                    "Flux deploys it, so the Service and the route stay in Git (" GUIDE "#flux).\n");
+        strbuf_adds(out, "Flux deploys it, so the Service and the route stay in Git (" GUIDE
+                         "#flux).\n");
     else
         strbuf_adds(out, "With Argo CD or Flux the steps differ, so read " GUIDE
                          "#the-hand-over first.\n");

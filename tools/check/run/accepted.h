@@ -1,4 +1,4 @@
-/* tools/check/run/accepted.h — for a rule whose finding users may have accepted in another place. */
+/* tools/check/run/accepted.h — for a finding that users may have accepted in another place. */
 #ifndef COALMINE_CHECK_ACCEPTED_H
 #define COALMINE_CHECK_ACCEPTED_H
 
