@@ -275,9 +275,7 @@ static int run(const struct args *args)
         rc = j.flight.choice.ns ? print_one(&j) : print_all(&j);
         flight_args_close(&j.flight);
     } else if (rc == EXIT_INPUT && args->value_count == 0 && access(j.flight.file, F_OK) != 0) {
-        offered_printf(stderr, args,
-                       "hint: name a flight record, or a Canary in the cluster: coalmine why "
-                       "NAMESPACE/NAME\n");
+        offered_printf(stderr, args, WHY_HINT);
     }
     strbuf_release(&j.out);
     arena_free(j.arena);

@@ -210,11 +210,13 @@ static int print_failed(const struct args *args, struct arena *arena, struct kub
         rc = kube_list(kube, &RESOURCE_CANARY, ns, &pages, keep_failed, failed, NULL, &error);
     }
     if (rc != 0)
-        fprintf(stderr, "coalmine why: there is no flight record here, and %s\n", error.message);
+        offered_printf(stderr, args,
+                       "coalmine why: there is no flight record here, and %s\n" WHY_HINT,
+                       error.message);
     else if (!failed->child)
         fprintf(stderr, "no Canary in %s%s is Failed\n", ns ? "namespace " : "this cluster",
                 ns ? ns : "");
-    rc = rc == 0 ? EXIT_YES : EXIT_WORLD;
+    rc = rc == 0 ? EXIT_YES : EXIT_INPUT;
     for (const cJSON *c = rc == EXIT_YES ? failed->child : NULL; c; c = c->next) {
         if (c != failed->child && !wants_json(args))
             putchar('\n');
