@@ -27,21 +27,25 @@ static const struct print_case {
     const char *want;
 } print_cases[] = {
     {"all there is",
-     {"CM102", SEVERITY_ERROR, "c.yaml", 1, 4, 5, ".spec.a", "1 is too small", "use 2"},
+     {"CM102", SEVERITY_ERROR, "c.yaml", 1, 4, 5, ".spec.a", "1 is too small", "use 2", HINT_OTHER},
      "c.yaml:1:4: error: .spec.a: 1 is too small [CM102]\n    1 | a: 1\n      |    ^\nhint: use "
      "2\n"},
     {"tabs are kept and characters counted",
-     {NULL, SEVERITY_WARNING, "-", 2, 11, 12, NULL, "odd", NULL},
+     {NULL, SEVERITY_WARNING, "-", 2, 11, 12, NULL, "odd", NULL, HINT_OTHER},
      "-:2:11: warning: odd\n    2 | \tb: gr\xc3\xbc\xc3\x9f x\n      | \t         ^\n"},
     {"the whole culprit is underlined",
-     {NULL, SEVERITY_INFO, "-", 3, 1, 5, NULL, "w", NULL},
+     {NULL, SEVERITY_INFO, "-", 3, 1, 5, NULL, "w", NULL, HINT_OTHER},
      "-:3:1: info: w\n    3 | last\n      | ^~~~\n"},
     {"no column",
-     {NULL, SEVERITY_ERROR, "f", 1, 0, 0, NULL, "w", NULL},
+     {NULL, SEVERITY_ERROR, "f", 1, 0, 0, NULL, "w", NULL, HINT_OTHER},
      "f:1: error: w\n    1 | a: 1\n"},
-    {"no line", {NULL, SEVERITY_ERROR, "f", 0, 0, 0, NULL, "w", NULL}, "f: error: w\n"},
-    {"no file", {NULL, SEVERITY_ERROR, NULL, 0, 0, 0, ".x", "w", NULL}, "error: .x: w\n"},
-    {"past the end", {NULL, SEVERITY_ERROR, "f", 9, 1, 0, NULL, "w", NULL}, "f:9:1: error: w\n"},
+    {"no line", {NULL, SEVERITY_ERROR, "f", 0, 0, 0, NULL, "w", NULL, HINT_OTHER}, "f: error: w\n"},
+    {"no file",
+     {NULL, SEVERITY_ERROR, NULL, 0, 0, 0, ".x", "w", NULL, HINT_OTHER},
+     "error: .x: w\n"},
+    {"past the end",
+     {NULL, SEVERITY_ERROR, "f", 9, 1, 0, NULL, "w", NULL, HINT_OTHER},
+     "f:9:1: error: w\n"},
 };
 
 START_TEST(findings_print_with_their_place)
@@ -55,7 +59,8 @@ END_TEST
 
 START_TEST(a_file_cannot_steer_the_terminal)
 {
-    const struct diag d = {NULL, SEVERITY_ERROR, "f", 1, 1, 0, ".a\033[2J", "w\r\033c", NULL};
+    const struct diag d = {NULL, SEVERITY_ERROR, "f",        1,    1,
+                           0,    ".a\033[2J",    "w\r\033c", NULL, HINT_OTHER};
 
     ck_assert_ptr_null(strchr(print(&d, "a\033[31mb\x07", false), '\033'));
     ck_assert_ptr_null(strchr(printed, '\r'));

@@ -35,6 +35,13 @@ struct check_options {
     struct check *schemas;     /* use the schemas of this check, which must outlive ours; or NULL */
 };
 
+/* What a finding is about, for code that must not search its text. Each name may be NULL. */
+struct finding_subject {
+    const char *canary;                  /* causes it, although it stands at another object */
+    const char *route_kind, *route_name; /* the user's route that competes with the Canary's */
+    bool is_port;                        /* CM731: the pods need the same port of their node */
+};
+
 struct finding {
     enum rule_id rule;
     enum severity severity; /* of the rule, unless the configuration changed it */
@@ -46,6 +53,7 @@ struct finding {
     const char *hint;       /* or NULL */
     const char *source;     /* the source line, cut at 300 bytes, or NULL when it is not known */
     const char *origin;     /* the template that Helm made it of, or NULL */
+    const struct finding_subject *subject; /* or NULL */
     uint64_t order;         /* of discovery */
     bool hides_canary;      /* it is about a Canary or Rollout that was left out */
     bool stops_nothing;     /* it says that no metric of a Rollout can fail */

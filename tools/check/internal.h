@@ -59,6 +59,14 @@ void check_find_member(struct check *c, enum rule_id rule, const struct member *
 void check_find_at(struct check *c, enum severity severity, enum rule_id rule, uint32_t file,
                    uint32_t line, uint32_t col, const char *path, const char *hint,
                    const char *what);
+/* The same, for a finding with a subject. */
+void check_find_about(struct check *c, struct finding_subject subject, enum severity severity,
+                      enum rule_id rule, uint32_t file, uint32_t line, uint32_t col,
+                      const char *path, const char *hint, const char *what);
+static inline struct finding_subject caused_by(const char *canary)
+{
+    return (struct finding_subject){.canary = canary};
+}
 /* printf into memory that lives as long as the check. Never NULL. */
 const char *check_text(struct check *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));

@@ -149,8 +149,8 @@ void app_write(const struct app *app, struct strbuf *out);
 void app_summary(const struct app *app, struct strbuf *out);
 /* What must change in the user's objects. The warnings must be dealt with before the Canary. */
 void app_advise(const struct app *app, struct strbuf *notes, struct strbuf *warnings);
-/* Does that advice speak of the route that this finding of CM735 names? */
-bool app_advice_covers_bypass(const struct app *app, const char *finding);
+/* Does that advice speak of this route? */
+bool app_advice_covers_route(const struct app *app, const char *kind, const char *name);
 /* How to add the Canary with the user's tool, in an order that keeps every pod. */
 void app_install_steps(const struct app *app, struct strbuf *out);
 /* In place: the habits that change, as far as the files show them. */

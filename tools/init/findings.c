@@ -14,9 +14,12 @@ static void place_together(struct init *in, const char *ns)
                   &(struct file_home){.place = "", .ns = ns, .applied = true, .open = true});
 }
 
-/* Is the finding about the new Canary, which `named` names, and has no advice covered it? */
-static bool is_ours(const struct finding *f, const struct app *app, const char *named)
+/* Is the finding about the new Canary, and has no advice covered it? */
+static bool is_ours(const struct finding *f, const struct app *app)
 {
+    const struct finding_subject about = f->subject ? *f->subject : (struct finding_subject){0};
+    const bool is_cause =
+        text_is(about.canary, (app->former ? app->former : app->deployment)->name);
     const struct object *route = app->route.object;
 
     if (f->severity == SEVERITY_INFO && f->rule != CM622 && f->rule != CM629 && f->rule != CM726 &&
@@ -26,19 +29,19 @@ static bool is_ours(const struct finding *f, const struct app *app, const char *
         return false;
     if (f->rule == CM751) /* the steps cover `replicas` */
         return false;
-    if (f->rule == CM731 && strstr(f->what, "need port") && /* a note covers a hostPort */
+    if (f->rule == CM731 && about.is_port && /* a note covers a hostPort */
         !node_at(app->deployment->spec, "template", "spec", "hostNetwork", NULL))
         return false;
     if (f->rule == CM765 && app->all->from_cluster) /* there, every Deployment has replicas */
         return false;
-    if (f->rule == CM735 && app_advice_covers_bypass(app, f->what))
+    if (f->rule == CM735 && app_advice_covers_route(app, about.route_kind, about.route_name))
         return false;
     if (f->rule == CM722)
-        return (route && text_is(f->file, route->file)) || strstr(f->what, named);
+        return (route && text_is(f->file, route->file)) || is_cause;
     /* The route that the Canary replaces must stay until the new one serves. */
-    if (f->rule == CM723 && app_replaces_route(app) && strstr(f->what, route->name))
+    if (f->rule == CM723 && app_replaces_route(app) && text_is(about.route_name, route->name))
         return false;
-    return text_is(f->file, RESULT) || strstr(f->what, named);
+    return text_is(f->file, RESULT) || is_cause;
 }
 
 /* Behind `helm template`, the template says more than a line of the pipe. */
@@ -105,8 +108,6 @@ static bool is_loss_of_copy_mode(const struct finding *f)
 void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
                        struct strbuf *notes, struct strbuf *warnings)
 {
-    const char *named = arena_printf(in->all.arena, "Canary %s ",
-                                     (app->former ? app->former : app->deployment)->name);
     const struct findings *found;
     bool loses = false, suggests_in_place;
 
@@ -118,7 +119,7 @@ void init_add_findings(struct init *in, const struct app *app, const struct strb
     for (size_t i = 0; i < found->count; i++) {
         struct finding f = found->items[i];
 
-        if (!is_ours(&f, app, named))
+        if (!is_ours(&f, app))
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;

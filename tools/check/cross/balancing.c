@@ -232,9 +232,9 @@ static void report(const struct shared_service *s, enum rule_id rule, const stru
     const struct seat *seat = o ? &o->seat : s->service ? &s->service->seat : &s->cd->seat;
     struct check *c = s->p->c;
 
-    check_find_at(c, check_rules[rule].severity, rule, seat->file, skew->setting->line,
-                  skew->setting->col, check_text(c, "%s.%s", skew->path, skew->setting->key), hint,
-                  what);
+    check_find_about(c, caused_by(cross_text(s->p->x, s->cd->name)), check_rules[rule].severity,
+                     rule, seat->file, skew->setting->line, skew->setting->col,
+                     check_text(c, "%s.%s", skew->path, skew->setting->key), hint, what);
 }
 
 static void report_zones(const struct shared_service *s, const struct skew *skew, const char *cause,

@@ -157,9 +157,10 @@ static void report(const struct comparison *c, enum rule_id rule, const struct c
     const struct node *name = node_at(o->root, "metadata", "name", NULL);
 
     if (*list != '\0' && !check_has_variable(list))
-        check_find_at(c->p->c, check_rules[rule].severity, rule, o->seat.file, name->line,
-                      name->col, ".metadata.name", cross_suitable_hint(c->p, c->cd, hint),
-                      check_text(c->p->c, "Canary %s %s: %s", c->canary, verb, list));
+        check_find_about(c->p->c, caused_by(c->canary), check_rules[rule].severity, rule,
+                         o->seat.file, name->line, name->col, ".metadata.name",
+                         cross_suitable_hint(c->p, c->cd, hint),
+                         check_text(c->p->c, "Canary %s %s: %s", c->canary, verb, list));
 }
 
 static const char *lost_text(struct settings had, struct settings has)

@@ -59,14 +59,14 @@ void cross_check_hosts(struct pass *p)
             !cross_pair(p, CM719, (struct pair_side){&a->seat, a->flags & CANARY_APPLIED},
                         (struct pair_side){&b->seat, b->flags & CANARY_APPLIED}, &severity))
             continue;
-        check_find_at(p->c, severity, CM719, b->seat.file, all[i].line, all[i].col,
-                      ".spec.service.hosts",
-                      "give one of them another host, or each its own paths under "
-                      "spec.service.match",
-                      check_text(p->c,
-                                 "Canary %s takes the same requests for this host at the same "
-                                 "gateway: one of the two gets none",
-                                 cross_text(p->x, a->name)));
+        check_find_about(p->c, caused_by(cross_text(p->x, a->name)), severity, CM719, b->seat.file,
+                         all[i].line, all[i].col, ".spec.service.hosts",
+                         "give one of them another host, or each its own paths under "
+                         "spec.service.match",
+                         check_text(p->c,
+                                    "Canary %s takes the same requests for this host at the same "
+                                    "gateway: one of the two gets none",
+                                    cross_text(p->x, a->name)));
     }
     free(all); /* the pairs that are looked at next need the room */
     p->x->claims = (struct array){.size = sizeof *all};

@@ -100,13 +100,15 @@ static void check_config(struct pass *p, const struct canary_record *cd, const s
     if (check_options(p->c)->whole_cluster) /* the annotations of configs are not read there */
         return;
     if (g && !g->is_kept)
-        check_find_at(p->c, check_rules[CM763].severity, CM763, g->seat.file, g->line, g->col,
-                      g->by_kustomize ? ".generatorOptions.annotations" : ".metadata.annotations",
-                      KEEP_CONFIG_HINT "; or " IN_PLACE_HINT,
-                      check_text(p->c,
-                                 "%s has a generated name, so the next deploy would delete it "
-                                 "while the old pods of Canary %s need it",
-                                 config, cross_text(p->x, cd->name)));
+        check_find_about(p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM763].severity,
+                         CM763, g->seat.file, g->line, g->col,
+                         g->by_kustomize ? ".generatorOptions.annotations"
+                                         : ".metadata.annotations",
+                         KEEP_CONFIG_HINT "; or " IN_PLACE_HINT,
+                         check_text(p->c,
+                                    "%s has a generated name, so the next deploy would delete it "
+                                    "while the old pods of Canary %s need it",
+                                    config, cross_text(p->x, cd->name)));
     else if (g == NULL && config_name_is_generated(name))
         check_find_at(
             p->c, SEVERITY_WARNING, CM763, cd->seat.file, r->line, r->col, TARGET_PATH,
@@ -173,13 +175,14 @@ static void check_port(struct pass *p, const struct canary_record *cd)
     const char *port = o ? numbered_port(o) : NULL;
 
     if (port)
-        check_find_at(p->c, check_rules[CM764].severity, CM764, o->seat.file, o->line, o->col,
-                      ".spec.ports",
-                      "before you move the port, name it in the pods, and then in targetPort",
-                      check_text(p->c,
-                                 "Service %s calls port %s by number, so Canary %s cannot protect "
-                                 "a deploy that changes the port",
-                                 cross_text(p->x, o->name), port, cross_text(p->x, cd->name)));
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM764].severity, CM764,
+            o->seat.file, o->line, o->col, ".spec.ports",
+            "before you move the port, name it in the pods, and then in targetPort",
+            check_text(p->c,
+                       "Service %s calls port %s by number, so Canary %s cannot protect "
+                       "a deploy that changes the port",
+                       cross_text(p->x, o->name), port, cross_text(p->x, cd->name)));
 }
 
 void cross_check_in_place(struct pass *p, const struct canary_record *cd, const struct ref *r,

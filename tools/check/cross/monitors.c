@@ -240,33 +240,38 @@ static void report_missed(const struct release *r, const struct monitor *m, cons
     const char *lacks =
         selects(m, s) ? check_text(c, "finds no port %s in", port) : "does not select";
 
-    check_find_at(c, r->cd->asks_only_proxies ? SEVERITY_INFO : check_rules[CM727].severity, CM727,
-                  m->seat.file, m->line, m->col, ".spec.selector", way_out(r, m, s),
-                  check_text(c,
-                             "%s %s %s Service %s%s, so nobody scrapes the new pods of Canary %s "
-                             "in a release",
-                             cross_text(x, m->kind), cross_text(x, m->name), lacks, s->name,
-                             s == &r->apex ? " as a fresh install creates it" : "",
-                             cross_text(x, r->cd->name)));
+    check_find_about(
+        c, caused_by(cross_text(x, r->cd->name)),
+        r->cd->asks_only_proxies ? SEVERITY_INFO : check_rules[CM727].severity, CM727, m->seat.file,
+        m->line, m->col, ".spec.selector", way_out(r, m, s),
+        check_text(c,
+                   "%s %s %s Service %s%s, so nobody scrapes the new pods of Canary %s "
+                   "in a release",
+                   cross_text(x, m->kind), cross_text(x, m->name), lacks, s->name,
+                   s == &r->apex ? " as a fresh install creates it" : "",
+                   cross_text(x, r->cd->name)));
 }
 
 static void report_twice(const struct release *r, const struct monitor *m)
 {
     const struct cross *x = r->p->x;
 
-    check_find_at(r->p->c, check_rules[CM728].severity, CM728, m->seat.file, m->line, m->col,
-                  ".spec.selector", "do not select the Service that ends in -canary",
-                  check_text(r->p->c,
-                             "%s %s selects the Services %s and %s, and both lead to the new pods "
-                             "of Canary %s in a release: each request counts twice",
-                             cross_text(x, m->kind), cross_text(x, m->name), r->apex.name,
-                             r->canary.name, cross_text(x, r->cd->name)));
+    check_find_about(
+        r->p->c, caused_by(cross_text(x, r->cd->name)), check_rules[CM728].severity, CM728,
+        m->seat.file, m->line, m->col, ".spec.selector",
+        "do not select the Service that ends in -canary",
+        check_text(r->p->c,
+                   "%s %s selects the Services %s and %s, and both lead to the new pods "
+                   "of Canary %s in a release: each request counts twice",
+                   cross_text(x, m->kind), cross_text(x, m->name), r->apex.name, r->canary.name,
+                   cross_text(x, r->cd->name)));
 }
 
 static void report_annotation(const struct release *r)
 {
-    check_find_at(
-        r->p->c, r->cd->asks_only_proxies ? SEVERITY_INFO : check_rules[CM727].severity, CM727,
+    check_find_about(
+        r->p->c, caused_by(cross_text(r->p->x, r->cd->name)),
+        r->cd->asks_only_proxies ? SEVERITY_INFO : check_rules[CM727].severity, CM727,
         r->given->seat.file, r->given->line, r->given->col, ".metadata.annotations",
         "copy its prometheus.io annotations to spec.service.canary.annotations",
         check_text(r->p->c,

@@ -138,9 +138,9 @@ void cross_check_neighbours(struct pass *p, const struct canary_record *cd)
             !cross_belongs(p->x, cd, &s->seat))
             continue;
         cross_use(p->x, cross_text(p->x, s->kind), &s->seat, s->ns, s->name);
-        check_find_at(
-            p->c, SEVERITY_INFO, CM721, s->seat.file, s->line, s->col,
-            ".spec.template.metadata.labels",
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->name)), SEVERITY_INFO, CM721, s->seat.file,
+            s->line, s->col, ".spec.template.metadata.labels",
             cross_suits_in_place(p, cd)
                 ? "keep one workload behind the Service, or use in-place mode"
                 : "keep one workload behind the Service",

@@ -92,10 +92,11 @@ static void check_targets(struct pass *p, const struct canary_record *a,
 
     if (a->ns == b->ns && a->target == b->target && a->target && a->name != b->name &&
         is_pair(p, CM708, a, b, &severity))
-        check_find_at(p->c, severity, CM708, b->seat.file, b->line, b->col, ".spec.targetRef.name",
-                      "one workload needs exactly one Canary",
-                      check_text(p->c, "Canary %s rolls out %s too", cross_text(p->x, a->name),
-                                 cross_text(p->x, b->target)));
+        check_find_about(p->c, caused_by(cross_text(p->x, a->name)), severity, CM708, b->seat.file,
+                         b->line, b->col, ".spec.targetRef.name",
+                         "one workload needs exactly one Canary",
+                         check_text(p->c, "Canary %s rolls out %s too", cross_text(p->x, a->name),
+                                    cross_text(p->x, b->target)));
 }
 
 static void check_services(struct pass *p, const struct canary_record *a,
@@ -106,9 +107,9 @@ static void check_services(struct pass *p, const struct canary_record *a,
 
     if (a->ns == b->ns && a->apex == b->apex && a->apex && a->name != b->name &&
         a->target != b->target && is_pair(p, CM709, a, b, &severity))
-        check_find_at(
-            p->c, severity, CM709, b->seat.file, b->line, b->col, ".spec.service.name",
-            "give each its own spec.service.name",
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, a->name)), severity, CM709, b->seat.file, b->line,
+            b->col, ".spec.service.name", "give each its own spec.service.name",
             check_text(p->c, "Canary %s generates the Services %s, %s-primary and %s-canary too",
                        cross_text(p->x, a->name), apex, apex, apex));
 }
@@ -154,11 +155,12 @@ static void check_scaled(struct pass *p, const struct scaled *a, const struct sc
     if (a->scaler->name == b->scaler->name && a->scaler->index == b->scaler->index &&
         a->canary->ns == b->canary->ns && a->canary->target != b->canary->target &&
         is_pair(p, CM730, a->canary, b->canary, &severity))
-        check_find_at(p->c, severity, CM730, b->canary->seat.file, b->scaler->line, b->scaler->col,
-                      ".spec.autoscalerRef.name", "give each target its own autoscaler",
-                      check_text(p->c, "Canary %s names the autoscaler %s too",
-                                 cross_text(p->x, a->canary->name),
-                                 cross_text(p->x, b->scaler->name)));
+        check_find_about(p->c, caused_by(cross_text(p->x, a->canary->name)), severity, CM730,
+                         b->canary->seat.file, b->scaler->line, b->scaler->col,
+                         ".spec.autoscalerRef.name", "give each target its own autoscaler",
+                         check_text(p->c, "Canary %s names the autoscaler %s too",
+                                    cross_text(p->x, a->canary->name),
+                                    cross_text(p->x, b->scaler->name)));
 }
 
 static void check_autoscalers(struct pass *p)
@@ -275,10 +277,11 @@ static void check_own_service(struct pass *p, const struct canary_record *cd, co
         cross_meant(p->x, cd, KIND_SERVICE, cd->ns, cross_known_name(p->x, name));
 
     if (o && generates(cd, suffix))
-        check_find_at(p->c, cross_pair_severity(p, CM709, cd, o), CM709, o->seat.file, o->line,
-                      o->col, ".metadata.name", "leave it to the rollout, or rename it",
-                      check_text(p->c, "Canary %s generates a Service of this name",
-                                 cross_text(p->x, cd->name)));
+        check_find_about(p->c, caused_by(cross_text(p->x, cd->name)),
+                         cross_pair_severity(p, CM709, cd, o), CM709, o->seat.file, o->line, o->col,
+                         ".metadata.name", "leave it to the rollout, or rename it",
+                         check_text(p->c, "Canary %s generates a Service of this name",
+                                    cross_text(p->x, cd->name)));
 }
 
 static int compare_apexes(const void *a, const void *b)
@@ -345,11 +348,12 @@ static void check_suffixes(struct pass *p)
                 maker = maker_of(p, by_apex, &all[i], suffixes[k]);
             if (maker && generates(maker, suffixes[k]) &&
                 is_pair(p, CM709, maker, &all[i], &severity))
-                check_find_at(p->c, severity, CM709, all[i].seat.file, all[i].line, all[i].col,
-                              ".spec.service.name", "choose a name without -primary and -canary",
-                              check_text(p->c, "Canary %s generates a Service %s too",
-                                         cross_text(p->x, maker->name),
-                                         cross_text(p->x, all[i].apex)));
+                check_find_about(p->c, caused_by(cross_text(p->x, maker->name)), severity, CM709,
+                                 all[i].seat.file, all[i].line, all[i].col, ".spec.service.name",
+                                 "choose a name without -primary and -canary",
+                                 check_text(p->c, "Canary %s generates a Service %s too",
+                                            cross_text(p->x, maker->name),
+                                            cross_text(p->x, all[i].apex)));
         }
     free(by_apex);
 }

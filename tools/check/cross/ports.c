@@ -67,12 +67,14 @@ void cross_check_mesh_port(struct pass *p, const struct canary_record *cd)
     if (port == NULL || cd->names_protocol)
         return;
     if (cd->needs_requests)
-        check_find_at(p->c, cross_pair_severity(p, CM626, cd, o), CM626, o->seat.file, o->line,
-                      o->col, ".spec.ports", "name an HTTP protocol, or release by weights",
-                      check_text(p->c,
-                                 "Istio reads no requests on port %d, so Canary %s cannot match or "
-                                 "mirror them",
-                                 cd->mesh_port, cross_text(p->x, cd->name)));
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->name)), cross_pair_severity(p, CM626, cd, o),
+            CM626, o->seat.file, o->line, o->col, ".spec.ports",
+            "name an HTTP protocol, or release by weights",
+            check_text(p->c,
+                       "Istio reads no requests on port %d, so Canary %s cannot match or "
+                       "mirror them",
+                       cd->mesh_port, cross_text(p->x, cd->name)));
     else if (istio_is_tls(text_at(port, "appProtocol"), text_at(port, "name")))
         warn(p, cd, o, ".spec.ports", LIMIT_TLS_WHAT, LIMIT_TLS_INSTEAD);
 }

@@ -54,20 +54,21 @@ static const char *separating_key(struct pass *p, const struct canary_record *cd
     return key;
 }
 
-static void report(struct pass *p, const struct canary_record *cd, const char *cause,
-                   const char *hint)
+static void report(struct pass *p, const struct canary_record *cd, struct finding_subject about,
+                   const char *cause, const char *hint)
 {
     const bool needs_every_node = cd->target_kind == KIND_DAEMON_SET;
     const char *name = cross_text(p->x, cd->target);
 
-    check_find_at(p->c, check_rules[CM731].severity, CM731, cd->seat.file, cd->line, cd->col,
-                  ".spec.targetRef",
-                  needs_every_node
-                      ? hint
-                      : check_text(p->c, "%s, or keep spare nodes for a second set of pods", hint),
-                  check_text(p->c, "the pods of %s and %s-primary %s, so %s", name, name, cause,
-                             needs_every_node ? "only one of the two DaemonSets can start"
-                                              : "new pods may stay Pending"));
+    check_find_about(
+        p->c, about, check_rules[CM731].severity, CM731, cd->seat.file, cd->line, cd->col,
+        ".spec.targetRef",
+        needs_every_node
+            ? hint
+            : check_text(p->c, "%s, or keep spare nodes for a second set of pods", hint),
+        check_text(p->c, "the pods of %s and %s-primary %s, so %s", name, name, cause,
+                   needs_every_node ? "only one of the two DaemonSets can start"
+                                    : "new pods may stay Pending"));
 }
 
 void cross_check_room(struct pass *p, const struct canary_record *cd)
@@ -78,10 +79,12 @@ void cross_check_room(struct pass *p, const struct canary_record *cd)
     const char *key = target ? separating_key(p, cd, target) : NULL;
 
     if (port != NULL)
-        report(p, cd, check_text(p->c, "both need port %s of their node", port),
+        report(p, cd, (struct finding_subject){.is_port = true},
+               check_text(p->c, "both need port %s of their node", port),
                "reach the pods through a Service instead of a host port");
     if (key != NULL)
-        report(p, cd, check_text(p->c, "have a required anti-affinity to each other by %s", key),
+        report(p, cd, (struct finding_subject){0},
+               check_text(p->c, "have a required anti-affinity to each other by %s", key),
                check_text(p->c, "select only %s=%s in that rule, or make it a preferred one",
                           cross_version_label(target).key, cross_version_label(target).value));
 }

@@ -176,19 +176,20 @@ static void report_policy(struct pass *p, const struct route_record *cd,
     const char *rule =
         s->section ? check_text(p->c, "rule %s of ", cross_text(p->x, s->section)) : "";
 
-    check_find_at(p->c, check_rules[CM737].severity, CM737, s->seat.file, s->line, s->col, ".spec",
-                  label_term_count(s->selector) > 0
-                      ? "write the labels that it selects into spec.service.apex.labels"
-                      : check_text(p->c,
-                                   "it must also name %s %s, without a sectionName, before the "
-                                   "Canary is applied",
-                                   json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
-                  check_text(p->c,
-                             "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
-                             cross_text(p->x, s->kind), cross_text(p->x, s->name), rule,
-                             json_text(route->reach, "kind"), cross_text(p->x, route->name),
-                             cross_text(p->x, cd->canary),
-                             route->name == cd->name ? "a rule without a name" : "its own route"));
+    check_find_about(
+        p->c, caused_by(cross_text(p->x, cd->canary)), check_rules[CM737].severity, CM737,
+        s->seat.file, s->line, s->col, ".spec",
+        label_term_count(s->selector) > 0
+            ? "write the labels that it selects into spec.service.apex.labels"
+            : check_text(p->c,
+                         "it must also name %s %s, without a sectionName, before the "
+                         "Canary is applied",
+                         json_text(cd->reach, "kind"), cross_text(p->x, cd->name)),
+        check_text(p->c, "%s %s is for %s%s %s, but Canary %s takes those requests into %s",
+                   cross_text(p->x, s->kind), cross_text(p->x, s->name), rule,
+                   json_text(route->reach, "kind"), cross_text(p->x, route->name),
+                   cross_text(p->x, cd->canary),
+                   route->name == cd->name ? "a rule without a name" : "its own route"));
 }
 
 /*
@@ -236,10 +237,11 @@ static bool report_opened(struct pass *p, const struct route_record *cd, struct 
         reach_opens(other->reach, cd->reach, cross_text(p->x, cd->canary), &what, &instead);
 
     if (opens && other->compared != cd->canary)
-        check_find_at(p->c, check_rules[CM722].severity, CM722, other->seat.file, other->line,
-                      other->col, ".metadata.name",
-                      cross_suitable_hint(p, cd->of, check_text(p->c, "%s", strbuf_str(&instead))),
-                      check_text(p->c, "%s", strbuf_str(&what)));
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->canary)), check_rules[CM722].severity, CM722,
+            other->seat.file, other->line, other->col, ".metadata.name",
+            cross_suitable_hint(p, cd->of, check_text(p->c, "%s", strbuf_str(&instead))),
+            check_text(p->c, "%s", strbuf_str(&what)));
     if (opens)
         cross_use(p->x, json_text(other->reach, "kind"), &other->seat, other->ns, other->name);
     if (other->compared != cd->canary)
@@ -300,13 +302,17 @@ static const char *hidden_hint(struct pass *p, const struct route_record *cd,
 static bool report_hidden(struct pass *p, const struct route_record *cd,
                           const struct route_record *other, const cJSON *reach, const cJSON *own)
 {
+    const struct finding_subject about = {.canary = other->canary ? cross_text(p->x, other->canary)
+                                                                  : NULL,
+                                          .route_kind = json_text(reach, "kind"),
+                                          .route_name = cross_text(p->x, other->name)};
     struct strbuf what = STRBUF_INIT;
     bool hides =
         !(other->canary && reach_has_same_paths(reach, own)) && reach_hides(reach, own, &what);
 
     if (hides)
-        check_find_at(
-            p->c, check_rules[CM723].severity, CM723, cd->seat.file, cd->line, cd->col,
+        check_find_about(
+            p->c, about, check_rules[CM723].severity, CM723, cd->seat.file, cd->line, cd->col,
             ".spec.service", cross_suitable_hint(p, cd->of, hidden_hint(p, cd, other)),
             check_text(p->c, "if %s %s is older, it takes %s, whatever the weights of Canary %s",
                        other->canary ? "Canary" : json_text(reach, "kind"),
@@ -319,19 +325,21 @@ static bool report_hidden(struct pass *p, const struct route_record *cd,
 static void report_bypass(struct pass *p, const struct route_record *cd, struct route_record *other,
                           const cJSON *reach, const cJSON *own)
 {
+    const struct finding_subject about = {.route_kind = json_text(reach, "kind"),
+                                          .route_name = cross_text(p->x, other->name)};
     struct reach_bypass bypass;
 
     if (other->bypassed == cd->canary || !reach_bypasses(reach, own, &bypass))
         return;
     other->bypassed = cd->canary;
     cross_use(p->x, json_text(reach, "kind"), &other->seat, other->ns, other->name);
-    check_find_at(p->c, check_rules[CM735].severity, CM735, cd->seat.file, cd->line, cd->col,
-                  ".spec.service",
-                  bypass.keeps_route ? cross_suitable_hint(p, cd->of, bypass.hint)
-                                     : with_policy(p, cd, other, bypass.hint),
-                  check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
-                             cross_full_name(p, other->ns, other->name), cross_text(p->x, cd->name),
-                             bypass.effect));
+    check_find_about(p->c, about, check_rules[CM735].severity, CM735, cd->seat.file, cd->line,
+                     cd->col, ".spec.service",
+                     bypass.keeps_route ? cross_suitable_hint(p, cd->of, bypass.hint)
+                                        : with_policy(p, cd, other, bypass.hint),
+                     check_text(p->c, "%s %s" REACH_LEADS_TO "%s, so %s", json_text(reach, "kind"),
+                                cross_full_name(p, other->ns, other->name),
+                                cross_text(p->x, cd->name), bypass.effect));
 }
 
 static void compare(struct pass *p, struct route_record *cd, struct route_record *other)

@@ -22,11 +22,12 @@ static bool is_known(struct pass *p, const struct canary_record *cd, const struc
 static void rivals(struct pass *p, const struct canary_record *cd, const struct summary *o,
                    const struct summary *other)
 {
-    check_find_at(p->c, check_rules[CM711].severity, CM711, other->seat.file, other->line,
-                  other->col, ".spec.scaleTargetRef", "keep one of them",
-                  check_text(p->c, "%s %s scales %s, the target of Canary %s, too: they fight",
-                             cross_kind_word(o->kind), cross_text(p->x, o->name),
-                             cross_text(p->x, cd->target), cross_text(p->x, cd->name)));
+    check_find_about(p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM711].severity,
+                     CM711, other->seat.file, other->line, other->col, ".spec.scaleTargetRef",
+                     "keep one of them",
+                     check_text(p->c, "%s %s scales %s, the target of Canary %s, too: they fight",
+                                cross_kind_word(o->kind), cross_text(p->x, o->name),
+                                cross_text(p->x, cd->target), cross_text(p->x, cd->name)));
 }
 
 /*
@@ -101,9 +102,9 @@ static void check_replicas(struct pass *p, const struct canary_record *cd,
     const struct summary *o = cross_meant(p->x, cd, KIND_DEPLOYMENT, cd->ns, cd->target);
 
     if (o && cross_sets_replicas(o) && !check_options(p->c)->whole_cluster)
-        check_find_at(
-            p->c, check_rules[CM765].severity, CM765, o->seat.file, o->line, o->col,
-            ".spec.replicas",
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM765].severity, CM765,
+            o->seat.file, o->line, o->col, ".spec.replicas",
             "leave the number to the autoscaler; read coalmine check --explain CM765 first",
             check_text(p->c,
                        "Deployment %s sets replicas beside %s %s, so a deploy may reset the number "

@@ -228,8 +228,9 @@ static void report(struct pass *p, const struct moved *m, const struct selection
     const enum rule_id rule = s->role == ROLE_BUDGET ? CM716 : CM717;
     const char *key = m->label.key, *value = m->label.value;
 
-    check_find_at(
-        p->c, check_rules[rule].severity, rule, s->seat.file, s->line, s->col,
+    check_find_about(
+        p->c, caused_by(cross_text(p->x, m->canary->name)), check_rules[rule].severity, rule,
+        s->seat.file, s->line, s->col,
         s->peer                  ? ".spec"
         : s->role == ROLE_BUDGET ? ".spec.selector"
                                  : ".spec.podSelector",
@@ -257,9 +258,10 @@ static void report_foreign(struct pass *p, const struct moved *m, const struct s
         harm = "its placement rule misses those pods, so its own may be misplaced or stay Pending";
     else if (s->peer)
         harm = "the rule no longer covers it";
-    check_find_at(
-        p->c, s->scrapes ? SEVERITY_WARNING : check_rules[rule].severity, rule, s->seat.file,
-        s->line, s->col, ".spec",
+    check_find_about(
+        p->c, caused_by(cross_text(p->x, m->canary->name)),
+        s->scrapes ? SEVERITY_WARNING : check_rules[rule].severity, rule, s->seat.file, s->line,
+        s->col, ".spec",
         s->plain
             ? check_text(p->c,
                          "select a label that both versions have, or add a copy for %s=%s-primary",
@@ -311,12 +313,13 @@ static void check_service(struct pass *p, const struct moved *m, const struct se
                                            strcmp(name + len, "-primary") == 0)) ||
         has_other_pods(p, m, s))
         return;
-    check_find_at(p->c, check_rules[CM721].severity, CM721, s->seat.file, s->line, s->col,
-                  ".spec.selector", way_to_keep_pods(p, m),
-                  check_text(p->c,
-                             "Service %s selects %s, but the primary of Canary %s has %s: between "
-                             "releases it has no pods",
-                             name, m->pair, cross_text(p->x, m->canary->name), m->primary));
+    check_find_about(
+        p->c, caused_by(cross_text(p->x, m->canary->name)), check_rules[CM721].severity, CM721,
+        s->seat.file, s->line, s->col, ".spec.selector", way_to_keep_pods(p, m),
+        check_text(p->c,
+                   "Service %s selects %s, but the primary of Canary %s has %s: between "
+                   "releases it has no pods",
+                   name, m->pair, cross_text(p->x, m->canary->name), m->primary));
 }
 
 static void check_selections(struct pass *p, struct moved *m)
@@ -352,13 +355,14 @@ static void check_sizer(struct pass *p, const struct canary_record *cd)
     const struct selection *s = of_target.count > 0 ? of_target.items[0] : NULL;
 
     if (s && of_primary.count == 0 && !cd->in_place)
-        check_find_at(p->c, check_rules[CM725].severity, CM725, s->seat.file, s->line, s->col,
-                      ".spec.targetRef.name", check_text(p->c, "add a copy for %s-primary", target),
-                      check_text(p->c,
-                                 "VerticalPodAutoscaler %s sizes %s, but Canary %s moves its "
-                                 "traffic to %s-primary",
-                                 cross_text(p->x, s->name), target, cross_text(p->x, cd->name),
-                                 target));
+        check_find_about(p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM725].severity,
+                         CM725, s->seat.file, s->line, s->col, ".spec.targetRef.name",
+                         check_text(p->c, "add a copy for %s-primary", target),
+                         check_text(p->c,
+                                    "VerticalPodAutoscaler %s sizes %s, but Canary %s moves its "
+                                    "traffic to %s-primary",
+                                    cross_text(p->x, s->name), target, cross_text(p->x, cd->name),
+                                    target));
 }
 
 /* ---- policies of a Service ---- */
@@ -377,8 +381,9 @@ static void check_attachments(struct pass *p, const struct canary_record *cd)
         if ((istio && node_get(cd->service, "trafficPolicy")) ||
             (is_covered(of_primary, s) && is_covered(of_canary, s)))
             continue;
-        check_find_at(
-            p->c, check_rules[CM720].severity, CM720, s->seat.file, s->line, s->col, ".spec",
+        check_find_about(
+            p->c, caused_by(cross_text(p->x, cd->name)), check_rules[CM720].severity, CM720,
+            s->seat.file, s->line, s->col, ".spec",
             istio
                 ? check_text(
                       p->c,

@@ -240,6 +240,27 @@ void check_find_at(struct check *c, enum severity severity, enum rule_id rule, u
     add_finding(c, &f, file);
 }
 
+static const char *kept(struct check *c, const char *name)
+{
+    return name ? check_text(c, "%s", name) : NULL;
+}
+
+void check_find_about(struct check *c, struct finding_subject subject, enum severity severity,
+                      enum rule_id rule, uint32_t file, uint32_t line, uint32_t col,
+                      const char *path, const char *hint, const char *what)
+{
+    const size_t index = c->count;
+    struct finding_subject *copy;
+
+    check_find_at(c, severity, rule, file, line, col, path, hint, what);
+    copy = c->count > index ? arena_alloc(c->keep, sizeof *copy) : NULL;
+    if (!copy)
+        return;
+    *copy = (struct finding_subject){kept(c, subject.canary), kept(c, subject.route_kind),
+                                     kept(c, subject.route_name), subject.is_port};
+    c->items[index].subject = copy;
+}
+
 static uint32_t indentation(const struct check *c, size_t at)
 {
     uint32_t col = 0;
