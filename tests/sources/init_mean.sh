@@ -97,7 +97,7 @@ test_the_bound_is_twice_the_mean_and_at_least_10_ms_more() {
     says 'coalmine.dev/warm-up: 1m '
     says 'the mean at most 450 ms'
     exits 0 "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}"
-    says '206'
+    grep -qE '^value +(205\.99|206)' "$out"
     init quick pods
     equals "$(bound_of request-mean-duration)" 15
 }
