@@ -6,7 +6,7 @@
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/model.h"
 #include "adapters/router/route_view.h"
-#include "tools/check/run/accepted.h"
+#include "tools/check/findings/baseline.h"
 
 static void missing(struct pass *p, const struct canary_record *cd, const struct ref *r,
                     enum rule_id rule, enum object_kind kind, const char *path)

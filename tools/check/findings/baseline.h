@@ -1,0 +1,12 @@
+/* tools/check/findings/baseline.h — the findings that a user has accepted before. */
+#ifndef COALMINE_CHECK_FINDINGS_BASELINE_H
+#define COALMINE_CHECK_FINDINGS_BASELINE_H
+
+#include "tools/check/internal.h"
+
+/* Would a comment, the configuration or the baseline cover `f` in the file with this index? */
+bool check_is_accepted(struct check *c, struct finding f, uint32_t file);
+/* Does the baseline have this finding? Each of its entries covers one. */
+bool check_in_baseline(struct check *c, const struct finding *f);
+
+#endif
