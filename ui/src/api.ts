@@ -66,7 +66,7 @@ export interface Check {
   max: number | null;
   verdict: "pass" | "fail" | "none" | "error" | "wait" | null;
   observeOnly?: boolean;
-  unit?: "%"|"ms";
+  unit?: "%" | "ms";
   at: string | null;
   windowMs: number | null;
   query: string | null;
