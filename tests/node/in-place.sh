@@ -76,18 +76,22 @@ tell_pods() { # VERSION PATH
         curl -sfm 10 --noproxy '*' "http://$address:9898/$2" || return
     done
 }
-# A dependency is away for some seconds. The new pod fails its probe last, and recovers first. No pod may stop or start for that.
+# A dependency is away for some seconds. The new pod fails its probe last, and recovers first. It must not grow, or stop the old pods.
+# While it is unready, one old pod starts in its place, as for any new pod that is lost. That pod may replace one that is still down.
 step_shared-outage() {
-    local pods
+    local pods kept
     push blip && until_seen "the first new pod" has_ready_pods 1 blip &&
         until_seen "the first step" has_ready_pods $((REPLICAS - 1)) "$serving" && until_seen "an old pod to stop" only_pods_of "$name" || return
     pods=$(k get pods -l "app=$name" -o name)
-    tell_pods "$serving" fall && until_seen "the old pods to fail" ready_pods_are 1 &&
-        tell_pods blip fall && until_seen "the outage" has_no_ready_pod && sleep 10 &&
-        tell_pods blip rise && until_seen "the new pod to recover" ready_pods_are 1 && sleep 3 &&
-        tell_pods "$serving" rise && until_seen "all pods to recover" ready_pods_are "$REPLICAS" || return
-    [ "$(k get pods -l "app=$name" -o name)" = "$pods" ] || { wrong="the outage has stopped or started pods"; return 1; }
-    ends Succeeded && serving=blip && rests "$name" blip && started_only blip
+    tell_pods "$serving" fall && until_seen "the old pods to fail" ready_pods_are 1 && sleep 5 || return
+    [ "$(k get pods -l "app=$name" -o name)" = "$pods" ] || { wrong="pods were stopped or started while the new one served alone"; return 1; }
+    tell_pods blip fall && until_seen "the outage" has_no_ready_pod && tell_pods blip rise &&
+        until_seen "the new pod to recover" has_ready_pods 1 blip && sleep 3 || return
+    until_seen "the old pods to answer" tell_pods "$serving" rise && until_seen "all pods to recover" ready_pods_are "$REPLICAS" || return
+    kept=$(k get pods -l "app=$name" -o name | grep -cxF "$pods")
+    [ "$kept" -ge $((REPLICAS - 1)) ] || { wrong="only $kept of $REPLICAS pods have survived the outage"; return 1; }
+    [ "$(pods_of blip | wc -l)" = 1 ] || { wrong="the new version has grown in the outage"; return 1; }
+    ends Succeeded && serving=blip && rests "$name" blip
 }
 # No old pod is ready any more. The fix must have all pods before its verdict.
 step_outage() {
