@@ -35,6 +35,7 @@ flux_pass() { # APP WANTED BEFORE
 
 # Argo CD applies as kubectl does. It prunes what has its tracking annotation and no owner. If the file APP.ignores exists, the Application has
 # the settings of deploy-tools.md: three fields and the spec of an HTTPRoute keep their live values, and it prunes in the background.
+# If that file names a kind, the fields of other kinds are not ignored.
 # Between commits it then applies only what differs. Otherwise a live value that was read before a write of the operator would undo that write.
 argo_pass() { # APP WANTED BEFORE
     local kinds=deployments,daemonsets,services,configmaps,hpa,ingresses,canaries live=$2.live cascade=foreground is_new=true
@@ -44,7 +45,7 @@ argo_pass() { # APP WANTED BEFORE
     : >"$live"
     if [ -e "${2%.*}.ignores" ]; then
         cascade=background
-        kn get -f "$2" --ignore-not-found -o json >"$live" || return
+        kn get -f "$2" --ignore-not-found -o json | pick 'objects | select(.kind | test($kind))' --arg kind "$(<"${2%.*}.ignores")" >"$live" || return
     fi
     pick 'objects | id as $id | {Deployment: "replicas", Service: "selector", HorizontalPodAutoscaler: "minReplicas"}[.kind] as $ignored
       | reduce ($live[] | objects | select($ignored and id == $id)) as $found (.; .spec[$ignored] = $found.spec[$ignored])

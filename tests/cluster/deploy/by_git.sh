@@ -34,7 +34,7 @@ shows() { [[ $tool != @(argocd|flux) ]] || await 240 "$tool shows $1" is "$1" "$
 # Prints a file of the manual as JSON.
 json_of() { kubectl patch --local -f - --type merge --patch-file "$1" -o json <<<'{"apiVersion": "v1", "kind": "List_", "metadata": {}}'; }
 
-# ---- Argo CD. The Application has the manual's settings while this file exists.
+# ---- Argo CD. The Application has the manual's settings while this file exists. If it names a kind, only that kind's entry is left.
 ignores=$git/argo/web.ignores
 has unprepared || has inplace || touch "$ignores"
 application() { k -n argocd get application "$ns" -o "jsonpath=$1"; }
@@ -46,7 +46,8 @@ argocd_has_synced() {
 argocd_sync() { argocd_notify && await 240 "Argo CD syncs" argocd_has_synced; }
 argocd_notify() {
     local prepared='{}'
-    [ ! -e "$ignores" ] || prepared=$(json_of "$settings/application.yaml")
+    [ ! -e "$ignores" ] || prepared=$(json_of "$settings/application.yaml" |
+        jq --arg kind "$(<"$ignores")" '.spec.ignoreDifferences |= map(select(.kind | test($kind)))')
     ! has hook || prepared=$(jq '.spec.syncPolicy.retry = {limit: 5, refresh: true}' <<<"$prepared")
     jq --arg ns "$ns" --arg repo "file://$repo" '{spec: (.spec // {})} * {apiVersion: "argoproj.io/v1alpha1", kind: "Application",
         metadata: {name: $ns, annotations: {"argocd.argoproj.io/refresh": "normal"}, finalizers: ["resources-finalizer.argocd.argoproj.io"]},
