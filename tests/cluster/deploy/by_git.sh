@@ -35,7 +35,7 @@ shows() { [[ $tool != @(argocd|flux) ]] || await 240 "$tool shows $1" is "$1" "$
 json_of() { kubectl patch --local -f - --type merge --patch-file "$1" -o json <<<'{"apiVersion": "v1", "kind": "List_", "metadata": {}}'; }
 
 # ---- Argo CD. The Application has the manual's settings while this file exists. If it names a kind, only that kind's entry is left.
-ignores=$git/argo/web.ignores
+ignores=$git/argo/web.ignores prunes_last=
 has unprepared || has inplace || touch "$ignores"
 application() { k -n argocd get application "$ns" -o "jsonpath=$1"; }
 argocd_has_synced() {
@@ -48,12 +48,14 @@ argocd_notify() {
     local prepared='{}'
     [ ! -e "$ignores" ] || prepared=$(json_of "$settings/application.yaml" |
         jq --arg kind "$(<"$ignores")" '.spec.ignoreDifferences |= map(select(.kind | test($kind)))')
+    [ -z "$prunes_last" ] || prepared=$(jq '.spec.syncPolicy.syncOptions += ["PruneLast=true"]' <<<"$prepared")
     ! has hook || prepared=$(jq '.spec.syncPolicy.retry = {limit: 5, refresh: true}' <<<"$prepared")
     jq --arg ns "$ns" --arg repo "file://$repo" '{spec: (.spec // {})} * {apiVersion: "argoproj.io/v1alpha1", kind: "Application",
         metadata: {name: $ns, annotations: {"argocd.argoproj.io/refresh": "normal"}, finalizers: ["resources-finalizer.argocd.argoproj.io"]},
         spec: {project: "default", source: {repoURL: $repo, path: ".", targetRevision: "main"}, syncPolicy: {automated: {prune: true, selfHeal: true}},
           destination: {server: "https://kubernetes.default.svc", namespace: $ns}}}' <<<"$prepared" | k -n argocd apply -f -
 }
+argocd_prune_last() { prunes_last=1 && argocd_sync >/dev/null; }
 argocd_colour() {
     case $(application '{.status.sync.status} {.status.health.status}') in
     'Synced Healthy') echo green ;;
