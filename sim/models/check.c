@@ -65,7 +65,7 @@ static bool finds_no_series(const struct run *r, const struct policy_metric *m, 
     const struct whatif_case *c = r->c;
 
     if ((m->quirks & QUIRK_NEEDS_FAILURE) && !m->diluted &&
-        r->sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * c->columns] == 0)
+        r->sums[ring_row(c, (uint64_t)(at_ms / c->unit_ms))] == 0)
         return true;
     return (m->quirks & QUIRK_FINDS_NOTHING) != 0;
 }

@@ -58,6 +58,12 @@ struct whatif_case {
     struct whatif_case *next;      /* the next member of its group, or NULL */
 };
 
+/* Where the columns of this cell begin in a ring of sums. */
+static inline size_t ring_row(const struct whatif_case *c, uint64_t cell)
+{
+    return (size_t)(cell & (c->ring - 1)) * c->columns;
+}
+
 /* A metric of both sides, window by window, for judges that compare: the newest of them. */
 #define SAMPLES_MAX 64
 struct samples {

@@ -274,16 +274,15 @@ static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, stru
 static inline uint64_t add_cell(const struct run *r, uint64_t *ring, const struct cell *cell)
 {
     const struct whatif_case *c = r->c;
-    uint32_t columns = c->columns;
-    const uint64_t *before = &ring[(size_t)((r->cell - 1) % c->ring) * columns];
-    uint64_t *sums = &ring[(size_t)(r->cell % c->ring) * columns], n = 0;
+    const uint64_t *before = &ring[ring_row(c, r->cell - 1)];
+    uint64_t *sums = &ring[ring_row(c, r->cell)], n = 0;
 
     for (uint32_t b = 0; b < c->bucket_count; b++) {
         n += cell->bucket[b];
         sums[b + 1] = before[b + 1] + cell->bucket[b];
     }
     if (c->has_times)
-        sums[columns - 1] = before[columns - 1] + cell->bucket[c->bucket_count];
+        sums[c->columns - 1] = before[c->columns - 1] + cell->bucket[c->bucket_count];
     sums[0] = before[0] + cell->failed;
     return n;
 }
@@ -375,11 +374,13 @@ static void serve(struct run *r, uint32_t state, ms_t at_ms)
         }
     }
     if (c->model.user_rps > 0 && s->weight > 0) {
-        double share = run_share(c, s->weight);
-        if (c->model.sticky == STICKY_BOTH)
-            r->spared = r->spared < 1 - share ? r->spared : 1 - share;
-        else
+        if (c->model.sticky == STICKY_BOTH) {
+            const double spared = 1 - run_share(c, s->weight);
+
+            r->spared = r->spared < spared ? r->spared : spared;
+        } else {
             r->spared *= s->spared;
+        }
     }
 }
 
@@ -388,7 +389,6 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
                        uint64_t *ret_failed, uint64_t *ret_buckets)
 {
     const struct whatif_case *c = r->c;
-    uint32_t columns = c->columns;
     ms_t to = at_ms, from = at_ms - window_ms;
     uint64_t n = 0;
 
@@ -401,15 +401,15 @@ uint64_t run_look_back(const struct run *r, const uint64_t *sums, ms_t at_ms, ms
         from = from < to ? from : to;
     }
     from = from > 0 ? from : 0;
-    const uint64_t *end = &sums[(uint64_t)(to / c->unit_ms) % c->ring * columns];
-    const uint64_t *begin = &sums[(uint64_t)(from / c->unit_ms) % c->ring * columns];
+    const uint64_t *end = &sums[ring_row(c, (uint64_t)(to / c->unit_ms))];
+    const uint64_t *begin = &sums[ring_row(c, (uint64_t)(from / c->unit_ms))];
     *ret_failed = end[0] - begin[0];
     for (uint32_t b = 0; b < c->bucket_count; b++) {
         ret_buckets[b] = end[b + 1] - begin[b + 1];
         n += ret_buckets[b];
     }
     if (c->has_times)
-        ret_buckets[c->bucket_count] = end[columns - 1] - begin[columns - 1];
+        ret_buckets[c->bucket_count] = end[c->columns - 1] - begin[c->columns - 1];
     return n;
 }
 

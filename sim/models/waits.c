@@ -10,10 +10,9 @@
 static void total_at(const struct run *r, const uint64_t *sums, ms_t at_ms, uint64_t *ret_columns)
 {
     const struct whatif_case *c = r->c;
-    const uint32_t columns = c->columns;
 
-    memcpy(ret_columns, &sums[(uint64_t)(at_ms / c->unit_ms) % c->ring * columns],
-           columns * sizeof *sums);
+    memcpy(ret_columns, &sums[ring_row(c, (uint64_t)(at_ms / c->unit_ms))],
+           c->columns * sizeof *sums);
 }
 
 static void begin_window(const struct run *r, struct gathered *window, ms_t at_ms)
