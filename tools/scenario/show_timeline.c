@@ -375,16 +375,17 @@ static struct counts *count_checks(const struct canvas *c)
     for (size_t i = 0; counts && i < record->count; i++) {
         const struct row *row = &record->rows[i];
         struct counts *own = &counts[row->canary];
+        const bool is_failure = part_is_failure(row);
 
         if (is_check(row)) {
             own->checks += own->checks == 0 || row->tick != own->checked;
             own->checked = row->tick;
         }
-        if (part_is_failure(row)) {
+        if (is_failure) {
             own->halted += own->halted == 0 || row->tick != own->halted_in;
             own->halted_in = row->tick;
         }
-        if (part_is_failure(row) && !waits_for_traffic(row)) {
+        if (is_failure && !waits_for_traffic(row)) {
             own->failed += own->failed == 0 || row->tick != own->failed_in;
             own->failed_in = row->tick;
         }
