@@ -112,7 +112,10 @@ void annotation_read_in_place(const struct annotation *a, struct spec *s)
 
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what)
 {
+    const size_t first = a->reader->diags->count;
+
     refuse_if(a, s->in_place, what);
+    diags_mark_hints(a->reader->diags, first, HINT_USE_COPY_MODE);
     return s->in_place;
 }
 

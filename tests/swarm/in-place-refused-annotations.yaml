@@ -10,7 +10,7 @@ expect:
   promoted: ''
   rollout: done
   starts: 10
-  event: cannot have a group
+  event: cannot have a group; remove coalmine.dev/in-place
   states:
-    - {at: 19s, event: cannot have a watch}
+    - {at: 19s, event: cannot have a watch; remove coalmine.dev/in-place}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: 'true', coalmine.dev/watch: 1m}}}
