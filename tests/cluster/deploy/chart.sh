@@ -24,8 +24,8 @@ is_at_a_step() {
         [ "$(endpoints | cut -d' ' -f2)" -gt 0 ]
     fi
 }
-# An autoscaler gets no metrics here, and a route no answer from a gateway. Argo CD would call neither Healthy.
-ignore_health() { sed -i '/^metadata:/a\  annotations: {argocd.argoproj.io/ignore-healthcheck: "true"}' "web/templates/$1.yaml"; } # TEMPLATE
+# An autoscaler gets no metrics here, which Argo CD would call Degraded.
+ignore_hpa_health() { sed -i '/^metadata:/a\  annotations: {argocd.argoproj.io/ignore-healthcheck: "true"}' web/templates/hpa.yaml; }
 write_canary() { # HEADING in the guide. In place, init's Canary replaces the chart's own.
     local edit=
     ! has inplace || edit='s/coalmine init/& --in-place/; s|>canary.yaml|& \&\& mv canary.yaml web/templates|'

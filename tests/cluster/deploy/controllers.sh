@@ -20,7 +20,8 @@ start_argocd() {
     k create namespace argocd >/dev/null
     k -n argocd apply -f - >/dev/null <<END || fail "Argo CD's settings were refused"
 {apiVersion: v1, kind: ConfigMap, metadata: {name: argocd-cm, labels: {app.kubernetes.io/part-of: argocd}},
-  data: {resource.exclusions: '[{apiGroups: ["", discovery.k8s.io], kinds: [Endpoints, EndpointSlice]}]'}}
+  data: {resource.exclusions: '[{apiGroups: ["", discovery.k8s.io], kinds: [Endpoints, EndpointSlice]}]',
+    resource.customizations.health.gateway.networking.k8s.io_HTTPRoute: 'return {status = "Healthy", message = "No gateway runs here."}'}}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: argocd-secret, labels: {app.kubernetes.io/part-of: argocd}}, stringData: {server.secretkey: test}}
 ---
