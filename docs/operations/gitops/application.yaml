@@ -1,5 +1,5 @@
 # Merge this into your Argo CD Application, before you add the Canary. Take it out again after you have removed the Canary.
-# If the Deployment has no replicas in Git, keep its entry and the first sync option. Otherwise the next sync leaves one pod.
+# If the Deployment has no replicas in Git, keep its entry and the sync options. Otherwise the next sync leaves one pod.
 spec:
   ignoreDifferences:
     - {group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}
