@@ -94,6 +94,8 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
 } >"$work/history"
 serve_past "$work/history"
 fetch=(--prometheus "http://$address")
+# A period that ends "now" moves while the cases run, and the simulated releases then begin at other moments.
+until=(--until "$(at 298)")
 
 errors='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}'
 latency='{name: request-duration, interval: 1m, thresholdRange: {max: 500}}'
@@ -160,11 +162,11 @@ test_the_required_chance_is_that_of_catch() {
 test_tune_keeps_an_incident_that_is_not_always_stopped() {
     canary uncertain "${errors/1m/2m}" 'stepWeights: [10, 25, 50]'
     sed -i 's/threshold: 3/threshold: 2/' canary.yaml
-    exits 0 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h --runs 400
+    exits 0 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400
     says 'threshold: 2 →'
     replay 1 "${fetch[@]}"
     has '.rollback.p > 0.6 and .rollback.p < 0.9'
-    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h --runs 400
+    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
 }
 
@@ -398,14 +400,14 @@ test_only_the_time_around_the_incident_is_fetched() {
 
 test_the_kept_history_is_a_regression_test() {
     canary broken
-    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 2h --history kept.db -o json
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 2h "${until[@]}" --history kept.db -o json
     cp "$out" recent
     replay 0 "${fetch[@]}" --history kept.db
     cp json fetched
     # Neither another period nor another incident replaces it, and it replaces neither.
     exits 0 "$coalmine" audit canary.yaml --runs 100 --history kept.db -o json
     cmp "$out" recent
-    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 3h --history kept.db
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 3h "${until[@]}" --history kept.db
     replay 1 "${fetch[@]}" --history kept.db --incident "$(at 200)"
     replay 0 --history kept.db
     cmp json fetched
@@ -417,7 +419,7 @@ test_the_kept_history_is_a_regression_test() {
 
 test_the_history_of_an_ordinary_audit_answers_too() {
     canary broken
-    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 8h --db audit.db
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 8h "${until[@]}" --db audit.db
     replay 0 --history audit.db
     has '.rollback.medianSeconds == 240 and (.incident.during.failed - 36000 | fabs) < 200'
 }
