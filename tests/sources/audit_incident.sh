@@ -94,7 +94,6 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
 } >"$work/history"
 serve_past "$work/history"
 fetch=(--prometheus "http://$address")
-# A period that ends "now" moves while the cases run, and the simulated releases then begin at other moments.
 until=(--until "$(at 298)")
 
 errors='{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}'

@@ -6,7 +6,8 @@ if ! command -v promtool >/dev/null || ! command -v prometheus >/dev/null; then
 fi
 # shellcheck source=tests/sources/common.sh
 . "$(dirname "$0")/common.sh"
-now=$(date +%s)
+now=$(($(date +%s) / 60 * 60))
+until=(--until "$(date -u -d "@$now" +%FT%TZ)")
 failed=0
 fail() { echo "FAILED $*"; failed=1; }
 
@@ -55,7 +56,7 @@ for way in '' --in-place; do
         says 'requests a second are usual' && says 'gather=100' && says 'quick-revert: 24h'
         sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
         sweeps "$rps" 0.05 '.stopped >= 0.95'
-        "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d --runs 500 \
+        "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 500 \
             --max-false-rollbacks 2% --catch 5% >"$dir/audited" 2>&1 || fail "audit of $name $way: $(cat "$dir/audited")"
     done
 done

@@ -4,7 +4,8 @@
 . "$(dirname "$0")/../support/cases.sh"
 command -v promtool >/dev/null || skip 'no promtool'
 command -v prometheus >/dev/null || skip 'no prometheus'
-now=$(date +%s)
+now=$(($(date +%s) / 60 * 60))
+until=(--until "$(date -u -d "@$now" +%FT%TZ)")
 
 # service NAME DAYS RPS REFUSED [SLOW]: the last three are expressions of awk, in `ago` (hours), `hour` and `weekend`.
 # With SLOW it has a histogram with a median of 40 ms, and that share of the requests takes 1 to 2.5 seconds.
@@ -56,7 +57,7 @@ sweeps() { # CONDITION OPTION...
     "$coalmine" sweep canary.yaml app.yaml --runs 200 -o json "${@:2}" | jq -e ".cells[0] | debug | $1"
 }
 keeps_the_budget() {
-    exits 0 "$coalmine" audit canary.yaml app.yaml --prometheus "http://$address" --since 2d --runs 400 --max-false-rollbacks 2% --catch 5% -o wide
+    exits 0 "$coalmine" audit canary.yaml app.yaml --prometheus "http://$address" --since 2d "${until[@]}" --runs 400 --max-false-rollbacks 2% --catch 5% -o wide
 }
 
 test_a_slow_tail_costs_no_release_and_three_times_the_latency_is_stopped() {

@@ -5,6 +5,7 @@
 # shellcheck source=tests/support/serve_past.sh
 . "$root/tests/support/serve_past.sh"
 now=$(($(date +%s) / 60 * 60))
+until=(--until "$(date -u -d "@$now" +%FT%TZ)")
 
 # service NAME HOURS RPS MEAN BOUND:SHARE...: MEAN is an expression of awk in `ago` (minutes), and all times are in ms.
 # So is $SLOW, the share of the requests beyond the last bound.
@@ -106,7 +107,7 @@ has_the_mean_of_pay() {
     equals "$(bound_of request-mean-duration)" 450
     "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}" -o json | jq -e '.value | round == 206'
     sed -i 's/{max: 450}/{max: 150}/' canary.yaml
-    audits '.falseRollbacks.p > 0.9' "${server_options[@]}" --since 1h --runs 100
+    audits '.falseRollbacks.p > 0.9' "${server_options[@]}" --since 1h "${until[@]}" --runs 100
 }
 
 test_the_sum_of_a_proxy_serves_too() {
@@ -165,7 +166,7 @@ test_written_out_queries_do_the_same() {
         exits 0 "$coalmine" test canary.yaml app.yaml series.yaml
         sweeps '.rollback.p == 1' series.yaml --error-rate 0 --slowdown 7
         sweeps '.rollback.p == 0' series.yaml --error-rate 0 --cold-pods 1m,30
-        audits '.falseRollbacks.p == 0 and (tostring | contains("metric mean-duration\",\"why") | not)' "${server_options[@]}" --since 2h
+        audits '.falseRollbacks.p == 0 and (tostring | contains("metric mean-duration\",\"why") | not)' "${server_options[@]}" --since 2h "${until[@]}"
     done
 }
 
@@ -181,9 +182,10 @@ test_every_command_takes_the_measured_mean() {
 test_rare_slow_requests_raise_the_bound() {
     init exports router
     [ "$(bound_of request-mean-duration)" -ge 370 ] # 29 s in 100 requests
-    audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d --runs 1000
+    audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d "${until[@]}" --runs 1000
     sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/" canary.yaml
-    audits '.falseRollbacks.p > 0.02' --history history.db --runs 1000
+    # Twice the usual mean stops 2% of the good releases, which is twice the objective.
+    audits '.falseRollbacks.p - 0.02 | fabs < 0.005' --history history.db --runs 20000
 }
 
 test_recurring_slow_periods_raise_the_bound_and_an_incident_does_not() {
@@ -203,7 +205,7 @@ test_a_mean_that_is_too_high_right_now_is_a_warning() {
 test_tune_raises_a_mean_that_is_too_low() {
     init batches pods
     sed -i "/name: request-mean-duration/,+1s/{max: [0-9]*}/{max: 60}/" canary.yaml
-    audits '.falseRollbacks | .p > 0.1 and .p < 0.2 and .byCause.chance == 0' "${server_options[@]}" --since 2d
+    audits '.falseRollbacks | .p > 0.1 and .p < 0.2 and .byCause.chance == 0' "${server_options[@]}" --since 2d "${until[@]}"
     exits 0 "$coalmine" tune canary.yaml app.yaml --history history.db --runs 200
     says 'request-mean-duration max: 60 → 120'
 }
@@ -227,9 +229,9 @@ test_a_history_without_the_mean_says_what_refresh_adds() {
     init batches pods
     sed -i "/name: request-mean-duration/,+1s/{max: [0-9]*}/{max: 10}/" canary.yaml
     sed '/judge.request-mean-duration/d; /name: request-mean-duration/,+2d' canary.yaml >older.yaml
-    exits 0 "$coalmine" audit older.yaml app.yaml "${server_options[@]}" --since 2d --runs 100
+    exits 0 "$coalmine" audit older.yaml app.yaml "${server_options[@]}" --since 2d "${until[@]}" --runs 100
     audits '.falseRollbacks.p == 0 and (.notModelled | tostring | contains("--refresh"))' --history history.db
-    audits '.falseRollbacks.p == 1' "${server_options[@]}" --since 2d --refresh
+    audits '.falseRollbacks.p == 1' "${server_options[@]}" --since 2d "${until[@]}" --refresh
     exits 0 "$coalmine" audit older.yaml app.yaml --history history.db --runs 100
 }
 

@@ -8,7 +8,7 @@ now=$(date +%s)
     echo '# TYPE istio_requests_total counter'
     for code in 200 500; do
         n=0
-        for ((at = now - 600; at <= now; at += 10)); do
+        for ((at = now - 600; at <= now + 900; at += 10)); do
             good=$((at > now - 300 ? 970 : 800))
             n=$((n + (code == 200 ? good : 1000 - good)))
             echo "istio_requests_total{reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"shop\",response_code=\"$code\"} $n $at"

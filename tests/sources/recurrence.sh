@@ -5,6 +5,7 @@
 # shellcheck source=tests/support/serve_past.sh
 . "$root/tests/support/serve_past.sh"
 now=$(($(date +%s) / 60 * 60))
+until=(--until "$(date -u -d "@$now" +%FT%TZ)")
 
 # service NAME MEAN-MS ERRORS [REFUSED] [BOUNDS]: $days days (or three) of 30 requests a second, with exponential durations.
 # The three figures are expressions of awk in `ago`, which counts minutes.
@@ -80,7 +81,7 @@ spec:
 END
 }
 ask() { # CODE COMMAND [OPTION]...
-    exits "$1" "$coalmine" "$2" canary.yaml --prometheus "$address" --since 3d --runs 400 "${@:3}"
+    exits "$1" "$coalmine" "$2" canary.yaml --prometheus "$address" --since 3d "${until[@]}" --runs 400 "${@:3}"
 }
 stops() { # MINUTES-AGO [..TO]
     exits 0 "$coalmine" audit canary.yaml --prometheus "$address" --incident "$((now - 60 * $1))${2-}" --runs 400

@@ -8,7 +8,7 @@ server=$!
 until_true curl -fs "$address/health"
 now=$(date +%s)
 for pod in a b; do
-    for ((i = 0; i <= 12; i++)); do # 5 a second each, since two minutes
+    for ((i = 0; i <= 102; i++)); do # 5 a second each, from two minutes ago until the test has surely ended
         echo "errors_total{pod=\"$pod\"} $((i * 50)) $(((now - 120 + i * 10) * 1000))"
     done
 done >"$dir/points"
