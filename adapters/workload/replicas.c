@@ -510,8 +510,12 @@ int workload_grow(const struct workload_request *q, bool canary, int64_t pods,
         plan_fail(p.plan, code, "%s %s.%s get query error: %s", p.traits->noun, name, p.ns,
                   plan_api_error(p.plan));
     } else if (replicas_of(side) < pods) {
-        plan_write(p.plan, WRITE_PATCH, p.traits->resource, name,
-                   patch_of(side, "spec", build_object("replicas", build_int(pods), NULL)),
+        cJSON *patch = patch_of(side, "spec", build_object("replicas", build_int(pods), NULL));
+
+        /* The installation follows the target, so no promotion may take this for manual scaling. */
+        if (!canary && protects_pods(&p) && !canary_is_installed(q->object))
+            note_set_both(patch, PROMOTED_NOTE, (struct numbers){2, {pods, pods}});
+        plan_write(p.plan, WRITE_PATCH, p.traits->resource, name, patch,
                    "scaling up %s.%s to %lld failed: ", name, p.ns, (long long)pods);
     }
     if (code == 0 && (canary || deviates(p.o, ENOUGH_PODS)))
