@@ -84,7 +84,7 @@ struct asked asked_by(const struct stage *s, const struct watched *w)
     if (json_count(steps) > 0)
         a.last_step = cJSON_GetArrayItem(steps, (int)json_count(steps) - 1)->valueint;
     else if (step > 0)
-        a.last_step = step < most ? (most + step - 1) / step * step : most;
+        a.last_step = (most + step - 1) / step * step;
     if (a.last_step > 100)
         a.last_step = 100;
     if (a.checks == 0)
