@@ -52,6 +52,12 @@ static bool protects_pods(const struct workload *p)
     return !p->spec->scaler.given && p->q->served != NULL && deviates(p->o, ENOUGH_PODS);
 }
 
+/* The operator chose this number, so the next promotion must not treat it as manual scaling. */
+static void note_as_promoted(cJSON *primary, int64_t pods)
+{
+    note_set_both(primary, PROMOTED_NOTE, (struct numbers){2, {pods, pods}});
+}
+
 /* ---- the installation ---- */
 
 /* Until the Canary is installed, the target's pods serve, and the primary must replace them all. */
@@ -74,7 +80,7 @@ void replicas_create(const struct workload *p, const cJSON *target, int64_t lost
         pods = lost;
     set_replicas(primary, pods);
     if (protects_pods(p))
-        note_set_both(primary, PROMOTED_NOTE, (struct numbers){2, {pods, pods}});
+        note_as_promoted(primary, pods);
 }
 
 /* ---- the number in the target ---- */
@@ -379,7 +385,7 @@ static void follow_declared(struct workload *p, const cJSON *target, const cJSON
         return;
     patch = empty_patch(primary);
     note_set_label(patch, DECLARED_NOTE, (struct numbers){1, {pods}});
-    note_set_both(patch, PROMOTED_NOTE, (struct numbers){2, {pods, pods}});
+    note_as_promoted(patch, pods);
     split_set_total(p, primary, pods, patch);
     patch_primary(p, patch);
     if (pods != has && pods == p->told->replicas)
@@ -512,9 +518,8 @@ int workload_grow(const struct workload_request *q, bool canary, int64_t pods,
     } else if (replicas_of(side) < pods) {
         cJSON *patch = patch_of(side, "spec", build_object("replicas", build_int(pods), NULL));
 
-        /* The installation follows the target, so no promotion may take this for manual scaling. */
         if (!canary && protects_pods(&p) && !canary_is_installed(q->object))
-            note_set_both(patch, PROMOTED_NOTE, (struct numbers){2, {pods, pods}});
+            note_as_promoted(patch, pods);
         plan_write(p.plan, WRITE_PATCH, p.traits->resource, name, patch,
                    "scaling up %s.%s to %lld failed: ", name, p.ns, (long long)pods);
     }
