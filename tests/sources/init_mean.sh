@@ -184,7 +184,7 @@ test_rare_slow_requests_raise_the_bound() {
     [ "$(bound_of request-mean-duration)" -ge 370 ] # 29 s in 100 requests
     audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d "${until[@]}" --runs 1000
     sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/" canary.yaml
-    # Twice the usual mean stops 2% of the good releases, which is twice the objective.
+    # This bound is twice the usual mean. It stops 2% of the good releases, and the objective is 1%.
     audits '.falseRollbacks.p - 0.02 | fabs < 0.005' --history history.db --runs 20000
 }
 
