@@ -246,7 +246,7 @@ dashboards:
 # A small Prometheus that scrapes all annotated pods, for clusters that have none. metricsServer is not used then.
 prometheus:
   install: false
-  image: docker.io/prom/prometheus:v3.5.0
+  image: docker.io/prom/prometheus:v3.5.3
   pullSecret: ""
   retention: 2h
   # Collect the containers' CPU and memory usage. That needs access to nodes/proxy, which GKE Autopilot and AKS Automatic deny.

@@ -73,7 +73,7 @@ spec:
       serviceAccountName: coalmine-prometheus
       containers:
       - name: prometheus
-        image: docker.io/prom/prometheus:v3.5.0
+        image: docker.io/prom/prometheus:v3.5.3
         args:
         - --config.file=/etc/prometheus/prometheus.yml
         - --storage.tsdb.path=/prometheus

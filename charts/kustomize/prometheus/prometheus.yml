@@ -5,7 +5,6 @@ global:
 scrape_configs:
 - job_name: kubernetes-pods
   fallback_scrape_protocol: PrometheusText0.0.4 # for a wrong or missing Content-Type; Prometheus 2 rejects this line
-  fallback_scrape_protocol: PrometheusText0.0.4 # for a wrong or missing Content-Type; Prometheus 2 rejects this line
   kubernetes_sd_configs: [{role: pod}]
   relabel_configs:
   - {action: keep, source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_scrape], regex: "true"}
