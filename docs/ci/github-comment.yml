@@ -21,7 +21,7 @@ jobs:
       - name: Install coalmine
         env:
           COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY }}
-          VERSION: 0.12.1
+          VERSION: 0.13.0
         run: |
           : "${COALMINE_REPOSITORY:?set this variable of your repository to the address of your copy of Coalmine}"
           cd "$RUNNER_TEMP"
