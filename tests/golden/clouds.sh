@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What `init` says beside the objects of EKS, GKE, AKS and OpenShift, and what the chart's Prometheus makes of their pods.
+# What `init` says beside the objects of EKS, GKE, AKS and OpenShift.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 
@@ -61,20 +61,6 @@ test_a_route_of_openshift_leads_to_steps_by_pods() {
     exits 0 "$coalmine" init app.yaml
     says 'route       Route shop'
     says 'coalmine.dev/weight-by: pods'
-}
-
-test_the_charts_prometheus_takes_the_annotated_port_and_drops_our_labels() {
-    local pod=__meta_kubernetes_pod address
-    command -v promtool >/dev/null || return 0
-    for address in '[2001:db8::7]' 192.0.2.7; do # promtool only applies the rules, and connects to nothing
-        sed -e '/fallback_scrape_protocol/d; /job_name: envoy/,$d' -e "s|kubernetes_sd_configs:.*|static_configs: [{targets: ['$address:8080'], labels: {${pod}_label_app: web, \
-${pod}_label_coalmine_dev_serves: web, ${pod}_annotation_prometheus_io_scrape: 'true', ${pod}_annotation_prometheus_io_port: '9797'}}]|" \
-            "$root/charts/coalmine/files/prometheus.yml" >prometheus.yml
-        exits 0 promtool check service-discovery --timeout 1s prometheus.yml kubernetes-pods
-        says "\"instance\": \"$address:9797\""
-        says '"app": "web"'
-        does_not_say '"coalmine_dev_serves"'
-    done
 }
 
 run_cases

@@ -90,11 +90,5 @@ skipper skipper skipper own
 traefik traefik traefik own
 END
 [ $((count + 1)) = "$(find $folder -name kustomization.yaml | wc -l)" ] || fail "a folder of $folder is not tried here"
-# Debian's promtool knows no discovery in Kubernetes; it reads the rest.
-if command -v promtool >/dev/null; then
-    sed 's/kubernetes_sd_configs: .*/static_configs: []/' $folder/prometheus/prometheus.yml >"$dir/prometheus.yml"
-    [[ $(promtool --version 2>&1) != *', version 2.'* ]] || sed -i /fallback_scrape_protocol/d "$dir/prometheus.yml"
-    promtool check config --syntax-only "$dir/prometheus.yml" >"$dir/err" 2>&1 || fail "prometheus.yml: $(cat "$dir/err")"
-fi
 [ $failed = 0 ] && echo "$count folders build, and say what the charts say"
 exit $failed

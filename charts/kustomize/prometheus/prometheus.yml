@@ -1,4 +1,4 @@
-# Scrapes every pod with the annotation prometheus.io/scrape: "true", the Envoys that App Mesh puts beside pods, and the kubelets' figures
+# Scrapes every pod with the annotation prometheus.io/scrape: "true", the Envoys of App Mesh and Contour, and the kubelets' figures
 # about containers. The checks that Canaries have by default find their series under these labels.
 global:
   scrape_interval: 5s
@@ -28,6 +28,12 @@ scrape_configs:
   relabel_configs:
   - {action: keep, source_labels: [__meta_kubernetes_pod_container_name], regex: envoy}
   - {action: replace, source_labels: [__address__], regex: '(\[.+\]|[^:]+)(?::[0-9]+)?', replacement: "$1:9901", target_label: __address__}
+  # Since 1.30, Contour's Envoy has no annotations. It serves its series on the port `metrics`.
+  - action: replace
+    source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_scrape, __meta_kubernetes_pod_container_port_name, __address__, __meta_kubernetes_pod_container_port_number]
+    regex: ";metrics;(.+):9901;(.+)"
+    replacement: "$1:$2"
+    target_label: __address__
   - {action: labelmap, regex: __meta_kubernetes_pod_label_(.+)}
   - {action: labeldrop, regex: coalmine_dev_.+}
   - {action: replace, source_labels: [__meta_kubernetes_namespace], target_label: kubernetes_namespace}

@@ -1,4 +1,4 @@
-# Coalmine in Flagger's place, installed by Argo CD (../migrate.md).
+# Coalmine in Flagger's place, installed by Argo CD (../../migrate/from-flagger.md).
 # Replace registry.example.com with the registry to which you pushed the chart and the image.
 apiVersion: argoproj.io/v1alpha1
 kind: Application

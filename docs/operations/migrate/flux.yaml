@@ -1,4 +1,4 @@
-# Coalmine in Flagger's place, installed by Flux (../migrate.md).
+# Coalmine in Flagger's place, installed by Flux (../../migrate/from-flagger.md).
 # Replace registry.example.com with the registry to which you pushed the chart and the image.
 apiVersion: source.toolkit.fluxcd.io/v1
 kind: OCIRepository
