@@ -65,6 +65,8 @@ static uint64_t mix_words(uint64_t h, const char *s)
 /* What makes two findings the same one in two runs: everything but the line. */
 static uint64_t fingerprint(const char *file, const char *id, const char *path, const char *what)
 {
+    if (strcmp(id, check_rules[CM214].id) == 0) /* its estimate differs between versions */
+        what = "";
     return mix_words(mix(mix(mix(1469598103934665603u, file), id), path), what);
 }
 
@@ -147,7 +149,6 @@ static const struct {
     {"its traffic has nowhere", "its users have nowhere"},
     {"the other's traffic", "the other's users"},
     {"moves its traffic", "moves its users"},
-    {"check in the bake time", "check of the watch"},
     {"a chat service rejects the webhook's payload", "a chat refuses what a hook sends"},
     {"contains hardly any requests", "holds hardly any request"},
 };

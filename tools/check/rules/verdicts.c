@@ -1,4 +1,5 @@
 /* Bounds and judges that cannot decide what they seem to: CM213, CM214, CM304, CM314, CM315. */
+#include <math.h>
 #include <string.h>
 
 #include "adapters/base/words.h"
@@ -6,6 +7,7 @@
 #include "tools/check/internal.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
+#include "engine/judge.h"
 #include "engine/pace.h"
 #include "engine/real.h"
 #include "sim/models/models.h"
@@ -13,6 +15,7 @@
 
 #define SMALL_SERVICE_RPS 5
 #define WATCH_LOSS_MAX 0.1
+#define USUAL_ERRORS_MAX 0.005
 
 struct annotation_place {
     const struct node *node;
@@ -61,42 +64,89 @@ static void samples(struct check *c, const struct canary_view *v, const struct m
                   stepped ? "service" : "new version");
 }
 
-/* How often one check of so many requests fails, if the service uses half of the errors allowed. */
-static double chance_to_fail(double requests, double allowed)
+/* The requests that a check of the bake time sees on average. */
+static double watch_requests(const struct spec *s, const struct metric_spec *m, double rps)
 {
-    return 1 - stat_binomial_cdf((uint64_t)(requests * allowed + 1e-9), (uint64_t)requests,
-                                 allowed / 2);
+    const double each = rps * (double)s->analysis.interval_ms / 1000;
+
+    if (!judge_gathers(&m->judge))
+        return rps * (double)metric_window_ms(m) / 1000;
+    return each * ceil((double)m->judge.min_samples / each); /* whole intervals */
 }
 
-/* The threshold forgives nothing in the watch, so each of its checks is a chance to lose. */
+/*
+ * The share of errors that the rule assumes: half of what `min` allows. Beside gather, the cure is
+ * a lower min, which must not make the rule assume ever more errors.
+ */
+static double usual_errors(const struct metric_spec *m, double min)
+{
+    const double half = (100 - min) / 200;
+
+    return judge_gathers(&m->judge) && half > USUAL_ERRORS_MAX ? USUAL_ERRORS_MAX : half;
+}
+
+/* The number of requests varies, and that matters: 99% allows three errors in 300, two in 299. */
+static double chance_to_fail(const struct metric_spec *m, double min, double requests)
+{
+    const double least = judge_gathers(&m->judge) ? (double)m->judge.min_samples : 1;
+    double sum = 0, weights = 0;
+
+    for (int i = -12; i < 12; i++) {
+        const double deviations = (i + 0.5) / 4, weight = real_exp(-deviations * deviations / 2);
+        const double n = floor(fmax(least, requests + deviations * sqrt(requests)));
+
+        sum += weight * (1 - stat_binomial_cdf((uint64_t)(n * (100 - min) / 100 + 1e-9),
+                                               (uint64_t)n, usual_errors(m, min)));
+        weights += weight;
+    }
+    return sum / weights;
+}
+
+/* The threshold forgives nothing in the bake time, so each of its checks is a chance to lose. */
+static double watch_loss(const struct spec *s, const struct metric_spec *m, double min, double rps)
+{
+    const double checks = (double)pace_watch_checks(s);
+    const double independent = judge_gathers(&m->judge) ? checks : judge_new_part(s, m, checks);
+
+    return 1 -
+           real_exp(independent * real_log1p(-chance_to_fail(m, min, watch_requests(s, m, rps))));
+}
+
+static const char *watch_cure(struct check *c, const struct spec *s, const struct metric_spec *m,
+                              double min, double rps)
+{
+    int lower = (int)min;
+
+    if (!judge_gathers(&m->judge))
+        return check_text(c, "add " JUDGE_ANNOTATIONS ".%s: consecutive k=2", m->name);
+    while (lower > 1 && watch_loss(s, m, lower, rps) > WATCH_LOSS_MAX)
+        lower--;
+    return check_text(c, "lower the min of %s to %d, and try that with 'coalmine audit'", m->name,
+                      lower);
+}
+
 static bool watch(struct check *c, const struct canary_view *v, const struct metric_spec *m)
 {
     const struct spec *s = &v->said.spec;
     const char *key = ANNOTATION_PREFIX "watch";
-    double rps = check_options(c)->rps > 0 ? check_options(c)->rps : SMALL_SERVICE_RPS;
-    double window_ms = (double)metric_window_ms(m), watched_ms, lost;
+    double rps = check_options(c)->rps > 0 ? check_options(c)->rps : SMALL_SERVICE_RPS, lost;
     struct threshold_range b;
 
     metric_bounds(m, &b);
     if (pace_watch_checks(s) == 0 || !metric_is_success_rate(m) || m->observe_only ||
         m->judge.kind != JUDGE_THRESHOLD || !b.has_min || b.min <= 0 || b.min >= 100 ||
-        rps * window_ms < 1000)
+        !(watch_requests(s, m, rps) >= 1))
         return false;
-    /* Checks whose windows overlap count once. */
-    watched_ms = (double)pace_watch_checks(s) * (double)s->analysis.interval_ms;
-    lost = watched_ms / window_ms < pace_watch_checks(s) ? watched_ms / window_ms
-                                                         : pace_watch_checks(s);
-    lost *= real_log1p(-chance_to_fail(rps * window_ms / 1000, (100 - b.min) / 100));
-    lost = 1 - real_exp(lost);
+    lost = watch_loss(s, m, b.min, rps);
     if (!(lost > WATCH_LOSS_MAX))
         return false;
     check_find(c, CM214, node_at(v->metadata, "annotations", key, NULL),
                check_text(c, ".metadata.annotations.%s", key),
-               check_text(c, "add " JUDGE_ANNOTATIONS ".%s: consecutive k=2%s", m->name,
+               check_text(c, "%s%s", watch_cure(c, s, m, b.min, rps),
                           check_options(c)->rps > 0 ? "" : ", or give the real rate with --rps"),
                "one failed check in the bake time rolls back: at %g requests a second and %.2g%% "
                "of errors, chance does that to about %.0f%% of the good releases",
-               rps, (100 - b.min) / 2, 100 * lost);
+               rps, 100 * usual_errors(m, b.min), 100 * lost);
     return true;
 }
 
