@@ -20,6 +20,23 @@ test_the_last_of_many_paths_leads_to_the_service() {
     done
 }
 
+test_a_render_must_have_the_autoscaler_of_its_canary() {
+    echo '{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: more, namespace: shop}, spec: {service: {port: 80}, analysis: {iterations: 3},
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: more},
+      autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: more}}}' >app.yaml
+    equals "$(count CM702)" 0
+    add apps/v1 Deployment shop 'selector: {matchLabels: {app: more}}, template: {metadata: {labels: {app: more}}, spec: {containers: [{name: app, image: app}]}}'
+    equals "$(count CM702)" 1
+    add autoscaling/v2 HorizontalPodAutoscaler shop 'scaleTargetRef: {kind: Deployment, name: more}, maxReplicas: 2'
+    equals "$(count CM702)" 0
+}
+
+test_a_skipped_analysis_gets_an_info() {
+    sed 's/provider: .*/&\n  skipAnalysis: true/' "$application" >app.yaml
+    exits 0 "$coalmine" check app.yaml
+    says 'info: .spec.analysis: skipAnalysis is set'
+}
+
 test_the_last_of_many_labels_is_selected() {
     sed "s/metadata: {labels: {/&$(printf 'a-long-label-%d: with-a-long-value, ' {1..100})/" "$application" >app.yaml
     equals "$(count CM716)" 1

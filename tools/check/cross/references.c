@@ -261,12 +261,25 @@ static bool tell_left_out(struct pass *p, const struct wanted *w, struct object_
     return far.object != NULL;
 }
 
-static const char *missing_hint(struct pass *p, const char *near, const char *near_ns)
+/* A file with a Canary and its target is a render, so it should have their autoscaler too. */
+static bool is_scaler_of_render(const struct cross *x, const struct wanted *w)
+{
+    const bool is_scaler = w->kind == KIND_HPA || w->kind == KIND_SCALED_OBJECT;
+    const struct summary *target = is_scaler && w->cd ? cross_target(x, w->cd) : NULL;
+
+    return target && target->seat.file == w->seat->file;
+}
+
+static const char *missing_hint(struct pass *p, const struct wanted *w, const char *near,
+                                const char *near_ns)
 {
     if (near_ns)
         return check_text(p->c, "did you mean the namespace '%s'?", near_ns);
     if (near)
         return check_text(p->c, "did you mean '%s'?", near);
+    if (is_scaler_of_render(p->x, w) && !w->cd->in_place)
+        return "give the file that defines it too; in an environment without an autoscaler, "
+               "replace autoscalerRef with the annotation coalmine.dev/replicas";
     return "give the file that defines it too, or correct the name";
 }
 
@@ -281,13 +294,13 @@ void cross_missing(struct pass *p, const struct wanted *w)
         return;
     any = !whole && any_beside(p, w, &near);
     if (!whole && !(w->cd && tell_left_out(p, w, m)))
-        any = any_elsewhere(p, w, &near) || any;
+        any = any_elsewhere(p, w, &near) || any || is_scaler_of_render(p->x, w);
     if (!whole && w->ns)
         near_ns = similar_namespace(p->x, w);
     if (!whole && !near_ns && (!any || (!near && others_bring(p->x, w))))
         return;
     check_find_at(p->c, whole ? SEVERITY_ERROR : SEVERITY_WARNING, w->rule, w->seat->file, w->line,
-                  w->col, w->path, whole ? NULL : missing_hint(p, near, near_ns),
+                  w->col, w->path, whole ? NULL : missing_hint(p, w, near, near_ns),
                   check_text(p->c, "%s %s is not %s", cross_kind_word(w->kind),
                              cross_full_name(p, w->ns, w->name),
                              whole ? "in the cluster" : "among the given files"));
