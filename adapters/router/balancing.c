@@ -6,6 +6,7 @@
 #include "adapters/router/route_view.h"
 
 #define RULE_KIND "DestinationRule"
+#define DISTRIBUTION_KEY "networking.istio.io/traffic-distribution"
 #define LOWER_CASE "abcdefghijklmnopqrstuvwxyz"
 
 struct balancing_rule {
@@ -20,6 +21,18 @@ struct balancing_subset {
     const char *name;
     struct balancing_subset *next;
 };
+
+static void add_skew(struct balancing *b, struct skew skew)
+{
+    struct skew **end = &b->skews;
+
+    for (; *end; end = &(*end)->next)
+        if ((*end)->setting == skew.setting && (*end)->kind == skew.kind)
+            return;
+    *end = skew.path ? arena_alloc(b->arena, sizeof skew) : NULL;
+    if (*end)
+        **end = skew;
+}
 
 /* ---- the objects ---- */
 
@@ -84,6 +97,31 @@ static void add_destination(struct balancing *b, const struct route_backend *to,
     b->subsets = used;
 }
 
+const struct member *balancing_namespace_setting(const struct node *root)
+{
+    struct nearby_setting all[NEARBY_SETTINGS_MAX];
+    size_t count = 0;
+
+    if (node_is(node_get(root, "kind"), "Namespace"))
+        count = service_nearby_settings(NULL, node_at(root, "metadata", "annotations", NULL), all);
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(all[i].member->key, DISTRIBUTION_KEY) == 0)
+            return all[i].member;
+    return NULL;
+}
+
+/* The Service's own annotation wins. */
+static bool add_namespace(struct balancing *b, const struct node *root, const void *origin)
+{
+    const struct member *setting = balancing_namespace_setting(root);
+
+    if (!setting || !is_service(b, b->name, node_text(node_at(root, "metadata", "name", NULL))) ||
+        node_at(b->service, "metadata", "annotations", DISTRIBUTION_KEY, NULL))
+        return false;
+    add_skew(b, (struct skew){SKEW_NAMESPACE, setting, ".metadata.annotations", .origin = origin});
+    return true;
+}
+
 bool balancing_add(struct balancing *b, const struct node *root, const char *ns, const void *origin)
 {
     const char *kind = node_text(node_get(root, "kind"));
@@ -91,7 +129,7 @@ bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
     if (strcmp(kind, RULE_KIND) == 0)
         return add_rule(b, node_get(root, "spec"), ns, origin);
     if (route_kind_of(node_text(node_get(root, "apiVersion")), kind) != ROUTE_ISTIO)
-        return false;
+        return add_namespace(b, root, origin);
     for (const struct route_rule *r = route_view_read(b->arena, ROUTE_ISTIO, root).rules; r;
          r = r->next)
         for (const struct route_backend *to = r->backends; to; to = to->next)
@@ -105,7 +143,7 @@ void balancing_add_all(struct balancing *b, const struct objects *all, const str
         const struct object *o = &all->items[i];
         const struct object_query namesakes = {o->kind, o->name, o->ns, NULL, from};
 
-        if ((is_same_text(o->kind, RULE_KIND) ||
+        if ((is_same_text(o->kind, RULE_KIND) || is_same_text(o->kind, "Namespace") ||
              is_same_text(o->kind, route_kind_name(ROUTE_ISTIO))) &&
             objects_find(all, namesakes).object == o)
             (void)balancing_add(b, o->root, or_default(o->ns, ""), o);
@@ -129,18 +167,6 @@ const struct node *balancing_next_probe(const struct node *deployment, size_t *c
             return probe;
     }
     return NULL;
-}
-
-static void add_skew(struct balancing *b, struct skew skew)
-{
-    struct skew **end = &b->skews;
-
-    for (; *end; end = &(*end)->next)
-        if ((*end)->setting == skew.setting && (*end)->kind == skew.kind)
-            return;
-    *end = skew.path ? arena_alloc(b->arena, sizeof skew) : NULL;
-    if (*end)
-        **end = skew;
 }
 
 /* ---- subsets ---- */
@@ -227,9 +253,15 @@ static void read_settings(struct balancing *b, const void *origin, struct policy
     const struct node *balancer = node_get(balances.node, "loadBalancer");
     const struct node *locality = node_get(balancer, "localityLbSetting");
     const struct member *hash = node_member(node_get(balancer, "consistentHash"), "useSourceIp");
-    const bool knows_zones = !is_boolean(node_get(locality, "enabled"), false);
+    const struct member *aware = map_in((struct policy){balancer, NULL}, "zoneAwareLbSetting");
+    const bool knows_zones =
+        !is_boolean(node_get(aware ? aware->value : locality, "enabled"), false);
 
-    if (knows_zones && node_length(node_get(locality, "distribute")) > 0)
+    if (knows_zones && aware) /* Istio refuses localityLbSetting beside it */
+        add_skew(b, (struct skew){SKEW_ZONE_AWARE, aware,
+                                  arena_printf(b->arena, "%s.loadBalancer", balances.path),
+                                  .origin = origin});
+    else if (knows_zones && node_length(node_get(locality, "distribute")) > 0)
         add_skew(b, (struct skew){
                         SKEW_DISTRIBUTE, node_member(locality, "distribute"),
                         arena_printf(b->arena, "%s.loadBalancer.localityLbSetting", balances.path),
@@ -313,7 +345,10 @@ const struct skew *balancing_skews(struct balancing *b)
     struct nearby_setting nearby[NEARBY_SETTINGS_MAX];
     const size_t count = service_nearby_settings(
         node_get(b->service, "spec"), node_at(b->service, "metadata", "annotations", NULL), nearby);
+    const struct member *affinity = node_member(node_get(b->service, "spec"), "sessionAffinity");
 
+    if (affinity && node_is(affinity->value, "ClientIP"))
+        add_skew(b, (struct skew){SKEW_SOURCE_HASH, affinity, .path = ".spec"});
     for (size_t i = 0; i < count; i++)
         add_skew(
             b, (struct skew){SKEW_NEARBY, nearby[i].member,

@@ -14,11 +14,15 @@ enum skew_kind {
     SKEW_NEARBY,      /* the Service prefers the pods of a zone or node */
     SKEW_FAILOVER,    /* outlier detection turns Istio's zone preference on */
     SKEW_DISTRIBUTE,  /* Istio gives each zone a fixed share */
-    SKEW_SOURCE_HASH, /* the source address chooses the pod */
+    SKEW_ZONE_AWARE,  /* Istio's zoneAwareLbSetting prefers the caller's zone */
+    SKEW_NAMESPACE,   /* the Namespace makes Istio prefer nearby pods */
+    SKEW_SOURCE_HASH, /* the source address chooses the pod, in Istio or in kube-proxy */
     SKEW_EJECTION     /* Istio may eject a failing pod, which goes on answering probes */
 };
 #define SKEW_BIT(kind) (1U << (kind))
-#define SKEWS_OF_ZONES (SKEW_BIT(SKEW_NEARBY) | SKEW_BIT(SKEW_FAILOVER) | SKEW_BIT(SKEW_DISTRIBUTE))
+#define SKEWS_OF_ZONES                                                                             \
+    (SKEW_BIT(SKEW_NEARBY) | SKEW_BIT(SKEW_FAILOVER) | SKEW_BIT(SKEW_DISTRIBUTE) |                 \
+     SKEW_BIT(SKEW_ZONE_AWARE) | SKEW_BIT(SKEW_NAMESPACE))
 /* With these, the number of new pods does not decide their share. */
 #define SKEWS_OF_SHARE (SKEWS_OF_ZONES | SKEW_BIT(SKEW_SUBSET) | SKEW_BIT(SKEW_SOURCE_HASH))
 
@@ -27,7 +31,7 @@ struct skew {
     const struct member *setting;
     const char *path;   /* of the map that has the setting, such as ".spec.trafficPolicy" */
     const char *subset; /* the name, with SKEW_SUBSET */
-    const void *origin; /* of its DestinationRule; NULL for the Service */
+    const void *origin; /* of its DestinationRule or Namespace; NULL for the Service */
     struct skew *next;
 };
 
@@ -44,11 +48,13 @@ struct balancing {
 };
 
 /*
- * Reads a DestinationRule or a VirtualService whose namespace is `ns`, or "". Returns false for
- * any other object, and for a DestinationRule of another host.
+ * Reads a DestinationRule or a VirtualService whose namespace is `ns`, or "", or a Namespace.
+ * Returns false for any other object, and for one that does not apply to the Service.
  */
 bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
                    const void *origin);
+/* The annotation with which a Namespace prefers nearby pods; NULL for any other object. */
+const struct member *balancing_namespace_setting(const struct node *root);
 /* Adds those of `all` that are nearest to `from`, which may be NULL. */
 void balancing_add_all(struct balancing *b, const struct objects *all, const struct object *from);
 /* Each setting comes once for each of its kinds. Call only one of these two, and only once. */

@@ -84,6 +84,37 @@ test_every_kind_of_zone_preference_is_named() {
     warns
 }
 
+test_zone_aware_balancing_takes_the_place_of_the_locality_setting() {
+    policy "$outliers, loadBalancer: {zoneAwareLbSetting: {enabled: true}}"
+    warns CM767
+    does_not_say localityLbSetting
+    share_is undecided
+    policy "$outliers, loadBalancer: {zoneAwareLbSetting: {enabled: false}}"
+    warns
+    share_is holds
+}
+
+test_only_the_services_own_namespace_counts() {
+    local namespace='---\n{apiVersion: v1, kind: Namespace, metadata: {name: NAME, annotations: {networking.istio.io/traffic-distribution: PreferSameZone}}}'
+    application
+    echo -e "${namespace/NAME/other}" >>app.yaml
+    warns
+    share_is holds
+    echo -e "${namespace/NAME/shop}" >>app.yaml
+    warns CM767
+    share_is undecided
+}
+
+test_the_services_affinity_is_a_hash_of_the_address() {
+    application 'sessionAffinity: ClientIP'
+    warns CM768
+    says 'remove sessionAffinity'
+    share_is undecided
+    application 'sessionAffinity: None'
+    warns
+    share_is holds
+}
+
 test_a_port_inherits_nothing_and_a_subset_inherits_each_field() {
     policy "$anywhere, portLevelSettings: [{port: {number: 80}, $outliers}]"
     warns CM767
@@ -191,7 +222,7 @@ test_prove_promises_no_share() {
 test_init_warns_and_suggests_no_in_place_mode() {
     local spec want
     while IFS='|' read -r spec want; do
-        application 'sessionAffinity: ClientIP'
+        application 'publishNotReadyAddresses: true'
         rule "$spec"
         route 'subset: live'
         exits 1 "$coalmine" init --in-place app.yaml

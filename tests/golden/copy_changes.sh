@@ -62,7 +62,7 @@ test_init_names_lost_ports_and_fields_and_the_mode_that_keeps_them() {
     says 'web-canary, which lack: sessionAffinity=ClientIP, future.field=1 [CM739]'
     check --fail-on warning
     says 'port 50051'
-    sed -i 's/trafficDistribution: PreferClose, //' app.yaml
+    sed -i 's/sessionAffinity: ClientIP, trafficDistribution: PreferClose, //' app.yaml
     init --provider istio
     says 'with --in-place, your Service'
     init --in-place
@@ -81,7 +81,7 @@ test_an_unknown_field_of_a_route_is_named_unless_its_rule_is_for_another_service
 }
 
 test_a_hint_names_only_fields_that_a_canary_has() {
-    application 'sessionAffinity: ClientIP'
+    application 'publishNotReadyAddresses: true'
     canary gatewayapi:v1 "$public"
     check
     says 'no field for these settings; if you need them, use in-place mode'

@@ -228,7 +228,7 @@ static const char *uneven_share(struct manifests m, const struct document *doc,
     if (skews & SKEW_BIT(SKEW_SUBSET))
         return "a route uses a subset that has only one version, which then gets all requests";
     if (skews & SKEW_BIT(SKEW_SOURCE_HASH))
-        return "Istio hashes the source address, so the callers' addresses decide its share";
+        return "the source address chooses the pod, so the callers' addresses decide its share";
     return skews & SKEWS_OF_ZONES ? "Istio routes by zone, so zones decide its share" : NULL;
 }
 

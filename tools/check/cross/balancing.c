@@ -23,14 +23,18 @@ struct own_query {
 
 /* ---- reading ---- */
 
-void cross_read_wildcard_rule(struct cross *x, const struct node *root, struct compared o,
-                              uint32_t line_base)
+void cross_read_wide_setting(struct cross *x, const struct node *root, struct compared o,
+                             uint32_t line_base)
 {
-    if (!node_is(node_get(root, "kind"), RULE_KIND) ||
-        *node_text(node_at(root, "spec", "host", NULL)) != '*')
+    const char *kind = node_text(node_get(root, "kind"));
+    const bool is_namespace = balancing_namespace_setting(root) != NULL;
+
+    if (!is_namespace &&
+        (strcmp(kind, RULE_KIND) != 0 || *node_text(node_at(root, "spec", "host", NULL)) != '*'))
         return;
-    o.key = cross_key(RULE_KIND, ANY_HOST);
+    o.key = cross_key(kind, ANY_HOST);
     o.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
+    o.service_ns = is_namespace ? o.name : 0;
     o.root = cross_keep(x, root, line_base);
     cross_push(x, &x->compared, &o);
 }
@@ -107,6 +111,7 @@ static struct shared_service shared_service_of(struct pass *p, const struct cana
     if (p->x->compared.count > 0) {
         add_objects(&s, RULE_KIND, s.balancing.name);
         add_objects(&s, RULE_KIND, ANY_HOST);
+        add_objects(&s, "Namespace", ANY_HOST);
         add_objects(&s, "VirtualService", s.balancing.name);
     }
     return s;
@@ -309,13 +314,23 @@ static void report_skew(const struct shared_service *s, const struct skew *skew)
         report_zones(s, skew, "Istio splits the requests by zone",
                      "set localityLbSetting.enabled to false");
         break;
+    case SKEW_ZONE_AWARE:
+        report_zones(s, skew, "Istio prefers the caller's zone",
+                     "set zoneAwareLbSetting.enabled to false");
+        break;
+    case SKEW_NAMESPACE:
+        report_zones(s, skew, "Istio prefers nearby pods in this namespace",
+                     "move this annotation to the other Services");
+        break;
     case SKEW_SOURCE_HASH:
         report(s, CM768, skew,
                check_text(c,
-                          "Istio chooses the pod by the source address, so with few callers the "
+                          "%s chooses the pod by the source address, so with few callers the "
                           "new pods of Canary %s may get no request, or all of them",
-                          canary),
-               "hash a header (httpHeaderName) or a cookie (httpCookie) instead" OR_ROUTER);
+                          skew->origin ? "Istio" : "kube-proxy", canary),
+               skew->origin
+                   ? "hash a header (httpHeaderName) or a cookie (httpCookie) instead" OR_ROUTER
+                   : "remove sessionAffinity" OR_ROUTER);
         break;
     case SKEW_EJECTION:
         report_ejection(s, skew);

@@ -380,9 +380,9 @@ void cross_check_changes(struct pass *p, const struct canary_record *cd);
 
 /* ---- balancing.c ---- */
 
-/* Keeps a DestinationRule whose host has a wildcard. `o` has the seat and the namespace. */
-void cross_read_wildcard_rule(struct cross *x, const struct node *root, struct compared o,
-                              uint32_t line_base);
+/* Keeps a DestinationRule for a wildcard, or a Namespace. `o` has the seat and the namespace. */
+void cross_read_wide_setting(struct cross *x, const struct node *root, struct compared o,
+                             uint32_t line_base);
 void cross_read_balanced(struct cross *x, struct check *c, const struct canary_view *v,
                          struct canary_record *cd);
 void cross_check_balancing(struct pass *p, const struct canary_record *cd);

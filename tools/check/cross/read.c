@@ -175,8 +175,8 @@ void cross_add_other(struct cross *x, struct check *c, const char *kind, const s
                          line_base);
         cross_read_compared(x, c, root, (struct compared){.seat = like.seat, .ns = like.ns},
                             line_base);
-        cross_read_wildcard_rule(x, root, (struct compared){.seat = like.seat, .ns = like.ns},
-                                 line_base);
+        cross_read_wide_setting(x, root, (struct compared){.seat = like.seat, .ns = like.ns},
+                                line_base);
         cross_read_foreign(x, kind, root, like, line_base);
         cross_read_neighbour(x, root, like, line_base);
     }
