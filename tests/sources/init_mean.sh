@@ -8,14 +8,14 @@ now=$(($(date +%s) / 60 * 60))
 until=(--until "$(date -u -d "@$now" +%FT%TZ)")
 
 # service NAME HOURS RPS MEAN BOUND:SHARE...: MEAN is an expression of awk in `ago` (minutes), and all times are in ms.
-# So is $SLOW, the share of the requests beyond the last bound.
+# So is $SLOW, the share of the requests beyond the last bound. As with real scrapes, no sample is exactly on the minute.
 service() {
     awk -v name="$1" -v first=$((now - $2 * 3600)) -v now="$now" -v rps="$3" -v unit="${UNIT_MS-1000}" -v buckets="${*:5}${5:+ +Inf:1}" '
         function series(part, label, share, is_sum,    t, n, ago) {
             for (t = first; t < now + 1800; t += 30) {
                 ago = (now - t) / 60
                 printf "http_request_duration_seconds_%s{namespace=\"shop\",pod=\"%s-5d4f8b7c9-x2k4p\",path=\"/items\",code=\"200\"%s} %.*f %d\n",
-                    part, name, label, 3 * is_sum, n, t
+                    part, name, label, 3 * is_sum, n, t + 7
                 n += 30 * rps * (is_sum ? ('"$4"') / unit : label ~ /[0-9]/ ? share * (1 - ('"${SLOW-0}"')) : 1)
             }
         }
@@ -179,13 +179,32 @@ test_every_command_takes_the_measured_mean() {
     audits '.falseRollbacks.byCause | (.usualLatency // 0) + (.slowMinutes // 0) == 0' series.yaml
 }
 
+# The share of the good releases of `exports` that a bound on the mean stops, counted request by request and without Coalmine.
+# Each step gathers whole minutes until it has 100 requests, and the third failed check rolls back.
+lost_by_each_request() { # BOUND
+    awk -v bound="$1" 'BEGIN {
+        srand(1)
+        split("0.1 0.25 0.5", weights)
+        for (run = 0; run < 2000; run++) {
+            request = int(400 * rand())
+            failures = 0
+            for (step = 1; step <= 3 && failures < 3; ms / n > bound ? failures++ : step++)
+                for (n = ms = 0; n < 100;)
+                    for (last = request + 160; request < last; request++)
+                        if (rand() < weights[step]) { n++; ms += request % 400 ? 5 : 29000 }
+            lost += failures == 3
+        }
+        print lost / run
+    }'
+}
+
 test_rare_slow_requests_raise_the_bound() {
     init exports router
     [ "$(bound_of request-mean-duration)" -ge 370 ] # 29 s in 100 requests
     audits '.falseRollbacks.p <= 0.01' "${server_options[@]}" --since 1d "${until[@]}" --runs 1000
     sed -i "s/{max: $(bound_of request-mean-duration)}/{max: 180}/" canary.yaml
-    # This bound is twice the usual mean. It stops 2% of the good releases, and the objective is 1%.
-    audits '.falseRollbacks.p - 0.02 | fabs < 0.005' --history history.db --runs 20000
+    # This bound is twice the usual mean. It stops 14% of the good releases, and the objective is 1%.
+    audits ".falseRollbacks.p / $(lost_by_each_request 180) - 1 | fabs < 0.4" --history history.db --runs 20000
 }
 
 test_recurring_slow_periods_raise_the_bound_and_an_incident_does_not() {
