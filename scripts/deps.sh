@@ -4,6 +4,7 @@
 #   scripts/deps.sh --if-packaged GROUP...     leaves out what this system has no package of
 # CC, CPPFLAGS, CFLAGS and LDFLAGS are tried as they are set. Without apt-get it says what is missing, and exits 1.
 set -eu
+eval "${RESTORE_PROXY-}" # tests/run hides the proxy from tests
 
 # group, package of Debian, what it brings: a program, a file, a header with its library, or a flag that clang can link with
 table='
@@ -47,6 +48,8 @@ bench    curl                  curl
 bench    time                  /usr/bin/time
 bench    valgrind              valgrind/callgrind.h:c
 fresh    debootstrap           debootstrap
+fresh    locales               /usr/share/i18n/locales/de_DE
+future   faketime              faketime
 package  binutils              readelf
 package  dpkg-dev              dpkg-shlibdeps
 package  jq                    jq

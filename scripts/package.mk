@@ -139,7 +139,7 @@ republish:
 # Packages, archive and image do their job where nothing else of Coalmine is: an hour, and root for the roots
 .PHONY: package-check
 package-check: all | $(BUILD)/.deps-package
-	@BUILD=$(BUILD) JOBS=1 tests/run tests/package/source.sh tests/package/image.sh tests/package/loadtester.sh tests/package/fresh.sh tests/package/workflow.sh
+	@BUILD=$(BUILD) JOBS=1 LIMIT=7200 tests/run tests/package/source.sh tests/package/image.sh tests/package/loadtester.sh tests/package/fresh.sh tests/package/workflow.sh
 
 # The program compiles and links for macOS. Another system: PORTABLE=x86_64-linux-musl
 PORTABLE ?= aarch64-macos

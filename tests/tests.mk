@@ -147,17 +147,29 @@ WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silen
 	tests/sources/clouds.sh \
 	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring operator_down playground playground_poll ui ui_apart wait)
 .PHONY: check check-all crash-everywhere coverage lint poison quick quick-programs same sanitize sanitize-programs sanitize-quick valgrind
+ALL_TESTS := $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
+# Only check-all runs these. Most are searches in virtual time, with the same result on every machine.
+SEARCHES := tests/claims/% tests/plants/% tests/proofs/%
+LONG_TESTS := $(sort $(filter $(SEARCHES) tests/sources/%,$(ALL_TESTS)) $(SLOW_SUITES) \
+	tests/docs/shell.sh tests/golden/layers_check.sh tests/golden/reading.sh)
 # TESTS="..." runs only those.
-TESTS = $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
+TESTS = $(filter-out $(if $(filter check-all,$(MAKECMDGOALS)),,$(LONG_TESTS)),$(ALL_TESTS))
 RUN_TESTS = BUILD=$(BUILD) tests/run $(filter $(TESTS),$(LONGEST)) $(TESTS) --waiting $(filter $(TESTS),$(WAITING))
 # what the scripts call
-SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,attack proofs plants-proved plants sequences tests/test_flight)
-check check-all: all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS)
+SCRIPT_BINS = $(POLL_BINS) $(REPLAY_BINS) $(RECORDED_BINS) $(addprefix $(BUILD)/,sequences tests/test_flight) \
+	$(if $(filter $(SEARCHES),$(TESTS)),$(addprefix $(BUILD)/,attack proofs plants-proved plants))
+ifneq ($(filter check check-all,$(MAKECMDGOALS)),)
+.SILENT:
+endif
+.PHONY: say-compiling
+say-compiling: ; @[ -e $(BUILD)/suites ] || echo 'compiling the tests'
+check check-all: say-compiling all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS)
 # Tests that try every call or seed take every seventh, and no test downloads a program.
 # The list of what that leaves out goes to a file; `make check LEFT_OUT=` prints it.
 LEFT_OUT = $(BUILD)/left-out.txt
 check:
-	@LEFT_OUT=$(LEFT_OUT) SLOWEST=$${SLOWEST:-0} SAMPLE_STEP=7 NO_DOWNLOADS=1 $(RUN_TESTS)
+	@LEFT_OUT=$(LEFT_OUT) SLOWEST=$${SLOWEST:-0} SAMPLE_STEP=7 NO_DOWNLOADS=1 TOO_LONG="$(if $(filter file,$(origin TESTS)),$(LONG_TESTS))" \
+	    AGAIN='make check' $(RUN_TESTS)
 check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
 # The suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
@@ -190,6 +202,7 @@ lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/
 SANITIZE = -O1 -g1 -fno-omit-frame-pointer -fsanitize=address,undefined -fno-sanitize-recover=all
 # Such code is several times slower, and a suite's time limit is only there to end a hang.
 sanitize sanitize-quick: export CK_TIMEOUT_MULTIPLIER = 5
+sanitize sanitize-quick: export AGAIN = make sanitize
 # Deep traces of every malloc take a third of the time. To see them, run the failed test by itself.
 sanitize sanitize-quick: export ASAN_OPTIONS ?= malloc_context_size=5
 sanitize:

@@ -1,12 +1,13 @@
 // Makes dist/index.html, the one file that `coalmine ui` serves: page.html with style and script put in.
 // The program replaces COALMINE_NONCE and COALMINE_KEY in each answer (docs/reference/ui.md).
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { notices } from "./notices.js";
 
 const SIZE_MAX = 500_000;
 
-const folder = import.meta.dirname ?? new URL(".", import.meta.url).pathname;
+const folder = fileURLToPath(new URL(".", import.meta.url));
 const { outputFiles, metafile } = await build({
   absWorkingDir: folder,
   entryPoints: { page: "src/main.tsx" },

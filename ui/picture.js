@@ -1,4 +1,5 @@
 // Makes docs/pictures/page.png: a release that goes wrong, as `coalmine ui` shows it. Node and Chromium: scripts/deps.sh ui web
+import { fileURLToPath } from "node:url";
 import { open, tab } from "./test/browser.js";
 import { application, gate } from "./test/objects.js";
 import { start, until } from "./test/world.js";
@@ -22,6 +23,6 @@ await page.getByText("2 of 5").waitFor();
 // It ends below the chart, because the README shows it on its first screen.
 const chart = await page.locator(".chart").boundingBox();
 const clip = { x: 0, y: 0, width: page.viewportSize().width, height: chart.y + chart.height + 12 };
-await page.screenshot({ path: new URL("../docs/pictures/page.png", import.meta.url).pathname, clip });
+await page.screenshot({ path: fileURLToPath(new URL("../docs/pictures/page.png", import.meta.url)), clip });
 await browser.close();
 await world.stop();

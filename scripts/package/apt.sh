@@ -4,13 +4,14 @@
 # The packages come from where this machine has its own, so they are of the same release of Debian,
 # unless RELEASE_OF_DEBIAN names another.
 
-apt() {
+apt() (
+    eval "${RESTORE_PROXY-}" # tests/run hides the proxy from tests
     apt-get -qq -o APT::Architecture="$apt_arch" -o APT::Architectures="$apt_arch" -o APT::Install-Recommends=false \
         -o APT::Sandbox::User=root -o Dir::State="$apt_state" -o Dir::State::lists="$apt_state/lists" \
         -o Dir::State::status="$apt_state/status" -o Dir::Cache="$apt_state" -o Dir::Cache::archives="$apt_state/archives" \
         -o Dir::Etc::SourceList="$apt_state/sources.list" -o Dir::Etc::SourceParts=/dev/null \
         -o Dir::Etc::Preferences=/dev/null -o Dir::Etc::PreferencesParts=/dev/null "$@"
-}
+)
 
 apt_begin() {
     command -v apt-get >/dev/null || { echo "this needs apt-get, on Debian 12 or 13" >&2; exit 1; }

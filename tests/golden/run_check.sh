@@ -26,9 +26,22 @@ program sampled 'echo "left out: most seeds"; echo done'
 says 0 '^in part  ./sampled: left out most seeds$' ./sampled ./absent
 says 0 '^skipped  ./absent: no server$' ./sampled ./absent
 says 0 'make check-all' ./sampled
-LEFT_OUT=list says 0 '^1 skipped, and 1 ran only some of their cases; list says why$' ./sampled ./absent
+TOO_LONG='./x ./y' says 0 '^long     ./y: ' ./good
+LEFT_OUT=list TOO_LONG='./x ./y' says 0 '^2 long tests did not run, 1 were skipped, and 1 ran only some of their cases; list lists them$' ./sampled ./absent
 { grep -q 'no server' list && ! grep -q 'no server' out; } || { echo 'FAILED - the list did not go to its file'; failed=1; }
 says 0 '^ +[0-9]+ s +[0-9]+ s of CPU  ./good$' ./good ./absent
+says 1 '^ok       2/3  ./good$' ./bad ./good ./wordy
+AGAIN='make check' says 1 '^to repeat them: make check TESTS="./bad ./wordy"$' ./bad ./good ./wordy
+
+# The child holds a lock for as long as it lives.
+program hanging 'flock lock sleep 1000 & wait'
+LIMIT=1 says 1 '^FAILED .* ./hanging \(ended after its limit of 1 s\)$' ./hanging
+flock -w 60 lock true || { echo 'FAILED - the child of a hanging test lives on'; failed=1; }
+
+# shellcheck disable=SC2016 # the test fills these in
+program settings 'echo "$LC_ALL $TZ $KUBECONFIG ${COLUMNS-none} ${http_proxy-none} $(eval "$RESTORE_PROXY"; printenv http_proxy)"; exit 1'
+LC_ALL=POSIX TZ=Pacific/Auckland KUBECONFIG=production COLUMNS=40 http_proxy="http://ann:it's@127.0.0.1:9" \
+    says 1 "^    C.UTF-8 UTC /dev/null none none http://ann:it's@127.0.0.1:9\$" ./settings
 
 # None of these ends before all three have begun, and there is one place.
 for name in a b c; do

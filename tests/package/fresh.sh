@@ -17,7 +17,7 @@ for release in "$@"; do
         cat >/tmp/coalmine.deb
         cp tests/package/job.sh /tmp
         cd /tmp
-        rm -rf /coalmine
+        rm -rf "$OLDPWD"
         apt-get -qq update
         DEBIAN_FRONTEND=noninteractive apt-get -qq install -y /tmp/coalmine.deb </dev/null >/tmp/log 2>&1 || { tail /tmp/log; exit 1; }
         command -v gnuplot >/dev/null || { echo "apt did not bring gnuplot"; exit 1; }
@@ -36,7 +36,8 @@ run_lines() { # STAGE: the commands of its RUN lines
     awk -v stage="$1" '/^FROM/ {n++} n == stage' docs/ci/Dockerfile | sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' | sed -n 's/^RUN //p'
 }
 {
-    echo 'set -e; mv /coalmine /src; cd /; apt-get -qq purge -y make git </dev/null >/dev/null 2>&1'
+    # shellcheck disable=SC2016
+    echo 'set -e; mv "$(pwd)" /src; cd /; apt-get -qq purge -y make git </dev/null >/dev/null 2>&1'
     run_lines 1
     run_lines 2
     echo 'cp -R /out/. /; setpriv --reuid=65534 --regid=65534 --clear-groups coalmine test /usr/share/coalmine/scenarios'
