@@ -81,8 +81,8 @@ test_check_finds_the_value_of_another_environment() {
     does_not_say CM722
     render -f prod.yaml --set canary.enabled=true >prod.out
     exits 0 coalmine init -n shop prod.out
-    says 'Keep the conditions of the old template'
-    says '["www.example.com"]'
+    says 'merge the changes into it'
+    says www.example.com
 }
 
 test_in_place_drops_what_only_the_first_canary_could_use() {

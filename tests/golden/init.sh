@@ -45,7 +45,7 @@ expect 3 'no Deployment in namespace test' plain.yaml -n test
 for name in plain gateway; do
     awk -v RS='---\n' -v ORS='---\n' '!/(^|\n)kind: (Service|HTTPRoute)\n/' "$name.yaml" | grep -v '^  replicas:' >"$work/later"
     "$coalmine" init "$work/later" "$work/$name.yaml" >"$work/again" 2>"$work/said" || fail "$name again: $(cat "$work/said")"
-    grep -q 'the new Canary replaces this one' "$work/said" || fail "$name again: $(cat "$work/said")"
+    grep -q 'Your Canary is unchanged' "$work/said" || fail "$name again: $(cat "$work/said")"
     diff <("$coalmine" render "$work/$name.yaml" "$work/later") <("$coalmine" render "$work/again" "$work/later") || fail "$name again: other objects"
 done
 expect 2 'is not NAME=VALUE' plain.yaml --metrics-label 'cluster="eu"'

@@ -48,13 +48,13 @@ for name in "${servers[@]}"; do
     [ "$applied" = "$(grep -q histogram_quantile "$dir/$name.yaml" && echo 10 || echo 8)" ] || fail "$name: $applied edits apply"
 done
 
-# Users made 100 requests in 30 seconds. For a Canary that exists, only the file is written.
+# Users made 100 requests in 30 seconds.
 write_app flask
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
 grep -q '^  requests: 3.33 ' "$dir/series.yaml" || fail "the usual traffic: $(cat "$dir/series.yaml")"
 init "$dir/flask.yaml" --prometheus "$address" --save-series "$dir/again.yaml" >"$dir/out" || fail "a refresh: $(cat "$dir/said")"
 cmp "$dir/series.yaml" "$dir/again.yaml" || fail 'a refresh writes another file'
-[ ! -s "$dir/out" ] || fail 'a refresh prints a Canary'
+grep -q '^kind: Canary' "$dir/out" || fail 'a refresh prints no Canary'
 "$coalmine" check --fail-on warning "$dir/flask.yaml" "$dir/series.yaml" >"$dir/out" || fail "check: $(cat "$dir/out")"
 
 # With --cluster, the Deployment, its Prometheus and then its Canary come from the API server.
@@ -83,7 +83,8 @@ cp "$dir/out" "$dir/of-cluster.yaml"
 write_app live
 sed -i 's/\bflask\b/live/g' "$dir/of-cluster.yaml"
 in_cluster live "$dir/of-cluster.yaml"
-[ ! -s "$dir/out" ] || fail 'a refresh in a cluster prints a Canary'
+"$coalmine" test --require-expect "$dir/out" "$dir/again.yaml" >"$dir/said" 2>&1 || fail "the Canary of a refresh in a cluster: $(cat "$dir/said")"
+! grep 'resourceVersion\|uid:' "$dir/out" || fail "that Canary has the server's fields"
 
 init --save-series "$dir/none.yaml" >/dev/null
 [ $? = 2 ] || fail "without a Prometheus: $(cat "$dir/said")"

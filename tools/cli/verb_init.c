@@ -1,4 +1,4 @@
-/* coalmine init: write a first Canary for a Deployment. */
+/* coalmine init: write a first Canary for a Deployment, or refit the one that it has. */
 #include <sys/stat.h>
 
 #include "adapters/base/shell_word.h"
@@ -11,14 +11,16 @@
 #include "tools/init/clusters.h"
 #include "tools/init/command.h"
 #include "tools/init/overlays.h"
+#include "tools/init/refit.h"
 #include "tools/init/series_file.h"
 #include "tools/paths/kustomizations.h"
 
-/* A Canary that is written anew releases as before, unless an option says otherwise. */
+/* A refit keeps the mode and the form of the metrics, unless an option says otherwise. */
 static void keep_way_of_release(const struct object *former, struct app_wishes *wishes)
 {
     const struct node *annotations = node_at(former->root, "metadata", "annotations", NULL);
 
+    wishes->queries |= refit_has_queries(former);
     if (wishes->provider || wishes->gateway || wishes->in_place)
         return;
     wishes->provider = text_of(former->spec, "provider");

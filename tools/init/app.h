@@ -33,7 +33,7 @@ struct app_wishes {
     bool is_patched;     /* that kustomization may change the objects */
     bool in_place;       /* the Deployment itself keeps serving */
     bool queries;        /* write them out, instead of naming the series */
-    bool saves_series;   /* and if it has a Canary, no other is written */
+    bool saves_series;
 };
 
 enum metrics { METRICS_NONE, METRICS_BUILT_IN, METRICS_QUERIES };
@@ -68,6 +68,7 @@ struct judging {
     bool buckets_end_early; /* for any percentile */
     struct means means;
     const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
+    bool saw_pods;                /* Prometheus has some series that its pods export */
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
     const char *which_cluster;    /* the question, if the user must choose one; or NULL */
@@ -85,8 +86,9 @@ struct app {
     const struct app_wishes *wishes;
     const struct object *deployment;
     const struct object *service, *autoscaler; /* or NULL */
-    const struct object *former; /* the Canary of the files that the new one replaces; or NULL */
+    const struct object *former; /* the Canary of the files that is refitted; or NULL */
     bool measures_primary;       /* Prometheus is asked about the pods of NAME-primary */
+    bool has_only_primary;       /* only those have series, but the files have no Canary */
     const char *ns;              /* or NULL */
     const char *service_name;
     const char *port, *target_port, *port_name,
@@ -107,7 +109,7 @@ struct app {
     const char *metrics_server, *load_tester; /* or NULL */
     const char *operators_server; /* the --metrics-server of an operator that was found; or NULL */
     enum tool tool;
-    bool as_helm_template; /* app_write() writes a file that Helm will render first */
+    bool as_helm_template; /* the result is a file that Helm will render first */
 };
 
 /*
@@ -119,6 +121,8 @@ int app_find(struct app *ret_app, const struct objects *all, const struct object
              const struct app_wishes *wishes, const char **reterr);
 /* Set app->judging to queries that have values on this server. Returns as above. */
 int app_discover(struct app *app, struct prometheus *server, const char **reterr);
+/* Set app->has_only_primary. Returns 0, or -EIO with *reterr. */
+int app_look_for_primary(struct app *app, const char **reterr);
 /* Will the operator write a route in the place of app->route? */
 bool app_replaces_route(const struct app *app);
 /* Has that route the name of the one that the operator writes? */
@@ -142,7 +146,7 @@ const struct object *app_object(const struct app *app, const char *group, const 
                                 const char *ns, const char *name);
 bool is_load_tester(const struct object *deployment);
 
-/* The Canary and the MetricTemplates that it needs, as YAML with comments. */
+/* A first Canary and the MetricTemplates that it needs, as YAML with comments. */
 void app_write(const struct app *app, struct strbuf *out);
 
 /* One line for each thing that was found. */

@@ -76,6 +76,37 @@ static const char *name_of_other(const struct app *app, const struct object *o, 
 
 /* ---- the text ---- */
 
+/* Helm would take the variables of a query, or braces in a route's match, for its own. */
+static void escape_braces(struct strbuf *text)
+{
+    struct strbuf out = STRBUF_INIT;
+
+    for (const char *at = strbuf_str(text); *at;) {
+        size_t len = 1;
+
+        if (text_starts(at, "{{")) {
+            len = strcspn(at, "}`\n");
+            len = text_starts(at + len, "}}") ? len + 2 : strspn(at, "{");
+            strbuf_addf(&out, "{{`%.*s`}}", (int)len, at);
+        } else {
+            strbuf_addc(&out, *at);
+        }
+        at += len;
+    }
+    strbuf_release(text);
+    *text = out;
+}
+
+/* A refit reads the quotes that quote_templates() has added. */
+static bool stands_between(const struct strbuf *left, const char *before, const char *right,
+                           const char *after)
+{
+    const size_t quote = ends_with(strbuf_str(left), "'") ? 1 : 0, len = strlen(before);
+
+    return left->len >= len + quote && text_starts(left->data + left->len - quote - len, before) &&
+           strchr(after, right[*right == '\'']);
+}
+
 /* Replace `word` wherever it stands after `before`, and one of the characters `after` follows. */
 static void replace(struct strbuf *text, const char *before, const char *word, const char *after,
                     const char *by)
@@ -86,8 +117,7 @@ static void replace(struct strbuf *text, const char *before, const char *word, c
     if (before == NULL || word == NULL || by == NULL) /* memory is out */
         return;
     for (const char *at = strbuf_str(text); *at;) {
-        if (text_starts(at, word) && strchr(after, at[len]) &&
-            ends_with(strbuf_str(&out), before)) {
+        if (text_starts(at, word) && stands_between(&out, before, at + len, after)) {
             strbuf_adds(&out, by);
             at += len;
         } else {
@@ -107,8 +137,8 @@ static void quote_templates(struct strbuf *text)
     for (const char *at = strbuf_str(text); *at;) {
         const char *end = at + strcspn(at, "\n"), *comment = strstr(at, "  #");
 
-        if (!text_starts(at, "{{") || !(ends_with(strbuf_str(&out), ": ") ||
-                                        ends_with(strbuf_str(&out), " - "))) {
+        if (!text_starts(at, "{{") || text_starts(at, "{{`") ||
+            !(ends_with(strbuf_str(&out), ": ") || ends_with(strbuf_str(&out), " - "))) {
             strbuf_addc(&out, *at++);
             continue;
         }
@@ -122,9 +152,9 @@ static void quote_templates(struct strbuf *text)
 
 static void replace_namespace(const struct app *app, struct strbuf *canary)
 {
-    const char *ns = app->deployment->ns;
+    const char *ns = app->ns ? app->ns : "default";
 
-    if (ns == NULL || (app->wishes->ns && !text_is(app->wishes->ns, ns)))
+    if (app->wishes->ns && !text_is(app->wishes->ns, ns))
         return;
     replace(canary, "\n  namespace: ", ns, "\n", RELEASE_NAMESPACE);
     replace(canary, "-canary.", ns, ":/ \n", RELEASE_NAMESPACE);
@@ -180,6 +210,7 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
 
     if (is_guessed)
         name = name_by_labels(app, deployment);
+    escape_braces(canary);
     replace_namespace(app, canary);
     if (name == NULL) {
         strbuf_addf(talk,

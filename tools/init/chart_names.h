@@ -5,8 +5,8 @@
 #include "tools/init/app.h"
 
 /*
- * Replace the names in what app_write() has written by expressions of Helm. If nothing tells how
- * the chart makes its names, they stay, and `talk` gets a note.
+ * Make a template of a Canary: escape its braces, and replace its names by expressions of Helm. If
+ * nothing tells how the chart makes its names, they stay, and `talk` gets a note.
  */
 void app_follow_release(const struct app *app, struct strbuf *canary, struct strbuf *talk);
 

@@ -31,6 +31,12 @@ struct init {
     struct file_seen series_file; /* of --save-series, before Prometheus was asked */
 };
 
+/* What `init` prints. */
+struct result {
+    struct strbuf canary, changes, notes, warnings;
+    bool is_blind; /* `check` finds nothing in the Canary that sees a wrong answer */
+};
+
 /* input.c: read the user's objects, and choose the Deployment among them. */
 int init_read_files(struct init *in);
 int init_read_cluster(struct init *in);
@@ -40,8 +46,10 @@ const char *init_piped_command(const struct init *in);
 
 /* findings.c: add what `check` says about the new Canary, or because of it. Errors count as
  * warnings. */
-void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
-                       struct strbuf *notes, struct strbuf *warnings);
+void init_add_findings(struct init *in, const struct app *app, struct result *result);
+
+/* refit_file.c: replace the draft in `result` by app->former, refitted. False if memory is out. */
+bool init_refit(const struct init *in, const struct app *app, struct result *result);
 
 /* output.c: print the Canary, its summary and the advice. */
 int init_write_canary(struct init *in, const struct object *deployment,

@@ -51,9 +51,10 @@ struct names {
     size_t count;
 };
 
-static const char *primary_of(const struct app *app, const char *name)
+/* The Deployment or Service that has the requests today. */
+static const char *serving(const struct app *app, const char *name)
 {
-    return arena_printf(app->all->arena, "%s-primary", name);
+    return app->measures_primary ? arena_printf(app->all->arena, "%s-primary", name) : name;
 }
 
 static bool is_invalid_query(int status)
@@ -77,10 +78,8 @@ static const cJSON *ask(struct search *s, struct arena *arena, const char *query
     const struct app *app = s->app;
     const struct metric_model model = {.name = app->deployment->name,
                                        .name_space = s->ns ? s->ns : "",
-                                       .target = app->measures_primary
-                                                     ? primary_of(app, app->deployment->name)
-                                                     : app->deployment->name,
-                                       .service = app->service_name,
+                                       .target = serving(app, app->deployment->name),
+                                       .service = serving(app, app->service_name),
                                        .ingress = app->route.object ? app->route.object->name : "",
                                        .route = "",
                                        .interval = window};

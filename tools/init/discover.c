@@ -422,9 +422,27 @@ int app_discover(struct app *app, struct prometheus *server, const char **reterr
     }
     j->gaps = s.gaps;
     j->ns = s.ns;
+    j->saw_pods = s.saw_pods;
     if (s.error || j->which_cluster) {
         *reterr = s.error ? s.error : j->which_cluster;
         return s.error ? -EIO : -EDOM;
     }
     return 0;
+}
+
+int app_look_for_primary(struct app *app, const char **reterr)
+{
+    struct app primary = *app;
+    struct search s = {.app = &primary, .server = app->wishes->prometheus, .ns = app->ns};
+
+    if (!s.server || app->former || app->judging.tried || app->judging.saw_pods)
+        return 0;
+    primary.measures_primary = true;
+    search(&s, &primary.judging);
+    app->has_only_primary = s.saw_pods || primary.judging.tried || primary.judging.which_cluster;
+    if (app->has_only_primary)
+        app->judging.why_none.text = arena_printf(
+            app->all->arena, "only the pods of %s-primary have series", app->deployment->name);
+    *reterr = s.error;
+    return s.error ? -EIO : 0;
 }

@@ -313,12 +313,26 @@ static const char *operator_metrics_server(const struct app *app)
     return NULL;
 }
 
+/* The address that the former Canary asks for its success rate. NULL = the operator's own. */
+static const char *former_metrics_server(const struct app *app)
+{
+    const char *name = arena_printf(app->all->arena, "%s-success-rate", app->deployment->name);
+    const struct object *template = app_object(app, "flagger.app", "MetricTemplate", app->ns, name);
+
+    return template && app->wishes->queries ? text_of(node_get(template->spec, "provider"), "address")
+                                            : text_of(app->former->spec, "metricsServer");
+}
+
 /*
  * The operator sends its login only to its own server, so such a Canary names none. Nor does it
  * repeat the operator's address, which the chart may still change.
  */
 static const char *find_metrics_server(const struct app *app)
 {
+    if (app->former && !app->wishes->metrics_server &&
+        (node_length(node_at(app->former->spec, "analysis", "metrics", NULL)) > 0 ||
+         former_metrics_server(app)))
+        return former_metrics_server(app);
     if (app->wishes->login)
         return NULL;
     return app->wishes->metrics_server ? app->wishes->metrics_server
@@ -409,14 +423,17 @@ static void count_pods(struct app *app)
 {
     const struct node *spec = app->deployment->spec;
     const char *surge = text_of(node_at(spec, "strategy", "rollingUpdate", NULL), "maxSurge");
+    const struct node *annotations =
+        app->former ? node_at(app->former->root, "metadata", "annotations", NULL) : NULL;
 
     app->split = text_is(surge, "0") || text_is(surge, "0%") ? SPLIT_NO_SURGE : SPLIT_SURGE;
-    app->pods = pods_in(spec, "replicas");
-    if (app->pods == 0 && app->former)
-        app->pods = pods_in(node_at(app->former->root, "metadata", "annotations", NULL),
-                            "coalmine.dev/replicas");
+    app->pods = pods_in(annotations, "coalmine.dev/replicas");
+    if (app->pods == 0 || (app->wishes->in_place && node_get(spec, "replicas")))
+        app->pods = pods_in(spec, "replicas");
     /* Two versions of a database must not share its clients. */
     app->by_pods = !app_has_weights(app) && !app->not_http;
+    if (app->former && node_at(app->former->spec, "analysis", "iterations", NULL))
+        app->by_pods = false;
     if (app->autoscaler) {
         const bool is_keda = text_is(app->autoscaler->kind, "ScaledObject");
         const int32_t least =
@@ -543,7 +560,7 @@ static const char *read_objects(struct app *app)
     if (app->former && app->all->from_cluster && !wishes->saves_series)
         return arena_printf(
             app->all->arena,
-            "it already has the Canary %s; to write a new one, give init your files",
+            "it already has the Canary %s; to refit it, give init your files",
             app->former->name);
     find_service(app, wishes->provider);
     find_port(app);

@@ -70,23 +70,23 @@ static void blank_document(char *text, uint32_t first_line)
     }
 }
 
-static bool is_replaced(const struct app *app, const struct object *o)
+static bool is_replaced(const struct app *app, const struct objects *written, const struct object *o)
 {
-    const struct node *metrics = node_at(app->former->spec, "analysis", "metrics", NULL);
-
-    for (size_t i = 0; object_is(o, "flagger.app", "MetricTemplate") && i < node_length(metrics);
-         i++)
-        if (text_is(o->name, text_of(node_get(node_item(metrics, i), "templateRef"), "name")))
-            return namespaces_fit(o->ns, app->ns);
+    for (const struct object *w = written->items; w < written->items + written->count; w++)
+        if (text_is(o->kind, w->kind) && text_is(o->name, w->name) &&
+            namespaces_fit(o->ns, w->ns ? w->ns : app->ns))
+            return true;
     return o == app->former;
 }
 
 /* `check` reads the user's objects, but not those that the new ones replace. */
-static void check_sources(struct init *in, const struct app *app)
+static void check_sources(struct init *in, const struct app *app, const char *canary)
 {
+    const struct objects written = objects_of_text(in->all.arena, canary);
+
     for (const struct source *s = in->sources; s; s = s->next) {
         for (const struct object *o = NULL; app->former && (o = object_after(&in->all, NULL, o));)
-            if (text_is(o->file, s->file) && is_replaced(app, o))
+            if (text_is(o->file, s->file) && is_replaced(app, &written, o))
                 blank_document(s->text, o->root->line);
         place_together(in, s->ns);
         (void)check_add(in->check, s->file, s->text, s->len);
@@ -105,20 +105,22 @@ static bool is_loss_of_copy_mode(const struct finding *f)
     return false;
 }
 
-void init_add_findings(struct init *in, const struct app *app, const struct strbuf *canary,
-                       struct strbuf *notes, struct strbuf *warnings)
+void init_add_findings(struct init *in, const struct app *app, struct result *result)
 {
+    const struct strbuf *canary = &result->canary;
+    struct strbuf *notes = &result->notes, *warnings = &result->warnings;
     const struct findings *found;
     bool loses = false, suggests_in_place;
 
-    check_sources(in, app);
-    place_together(in, NULL);
+    check_sources(in, app, strbuf_str(canary));
+    place_together(in, app->ns);
     (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);
     check_finish(in->check);
     found = check_findings(in->check);
     for (size_t i = 0; i < found->count; i++) {
         struct finding f = found->items[i];
 
+        result->is_blind |= f.rule == CM317 && text_is(f.file, RESULT);
         if (!is_ours(&f, app))
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */

@@ -98,7 +98,7 @@ void app_list_fixed_values(const struct app *app, const struct strbuf *canary, s
     struct documents documents = {NULL, 0};
     struct diags ignored;
 
-    if (app->tool != TOOL_HELM && !app->deployment->template_file)
+    if (app->former || (app->tool != TOOL_HELM && !app->deployment->template_file))
         return;
     diags_init(&ignored, arena);
     node_parse_all(arena, &ignored, "canary", strbuf_str(canary), canary->len, NULL, &documents);
@@ -113,9 +113,6 @@ void app_list_fixed_values(const struct app *app, const struct strbuf *canary, s
         add_value(out, "a MetricTemplate's ",
                   node_at(documents.items[1].root, "spec", "provider", NULL), "address");
     add_measured(&app->judging, out);
-    if (app->former && !app->wishes->in_place)
-        strbuf_adds(out, "Keep the conditions of the old template, such as "
-                         "`{{- if .Values.canary.enabled }}`.\n");
-    if (app->former || app->wishes->in_place || app->tool != TOOL_HELM) /* else a step says it */
+    if (app->wishes->in_place || app->tool != TOOL_HELM) /* else a step says it */
         strbuf_adds(out, "Then run `coalmine check` on each environment's render.\n");
 }

@@ -69,6 +69,17 @@ int objects_read(struct objects *all, struct diags *diags, const char *file, str
     return rc != 0 || objects_add_file(all, &docs, home) ? rc : -ENOMEM;
 }
 
+struct objects objects_of_text(struct arena *arena, const char *text)
+{
+    struct objects all = {.arena = arena};
+    struct diags ignored;
+
+    diags_init(&ignored, arena);
+    (void)objects_read(&all, &ignored, "-", (struct file_home){.place = ""}, text, strlen(text));
+    diags_release(&ignored);
+    return all;
+}
+
 const struct object *object_after(const struct objects *all, const struct object *from,
                                   const struct object *o)
 {

@@ -11,7 +11,9 @@
  */
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len);
-/* The same for a file that has been read, and outlasts the set. False when memory is out. */
+/* The objects of a text that `init` has written, without an index. */
+struct objects objects_of_text(struct arena *arena, const char *text);
+/* As objects_read, for a file that has been read, and outlasts the set. False when memory is out. */
 bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home);
 /*
  * The object after `o`, or the first one after NULL. It skips objects without a name, and those

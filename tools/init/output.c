@@ -18,32 +18,47 @@ static void print_section(const struct args *args, struct strbuf *text)
 }
 
 /* The warnings come last, where a terminal shows them. Returns an exit code. */
-static int print_advice(struct init *in, const struct app *app, const struct strbuf *canary,
-                        const struct strbuf *rendered, struct strbuf *notes)
+static int print_advice(const struct init *in, const struct app *app, struct result *result)
 {
-    struct strbuf text = STRBUF_INIT, warnings = STRBUF_INIT;
-    bool has_warnings;
+    const bool has_warnings = result->warnings.len > 0;
+    struct strbuf text = STRBUF_INIT;
 
     app_summary(app, &text);
     offered_printf(stderr, in->args, "%s", strbuf_str(&text));
     strbuf_clear(&text);
-    app_advise(app, notes, &warnings);
-    init_add_findings(in, app, rendered, notes, &warnings);
-    print_section(in->args, notes);
+    print_section(in->args, &result->changes);
+    print_section(in->args, &result->notes);
     app_chart_values(app, &text);
     print_section(in->args, &text);
-    app_list_fixed_values(app, canary, &text);
+    app_list_fixed_values(app, &result->canary, &text);
     print_section(in->args, &text);
     app_install_steps(app, &text);
     print_section(in->args, &text);
-    has_warnings = warnings.len > 0;
     if (has_warnings)
-        strbuf_adds(&warnings, "Deal with the warnings and errors before you apply the Canary.\n");
-    app_warn_if_blind(app, &warnings);
-    print_section(in->args, &warnings);
+        strbuf_adds(&result->warnings,
+                    "Deal with the warnings and errors before you apply the Canary.\n");
+    if (!app->former || result->is_blind)
+        app_warn_if_blind(app, &result->warnings);
+    print_section(in->args, &result->warnings);
     strbuf_release(&text);
-    strbuf_release(&warnings);
     return has_warnings ? EXIT_NO : EXIT_YES;
+}
+
+/* Returns an exit code. */
+static int print_result(struct init *in, const struct app *app, struct result *result)
+{
+    app_write(app, &result->canary);
+    if (app->former && !init_refit(in, app, result)) {
+        fputs("coalmine init: out of memory\n", stderr);
+        return EXIT_WORLD;
+    }
+    app_advise(app, &result->notes, &result->warnings);
+    init_add_findings(in, app, result);
+    if (app->as_helm_template)
+        app_follow_release(app, &result->canary, &result->notes);
+    fputs(strbuf_str(&result->canary), stdout);
+    (void)fflush(stdout);
+    return print_advice(in, app, result);
 }
 
 /* Returns an exit code. */
@@ -78,11 +93,13 @@ static int save_series(const struct init *in, const struct app *app)
 int init_write_canary(struct init *in, const struct object *deployment,
                       const struct app_wishes *wishes)
 {
-    struct strbuf canary = STRBUF_INIT, rendered = STRBUF_INIT, notes = STRBUF_INIT;
+    struct result result = {0};
     const char *why = NULL;
     struct app app;
     int rc = app_find(&app, &in->all, deployment, wishes, &why);
 
+    if (rc == 0)
+        rc = app_look_for_primary(&app, &why);
     if (rc == -EIO) {
         fprintf(stderr, "coalmine init: cannot ask Prometheus: %s\n", why);
         return EXIT_WORLD;
@@ -93,22 +110,15 @@ int init_write_canary(struct init *in, const struct object *deployment,
         fprintf(stderr, "coalmine init: no Canary for Deployment %s: %s\n", deployment->name, why);
         return EXIT_INPUT;
     }
-    if (args_has(in->args, "save-series")) {
-        const int saved = save_series(in, &app);
-
-        if (saved != EXIT_YES || app.former) /* the user keeps the Canary that the files have */
-            return saved;
-    }
-    app_write(&app, &rendered);
+    rc = wishes->saves_series && !app.has_only_primary ? save_series(in, &app) : EXIT_YES;
+    if (rc != EXIT_YES)
+        return rc;
     app.as_helm_template = app.tool == TOOL_HELM && deployment->template_file;
-    app_write(&app, &canary);
-    if (app.as_helm_template)
-        app_follow_release(&app, &canary, &notes);
-    fputs(strbuf_str(&canary), stdout);
-    (void)fflush(stdout);
-    rc = print_advice(in, &app, &canary, &rendered, &notes);
-    strbuf_release(&canary);
-    strbuf_release(&rendered);
-    strbuf_release(&notes);
-    return rc;
+    rc = print_result(in, &app, &result);
+    strbuf_release(&result.canary);
+    strbuf_release(&result.changes);
+    strbuf_release(&result.notes);
+    strbuf_release(&result.warnings);
+    /* A script that refreshes the series learns only whether they were saved. */
+    return rc == EXIT_NO && wishes->saves_series && app.former ? EXIT_YES : rc;
 }

@@ -5,7 +5,6 @@
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/query_window.h"
 #include "adapters/router/features.h"
-#include "adapters/router/service_fields.h"
 #include "adapters/yaml/node.h"
 #include "adapters/yaml/yaml_out.h"
 #include "engine/duration.h"
@@ -47,15 +46,6 @@ static void add_lines(struct strbuf *out, const char *before, const char *text)
 static bool follows_release(const struct app *app)
 {
     return app->as_helm_template && !app->deployment->ns;
-}
-
-/* Helm would take a query's variables for its own. */
-static void add_query(const struct app *app, struct strbuf *out, const char *indent,
-                      const char *query)
-{
-    if (query && app->as_helm_template)
-        query = arena_printf(app->all->arena, "{{`%.*s`}}\n", (int)strlen(query) - 1, query);
-    add_lines(out, indent, query);
 }
 
 static void add_head(const struct app *app, struct strbuf *out, const char *kind, const char *name)
@@ -140,38 +130,6 @@ static void add_metadata(const struct app *app, struct strbuf *out)
 static bool is_headless(const struct app *app)
 {
     return app->service && text_is(text_of(app->service->spec, "clusterIP"), "None");
-}
-
-/* The former Canary may have had another provider. */
-static void drop_ignored_fields(const struct app *app, const struct node *service, cJSON *copy)
-{
-    const struct provider_features *f = provider_features_find(app->provider);
-
-    for (size_t i = 0; i < node_member_count(service); i++)
-        if (provider_ignores_service_field(f, service->u.map.members[i].key))
-            json_remove(copy, service->u.map.members[i].key);
-}
-
-/* Append a part of the former Canary. False if it has none. */
-static bool add_former(const struct app *app, struct strbuf *out, const char *indent,
-                       const char *parent, const char *key)
-{
-    const struct node *spec = app->former ? app->former->spec : NULL;
-    const struct node *part = node_get(parent ? node_get(spec, parent) : spec, key);
-    struct strbuf text = STRBUF_INIT;
-    cJSON *json;
-
-    if (part == NULL)
-        return false;
-    json = cJSON_CreateObject();
-    json_set(json, key, node_to_json(part));
-    if (text_is(key, "service"))
-        drop_ignored_fields(app, part, json_get(json, key));
-    yaml_write(&text, json);
-    add_lines(out, indent, strbuf_str(&text));
-    strbuf_release(&text);
-    json_free(json);
-    return true;
 }
 
 static void add_service(const struct app *app, struct strbuf *out)
@@ -334,7 +292,7 @@ static void add_query_metric(const struct app *app, const struct query_metric *m
     add_bound(app, out, m->bound);
     if (!has_templates(app)) {
         strbuf_adds(out, "        query: |\n");
-        add_query(app, out, "          ", m->query);
+        add_lines(out, "          ", m->query);
     }
 }
 
@@ -372,17 +330,17 @@ static void add_templates(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "spec:\n  provider:\n    type: prometheus\n");
         add_field(out, "    address: ", app->metrics_server);
         strbuf_adds(out, "  query: |\n");
-        add_query(app, out, "    ", metrics[i].query);
+        add_lines(out, "    ", metrics[i].query);
     }
 }
 
 /* ---- judges ---- */
 
-static void add_judge_query(const struct app *app, const char *what, const char *metric,
-                            const char *query, struct strbuf *out)
+static void add_judge_query(const char *what, const char *metric, const char *query,
+                            struct strbuf *out)
 {
     strbuf_addf(out, "    coalmine.dev/judge-%s.%s: |\n", what, metric);
-    add_query(app, out, "      ", query);
+    add_lines(out, "      ", query);
 }
 
 static void add_judge_queries(const struct app *app, struct strbuf *out)
@@ -396,11 +354,11 @@ static void add_judge_queries(const struct app *app, struct strbuf *out)
     strbuf_adds(out, "    # The requests of one version. A check does not fail just because none "
                      "came.\n");
     for (size_t i = 0; i < count; i++)
-        add_judge_query(app, "requests", metrics[i].name, counted, out);
+        add_judge_query("requests", metrics[i].name, counted, out);
     if (app->analysis.disaster > 0 && !text_is(side.matchers, r->matchers))
-        add_judge_query(app, "primary", "success-rate", requests_success_query(&side, arena), out);
+        add_judge_query("primary", "success-rate", requests_success_query(&side, arena), out);
     if (app->analysis.refused_max > 0 && !text_is(side.matchers, r->matchers))
-        add_judge_query(app, "primary", "4xx-rate", requests_refusal_query(&side, arena), out);
+        add_judge_query("primary", "4xx-rate", requests_refusal_query(&side, arena), out);
 }
 
 /* A judge that would have no words is left out. */
@@ -526,7 +484,7 @@ static const char *port_to_call(const struct app *app)
 static void add_smoke_test(const struct app *app, struct strbuf *out)
 {
     const char *port = port_to_call(app);
-    const char *ns = follows_release(app) ? "{{ .Release.Namespace }}" : app->ns;
+    const char *ns = app->as_helm_template && !app->ns ? "default" : app->ns;
     struct strbuf hook = STRBUF_INIT;
 
     strbuf_addf(&hook,
@@ -583,22 +541,15 @@ static void add_analysis(const struct app *app, struct strbuf *out)
                 app->judging.interval);
     add_steps(app, out);
     add_metrics(app, out);
-    (void)add_former(app, out, "    ", "analysis", "alerts");
-    if (!add_former(app, out, "    ", "analysis", "webhooks") && app_speaks_http(app) &&
-        (app->load_tester || !app->judging.tried))
+    if (app_speaks_http(app) && (app->load_tester || !app->judging.tried))
         add_smoke_test(app, out);
 }
 
-/* The former Canary may be the only file that still has them. */
 static void add_route_filters(const struct app *app, struct strbuf *out)
 {
-    const struct node *former = app->former ? node_get(app->former->root, "metadata") : NULL;
-    const char *had = text_of(node_get(former, "annotations"), FILTERS_ANNOTATION);
     struct strbuf filters = STRBUF_INIT;
 
-    if (had && text_starts(app->provider, "gatewayapi"))
-        strbuf_adds(&filters, had);
-    else if (app_replaces_route(app))
+    if (app_replaces_route(app))
         (void)route_filters(&app->route, &filters);
     if (filters.len > 0)
         add_field(out, "    " FILTERS_ANNOTATION ": ", strbuf_str(&filters));
@@ -652,7 +603,7 @@ void app_write(const struct app *app, struct strbuf *out)
         strbuf_adds(out,
                     "  revertOnDeletion: true  # deleting this Canary returns the traffic to the "
                     "Deployment\n");
-    if (!add_former(app, out, "  ", NULL, "service") && app->port)
+    if (app->port)
         add_service(app, out);
     add_analysis(app, out);
     add_templates(app, out);

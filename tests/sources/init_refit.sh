@@ -1,0 +1,203 @@
+#!/usr/bin/env bash
+# `init` on files that have a Canary: it refits what it measures, keeps the rest, and loses nothing in silence.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
+# shellcheck source=tests/support/page.sh
+. "$root/tests/support/page.sh"
+tools=$("$root/tests/cluster/tools") || skip "$tools"
+export PATH=${coalmine%/*}:$tools:$PATH KUBECONFIG=$work/none
+command -v helm >/dev/null || skip 'no helm'
+now=$(date +%s)
+
+series() { # NAME LABELS GROWTH: for two hours, and some time to come
+    awk -v series="$1{$2}" -v now="$now" -v by="$3" 'BEGIN { for (n = 0; n < 400; n++) print series, by * n, now - 7200 + 20 * n }'
+}
+service() { # NAMESPACE DEPLOYMENT COUNTER ERRORS_OF_1000 [SLOWDOWN]
+    local labels="namespace=\"$1\",pod=\"$2-5d4f8b7c9-x2k4p\",path=\"/cart\"" name=http_request_duration_seconds le
+    series "$3" "$labels,code=\"200\"" $((1000 - $4)) && series "$3" "$labels,code=\"500\"" "$4"
+    [ $# = 5 ] || return 0
+    series ${name}_count "$labels" 1000 && series ${name}_sum "$labels" $((40 * $5))
+    for le in 50:700 100:970 250:1000 500:1000 1000:1000; do series ${name}_bucket "$labels,le=\"$((${le%:*} * $5))e-3\"" "${le#*:}"; done
+    series ${name}_bucket "$labels,le=\"+Inf\"" 1000
+}
+{ # Each namespace is the same service at another time.
+    service first web http_requests_total 1 1
+    service same web-primary http_requests_total 1 1
+    service worse web-primary http_requests_total 35 3
+    service renamed web-primary http_responses_total 1 1
+    service untimed web-primary http_requests_total 35
+    series envoy_cluster_upstream_rq 'envoy_cluster_name="routed_web-primary_80",envoy_response_code="200"' 1000
+    echo '# EOF'
+} >"$work/history"
+serve_past "$work/history"
+
+first() { # [OPTION]...: the first Canary is then in deploy/
+    rm -rf deploy && mkdir deploy
+    cat >deploy/app.yaml <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: first}, spec: {replicas: 10, selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: 'app:1', ports: [{name: http, containerPort: 8080}]}]}}}}
+END
+    exits 0 coalmine init deploy --prometheus "http://$address" "$@"
+    cp "$out" deploy/canary.yaml
+}
+move_to() { sed -i "s/namespace: [a-z]*/namespace: $1/" deploy/*; }
+refit() { # CODE NAMESPACE [OPTION]...
+    move_to "$2"
+    exits "$1" coalmine init deploy --prometheus "http://$address" "${@:3}"
+}
+edit_by_hand() {
+    sed -i -e '1i # Owned by the checkout team.' -e 's/threshold: 3 .*/threshold: 4  # see the runbook/; s/\[10, 25, 50\]/[20, 40]/; /quick-revert/d' \
+        -e '/^  annotations:/a\    coalmine.dev/window: Mon-Thu 9-16\n    coalmine.dev/group: checkout\n    coalmine.dev/judge.queue: consecutive k=2' \
+        -e '/^  targetRef:/i\  progressDeadlineSeconds: 900' deploy/canary.yaml
+    sed -i '/^    metrics:/a\      # Orders must not pile up.\n      - {name: queue, templateRef: {name: queue}, thresholdRange: {max: 9}}' deploy/canary.yaml
+    cat >>deploy/canary.yaml <<'END'
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: queue}
+spec:
+  provider: {type: prometheus, address: 'http://prometheus:9090'}
+  query: max(queue_length{namespace="{{ namespace }}", pod=~"{{ pods }}"})
+END
+}
+changed_keys() { diff deploy/canary.yaml "$out" | sed -n 's/^[<>] *\([^:]*\).*/\1/p' | sort -u | paste -sd' '; }
+
+test_an_unchanged_service_keeps_its_file_byte_for_byte() {
+    for options in '' --queries '--queries --metrics-server=http://prometheus:9090' --load-tester=http://tester.ci/; do
+        # shellcheck disable=SC2086 # they are several words
+        first $options
+        edit_by_hand
+        refit 0 same
+        diff deploy/canary.yaml "$out"
+        says 'Your Canary is unchanged'
+    done
+    first --in-place
+    refit 0 first
+    diff deploy/canary.yaml "$out"
+}
+test_only_measured_values_change_and_each_is_named() {
+    first
+    edit_by_hand
+    sed -i 's/disaster=50/if-primary-fails=pass/; s/{min: 99} .*/{min: 99}  # our SLO/' deploy/canary.yaml
+    refit 0 worse
+    says 'request-success-rate min: 99 → 93'
+    says 'request-mean-duration max: 80 → 250'
+    says 'the comment # our SLO'
+    grep 'judge.request-success-rate: .*max-wait=10m if-primary-fails=pass' "$out"
+    grep 'kept .*queue.*coalmine.dev/window' "$err"
+    equals "$(changed_keys)" thresholdRange
+}
+test_a_bake_time_stays() {
+    first
+    sed -i '/^  annotations:/a\    coalmine.dev/watch: 2m' deploy/canary.yaml
+    refit 0 renamed
+    grep -x '    coalmine.dev/watch: 2m' "$out"
+}
+test_a_canary_without_metrics_gets_those_of_a_first_one() {
+    first
+    mv deploy/canary.yaml wanted.yaml
+    exits 0 coalmine init deploy
+    cp "$out" deploy/canary.yaml
+    refit 0 first
+    diff <(sort wanted.yaml) <(sort "$out")
+    does_not_say removed
+}
+test_a_renamed_counter_replaces_the_old_one() {
+    first
+    sed -i 's/missing-status=failed/& ignore.method=HEAD/' deploy/canary.yaml
+    refit 0 renamed
+    grep 'series: http_responses_total .*ignore.method=HEAD' "$out"
+    first --queries --metrics-server http://prometheus:9090
+    refit 0 renamed
+    says 'web-success-rate query'
+    does_not_say http_requests_total
+}
+test_the_option_queries_converts_the_metrics() {
+    first --queries
+    mv deploy/canary.yaml wanted.yaml
+    first
+    refit 0 first --queries
+    essence() { kubectl patch --local -f "$1" --type merge -p '{}' -o json | jq -S 'del(.spec.analysis.metrics[].interval)'; }
+    diff <(essence wanted.yaml) <(essence "$out")
+}
+test_a_metric_without_series_stays_with_a_warning() {
+    for options in '' '--queries --metrics-server=http://prometheus:9090'; do
+        # shellcheck disable=SC2086 # they are several words
+        first $options
+        refit 1 unscraped
+        diff deploy/canary.yaml "$out"
+        says 'warning: found no series for'
+        does_not_say 'has no metric'
+    done
+    first
+    refit 1 untimed
+    says 'found no series for request-duration, request-mean-duration, so'
+    says 'min: 99 → 93'
+    grep -F '{max: 80}' "$out"
+    grep -F duration=http_request_duration_seconds "$out"
+    exits 0 coalmine init deploy
+    diff deploy/canary.yaml "$out"
+}
+test_saving_the_series_prints_the_canary_and_keeps_its_exit_codes() {
+    first
+    refit 0 same --save-series series.yaml
+    diff deploy/canary.yaml "$out"
+    refit 0 untimed --save-series series.yaml
+    says 'warning: found no series'
+    refit 3 unscraped --save-series series.yaml
+}
+test_an_emptied_file_is_not_fitted_to_the_primary() {
+    first
+    : >deploy/canary.yaml
+    refit 1 same
+    says 'init has read no Canary'
+    says 'metrics: []'
+    refit 1 same --save-series series.yaml
+    says 'metrics: []'
+    [ ! -e series.yaml ]
+    refit 0 unscraped
+}
+test_a_gateway_is_asked_about_the_primary() {
+    mkdir deploy && sed 's/, namespace: [a-z]*//' "$root/tests/golden/init/contour.yaml" >deploy/app.yaml
+    exits 0 coalmine init deploy -n routed
+    sed '/name: request-duration/,+2d; /warm-up/d' "$out" >deploy/canary.yaml
+    refit 0 routed -n routed
+    says 'coalmine.dev/series: contour'
+}
+test_json_and_aliases_keep_their_meaning() {
+    first
+    sed -i 's/{min: 99}/\&slo {min: 99}/; $a\      - {name: uptime, query: "avg(uptime_percent)", thresholdRange: *slo}' deploy/canary.yaml
+    as_json() { kubectl patch --local -f "$1" --type merge -p '{}' -o json; }
+    for _ in yaml json; do
+        refit 0 worse
+        equals "$(as_json "$out" | jq -c '[.spec.analysis.metrics[].thresholdRange.min | values]')" '[93,99]'
+        as_json deploy/canary.yaml >json && mv json deploy/canary.yaml
+    done
+}
+test_a_chart_gets_its_template_back() {
+    helm create web >/dev/null
+    echo '{httpRoute: {enabled: true, rules: [{matches: [{path: {type: PathPrefix, value: /}, headers: [{name: x-user, value: "{{ id }} {{{"}]}]}]}}' >values.yaml
+    render() { helm template web ./web -f values.yaml -n "$1" >rendered.yaml; }
+    render first
+    exits 0 coalmine init rendered.yaml -n first --prometheus "http://$address" --queries --metrics-server http://prometheus:9090 --load-tester http://tester.ci/
+    cp "$out" web/templates/canary.yaml
+    render same
+    grep -F "exact: '{{ id }} {{{'" rendered.yaml
+    exits 0 coalmine init rendered.yaml -n same --prometheus "http://$address"
+    diff web/templates/canary.yaml "$out"
+    says 'If you have edited web/templates/canary.yaml by hand, merge'
+}
+test_the_guide_replaces_the_file_only_after_exit_0() {
+    first
+    page_commands "$root/docs/guides/metrics.md" 'Refit a Canary' | sed "s/localhost:9090/$address/" >commands
+    move_to untimed
+    exits 1 bash commands
+    grep -F '{min: 99}' deploy/canary.yaml
+    move_to worse
+    exits 0 bash commands
+    grep -F '{min: 93}' deploy/canary.yaml
+}
+
+run_cases

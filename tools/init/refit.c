@@ -1,0 +1,381 @@
+/* Which values of a Canary a refit takes from the draft. Whatever is not named here stays. */
+#include "tools/init/refit.h"
+
+#include <stdio.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/query_window.h"
+#include "adapters/router/features.h"
+#include "adapters/router/service_fields.h"
+#include "tools/init/series_words.h"
+
+#define PREFIX "coalmine.dev/"
+#define BUILT_IN "request-"
+#define BLANKS " \t\r\n"
+
+/* The metrics that `init` writes. As queries, they have these names without the prefix. */
+enum role { SUCCESS_RATE, DURATION, MEAN_DURATION, REFUSAL_RATE, ROLE_COUNT };
+static const char *const role_names[ROLE_COUNT] = {BUILT_IN "success-rate", BUILT_IN "duration",
+                                                   BUILT_IN "mean-duration", BUILT_IN "4xx-rate"};
+
+static cJSON *annotations_of(const cJSON *canary)
+{
+    return json_at(canary, "metadata", "annotations", NULL);
+}
+
+static cJSON *spec_of(const cJSON *canary)
+{
+    return json_get(canary, "spec");
+}
+
+static cJSON *analysis_of(const cJSON *canary)
+{
+    return json_at(canary, "spec", "analysis", NULL);
+}
+
+cJSON *refit_metrics(const cJSON *canary)
+{
+    cJSON *metrics = json_get(analysis_of(canary), "metrics");
+
+    return cJSON_IsArray(metrics) ? metrics : NULL;
+}
+
+cJSON *refit_named(const cJSON *list, const char *name)
+{
+    cJSON *item;
+
+    cJSON_ArrayForEach(item, list)
+    {
+        if (text_is(json_str(item, "name"), name))
+            return item;
+    }
+    return NULL;
+}
+
+/* If `from` lacks the member, `to` loses it. */
+static void take(cJSON *to, const cJSON *from, const char *key)
+{
+    if (json_get(from, key))
+        build_set(to, key, build_copy(json_get(from, key)));
+    else
+        json_remove(to, key);
+}
+
+static void take_if_missing(cJSON *to, const cJSON *from, const char *key)
+{
+    if (!json_get(to, key))
+        take(to, from, key);
+}
+
+/* The draft has more than a minute only if the scrapes are too rare for less. */
+static void lengthen_interval(cJSON *to, const cJSON *draft)
+{
+    const int64_t needed_ms = query_span_ms(json_text(draft, "interval"));
+
+    if (needed_ms > query_span_ms("1m") && needed_ms > query_span_ms(json_text(to, "interval")))
+        take(to, draft, "interval");
+}
+
+/* ---- annotations that are lists of words ---- */
+
+static const char *next_word(const char *words)
+{
+    words += strcspn(words, BLANKS);
+    return words + strspn(words, BLANKS);
+}
+
+static const char *first_word(struct arena *arena, const char *words)
+{
+    return or_abort(arena_strndup(arena, words, strcspn(words, BLANKS)));
+}
+
+static bool has_setting_of(const char *words, const char *word)
+{
+    for (; *words; words = next_word(words))
+        if (strncmp(words, word, strcspn(word, "=") + 1) == 0)
+            return true;
+    return false;
+}
+
+static bool has_all_words(const char *words, const char *wanted)
+{
+    while (*wanted && part_is_listed(wanted, strcspn(wanted, BLANKS), words))
+        wanted = next_word(wanted);
+    return *wanted == '\0';
+}
+
+/* Another order of the same words is no change. */
+static void set_words(struct refit *r, const char *key, const char *words)
+{
+    const char *had = json_text(annotations_of(r->canary), key);
+
+    if (!has_all_words(had, words) || !has_all_words(words, had))
+        build_set(annotations_of(r->canary), key, build_given(words));
+}
+
+/* Only the test `threshold` can gather requests, so any other test stays as it is. */
+static const char *refit_judge(struct arena *arena, const char *old, const char *draft)
+{
+    const char *disaster = strstr(draft, " disaster=");
+
+    if (!*draft || (*old && !starts_with(old, "threshold")))
+        return old;
+    if (disaster && has_all_words(old, "if-primary-fails=pass")) /* they exclude each other */
+        draft = or_abort(arena_strndup(arena, draft, (size_t)(disaster - draft)));
+    for (old = next_word(old); *old; old = next_word(old))
+        if (!has_setting_of(draft, old))
+            draft = or_abort(arena_printf(arena, "%s %s", draft, first_word(arena, old)));
+    return draft;
+}
+
+/* Filters stay. So does the duration, if a latency metric needs it and the draft has none. */
+static void refit_series(struct refit *r, bool keeps_duration)
+{
+    struct arena *arena = r->app->all->arena;
+    const char *old = json_text(annotations_of(r->old), PREFIX "series");
+    const char *words = json_text(annotations_of(r->draft), PREFIX "series");
+    const struct requests had = {.counter = first_word(arena, old),
+                                 .duration_is_native = strstr(old, "histogram=native") != NULL};
+    const char *implied = requests_implied_duration(&had, arena);
+
+    for (old = next_word(old); words && *old; old = next_word(old)) {
+        const bool stays = starts_with(old, "only.") ||
+                           (keeps_duration && part_is_listed(old, strcspn(old, "="),
+                                                             "duration unit percentile histogram"));
+
+        if (starts_with(old, "ignore.") || (stays && !has_setting_of(words, old)))
+            words = series_words_join(arena, words, first_word(arena, old));
+    }
+    if (words && keeps_duration && implied && !has_setting_of(words, "duration=") &&
+        !text_is(had.counter, first_word(arena, words)))
+        words = arena_printf(arena, "%s duration=%s", words, implied);
+    set_words(r, PREFIX "series", or_default(words, ""));
+}
+
+/* ---- metrics ---- */
+
+static bool has_query(const cJSON *metric)
+{
+    return json_get(metric, "query") || json_get(metric, "templateRef");
+}
+
+/* People use the same names for their queries, but `init` always adds a count of the requests. */
+static cJSON *metric_of(const cJSON *canary, enum role role)
+{
+    const char *name = role_names[role] + strlen(BUILT_IN);
+    cJSON *built_in = refit_named(refit_metrics(canary), role_names[role]);
+    char key[64];
+
+    if (built_in && !has_query(built_in))
+        return built_in;
+    (void)snprintf(key, sizeof key, JUDGE_ANNOTATION "-requests.%s", name);
+    return json_get(annotations_of(canary), key) ? refit_named(refit_metrics(canary), name) : NULL;
+}
+
+bool refit_has_queries(const struct object *canary)
+{
+    cJSON *json = node_to_json(canary->root);
+    const bool has = has_query(metric_of(json, SUCCESS_RATE));
+
+    json_free(json);
+    return has;
+}
+
+static const char *judge_key(const struct refit *r, const char *suffix, const cJSON *metric)
+{
+    return or_abort(arena_printf(r->app->all->arena, JUDGE_ANNOTATION "%s.%s", suffix,
+                                 json_text(metric, "name")));
+}
+
+/* A metric that is added has no `old`, and one that is removed no `draft`. */
+static void refit_judges(struct refit *r, const cJSON *old, const cJSON *draft)
+{
+    static const char *const suffixes[] = {"", "-requests", "-errors", "-primary"};
+
+    for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
+        const char *old_key = judge_key(r, suffixes[i], old), *key = judge_key(r, suffixes[i], draft);
+        const char *had = json_text(annotations_of(r->old), old_key);
+        const char *wanted = json_text(annotations_of(r->draft), key);
+
+        if (!text_is(old_key, key))
+            json_remove(annotations_of(r->canary), old_key);
+        if (draft && i == 0)
+            set_words(r, key, refit_judge(r->app->all->arena, had, wanted));
+        else if (draft)
+            build_set(annotations_of(r->canary), key, build_given(or_default(wanted, had)));
+    }
+}
+
+static void refit_metric(cJSON *metric, const cJSON *draft)
+{
+    const cJSON *bound = build_members(json_get(draft, "thresholdRange"));
+
+    take(metric, draft, "name");
+    take(metric, draft, "query");
+    take(metric, draft, "templateRef");
+    json_remove(metric, "threshold");
+    build_set(build_child(metric, "thresholdRange"), bound->string, build_copy(bound));
+    lengthen_interval(metric, draft);
+}
+
+/* Returns whether the old metric stays as it was. */
+static bool refit_role(struct refit *r, enum role role)
+{
+    const struct judging *j = &r->app->judging;
+    const cJSON *draft = metric_of(r->draft, role);
+    cJSON *metrics = refit_metrics(r->canary), *metric = metric_of(r->canary, role);
+    const cJSON *namesake = refit_named(metrics, json_str(draft, "name"));
+
+    if (namesake && namesake != metric) /* a person's own query has that name */
+        return metric != NULL;
+    if (draft) {
+        refit_judges(r, metric, draft);
+        if (json_get(draft, "templateRef"))
+            build_append(r->templates, build_copy(json_at(draft, "templateRef", "name", NULL)));
+        if (metric)
+            refit_metric(metric, draft);
+        else
+            build_append(metrics, build_copy(draft));
+        return false;
+    }
+    if (metric && role == MEAN_DURATION && j->requests.is_mean && metric_of(r->draft, DURATION)) {
+        refit_judges(r, metric, NULL); /* the other latency metric is the mean now */
+        json_free(cJSON_DetachItemViaPointer(metrics, metric));
+        return false;
+    }
+    if (metric && !(role == REFUSAL_RATE && j->traffic.has_refusals))
+        strbuf_addf(&r->without_data, "%s%s", r->without_data.len > 0 ? ", " : "",
+                    json_text(metric, "name"));
+    return metric != NULL;
+}
+
+/* A warm-up must name a latency metric that is a query. */
+static void refit_warm_up(struct refit *r)
+{
+    const char *had = json_str(annotations_of(r->old), PREFIX "warm-up");
+    const char *names = strchr(json_text(annotations_of(r->draft), PREFIX "warm-up"), ',');
+
+    if (!metric_of(r->old, DURATION))
+        take_if_missing(annotations_of(r->canary), annotations_of(r->draft), PREFIX "warm-up");
+    else if (had && names && !has_query(metric_of(r->old, DURATION)))
+        build_set(annotations_of(r->canary), PREFIX "warm-up", build_strf("%s%s", had, names));
+}
+
+static void refit_all_metrics(struct refit *r)
+{
+    bool stays[ROLE_COUNT], needs_series = false;
+
+    if (!refit_metrics(r->canary) && json_count(refit_metrics(r->draft)) > 0)
+        build_set(analysis_of(r->canary), "metrics", build_list(NULL));
+    for (enum role role = 0; role < ROLE_COUNT; role++) {
+        stays[role] = refit_role(r, role);
+        needs_series |= stays[role] && !has_query(metric_of(r->canary, role));
+    }
+    if (json_get(annotations_of(r->draft), PREFIX "series"))
+        refit_series(r, stays[DURATION] || (stays[MEAN_DURATION] && !metric_of(r->draft, DURATION)));
+    else if (r->app->judging.tried && !needs_series)
+        json_remove(annotations_of(r->canary), PREFIX "series");
+    refit_warm_up(r);
+    lengthen_interval(analysis_of(r->canary), analysis_of(r->draft));
+}
+
+/* ---- steps, mode and references ---- */
+
+/* `init` writes some of 10, 25 and 50, and a length only for a single step. */
+static bool has_steps_of_init(const cJSON *canary)
+{
+    static const char *const lengths[] = {"50=2m", "50=4m", "50=10m", NULL};
+    const cJSON *steps = json_get(analysis_of(canary), "stepWeights"), *step;
+    const char *length = json_str(annotations_of(canary), PREFIX "step-lengths");
+    int64_t weight = 0;
+
+    cJSON_ArrayForEach(step, steps)
+    {
+        if (!json_as_int(step, &weight) || (weight != 10 && weight != 25 && weight != 50))
+            return false;
+    }
+    return weight == 50 && (!length || (json_count(steps) == 1 && is_one_of(length, lengths)));
+}
+
+static void refit_steps(struct refit *r)
+{
+    if (!has_steps_of_init(r->old))
+        return;
+    take(analysis_of(r->canary), analysis_of(r->draft), "stepWeights");
+    take(analysis_of(r->canary), analysis_of(r->draft), "iterations");
+    take(annotations_of(r->canary), annotations_of(r->draft), PREFIX "step-lengths");
+}
+
+static bool changes_mode(const struct refit *r)
+{
+    const struct app_wishes *wishes = r->app->wishes;
+
+    if (wishes->in_place != text_is(json_str(annotations_of(r->old), PREFIX "in-place"), "true"))
+        return true;
+    return (wishes->provider || wishes->gateway) &&
+           !text_is(r->app->provider, json_str(spec_of(r->old), "provider"));
+}
+
+static void change_mode(struct refit *r)
+{
+    static const char *const annotations[] = {PREFIX "in-place", PREFIX "weight-by",
+                                              PREFIX "replicas", PREFIX "rollback",
+                                              PREFIX "route-kind"};
+    static const char *const fields[] = {"provider", "ingressRef", "routeRef", "revertOnDeletion"};
+    const struct provider_features *f = provider_features_find(r->app->provider);
+    cJSON *service = json_get(spec_of(r->canary), "service");
+
+    for (size_t i = 0; i < sizeof annotations / sizeof *annotations; i++)
+        take(annotations_of(r->canary), annotations_of(r->draft), annotations[i]);
+    for (size_t i = 0; i < sizeof fields / sizeof *fields; i++)
+        take(spec_of(r->canary), spec_of(r->draft), fields[i]);
+    take(analysis_of(r->canary), analysis_of(r->draft), "stepWeightPromotion");
+    if (!f->needs_gateway_refs)
+        json_remove(annotations_of(r->canary), PREFIX "route-filters");
+    for (const cJSON *m = build_members(json_get(spec_of(r->draft), "service")); m; m = m->next)
+        take_if_missing(service, json_get(spec_of(r->draft), "service"), m->string);
+    for (const cJSON *m = build_members(json_get(spec_of(r->old), "service")); m; m = m->next)
+        if (provider_ignores_service_field(f, m->string))
+            json_remove(service, m->string);
+}
+
+static void refit_autoscaler(struct refit *r)
+{
+    const cJSON *old = json_get(spec_of(r->old), "autoscalerRef");
+    const struct object *found = r->app->autoscaler;
+
+    if (!found && !old)
+        take_if_missing(annotations_of(r->canary), annotations_of(r->draft), PREFIX "replicas");
+    if (!found ||
+        (text_is(found->kind, json_str(old, "kind")) && text_is(found->name, json_str(old, "name"))))
+        return;
+    take(spec_of(r->canary), spec_of(r->draft), "autoscalerRef");
+    take_if_missing(analysis_of(r->canary), analysis_of(r->draft), "stepWeightPromotion");
+    json_remove(annotations_of(r->canary), PREFIX "replicas");
+}
+
+void refit_canary(struct refit *r)
+{
+    const struct judging *j = &r->app->judging;
+    cJSON *metadata = build_child(r->canary, "metadata"), *spec = spec_of(r->canary);
+    cJSON *annotations = build_child(metadata, "annotations");
+    cJSON *analysis = build_child(spec, "analysis");
+    const bool is_first = json_count(refit_metrics(r->old)) == 0;
+
+    if (changes_mode(r))
+        change_mode(r);
+    if (changes_mode(r) || r->app->analysis.gather > 0)
+        refit_steps(r);
+    /* Bounds that were not measured replace none. */
+    if (is_first || j->tried || (r->app->wishes->prometheus && j->metrics == METRICS_NONE))
+        refit_all_metrics(r);
+    if (r->app->wishes->metrics_server || is_first)
+        build_set(spec, "metricsServer", build_copy(json_get(spec_of(r->draft), "metricsServer")));
+    refit_autoscaler(r);
+    take_if_missing(annotations, annotations_of(r->draft), PREFIX "route-filters");
+    take_if_missing(spec, spec_of(r->draft), "service");
+    take_if_missing(analysis, analysis_of(r->draft), "webhooks");
+    if (json_is_empty(annotations))
+        json_remove(metadata, "annotations");
+}
