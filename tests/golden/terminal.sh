@@ -56,9 +56,78 @@ test_advice_is_wrapped_but_the_canary_is_not() {
     ! tail -n "+$(($(wc -l <canary.yaml) + 1))" screen | LC_ALL=C.UTF-8 grep -E '^.{81}' || fail 'these lines are too wide'
 }
 
-test_json_is_not_wrapped() {
-    in_terminal explain "$good" --output json
-    "$coalmine" explain "$good" --output json | diff - screen
+# Standard output has the same bytes in a terminal of 40 columns as in a pipe, from the first line that matches FROM.
+is_data() { # ARGUMENT...
+    "$coalmine" "$@" 2>talk | sed -n "/${FROM:-^}/,\$p" >piped
+    [ -s piped ] || fail "coalmine $* prints nothing: $(cat talk)"
+    NO_COLOR='' TERM=xterm SHELL=/bin/sh script -qec "stty cols 40 -opost; $(printf '%q ' "$coalmine" "$@") 2>talk" /dev/null </dev/null |
+        sed -n "/${FROM:-^}/,\$p" | cmp - piped || fail "coalmine $* differs in a terminal"
+    echo "$1" >>tried
+}
+forms_are_data() { # COMMAND ARGUMENT...: every form of --output that is not prose
+    local form
+    for form in $("$coalmine" "$1" --help | sed -n 's/.*--output=\([a-z|]*\).*/\1/p' | tr '|' '\n' | grep -vxE 'text|wide'); do
+        is_data "$@" --output "$form"
+    done
+}
+try_commands_on_files() {
+    local examples=$root/docs/whatif shard
+    sed 's/threshold:/treshold:/' "$examples/gloo.yaml" >wrong.yaml
+    forms_are_data check wrong.yaml
+    for command in test simulate explain; do forms_are_data $command "$good"; done
+    for command in sweep mutate; do forms_are_data $command "$good" --runs 20; done
+    forms_are_data prove "$good" --mishaps 0 --no-stories
+    forms_are_data render "$examples/istio.yaml"
+    forms_are_data diff "$examples/gloo.yaml" "$examples/nginx.yaml" --runs 20
+    is_data diff "$examples/gloo.yaml" "$examples/nginx.yaml" --runs 20
+    is_data init "$root/docs/guides/shop/app.yaml"
+    is_data convert --provider linkerd "$root/docs/checks/base.yaml"
+    is_data schema canary
+    is_data help --markdown
+    is_data swarm --trace "$root/tests/swarm/peak.yaml"
+    for shard in 0 1; do "$coalmine" sweep "$good" --runs 20 -o json --shard $shard/2 >$shard.json; done
+    is_data sweep --merge 0.json 1.json
+    is_data merge 0.json 1.json
+    set -- "$examples/gloo.yaml" --runs 200 --max-false-rollbacks 10% --set analysis.interval=1m
+    forms_are_data tune "$@"
+    FROM='^# Recommended' is_data tune "$@"
+    "$coalmine" audit "$examples/shop/login.yaml" --generate --since 2d --runs 100 --history past.db >/dev/null || true
+    forms_are_data audit "$examples/shop/login.yaml" --history past.db --runs 100
+    is_data tune "$examples/shop/login.yaml" --history past.db --runs 100
+    grep -q '^+++ ' piped
+}
+try_commands_on_a_record() {
+    gzip -dc "$root/tests/golden/stored/flight-1.db.gz" >flight.db
+    for command in why replay; do forms_are_data $command flight.db default/web; done
+    is_data replay flight.db --copy-to -
+    is_data scenario flight.db default/web
+}
+try_commands_on_a_cluster() {
+    "$coalmine" cluster --port 0 --apply "$root/crds" --apply "$root/tools/playground/shop.yaml" --write-kubeconfig kubeconfig >log 2>&1 &
+    trap 'kill $!' EXIT
+    until [ -s kubeconfig ]; do
+        kill -0 $!
+        sleep 0.1
+    done
+    export KUBECONFIG=kubeconfig
+    server=$(grep -o 'http://[^"]*' kubeconfig)
+    for command in abort promote approve pause resume retry; do
+        if [ $command = retry ]; then phase=Failed; else phase=Progressing; fi
+        curl -fsS -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' -d "{\"status\": {\"phase\": \"$phase\"}}" \
+            "$server/apis/flagger.app/v1beta1/namespaces/default/canaries/shop/status"
+        forms_are_data $command shop --timeout 1ms
+    done
+    forms_are_data status
+    forms_are_data metric --canary "$root/docs/checks/base.yaml" --at 2026-01-01T00:00:00Z --prometheus "$server"
+}
+
+test_data_is_the_same_in_a_terminal_as_in_a_pipe() {
+    try_commands_on_files
+    try_commands_on_a_record
+    try_commands_on_a_cluster
+    # The commands that are left print only logs or prose.
+    equals "$(grep -oE '\bX\([a-z]+' "$root/tools/cli/verbs.h" | cut -c3- | grep -vxFf tried | sort | xargs)" \
+        'admission alert cluster loadtester operator playground removable report ui'
 }
 
 test_the_first_line_of_a_timeline_is_not_a_row() {

@@ -55,12 +55,20 @@ struct args {
     char *joined; /* holds the value of an option that a namespace qualifies */
 };
 
+/* What a command writes to stdout. A terminal wraps only prose. */
+enum verb_prints {
+    PRINTS_DATA,
+    PRINTS_PROSE, /* unless --output names a form other than text or wide */
+    PRINTS_LOG    /* stderr keeps its lines, too */
+};
+
 struct verb {
     const char *name;
     const char *usage;                 /* "[OPTION]... SCENARIO..." */
     const struct option_spec *options; /* ends with a NULL name */
     size_t values_min, values_max;     /* positional arguments; SIZE_MAX = any */
     bool single_dash;                  /* also accept -name, as Flagger does */
+    enum verb_prints prints;
     int (*run)(const struct args *args);
 };
 

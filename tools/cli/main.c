@@ -30,17 +30,16 @@ static bool runs_here(const struct verb *verb)
     return true;
 }
 
-/* Logs keep their lines, and so does data such as YAML. Help is written for 80 columns. */
-static void open_screen(const struct args *args)
+static bool prints_prose(const struct args *args)
 {
-    static const char *const logs[] = {"admission", "cluster", "loadtester", "operator", "ui", NULL};
-    static const char *const writes_data[] = {"convert", "help",     "init",   "render",
-                                              "report",  "scenario", "schema", NULL};
     static const char *const prose[] = {"text", "wide", NULL};
 
-    if (!is_one_of(args->verb->name, logs))
-        screen_open(!is_one_of(args->verb->name, writes_data) &&
-                    is_one_of(args_get(args, "output", "text"), prose));
+    if (args->verb->prints != PRINTS_PROSE)
+        return false;
+    for (const struct option_spec *o = args->verb->options; o && o->name; o++)
+        if (is_same_text(o->name, "output"))
+            return is_one_of(args_get(args, "output", o->fallback), prose);
+    return true;
 }
 
 static int run_verb(const struct verb *verb, int argc, const char *const *argv)
@@ -53,7 +52,8 @@ static int run_verb(const struct verb *verb, int argc, const char *const *argv)
     if (args_has(&args, "help")) {
         help_verb(stdout, verb);
     } else {
-        open_screen(&args);
+        if (verb->prints != PRINTS_LOG)
+            screen_open(prints_prose(&args));
         rc = runs_here(verb) ? verb->run(&args) : EXIT_WORLD;
         screen_close();
     }

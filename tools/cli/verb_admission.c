@@ -143,5 +143,6 @@ const struct verb verb_admission = {
             PROFILE_OPTIONS,
             {.name = NULL},
         },
+    .prints = PRINTS_LOG,
     .run = run,
 };

@@ -162,5 +162,6 @@ const struct verb verb_alert = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

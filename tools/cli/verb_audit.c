@@ -248,5 +248,6 @@ const struct verb verb_audit = {
         },
     .values_min = 0,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

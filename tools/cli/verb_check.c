@@ -346,6 +346,7 @@ const struct verb verb_check = {
         },
     .values_min = 0,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };
 

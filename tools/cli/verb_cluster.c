@@ -254,5 +254,6 @@ const struct verb verb_cluster = {
         },
     .values_min = 0,
     .values_max = 0,
+    .prints = PRINTS_LOG,
     .run = run,
 };

@@ -246,6 +246,7 @@ static const struct option_spec options[] = {
         .options = &options[!(has_all)],                                                           \
         .values_min = !(has_all),                                                                  \
         .values_max = 1,                                                                           \
+        .prints = PRINTS_PROSE,                                                                    \
         .run = (has_all) ? run_one_or_all : run,                                                   \
     }
 

@@ -511,5 +511,6 @@ const struct verb verb_diff = {
         },
     .values_min = 2,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -218,5 +218,6 @@ const struct verb verb_explain = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

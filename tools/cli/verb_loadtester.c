@@ -164,5 +164,6 @@ const struct verb verb_loadtester = {
         },
     .values_max = 0,
     .single_dash = true,
+    .prints = PRINTS_LOG,
     .run = run,
 };

@@ -518,5 +518,6 @@ const struct verb verb_metric = {
         },
     .values_min = 0,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

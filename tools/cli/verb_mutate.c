@@ -312,5 +312,6 @@ const struct verb verb_mutate = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -759,5 +759,6 @@ const struct verb verb_operator = {
             {.name = "ui-url", .value = "URL", .group = "Alerts"},
             {0},
         },
+    .prints = PRINTS_LOG,
     .run = run,
 };

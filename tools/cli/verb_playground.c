@@ -65,5 +65,6 @@ const struct verb verb_playground = {
             {.name = "latency", .value = "DURATION", .fallback = "100ms"},
             {.name = NULL},
         },
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -352,5 +352,6 @@ const struct verb verb_prove = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -71,5 +71,6 @@ const struct verb verb_removable = {
             {.name = "context", .value = "NAME"},
             {.name = NULL},
         },
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -12,6 +12,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "tools/cli/verbs.h"
+#include "tools/terminal/screen.h"
 #include "adapters/flight/flight.h"
 #include "adapters/flight/replay.h"
 #include "adapters/flight/seal.h"
@@ -305,6 +306,7 @@ static int copy(struct job *j, sqlite3 *db)
     char error[ERROR_MAX] = "";
 
     if (sends) {
+        screen_begin_data();
         to = arena_printf(j->arena, "%s.copy-%ld", j->file, (long)getpid());
         if (!to)
             return EXIT_WORLD;
@@ -406,5 +408,6 @@ const struct verb verb_replay = {
         },
     .values_min = 1,
     .values_max = 2,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -473,5 +473,6 @@ const struct verb verb_simulate = {
     .options = options,
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run_simulate,
 };

@@ -518,5 +518,6 @@ const struct verb verb_status = {
         },
     .values_min = 0,
     .values_max = 1,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

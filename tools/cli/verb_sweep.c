@@ -5,6 +5,7 @@
 
 #include "tools/check/blind.h"
 #include "tools/cli/verbs.h"
+#include "tools/terminal/screen.h"
 #include "tools/whatif/args.h"
 #include "engine/num.h"
 
@@ -108,6 +109,7 @@ static int merge(const struct args *args)
             return usage_error(args, "--%s does not go with --merge, which only joins shards",
                                name);
     }
+    screen_begin_data();
     return verb_merge.run(args);
 }
 
@@ -140,5 +142,6 @@ const struct verb verb_sweep = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

@@ -125,5 +125,6 @@ const struct verb verb_test = {
     .options = options,
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run_test,
 };

@@ -6,6 +6,7 @@
 #include "tools/audit/past.h"
 #include "tools/audit/tune_past.h"
 #include "tools/cli/verbs.h"
+#include "tools/terminal/screen.h"
 #include "tools/compare/tune.h"
 #include "adapters/manifest/spelling.h"
 #include "tools/whatif/faults.h"
@@ -109,6 +110,8 @@ static int answer(struct tuning *t, const struct args *args)
     struct strbuf out = STRBUF_INIT;
     int rc = tune_search(t);
 
+    if (t->found) /* the answer has a patch */
+        screen_begin_data();
     if (rc == 0)
         rc = json ? tune_write_json(&out, t) : tune_write_text(&out, t);
     if (rc == 0 && out.failed)
@@ -138,6 +141,7 @@ static int tune_on_history(struct whatif_setup *s, const struct args *args, cons
         diag_print(stderr, &s->diags.items[i], NULL, 0, color_wanted(stderr));
     if (rc != 0)
         return rc == -ENOMEM ? EXIT_WORLD : EXIT_USAGE;
+    screen_begin_data();
     return tune_past(s, args, &budget);
 }
 
@@ -222,5 +226,6 @@ const struct verb verb_tune = {
         },
     .values_min = 1,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

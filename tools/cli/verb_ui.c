@@ -240,5 +240,6 @@ const struct verb verb_ui = {
         },
     .values_min = 0,
     .values_max = SIZE_MAX,
+    .prints = PRINTS_LOG,
     .run = run,
 };

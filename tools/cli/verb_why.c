@@ -297,5 +297,6 @@ const struct verb verb_why = {
         },
     .values_min = 0,
     .values_max = 2,
+    .prints = PRINTS_PROSE,
     .run = run,
 };

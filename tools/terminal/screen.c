@@ -19,6 +19,7 @@
 
 struct stream {
     int fd;
+    bool is_data;
     struct strbuf line; /* waits for its end */
 };
 
@@ -69,7 +70,7 @@ static bool write_lines(struct stream *s, const char *bytes, size_t len)
     bool ok;
 
     pthread_mutex_lock(&screen.lock);
-    while ((end = memchr(bytes, '\n', len)) != NULL) {
+    while (!s->is_data && (end = memchr(bytes, '\n', len)) != NULL) {
         strbuf_add(&s->line, bytes, (size_t)(end - bytes));
         line_wrap(&text, strbuf_str(&s->line), columns);
         strbuf_addc(&text, '\n');
@@ -77,7 +78,7 @@ static bool write_lines(struct stream *s, const char *bytes, size_t len)
         len -= (size_t)(end + 1 - bytes);
         bytes = end + 1;
     }
-    strbuf_add(&s->line, bytes, len);
+    strbuf_add(s->is_data ? &text : &s->line, bytes, len);
     erase_progress();
     ok = !text.failed && !s->line.failed && write_all(s->fd, strbuf_str(&text), text.len);
     pthread_mutex_unlock(&screen.lock);
@@ -116,12 +117,9 @@ void screen_open(bool stdout_is_prose)
 {
     const char *term = getenv("TERM");
 
-    if (stdout_is_prose)
-        (void)replace(&stdout, &screen.out);
+    screen.out.is_data = !stdout_is_prose;
+    (void)replace(&stdout, &screen.out);
     screen.has_progress = replace(&stderr, &screen.err) && term && strcmp(term, "dumb") != 0;
-    /* Nothing could erase the progress before unwrapped output. */
-    if (!stdout_is_prose && isatty(STDOUT_FILENO))
-        screen.has_progress = false;
     if (screen.has_progress)
         screen.draw_ms = now_ms() + FIRST_PROGRESS_MS;
 }
@@ -132,6 +130,11 @@ void screen_open(bool stdout_is_prose)
     (void)write_lines;
 }
 #endif
+
+void screen_begin_data(void)
+{
+    screen.out.is_data = true;
+}
 
 void screen_close(void)
 {

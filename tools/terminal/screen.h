@@ -10,10 +10,12 @@
 #include <stddef.h>
 
 /*
- * Replace stderr, and stdout if it gets prose, by streams that wrap their lines (line_wrap.h). Only
- * terminals are replaced, and only with glibc and on macOS. Call it before any thread starts.
+ * Wrap the lines (line_wrap.h) of stderr, and of stdout if it gets prose. This works only for
+ * terminals, and only with glibc and on macOS. Call it before any thread starts.
  */
 void screen_open(bool stdout_is_prose);
+/* The rest of stdout is data, such as a patch, and passes unchanged. Call it between lines. */
+void screen_begin_data(void);
 /* Write what is still held back, and erase the progress. */
 void screen_close(void);
 
