@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/audit/latency_bounds.h"
 #include "tools/audit/usual_past.h"
 #include "tools/whatif/faults.h"
 #include "tools/whatif/tested.h"
@@ -105,6 +106,18 @@ static int find_missed(const struct search *s, const struct advice *a, unsigned 
     return rc;
 }
 
+/* Bounds that fit a slower service cannot catch the slowdowns of its faster days. */
+static unsigned outdated_faults(const struct search *s)
+{
+    const bool is_slower = latency_bounds_cause(s->setup, s->today) != NULL;
+    unsigned outdated = 0;
+
+    for (int i = 0; is_slower && i < FAULTS; i++)
+        if (faults[i].slowdown > 1)
+            outdated |= 1u << i;
+    return outdated;
+}
+
 /* A policy that stops most good releases stops subtle faults too, but not because it sees them. */
 static int find_lost(struct search *s, struct advice *a, bool first_only)
 {
@@ -114,7 +127,7 @@ static int find_lost(struct search *s, struct advice *a, bool first_only)
     int rc = 0;
 
     if (!s->knows_caught) {
-        among &= ~s->budget->given_up;
+        among &= ~(s->budget->given_up | outdated_faults(s));
         rc = find_missed(s, &(struct advice){.count = 0}, among, false, &missed);
         s->caught = among & ~missed;
         s->knows_caught = true;

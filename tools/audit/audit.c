@@ -166,6 +166,7 @@ int audit_fetch(struct audit *a)
     struct past *p = &a->past;
     int rc = 0;
 
+    p->spool = a->spool;
     for (size_t i = 0; p->store && i < a->count && rc == 0; i++) {
         struct audit_entry e = {.number = i + 1};
         struct primary_series series;
@@ -214,7 +215,9 @@ static enum verdict verdict_of(const struct audit *a, const struct audit_entry *
         return VERDICT_OVER;
     if (e->has_past && backtest_is_too_short(s->plan.model.history))
         return VERDICT_TOO_SHORT;
-    return budget_excess(&a->budget, &b->figures) > 0 ? VERDICT_OVER : VERDICT_FINE;
+    if (budget_excess(&a->budget, &b->figures) > 0)
+        return VERDICT_OVER;
+    return e->stale.count > 0 ? VERDICT_STALE : VERDICT_FINE;
 }
 
 static int play(struct audit *a, struct audit_entry *e, struct whatif_setup *s,
@@ -255,6 +258,7 @@ static void count(struct audit_totals *t, const struct audit_entry *e, const str
     t->worse_before += e->canary.why_not.obstacle == OBSTACLE_WORSE_BEFORE;
     t->too_short += e->verdict == VERDICT_TOO_SHORT;
     t->fine += e->verdict == VERDICT_FINE;
+    t->stale += e->verdict == VERDICT_STALE;
     t->over += e->verdict == VERDICT_OVER;
     t->mistaken += e->verdict == VERDICT_OVER && whatif_metric_flaw(&s->metrics, false);
     t->first += e->canary.is_first;
@@ -284,6 +288,8 @@ static void judge(void *ctx, size_t worker, size_t piece)
         why = e.canary.why_not;
     if (!why.text)
         why = load_history(a, &s, &series);
+    if (*series.key && (!why.text || why.obstacle == OBSTACLE_NO_SERIES))
+        e.stale = stale_find(&a->past, &s, &series);
     e.has_past = !why.text && s.plan.model.history && (a->past.kind == PAST_TYPICAL || *series.key);
     if (!why.text && (rc = play(a, &e, &s, &series, &b, &safe, &bold)) != 0) {
         why = (struct why_not){rc == -ENODATA ? OBSTACLE_LITTLE_DATA : OBSTACLE_OTHER,

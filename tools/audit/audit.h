@@ -5,6 +5,7 @@
 #include "tools/audit/advice.h"
 #include "tools/audit/past.h"
 #include "tools/audit/spool.h"
+#include "tools/audit/stale.h"
 
 /* What is known of the Canary that is being judged, beside its backtest. */
 struct audit_entry {
@@ -14,10 +15,11 @@ struct audit_entry {
     bool has_past;
     enum verdict verdict;
     const char *flaw; /* as audit_flaw() says */
+    struct staleness stale;
 };
 
 struct audit_totals {
-    size_t fine, over, too_short, unmodelled, partly, generated;
+    size_t fine, stale, over, too_short, unmodelled, partly, generated;
     size_t vanished;                      /* of the unmodelled: an incident has no requests */
     size_t worse_before;                  /* of the unmodelled: its time seems to be wrong */
     size_t mistaken;                      /* of those over the budget: a metric has a flaw */

@@ -5,7 +5,9 @@
 #include "tools/audit/advice.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
+#include "tools/audit/latency_bounds.h"
 #include "tools/init/means.h"
+#include "tools/init/tail.h"
 
 #define THRESHOLD_MAX 10 /* CM205 */
 #define WINDOW_MAX_MS 600000
@@ -166,6 +168,51 @@ static void add_mean_bounds(struct listing *l, uint32_t metric)
                   means_bound_from(factors[i] * b.max * unit_ms) / unit_ms);
 }
 
+/* The least bound that init allows for this latency; 0 = the histogram has none. */
+static double fitted_ms(const struct history *h, const struct latency_bound *b, double latency_ms)
+{
+    if (b->is_mean)
+        return latency_ms < MEAN_MAX ? means_least_bound(latency_ms) : 0;
+    for (uint32_t i = 0; i + 1 < h->bound_count; i++)
+        if (h->bounds_ms[i] >= DURATION_ROOM * latency_ms)
+            return b->unit_ms > 1 ? h->bounds_ms[i] : round(h->bounds_ms[i]);
+    return 0;
+}
+
+/* One change that fits all bounds to `factor` times the usual latency. */
+static void add_fitted_bounds(struct listing *l, const struct latency_bounds *all, double factor)
+{
+    struct change parts[POLICY_METRICS_MAX];
+    struct listing each = *l;
+
+    each.changes = parts;
+    each.count = 0;
+    for (const struct latency_bound *b = all->items; b < all->items + all->count; b++) {
+        const double ms = fitted_ms(l->setup->plan.model.history, b, factor * b->usual_ms);
+
+        if (ms > b->max_ms)
+            add_bound(&each, b->metric, false, b->max_ms / b->unit_ms, ms / b->unit_ms);
+    }
+    for (size_t i = 1; i < each.count; i++) {
+        parts->fields[parts->field_count++] = parts[i].fields[0];
+        parts->text = arena_printf(l->arena, "%s, %s", parts->text, parts[i].text);
+    }
+    if (each.count > 0 && parts->text && l->count < CHANGES_MAX)
+        l->changes[l->count++] = *parts;
+}
+
+/* A slower service breaks the percentile and the mean, so neither bound helps alone. */
+static void add_all_latency_bounds(struct listing *l, bool if_broken)
+{
+    static const double factors[] = {1, 1.5, 2.5}; /* its peak hours may be slower than its day */
+    const struct latency_bounds all =
+        latency_bounds_of(l->setup, l->spec, l->setup->plan.model.history);
+
+    if (all.count > 1 && latency_bounds_are_broken(&all) == if_broken)
+        for (size_t i = 0; i < COUNT(factors); i++)
+            add_fitted_bounds(l, &all, factors[i]);
+}
+
 /* ---- times and steps ---- */
 
 /* All metrics together: one that finds no values fails the check for the others, too. */
@@ -257,23 +304,27 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     struct change *ret_changes)
 {
     struct listing l = {.arena = s->arena, .spec = spec, .setup = s, .changes = ret_changes};
+    const bool stops_too_many = today->figures.false_rollbacks > budget->false_rollbacks;
 
     if (s->grid.axis_count > 0) {
         add_axes(&l, &s->grid);
         return l.count;
     }
     whatif_choose_metrics(spec, &s->metrics, &l.options);
+    if (stops_too_many) /* broken bounds come first, because they are the cause */
+        add_all_latency_bounds(&l, true);
     add_thresholds(&l);
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
         if (policy_sees_errors(l.options.kinds[i]))
             add_error_bounds(&l, i, budget);
-        else if (!policy_sees_latency(l.options.kinds[i]) ||
-                 today->figures.false_rollbacks <= budget->false_rollbacks)
+        else if (!policy_sees_latency(l.options.kinds[i]) || !stops_too_many)
             continue;
         else if (policy_is_mean(l.options.quantiles[i]) && s->plan.model.history->has_means)
             add_mean_bounds(&l, i);
         else
             add_latency_bounds(&l, i);
+    if (stops_too_many)
+        add_all_latency_bounds(&l, false);
     add_times(&l);
     add_steps(&l);
     if (!whatif_is_for_flagger(&s->source))

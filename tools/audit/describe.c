@@ -68,6 +68,13 @@ static double mean_errors(const struct history_sum *sum)
 
 static void add_stops(struct strbuf *out, const struct subject *x)
 {
+    const struct staleness *stale = &x->entry->stale;
+
+    if (stale->count > 0 && stale->items[0].kind != STALE_LOOSE) { /* the figures are outdated */
+        strbuf_adds(out, stale->items[0].kind == STALE_REPLACED ? "always, from now on"
+                                                                : "cannot tell");
+        return;
+    }
     if (!whatif_metric_flaw(&x->setup->metrics, false) || x->b->figures.false_rollbacks <= 0.05) {
         backtest_add_stops(out, x->b);
         return;
@@ -83,6 +90,8 @@ static void add_misses(struct strbuf *out, const struct subject *x)
         strbuf_addf(out, "errors with %s", flaw->misses);
     else
         backtest_add_misses(out, x->budget, x->b);
+    if (x->entry->stale.loose.count > 0)
+        strbuf_addf(out, "; %d× latency", LOOSE_SLOWDOWN);
 }
 
 static void add_broken(struct strbuf *out, const struct price *p)
@@ -115,6 +124,8 @@ static void add_change(struct strbuf *out, const struct subject *x)
         strbuf_adds(out, "too little data");
     } else if (x->entry->verdict == VERDICT_FINE) {
         strbuf_adds(out, "none needed");
+    } else if (x->entry->verdict == VERDICT_STALE) {
+        strbuf_adds(out, x->entry->stale.items[0].brief);
     } else if (x->entry->flaw) {
         strbuf_adds(out, x->entry->flaw);
     } else if (shown_advice(x) == x->safe) {
@@ -203,8 +214,13 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
 static void add_warnings(struct strbuf *out, const struct subject *x)
 {
     const struct history *h = x->setup->plan.model.history;
+    const char *slower = latency_bounds_cause(x->setup, x->b);
 
-    if (x->b->fails_lately) {
+    stale_add_lines(out, &x->entry->stale);
+    if (slower) {
+        strbuf_addf(out, "%s%s\n", x->b->fails_lately ? "No release would get through now. " : "",
+                    slower);
+    } else if (x->b->fails_lately) {
         const uint32_t day = (uint32_t)(CALENDAR_DAY_MS / h->step_ms);
         const struct history_sum sum = history_sum(h, h->count > day ? h->count - day : 0, day);
 
@@ -312,8 +328,10 @@ static void add_backtest_json(struct strbuf *out, const struct backtest *b)
 
 static void add_verdict_json(struct strbuf *out, const struct subject *x)
 {
-    static const char *const fine[] = {
-        [VERDICT_TOO_SHORT] = "null", [VERDICT_FINE] = "true", [VERDICT_OVER] = "false"};
+    static const char *const fine[] = {[VERDICT_TOO_SHORT] = "null",
+                                       [VERDICT_FINE] = "true",
+                                       [VERDICT_STALE] = "null",
+                                       [VERDICT_OVER] = "false"};
     const struct advice *safe = x->safe;
 
     if (x->entry->has_past)
@@ -369,6 +387,11 @@ const char *audit_namespace_hint(const struct audit_entry *e)
                : "";
 }
 
+static bool needs_refit(const struct audit_entry *e)
+{
+    return !e->canary.is_first && (e->verdict == VERDICT_OVER || e->stale.init_helps);
+}
+
 bool audit_describe(const struct audit *a, const struct audit_entry *e,
                     const struct whatif_setup *s, const struct backtest *b,
                     const struct advice *safe, const struct advice *bold)
@@ -404,7 +427,11 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
         strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not.text, audit_namespace_hint(e));
         strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not.text,
                     audit_namespace_hint(e));
+        stale_add_lines(&texts[RESULT_REMARKS], &e->stale);
+        stale_add_lines(&texts[RESULT_DETAILS], &e->stale);
     }
+    stale_add_json(json, &e->stale);
+    strbuf_addf(json, ",\"refit\":%s", needs_refit(e) ? "true" : "false");
     add_notes(&texts[RESULT_DETAILS], s->plan.notes);
     whatif_write_notes_json(json, s->plan.notes);
     for (int i = 0; i < RESULT_TEXTS; i++) {

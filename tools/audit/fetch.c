@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "engine/num.h"
 #include "tools/audit/means.h"
 #include "tools/init/prometheus.h"
@@ -371,6 +373,17 @@ static const struct metric_provider *main_provider(const struct fetch_request *r
     return request->of_errors ? request->of_errors : request->of_latency;
 }
 
+/* Until the counters come, the gaps of the history are those of the series of latency. */
+static void note_last_timed(const struct history *h, cJSON *survey)
+{
+    uint32_t end = h->bound_count > 0 ? h->count : 0;
+
+    while (end > 0 && history_column(h, HISTORY_REQUESTS)[end - 1] == HISTORY_GAP)
+        end--;
+    if (end > 0)
+        build_set(survey, "timedUntil", kube_time_json(incident_slot_ms(h, end)));
+}
+
 /* Release the history in any case. */
 static int fetch_counts(struct fetching *f, const struct fetch_request *request,
                         const struct plan *plan, struct history *h)
@@ -380,6 +393,8 @@ static int fetch_counts(struct fetching *f, const struct fetch_request *request,
     lay_out(f, &plan->scrapes, h);
     f->provider = request->of_latency;
     rc = fetch_latency(f, plan, h);
+    if (rc == 0 && request->survey && !request->versions)
+        note_last_timed(h, request->survey);
     f->provider = request->of_errors;
     return rc == 0 && (plan->series->all || plan->series->succeeded) ? fetch_counters(f, plan, h)
                                                                      : rc;

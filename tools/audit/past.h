@@ -44,6 +44,7 @@ struct past {
     struct history typical; /* PAST_TYPICAL */
     struct healthy_service stated; /* what the options and .coalmine.yaml say about that one */
     const char *typical_text;
+    struct spool *spool; /* the objects around the Canaries, borrowed; or NULL */
     size_t added, reused;
     bool lacks_means; /* a history that was loaded has none, and its Canary reads them */
     struct incident_time incident; /* of --incident: only the time around it is wanted */
@@ -75,6 +76,8 @@ void past_end_reading(struct past *p);
 /* Give the setup's model its history; any thread may. The result says why there is none. */
 struct why_not past_load(struct past *p, struct whatif_setup *s,
                          const struct primary_series *series);
+/* The survey of the Canary's last fetch (survey.c), to be freed; or NULL. Any thread may ask. */
+cJSON *past_survey(struct past *p, struct whatif_setup *s, const struct primary_series *series);
 
 struct past_incident {
     const struct past_incident *next;

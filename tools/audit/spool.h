@@ -67,7 +67,7 @@ void spool_add_first(struct spool *s, const struct document *canary, const char 
 /* ---- results ---- */
 
 /* From the last lines of the table to the first. */
-enum verdict { VERDICT_NOT_MODELLED, VERDICT_TOO_SHORT, VERDICT_FINE, VERDICT_OVER };
+enum verdict { VERDICT_NOT_MODELLED, VERDICT_TOO_SHORT, VERDICT_FINE, VERDICT_STALE, VERDICT_OVER };
 
 enum result_text {
     RESULT_NAME,  /* NAMESPACE/NAME */

@@ -45,10 +45,11 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
         const char *one, *many;
     } parts[] = {{c->mistaken, "has a metric that cannot work", "have metrics that cannot work"},
                  {c->over - c->mistaken, "is over the budget", "are over the budget"},
+                 {c->stale, "is stale", "are stale"},
                  {c->fine, "is fine", "are fine"},
                  {c->too_short, "has less than a day of data", "have less than a day of data"},
                  {c->unmodelled, "could not be modelled", "could not be modelled"}};
-    const size_t all = c->over + c->fine + c->too_short + c->unmodelled;
+    const size_t all = c->over + c->stale + c->fine + c->too_short + c->unmodelled;
     size_t told = 0;
 
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
@@ -68,7 +69,7 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
     const struct audit_totals c = *totals;
 
     add_counts(out, &c);
-    if (c.over + c.fine > c.mistaken)
+    if (c.over + c.stale + c.fine > c.mistaken)
         strbuf_addf(out,
                     " The budget: stop at most %g%% of the good releases, and at least %g%% of "
                     "the bad releases that have %g%% errors.",
@@ -217,7 +218,7 @@ static bool write_table(struct table *t, const struct audit *a)
         measure_row(t, t->above, RESULT_TEXTS);
         add_row(t, t->above);
     }
-    if (c->fine + c->over + c->too_short > 0)
+    if (c->fine + c->stale + c->over + c->too_short > 0)
         add_row(t, t->head);
     spool_each_result(a->spool, write_result, t);
     fputs("\n", t->out);
@@ -368,9 +369,10 @@ void audit_write_json(FILE *out, const struct audit *a)
         fprintf(out, ",\"model\":\"%s\"", a->past.typical_text);
     fprintf(out,
             ",\"budget\":{\"falseRollbacks\":%g,\"catchErrors\":%g,\"catchShare\":%g},"
-            "\"fine\":%zu,\"overBudget\":%zu,\"tooShort\":%zu,\"notModelled\":%zu,\"canaries\":[\n",
+            "\"fine\":%zu,\"overBudget\":%zu,\"tooShort\":%zu,\"notModelled\":%zu,\"stale\":%zu,"
+            "\"canaries\":[\n",
             a->budget.false_rollbacks, a->budget.catch_errors, a->budget.catch_share, c.fine,
-            c.over, c.too_short, c.unmodelled);
+            c.over, c.too_short, c.unmodelled, c.stale);
     spool_each_result(a->spool, write_result_json, out);
     fputs("\n]}\n", out);
 }

@@ -147,7 +147,8 @@ static int answer(const struct audit *a, const struct args *args)
         return EXIT_WORLD;
     if (a->code != 0)
         return a->code;
-    if (a->totals.unmodelled == a->count || (a->has_budget && a->totals.fine + a->totals.over == 0))
+    if (a->totals.unmodelled == a->count ||
+        (a->has_budget && a->totals.fine + a->totals.stale + a->totals.over == 0))
         return EXIT_INPUT;
     return a->has_budget && a->totals.over > 0 ? EXIT_NO : EXIT_YES;
 }

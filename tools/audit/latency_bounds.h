@@ -1,0 +1,33 @@
+/* tools/audit/latency_bounds.h — a Canary's latency bounds, beside what its service does now. */
+#ifndef COALMINE_AUDIT_LATENCY_BOUNDS_H
+#define COALMINE_AUDIT_LATENCY_BOUNDS_H
+
+#include "tools/audit/backtest.h"
+
+#define LOOSE_SLOWDOWN 10 /* as the fault slow-10x, which `mutate` requires */
+
+struct latency_bounds {
+    struct latency_bound {
+        uint32_t metric; /* its index in the analysis */
+        const char *name;
+        bool is_mean;
+        double unit_ms, max_ms;
+        double usual_ms; /* what the metric measures over the last day with data */
+    } items[POLICY_METRICS_MAX];
+    size_t count;
+    bool has_other_test; /* a latency metric can fail without exceeding a fixed bound */
+};
+
+/* `spec` is the setup's Canary, perhaps with changes. A made-up latency gives no bounds. */
+struct latency_bounds latency_bounds_of(const struct whatif_setup *s, const struct spec *spec,
+                                        const struct history *h);
+/* Does every bound admit LOOSE_SLOWDOWN times the usual latency? */
+bool latency_bounds_are_loose(const struct latency_bounds *all);
+/* Does the usual latency exceed any bound? */
+bool latency_bounds_are_broken(const struct latency_bounds *all);
+/* "request-duration was 410 ms (max 250 ms), and request-mean-duration was …" */
+void latency_bounds_add_text(struct strbuf *out, const struct latency_bounds *all);
+/* If good releases fail because the service is too slow now, a sentence on that; or NULL. */
+const char *latency_bounds_cause(const struct whatif_setup *s, const struct backtest *b);
+
+#endif
