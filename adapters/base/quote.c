@@ -177,11 +177,26 @@ void quote_markdown(struct strbuf *b, const char *s)
     }
 }
 
-static void markdown_code(struct strbuf *b, const char *s, bool in_table)
+/* Only as many backticks as began the code can end it, so use more than the text has in a row. */
+static void add_backticks(struct strbuf *b, const char *text)
 {
+    const char *longest = "";
+
+    for (const char *at = strchr(text, '`'); at; at = strchr(at + strspn(at, "`"), '`'))
+        if (strspn(at, "`") > strspn(longest, "`"))
+            longest = at;
+    strbuf_add(b, longest, strspn(longest, "`"));
     strbuf_addc(b, '`');
-    while (*s) {
-        if (*s == '`' || (*s == '|' && in_table)) { /* it would end the code, or the cell */
+}
+
+static void markdown_code(struct strbuf *b, const char *text, bool in_table)
+{
+    const char *kept = in_table ? "" : text, *pad = strchr(kept, '`') ? " " : "";
+
+    add_backticks(b, kept);
+    strbuf_adds(b, pad);
+    for (const char *s = text; *s;) {
+        if (in_table && (*s == '`' || *s == '|')) { /* it would end the code, or the cell */
             strbuf_adds(b, *s == '`' ? "'" : "\\|");
             s++;
         } else if (quote_is_command(s, TO_NUL)) {
@@ -191,7 +206,8 @@ static void markdown_code(struct strbuf *b, const char *s, bool in_table)
             s += line_character(b, s, TO_NUL, REPLACEMENT);
         }
     }
-    strbuf_addc(b, '`');
+    strbuf_adds(b, pad);
+    add_backticks(b, kept);
 }
 
 void quote_markdown_code(struct strbuf *b, const char *s)

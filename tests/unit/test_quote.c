@@ -32,7 +32,8 @@ static const struct {
      "@\xe2\x81\xa0team \\#\xe2\x81\xa0"
      "1 x"},
     {quote_markdown_code, "a`b|c\nd", "`a'b\\|c d`"},
-    {quote_markdown_query, "a`b|c\nd", "`a'b|c d`"},
+    {quote_markdown_query, "a`b|c\nd", "`` a`b|c d ``"},
+    {quote_markdown_query, "`a``", "``` `a`` ```"},
     {quote_markdown_code, "##[error]", "`#\xe2\x81\xa0#[error]`"},
     {quote_markup, "<a b=\"c\">'&' ]]> \x01\x7f\xef\xbf\xbf\xed\xa0\x80\n",
      "&lt;a b=&quot;c&quot;&gt;&#39;&amp;&#39; ]]&gt; \xef\xbf\xbd\xef\xbf\xbd\xef\xbf\xbd"
