@@ -7,8 +7,7 @@ playground_start aborted config fix idle narrow replaced slow
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
     exits 0 "$coalmine" abort aborted --wait
-    says 'abort was carried out'
-    says 'abort applies to the version shop:2'
+    equals "$(cat "$out")" 'default/aborted: aborted shop:2, and rolled back to shop:1'
     has_phase aborted Failed
 }
 
@@ -27,6 +26,7 @@ test_promote_right_after_a_deploy_promotes_that_version() {
 test_a_changed_config_is_a_deploy_too() {
     merge api/v1/namespaces/default/configmaps/config '{"data": {"mode": "b"}}'
     exits 0 "$coalmine" abort config --wait
+    says 'aborted shop:1, and rolled back to the old version'
     has_phase config Failed
 }
 

@@ -90,7 +90,7 @@ watch_for() {
     curl -s -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/web" \
         -d "{\"metadata\":{\"annotations\":{\"coalmine.dev/watch\":$1}}}"
 }
-steers 0 'resume was carried out: Canary web.default resumed' resume web --wait
+steers 0 '^default/web: resumed' resume web --wait
 steers 0 'the operator has answered all of them' pause --all --wait
 steers 0 'the operator has answered all of them' resume --all --wait
 watch_for '"10"'

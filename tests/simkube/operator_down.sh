@@ -133,8 +133,7 @@ test_7_with_an_operator_an_abort_shows_at_once_and_reports_its_result() {
     until_true grep -q Progressing screens
     exits 0 "$coalmine" pause later/web --wait # shows that the operator has started
     exits 0 "$coalmine" abort later/web
-    says 'abort was carried out'
-    says 'the release is Failed'
+    says ', and rolled back to '
     exits 0 sed -n '/Progressing, rolling back/,$p' screens
     says 'rolling back, the new version gets 0%'
     says 'rolling back after an abort'

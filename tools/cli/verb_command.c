@@ -10,6 +10,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
+#include "adapters/base/words.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/abort_advice.h"
 #include "tools/client/command_all.h"
@@ -67,31 +68,59 @@ static const char *outcome_of(const struct command_answer *a)
     return "asked for, but no operator has answered; it waits in the Canary until one does";
 }
 
+/* Returns false if the operator's own words have to explain the result. */
+static bool add_result(struct strbuf *line, const char *command, const struct command_answer *a)
+{
+    const char *images = a->images && *a->images ? a->images : NULL;
+
+    if (!a->answered || a->refused || !*a->said)
+        return false;
+    if (a->promotes && images) {
+        strbuf_adds(line, "promote was carried out: promoting ");
+        quote_line(line, images);
+        strbuf_adds(line, " without further checks");
+    } else if (is_same_text(command, "pause") || is_same_text(command, "resume")) {
+        strbuf_adds(line, is_same_text(command, "pause") ? "paused" : "resumed");
+        if (a->share >= 0)
+            strbuf_addf(line, " at %d%%", a->share);
+    } else if (is_same_text(command, "abort") && is_same_text(a->phase, "Failed") &&
+               event_text_is_rollback(a->said)) {
+        strbuf_adds(line, "aborted ");
+        quote_line(line, or_default(images, "the release"));
+        strbuf_adds(line, ", and rolled back to ");
+        quote_line(line, images && a->old_images && strcmp(images, a->old_images) != 0
+                             ? a->old_images
+                             : "the old version");
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static void add_answer(struct strbuf *line, const char *command, const struct command_answer *a)
+{
+    strbuf_addf(line, "%s %s%s", command, outcome_of(a), *a->said ? ": " : "");
+    quote_line(line, a->said);
+    if (*a->phase) {
+        strbuf_adds(line, "\nthe release is ");
+        quote_line(line, a->rolls_back ? "rolling back" : a->phase);
+    }
+    if (a->images && *a->images) {
+        strbuf_addf(line, "\n%s applies to the version ", command);
+        quote_line(line, a->images);
+    }
+}
+
 static void print_text(const struct args *args, const char *ns, const char *name,
                        const char *command, const struct command_answer *a)
 {
     struct strbuf line = STRBUF_INIT;
 
-    strbuf_addf(&line, "%s/%s: %s %s", ns, name, command, outcome_of(a));
-    if (a->promotes && a->images && *a->images) {
-        strbuf_adds(&line, ": promoting ");
-        quote_line(&line, a->images);
-        printf("%s without further checks\n", strbuf_str(&line));
-        strbuf_release(&line);
-        return;
-    }
-    strbuf_adds(&line, *a->said ? ": " : "");
-    quote_line(&line, a->said);
-    if (*a->phase) {
-        strbuf_adds(&line, "\nthe release is ");
-        quote_line(&line, a->rolls_back ? "rolling back" : a->phase);
-    }
+    strbuf_addf(&line, "%s/%s: ", ns, name);
+    if (!add_result(&line, command, a))
+        add_answer(&line, command, a);
     if (a->group && a->taken && !a->refused && strcmp(command, "abort") == 0)
         strbuf_addf(&line, "; the members of group %s that are under way go back, too", a->group);
-    if (a->images && *a->images) {
-        strbuf_addf(&line, "\n%s applies to the version ", command);
-        quote_line(&line, a->images);
-    }
     offered_printf(stdout, args, "%s\n", strbuf_str(&line));
     strbuf_release(&line);
 }

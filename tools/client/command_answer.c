@@ -13,6 +13,7 @@
 #include "adapters/base/time.h"
 #include "adapters/manifest/group.h"
 #include "adapters/operator/stored.h"
+#include "tools/ui/outlook.h"
 
 #define LOOK_MS 100
 #define LOOK_MAX_MS 1000
@@ -158,19 +159,32 @@ static bool has_command(const cJSON *canary)
     return json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) != NULL;
 }
 
-/* The images of the release that the record names; NULL = it names none. */
-static const char *recorded_images(struct arena *arena, const cJSON *canary)
+/* The images "before" or "after" the release that the record names; NULL = it names none. */
+static const char *recorded_images(struct arena *arena, const cJSON *canary, const char *when)
 {
     cJSON *record = release_record_parse(json_get(canary, "status"));
     const char *images = NULL;
 
-    for (const cJSON *i = build_members(json_get(record, "after")); i; i = i->next) {
+    for (const cJSON *i = build_members(json_get(record, when)); i; i = i->next) {
         if (cJSON_IsString(i))
             images = arena_printf(arena, "%s%s%s", images ? images : "", images ? ", " : "",
                                   i->valuestring);
     }
     json_free(record);
     return images;
+}
+
+static int share_of(const cJSON *canary, int64_t now_ms)
+{
+    const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
+                                            .now_ms = now_ms};
+    struct outlook o;
+    int share = -1;
+
+    if (outlook_read(&o, &options, canary, NULL) == 0 && phase_moves(o.status.phase))
+        share = spec_share(&o.canary.spec, outlook_working_weight(&o));
+    outlook_release(&o);
+    return share;
 }
 
 struct command_answer command_await(const struct command_sent *sent, int64_t patience_ms)
@@ -212,7 +226,9 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     if (a.is_replaced)
         a.said = "another command has replaced it";
     if (a.taken && !a.refused && !event_text_is_deferral(a.said))
-        a.images = recorded_images(arena, canary);
+        a.images = recorded_images(arena, canary, "after");
+    a.old_images = recorded_images(arena, canary, "before");
+    a.share = share_of(canary, order->now_ms);
     json_free(canary);
     return a;
 }

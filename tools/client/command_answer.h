@@ -14,6 +14,8 @@ struct command_answer {
     bool is_replaced;   /* by another command */
     bool lacks_events;  /* the user may not list Events, so `taken` is not known */
     const char *images; /* of the release that the operator obeys it for; NULL = not known */
+    const char *old_images; /* of the version before that release; NULL = not known */
+    int share;              /* of the new version, in percent; -1 = no release is under way */
     const char *phase;  /* of the Canary at the last look; "" = not known */
     const char *group;  /* its group, or NULL */
     const char *said;   /* the operator's words, or why the Canary cannot be read; "" = none */
