@@ -18,7 +18,7 @@ const verbs: Record<string, string> = {
 const REASON_BYTES_MAX = 900; // as the server has it
 const nameOf = (a: Action) => [verbs[a.action] ?? a.action, a.gate].filter(Boolean).join(" ");
 
-/** Each command keeps its place, also while it does not apply. Promote is far from Approve, in case the page shifts. */
+/** Except on a phone, a command keeps its place while it does not apply. Promote is far from Approve, in case the page shifts. */
 const places = [["approve"], ["pause", "resume"], ["abort"], ["retry"], ["promote"]];
 
 /** The way to other thresholds: it changes nothing, so everybody has it. */

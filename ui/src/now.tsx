@@ -23,7 +23,8 @@ const byName: Order = (a, b) => byNumbers(a.name, b.name) || byNumbers(a.namespa
 function rank(row: Row) {
   if (row.trouble > 0) return 0;
   if (row.phase === "Failed") return row.needsPerson ? 2 : 5;
-  if (row.needsPerson) return 1;
+  // A freeze pauses every Canary, also those without a release.
+  if (row.needsPerson) return row.paused && row.inSync ? 6 : 1;
   return isUnderWay(row.phase) ? (row.waits ? 3 : 4) : row.openGates.length > 0 ? 6 : 7;
 }
 const byNeed: Order = (a, b) =>

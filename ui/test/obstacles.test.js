@@ -191,3 +191,36 @@ test("a queued release names the one ahead of it, until that one ends", limit, a
   await setRecord("web", "Succeeded", { began: at, result: "Succeeded" });
   await page.getByText(/^It waits for its turn\.?$/).waitFor();
 });
+
+test("a release whose first Event was dropped lists none of the release before", limit, async () => {
+  const ago = (minutes) => new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+/, "");
+  const { uid } = (await world.get(path("pay"))).metadata;
+  for (const [minutes, message] of [
+    [9, "Initialization done! pay.prod"],
+    [8, "New revision detected! Scaling up pay.prod"],
+    [6, "Promotion completed! Scaling down pay.prod"],
+    [1, "Advance pay.prod canary weight 20"],
+  ])
+    await world.create("api/v1/namespaces/prod/events", {
+      apiVersion: "v1",
+      kind: "Event",
+      metadata: { name: `pay.${minutes}` },
+      involvedObject: { kind: "Canary", namespace: "prod", name: "pay", uid },
+      type: "Normal",
+      reason: "Synced",
+      message,
+      firstTimestamp: ago(minutes),
+      lastTimestamp: ago(minutes),
+    });
+  const message = `\n${JSON.stringify({ began: ago(3) })}`;
+  const conditions = [{ type: "Release", status: "True", reason: "Progressing", lastUpdateTime: ago(1), message }];
+  await world.patch(`${path("pay")}/status`, { status: { phase: "Progressing", conditions } });
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("link", { name: "pay", exact: true }).click();
+  await page.getByText("Advance pay.prod canary weight 20").waitFor();
+  await page.locator("details", { hasText: "Promotion completed!" }).getByText("Before this release").waitFor();
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.getByRole("button", { name: /^Abort/ }).waitFor();
+  assert.equal(await page.getByRole("button", { name: /does not apply now/ }).count(), 0);
+});
