@@ -7,4 +7,4 @@ spec:
   scope: Namespaced
   names: {kind: HTTPRoute, plural: httproutes, singular: httproute}
   versions:
-    - {name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}
+    - {name: v1, served: true, storage: true, subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}

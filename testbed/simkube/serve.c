@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/http/server.h"
 #include "tools/ui/guard.h"
 #include "testbed/simkube/backend.h"
@@ -189,6 +190,41 @@ static void answer(struct simkube_host *h, struct server_call *call, struct simk
                 strbuf_str(&reply->body), reply->body.len);
 }
 
+/* No gateway runs here, so answer for each parent of the HTTPRoute that was just written. */
+static void accept_route(struct simkube *k, const struct strbuf *written)
+{
+    cJSON *route = json_parse(strbuf_str(written), written->len, NULL);
+    const cJSON *metadata = json_get(route, "metadata"), *ref;
+    cJSON *parents = build_list(NULL), *patch;
+    struct strbuf path = STRBUF_INIT, body = STRBUF_INIT;
+    struct simkube_request req = {
+        .user = "admin", .method = "PATCH", .content_type = "application/merge-patch+json"};
+    struct simkube_reply reply;
+
+    cJSON_ArrayForEach(ref, json_at(route, "spec", "parentRefs", NULL))
+    {
+        cJSON *accepted =
+            build_object("type", build_str("Accepted"), "status", build_str("True"), NULL);
+
+        build_append(parents, build_object("parentRef", build_copy(ref), "conditions",
+                                           build_list(accepted, NULL), NULL));
+    }
+    patch = build_object("status", build_object("parents", parents, NULL), NULL);
+    json_add_to(&body, patch);
+    strbuf_addf(&path, "/apis/%s/namespaces/%s/httproutes/%s/status",
+                json_text(route, "apiVersion"), json_text(metadata, "namespace"),
+                json_text(metadata, "name"));
+    req.target = strbuf_str(&path);
+    req.body = strbuf_str(&body);
+    req.body_len = body.len;
+    simkube_call(k, simkube_now(k), &req, &reply);
+    simkube_reply_release(&reply);
+    strbuf_release(&path);
+    strbuf_release(&body);
+    json_free(patch);
+    json_free(route);
+}
+
 static void handle(void *ctx, struct server_call *call)
 {
     struct simkube_host *h = ctx;
@@ -213,6 +249,9 @@ static void handle(void *ctx, struct server_call *call)
     req.content_type = call_header(call, "Content-Type");
     req.body = call_body(call, &req.body_len);
     simkube_call(h->k, wall(h), &req, &reply);
+    if (req.body_len > 0 && reply.status < 300 && strstr(req.target, "/httproutes") &&
+        !strstr(req.target, "/status"))
+        accept_route(h->k, &reply.body);
     answer(h, call, &reply);
     simkube_reply_release(&reply);
     strbuf_release(&target);
