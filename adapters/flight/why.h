@@ -140,6 +140,8 @@ const char *why_root(const char *text, size_t len);
 
 /* "%", "ms", or "" if the unit of the metric's values is not known. */
 const char *why_unit(const struct metric_spec *m);
+/* Rounds down or up to two decimals, or to three digits if the value is below 1. */
+double why_round(double value, bool down);
 
 enum why_form { WHY_TEXT, WHY_MARKDOWN, WHY_JSON, WHY_HTML };
 /*

@@ -51,8 +51,6 @@ const char *why_share_of_pods(const struct explaining *e, int32_t weight);
 const char *why_counted_share(const struct explaining *e);
 /* A weight as a sentence says it: "30%", or "one of five pods (20%)". */
 const char *why_share(const struct explaining *e, int32_t weight);
-/* A value as people read it, never rounded past its bound: towards 0 digits down, or up. */
-double why_round(double value, bool down);
 /* How many metrics or webhooks before this one have its name. */
 uint16_t why_twin(const struct analysis_spec *an, bool is_hook, uint32_t index);
 const char *why_amount(struct arena *arena, const struct metric_spec *m, double value);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/terminal.h"
@@ -115,9 +116,10 @@ static void add_clock(struct strbuf *out, ms_t at_ms)
 static void print_head(struct page *p, const struct why *w)
 {
     struct strbuf line = STRBUF_INIT;
+    const char *rest = event_text_after_name(w->sentence, w->name, w->ns);
     char day[KUBE_TIME_MAX];
 
-    strbuf_addf(&line, "%s.", w->sentence);
+    strbuf_addf(&line, "%s/%s%s.", w->ns, w->name, rest ? rest : "");
     paragraph(p, strbuf_str(&line));
     strbuf_adds(p->out, p->form == WHY_TEXT ? "\n" : "");
     strbuf_clear(&line);

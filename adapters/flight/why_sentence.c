@@ -204,6 +204,13 @@ static bool ran_no_check(const struct explaining *e)
            !has_gap(e->release);
 }
 
+static bool has_no_checks(const struct spec *s)
+{
+    return s && (s->skip_analysis ||
+                 (s->analysis.metric_count == 0 && !spec_has_hooks(s, HOOK_PRE_ROLLOUT) &&
+                  !spec_has_hooks(s, HOOK_ROLLOUT)));
+}
+
 static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
 {
     const struct why *w = e->why;
@@ -213,7 +220,7 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     case WHY_CHECKS:
         say_checks(e, out);
         if (e->disaster)
-            strbuf_adds(out, "; its judge calls that a disaster");
+            strbuf_adds(out, "; its judge calls that a disaster, bad enough to roll back at once");
         say_unread(w, out);
         say_retry(w, out);
         if (!cause_only)
@@ -261,6 +268,7 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
         strbuf_adds(out, w->ending != ENDING_PROMOTED ? "the record does not say why"
                          : e->let_through             ? "it rolled out without a verdict"
                          : e->quick_revert            ? "it was a revert, which needs no analysis"
+                         : has_no_checks(e->spec)     ? "no metric or webhook checked it"
                                                       : "no check failed");
         break;
     }

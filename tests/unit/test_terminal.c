@@ -111,6 +111,45 @@ START_TEST(the_table_shows_images_without_their_registry)
 }
 END_TEST
 
+static const struct {
+    const char *json, *want;
+} values[] = {
+    {"{\"value\":278.4047388826568,\"max\":500}", " is 278.4, must be at most 500"},
+    {"{\"value\":500.0001,\"max\":500}", " is 500.01, must be at most 500"},
+    {"{\"value\":98.9999,\"min\":99}", " is 98.99, must be at least 99"},
+    {"{\"value\":99.996,\"min\":99.995}", " is 100, must be at least 99.995"},
+    {"{\"value\":0.0012345}", " is 0.00123"},
+    {"{\"value\":null,\"min\":1,\"max\":2}", ", must be at least 1 and at most 2"},
+};
+
+START_TEST(a_value_is_rounded_but_not_across_its_bound)
+{
+    cJSON *check = json_parse(values[_i].json, strlen(values[_i].json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_add_check(&out, check, false);
+    ck_assert_str_eq(strbuf_str(&out), values[_i].want);
+    strbuf_release(&out);
+    json_free(check);
+}
+END_TEST
+
+START_TEST(a_failure_stands_above_a_pause_at_rest)
+{
+    static const char json[] =
+        "[{\"name\":\"idle\",\"paused\":true,\"inSync\":true,\"needsPerson\":true},"
+        "{\"namespace\":\"prod\",\"name\":\"shop\",\"phase\":\"Failed\",\"needsPerson\":true,"
+        "\"waits\":\"shop.prod was rolled back\"}]";
+    cJSON *rows = json_parse(json, strlen(json), NULL);
+    struct strbuf out = STRBUF_INIT;
+
+    status_print_all(&out, rows, &(struct status_form){0});
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&out), "  it was rolled back\n/idle"));
+    strbuf_release(&out);
+    json_free(rows);
+}
+END_TEST
+
 START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
 {
     static const char json[] =
@@ -150,6 +189,8 @@ static const struct test tests[] = {
     TEST(a_screen_keeps_the_first_lines),
     TEST_EACH(the_table_fits_its_terminal, tables),
     TEST(the_table_shows_images_without_their_registry),
+    TEST_EACH(a_value_is_rounded_but_not_across_its_bound, values),
+    TEST(a_failure_stands_above_a_pause_at_rest),
     TEST(a_metric_that_was_not_asked_again_has_no_verdict),
     TEST(a_metric_that_cannot_be_read_shows_the_error),
     TEST(one_rollout_shows_its_past_and_folds_equal_steps),

@@ -286,6 +286,47 @@ START_TEST(an_observed_metric_shows_its_verdict_and_holds_nobody)
 }
 END_TEST
 
+START_TEST(a_value_that_the_warm_up_excuses_has_not_failed)
+{
+    struct outlook o;
+    cJSON *detail;
+
+    w.metric = 98;
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_annotate(&w, "warm-up", "2m,request-success-rate");
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 45000);
+    look(&w, &o);
+    detail = detail_build(&o, NULL, NULL);
+    ck_assert(opworld_events_hold(&w, "its new pods are warming up"));
+    ck_assert_pstr_eq(json_str(cJSON_GetArrayItem(json_get(detail, "checks"), 0), "verdict"),
+                      "wait");
+    json_free(detail);
+    outlook_release(&o);
+}
+END_TEST
+
+START_TEST(a_silent_gateway_is_no_part_of_the_verdict_of_a_metric)
+{
+    struct outlook o;
+
+    w.metric = 50;
+    opworld_add_kind(&w, &RESOURCE_GATEWAY_V1_HTTPROUTE);
+    opworld_install(&w, "gatewayapi:v1", OPWORLD_STEPS);
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  "{\"spec\":{\"service\":{\"gatewayRefs\":[{\"name\":\"web\"}]}}}");
+    opworld_run_for(&w, 120000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 120000);
+    look(&w, &o);
+    ck_assert(opworld_events_hold(&w, "has no answer from Gateway"));
+    ck_assert_ptr_nonnull(strstr(o.failure, "request-success-rate was 50%"));
+    ck_assert_ptr_null(strstr(o.failure, "Gateway"));
+    outlook_release(&o);
+}
+END_TEST
+
 START_TEST(a_rollback_that_is_due_happens)
 {
     w.metric = 50;
@@ -962,6 +1003,8 @@ static const struct test tests[] = {
     TEST(a_quick_revert_is_foreseen),
     TEST_EACH(a_revert_that_is_not_quick_says_why, slow_reverts),
     TEST(an_observed_metric_shows_its_verdict_and_holds_nobody),
+    TEST(a_value_that_the_warm_up_excuses_has_not_failed),
+    TEST(a_silent_gateway_is_no_part_of_the_verdict_of_a_metric),
     TEST(a_rollback_that_is_due_happens),
     TEST_EACH(a_rollback_shows_from_its_first_second_to_its_last, rollback_cases),
     TEST_EACH(it_is_told_who_holds_it, held),

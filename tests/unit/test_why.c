@@ -247,6 +247,8 @@ static const struct told {
      "which was not measured"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}},
      "shop.prod was promoted: no check failed"},
+    {{.canary = CANARY("}, \"skipAnalysis\": true, \"service\": {\"port\": 80")},
+     "shop.prod was promoted: no metric or webhook checked it"},
     {{.canary = CANARY(""), .rate = {99.9}, .duration = {120}, .primary_is_late = true},
      "shop.prod missed the deadline of its promotion: the primary did not become ready with it: "
      "exceeded its progressDeadlineSeconds"},

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "tools/args/flight_args.h"
+#include "adapters/base/event_text.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/base/time.h"
@@ -211,9 +212,14 @@ static bool keep_last(void *ctx, const struct recorded_release *r)
     if (j->form == WHY_JSON) {
         why_print(j->why, WHY_JSON, NULL, &j->out);
     } else {
+        const char *rest = event_text_after_name(j->why->sentence, r->name, r->ns);
+
         kube_time_format(at, r->began_ms);
         strbuf_addf(&j->out, "%s  ", at);
-        quote_line(&j->out, j->why->sentence);
+        quote_line(&j->out, r->ns);
+        strbuf_addc(&j->out, '/');
+        quote_line(&j->out, r->name);
+        quote_line(&j->out, rest ? rest : "");
         if (r->change) {
             strbuf_adds(&j->out, " [");
             quote_line(&j->out, r->change);

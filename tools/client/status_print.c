@@ -1,15 +1,17 @@
 #include "tools/client/status_print.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/event_text.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/terminal.h"
 #include "adapters/base/time.h"
+#include "adapters/flight/why.h"
 #include "engine/duration.h"
-#include "engine/text.h"
 
 #define NAME_COLUMNS 40u
 #define STATE_COLUMNS_MIN 40u /* with less room, what holds a rollout gets lines of its own */
@@ -32,6 +34,14 @@ static void add_duration(struct strbuf *out, int64_t ms)
         strbuf_adds(out, duration_text(s / unit_s * unit_s * 1000).text);
     else
         strbuf_addf(out, "%dd", (int)(s / 86400));
+}
+
+void status_add_sentence(struct strbuf *out, const char *sentence, const char *ns, const char *name)
+{
+    const char *rest = event_text_after_name(sentence, name, ns);
+
+    strbuf_adds(out, rest ? "it" : "");
+    quote_line(out, rest ? rest : sentence);
 }
 
 /* An A/B test gives the new version a share of the requests that match, not of all. */
@@ -135,7 +145,7 @@ static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
     size_t before = out->len;
 
     if (waits)
-        quote_line(out, waits);
+        status_add_sentence(out, waits, json_text(row, "namespace"), json_text(row, "name"));
     else
         add_next(out, row, now_ms);
     add_open_gates(out, row, out->len > before ? "; " : "");
@@ -176,8 +186,8 @@ static int rank(const cJSON *row)
         return 0;
     if (strcmp(json_text(row, "phase"), "Failed") == 0)
         return person ? 2 : 5;
-    if (person)
-        return 1;
+    if (person) /* a freeze pauses every Canary, also those without a release */
+        return json_bool(row, "paused", false) && json_bool(row, "inSync", false) ? 6 : 1;
     if (json_str(row, "waits"))
         return 3;
     if (cJSON_IsObject(json_get(row, "next")))
@@ -274,18 +284,28 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
 
 /* ---- one rollout ---- */
 
-/* "at least 99%"; nothing where the check has no such number. */
-static void add_number(struct strbuf *out, const char *before, const cJSON *check, const char *name)
+/* "at least 99%"; nothing for NaN, which stands for a number that the check lacks. */
+static void add_number(struct strbuf *out, const char *before, double number, const cJSON *check)
 {
-    const cJSON *number = json_get(check, name);
-    char digits[64];
-    struct text text;
-
-    if (!cJSON_IsNumber(number))
+    if (isnan(number))
         return;
-    text_init(&text, digits, sizeof digits);
-    text_add_float(&text, number->valuedouble);
-    strbuf_addf(out, "%s%s%s", before, digits, json_text(check, "unit"));
+    strbuf_adds(out, before);
+    strbuf_add_float(out, number);
+    strbuf_adds(out, json_text(check, "unit"));
+}
+
+void status_add_check(struct strbuf *out, const cJSON *check, bool is_past)
+{
+    const double value = cJSON_GetNumberValue(json_get(check, "value"));
+    const double min = cJSON_GetNumberValue(json_get(check, "min"));
+    const double max = cJSON_GetNumberValue(json_get(check, "max"));
+    /* Rounding must not carry the value across a bound. */
+    const bool rounds_up = value > max || (value >= min && why_round(value, true) < min);
+
+    quote_line(out, json_text(check, "metric"));
+    add_number(out, is_past ? " was " : " is ", why_round(value, !rounds_up), check);
+    add_number(out, ", must be at least ", min, check);
+    add_number(out, isnan(min) ? ", must be at most " : " and at most ", max, check);
 }
 
 /* A check ends at the first metric that fails, so an earlier pass of a later metric is old. */
@@ -309,12 +329,7 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
         int64_t at_ms;
 
         strbuf_addf(&line, "  %-5s  ", *verdict ? verdict : "-");
-        quote_line(&line, json_text(c, "metric"));
-        add_number(&line, old ? " was " : " is ", c, "value");
-        add_number(&line, ", must be at least ", c, "min");
-        add_number(&line,
-                   cJSON_IsNumber(json_get(c, "min")) ? " and at most " : ", must be at most ", c,
-                   "max");
+        status_add_check(&line, c, old);
         if (kube_time_parse(json_text(c, "at"), &at_ms) && form->now_ms > at_ms) {
             strbuf_adds(&line, " (");
             add_duration(&line, form->now_ms - at_ms);
@@ -329,6 +344,7 @@ static void add_checks(struct strbuf *out, const cJSON *checks, const struct sta
         add_line(out, &line,
                  !form->color || !*verdict      ? ""
                  : strcmp(verdict, "pass") == 0 ? green
+                 : strcmp(verdict, "wait") == 0 ? yellow
                                                 : red,
                  form);
         strbuf_release(&line);
@@ -425,7 +441,8 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
     int64_t next_ms;
 
     if (json_str(detail, "waits")) {
-        quote_line(&line, json_text(detail, "waits"));
+        status_add_sentence(&line, json_text(detail, "waits"), json_text(detail, "namespace"),
+                            json_text(detail, "name"));
         add_wrapped(out, &line, "", form, 0);
         strbuf_clear(&line);
         add_wait(&line, json_get(detail, "holder"), form->now_ms);

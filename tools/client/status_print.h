@@ -17,5 +17,10 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
 void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form);
 /* The part of that which shows the pods; `pods` is the detail's member. */
 void status_print_pods(struct strbuf *out, const cJSON *pods, const struct status_form *form);
+/* "request-duration is 900ms, must be at most 500ms"; with `is_past`, it says "was". */
+void status_add_check(struct strbuf *out, const cJSON *check, bool is_past);
+/* Quotes a sentence about a Canary that is named already. A leading NAME.NAMESPACE becomes "it". */
+void status_add_sentence(struct strbuf *out, const char *sentence, const char *ns,
+                         const char *name);
 
 #endif

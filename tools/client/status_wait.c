@@ -10,6 +10,7 @@
 #include "tools/client/cluster_reader.h"
 #include "tools/client/command_answer.h"
 #include "tools/client/rollout_find.h"
+#include "tools/client/status_print.h"
 #include "tools/client/verdict.h"
 
 #define LOOK_MS 1000
@@ -143,7 +144,7 @@ static void print_verdict(const struct wait *w)
     } else {
         add_subject(&out, w);
         strbuf_addf(&out, " %s%s", texts[w->verdict], w->sentence.len ? ": " : "");
-        quote_line(&out, strbuf_str(&w->sentence));
+        status_add_sentence(&out, strbuf_str(&w->sentence), w->ns, w->name);
         offered_printf(stdout, w->args, "%s\n", strbuf_str(&out));
     }
     strbuf_release(&out);

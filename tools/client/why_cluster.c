@@ -15,6 +15,7 @@
 #include "tools/client/rollout_find.h"
 #include "adapters/kube/client.h"
 #include "tools/client/record_advice.h"
+#include "tools/client/status_print.h"
 #include "tools/ui/checks.h"
 #include "tools/ui/pods.h"
 #include "tools/ui/serving.h"
@@ -88,41 +89,42 @@ static void add_outcome(cJSON *answer, struct kube_client *kube, const cJSON *ca
     outlook_release(&o);
 }
 
-/* Events call a Canary NAME.NAMESPACE, and this line has named it already. */
-static void add_headline(struct strbuf *out, const cJSON *answer, bool ended_well)
+static void offer_metric(const struct args *args, const cJSON *check)
 {
-    const char *ns = json_text(answer, "namespace"), *name = json_text(answer, "name");
-    const char *why = json_text(answer, "why"), *rest = event_text_after_name(why, name, ns);
-
-    strbuf_addf(out, "%s/%s is %s: ", ns, name, json_text(answer, "phase"));
-    /* The last Event of a promotion reads as if it were still under way. */
-    if (ended_well) {
-        strbuf_adds(out, "its last release has ended");
+    if (!json_str(check, "query"))
         return;
-    }
-    strbuf_adds(out, rest ? "it" : "");
-    quote_line(out, rest ? rest : why);
+    (void)fflush(stdout);
+    offered_printf(stderr, args,
+                   "hint: to see the query and its result, run: coalmine metric %s --canary FILE "
+                   "--prometheus URL --at %s\n",
+                   shell_word(json_text(check, "metric")).text, json_text(check, "at"));
 }
 
 static void print_text(const struct args *args, const cJSON *answer, bool ended_well)
 {
+    const char *ns = json_text(answer, "namespace"), *name = json_text(answer, "name");
+    const char *why = json_text(answer, "why");
     const cJSON *serving = json_get(answer, "serving"), *check;
     struct strbuf out = STRBUF_INIT;
 
-    add_headline(&out, answer, ended_well);
+    strbuf_addf(&out, "%s/%s is %s: ", ns, name, json_text(answer, "phase"));
+    /* The last Event of a promotion reads as if it were still under way. */
+    status_add_sentence(&out, ended_well ? "its last release has ended" : why, ns, name);
     add_line(&out, "It ", json_str(answer, "waits"));
     add_line(&out, "Time: ", json_str(answer, "at"));
     add_line(&out, "Change: ", json_str(answer, "change"));
     cJSON_ArrayForEach(check, json_get(answer, "checks"))
     {
-        if (!json_str(check, "query"))
+        /* The reason of any other rollback has the values. */
+        if (!event_text_is_abort(why) || !is_same_text(json_text(check, "verdict"), "fail"))
             continue;
-        add_line(&out, "Query of ", json_text(check, "metric"));
-        add_line(&out, "    ", json_text(check, "query"));
+        strbuf_adds(&out, "\nLast check: ");
+        status_add_check(&out, check, true);
     }
     for (const cJSON *line = serving ? serving->child : NULL; line; line = line->next)
         add_line(&out, line == serving->child ? "\n" : "", line->valuestring);
     offered_printf(stdout, args, "%s\n", strbuf_str(&out));
+    offer_metric(args, cJSON_GetArrayItem(json_get(answer, "checks"), 0));
     strbuf_release(&out);
 }
 

@@ -233,6 +233,13 @@ static const char *query_of(const struct outlook *o, const struct metric_spec *m
     return query;
 }
 
+/* A check that has failed in spite of the warm-up leaves no wait behind. */
+static bool is_excused(const struct outlook *o, const struct metric_spec *m)
+{
+    return m->warms_up && o->memory.warm_up > 0 && phase_moves(o->status.phase) &&
+           o->waiting.what != FOR_NOTHING;
+}
+
 static cJSON *build_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
@@ -240,6 +247,8 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
     struct metric_check c = newest_check(tell, index);
     struct threshold_range bounds;
 
+    if (c.valued && is_beyond(m, c.value) && is_excused(o, m))
+        c.verdict = "wait";
     metric_bounds(m, &bounds);
     return build_object(
         "metric", build_str(m->name), "value", number_or_null(c.valued, c.value), "min",

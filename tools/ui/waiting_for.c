@@ -435,6 +435,9 @@ static struct holder by_route(const struct outlook *o)
 
     if (*message == '\0' || strcmp(json_text(routed, "reason"), "PortKept") == 0)
         return (struct holder){0};
+    if (o->status.phase == PHASE_FAILED && json_count(o->last_check.values) > 0 &&
+        strcmp(json_text(routed, "reason"), "RouteUnanswered") == 0)
+        return (struct holder){0}; /* the metrics had values, so it does not explain the rollback */
     h.sentence = arena_strndup(o->arena, message, strcspn(message, "\n"));
     (void)kube_time_parse(json_text(routed, "lastTransitionTime"), &h.since_ms);
     return h;
