@@ -47,7 +47,10 @@ eventually says 'Ctrl-C ends the playground'
 tr '\n' ' ' <out | grep -q 'Deploying shop:2.*95.00% < 99%.*Rolled back:.*Deploying shop:3.*weight 20.*weight 50.*Promoted:' || fail 'the tour'
 curl -fsS "$api/apis/apps/v1/namespaces/default/deployments/shop-primary" | grep -q '"image":"shop:3"' || fail 'shop:3 does not serve'
 ! sed '/^Deploying/q' out | grep -q 'not ready' || fail 'the setup looks like trouble'
-curl -fsS -o /dev/null "$api/apis/gateway.networking.k8s.io/v1/httproutes" || fail 'there is no HTTPRoute'
+routes=$api/apis/gateway.networking.k8s.io/v1/namespaces/default/httproutes
+curl -fsS -o /dev/null -H 'Content-Type: application/json' "$routes" \
+    -d '{"apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": {"name": "own"}, "spec": {"parentRefs": [{"name": "edge"}]}}'
+[ "$(curl -fsS "$routes/own" | jq -r '.status.parents[] | "\(.parentRef.name) \(.conditions[0] | .type + .status)"')" = 'edge AcceptedTrue' ] || fail 'no gateway accepts a route'
 ! says 'combined from similar' || fail 'an Event has kept its prefix'
 echo 'ok - the bad version is rolled back, and the good one promoted'
 
@@ -56,15 +59,21 @@ printed status Succeeded || fail "status: $(cat answer)"
 coalmine why --kubeconfig tmp/*/kubeconfig shop | grep -q 'is Succeeded: its last release has ended' || fail 'why, without a record'
 printed --latency 'deployed shop:5' || fail "--push: $(cat answer)"
 eventually says 'request duration 900ms > 500ms'
-eventually printed why 'request-duration was 900'
+eventually printed status ' [2-9] of 12 '
+[ "$(coalmine pause --wait --kubeconfig tmp/*/kubeconfig shop)" = 'default/shop: paused at 20%' ] || fail 'the answer of pause'
+printed abort '^default/shop: abort' || fail "abort: $(cat answer)"
+eventually printed why '^default/shop was rolled back at 20% of the traffic: a person'
 echo 'ok - the commands that it prints work'
 
 kubeconfig=$(echo tmp/*/kubeconfig)
 explains() { coalmine why --kubeconfig "$kubeconfig" >answer 2>&1 && grep -q '^default/shop is Failed: it was rolled back' answer; }
 eventually explains
 grep -qE '^Time: 20[0-9-]+T[0-9:]+Z$' answer || fail "why gives no time: $(cat answer)"
-grep -A1 '^Query of request-duration$' answer | grep -q histogram_quantile || fail "why gives no query: $(cat answer)"
-! grep -qE 'Query of request-success-rate|--record' answer || fail "why says too much: $(cat answer)"
+grep -qx 'Last check: request-duration was 900ms, must be at most 500ms' answer || fail "why gives no value: $(cat answer)"
+! grep -qE 'histogram_quantile|request-success-rate|--record' answer || fail "why says too much: $(cat answer)"
+curl -fsS -o canary.json "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/shop"
+bash -c "$(sed -n "s|^hint: .* run: ||; s|FILE|canary.json|; s|URL|$api/prometheus|p" answer)" >query 2>&1 || true
+grep -q '^query .*histogram_quantile' query || fail "the hint of why shows no query: $(cat answer query)"
 for typed in 'why other/shop' 'why shp' 'status other/shop' 'status default/shp'; do
     # shellcheck disable=SC2086 # a command and its argument
     ! coalmine $typed --kubeconfig "$kubeconfig" 2>answer || fail "$typed succeeds"

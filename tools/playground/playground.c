@@ -206,18 +206,22 @@ static void print_ready(const struct playground *p)
                p->page);
 }
 
-static void print_invitation(const struct playground *p)
+static void print_invitation(const struct playground *p, bool has_time_to_abort)
 {
     printf("\nNow deploy a version yourself, from another terminal:\n"
            "    coalmine playground --api-port %u --push shop:4\n"
            "    coalmine playground --api-port %u --push shop:5 --latency 900ms\n"
-           "    coalmine playground --api-port %u --push shop:6 --errors 2%%\n"
-           "Ask what has happened:\n"
+           "    coalmine playground --api-port %u --push shop:6 --errors 2%%\n",
+           p->shop.port, p->shop.port, p->shop.port);
+    if (has_time_to_abort)
+        printf("A bad version now has two minutes until its rollback, so you can stop it first:\n"
+               "    coalmine abort --kubeconfig %s shop\n",
+               shell_word(p->kubeconfig).text);
+    printf("Ask what has happened:\n"
            "    coalmine why %s shop\n"
            "    coalmine status --kubeconfig %s\n"
            "kubectl and helm work with that kubeconfig too. Ctrl-C ends the playground.\n\n",
-           p->shop.port, p->shop.port, p->shop.port, shell_word(p->record).text,
-           shell_word(p->kubeconfig).text);
+           shell_word(p->record).text, shell_word(p->kubeconfig).text);
 }
 
 /* Leave time to look at the failed release in the dashboard. */
@@ -242,7 +246,7 @@ static bool go_on(struct playground *p, enum shop_outcome outcome)
     if (outcome == SHOP_ROLLED_BACK)
         puts("Rolled back: all traffic goes to the previous version again.");
     if (step == TOUR_LENGTH)
-        print_invitation(p);
+        print_invitation(p, shop_slow_rollbacks(&p->shop));
     if (step >= TOUR_LENGTH)
         return true;
     if (outcome == SHOP_ROLLED_BACK)

@@ -18,8 +18,9 @@
 /* GET, or PATCH where `patch` is given. The caller frees the answer; NULL when it was refused. */
 static cJSON *ask(const struct shop *s, const char *path, const char *patch)
 {
-    static const struct http_header type = {"Content-Type",
-                                            "application/strategic-merge-patch+json"};
+    const struct http_header type = {"Content-Type", strcmp(path, DEPLOYMENT) == 0
+                                                         ? "application/strategic-merge-patch+json"
+                                                         : "application/merge-patch+json"};
     char url[160];
     const struct http_request request = {.method = patch ? "PATCH" : "GET",
                                          .url = url,
@@ -65,6 +66,11 @@ bool shop_push(const struct shop *s, const struct shop_version *version)
     strbuf_release(&patch);
     json_free(image);
     return pushed;
+}
+
+bool shop_slow_rollbacks(const struct shop *s)
+{
+    return succeeds(s, CANARY, "{\"spec\":{\"analysis\":{\"threshold\":12}}}");
 }
 
 static int64_t version_of(const cJSON *event)

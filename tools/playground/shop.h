@@ -25,6 +25,8 @@ enum shop_outcome { SHOP_NO_NEWS, SHOP_INITIALIZED, SHOP_PROMOTED, SHOP_ROLLED_B
 
 /* Change the Deployment. False when no playground answers; a real cluster is never changed. */
 bool shop_push(const struct shop *s, const struct shop_version *version);
+/* Raises the Canary's threshold, so that a bad version keeps its traffic for two minutes. */
+bool shop_slow_rollbacks(const struct shop *s);
 /* Print the Canary's Events that are new. With `out` NULL, skip them. */
 void shop_print_events(struct shop *s, FILE *out);
 /* How the Canary has come to rest. Each outcome is returned once. */
