@@ -307,13 +307,23 @@ static void add_bar(struct strbuf *out, int weight, bool color)
         strbuf_adds(out, "\033[0m");
 }
 
+/* In place, the new pods keep the traffic when the promotion ends the steps. */
+static int rung_share(const struct forecast *f, size_t n)
+{
+    const enum phase phase = (enum phase)f->ticks[n].phase_after;
+    const bool is_promoted =
+        phase == PHASE_PROMOTING || phase == PHASE_FINALISING || phase == PHASE_SUCCEEDED;
+
+    return f->played->in_place && is_promoted ? WEIGHT_TOTAL : f->ticks[n].share;
+}
+
 static void add_rung(struct strbuf *out, const struct forecast *f, size_t n, const char *what,
                      bool color)
 {
     const struct forecast_tick *tick = &f->ticks[n];
 
-    strbuf_addf(out, "  %8s  %4d%%  ", duration_text(tick->at_ms).text, tick->share);
-    add_bar(out, tick->share, color);
+    strbuf_addf(out, "  %8s  %4d%%  ", duration_text(tick->at_ms).text, rung_share(f, n));
+    add_bar(out, rung_share(f, n), color);
     strbuf_adds(out, *what ? "  " : "");
     quote_line(out, what);
     strbuf_addc(out, '\n');
@@ -625,7 +635,7 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
         while (end < f->tick_count && same_rung(f, i, end, what, rung_text(next, f, end)))
             end++;
         strbuf_addf(out, "| %s | %d%% | ", duration_text(f->ticks[i].at_ms).text,
-                    f->ticks[i].share);
+                    rung_share(f, i));
         quote_markdown(out, what);
         if (end == f->tick_count && !f->ended)
             strbuf_adds(out, " (and so on without end)");
