@@ -15,7 +15,7 @@
 
 /* What is known of one Canary, and its block that is still open. */
 struct track {
-    char name[64], phase[24], shown_phase[24];
+    char name[64], phase[24];
     int share, shown_share, highest;
     bool lost, open;
     ms_t opened_ms, phase_ms;
@@ -42,14 +42,12 @@ static void close_block(struct follower *f, struct track *t)
     struct timeline_block b = block_of(f, (size_t)(t - f->tracks), t->opened_ms);
 
     b.phase = *t->phase ? t->phase : "-";
-    b.phase_is_new = strcmp(t->phase, t->shown_phase) != 0;
     b.weight = t->share;
-    if (t->lines.len == 0 && (b.phase_is_new || t->share != t->shown_share))
+    if (t->lines.len == 0 && t->share != t->shown_share)
         (void)timeline_line(&f->timeline, &b);
     for (const char *line = strbuf_str(&t->lines); *line; line += strcspn(line, "\n") + 1)
         strbuf_add(timeline_line(&f->timeline, &b), line, strcspn(line, "\n"));
     timeline_block_end(&f->timeline, &b);
-    memcpy(t->shown_phase, t->phase, sizeof t->phase);
     t->shown_share = t->share;
     t->open = false;
     strbuf_clear(&t->lines);

@@ -11,7 +11,7 @@ shows() { # shows CODE PATTERN ARGUMENT...
     { [ $? = "$1" ] && grep -q -- "$2" "$work/out"; } || { echo "FAILED - simulate ${*:3}: no $2"; cat "$work/out"; failed=1; }
 }
 
-shows 0 '1m20s  ████░░░░░░  40%   Progressing    Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
+shows 0 '1m20s  ████░░░░░░  40%   Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
 shows 0 'test/pay: Initialized at 10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
 shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
 shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/another-target.yaml

@@ -56,7 +56,7 @@ shows() { grep -qF -- "$2" "$work/$1" || { echo "FAILED - no $2 in $1"; failed=1
 lacks() { ! grep -qF -- "$2" "$work/$1" || { echo "FAILED - $2 in $1"; failed=1; }; }
 app none '' 'replicas: 4'
 sed -i 's|, coalmine.dev/replicas: none||' "$work/app.yaml"
-says simulate '██░░░░░░░░ 20% Progressing'
+says simulate '██░░░░░░░░ 20% Starting'
 says simulate 'canary weight 10 weight 10 is one of five pods (20%)'
 sed '/^---/,$d' "$work/app.yaml" >"$work/canary.yaml"
 sed '1,/^---/d' "$work/app.yaml" | "$coalmine" simulate "$work/canary.yaml" - >"$work/piped" 2>&1

@@ -29,6 +29,13 @@ static bool is_observed(const struct row *check)
     return check->spec->analysis.metrics[check->u.check.index].observe_only;
 }
 
+/* Golden traces and result lines keep the share of 4xx without its unit. */
+static void add_value(struct strbuf *out, const struct row *check, double value, bool exact)
+{
+    part_value(out, check, value, exact);
+    strbuf_adds(out, check->spec->analysis.metrics[check->u.check.index].is_refusal_rate ? "%" : "");
+}
+
 static void line_check(struct canvas *c, struct strbuf *out, const struct row *row)
 {
     const struct check_row *k = &row->u.check;
@@ -47,16 +54,16 @@ static void line_check(struct canvas *c, struct strbuf *out, const struct row *r
     quote_line(out, part_metric(row));
     strbuf_addc(out, ' ');
     if (k->has_value)
-        part_value(out, row, k->value, false);
+        add_value(out, row, k->value, false);
     else
         strbuf_adds(out, k->verdict == VERDICT_NO_VALUE ? "no value" : "query failed");
     if (k->has_min) {
         strbuf_adds(out, !good && k->has_bound && k->bound <= k->min ? " < min " : ", min ");
-        part_value(out, row, k->min, true);
+        add_value(out, row, k->min, true);
     }
     if (k->has_max) {
         strbuf_adds(out, !good && k->has_bound && k->bound >= k->max ? " > max " : ", max ");
-        part_value(out, row, k->max, true);
+        add_value(out, row, k->max, true);
     }
     strbuf_adds(out, is_observed(row) ? " (only observed)" : "");
     ink(c, out, INK_NONE);
@@ -111,7 +118,6 @@ static bool shown(const struct row *row)
     switch ((enum row_kind)row->kind) {
     case ROW_CHECK:
     case ROW_HOOK:
-    case ROW_ALERT:
     case ROW_WORLD:
         return true;
     case ROW_EVENT:
@@ -124,6 +130,7 @@ static bool shown(const struct row *row)
         return row->u.routes.outcome != OUTCOME_OK;
     case ROW_WORKLOAD:
         return row->u.workload.outcome != OUTCOME_OK || row->u.workload.ask >= ASK_REVERT_TARGET;
+    case ROW_ALERT:
     case ROW_CANARY:
     case ROW_ROLLOUT:
     case ROW_ROLLOUT_END:
@@ -149,12 +156,6 @@ static void add_line(struct canvas *c, struct strbuf *out, const struct row *row
         break;
     case ROW_EVENT:
         line_event(c, out, row);
-        break;
-    case ROW_ALERT:
-        ink(c, out, INK_DIM);
-        strbuf_addf(out, "alert (%s): ", part_severity(row));
-        part_message(out, row);
-        ink(c, out, INK_NONE);
         break;
     case ROW_WORLD:
         ink(c, out, INK_BOLD);
@@ -186,6 +187,7 @@ static void add_line(struct canvas *c, struct strbuf *out, const struct row *row
         part_failure(out, row, row->u.workload.outcome);
         ink(c, out, INK_NONE);
         break;
+    case ROW_ALERT:
     case ROW_CANARY:
     case ROW_ROLLOUT:
     case ROW_ROLLOUT_END:
@@ -232,7 +234,7 @@ static void add_not_asked(struct canvas *c, struct timeline_block *b, const stru
         ink(c, line, INK_DIM);
         strbuf_adds(line, "· ");
         quote_line(line, an->metrics[k].name);
-        strbuf_adds(line, " not asked");
+        strbuf_adds(line, " not checked");
         ink(c, line, INK_NONE);
     }
 }
@@ -293,7 +295,6 @@ static size_t add_tick(struct canvas *c, size_t at)
     struct timeline_block b = block_at(c, tick);
     size_t end = at + 1, last = at, routes;
     const struct row *check = NULL; /* the last one, where it ended the asking */
-    uint8_t phase;
 
     while (end < c->record->count &&
            !(rows[end].kind == ROW_TICK_END && rows[end].canary == tick->canary &&
@@ -305,9 +306,7 @@ static size_t add_tick(struct canvas *c, size_t at)
         }
         end++;
     }
-    phase = end < c->record->count ? rows[end].u.tick.phase : tick->u.tick.phase;
-    b.phase = part_phase(phase);
-    b.phase_is_new = phase != tick->u.tick.phase;
+    b.phase = part_phase(tick->u.tick.phase);
     routes = c->routes[last];
     if (routes > 0) {
         b.weight = share_of(&rows[routes - 1]);

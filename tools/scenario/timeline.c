@@ -8,7 +8,6 @@
 
 #define TIME_WIDTH 9
 #define BAR_CELLS 10
-#define PHASE_WIDTH 15
 
 void timeline_ink(const struct timeline *t, struct strbuf *out, enum ink which)
 {
@@ -35,7 +34,7 @@ void timeline_begin(struct timeline *t, const struct timeline_title *title)
         strbuf_addc(t->out, ')');
     }
     strbuf_addf(t->out, ", seed %llu\n\n", (unsigned long long)title->seed);
-    strbuf_adds(t->out, "     time  canary traffic    phase          what happened\n");
+    strbuf_adds(t->out, "     time  canary traffic    what happened\n");
     timeline_ink(t, t->out, INK_NONE);
 }
 
@@ -66,13 +65,6 @@ static void add_state(const struct timeline *t, struct strbuf *out, const struct
     strbuf_adds(out, "  ");
     add_bar(t, out, b->weight);
     strbuf_adds(out, b->mirror ? "+m " : "   ");
-    if (b->phase_is_new)
-        timeline_ink(t, out, INK_BOLD);
-    part_padded(out, b->phase, PHASE_WIDTH, false);
-    if (b->phase_is_new)
-        timeline_ink(t, out, INK_NONE);
-    if (strlen(b->phase) >= PHASE_WIDTH)
-        strbuf_addc(out, ' '); /* WaitingPromotion is wider than its column */
 }
 
 struct strbuf *timeline_line(struct timeline *t, const struct timeline_block *b)

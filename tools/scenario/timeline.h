@@ -1,10 +1,10 @@
 /*
  * tools/scenario/timeline.h — the layout of the timeline that `coalmine simulate` prints:
  *
- *        time  canary traffic    phase          what happened
- *          0s                                   ▶ deploy v2
- *          1m  █░░░░░░░░░  10%   Progressing    Starting canary analysis for podinfo.test
- *                                               Advance podinfo.test canary weight 10
+ *        time  canary traffic    what happened
+ *          0s                    ▶ deploy v2
+ *          1m  █░░░░░░░░░  10%   Starting canary analysis for podinfo.test
+ *                                Advance podinfo.test canary weight 10
  *
  * The lines of one moment are a block. A block that repeats the one before it is only counted.
  */
@@ -14,7 +14,7 @@
 #include "adapters/base/strbuf.h"
 #include "engine/units.h"
 
-#define TIMELINE_TEXT_COLUMN 44 /* where "what happened" begins */
+#define TIMELINE_TEXT_COLUMN 29 /* where "what happened" begins */
 
 enum ink { INK_NONE, INK_DIM, INK_GREEN, INK_RED, INK_YELLOW, INK_BOLD, INK_CYAN };
 
@@ -39,8 +39,8 @@ struct timeline_block {
     ms_t at_ms;
     size_t canary;
     const char *name, *ns; /* NULL if there is only one Canary */
-    const char *phase;     /* NULL = from outside: the block shows no phase and no traffic */
-    bool phase_is_new, mirror;
+    const char *phase;     /* NULL = from outside: the block shows no traffic */
+    bool mirror;
     int weight;
 };
 
