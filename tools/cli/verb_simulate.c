@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "tools/args/profile.h"
+#include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "tools/cli/verbs.h"
 #include "tools/files/described_release.h"
@@ -29,6 +30,9 @@ struct simulation {
     struct manifests objects; /* of the files that are no scenarios */
     struct scenario_checker checker;
     const struct document *const *chosen; /* the Canaries of a described release, meanwhile */
+    cJSON *played;           /* the places of the Canaries that scenarios play, as its keys */
+    bool has_manifests;      /* a scenario may need them, so it cannot be checked alone */
+    bool has_wrong_scenario; /* so it is not known which Canaries that one plays */
     struct sim *sim;
     struct record record;
     struct strbuf out;
@@ -220,8 +224,9 @@ static int simulate_scenario(struct simulation *x, const char *path)
         rc = simulate_life(x, path, &file);
     } else {
         if (rc == 0 ? scenario_file_refuse(x->args, &x->checker, &file, &talk)
-                    : file.source && manifests_refuse(x->args, NULL, path, file.source,
-                                                      file.source_len, true, &talk))
+                    : file.source && !x->has_manifests &&
+                          manifests_refuse(x->args, NULL, path, file.source, file.source_len, true,
+                                           &talk))
             rc = EXIT_INPUT;
         else
             strbuf_add(&talk, strbuf_str(&own), own.len);
@@ -298,6 +303,21 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
     return rc;
 }
 
+struct place {
+    char text[80];
+};
+
+/* The same for a Canary by whichever path its file was read. */
+static struct place place_of(const char *file, const struct node *canary)
+{
+    const struct input_id id = input_id_of(file);
+    struct place place;
+
+    (void)snprintf(place.text, sizeof place.text, "%llu %llu %u %u", (unsigned long long)id.device,
+                   (unsigned long long)id.inode, canary->line, canary->col);
+    return place;
+}
+
 /* The Canaries of one file are played together, with what all files say about them. */
 static int simulate_canaries(struct simulation *x, const char *path)
 {
@@ -314,7 +334,8 @@ static int simulate_canaries(struct simulation *x, const char *path)
         const struct document *doc = &x->objects.items[i];
 
         if (strcmp(doc->file, path) == 0 && document_is(doc, "Canary") &&
-            (!name || document_is_named(doc, name)))
+            (!name || document_is_named(doc, name)) &&
+            !json_get(x->played, place_of(path, doc->root).text))
             chosen[options.chosen_count++] = doc;
     }
     if (options.chosen_count > 0)
@@ -335,17 +356,23 @@ static int simulate_file(struct simulation *x, const char *path, enum input_kind
         fprintf(stderr, "coalmine simulate: %s: " SCENARIO_LIST_FAULT "; " SCENARIO_LIST_HINT "\n",
                 path);
     if (kind != INPUT_SCENARIO)
-        return simulate_canaries(x, path);
+        return x->has_wrong_scenario ? SKIPPED : simulate_canaries(x, path);
     return x->described.is_given ? pass_over_scenario(x, path) : simulate_scenario(x, path);
 }
 
 /* What is left out depends on what the scenarios name. Their mistakes are told later. */
-static void read_named_paths(const struct simulation *x, const char *path)
+static void read_named_paths(struct simulation *x, const char *path)
 {
     struct strbuf unused = STRBUF_INIT;
     struct scenario_file file;
+    const int rc = scenario_file_read(path, &x->options, &file, &unused, false);
 
-    (void)scenario_file_read(path, &x->options, &file, &unused, false);
+    for (uint32_t i = 0; rc == 0 && i < file.scenario->canary_count; i++) {
+        const struct scenario_canary *c = &file.scenario->canaries[i];
+
+        build_set(x->played, place_of(c->file, c->object).text, build_bool(true));
+    }
+    x->has_wrong_scenario |= rc != 0 && file.source && !is_life(file.source, file.source_len);
     scenario_file_close(&file);
     strbuf_release(&unused);
 }
@@ -374,6 +401,7 @@ static int read_objects(struct simulation *x, struct inputs *in, enum input_kind
     for (size_t i = 0; !x->described.is_given && i < in->count; i++)
         if (ret_kinds[i] == INPUT_SCENARIO)
             read_named_paths(x, in->items[i]);
+    x->has_manifests = count > 0;
     manifests_read(&x->objects, x->args, paths, count, &want);
     return x->objects.code == 0 && in->failed ? EXIT_INPUT : x->objects.code;
 }
@@ -385,6 +413,7 @@ static int simulate_all(struct simulation *x, struct arena *arena)
     size_t played = 0;
     int worst;
 
+    x->played = build_object(NULL);
     inputs_find(&in, x->args->values, x->args->value_count);
     kinds = arena_alloc(arena, (in.count + 1) * sizeof *kinds);
     worst = kinds ? read_objects(x, &in, kinds, arena) : EXIT_WORLD;
@@ -405,6 +434,7 @@ static int simulate_all(struct simulation *x, struct arena *arena)
         manifests_point_to_init(&x->objects, x->args->values, x->args->value_count);
         worst = EXIT_INPUT;
     }
+    json_free(x->played);
     manifests_release(&x->objects);
     inputs_release(&in);
     return worst;
