@@ -219,8 +219,8 @@ static const char *fault_of(const struct reader *r)
 {
     const struct selections *s = &r->q.selections;
 
-    if (!s->mistake)
-        return s->empty;
+    if (!s->mistake) /* request-4xx-rate is right to select neither a 200 nor a 500 */
+        return r->m->is_refusal_rate ? NULL : s->empty;
     return arena_printf(r->l->arena, "it asks for %s%s%s", s->mistake, s->hint ? "; " : "",
                         or_default(s->hint, ""));
 }

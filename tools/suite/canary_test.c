@@ -169,12 +169,37 @@ static bool excuse(struct trial *t, const struct check_row *check)
     return true;
 }
 
-static void fail(struct trial *t, const struct metric_reading *culprit)
+/* No option of simulate converts a Rollout, leaves a metric out or assumes a load. */
+static void offer_timeline(struct trial *t, enum release release)
 {
-    suite_tell_causes(t->player, t->test, t->canary, t->spec, culprit);
+    struct test_case *c = t->test;
+
+    if (c->rollout || json_count(t->excused) > 0 || assumes_load(t))
+        return;
+    strbuf_addf(&c->simulated, "%s/%s", t->spec->ns, t->spec->name);
+    if (release == RELEASE_SLOW)
+        strbuf_adds(&c->simulate_options, " --latency 10s");
+    else
+        strbuf_addf(&c->simulate_options, " --errors %s", release_kinds[release].errors);
+    if (!t->canary->healthy->rps_from)
+        strbuf_addf(&c->simulate_options, " --rps %d", DEFAULT_RPS);
+}
+
+static void fail(struct trial *t, const struct metric_reading *culprit, enum release release)
+{
+    const uint32_t index = culprit ? (uint32_t)(culprit - t->readings->items) : 0;
+    const bool is_found =
+        suite_blame_skipping(t->test, t->canary, t->spec) ||
+        (culprit && suite_blame_metric(t->player, t->test, t->canary, t->spec, index));
+
     t->test->outcome = CASE_FAILED;
     t->test->mismatches++;
-    strbuf_addf(&t->test->report, "\n%s", strbuf_str(&t->timeline));
+    if (culprit && !is_found)
+        suite_point_to_metric(t->test, t->canary, index);
+    if (is_found || (culprit && release != RELEASE_HALF)) /* then the summary has the cause */
+        offer_timeline(t, release);
+    else
+        strbuf_addf(&t->test->report, "\n%s", strbuf_str(&t->timeline));
 }
 
 static bool decides(const struct trial *t, size_t index)
@@ -221,7 +246,7 @@ static void fail_healthy(struct trial *t, const struct check_row *check)
         else
             strbuf_adds(line, check->verdict == VERDICT_ERROR ? "cannot be read" : "has no value");
     }
-    fail(t, m);
+    fail(t, m, RELEASE_HEALTHY);
 }
 
 /* A rate needs two scrapes in its window. */
@@ -432,7 +457,7 @@ static bool test_errors(struct trial *t)
             &t->test->summary,
             "promotes a release with 50%% errors, although metric %s is meant to see errors",
             watcher->name);
-    fail(t, watcher);
+    fail(t, watcher, RELEASE_HALF);
     return false;
 }
 
@@ -478,7 +503,7 @@ static void test_bad(struct trial *t)
                     latency->latency == LATENCY_INVERTED
                         ? "passes only slower versions"
                         : "does not move for a version that is ten times slower");
-        fail(t, latency);
+        fail(t, latency, RELEASE_SLOW);
         return;
     }
     if (count_judged(t, false) == 0) {

@@ -137,7 +137,12 @@ static int play_files(struct search *x)
     if (rc != 0)
         return rc;
     rc = search_add_objects(x);
-    return rc == 0 ? play_from(s, scenarios) : rc;
+    if (rc == 0)
+        rc = play_from(s, scenarios);
+    for (size_t i = 0; rc == 0 && i < s->count; i++)
+        if (s->cases[i].outcome == CASE_FAILED && s->cases[i].simulated.len > 0)
+            search_offer_simulate(x, &s->cases[i]);
+    return rc;
 }
 
 int suite_play_all(struct suite *s)
@@ -164,15 +169,22 @@ int suite_play_all(struct suite *s)
     return rc;
 }
 
+void suite_release_case(struct test_case *c)
+{
+    free(c->path);
+    free(c->played);
+    strbuf_release(&c->report);
+    strbuf_release(&c->causes);
+    strbuf_release(&c->simulated);
+    strbuf_release(&c->simulate_options);
+    strbuf_release(&c->notes);
+    strbuf_release(&c->summary);
+}
+
 void suite_release(struct suite *s)
 {
-    for (size_t i = 0; i < s->count; i++) {
-        free(s->cases[i].path);
-        free(s->cases[i].played);
-        strbuf_release(&s->cases[i].report);
-        strbuf_release(&s->cases[i].notes);
-        strbuf_release(&s->cases[i].summary);
-    }
+    for (size_t i = 0; i < s->count; i++)
+        suite_release_case(&s->cases[i]);
     free(s->cases);
     manifests_release(&s->files);
 }

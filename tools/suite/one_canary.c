@@ -7,11 +7,7 @@
 
 static void release(struct player *player, struct test_case *c)
 {
-    free(c->path);
-    free(c->played);
-    strbuf_release(&c->report);
-    strbuf_release(&c->notes);
-    strbuf_release(&c->summary);
+    suite_release_case(c);
     scenario_checker_release(&player->checker);
     record_release(&player->record);
     sim_free(player->sim);

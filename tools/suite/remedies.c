@@ -1,18 +1,20 @@
-/* What a failed scenario says first: the bound that let a version through, or the lines to add. */
+/* What a failed scenario says first: the query or bound to change, or the lines to add. */
 #include <math.h>
 
 #include "adapters/base/quote.h"
 #include "engine/duration.h"
 #include "engine/least.h"
 #include "tools/scenario/approvals.h"
+#include "tools/scenario/endings.h"
 #include "tools/scenario/show_parts.h"
-#include "tools/scenario/stated.h"
 #include "tools/suite/test_suite.h"
 
 #define FEW_ERRORS 0.005 /* twice as many of fewer errors are not twice as bad */
 
 /* One Canary of the run. */
 struct subject {
+    struct player *player;
+    struct test_case *test;
     const struct scenario_run *run;
     const struct record *record;
     const struct scenario_canary *canary;
@@ -20,15 +22,15 @@ struct subject {
     uint16_t index;
 };
 
-/* ---- bounds ---- */
+/* ---- metrics ---- */
 
-static bool expects_rollback(const struct subject *of)
+static bool expects(const struct subject *of, enum phase phase)
 {
     for (uint32_t i = 0; i < of->run->expect_count; i++) {
         const struct expectation *e = &of->run->expects[i];
 
         if (e->canary == of->index && e->kind == EXPECT_STATE && (e->state.fields & STATE_PHASE) &&
-            e->state.phases == 1U << PHASE_FAILED)
+            e->state.phases == 1U << phase)
             return true;
     }
     return false;
@@ -44,8 +46,10 @@ static double mean_ms(const struct latency *l)
 }
 
 /* How many times worse the scenario makes what this metric sees. */
-static double worsening(const struct subject *of, const struct metric_reading *m)
+static double worsening(const struct subject *of, uint32_t metric)
 {
+    const struct metric_reading *m = &of->canary->readings.items[metric];
+    const struct metric_spec *spec = &of->plan->specs[0]->analysis.metrics[metric];
     const struct traffic_model *t = of->plan->users;
     double factor = 1;
 
@@ -56,6 +60,8 @@ static double worsening(const struct subject *of, const struct metric_reading *m
                                    *usual = &t->versions[t->version_count - 1];
         const double errors = v->has_onset ? v->onset_errors : v->errors;
 
+        if (spec->is_refusal_rate || m->sees_other_status)
+            factor = fmax(factor, (v->refusals + FEW_ERRORS) / (usual->refusals + FEW_ERRORS));
         if (m->sees_errors)
             factor = fmax(factor, (errors + FEW_ERRORS) / (usual->errors + FEW_ERRORS));
         if (m->sees_latency)
@@ -92,38 +98,85 @@ static const struct row *nearest_pass(const struct subject *of, uint32_t metric)
     return found;
 }
 
-static void name_bound(struct strbuf *out, const struct subject *of, uint32_t metric)
+static bool name_bound(const struct subject *of, uint32_t metric)
 {
     const struct row *row = nearest_pass(of, metric);
     const struct check_row *c = row ? &row->u.check : NULL;
     const struct node *node = suite_metric_node(of->canary->object, metric);
     const struct node *bound;
+    struct strbuf what = STRBUF_INIT;
 
     if (!c || of->plan->specs[0]->analysis.metrics[metric].observe_only)
-        return;
+        return false;
     bound = node_at(node, "thresholdRange", c->has_min ? "min" : "max", NULL);
-    strbuf_adds(out, "  ");
-    quote_line(out, of->canary->file);
-    strbuf_addf(out, ":%u: metric ", (bound ? bound : node)->line);
-    quote_line(out, of->canary->readings.items[metric].name);
-    strbuf_adds(out, c->has_min ? ": its bound (min " : ": its bound (max ");
-    part_value(out, row, c->has_min ? c->min : c->max, true);
-    strbuf_adds(out, ") lets ");
-    part_value(out, row, c->value, false);
-    strbuf_adds(out, " pass\n");
+    strbuf_addf(&what, "metric %s: its bound (%s ", part_metric(row), c->has_min ? "min" : "max");
+    part_value(&what, row, c->has_min ? c->min : c->max, true);
+    strbuf_adds(&what, ") lets ");
+    part_value(&what, row, c->value, false);
+    strbuf_adds(&what, " pass");
+    suite_add_cause(of->test, of->canary->file, bound ? bound : node, strbuf_str(&what));
+    strbuf_release(&what);
+    return true;
 }
 
-static void name_bounds(struct strbuf *out, const struct subject *of)
+static bool blame_query(const struct subject *of, uint32_t metric)
+{
+    return of->canary->readings.items[metric].how == READ_EVALUATED &&
+           suite_blame_metric(of->player, of->test, of->canary, of->plan->specs[0], metric);
+}
+
+/* Only the metrics that are meant to see the version's worst fault can have let it through. */
+static bool explain_promotion(const struct subject *of)
 {
     const struct metric_readings *all = &of->canary->readings;
+    bool is_known = false;
     double worst = 1;
 
+    if (suite_blame_skipping(of->test, of->canary, of->plan->specs[0]))
+        return true;
     for (uint32_t i = 0; i < all->count; i++)
-        worst = fmax(worst, worsening(of, &all->items[i]));
+        worst = fmax(worst, worsening(of, i));
+    for (uint32_t i = 0; i < all->count; i++) {
+        if (all->items[i].how != READ_NAMED_SOURCE && (worst <= 1 || worsening(of, i) < worst))
+            continue;
+        is_known |= blame_query(of, i);
+        if (!all->items[i].fault)
+            is_known |= name_bound(of, i);
+    }
+    return is_known;
+}
+
+/* If the scenario expects a rollback, a value beyond the bound is no mistake. */
+static bool has_failed_wrongly(const struct subject *of, uint32_t metric)
+{
+    for (size_t i = 0; i < of->record->count; i++) {
+        const struct row *row = &of->record->rows[i];
+
+        if (row->kind == ROW_CHECK && row->canary == of->index && row->u.check.index == metric &&
+            part_is_failure(row) && !(row->u.check.has_value && expects(of, PHASE_FAILED)))
+            return true;
+    }
+    return false;
+}
+
+static bool explain_failed_checks(const struct subject *of, const struct canary_result *results)
+{
+    const struct metric_readings *all = &of->canary->readings;
+    bool is_known = false;
+    struct strbuf ending = STRBUF_INIT;
+
     for (uint32_t i = 0; i < all->count; i++)
-        if (all->items[i].how == READ_NAMED_SOURCE ||
-            (worsening(of, &all->items[i]) >= worst && (worst > 1 || !of->canary->stated->metrics)))
-            name_bound(out, of, i);
+        is_known |= has_failed_wrongly(of, i) && blame_query(of, i);
+    if (is_known || results[of->index].status.phase != PHASE_FAILED ||
+        !expects(of, PHASE_SUCCEEDED))
+        return is_known;
+    endings_say(&ending, of->run, of->record, results);
+    suite_add_cause(of->test, of->canary->file, of->canary->object, strbuf_str(&ending));
+    strbuf_release(&ending);
+    for (uint32_t i = 0; i < all->count; i++)
+        if (all->items[i].template && has_failed_wrongly(of, i))
+            suite_point_to_metric(of->test, of->canary, i);
+    return true;
 }
 
 /* ---- manual steps ---- */
@@ -159,18 +212,25 @@ static void ask_for_approvals(struct strbuf *out, const struct subject *of,
     approvals_add(out, indent, of->plan->specs[0], weight, last_news_ms(of));
 }
 
-void suite_tell_remedies(struct strbuf *out, const struct scenario_file *f,
-                         const struct scenario_run *run, const struct record *record,
-                         const struct canary_result *results)
+bool suite_tell_remedies(struct player *p, struct test_case *c, const struct scenario_file *f,
+                         const struct scenario_run *run, const struct canary_result *results)
 {
+    bool is_known = false;
+
     for (uint32_t i = 0; i < f->scenario->canary_count; i++) {
-        const struct subject of = {run, record, &f->scenario->canaries[i], &run->plan.canaries[i],
-                                   (uint16_t)i};
+        const struct subject of = {
+            p, c, run, &p->record, &f->scenario->canaries[i], &run->plan.canaries[i], (uint16_t)i};
         const struct status *end = &results[i].status;
 
-        if (results[i].failed == 0 && expects_rollback(&of))
-            name_bounds(out, &of);
-        if (!phase_is_at_rest(end->phase) && end->stage == RELEASE_MANUAL)
-            ask_for_approvals(out, &of, f, end->canary_weight);
+        if (of.canary->readings.count != of.plan->specs[0]->analysis.metric_count)
+            continue;
+        if (results[i].failed == 0 && expects(&of, PHASE_FAILED))
+            is_known |= explain_promotion(&of);
+        is_known |= explain_failed_checks(&of, results);
+        if (!phase_is_at_rest(end->phase) && end->stage == RELEASE_MANUAL) {
+            ask_for_approvals(&c->report, &of, f, end->canary_weight);
+            is_known = true;
+        }
     }
+    return is_known;
 }

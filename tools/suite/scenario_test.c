@@ -48,15 +48,46 @@ bool suite_play(struct player *p, const struct scenario_run *run, struct canary_
     return true;
 }
 
+static void offer_timeline(struct test_case *c, const struct scenario_run *run)
+{
+    const struct spec *spec = run->plan.canaries[0].specs[0];
+
+    strbuf_clear(&c->simulated);
+    strbuf_addf(&c->simulated, "%s/%s", spec->ns, spec->name);
+}
+
+static void report_failure(struct player *p, struct test_case *c, const struct scenario_file *f,
+                           const struct scenario_run *run, const struct canary_result *results,
+                           const struct mismatches *mismatches)
+{
+    const bool is_known = suite_tell_remedies(p, c, f, run, results);
+
+    report_mismatches(c, run, mismatches);
+    if (!is_known) {
+        strbuf_addc(&c->report, '\n');
+        show_timeline(&c->report, f->scenario, run, &p->record, results, false);
+        return;
+    }
+    exports_tell_rows(&c->report, f->scenario, &p->record);
+    if (!c->has_faulty_query)
+        (void)stated_warn(&c->report, f->scenario, run, &p->record);
+    offer_timeline(c, run);
+}
+
 /* A test may pass for the wrong reason. */
-static void note_warnings(struct test_case *c, const struct scenario *s,
-                          const struct scenario_run *run, const struct record *record)
+static void note_warnings(struct player *p, struct test_case *c, const struct scenario_file *f,
+                          const struct scenario_run *run, const struct canary_result *results)
 {
     struct strbuf lines = STRBUF_INIT;
 
-    exports_tell_clock(&lines, s, record);
-    if (stated_warn(&lines, s, run, record) && !c->idle)
+    exports_tell_clock(&lines, f->scenario, &p->record);
+    if (stated_warn(&lines, f->scenario, run, &p->record) && !c->idle) {
         c->idle = "its result has a cause that it does not state";
+        offer_timeline(c, run);
+        if (p->suite->strict && !suite_has_trace(c, f->scenario) &&
+            suite_tell_remedies(p, c, f, run, results) && c->has_faulty_query)
+            strbuf_clear(&lines); /* they only guess at that cause */
+    }
     if (c->warnings_end == 0)
         c->warnings_at = c->notes.len;
     for (const char *line = strbuf_str(&lines); *line; line = line_end(line))
@@ -87,16 +118,10 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
 {
     struct canary_result *results = arena_alloc(f->arena, run->plan.canary_count * sizeof *results);
     struct mismatches mismatches = {.arena = f->arena};
-    const size_t report_len = c->report.len;
-    uint32_t before = c->mismatches;
 
     if (!results || !suite_play(p, run, results))
         return false;
     scenario_judge(run, &p->record, results, &mismatches);
-    if (mismatches.count > 0)
-        suite_tell_remedies(&c->report, f, run, &p->record, results);
-    c->has_remedy = c->report.len > report_len;
-    report_mismatches(c, run, &mismatches);
     if (!c->idle)
         c->idle = scenario_idle(run, &p->record);
     add_to_summary(c, run, &p->record, results);
@@ -106,15 +131,10 @@ static bool play_run(struct player *p, struct test_case *c, const struct scenari
         show_trace(&trace->lines, run, &p->record);
         wording_add_trace_pairs(&trace->reworded, run, &p->record);
     }
-    if (c->mismatches > before) {
-        for (uint32_t i = 0; i < f->scenario->canary_count; i++)
-            suite_tell_causes(p, c, &f->scenario->canaries[i], run->plan.canaries[i].specs[0],
-                              NULL);
-        strbuf_adds(&c->report, "\n");
-        show_timeline(&c->report, f->scenario, run, &p->record, results, false);
-    } else {
-        note_warnings(c, f->scenario, run, &p->record);
-    }
+    if (mismatches.count > 0)
+        report_failure(p, c, f, run, results, &mismatches);
+    else
+        note_warnings(p, c, f, run, results);
     return true;
 }
 
@@ -203,11 +223,20 @@ static bool is_refused(struct player *p, struct test_case *c, struct scenario_fi
     return refused;
 }
 
+static void drop_start(struct strbuf *text, size_t len)
+{
+    char *whole = strbuf_detach(text);
+
+    strbuf_adds(text, whole ? whole + len : "");
+    free(whole);
+}
+
 void suite_test_scenario(struct player *p, struct test_case *c)
 {
     struct trace trace = {STRBUF_INIT, STRBUF_INIT};
     struct scenario_file f;
     int rc = scenario_file_read(c->path, &p->suite->options, &f, &c->report, false);
+    const size_t warnings_len = c->report.len;
 
     if (rc == 0) {
         remember_canaries(c, f.scenario);
@@ -234,6 +263,8 @@ void suite_test_scenario(struct player *p, struct test_case *c)
         }
         if (c->outcome == CASE_PASSED && c->mismatches > 0)
             c->outcome = CASE_FAILED;
+        if (c->has_faulty_query) /* the reader has warned of it, once for each metric */
+            drop_start(&c->report, warnings_len);
     }
     scenario_file_close(&f);
     strbuf_release(&trace.lines);

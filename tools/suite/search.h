@@ -23,5 +23,7 @@ struct search {
 struct test_case *search_add_case(struct search *x, const char *path);
 /* Call it after the scenarios have run. Returns 0 or an exit code. */
 int search_add_objects(struct search *x);
+/* Ends the report of a failed case with the command that shows its release. */
+void search_offer_simulate(const struct search *x, struct test_case *c);
 
 #endif

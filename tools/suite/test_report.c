@@ -68,6 +68,7 @@ static void report_tap(const struct suite *s)
         putchar('\n');
         if (is_idle && !c->canary)
             print_lines("# ", c->idle);
+        print_lines("# ", strbuf_str(&c->causes));
         print_lines("# ", strbuf_str(&c->notes));
         if (c->outcome != CASE_PASSED)
             print_lines("# ", strbuf_str(&c->report));
@@ -89,6 +90,7 @@ static void print_junit_failure(const struct test_case *c)
         printf("the scenario %s",
                c->outcome == CASE_UNREADABLE ? "cannot be read" : "could not be run");
     fputs("\">", stdout);
+    print_quoted(quote_markup, strbuf_str(&c->causes));
     print_quoted(quote_markup, strbuf_str(&c->report));
     printf("</%s>", kind);
 }
@@ -223,8 +225,11 @@ static void report_json(const struct suite *s, const struct totals *t,
             add_json_text(&b, "summary", strbuf_str(&c->summary));
         add_json_notes(&b, strbuf_str(&c->notes));
         if (c->outcome != CASE_PASSED) {
-            strbuf_adds(&b, ",\"report\":");
-            strbuf_add_json(&b, strbuf_str(&c->report), c->report.len);
+            struct strbuf report = STRBUF_INIT;
+
+            strbuf_addf(&report, "%s%s", strbuf_str(&c->causes), strbuf_str(&c->report));
+            add_json_text(&b, "report", strbuf_str(&report));
+            strbuf_release(&report);
         }
         strbuf_addc(&b, '}');
     }

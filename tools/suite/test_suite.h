@@ -38,6 +38,9 @@ struct test_case {
     char *path;
     enum outcome_kind outcome;
     struct strbuf report; /* what is wrong, as text */
+    struct strbuf causes; /* what to change, a line each; it is printed before `report` */
+    /* If the report has no timeline: the Canary's NAMESPACE/NAME, and what describes the release. */
+    struct strbuf simulated, simulate_options;
     const char *idle;     /* why it says little, NULL = it does not */
     struct strbuf notes;  /* a line each */
     size_t warnings_at, warnings_end; /* the part of `notes` that is about its verdicts */
@@ -50,7 +53,7 @@ struct test_case {
     uint32_t line;     /* of that, or of the Canary */
     bool has_namesake; /* another Canary has the same name and namespace */
     bool has_scenario; /* it may judge what the four releases of this Canary leave open */
-    bool has_remedy;   /* the report of the last run begins with one */
+    bool has_faulty_query; /* one of its causes is a query that selects the wrong series */
     bool is_manifest;  /* a Canary, or a file of objects that cannot be read */
     const struct document *canary; /* or NULL; the rest is of a Canary */
     struct rollout_test *rollout;  /* if `canary` is an Argo Rollout */
@@ -92,21 +95,29 @@ struct player {
  * Returns 0, or an exit code after telling why. */
 int suite_play_all(struct suite *s);
 void suite_release(struct suite *s);
+void suite_release_case(struct test_case *c);
 /* scenario_test.c: play one run into the player's record; false when memory is out. */
 bool suite_play(struct player *p, const struct scenario_run *run, struct canary_result *results);
 void suite_test_scenario(struct player *p, struct test_case *c);
 void suite_note(struct test_case *c, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Note which queries were not read, and what was assumed for the others. */
 void suite_note_readings(struct test_case *c, const struct metric_readings *readings);
-/* causes.c: report what to change in a metric; with NULL, in each one that was evaluated. */
-void suite_tell_causes(struct player *p, struct test_case *c, const struct scenario_canary *canary,
-                       const struct spec *spec, const struct metric_reading *culprit);
+/* causes.c: add a line to the causes, unless they have it. */
+void suite_add_cause(struct test_case *c, const char *file, const struct node *place,
+                     const char *what);
+/* These two return whether they have found a cause. */
+bool suite_blame_skipping(struct test_case *c, const struct scenario_canary *canary,
+                          const struct spec *spec);
+bool suite_blame_metric(struct player *p, struct test_case *c, const struct scenario_canary *canary,
+                        const struct spec *spec, uint32_t index);
+/* For a metric in which no mistake was found: report where it is defined. */
+void suite_point_to_metric(struct test_case *c, const struct scenario_canary *canary,
+                           uint32_t index);
 /* The metric's entry in a Canary, or else the Canary. */
 const struct node *suite_metric_node(const struct node *canary, uint32_t index);
-/* remedies.c: for a run that has failed, the bounds that let it through, and missing approvals. */
-void suite_tell_remedies(struct strbuf *out, const struct scenario_file *f,
-                         const struct scenario_run *run, const struct record *record,
-                         const struct canary_result *results);
+/* remedies.c: explain why the player's last run has failed. False if no cause is known. */
+bool suite_tell_remedies(struct player *p, struct test_case *c, const struct scenario_file *f,
+                         const struct scenario_run *run, const struct canary_result *results);
 /* canary_test.c */
 void suite_test_canary(struct player *p, struct test_case *c);
 /* golden_trace.c: is there a trace beside the file of this case, or should there be one? */

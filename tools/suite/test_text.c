@@ -16,6 +16,7 @@ struct printer {
     struct strbuf text; /* that is not printed yet */
     bool has_color;
     cJSON *notes; /* each note that is still to be printed, with the number of its cases */
+    cJSON *causes; /* each cause that was printed, with the path of its case */
 };
 
 static void add_colored(struct printer *p, const char *color, const char *text)
@@ -87,6 +88,29 @@ static void add_notes(struct printer *p, const struct test_case *c)
 
 /* ---- cases ---- */
 
+static void add_causes(struct printer *p, const struct test_case *c)
+{
+    struct strbuf cause = STRBUF_INIT;
+    const char *earlier = NULL;
+
+    for (const char *line = strbuf_str(&c->causes); *line; line = line_end(line)) {
+        strbuf_clear(&cause);
+        strbuf_add(&cause, line, (size_t)(line_end(line) - line));
+        if (json_get(p->causes, strbuf_str(&cause))) {
+            earlier = json_text(p->causes, strbuf_str(&cause));
+        } else {
+            strbuf_adds(&p->text, strbuf_str(&cause));
+            build_set(p->causes, strbuf_str(&cause), build_str(c->path));
+        }
+    }
+    if (earlier) {
+        strbuf_adds(&p->text, "  the same cause as for ");
+        quote_line(&p->text, earlier);
+        strbuf_addc(&p->text, '\n');
+    }
+    strbuf_release(&cause);
+}
+
 static void add_result(struct printer *p, const struct test_case *c)
 {
     static const char *const marks[] = {"ok", "FAILED", "ERROR", "ERROR"};
@@ -101,6 +125,7 @@ static void add_result(struct printer *p, const struct test_case *c)
         quote_line(&p->text, strbuf_str(&c->summary));
     }
     strbuf_addc(&p->text, '\n');
+    add_causes(p, c);
 }
 
 static void add_scenario(struct printer *p, const struct test_case *c)
@@ -175,8 +200,9 @@ static void add_totals(struct printer *p, const struct suite *s, const struct to
 void suite_report_text(const struct suite *s, const struct totals *totals,
                        const struct coverage *coverage)
 {
-    struct printer p = {
-        .text = STRBUF_INIT, .has_color = color_wanted(stdout), .notes = build_object(NULL)};
+    struct printer p = {.has_color = color_wanted(stdout),
+                        .notes = build_object(NULL),
+                        .causes = build_object(NULL)};
 
     for (size_t i = 0; i < s->count; i++)
         count_notes(&p, &s->cases[i]);
@@ -188,4 +214,5 @@ void suite_report_text(const struct suite *s, const struct totals *totals,
     print_text(&p);
     strbuf_release(&p.text);
     json_free(p.notes);
+    json_free(p.causes);
 }

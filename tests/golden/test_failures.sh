@@ -1,0 +1,113 @@
+#!/usr/bin/env bash
+# A failing `test` begins with its cause, names it once, and offers the `simulate` command that shows the release.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+PATH=${coalmine%/*}:$PATH
+
+scenario() { # NAME VERSION EXPECTATION
+    printf '%s\n' 'canary: {from: "-", name: prod/shop}' "model: {requests: 100, versions: {v2: {$2}}}" "expect: {$3}" >"tests/$1.yaml"
+}
+project() { # EDIT: of the Canary, for sed
+    mkdir -p 'my chart' tests
+    sed "$1" >'my chart/canary.yaml' <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: shop
+  namespace: prod
+  annotations: {coalmine.dev/series: http_requests_total status=code}
+spec:
+  skipAnalysis: false
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 2
+    stepWeights: [10, 25, 50]
+    metrics:
+      - {name: request-4xx-rate, thresholdRange: {max: 25}}
+      - {name: request-success-rate, thresholdRange: {min: 99}}
+END
+    cat >tests/series.yaml <<END
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: shop, namespace: prod}
+spec: {series: [{name: http_requests_total, labels: {code: [], namespace: [prod], pod: []}}]}
+END
+    scenario healthy 'errors: 0.1%' 'phase: Succeeded'
+    scenario incident 'errors: 9%' 'phase: Failed'
+}
+fails_with() { # CAUSE OPTION...: the only line that points to the Canary follows the first FAILED
+    exits 1 coalmine test 'my chart' tests "${@:2}"
+    equals "$(grep -m1 -A1 ^FAILED "$out" | tail -n 1)" "  my chart/canary.yaml:$1"
+    equals "$(cat "$out" "$err" | grep -c 'canary.yaml:')" 1
+    does_not_say 'what happened'
+}
+hints_show() { # COUNT TEXT: each offered command plays one release
+    local commands command
+    mapfile -t commands < <(sed -n 's/^  timeline: //p' "$out")
+    equals "${#commands[@]}" "$1"
+    for command in "${commands[@]}"; do
+        exits 0 bash -c "$command"
+        equals "$(grep -c 'what happened' "$out")" 1
+        says "$2"
+    done
+}
+
+test_a_misspelt_series_is_named_once() {
+    local cause='6: coalmine.dev/series: it asks for the series http_request_total, which tests/series.yaml does not list; did you mean "http_requests_total"?' format
+    project 's/http_requests_total/http_request_total/'
+    fails_with "$cause" --require-expect
+    does_not_say warning
+    hints_show 3 'no value'
+    for format in json junit tap; do # their readers see one case at a time
+        exits 1 coalmine test --require-expect 'my chart' tests -o "$format"
+        equals "$(grep -c 'it asks for the series' "$out")" 3
+    done
+}
+
+test_only_the_metric_that_is_meant_to_see_a_fault_is_blamed() {
+    project 's/min: 99/min: 90/'
+    fails_with '18: metric request-success-rate: its bound (min 90%) lets 91.00% pass'
+    hints_show 1 'request-4xx-rate 0.00%, max 25%'
+    scenario incident 'refusals: 20%' 'phase: Failed'
+    fails_with '17: metric request-4xx-rate: its bound (max 25) lets 20.00 pass'
+}
+
+test_a_skipped_analysis_is_the_cause() {
+    project 's/skipAnalysis: false/skipAnalysis: true/'
+    fails_with '8: skipAnalysis promotes every version without a check' --require-expect
+    hints_show 2 'was promoted; 0 checks'
+}
+
+test_an_unexpected_rollback_names_its_check() {
+    project 's/min: 99/min: 99.99/'
+    sed 's/name: shop/name: cart/' 'my chart/canary.yaml' >'my chart/other.yaml'
+    fails_with '1: rolled back because request-success-rate was 99.90% (min 99.99%)' --seed 7
+    hints_show 1 'seed 7'
+}
+
+test_without_a_known_cause_the_timeline_follows() {
+    project ''
+    scenario incident 'latency: {p50: 2s, p99: 9s}' 'phase: Failed'
+    exits 1 coalmine test 'my chart' tests
+    says 'what happened'
+    does_not_say 'canary.yaml:'
+    does_not_say 'coalmine simulate'
+}
+
+test_simulate_plays_a_scenario_of_the_given_manifests_once() {
+    project ''
+    exits 0 coalmine simulate - tests/incident.yaml <'my chart/canary.yaml'
+    equals "$(grep -c 'what happened' "$out")" 1
+    says 'prod/shop: Failed'
+    does_not_say 'contains no scenario'
+    scenario incident 'erors: 9%' 'phase: Failed'
+    exits 3 coalmine simulate 'my chart' tests/incident.yaml
+    says erors
+    does_not_say 'no Canary'
+    does_not_say 'what happened'
+}
+
+run_cases
