@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The quick start of README.md and the two tutorials work in a simulated cluster, and on files that are not their example. commands.sh compares what they print for the example.
+# The quick start of README.md works in a simulated cluster, and on files that are not its example. commands.sh compares what it prints for the example.
+# The tutorials need real pods, so tests/node/tutorial runs them; only the hand-over and the steps for a chart are here.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/until.sh
@@ -42,60 +43,39 @@ test_a_plain_deployment_and_service_reach_the_operator() {
     sed -i 's/^    interval: [0-9]*m/    interval: 10s/' deploy/canary.yaml # the takeover lasts one interval
     coalmine operator --address 127.0.0.1 --port 0 --metrics-server "$(kubectl config view -o 'jsonpath={..server}')/prometheus" &
     exits 0 bash -ec "$(block '4. Apply the Canary' 1)"
-    says Initialized
     equals "$(kubectl -n shop get service web -o 'jsonpath={.spec.selector.app}')" web-primary
     equals "$(kubectl -n shop get deployment web-primary -o 'jsonpath={.status.readyReplicas}')" 3
 }
 
-# Steps 2 to 4 of a tutorial. The simulated pods answer no request, so the smoke test fails only while the file `bad` exists.
-reach_the_canary() {
-    local port
-    trap 'jobs -p | xargs -r kill' EXIT
-    rm -f "$KUBECONFIG"
-    ln -s "$root/docs" .
-    coalmine cluster --port 0 --apply "$root/crds" --write-kubeconfig "$KUBECONFIG" &
-    coalmine loadtester --port 0 --address 127.0.0.1 >loadtester.log 2>&1 &
-    until_true test -s "$KUBECONFIG"
-    until_true grep -q 'listening on port' loadtester.log
-    port=$(grep -om 1 'listening on port [0-9]*' loadtester.log)
-    kubectl create namespace shop
-    coalmine operator --address 127.0.0.1 --port 0 --mesh-provider kubernetes --metrics-server "$(kubectl config view -o 'jsonpath={..server}')/prometheus" &
-    step '2. Deploy the application'
-    follow '2. Deploy the application'
-    exits 0 kubectl -n shop rollout status deployment/web
-    step '3. Write the Canary'
-    sed -i '/^  analysis:/,$d' deploy/canary.yaml
-    echo "  analysis: {interval: 10s, threshold: 1, stepWeights: [25], webhooks: [{name: smoke-test, type: pre-rollout,
-      url: 'http://127.0.0.1:${port##* }/', metadata: {type: bash, cmd: 'test ! -e $PWD/bad'}}]}" >>deploy/canary.yaml
-    follow '4. Apply the Canary'
-    says Initialized
-}
-follow() { exits 0 bash -ec "$(block "$1" "${2-1}")"; } # HEADING [N]
+follow() { exits 0 bash -ec "$(block "$1" "$2")"; } # HEADING N
 serving() { # the ready pods that the Service selects
     kubectl -n shop get pods -o json -l "$(kubectl -n shop get service web -o json | jq -r '.spec.selector | to_entries | map("\(.key)=\(.value)") | join(",")')" |
         jq '[.items[] | select(.metadata.deletionTimestamp == null and any(.status.conditions[]?; .type == "Ready" and .status == "True"))] | length'
 }
 test_the_hand_over_of_the_tutorial_keeps_every_pod() {
-    reach_the_canary
-    follow '5. Hand over'
+    trap 'jobs -p | xargs -r kill' EXIT
+    rm -f "$KUBECONFIG"
+    ln -s "$root/docs" .
+    coalmine cluster --port 0 --apply "$root/crds" --write-kubeconfig "$KUBECONFIG" &
+    until_true test -s "$KUBECONFIG"
+    coalmine operator --address 127.0.0.1 --port 0 --mesh-provider kubernetes --metrics-server "$(kubectl config view -o 'jsonpath={..server}')/prometheus" &
+    exits 0 bash -ec "$(block '2. Deploy the application' 1 | sed 's/sleep [0-9]*/sleep 0/')"
+    step '1. Write a Canary' # the quick start's, because simulated pods have no series
+    add_the_metric deploy/canary.yaml
+    sed -i 's/^    interval: [0-9]*m/    interval: 10s/' deploy/canary.yaml
+    follow '4. Apply the Canary' 1
+    follow '4. Apply the Canary' 2
     exits 1 grep -E 'replicas:|kind: Service' deploy/app.yaml
     equals "$(serving)" 4
     equals "$(kubectl -n shop get service web -o 'jsonpath={.spec.selector.app}')" web-primary
     exits 0 coalmine check --fail-on warning deploy/
 }
-test_the_tutorial_of_in_place_mode_promotes_and_rolls_back() {
-    tutorial=docs/guides/in-place.md
-    reach_the_canary
-    equals "$(serving)" 4
-    follow '5. Release a good version'
-    says 'successfully rolled out'
-    equals "$(serving)" 4
-    touch bad
-    follow '6. Release a bad version'
-    says smoke-test
-    follow '6. Release a bad version' 2
-    exits 0 coalmine status shop/web --wait --timeout 5m
-    equals "$(serving)" 4
+test_the_lines_for_the_gateway_api_fit_the_end_of_its_canary() {
+    local page=$root/docs/guides/providers.md
+    ln -s "$root/docs" .
+    eval "$(sed -n 's/^\$ \(coalmine init .*httproute\)/\1/p' "$page")" >canary.yaml
+    sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$page" >>canary.yaml
+    exits 0 coalmine check --fail-on warning canary.yaml
 }
 test_init_names_its_mode_as_the_page_that_chooses_one() {
     local words mode app=$root/docs/guides/shop

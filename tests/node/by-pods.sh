@@ -24,7 +24,7 @@ way_switch() {
     annotations='coalmine.dev/weight-by: pods, coalmine.dev/watch: 1m'
 }
 way_worker() { provider=kubernetes annotations='coalmine.dev/weight-by: pods' weights='25 50' steps='stepWeights: [25, 50]'; }
-# The Canary of docs/guides/first-canary.md: what `init` writes, with its smoke test.
+# The Canary that `init` writes with a smoke test, as in docs/guides/webhooks.md.
 way_init() {
     way_pods
     "$BUILD/coalmine" init "$out/app.yaml" --load-tester http://loadtester.test/ 2>"$out/log" >"$out/canary.yaml"

@@ -73,21 +73,6 @@ docs/ci/README.md)
         wait $!
     }
     ;;
-docs/guides/first-canary.md)
-    # The reader runs the page's `init`, and adds the marked block of providers.md to the end of the Canary.
-    rm -r deploy
-    eval "$(sed -n 's/^\$ //p' "$ROOT/$page")"
-    mv deploy/canary.yaml first.yaml
-    { sed '/^---$/,$d' first.yaml; sed '1,/^<!-- add to: canary.yaml -->$/d; /^```yaml$/d; /^```$/,$d' "$ROOT/docs/guides/providers.md"; sed -n '/^---$/,$p' first.yaml; } >deploy/canary.yaml
-    coalmine check --fail-on warning deploy/canary.yaml
-    ;;
-docs/guides/in-place.md)
-    helm() { # the simulated cluster has the policies built in, but lacks their API
-        if [ "$3" = coalmine ]; then command helm template "${@:3}" --kube-version 1.36 >/dev/null; else command helm "$@"; fi
-    }
-    rm -r deploy
-    eval "$(sed -n 's/^\$ //p' "$ROOT/$page")"
-    ;;
 docs/guides/deploy-tools.md)
     rm -rf deploy
     mkdir deploy policy
