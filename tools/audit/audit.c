@@ -255,7 +255,9 @@ static void count(struct audit_totals *t, const struct audit_entry *e, const str
     t->partly += e->verdict != VERDICT_NOT_MODELLED && leaves_out;
     t->unmodelled += e->verdict == VERDICT_NOT_MODELLED;
     t->vanished += e->canary.why_not.obstacle == OBSTACLE_VANISHED;
-    t->worse_before += e->canary.why_not.obstacle == OBSTACLE_WORSE_BEFORE;
+    t->unclear += e->canary.why_not.obstacle == OBSTACLE_WORSE_BEFORE ||
+                  e->canary.why_not.obstacle == OBSTACLE_TWO_VERSIONS ||
+                  e->canary.why_not.obstacle == OBSTACLE_TOO_RECENT;
     t->too_short += e->verdict == VERDICT_TOO_SHORT;
     t->fine += e->verdict == VERDICT_FINE;
     t->stale += e->verdict == VERDICT_STALE;

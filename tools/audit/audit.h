@@ -21,7 +21,7 @@ struct audit_entry {
 struct audit_totals {
     size_t fine, stale, over, too_short, unmodelled, partly, generated;
     size_t vanished;                      /* of the unmodelled: an incident has no requests */
-    size_t worse_before;                  /* of the unmodelled: its time seems to be wrong */
+    size_t unclear;                       /* of the unmodelled: another time may get an answer */
     size_t mistaken;                      /* of those over the budget: a metric has a flaw */
     size_t first, first_with_figures;     /* Canaries that `init` would write */
     ms_t longest_ms, shortest_ms;         /* of the data of one Canary */

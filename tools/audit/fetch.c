@@ -401,9 +401,9 @@ static int fetch_counts(struct fetching *f, const struct fetch_request *request,
 }
 
 static int fetch_version(struct fetching *f, const struct fetch_request *request,
-                         const struct plan *plan, const char *replica_set)
+                         const struct plan *plan, const char *replica_set, bool of_target)
 {
-    struct recorded_version v = {.replica_set = replica_set};
+    struct recorded_version v = {.replica_set = replica_set, .of_target = of_target};
     const int rc = arena_failed(f->arena) ? -ENOMEM : fetch_counts(f, request, plan, &v.history);
 
     if (rc == 0 && history_sum(&v.history, 0, v.history.count).requests > 0)
@@ -413,32 +413,42 @@ static int fetch_version(struct fetching *f, const struct fetch_request *request
     return rc;
 }
 
+/* Each ReplicaSet by itself. If a target's series name no pods, its releases share one history. */
+static int fetch_replica_sets(struct fetching *f, const struct fetch_request *request,
+                              const struct plan *all, bool of_target)
+{
+    const char *selector = main_selector(all->series);
+    struct replica_sets sets = {0};
+    int rc = 0;
+
+    if (all->origin.target_until_ms == MS_NEVER)
+        selector = series_of_target(f->arena, all->series, selector);
+    f->provider = main_provider(request);
+    if (!request->series->spec->runs_per_node)
+        rc = replica_sets_ask(f, request, selector, of_target, &sets);
+    for (uint32_t i = 0; rc == 0 && i < sets.count; i++) {
+        const struct primary_series pods =
+            series_narrowed(f->arena, all->series, sets.items[i].matcher);
+        const struct plan plan = {&pods, all->origin, all->scrapes};
+
+        rc = fetch_version(f, request, &plan, sets.items[i].name, of_target);
+    }
+    return rc == 0 && of_target && sets.count == 0 ? fetch_version(f, request, all, "", true) : rc;
+}
+
 /* Beside a primary, the target is a new version. So is a new ReplicaSet of whatever serves. */
 static int fetch_versions(struct fetching *f, const struct fetch_request *request,
                           const struct plan *service)
 {
-    const struct primary_series *all = request->series;
     const bool target_serves = request->incident_ms < service->origin.target_until_ms;
-    const char *selector = main_selector(all);
     struct plan plan = {.series = request->of_canary, .scrapes = service->scrapes};
-    struct replica_sets sets = {0};
     int rc = 0;
 
     if (!target_serves && *plan.series->key)
-        rc = fetch_version(f, request, &plan, "");
-    f->provider = main_provider(request);
-    if (rc == 0 && !all->spec->runs_per_node)
-        rc = replica_sets_ask(f, request,
-                              target_serves ? series_of_target(f->arena, all, selector) : selector,
-                              &sets);
+        rc = fetch_replica_sets(f, request, &plan, true);
+    plan.series = request->series;
     plan.origin.target_until_ms = target_serves ? MS_NEVER : 0;
-    for (uint32_t i = 0; rc == 0 && i < sets.count; i++) {
-        const struct primary_series pods = series_narrowed(f->arena, all, sets.items[i].matcher);
-
-        plan.series = &pods;
-        rc = fetch_version(f, request, &plan, sets.items[i].name);
-    }
-    return rc;
+    return rc == 0 ? fetch_replica_sets(f, request, &plan, false) : rc;
 }
 
 int fetch_history(struct fetch_server *server, const struct fetch_request *request,

@@ -68,8 +68,11 @@ struct replica_sets {
         const char *name, *matcher; /* the matcher selects its pods */
     } items[REPLICA_SETS_MAX];
 };
-/* Those among the selector's series that began near the incident (replica_sets.c). */
+/*
+ * Those among the selector's series that began near the incident (replica_sets.c). A target has
+ * pods only during releases, so with `of_target` it is enough that they ran near it.
+ */
 int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
-                     struct replica_sets *ret_sets);
+                     bool of_target, struct replica_sets *ret_sets);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "engine/least.h"
 #include "engine/pace.h"
 
 /* ---- what the service did ---- */
@@ -217,7 +218,7 @@ static bool use_own_series(struct whatif_setup *s, struct incident *x)
     struct history *own;
 
     x->service_worse_ms = x->period.worse_ms;
-    x->deploys = versions_find_deploys(s->versions, x->history, &x->period);
+    x->deploys = versions_find_deploys(s->versions, x->history, &x->period, x->time->from_ms);
     if (!x->deploys.suspect.version)
         return true;
     own = copy_history(s->arena, x->history);
@@ -281,7 +282,7 @@ static struct incident_rollback sum_up_rollbacks(const struct spec *spec, struct
                                      .low = r->rollback_low,
                                      .high = r->rollback_high,
                                      .failed = r->bad_back_mean};
-    uint32_t by_metric[POLICY_METRICS_MAX] = {0}, most = 0;
+    uint32_t by_metric[POLICY_METRICS_MAX] = {0}, highest = 0;
     size_t count = 0;
 
     for (size_t i = 0; i < r->runs; i++)
@@ -290,8 +291,8 @@ static struct incident_rollback sum_up_rollbacks(const struct spec *spec, struct
     if (count == 0)
         return back;
     for (size_t i = 0; i < count; i++)
-        if (ends[i].metric >= 0 && ++by_metric[ends[i].metric] > most) {
-            most++;
+        if (ends[i].metric >= 0 && ++by_metric[ends[i].metric] > highest) {
+            highest++;
             back.metric = spec->analysis.metrics[ends[i].metric].name;
         }
     qsort(ends, count, sizeof *ends, by_time);
@@ -360,15 +361,86 @@ static const char *text_with_time(struct arena *arena, const struct incident *x,
     return text ? text : "out of memory";
 }
 
+static struct why_not two_versions(struct arena *arena, const struct incident *x)
+{
+    const struct deploys *d = &x->deploys;
+    const char *text;
+
+    if (d->later_ms > 0)
+        text = text_with_time(
+            arena, x, "that time fits two versions; give --incident", d->earlier_ms,
+            text_with_time(arena, x, " for the earlier one, or", d->later_ms, " for the later one"));
+    else if (d->is_at_from)
+        text = text_with_time(arena, x, "two versions got their first request at", d->earlier_ms, "");
+    else
+        text = text_with_time(arena, x,
+                              "the target's behaviour changed at that time, and the history does "
+                              "not tell its versions apart; if it was one version, give --incident",
+                              d->earlier_ms, "");
+    return (struct why_not){OBSTACLE_TWO_VERSIONS, text};
+}
+
+/*
+ * How far the history must reach. A version that was deployed at FROM must have had the time to
+ * appear, and one that still serves must have lived as long as in the replay.
+ */
+static ms_t needed_until_ms(const struct spec *spec, const struct incident *x)
+{
+    const struct deploy *d = &x->deploys.suspect;
+    const ms_t first_ms = incident_slot_ms(x->history, x->period.during.first);
+    const ms_t lasts_ms = x->is_caught ? x->rollback.median_ms - spec->analysis.interval_ms
+                                       : pace_release_ms(spec);
+    ms_t until_ms = 0;
+
+    if (x->period.end == INCIDENT_END_GIVEN)
+        return 0;
+    if (!x->deploys.is_at_from)
+        until_ms = x->time->from_ms + (x->is_caught ? DEPLOY_START_MS : DEPLOY_SLOW_START_MS);
+    if (!d->version || d->served.end == x->history->count)
+        until_ms = most(until_ms, first_ms + least(lasts_ms, INCIDENT_BEFORE_MS));
+    return until_ms;
+}
+
+static struct why_not too_recent(struct arena *arena, const struct incident *x,
+                                 const struct history *h, ms_t needed_ms)
+{
+    const char *advice = text_with_time(arena, x, "; fetch it again after",
+                                        needed_ms + PAST_SETTLED_MS + h->step_ms, "");
+
+    return (struct why_not){OBSTACLE_TOO_RECENT,
+                            text_with_time(arena, x,
+                                           "the release is too recent, because the history ends at",
+                                           incident_slot_ms(h, h->count), advice)};
+}
+
+/* Why the result of a replay is no answer. */
+static struct why_not doubt_replay(const struct whatif_setup *s, const struct incident *x)
+{
+    const ms_t needed_ms = needed_until_ms(&s->source.canary.spec, x);
+
+    if (needed_ms > incident_slot_ms(x->history, x->history->count))
+        return too_recent(s->arena, x, x->history, needed_ms);
+    if (x->earlier_ms > 0 && is_plain_no(x) && (x->is_caught || !x->deploys.is_at_from))
+        return (struct why_not){OBSTACLE_WORSE_BEFORE,
+                                text_with_time(s->arena, x,
+                                               "the hour before is clearly worse than the "
+                                               "incident; the service became worse at",
+                                               x->earlier_ms, "")};
+    return (struct why_not){0};
+}
+
 struct why_not incident_replay(const struct incident_time *time, const struct budget *budget,
                                struct whatif_setup *s, const struct primary_series *series,
                                struct incident *ret_incident)
 {
     struct incident *x = ret_incident;
     const struct history *h = *series->key ? s->plan.model.history : NULL;
+    struct why_not why = {0};
     int rc;
 
     *x = (struct incident){.time = time};
+    if (h && time->from_ms >= incident_slot_ms(h, h->count))
+        return too_recent(s->arena, x, h, time->from_ms + DEPLOY_SLOW_START_MS);
     if (h && !incident_period_find(h, x->time, &x->period))
         return (struct why_not){OBSTACLE_LITTLE_DATA,
                                 text_with_time(s->arena, x,
@@ -380,6 +452,10 @@ struct why_not incident_replay(const struct incident_time *time, const struct bu
     x->has_errors = series->of_errors || s->is_generated;
     if (h && !(use_own_series(s, x) && measure_periods(s, x)))
         return (struct why_not){OBSTACLE_OTHER, "out of memory"};
+    if (x->deploys.earlier_ms > 0) {
+        x->history = NULL; /* its figures may be those of the wrong version */
+        return two_versions(s->arena, x);
+    }
     if (x->period.vanished_ms > 0)
         return (struct why_not){OBSTACLE_VANISHED,
                                 text_with_time(s->arena, x, "its requests vanish at",
@@ -387,13 +463,8 @@ struct why_not incident_replay(const struct incident_time *time, const struct bu
                                                ", and Coalmine cannot tell a crash from missing "
                                                "data")};
     rc = replay(budget, s, x);
-    if (rc == 0 && x->earlier_ms > 0 && is_plain_no(x)) {
-        x->is_replayed = false;
-        return (struct why_not){OBSTACLE_WORSE_BEFORE,
-                                text_with_time(s->arena, x,
-                                               "the hour before is clearly worse than the "
-                                               "incident; the service became worse at",
-                                               x->earlier_ms, "")};
-    }
-    return (struct why_not){OBSTACLE_OTHER, rc == 0 ? NULL : whatif_why(rc)};
+    if (rc == 0 && h)
+        why = doubt_replay(s, x);
+    x->is_replayed = x->is_replayed && !why.text;
+    return rc == 0 ? why : (struct why_not){OBSTACLE_OTHER, whatif_why(rc)};
 }

@@ -10,6 +10,7 @@
 #define LULL_REQUESTS 20                  /* fewer may be missing by chance */
 #define SLOWER_MEAN 1.5                   /* times the usual one ... */
 #define SLOWER_SLOTS 5                    /* ... in so many slots in a row is no chance */
+#define MEAN_REQUESTS 100                 /* the mean of fewer may be so high by chance */
 #define SIGNALS_MAX (HISTORY_BOUNDS_MAX + 1)
 
 /* Requests that failed, or that were slower than one bound. */
@@ -251,6 +252,21 @@ ms_t incident_period_earlier(const struct history *h, const struct incident_peri
             earlier_ms = incident_slot_ms(h, find_worst(h, s, p->before));
     }
     return earlier_ms;
+}
+
+/* The two may have different buckets, so their mean latencies are compared. */
+bool incident_period_is_worse(const struct history *h, struct slots slots,
+                              const struct history *other, struct slots other_slots)
+{
+    const double usual_ms = history_mean_ms(other, other_slots.first, other_slots.end);
+    struct search usual = {.h = other};
+
+    add_signal(&usual, other_slots, HISTORY_FAILED, HISTORY_REQUESTS, 0.001);
+    return is_clearly_above((double)incident_period_sum(h, slots, HISTORY_FAILED),
+                            (double)incident_period_sum(h, slots, HISTORY_REQUESTS),
+                            usual.signals[0].limit) ||
+           (usual_ms > 0 && incident_period_sum(h, slots, HISTORY_TIMED) >= MEAN_REQUESTS &&
+            history_mean_ms(h, slots.first, slots.end) > SLOWER_MEAN * usual_ms);
 }
 
 /* ---- requests that vanish ---- */

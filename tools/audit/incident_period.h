@@ -44,6 +44,9 @@ bool incident_period_find_in_life(const struct history *h, const struct incident
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
 /* If the hour before is clearly worse than the incident, when its worst stretch began; or 0. */
 ms_t incident_period_earlier(const struct history *h, const struct incident_period *p);
+/* Have these slots clearly more errors or latency than those of `other`? */
+bool incident_period_is_worse(const struct history *h, struct slots slots,
+                              const struct history *other, struct slots other_slots);
 /* Turn those of these slots into gaps that are clearly worse than the rest. */
 void incident_period_drop_bad(struct history *h, struct slots slots);
 /* The sum of a column over the slots that have data. */

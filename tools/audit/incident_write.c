@@ -224,7 +224,7 @@ void incident_add_source(struct strbuf *out, const struct incident *x)
 
     if (!d->version)
         strbuf_adds(out, "the whole service");
-    else if (!version_is_target(d->version))
+    else if (!d->version->of_target)
         strbuf_addf(out, "the pods of ReplicaSet %s", d->version->replica_set);
     else if (x->period.during.end > d->served.end)
         strbuf_adds(out, "the target and then the primary");
@@ -260,7 +260,10 @@ static void add_period(struct strbuf *out, const struct subject *of)
 /* ---- doubts; each is a line of its own ---- */
 
 #define TRY_THAT_TIME ". If the release began then, give that time to --incident."
-#define ONLY_LATER "you would need a bake time or an alert to catch so late a fault."
+#define AUDIT_FIRST                                                                                \
+    " A bake time can stop good releases, so first run `coalmine audit` with it and without "      \
+    "--incident."
+#define ONLY_LATER "you would need a bake time or an alert to catch so late a fault." AUDIT_FIRST
 
 static void add_doubt(struct strbuf *out, const char *text)
 {
@@ -294,7 +297,8 @@ static void add_late_fault(struct strbuf *out, const struct incident *x)
     incident_time_add(&text, x->time, x->period.worse_ms);
     strbuf_addf(&text,
                 ", %s after the version's first request, which is too late for the analysis. To "
-                "catch it, you would need a bake time (coalmine.dev/watch) or an alert.",
+                "catch it, you would need a bake time (coalmine.dev/watch) or an "
+                "alert." AUDIT_FIRST,
                 duration_text(healthy_ms).text);
     add_lines(out, "", &text);
 }
@@ -332,9 +336,9 @@ static void add_version_doubts(struct strbuf *out, const struct incident *x)
     if (from_ms(x) <= x->time->from_ms - INCIDENT_OFF_MS)
         add_doubt_at(out, x, "The new version got its first request at", from_ms(x),
                      ", so the replay begins then.");
-    if (began_ms <= from_ms(x) - INCIDENT_OFF_MS)
-        add_doubt_at(out, x, "The new version had already served since", began_ms,
-                     ". To replay its first minutes too, give that time to --incident.");
+    if (x->deploys.next_ms > 0)
+        add_doubt_at(out, x, "Another version got its first request at", x->deploys.next_ms,
+                     ". To replay that one, give that time to --incident.");
     if (is_missed_for_lateness(x))
         add_late_fault(out, x);
     else if (incident_is_seen(x) && x->period.worse_ms >= from_ms(x) + INCIDENT_OFF_MS)
@@ -524,9 +528,9 @@ static void add_incident_json(struct strbuf *out, const struct incident *x)
     add_time(out, ",\"worseFrom\":", x->period.worse_ms);
     add_time(out, ",\"worseBefore\":", x->earlier_ms);
     add_string(out, ",\"source\":",
-               !v                     ? "service"
-               : version_is_target(v) ? "target"
-                                      : "replicaSet");
+               !v             ? "service"
+               : v->of_target ? "target"
+                              : "replicaSet");
     add_string(out, ",\"replicaSet\":", v ? or_default(v->replica_set, NULL) : NULL);
     add_time(out, ",\"requestsVanish\":", x->period.vanished_ms);
     add_number(out,
@@ -641,7 +645,7 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 void incident_write_text(FILE *out, const struct audit *a, bool wide)
 {
     struct writing w = {out, wide ? RESULT_DETAILS : RESULT_REMARKS};
-    const size_t uncounted = a->totals.unmodelled - a->totals.vanished - a->totals.worse_before;
+    const size_t uncounted = a->totals.unmodelled - a->totals.vanished - a->totals.unclear;
 
     spool_each_result(a->spool, write_result, &w);
     if (a->count > 1 && uncounted > 0 && uncounted < a->count)

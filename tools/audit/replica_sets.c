@@ -1,5 +1,6 @@
 /* Find the ReplicaSets that were deployed around an incident, by the names of their pods. */
 #include <errno.h>
+#include <math.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -41,15 +42,20 @@ static const char *prefix_of(const cJSON *series)
                                                                                         : NULL;
 }
 
-/* Each prefix with its first moment, in seconds. The pieces of an answer come in order. */
-static void add_beginnings(cJSON *beginnings, const cJSON *all)
+/* Each prefix with its moment that is nearest to `near_s`, in seconds. 0 gives the first. */
+static void add_moments(cJSON *moments, const cJSON *all, double near_s)
 {
     for (const cJSON *series = all->child; series; series = series->next) {
-        const cJSON *at = cJSON_GetArrayItem(cJSON_GetArrayItem(json_get(series, "values"), 0), 0);
         const char *prefix = prefix_of(series);
+        const cJSON *values = prefix ? json_get(series, "values") : NULL;
 
-        if (prefix && cJSON_IsNumber(at) && !json_get(beginnings, prefix))
-            build_set(beginnings, prefix, build_copy(at));
+        for (const cJSON *point = values ? values->child : NULL; point; point = point->next) {
+            const cJSON *at = point->child, *best = json_get(moments, prefix);
+
+            if (at && cJSON_IsNumber(at) &&
+                (!best || fabs(at->valuedouble - near_s) < fabs(best->valuedouble - near_s)))
+                build_set(moments, prefix, build_copy(at));
+        }
     }
 }
 
@@ -83,7 +89,7 @@ static struct replica_set replica_set_of(struct arena *arena, const char *label,
 }
 
 int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
-                     struct replica_sets *ret_sets)
+                     bool of_target, struct replica_sets *ret_sets)
 {
     const char *target = request->series->spec->target_name, *label = NULL;
     const char *const labels[] = {label_of_pods(f->arena, selector, target), "pod", LIBRARY_POD};
@@ -98,7 +104,7 @@ int replica_sets_ask(struct fetching *f, const struct fetch_request *request, co
         label = labels[i];
         f->series = build_list(NULL);
         rc = fetching_ask(f, prefixes_query(f, selector, label, target), FETCH_PROBE);
-        add_beginnings(beginnings, f->series);
+        add_moments(beginnings, f->series, of_target ? (double)request->incident_ms / 1000 : 0);
         json_free(f->series);
         f->series = NULL;
     }

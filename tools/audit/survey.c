@@ -10,6 +10,7 @@
  *   missedStatus       failures that the query counts as successes, such as code="503"
  *   withoutStatus      {label, isLeftOut}: some requests lack the label, and count as no failures
  *   versions           of an incident: the ReplicaSets that have a history; "" = the target
+ *   ofTarget           those of them that are ReplicaSets of a target beside its primary
  *   timedUntil         the last sample of the series of latency
  *   ended              {counter, duration, sum}, each {at or before, instead, initFinds} (stale.c)
  *   initMaxMs          {percentile, mean}: the latency bounds that init would write

@@ -9,6 +9,9 @@
 #define BLUR_MS (2 * CALENDAR_MINUTE_MS)  /* scrapes and chance move a beginning so far */
 #define GONE_MS (3 * CALENDAR_MINUTE_MS)  /* a target without series has ended its release */
 #define IDLE_MS (15 * CALENDAR_MINUTE_MS) /* so has one without requests; gateways keep series */
+#define GONE_SCRAPES 4                    /* with frequent scrapes, a shorter gap tells that */
+#define BUSY_REQUESTS 20                  /* a slot lacks so many only if traffic has stopped */
+#define DEPLOYS_MAX 256                   /* more do not fit into the hours around FROM */
 
 static void release(void *versions)
 {
@@ -25,127 +28,256 @@ struct recorded_versions *versions_new(struct arena *arena)
     return all && arena_adopt(arena, all, release) ? all : NULL;
 }
 
-/* ---- which deploy ---- */
+/* ---- the deploys ---- */
 
-static bool has_requests(const struct history *h, uint32_t slot)
+struct search {
+    const struct history *service;
+    const struct incident_period *period;
+    uint32_t from;                    /* the slot of FROM */
+    struct deploy items[DEPLOYS_MAX]; /* in the order of their first requests */
+    size_t count;
+};
+
+/* Negative for a slot before FROM. */
+static ms_t after_from_ms(const struct search *x, uint32_t slot)
 {
-    return history_sum(h, slot, 1).requests > 0;
+    return ((ms_t)slot - x->from) * x->service->step_ms;
 }
 
-/* The next time in which it served. A ReplicaSet has only one, even if a revert brings it back. */
-static struct slots next_served(const struct recorded_version *v, uint32_t from)
+static ms_t began_ms(const struct deploy *d)
+{
+    return incident_slot_ms(&d->version->history, d->served.first);
+}
+
+/* After `served`, a target has its next requests in `slot`. At FROM, the shortest pause counts. */
+static bool begins_release(const struct search *x, const struct history *h, struct slots served,
+                           uint32_t slot)
+{
+    const struct history_sum so_far = history_sum(h, served.first, served.end - served.first);
+    const ms_t gone_ms = history_sum(h, served.end, slot - served.end).gaps * h->step_ms;
+    const bool has_paused =
+        slot > served.end && (gone_ms > 0 || so_far.requests / so_far.slots >= BUSY_REQUESTS);
+
+    return (slot - served.end) * h->step_ms >= IDLE_MS || gone_ms >= GONE_MS ||
+           (h->scrape_ms > 0 && gone_ms > GONE_SCRAPES * h->scrape_ms) ||
+           (has_paused && slot >= x->from && after_from_ms(x, slot) <= DEPLOY_START_MS);
+}
+
+/* The next time in which it served. Only a target has several, even after a revert. */
+static struct slots next_served(const struct search *x, const struct recorded_version *v,
+                                uint32_t from)
 {
     const struct history *h = &v->history;
     struct slots served = {h->count, h->count};
 
     for (uint32_t i = from; i < h->count; i++) {
-        if (!has_requests(h, i))
+        if (history_sum(h, i, 1).requests == 0)
             continue;
-        if (version_is_target(v) && served.first < i &&
-            ((i - served.end) * h->step_ms >= IDLE_MS ||
-             history_sum(h, served.end, i - served.end).gaps * h->step_ms >= GONE_MS))
+        if (v->of_target && served.first < i && begins_release(x, h, served, i))
             break;
         served = (struct slots){(uint32_t)least(served.first, i), i + 1};
     }
     return served;
 }
 
-static ms_t distance_ms(const struct deploy *d, const struct incident_period *p)
+static void add_deploys(struct search *x, const struct recorded_version *v)
 {
-    return llabs((ms_t)d->served.first - p->during.first) * d->version->history.step_ms;
+    for (struct slots s = next_served(x, v, 0); s.first < s.end && x->count < DEPLOYS_MAX;
+         s = next_served(x, v, s.end)) {
+        size_t at = x->count;
+
+        if (history_sum(x->service, 0, s.first).requests == 0)
+            continue; /* no version served before this one */
+        for (x->count++; at > 0 && x->items[at - 1].served.first > s.first; at--)
+            x->items[at] = x->items[at - 1];
+        x->items[at] = (struct deploy){v, s, .next_first = x->service->count};
+    }
 }
 
-/* An older deploy counts only if there is an incident to explain. */
-static bool is_near(const struct deploy *d, const struct incident_period *p)
+static void link_releases(struct search *x)
 {
-    const bool is_seen = incident_period_is_seen(&d->version->history, p);
+    struct deploy *last = NULL;
 
-    return distance_ms(d, p) <=
-           (is_seen && d->served.first < p->during.first ? INCIDENT_AGE_MS : NEAR_MS);
+    for (struct deploy *d = x->items; d < x->items + x->count; d++) {
+        if (!d->version->of_target)
+            continue;
+        if (last)
+            last->next_first = (uint32_t)most(d->served.first, last->served.end);
+        last = d;
+    }
 }
 
-/* A version that came after the service had become worse is a revert or a fix. */
-static bool came_in_time(const struct deploy *d, const struct incident_period *p)
+/* The release of the target during which the primary got these pods; or else the deploy itself. */
+static const struct deploy *release_of(const struct search *x, const struct deploy *pods)
 {
-    const ms_t began_ms = incident_slot_ms(&d->version->history, d->served.first);
+    const struct deploy *release = pods;
 
-    return d->served.first < p->during.end && is_near(d, p) &&
-           (p->worse_ms == 0 || began_ms <= p->worse_ms + BLUR_MS);
+    for (const struct deploy *d = x->items; !pods->version->of_target && d < pods; d++)
+        if (d->version->of_target && (release == pods || d->served.first < pods->served.first) &&
+            began_ms(pods) <= incident_slot_ms(x->service, d->served.end) + BLUR_MS)
+            release = d;
+    return release;
 }
 
-static struct deploy next_deploy(const struct recorded_version *v, uint32_t from)
+/* The first new version from `d` on that began in `slot` or later; or NULL. */
+static const struct deploy *next_new(const struct search *x, const struct deploy *d, uint32_t slot)
 {
-    struct deploy d = {.version = v, .served = next_served(v, from)};
-
-    d.replay_first = d.served.first;
-    d.next_first = next_served(v, d.served.end).first;
-    return d;
+    for (; d < x->items + x->count; d++)
+        if (d->served.first >= slot && release_of(x, d) == d)
+            return d;
+    return NULL;
 }
 
-/* The release of the target during which the primary got these pods; or else the pods. */
-static struct deploy release_of(const struct recorded_versions *versions, struct deploy pods)
+static bool is_bad(const struct search *x, const struct history *h, uint32_t first, int64_t end)
 {
-    const struct history *h = &pods.version->history;
+    return first < h->count &&
+           incident_period_is_worse(h, (struct slots){first, (uint32_t)least(end, h->count)},
+                                    x->service, x->period->before);
+}
 
-    for (const struct recorded_version *v = versions->items; v < versions->items + versions->count;
-         v++)
-        for (struct deploy d = next_deploy(v, 0);
-             version_is_target(v) && d.served.first <= pods.served.first;
-             d = next_deploy(v, d.served.end))
-            if (incident_slot_ms(h, pods.served.first) <=
-                incident_slot_ms(h, d.served.end) + BLUR_MS)
-                return d;
-    return pods;
+static bool starts_badly(const struct search *x, const struct deploy *d)
+{
+    return is_bad(x, &d->version->history, d->served.first,
+                  least(d->served.end, d->served.first + 1 + IDLE_MS / x->service->step_ms));
+}
+
+/* ---- FROM as the time of a deploy ---- */
+
+/* If something older still fails after FROM, a time that chooses it; or 0. */
+static ms_t failing_since_ms(const struct search *x)
+{
+    const uint32_t next = x->from + 1;
+
+    for (size_t i = x->count; i-- > 0;) {
+        const struct deploy *d = &x->items[i];
+
+        if (d->served.first < x->from && d->served.end > next &&
+            is_bad(x, &d->version->history, next, least(next + 2, d->served.end)))
+            return began_ms(release_of(x, d));
+    }
+    return is_bad(x, x->service, next, next + 1) ? x->period->worse_ms : 0;
+}
+
+static bool has_just_begun(const struct search *x)
+{
+    const uint32_t slot = (uint32_t)most(0, x->from - BLUR_MS / x->service->step_ms);
+    const struct deploy *d = next_new(x, x->items, slot);
+
+    return d && d->served.first < x->from;
+}
+
+/* A target also waits for the operator, so it starts later than the pods of a rolling update. */
+static bool is_prompt(const struct search *x, const struct deploy *d)
+{
+    return after_from_ms(x, d->served.first) <= (d->version->of_target ? DEPLOY_START_MS : BLUR_MS);
 }
 
 /*
- * A target that serves at FROM may have got a newer version, which its series do not show. So FROM
- * stays, unless the primary had the target's version by then, and was failing.
+ * The next version was deployed at FROM if it came promptly, or if nothing else explains FROM. The
+ * very minute of its first request settles any doubt, so that each version can be chosen.
  */
-static struct deploy trace_back(const struct recorded_versions *versions, struct deploy nearest,
-                                const struct incident_period *p)
+static bool find_deployed(const struct search *x, ms_t from_ms, struct deploys *found)
 {
-    const ms_t from_ms = incident_slot_ms(&nearest.version->history, p->during.first);
-    const bool is_pods = !version_is_target(nearest.version);
-    const bool pods_fail = is_pods && nearest.served.first <= p->during.first && p->worse_ms > 0 &&
-                           p->worse_ms <= from_ms + BLUR_MS;
-    struct deploy d = is_pods ? release_of(versions, nearest) : nearest;
+    const struct deploy *d = next_new(x, x->items, x->from), *next;
+    const ms_t failing_ms = failing_since_ms(x);
 
-    if (version_is_target(d.version) && d.served.end > p->during.first && !pods_fail)
-        d.replay_first = (uint32_t)most(d.served.first, p->during.first);
-    return d;
+    if (!d || (x->period->end == INCIDENT_END_GIVEN && d->served.first >= x->period->during.end))
+        return false;
+    if (!is_prompt(x, d) &&
+        (after_from_ms(x, d->served.first) > DEPLOY_SLOW_START_MS || failing_ms > 0 ||
+         has_just_begun(x) || is_bad(x, x->service, x->from + 1, d->served.first)))
+        return false;
+    found->suspect = *d;
+    next = next_new(x, d + 1, 0);
+    found->next_ms = next && is_prompt(x, next) ? began_ms(next) : 0;
+    if (found->next_ms == began_ms(d)) {
+        found->earlier_ms = began_ms(d);
+    } else if (from_ms != began_ms(d) && found->next_ms > 0) {
+        found->earlier_ms = began_ms(d);
+        found->later_ms = found->next_ms;
+    } else if (from_ms != began_ms(d) && failing_ms > 0 && !starts_badly(x, d)) {
+        if (failing_ms >= incident_slot_ms(x->service, x->from))
+            return false; /* the incident begins at FROM, so this is its fix */
+        found->earlier_ms = failing_ms;
+        found->later_ms = began_ms(d);
+    }
+    return true;
+}
+
+/* ---- FROM as the time of an alert ---- */
+
+static ms_t distance_ms(const struct search *x, const struct deploy *d)
+{
+    return llabs(after_from_ms(x, d->served.first));
+}
+
+/* An older deploy counts only if there is an incident to explain. */
+static bool is_near(const struct search *x, const struct deploy *d)
+{
+    const bool is_seen = incident_period_is_seen(x->service, x->period);
+
+    return distance_ms(x, d) <= (is_seen && d->served.first < x->from ? INCIDENT_AGE_MS : NEAR_MS);
+}
+
+/* A version that came after the service had become worse is a fix, unless it failed by FROM. */
+static bool came_in_time(const struct search *x, const struct deploy *d)
+{
+    const struct incident_period *p = x->period;
+
+    return d->served.first < p->during.end && is_near(x, d) &&
+           (p->worse_ms == 0 || began_ms(d) <= p->worse_ms + BLUR_MS ||
+            (d->served.first <= x->from && starts_badly(x, d)));
+}
+
+/* Series that name no pods hide a deploy. It matters if the target behaves differently since. */
+static bool may_hide_deploy(const struct search *x, const struct deploy *d)
+{
+    const struct history *h = &d->version->history;
+    const struct slots before = {d->served.first, x->from}, after = {x->from + 1, d->served.end};
+
+    return !*d->version->replica_set && after_from_ms(x, before.first) <= -BLUR_MS &&
+           after.first < after.end &&
+           (incident_period_is_worse(h, after, h, before) ||
+            incident_period_is_worse(h, before, h, after));
+}
+
+static void find_nearest(const struct search *x, struct deploys *found)
+{
+    const struct deploy *nearest = NULL;
+
+    *found = (struct deploys){0};
+    for (const struct deploy *d = x->items; d < x->items + x->count; d++) {
+        const bool is_over = d->served.end <= x->from;
+
+        if (d->version->of_target && is_over)
+            found->ended = *d;
+        if (!is_over && came_in_time(x, d) &&
+            (!nearest || distance_ms(x, d) < distance_ms(x, nearest)))
+            nearest = d;
+    }
+    if (nearest) {
+        found->suspect = *release_of(x, nearest);
+        found->earlier_ms = may_hide_deploy(x, &found->suspect) ? began_ms(&found->suspect) : 0;
+    } else if (incident_period_is_seen(x->service, x->period) && found->ended.version &&
+               came_in_time(x, &found->ended)) {
+        found->suspect = found->ended; /* the series of a gateway name no pods */
+        found->suspect.may_be_rejected = true;
+    }
 }
 
 struct deploys versions_find_deploys(const struct recorded_versions *versions,
                                      const struct history *service,
-                                     const struct incident_period *period)
+                                     const struct incident_period *period, ms_t from_ms)
 {
-    const bool is_seen = incident_period_is_seen(service, period);
+    struct search x = {service, period, .from = period->during.first};
     struct deploys found = {0};
 
-    for (uint32_t i = 0; versions && i < versions->count; i++) {
-        const struct recorded_version *v = &versions->items[i];
-
-        for (struct deploy d = next_deploy(v, 0); d.served.first < d.served.end;
-             d = next_deploy(v, d.served.end)) {
-            const bool is_over = d.served.end <= period->during.first;
-
-            if (history_sum(service, 0, d.served.first).requests == 0)
-                continue; /* no version served before this one */
-            if (version_is_target(v) && is_over)
-                found.ended = d;
-            if (!is_over && came_in_time(&d, period) &&
-                (!found.suspect.version ||
-                 distance_ms(&d, period) < distance_ms(&found.suspect, period)))
-                found.suspect = d;
-        }
-    }
-    if (found.suspect.version) {
-        found.suspect = trace_back(versions, found.suspect, period);
-    } else if (is_seen && found.ended.version && came_in_time(&found.ended, period)) {
-        found.suspect = found.ended; /* the series of a gateway name no pods */
-        found.suspect.may_be_rejected = true;
-    }
+    for (uint32_t i = 0; versions && i < versions->count; i++)
+        add_deploys(&x, &versions->items[i]);
+    link_releases(&x);
+    found.is_at_from = find_deployed(&x, from_ms, &found);
+    if (!found.is_at_from)
+        find_nearest(&x, &found);
     return found;
 }
 
@@ -172,7 +304,7 @@ static ms_t vanished_during(const struct deploy *d, struct slots during, ms_t va
 
     if (vanished_ms == 0 || vanished_ms > incident_slot_ms(own, during.end) + BLUR_MS)
         return 0;
-    if (version_is_target(d->version) && vanished_ms >= incident_slot_ms(own, d->served.first) &&
+    if (d->version->of_target && vanished_ms >= incident_slot_ms(own, d->served.first) &&
         vanished_ms + BLUR_MS < incident_slot_ms(own, d->served.end))
         return 0;
     return vanished_ms;
@@ -193,7 +325,7 @@ static bool seems_rejected(const struct deploy *d, const struct history *h,
 
 bool versions_follow(const struct deploy *deploy, struct history *h, struct incident_period *period)
 {
-    const uint32_t first = deploy->replay_first, end = deploy->served.end;
+    const uint32_t first = deploy->served.first, end = deploy->served.end;
     const uint32_t from = (uint32_t)most(first, period->during.first);
     const struct incident_time time = {.from_ms = incident_slot_ms(h, from)};
     const struct slots life = {first, deploy->next_first > from ? deploy->next_first : h->count};
@@ -201,7 +333,7 @@ bool versions_follow(const struct deploy *deploy, struct history *h, struct inci
     bool goes_on;
 
     /* A promotion moves the target's version to the primary, so the primary's later slots stay. */
-    for (uint32_t i = first; i < (version_is_target(deploy->version) ? end : h->count); i++)
+    for (uint32_t i = first; i < (deploy->version->of_target ? end : h->count); i++)
         copy_slot(&deploy->version->history, i, h);
     if ((deploy->may_be_rejected && seems_rejected(deploy, h, period)) ||
         !incident_period_find_in_life(h, &time, life, &p))

@@ -171,7 +171,7 @@ static int answer_incident(const struct audit *a, const struct args *args)
         return EXIT_INPUT;
     if (a->totals.over > 0)
         return EXIT_NO;
-    return a->totals.worse_before > 0 ? EXIT_INPUT : EXIT_YES;
+    return a->totals.unclear > 0 ? EXIT_INPUT : EXIT_YES;
 }
 
 static int run(const struct args *args)

@@ -18,7 +18,9 @@
     X(NO_CANARY,   "unsuitable",      "it cannot have a Canary") \
     X(LITTLE_DATA, "littleData",      "there is too little data") \
     X(VANISHED,    "requestsVanish",  "the requests vanish during the incident") \
-    X(WORSE_BEFORE, "worseBefore",    "the hour before is worse than the incident")
+    X(WORSE_BEFORE, "worseBefore",    "the hour before is worse than the incident") \
+    X(TWO_VERSIONS, "severalVersions", "two versions cannot be told apart") \
+    X(TOO_RECENT,  "tooRecent",       "the release is too recent")
 
 enum obstacle {
 #define OBSTACLE_ID(name, code, words) OBSTACLE_##name,
