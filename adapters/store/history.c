@@ -6,7 +6,7 @@
 #include <string.h>
 #include <zstd.h>
 
-#include "adapters/base/json.h"
+#include "adapters/base/json_build.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/time.h"
 #include "adapters/store/sql.h"
@@ -209,6 +209,34 @@ const char *history_name_around(sqlite3 *db, struct arena *arena, const struct h
         name = arena_strdup(arena, sql_column_text(st, 0));
     sqlite3_finalize(st);
     return name;
+}
+
+/* The key of a service's note begins with its queries. Of the hour after `at_ms`, more is better. */
+bool history_find_incident(sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
+                           struct history_label *label, const char **note_key)
+{
+    sqlite3_stmt *st = select_periods(
+        db,
+        "SELECT canary, h.queries, n.queries, start_ms + slots * step_ms AS end_ms, abs(1000 * "
+        "strftime('%s', substr(canary, length(?1) + 2, 20)) + ?4 - ?3) AS distance_ms FROM "
+        "histories AS h JOIN history_notes AS n USING (canary) WHERE instr(canary, ?1 || '@') = 1 "
+        "AND instr(n.queries, h.queries || char(10)) = 1 AND distance_ms <= 3600000 AND ?3 < "
+        "end_ms ORDER BY h.queries != ?2, min(end_ms, ?3 + 3600000) DESC, distance_ms, end_ms "
+        "DESC, n.queries != ?5, n.rowid DESC LIMIT 1",
+        label);
+    bool found;
+
+    sqlite3_bind_int64(st, 3, at_ms);
+    sqlite3_bind_int64(st, 4, lead_ms);
+    sqlite3_bind_text(st, 5, *note_key, -1, SQLITE_STATIC);
+    found = st && sqlite3_step(st) == SQLITE_ROW;
+    if (found) {
+        label->canary = or_abort(arena_strdup(arena, sql_column_text(st, 0)));
+        label->queries = or_abort(arena_strdup(arena, sql_column_text(st, 1)));
+        *note_key = or_abort(arena_strdup(arena, sql_column_text(st, 2)));
+    }
+    sqlite3_finalize(st);
+    return found;
 }
 
 bool history_newest_period(sqlite3 *db, const struct history_label *label, ms_t *ret_from_ms,

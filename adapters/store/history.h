@@ -37,6 +37,13 @@ const char *history_name_of_period(struct arena *arena, const char *canary, ms_t
 const char *history_name_around(struct sqlite3 *db, struct arena *arena,
                                 const struct history_label *label, ms_t at_ms, ms_t from_ms,
                                 ms_t until_ms);
+/*
+ * Find the history that was fetched for an incident of label->canary at about `at_ms`. Its period
+ * begins `lead_ms` before that incident's FROM. It may be of any queries, but label->queries and
+ * `*note_key` are preferred. Sets those three to what was found, in the arena; false = nothing was.
+ */
+bool history_find_incident(struct sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
+                           struct history_label *label, const char **note_key);
 /* The period of the newest history of these, an incident's or not. False if there is none. */
 bool history_newest_period(struct sqlite3 *db, const struct history_label *label, ms_t *ret_from_ms,
                            ms_t *ret_until_ms);

@@ -41,7 +41,7 @@ service() {
     }'
 }
 during='m > 0 && m < 20'
-old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
+old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b last=9b7d6c5f4
 {
     service broken 6000 "$during ? 0.3 : 0.001" 0
     service app 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
@@ -88,8 +88,25 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b
     service unrelated 'm > 0 && m < 6 ? 600 : -1' 0.3 0 $new-aaaaa
     # A bad version follows a promoted one at once.
     service hurried 'm < 6 ? 6000 : -1' 0.001 0 primary-$old-aaaaa
-    service hurried 'm > 0 && m < 15 ? 600 : -1' 'm > 9 ? 0.3 : 0.001' 0 $new-aaaaa
+    service hurried 'm > 0 && m < 9 ? 600 : -1' 0.001 0 $new-aaaaa
+    service hurried 'm > 9 && m < 15 ? 600 : -1' 0.3 0 $last-aaaaa
     service hurried 'm > 5 ? 6000 : -1' 0.001 0 primary-$fix-aaaaa
+    # The same, but the series of the target name no ReplicaSet.
+    service merged 6000 0.001 0
+    service merged 'm > 0 && m < 15 ? 600 : -1' 'm > 9 ? 0.3 : 0.001' 0 any
+    # A slow version, a failing one and a good one follow each other within a minute: beside a primary, and in a rolling update.
+    service queued 6000 0.001 0
+    service rolling 6000 0.001 0 $old-aaaaa
+    for name in queued rolling; do
+        service $name 'm > 0 && m < 6 ? 600 : -1' 0.001 0.5 $new-aaaaa
+        service $name 'm > 7 && m < 13 ? 600 : -1' 0.1 0 $last-aaaaa
+        service $name 'm > 14 && m < 24 ? 600 : -1' 0.001 0 $fix-aaaaa
+    done
+    service cold 6000 0.001 0
+    service cold 'm > 0 && m < 9 ? 600 : -1' 0.001 'm < 1.5 ? 0.5 : 0' $new-aaaaa
+    # This release is still going on.
+    service recent 6000 0.001 0
+    service recent 'm > 295 ? 600 : -1' 0.001 0 $new-aaaaa
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -167,6 +184,13 @@ test_tune_keeps_an_incident_that_is_not_always_stopped() {
     has '.rollback.p > 0.6 and .rollback.p < 0.9'
     exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400
     sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
+    # It stays protected when the Canary reads other series, and is named when an edit lets it through.
+    sed -i "s/metrics: \\[/&$latency, /" canary.yaml
+    exits 1 "$coalmine" tune canary.yaml "${fetch[@]}" --since 25h "${until[@]}" --runs 400 --refresh
+    sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "no longer stop the incident of $(at 0 '%F %R')"
+    sed -i 's/min: 99/min: 97/' canary.yaml
+    exits 0 "$coalmine" tune canary.yaml --history history.db --runs 400
+    sed -n 's/^# //p' "$out" | tr '\n' ' ' | grep "the incident of $(at 0 '%F %R') .* advice does not protect it"
 }
 
 test_a_brief_incident_repeats() {
@@ -353,6 +377,74 @@ test_a_deploy_right_after_a_promotion_is_replayed_alone() {
     canary hurried
     replay 0 "${fetch[@]}" --incident "$(at 9)"
     has '.incident | .source == "target" and .during.errors > 0.25'
+}
+
+test_each_of_several_queued_deploys_gets_its_own_answer() {
+    for name in queued rolling; do
+        canary $name
+        replay 0 "${fetch[@]}"
+        has ".incident.replicaSet == \"$name-$new\" and .rollback.metric == \"request-duration\""
+        for minutes in 6 7 9; do
+            replay 0 --history history.db --incident "$(at $minutes)"
+            has ".incident | .replicaSet == \"$name-$last\" and (.during.errors - 0.1 | fabs) < 0.005"
+        done
+        replay 1 --history history.db --incident "$(at 13)"
+        has ".incident.replicaSet == \"$name-$fix\" and .promotion.p == 1"
+    done
+}
+
+saves_nothing() { # CODE OPTION...
+    replay 3 "${fetch[@]}" --save tests/incident.yaml "${@:2}"
+    says 'Cannot tell'
+    has ".stopped == null and .whyNotCode == \"$1\""
+    [ ! -e tests ]
+}
+
+test_versions_that_cannot_be_told_apart_give_no_answer() {
+    canary merged
+    saves_nothing severalVersions --incident "$(at 9)"
+    canary fixed
+    saves_nothing severalVersions --incident "$(at 18)"
+    says "--incident $(at 0 '%F %R') UTC for the earlier one, or $(at 20 '%F %R') UTC for the later one"
+    replay 1 "${fetch[@]}" --incident "$(at 20)"
+    has ".incident.replicaSet == \"fixed-$fix\""
+}
+
+test_a_release_that_is_too_recent_gives_no_answer() {
+    canary recent "$errors" 'maxWeight: 50, stepWeight: 1'
+    saves_nothing tooRecent --incident "$(at 295)"
+    says 'fetch it again after'
+    saves_nothing tooRecent --incident '1m ago'
+}
+
+test_a_cold_start_does_not_repeat() {
+    canary cold
+    replay 1 "${fetch[@]}"
+    has '.promotion.p == 1'
+}
+
+test_a_kept_incident_survives_other_series_and_a_refresh() {
+    canary caught
+    replay 0 "${fetch[@]}"
+    canary caught "$errors"
+    exits 0 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" --since 8h "${until[@]}" --refresh
+    replay 0 --history history.db
+    has '.incident | .source == "target" and .during.errors > 0.29'
+    says 'the incident was kept before that edit'
+}
+
+test_a_kept_incident_survives_a_server_that_has_dropped_it() {
+    canary caught
+    replay 0 "${fetch[@]}"
+    for table in histories history_notes; do
+        sqlite3 history.db "UPDATE $table SET canary = replace(canary, 'caught', 'gone'), queries = replace(queries, 'caught', 'gone')"
+    done
+    sqlite3 history.db "UPDATE history_notes SET json = replace(json, 'caught', 'gone')"
+    canary gone
+    replay 0 "${fetch[@]}" --refresh
+    says 'the kept history is used'
+    replay 0 --history history.db
+    has '.incident.source == "target"'
 }
 
 test_a_rolling_update_is_read_from_the_new_pods_alone() {

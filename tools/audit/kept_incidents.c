@@ -51,14 +51,23 @@ static double chance_to_keep(double today, const struct budget *budget)
                                                                        : usual;
 }
 
-static void note_damage(struct whatif_setup *s, const struct incident_time *time)
+static bool has_incident(const struct kept_incident *list, ms_t from_ms)
+{
+    while (list && list->time.from_ms != from_ms)
+        list = list->next;
+    return list != NULL;
+}
+
+static void note_unprotected(struct whatif_setup *s, const struct incident_time *time, int rc)
 {
     struct strbuf text = STRBUF_INIT;
 
     incident_time_add(&text, time, time->from_ms);
     whatif_note(&s->plan.notes, s->arena,
                 arena_printf(s->arena, "the incident of %s", strbuf_str(&text)),
-                "its history is damaged");
+                rc == -EINVAL ? "its history is damaged"
+                              : "its replay does not show that today's Canary stops it, so advice "
+                                "does not protect it; `audit --incident` says why");
     strbuf_release(&text);
 }
 
@@ -76,12 +85,12 @@ int kept_incidents_load(struct past *p, struct whatif_setup *s, const struct pri
         rc = past_load_incident(p, &k->setup, series, &k->time);
         if (!arena_adopt(s->arena, k->setup.history.values, free) || rc == -ENOMEM)
             return -ENOMEM;
-        if (rc == -EINVAL)
-            note_damage(s, &k->time);
         if (rc == 0)
             k->stopped_least = chance_to_keep(share_stopped(k, &s->source), budget);
         if (k->stopped_least > 0)
             list = k;
+        else if (k->time.to_ms == 0 && !has_incident(list, k->time.from_ms))
+            note_unprotected(s, &k->time, rc); /* the same with its TO has come before it */
     }
     *ret_list = list;
     return 0;

@@ -10,7 +10,7 @@ struct kept_incident;
 
 /*
  * List the incidents of the file that the Canary stops today, in the setup's arena. The setup gets
- * a note for each one that is damaged. Returns 0 or -ENOMEM.
+ * a note for each one that advice cannot protect. Returns 0 or -ENOMEM.
  */
 int kept_incidents_load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                         const struct budget *budget, const struct kept_incident **ret_list);

@@ -11,6 +11,7 @@
 #define IDLE_MS (15 * CALENDAR_MINUTE_MS) /* so has one without requests; gateways keep series */
 #define GONE_SCRAPES 4                    /* with frequent scrapes, a shorter gap tells that */
 #define BUSY_REQUESTS 20                  /* a slot lacks so many only if traffic has stopped */
+#define HEALTHY_REQUESTS 300              /* fewer may show no fault by chance */
 #define DEPLOYS_MAX 256                   /* more do not fit into the hours around FROM */
 
 static void release(void *versions)
@@ -143,8 +144,8 @@ static bool starts_badly(const struct search *x, const struct deploy *d)
 
 /* ---- FROM as the time of a deploy ---- */
 
-/* If something older still fails after FROM, a time that chooses it; or 0. */
-static ms_t failing_since_ms(const struct search *x)
+/* The latest version from before FROM that still fails after it; or NULL. */
+static const struct deploy *find_failing(const struct search *x)
 {
     const uint32_t next = x->from + 1;
 
@@ -153,9 +154,9 @@ static ms_t failing_since_ms(const struct search *x)
 
         if (d->served.first < x->from && d->served.end > next &&
             is_bad(x, &d->version->history, next, least(next + 2, d->served.end)))
-            return began_ms(release_of(x, d));
+            return release_of(x, d);
     }
-    return is_bad(x, x->service, next, next + 1) ? x->period->worse_ms : 0;
+    return NULL;
 }
 
 static bool has_just_begun(const struct search *x)
@@ -172,36 +173,46 @@ static bool is_prompt(const struct search *x, const struct deploy *d)
     return after_from_ms(x, d->served.first) <= (d->version->of_target ? DEPLOY_START_MS : BLUR_MS);
 }
 
-/*
- * The next version was deployed at FROM if it came promptly, or if nothing else explains FROM. The
- * very minute of its first request settles any doubt, so that each version can be chosen.
- */
-static bool find_deployed(const struct search *x, ms_t from_ms, struct deploys *found)
+/* FROM may also be the alert of an older fault. Returns the time that chooses that fault, or 0. */
+static ms_t older_fault_ms(const struct search *x, const struct deploy *d)
 {
-    const struct deploy *d = next_new(x, x->items, x->from), *next;
-    const ms_t failing_ms = failing_since_ms(x);
+    const struct deploy *failing = find_failing(x);
+    const bool is_good = !starts_badly(x, d);
 
-    if (!d || (x->period->end == INCIDENT_END_GIVEN && d->served.first >= x->period->during.end))
+    if (failing && (is_good || d->served.first > x->from))
+        return began_ms(failing);
+    return is_good && is_bad(x, x->service, x->from + 1, x->from + 2) ? x->period->worse_ms : 0;
+}
+
+/* The next version was deployed at FROM if it came promptly, or if nothing else explains FROM. */
+static bool fits_from(const struct search *x, const struct deploy *d)
+{
+    if (x->period->end == INCIDENT_END_GIVEN && d->served.first >= x->period->during.end)
         return false;
-    if (!is_prompt(x, d) &&
-        (after_from_ms(x, d->served.first) > DEPLOY_SLOW_START_MS || failing_ms > 0 ||
-         has_just_begun(x) || is_bad(x, x->service, x->from + 1, d->served.first)))
-        return false;
-    found->suspect = *d;
-    next = next_new(x, d + 1, 0);
-    found->next_ms = next && is_prompt(x, next) ? began_ms(next) : 0;
-    if (found->next_ms == began_ms(d)) {
-        found->earlier_ms = began_ms(d);
-    } else if (from_ms != began_ms(d) && found->next_ms > 0) {
-        found->earlier_ms = began_ms(d);
-        found->later_ms = found->next_ms;
-    } else if (from_ms != began_ms(d) && failing_ms > 0 && !starts_badly(x, d)) {
-        if (failing_ms >= incident_slot_ms(x->service, x->from))
-            return false; /* the incident begins at FROM, so this is its fix */
-        found->earlier_ms = failing_ms;
-        found->later_ms = began_ms(d);
+    if (is_prompt(x, d)) /* but it may be the fix of a fault that begins at FROM */
+        return older_fault_ms(x, d) < incident_slot_ms(x->service, x->from) ||
+               d->served.first == x->from;
+    return after_from_ms(x, d->served.first) <= DEPLOY_SLOW_START_MS && !find_failing(x) &&
+           !has_just_begun(x) && !is_bad(x, x->service, x->from + 1, d->served.first);
+}
+
+/* The very minute of a first request settles any doubt, so that each version can be chosen. */
+static struct deploys choose_deployed(const struct search *x, const struct deploy *d, ms_t from_ms)
+{
+    const struct deploy *next = next_new(x, d + 1, 0);
+    struct deploys found = {*d, .is_at_from = true,
+                            .next_ms = next && is_prompt(x, next) ? began_ms(next) : 0};
+
+    if (found.next_ms == began_ms(d)) {
+        found.earlier_ms = began_ms(d);
+    } else if (from_ms != began_ms(d) && found.next_ms > 0) {
+        found.earlier_ms = began_ms(d);
+        found.later_ms = found.next_ms;
+    } else if (from_ms != began_ms(d) && older_fault_ms(x, d) < began_ms(d)) {
+        found.earlier_ms = older_fault_ms(x, d);
+        found.later_ms = found.earlier_ms > 0 ? began_ms(d) : 0;
     }
-    return true;
+    return found;
 }
 
 /* ---- FROM as the time of an alert ---- */
@@ -241,28 +252,29 @@ static bool may_hide_deploy(const struct search *x, const struct deploy *d)
             incident_period_is_worse(h, before, h, after));
 }
 
-static void find_nearest(const struct search *x, struct deploys *found)
+static struct deploys choose_nearest(const struct search *x)
 {
     const struct deploy *nearest = NULL;
+    struct deploys found = {0};
 
-    *found = (struct deploys){0};
     for (const struct deploy *d = x->items; d < x->items + x->count; d++) {
         const bool is_over = d->served.end <= x->from;
 
         if (d->version->of_target && is_over)
-            found->ended = *d;
+            found.ended = *d;
         if (!is_over && came_in_time(x, d) &&
             (!nearest || distance_ms(x, d) < distance_ms(x, nearest)))
             nearest = d;
     }
     if (nearest) {
-        found->suspect = *release_of(x, nearest);
-        found->earlier_ms = may_hide_deploy(x, &found->suspect) ? began_ms(&found->suspect) : 0;
-    } else if (incident_period_is_seen(x->service, x->period) && found->ended.version &&
-               came_in_time(x, &found->ended)) {
-        found->suspect = found->ended; /* the series of a gateway name no pods */
-        found->suspect.may_be_rejected = true;
+        found.suspect = *release_of(x, nearest);
+        found.earlier_ms = may_hide_deploy(x, &found.suspect) ? began_ms(&found.suspect) : 0;
+    } else if (incident_period_is_seen(x->service, x->period) && found.ended.version &&
+               came_in_time(x, &found.ended)) {
+        found.suspect = found.ended; /* the series of a gateway name no pods */
+        found.suspect.may_be_rejected = true;
     }
+    return found;
 }
 
 struct deploys versions_find_deploys(const struct recorded_versions *versions,
@@ -270,15 +282,13 @@ struct deploys versions_find_deploys(const struct recorded_versions *versions,
                                      const struct incident_period *period, ms_t from_ms)
 {
     struct search x = {service, period, .from = period->during.first};
-    struct deploys found = {0};
+    const struct deploy *next;
 
     for (uint32_t i = 0; versions && i < versions->count; i++)
         add_deploys(&x, &versions->items[i]);
     link_releases(&x);
-    found.is_at_from = find_deployed(&x, from_ms, &found);
-    if (!found.is_at_from)
-        find_nearest(&x, &found);
-    return found;
+    next = next_new(&x, x.items, x.from);
+    return next && fits_from(&x, next) ? choose_deployed(&x, next, from_ms) : choose_nearest(&x);
 }
 
 /* ---- its minutes ---- */
@@ -323,6 +333,17 @@ static bool seems_rejected(const struct deploy *d, const struct history *h,
            incident_slot_ms(h, p.worse_end) <= end_ms + BLUR_MS;
 }
 
+/* Such a fault is over early, as after a cold start, so its minutes must not repeat. */
+static bool recovers_by_itself(const struct deploy *d, const struct incident_period *p)
+{
+    const struct history *own = &d->version->history;
+    const struct slots later = {p->during.end, d->served.end};
+
+    return p->end == INCIDENT_END_RECOVERY &&
+           (p->during.end - p->during.first) * own->step_ms < IDLE_MS &&
+           incident_period_sum(own, later, HISTORY_REQUESTS) >= HEALTHY_REQUESTS;
+}
+
 bool versions_follow(const struct deploy *deploy, struct history *h, struct incident_period *period)
 {
     const uint32_t first = deploy->served.first, end = deploy->served.end;
@@ -342,6 +363,9 @@ bool versions_follow(const struct deploy *deploy, struct history *h, struct inci
     if (period->end == INCIDENT_END_GIVEN) {
         p.during.end = period->during.end;
         p.end = INCIDENT_END_GIVEN;
+    } else if (recovers_by_itself(deploy, &p)) {
+        p.during.end = (uint32_t)least(end, first + NEAR_MS / h->step_ms);
+        p.end = INCIDENT_END_ASSUMED;
     }
     if (!goes_on && p.during.end >= end && end < h->count) {
         p.during.end = end;

@@ -7,8 +7,8 @@
 
 #include "tools/audit/incident_period.h"
 
-#define REPLICA_SETS_MAX 8                  /* of the target, and as many of the primary */
-#define VERSIONS_MAX (2 * REPLICA_SETS_MAX)
+#define REPLICA_SETS_MAX 8 /* of the target, and as many of the primary */
+#define RECORDED_VERSIONS_MAX (2 * REPLICA_SETS_MAX)
 #define DEPLOY_START_MS (3 * CALENDAR_MINUTE_MS) /* from a deploy to its first request */
 #define DEPLOY_SLOW_START_MS (10 * CALENDAR_MINUTE_MS)
 
@@ -18,7 +18,7 @@ struct recorded_versions {
         const char *replica_set; /* "" = all of the target's, with all its releases */
         struct history history;  /* with the slots of the service's history */
         bool of_target;          /* it ran beside a primary */
-    } items[VERSIONS_MAX];
+    } items[RECORDED_VERSIONS_MAX];
 };
 
 /* The list and the values of its histories are freed with the arena. NULL: memory is out. */
