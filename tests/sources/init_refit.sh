@@ -42,7 +42,7 @@ END
     exits 0 coalmine init deploy --prometheus "http://$address" "$@"
     cp "$out" deploy/canary.yaml
 }
-move_to() { sed -i "s/namespace: [a-z]*/namespace: $1/" deploy/*; }
+move_to() { sed -i "s/namespace: [a-z]*/namespace: $1/; s/-canary[.][a-z]*/-canary.$1/" deploy/*; }
 refit() { # CODE NAMESPACE [OPTION]...
     move_to "$2"
     exits "$1" coalmine init deploy --prometheus "http://$address" "${@:3}"

@@ -125,6 +125,8 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;
+        if (f.rule == CM214 && app->former) /* it assumes a traffic, and the bake time is not new */
+            f.severity = SEVERITY_INFO;
         name_template(in, &f);
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
         loses |= is_loss_of_copy_mode(&f);
