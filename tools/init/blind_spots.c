@@ -43,11 +43,31 @@ static bool has_no_failures(struct search *s, const struct requests *r)
     return has_none;
 }
 
+/* Each scrape has its own `up`. A scrape of another port does not have the counter. */
+static bool is_scraped_twice(struct search *s, const struct requests *r)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *query;
+
+    if (s->up == NULL || r->outlives_pods)
+        return false;
+    query = arena_printf(arena, "count by (" POD_LABELS ") (%s and on (job, instance) %s) > 1", s->up,
+                         prometheus_selector(arena, r->counter, "", r->matchers));
+    /* An answer without labels has counted all pods together. */
+    return cJSON_GetArraySize(json_get(cJSON_GetArrayItem(search_ask(s, query, ""), 0), "metric")) > 0;
+}
+
+bool blind_spots_miscount(const struct blind_spots *spots)
+{
+    return spots->resets > 0 || spots->is_scraped_twice;
+}
+
 struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial)
 {
     struct blind_spots found = {.misses_grpc = blind_to_grpc_status(s->app, trial)};
 
     found.resets = ask_resets(s, trial);
+    found.is_scraped_twice = is_scraped_twice(s, trial);
     found.has_no_failures = has_no_failures(s, trial);
     return found;
 }
@@ -57,8 +77,9 @@ const char *blind_spots_against_promise(const struct app *app)
     const struct blind_spots *spots = &app->judging.blind_spots;
 
     if (spots->resets > 0)
-        return "the counter resets all the time, so any verdict may be wrong;\n" INDENT
-               "give all worker processes one set of counters, and run init again";
+        return "the counter resets all the time, so any verdict may be wrong";
+    if (spots->is_scraped_twice)
+        return "each request counts twice, so checks decide too early";
     if (spots->misses_grpc)
         return "a failed gRPC call has the HTTP status 200, so it counts as a success;\n" INDENT
                "export a counter with the gRPC status, and run init again";
@@ -70,10 +91,7 @@ void blind_spots_add_conditions(const struct app *app, const char *head, struct 
     const struct judging *j = &app->judging;
 
     if (j->blind_spots.has_no_failures && !blind_spots_against_promise(app)) {
-        strbuf_addf(out,
-                    "%sno failure was ever counted; to see that one would be, let a handler throw an "
-                    "exception, and run init again\n",
-                    head);
+        strbuf_addf(out, "%sno failure was ever counted; see docs/reference/frameworks.md\n", head);
         head = INDENT;
     }
     if (j->traffic.probes > 0)

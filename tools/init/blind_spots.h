@@ -13,12 +13,15 @@ struct search;
 struct blind_spots {
     bool misses_grpc;     /* it has only the HTTP status of gRPC calls */
     int resets;           /* of one series in the last hour, if they are too many; else 0 */
+    bool is_scraped_twice;
     bool has_no_failures; /* in the whole history */
 };
 
 bool blind_to_grpc_status(const struct app *app, const struct requests *r);
 /* `trial` has matchers for the pods that serve today. */
 struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial);
+/* Does the counter show more requests than there were? */
+bool blind_spots_miscount(const struct blind_spots *spots);
 /* Why nothing can be promised about errors, as the end of a line of the summary; or NULL. */
 const char *blind_spots_against_promise(const struct app *app);
 /* Lines of the summary on what a promise depends on. The first begins with `head`. */

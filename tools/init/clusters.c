@@ -4,10 +4,16 @@
 
 enum { VALUES_SHOWN = 10 };
 
-/* As Thanos, Mimir, the clouds' stores and OpenTelemetry name a cluster. */
-static const char *const labels[] = {"cluster",          "cluster_name",
-                                     "k8s_cluster_name", "kubernetes_cluster",
-                                     "k8s_cluster",      "cluster_id"};
+/* clang-format off */
+static const char *const labels[] = {
+    /* As Thanos, Mimir, the clouds' stores and OpenTelemetry name a cluster. */
+    "cluster", "cluster_name", "k8s_cluster_name", "kubernetes_cluster", "k8s_cluster", "cluster_id",
+    /* These may mean something else, so only the user selects one. */
+    "clusterName", "kube_cluster_name", "env", "environment", "deployment_environment",
+    "deployment_environment_name", "region", "location", "site", "datacenter", "project_id",
+    "origin_prometheus"};
+/* clang-format on */
+enum { SURE_LABELS = 6 };
 
 /* A value goes into a string of a query, which is a template, which may stand in a Helm chart. */
 static bool is_value(const char *text)
@@ -76,8 +82,22 @@ static bool has_several(const cJSON *found, const char *label)
     return false;
 }
 
-static const char *question(struct arena *arena, const cJSON *found, const char *label)
+/* A label that has several values within one pod describes the requests, and not the cluster. */
+static bool varies_within_a_pod(struct search *s, const char *series, const char *label)
 {
+    const char *query = arena_printf(s->app->all->arena,
+                                     "count by (instance, " POD_LABELS ") "
+                                     "(count by (instance, " POD_LABELS ", %s) (%s)) > 1",
+                                     label, series);
+
+    return cJSON_GetArraySize(search_ask(s, query, "")) > 0;
+}
+
+static const char *question(struct search *s, const char *selector, const char *label)
+{
+    struct arena *arena = s->app->all->arena;
+    const cJSON *found =
+        search_ask(s, arena_printf(arena, "count by (%s) (%s)", label, selector), "");
     const char *values = "";
     const cJSON *series;
     int count = 0;
@@ -91,25 +111,46 @@ static const char *question(struct arena *arena, const cJSON *found, const char 
     }
     return arena_printf(arena,
                         "it runs in several clusters of this store (%s%s): choose one with "
-                        "--metrics-label %s=NAME",
-                        values, count > VALUES_SHOWN ? ", and more" : "", label);
+                        "--metrics-label %s=NAME, or all with '%s=*'",
+                        values, count > VALUES_SHOWN ? ", and more" : "", label, label);
+}
+
+/* NAME=VALUE: the cluster that the user has chosen, now or for the former Canary; or NULL. */
+static const char *chosen_cluster(const struct app *app)
+{
+    struct arena *arena = app->all->arena;
+    const char *words = node_text(node_at(app->former ? app->former->root : NULL, "metadata",
+                                          "annotations", "coalmine.dev/series", NULL));
+
+    for (size_t i = 0; !app->wishes->metrics_label && i < sizeof labels / sizeof *labels; i++) {
+        const char *start = arena_printf(arena, "only.%s=", labels[i]);
+        const char *word = start ? strstr(words, start) : NULL;
+
+        word = word ? arena_strndup(arena, word, strcspn(word, " \n")) : NULL;
+        if (word && is_label(word + strlen("only.")))
+            return word + strlen("only.");
+    }
+    return app->wishes->metrics_label;
 }
 
 const char *clusters_choose(struct search *s, const struct requests *r, const char **ret_question)
 {
     struct arena *arena = s->app->all->arena;
+    const char *selector = prometheus_selector(arena, r->counter, "", r->matchers);
+    const char *chosen = chosen_cluster(s->app);
     const cJSON *own, *all;
 
-    if (s->app->wishes->metrics_label)
-        return given_matcher(arena, s->app->wishes->metrics_label);
-    own = clusters_of(s, prometheus_selector(arena, r->counter, "", r->matchers));
+    if (chosen)
+        return given_matcher(arena, chosen);
+    own = clusters_of(s, selector);
     for (size_t i = 0; i < sizeof labels / sizeof *labels; i++)
-        if (has_several(own, labels[i])) {
-            *ret_question = question(arena, own, labels[i]);
+        if (has_several(own, labels[i]) &&
+            (i < SURE_LABELS || !varies_within_a_pod(s, selector, labels[i]))) {
+            *ret_question = question(s, selector, labels[i]);
             return NULL;
         }
     /* The application may come to the store's other clusters later. */
-    for (size_t i = 0; i < sizeof labels / sizeof *labels; i++) {
+    for (size_t i = 0; i < SURE_LABELS; i++) {
         const char *value = prometheus_label(cJSON_GetArrayItem(own, 0), labels[i]);
 
         if (!value || !is_value(value))

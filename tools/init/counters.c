@@ -538,6 +538,8 @@ static void find_duration(struct search *s, const struct names *names, const str
         bool has_buckets;
         size_t rank;
 
+        if (ends_with(name->text, "_bucket") && is_of_same_requests(name, counter))
+            s->histogram = arena_strndup(arena, name->text, strlen(name->text) - strlen("_bucket"));
         if ((!is_sum && !is_bare_duration(name)) || !is_of_same_requests(name, counter))
             continue;
         stem = arena_strndup(arena, name->text, strlen(name->text) - (is_sum ? strlen("_sum") : 0));

@@ -4,6 +4,9 @@
 
 #include "tools/init/app.h"
 
+/* The usual labels that name a pod, for `by (…)`. */
+#define POD_LABELS "pod, " LIBRARY_POD ", k8s_pod_name, exported_pod, pod_name"
+
 /* Questions to Prometheus about one application. After a failure, nothing more is asked. */
 struct search {
     const struct app *app;
@@ -17,6 +20,7 @@ struct search {
     struct search_gaps gaps;
     const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
+    const char *histogram; /* the stem of a series with buckets; or NULL */
     const char *up;        /* the selector of its pods' series `up`; or NULL */
     bool saw_namesakes; /* such pods run in several namespaces, and nobody has said which counts */
 };

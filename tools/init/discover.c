@@ -74,6 +74,31 @@ static void try_mean(struct search *s, const struct requests *trial, struct judg
         means_ask(s, trial, mean_ms, &j->means);
 }
 
+static const char *why_no_duration(const struct search *s)
+{
+    struct arena *arena = s->app->all->arena;
+
+    if (s->no_unit)
+        return arena_printf(
+            arena, "the name %s does not tell its unit; end it in _seconds or _milliseconds",
+            s->no_unit);
+    if (s->histogram)
+        return arena_printf(arena, "the histogram %s lacks its series _sum; let Prometheus keep that",
+                            s->histogram);
+    return "no histogram or summary times these requests; export one";
+}
+
+/* The histograms of VictoriaMetrics' libraries have ranges instead of the label `le`. */
+static bool has_vmrange(struct search *s, const struct requests *r)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *query =
+        arena_printf(arena, "count by (vmrange) (%s)",
+                     prometheus_selector(arena, r->duration, "_bucket", r->duration_matchers));
+
+    return prometheus_label(cJSON_GetArrayItem(search_ask(s, query, ""), 0), "vmrange") != NULL;
+}
+
 /* Where the buckets end too early for a percentile, only the mean is judged. */
 static void try_duration(struct search *s, struct requests trial, struct judging *j)
 {
@@ -81,13 +106,7 @@ static void try_duration(struct search *s, struct requests trial, struct judging
 
     j->duration_max_ms = 0;
     if (trial.duration == NULL) {
-        j->why_no_duration =
-            s->no_unit
-                ? arena_printf(
-                      arena,
-                      "the name %s does not tell its unit; end it in _seconds or _milliseconds",
-                      s->no_unit)
-                : "no histogram or summary times these requests; export one";
+        j->why_no_duration = why_no_duration(s);
         return;
     }
     j->has_tail =
@@ -98,7 +117,7 @@ static void try_duration(struct search *s, struct requests trial, struct judging
         try_mean(s, &trial, j);
         return;
     }
-    j->buckets_end_early = !trial.is_mean;
+    j->buckets_end_early = !trial.is_mean && !has_vmrange(s, &trial);
     j->requests.is_mean = trial.is_mean = !trial.duration_is_native;
     if (!search_value(s, requests_duration_query(&trial, arena), j->past, &j->duration_ms)) {
         j->why_no_duration =
@@ -143,8 +162,8 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     if (window == NULL) {
         j->why_none.text =
             arena_printf(s->app->all->arena,
-                         "%s has fewer than two samples in the last five minutes: let "
-                         "Prometheus scrape it more often, or wait for that",
+                         "%s has fewer than two samples in the last five minutes: run init again "
+                         "in a minute, or let Prometheus scrape it more often",
                          r.counter);
         return false;
     }
@@ -152,7 +171,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
         j->why_none = (struct why_not){
             OBSTACLE_LITTLE_DATA, arena_printf(s->app->all->arena,
                                                "%s is too young to tell the scrape interval and "
-                                               "the traffic: run init again in five minutes",
+                                               "the traffic: run init again in a minute",
                                                r.counter)};
         return false;
     }
@@ -302,7 +321,7 @@ static struct why_not why_none(struct search *s, const struct counters *own)
             OBSTACLE_NO_USERS,
             arena_printf(arena,
                          "%s has counted no real request in the last 3 days: send some, "
-                         "wait five minutes, and run init again",
+                         "wait a minute, and run init again",
                          own->items[0].counter)};
     if (s->gaps.names_skipped > 0)
         return (struct why_not){OBSTACLE_OTHER,

@@ -286,7 +286,7 @@ int series_file_write(const struct app *app, struct strbuf *out, const char **re
         return s.error ? -EIO : -ENOENT;
     }
     write_head(app, out);
-    if (app->judging.blind_spots.resets == 0)
+    if (!blind_spots_miscount(&app->judging.blind_spots))
         write_requests(&app->judging.traffic, out);
     write_latency(&s, chosen, out);
     write_names(out, &names, chosen);

@@ -165,6 +165,15 @@ static void find_rare_refusals(struct search *s, struct traffic *t)
         t->is_rare[i] = is_rare[i * parts];
 }
 
+/* VictoriaMetrics rounds a long range down to its step, and so misses a younger series. */
+static void ask_newest_slot(struct search *s, const char *rate, const char *refused,
+                            struct traffic *t)
+{
+    if (t->has_refusals && traffic_ordinary_refusals(t) < 0 &&
+        search_value(s, rate, "30m", &t->all[TRAFFIC_SLOTS - 1]))
+        (void)search_value(s, refused, "30m", &t->refused[TRAFFIC_SLOTS - 1]);
+}
+
 void traffic_ask(struct search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic)
 {
@@ -175,11 +184,13 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
 
     *t = (struct traffic){0};
     (void)ask_week(s, rate, &week, t->all);
-    if (trial->refused)
-        t->has_refusals = ask_week(
-            s,
-            rate_of(arena, trial, arena_printf(arena, "%s, %s", trial->matchers, trial->refused)),
-            &week, t->refused);
+    if (trial->refused) {
+        const char *refused =
+            rate_of(arena, trial, arena_printf(arena, "%s, %s", trial->matchers, trial->refused));
+
+        t->has_refusals = ask_week(s, refused, &week, t->refused);
+        ask_newest_slot(s, rate, refused, t);
+    }
     if (t->has_refusals)
         forget_refused(s, &week, t->all);
     find_rare_refusals(s, t);
