@@ -174,6 +174,18 @@ odd() { # KIND, more of its spec, more of its pods' spec, more of its port
 odd StatefulSet && expect 3 'web is a StatefulSet; a Canary cannot' "$work/odd.yaml"
 odd DaemonSet && expect 3 'targetRef.kind: DaemonSet' "$work/odd.yaml"
 expect 3 'coalmine convert' ../../../docs/migrate/rollout.yaml
+for image in a:latest/1 a/1 host:5000_a/1 a:1/0 host:5000_a:latest-1/0 a:latest@sha256:0f/0; do
+    odd Deployment && sed -i "s|image: a|image: '$(tr _ / <<<"${image%/*}")'|" "$work/odd.yaml"
+    said=$("$coalmine" init "$work/odd.yaml" 2>&1) || fail "$image: $said"
+    [ "$(grep -c 'note: .*pulls the rejected build' <<<"$said")" = "${image#*/}" ] || fail "$image: $said"
+done
+expect 0 'despite maxSurge: 0' "$work/single.yaml"
+expect 0 'despite maxSurge: 0' "$work/single.yaml" --in-place
+grep -v desk-manager "$work/habits.yaml" >"$work/hook.yaml"
+expect 0 'post-upgrade hook migrate while the old version serves' "$work/hook.yaml" --name desk
+sed 's|^metadata: {name: web,|& ownerReferences: [{kind: WebApp, name: shop, controller: true}],|' plain.yaml >"$work/owned.yaml"
+said=$("$coalmine" init "$work/owned.yaml" 2>&1)
+[[ $said == *'WebApp shop manages the Deployment'*--in-place* && $said != *manifests* ]] || fail "another controller's Deployment: $said"
 odd Deployment 'paused: true,' && expect 1 'a paused Deployment starts no pods' "$work/odd.yaml"
 odd Deployment '' '' 'hostPort: 80,' && expect 0 'cannot share a node' "$work/odd.yaml"
 odd Deployment '' '' 'protocol: UDP,' && expect 1 'create a Service web for this UDP port first' "$work/odd.yaml"

@@ -214,8 +214,21 @@ static bool changes_to_in_place(const struct app *app)
     return app->wishes->in_place && !text_is(text_of(annotations, "coalmine.dev/in-place"), "true");
 }
 
+/* The reference to the object whose controller writes the Deployment, or NULL. */
+static const struct node *controller_of(const struct app *app)
+{
+    const struct node *owners = node_at(app->deployment->root, "metadata", "ownerReferences", NULL);
+
+    for (size_t i = 0; i < node_length(owners); i++)
+        if (text_is(text_of(node_item(owners, i), "controller"), "true"))
+            return node_item(owners, i);
+    return NULL;
+}
+
 void app_install_steps(const struct app *app, struct strbuf *out)
 {
+    const struct node *owner = controller_of(app);
+
     if (app->former && !changes_to_in_place(app))
         return;
     if (app->former)
@@ -223,6 +236,13 @@ void app_install_steps(const struct app *app, struct strbuf *out)
                          "one, delete it first (docs/guides/remove.md).\n");
     if (app->wishes->in_place) {
         add_steps_in_place(app, out);
+        return;
+    }
+    if (owner) {
+        strbuf_addf(out,
+                    "Do not apply this Canary. %s %s manages the Deployment, and may undo what copy "
+                    "mode changes in it and its Service. Run init with --in-place instead.\n",
+                    node_text(node_get(owner, "kind")), node_text(node_get(owner, "name")));
         return;
     }
     add_new_name(app, out);
