@@ -18,18 +18,14 @@ static void add_traffic(const struct judging *j, struct strbuf *out)
     const struct traffic *t = &j->traffic;
     const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
 
-    if (j->blind_spots.resets > 0) {
-        strbuf_adds(out, "  traffic     not known: each reset of the counter looks like many requests\n");
-        return;
+    strbuf_adds(out, "  traffic     ");
+    if (t->is_known) {
+        strbuf_addf(out, "%.*f requests a second", decimals(usual), usual);
+        if (t->has_nights)
+            strbuf_addf(out, " by day, %.*f at night", decimals(night), night);
+        strbuf_adds(out, t->has_days ? "; " : " today; ");
     }
-    strbuf_addf(out, "  traffic     %.*f requests a second ", decimals(usual), usual);
-    if (t->has_nights)
-        strbuf_addf(out, "by day, and %.*f at night\n", decimals(night), night);
-    else if (t->has_days)
-        strbuf_adds(out, "are usual\n");
-    else
-        strbuf_addf(out, "today%s\n",
-                    j->gaps.range_refusal ? "" : "; Prometheus has less than a day of data");
+    strbuf_addf(out, "%.2f%% succeeded\n", j->success);
     if (t->probes > 0)
         strbuf_addf(out, "              %.*f more a second may be probes and scrapes; the metrics count them\n",
                     decimals(t->probes), t->probes);
@@ -77,11 +73,13 @@ static void add_verdict(const struct app *app, struct strbuf *out)
         blind_spots_add_conditions(app, INDENT, out);
         return;
     }
-    strbuf_addf(out,
-                "  verdict     after %d request%s; stops 95%% of the versions with %d%% errors\n",
-                a->gather, a->gather == 1 ? "" : "s", caught);
-    strbuf_adds(out, "              fewer if Prometheus lacks the first sample of a series "
-                     "(docs/reference/series.md)\n");
+    strbuf_addf(out, "  stops       95%% of the versions with %d%% errors", caught);
+    if (a->slowdown > 0)
+        strbuf_addf(out, " or %d times the latency", a->slowdown);
+    strbuf_addc(out, '\n');
+    if (app->judging.gaps.needs_names) /* as in Google's store */
+        strbuf_adds(out, INDENT "fewer if the store lacks the first sample of a series "
+                                "(docs/reference/series.md)\n");
     blind_spots_add_conditions(app, INDENT, out);
     if (caught > (int)(100 * CATCH_ERRORS + 0.5))
         strbuf_addf(out,
@@ -116,37 +114,25 @@ static void add_way_to_buckets(const struct judging *j, struct strbuf *out)
 
     if (j->requests.proxy && !j->buckets_end_early)
         return;
-    strbuf_adds(out, "              a mean hides a few slow requests; for a percentile, ");
+    strbuf_adds(out, "  latency     a mean hides a few slow requests; for a percentile, ");
     if (j->buckets_end_early)
         strbuf_addf(out, "give %s higher buckets\n", name);
     else if (text_is(name, "http_server_requests_seconds"))
         strbuf_adds(out, "set Spring Boot's\n              management.metrics.distribution."
                          "percentiles-histogram.http.server.requests=true\n");
     else
-        strbuf_addf(out, "export %s as a histogram\n", name);
+        strbuf_addf(out, "export %s as a histogram with the label `le`\n", name);
 }
 
 static void add_latency(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
-    const int slowdown = j->blind_spots.resets > 0 ? 0 : app->analysis.slowdown;
 
-    if (j->requests.is_mean)
-        strbuf_addf(out, "  latency     the mean must be at most %.0f ms", j->duration_max_ms);
-    else
-        strbuf_addf(out, "  latency     %d%% must take at most %.0f ms",
-                    requests_percentile(&j->requests), j->duration_max_ms);
-    if (app->analysis.mean_max_ms > 0)
-        strbuf_addf(out, ", and the mean at most %.0f ms", app->analysis.mean_max_ms);
-    strbuf_adds(out, app->analysis.mean_max_ms > 0 ? ";\n" INDENT : "; ");
-    if (slowdown == CATCH_SLOWDOWN)
-        strbuf_addf(out, "stops a version that is %d times as slow", slowdown);
-    else if (slowdown > 0)
-        strbuf_addf(out, "a version that is less than %d times as slow may get through", slowdown);
-    else
-        strbuf_adds(out, "a version that is many times as slow may get through");
-    strbuf_addc(out, '\n');
-    if (j->requests.is_mean)
+    if (j->why_no_duration)
+        strbuf_addf(out, "  latency     not checked: %s\n", j->why_no_duration);
+    if (j->duration_max_ms > 0 && app->analysis.slowdown == 0)
+        strbuf_adds(out, "  latency     a version that is many times as slow may get through\n");
+    if (j->duration_max_ms > 0 && j->requests.is_mean)
         add_way_to_buckets(j, out);
 }
 
@@ -167,9 +153,6 @@ static void add_refusals(const struct app *app, struct strbuf *out)
     if (speaks_grpc(app))
         strbuf_adds(out, "not checked for gRPC: statuses such as Unauthenticated and NotFound count "
                          "as successes\n");
-    else if (app->analysis.refused_max > 0)
-        strbuf_addf(out, "at most %d%%; the service had %.1f%% %s\n", app->analysis.refused_max,
-                    percent, when);
     else if (percent < 0)
         strbuf_adds(out, "not checked: the series do not show their share\n");
     else if (app->analysis.gather == 0)
@@ -205,8 +188,7 @@ static void add_short_history(const struct search_gaps *gaps, struct strbuf *out
         strbuf_addf(out, ", because Prometheus refused a longer query:\n              %s\n",
                     gaps->range_refusal);
     else
-        strbuf_adds(out, ", which is all that Prometheus has;\n"
-                         "              run init again when it has a week\n");
+        strbuf_adds(out, "; refit after a week\n");
 }
 
 static void add_rare_periods(const struct app *app, struct strbuf *out)
@@ -237,7 +219,10 @@ static void add_blind_spots(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "rejected calls, ");
     else if (app_speaks_http(app) && (a->refused_max == 0 || most <= a->refused_max))
         strbuf_adds(out, "4xx, ");
-    strbuf_adds(out, "requests that hang and are never counted, wrong content, slow leaks\n");
+    if (app->judging.tried && !app->judging.requests.proxy)
+        strbuf_adds(out, "uncounted panics, ");
+    strbuf_adds(out, "requests that hang, wrong content, slow leaks, a rarely used route, full load, "
+                     "harm to other services\n");
 }
 
 /* ---- how long it takes ---- */
@@ -247,6 +232,7 @@ static void add_duration(const struct app *app, struct strbuf *out)
     const struct analysis *a = &app->analysis;
     const struct traffic *t = &app->judging.traffic;
     const ms_t usual_ms = forecast_release_ms(app, a, t->usual);
+    const ms_t cold_ms = forecast_warm_ups(app, a) * forecast_warm_up_ms(app, a);
 
     strbuf_adds(out, "  duration    ");
     if (a->gather == 0 && app->judging.metrics != METRICS_NONE)
@@ -256,20 +242,9 @@ static void add_duration(const struct app *app, struct strbuf *out)
     else
         strbuf_addf(out, "%s %s", t->has_nights ? "by day" : "usually",
                     duration_text(usual_ms).text);
-    strbuf_addf(out, "; at most %s%s\n", duration_text(forecast_longest_ms(app, a)).text,
-                app->wishes->in_place ? ", which is the timeout for deploy tools" : "");
-}
-
-static void add_warm_up(const struct app *app, struct strbuf *out)
-{
-    const ms_t ms = forecast_warm_up_ms(app, &app->analysis);
-    const int count = forecast_warm_ups(app, &app->analysis);
-
-    strbuf_addf(
-        out,
-        "  warm-up     slow answers do not count in the first %s%s, so a slow version is\n" INDENT
-        "stopped that much later; with cold pods, a release takes up to %s longer\n",
-        duration_text(ms).text, count > 1 ? " of each step" : "", duration_text(count * ms).text);
+    if (app->judging.metrics != METRICS_NONE && cold_ms > 0)
+        strbuf_addf(out, "; with cold pods up to %s longer", duration_text(cold_ms).text);
+    strbuf_addf(out, "; at most %s\n", duration_text(forecast_longest_ms(app, a)).text);
 }
 
 static void add_takes(const struct app *app, double rps, struct strbuf *out)
@@ -278,6 +253,15 @@ static void add_takes(const struct app *app, double rps, struct strbuf *out)
 
     strbuf_addf(out, "a release takes about %s\n",
                 duration_text(ms < 2 * HOUR_MS ? ms : (ms + HOUR_MS / 2) / HOUR_MS * HOUR_MS).text);
+}
+
+static bool is_slow_in_quiet_hours(const struct app *app)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const double rps = t->has_weekend && t->weekend < t->night ? t->weekend : t->night;
+
+    return t->has_nights && forecast_release_ms(app, &app->analysis, rps) >
+                                forecast_release_ms(app, &app->analysis, t->usual) + HOUR_MS / 2;
 }
 
 static void add_quiet_hours(const struct app *app, struct strbuf *out)
@@ -305,8 +289,7 @@ static void add_waiting(const struct app *app, struct strbuf *out)
     strbuf_addf(
         out,
         "  waiting     after %s with too few requests, a release is rolled back, and tried once "
-        "more\n"
-        "              when traffic returns; `coalmine promote %s%s%s` skips the analysis\n",
+        "more when traffic returns; `coalmine promote %s%s%s` skips the analysis\n",
         duration_text(app->analysis.max_wait_ms).text, app->ns ? shell_word(app->ns).text : "",
         app->ns ? "/" : "",
         shell_word(app->former ? app->former->name : app->deployment->name).text);
@@ -315,15 +298,14 @@ static void add_waiting(const struct app *app, struct strbuf *out)
 void analysis_add_summary(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
-    const bool gathers = app->analysis.gather > 0;
 
-    if (gathers)
+    if (j->tried && !blind_spots_miscount(&j->blind_spots))
         add_traffic(j, out);
-    if (j->tried)
+    if (j->tried) {
         add_errors(app, out);
-    if (j->tried && j->duration_max_ms > 0)
         add_latency(app, out);
-    if (j->tried && app->port)
+    }
+    if (j->tried && app->port && (app->analysis.refused_max == 0 || speaks_grpc(app)))
         add_refusals(app, out);
     if (j->tried) {
         add_short_history(&j->gaps, out);
@@ -332,10 +314,8 @@ void analysis_add_summary(const struct app *app, struct strbuf *out)
     if (j->metrics != METRICS_NONE)
         add_blind_spots(app, out);
     add_duration(app, out);
-    if (j->metrics != METRICS_NONE && forecast_warm_up_checks(app, &app->analysis) > 0)
-        add_warm_up(app, out);
-    if (gathers && j->traffic.has_nights)
+    if (app->analysis.gather > 0 && is_slow_in_quiet_hours(app)) {
         add_quiet_hours(app, out);
-    if (gathers)
         add_waiting(app, out);
+    }
 }

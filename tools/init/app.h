@@ -67,7 +67,7 @@ struct judging {
     struct tail tail;
     bool buckets_end_early; /* for any percentile */
     struct means means;
-    const char *past, *past_name; /* over which they were measured: "1h", "last hour" */
+    const char *past;             /* over which they were measured: "1h" */
     bool saw_pods;                /* Prometheus has some series that its pods export */
     bool idle;                    /* it had requests then, but none in the last window */
     const char *cluster;          /* the matcher that selects its cluster; or NULL */
@@ -149,7 +149,7 @@ bool is_load_tester(const struct object *deployment);
 /* A first Canary and the MetricTemplates that it needs, as YAML with comments. */
 void app_write(const struct app *app, struct strbuf *out);
 
-/* One line for each thing that was found. */
+/* The mode, what the Canary stops and misses, and how long a release takes. */
 void app_summary(const struct app *app, struct strbuf *out);
 /* What must change in the user's objects. The warnings must be dealt with before the Canary. */
 void app_advise(const struct app *app, struct strbuf *notes, struct strbuf *warnings);

@@ -222,9 +222,9 @@ void app_follow_release(const struct app *app, struct strbuf *canary, struct str
     }
     if (is_guessed)
         strbuf_addf(talk,
-                    "%s: note: init has guessed the Deployment's name from its labels, as %s; if "
-                    "this template writes it differently, copy that into the Canary\n",
-                    deployment->template_file, name);
+                    "%s: note: init has guessed the name; in the Canary, write it as this template "
+                    "does\n",
+                    deployment->template_file);
     replace_others(app, name, canary);
     /* The entries of a list, which are metrics and webhooks, have names of their own. */
     replace(canary, "  name: ", deployment->name, "-\n", name);

@@ -13,9 +13,7 @@ struct candidates {
 };
 
 /* A service that is idle just now is measured over a time that reaches across a weekend. */
-static const struct past {
-    const char *window, *name;
-} pasts[] = {{"1h", "last hour"}, {"3d", "last 3 days"}};
+static const char *const pasts[] = {"1h", "3d"};
 
 /*
  * With three scrapes, a window has a new sample even if one is late and another one has failed. A
@@ -139,14 +137,14 @@ static bool ask_success(struct search *s, const struct requests *r, const char *
     return search_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
 }
 
-static bool try_requests(struct search *s, const struct requests *found, const struct past *past,
+static bool try_requests(struct search *s, const struct requests *found, const char *past,
                          struct judging *j)
 {
     struct requests r = *found, trial = search_trial_of(found);
     const struct window *window;
     double lately;
 
-    if (!ask_success(s, &r, past->window, &j->success))
+    if (!ask_success(s, &r, past, &j->success))
         return false;
     j->cluster = clusters_choose(s, &trial, &j->which_cluster);
     if (j->cluster) {
@@ -154,7 +152,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
                           arena_printf(s->app->all->arena, ",\n  %s", j->cluster));
         trial = search_trial_of(&r);
     }
-    if (j->which_cluster || (j->cluster && !ask_success(s, &r, past->window, &j->success)))
+    if (j->which_cluster || (j->cluster && !ask_success(s, &r, past, &j->success)))
         return false;
     window = shortest_window(s, &trial);
     if (window == NULL && s->gaps.refusal)
@@ -180,8 +178,7 @@ static bool try_requests(struct search *s, const struct requests *found, const s
     j->why_none.text = NULL;
     j->window = window->text;
     j->interval = r.is_native || r.duration_is_native ? window->text : window->interval_of_counts;
-    j->past = past->window;
-    j->past_name = past->name;
+    j->past = past;
     j->idle = !ask_success(s, &r, j->window, &lately);
     j->usual_success = traffic_ask_success(s, &trial, j->success);
     j->success_min = success_min(j->usual_success);
@@ -189,7 +186,6 @@ static bool try_requests(struct search *s, const struct requests *found, const s
         /* The errors are over, so the last hour does not describe the running version. */
         j->success = lately;
         j->past = j->window;
-        j->past_name = "just now";
     }
     traffic_ask(s, &trial, j->window, &j->traffic);
     j->blind_spots = blind_spots_ask(s, &trial);
@@ -385,7 +381,7 @@ static void blame_failing_scrape(struct search *s, struct why_not *why)
                                              job)};
 }
 
-static void try_candidates(struct search *s, const struct counters *own, const struct past *past,
+static void try_candidates(struct search *s, const struct counters *own, const char *past,
                            struct judging *j)
 {
     const struct candidates candidates = candidates_of(s->app, own);
@@ -405,7 +401,7 @@ static void search(struct search *s, struct judging *j)
 
     counters_find(s, &own);
     for (size_t i = 0; i < sizeof pasts / sizeof *pasts; i++)
-        try_candidates(s, &own, &pasts[i], j);
+        try_candidates(s, &own, pasts[i], j);
     /* Some providers have built-in metrics that cannot be tried before the Canary exists. */
     if (j->tried || j->which_cluster || (j->metrics == METRICS_BUILT_IN && j->proxy == PROXY_NONE))
         return;

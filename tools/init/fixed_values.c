@@ -4,115 +4,53 @@
  */
 #include "tools/init/fixed_values.h"
 
-#include <string.h>
+#include "adapters/base/words.h"
 
-#include "adapters/yaml/node.h"
-
-static void add_row(struct strbuf *out, const char *parent, const char *key)
+static void add_present(const struct node *map, const char *keys, struct strbuf *out)
 {
-    enum { WIDTH = 25 };
-    const size_t len = strlen(parent) + strlen(key);
+    for (size_t i = 0; i < node_member_count(map); i++) {
+        const struct member *m = &map->u.map.members[i];
 
-    strbuf_addf(out, "    %s%s%*s  ", parent, key, len < WIDTH ? (int)(WIDTH - len) : 0, "");
-}
-
-/* A name that Helm writes already follows the release. */
-static void add_value(struct strbuf *out, const char *parent, const struct node *map,
-                      const char *key)
-{
-    const struct node *value = node_get(map, key);
-    cJSON *json;
-
-    if (value == NULL || text_starts(node_str(value), "{{"))
-        return;
-    json = node_to_json(value);
-    add_row(out, parent, key);
-    json_add_to(out, json);
-    strbuf_addc(out, '\n');
-    json_free(json);
-}
-
-/* Another environment may lack the object, or be the only one that has it. */
-static void add_reference(struct strbuf *out, const char *key, const struct object *o)
-{
-    add_row(out, "spec.", key);
-    if (o)
-        strbuf_addf(out, "%s %s\n", o->kind, o->name);
-    else
-        strbuf_adds(out, "none, because this render has none\n");
-}
-
-/* The name and the protocol of a port belong to the application. */
-static bool is_same_everywhere(const struct member *m)
-{
-    return text_is(m->key, "portName") || text_is(m->key, "appProtocol") ||
-           text_is(m->key, "portDiscovery") ||
-           (text_is(m->key, "targetPort") && node_str(m->value));
-}
-
-static void add_spec(const struct app *app, const struct node *spec, struct strbuf *out)
-{
-    const struct node *service = node_get(spec, "service"), *hook;
-
-    if (!app->wishes->in_place)
-        add_value(out, "spec.", spec, "provider");
-    add_value(out, "spec.", spec, "metricsServer");
-    add_reference(out, "autoscalerRef", app->autoscaler);
-    if (node_get(spec, "ingressRef"))
-        add_reference(out, "ingressRef", app->route.object);
-    if (node_get(spec, "routeRef"))
-        add_reference(out, "routeRef", app->route.object);
-    for (size_t i = 0; i < node_member_count(service); i++)
-        if (!is_same_everywhere(&service->u.map.members[i]))
-            add_value(out, "spec.service.", service, service->u.map.members[i].key);
-    for (size_t i = 0; (hook = node_item(node_at(spec, "analysis", "webhooks", NULL), i)); i++)
-        add_value(out, "a webhook's ", hook, "url");
-}
-
-static void add_metadata(const struct node *metadata, struct strbuf *out)
-{
-    static const char *const annotations[] = {"coalmine.dev/replicas", "coalmine.dev/weight-by",
-                                              "coalmine.dev/route-filters"};
-
-    add_value(out, "metadata.", metadata, "name");
-    add_value(out, "metadata.", metadata, "namespace");
-    for (size_t i = 0; i < sizeof annotations / sizeof *annotations; i++)
-        add_value(out, "", node_get(metadata, "annotations"), annotations[i]);
-}
-
-static void add_measured(const struct judging *j, struct strbuf *out)
-{
-    if (j->tried) {
-        add_row(out, "spec.", "analysis");
-        strbuf_adds(out, "the bounds and intervals fit this environment's traffic\n");
-    }
-    if (j->tried && j->cluster) {
-        add_row(out, "", "the cluster's label");
-        strbuf_addf(out, "%s\n", j->cluster);
+        if (part_is_listed(m->key, m->key_len, keys))
+            strbuf_addf(out, "%s, ", m->key);
     }
 }
 
-void app_list_fixed_values(const struct app *app, const struct strbuf *canary, struct strbuf *out)
+/* The ports belong to the application, and the name follows the release. */
+static void add_route(const struct node *service, struct strbuf *out)
 {
-    struct arena *arena = app->all->arena;
-    struct documents documents = {NULL, 0};
-    struct diags ignored;
+    for (size_t i = 0; i < node_member_count(service); i++) {
+        const struct member *m = &service->u.map.members[i];
 
-    if (app->former || (app->tool != TOOL_HELM && !app->deployment->template_file))
+        if (!part_is_listed(m->key, m->key_len,
+                            "name port targetPort portName appProtocol portDiscovery"))
+            strbuf_addf(out, "%s, ", m->key);
+    }
+}
+
+void app_list_fixed_values(const struct app *app, const char *before, struct strbuf *out)
+{
+    struct strbuf text = STRBUF_INIT;
+    struct objects written;
+
+    if (app->tool != TOOL_HELM && !app->deployment->template_file)
         return;
-    diags_init(&ignored, arena);
-    node_parse_all(arena, &ignored, "canary", strbuf_str(canary), canary->len, NULL, &documents);
-    diags_release(&ignored);
-    if (documents.count == 0)
+    app_write(app, &text);
+    written = objects_of_text(app->all->arena, strbuf_str(&text));
+    strbuf_release(&text);
+    if (written.count == 0)
         return;
-    strbuf_adds(out, "The Canary has these values of one environment. Take those that differ "
-                     "elsewhere from the chart's values:\n");
-    add_metadata(node_get(documents.items[0].root, "metadata"), out);
-    add_spec(app, node_get(documents.items[0].root, "spec"), out);
-    if (documents.count > 1) /* all MetricTemplates have the same */
-        add_value(out, "a MetricTemplate's ",
-                  node_at(documents.items[1].root, "spec", "provider", NULL), "address");
-    add_measured(&app->judging, out);
-    if (app->wishes->in_place || app->tool != TOOL_HELM) /* else a step says it */
-        strbuf_adds(out, "Then run `coalmine check` on each environment's render.\n");
+    strbuf_addf(out, "%sWhere environments differ, set these from values: ", before);
+    strbuf_adds(out, app_has_weights(app) ? "provider, " : "");
+    add_route(node_get(written.items->spec, "service"), out);
+    add_present(written.items->spec, "metricsServer ingressRef routeRef", out);
+    add_present(node_get(written.items->spec, "analysis"), "webhooks", out);
+    add_present(node_at(written.items->root, "metadata", "annotations", NULL),
+                "coalmine.dev/route-filters", out);
+    strbuf_adds(out, written.count > 1 ? "the MetricTemplates' address, " : "");
+    strbuf_adds(out, app->judging.tried && app->judging.cluster ? "the cluster's label, " : "");
+    strbuf_adds(out, app->judging.tried ? "the bounds, " : "");
+    strbuf_adds(out, app->analysis.gather > 0 ? "max-wait, " : "");
+    /* Another environment may lack the autoscaler, or be the only one that has one. */
+    strbuf_addf(out, "autoscalerRef%s.\n", app->wishes->in_place ? "" : " or coalmine.dev/replicas");
 }

@@ -67,9 +67,6 @@ void app_changed_habits(const struct app *app, struct strbuf *out)
     if (is_reloaded(own))
         strbuf_adds(&list,
                     "  - Each restart by Reloader is a whole release, and can be rejected.\n");
-    if (app->tool == TOOL_HELM)
-        strbuf_adds(&list, "  - Helm with --wait locks its release until the verdict, so "
-                           "abort before you deploy a hotfix.\n");
     if (list.len > 0)
         strbuf_addf(out, "What changes for you " HABITS ":\n%s", strbuf_str(&list));
     strbuf_release(&list);

@@ -3,21 +3,19 @@
  * pod, and a Service that leaves the files is pruned, until the operator has taken both over.
  * Each environment reaches that point at its own time, so no step deletes from shared files.
  */
+#include "adapters/base/chars.h"
 #include "adapters/base/shell_word.h"
 #include "tools/init/app.h"
 
 #include "adapters/manifest/deploy_tools.h"
+#include "engine/duration.h"
+#include "tools/init/fixed_values.h"
+#include "tools/init/forecast.h"
 #include "tools/init/series_words.h"
 #include "tools/init/skews.h"
 
 #define GUIDE "docs/guides/deploy-tools.md"
 #define LAYER "(" GUIDE "#add-a-layer-for-the-canary)"
-
-/* A chart may set them in another environment, which has no autoscaler. */
-static bool has_replicas(const struct app *app)
-{
-    return node_get(app->deployment->spec, "replicas") || app->tool == TOOL_HELM;
-}
 
 static bool is_applied_by_flux(const struct app *app)
 {
@@ -46,7 +44,7 @@ static void list_handed_over(const struct app *app, struct strbuf *out)
 {
     const struct object *d = app->deployment, *route = taken_route(app);
 
-    if (has_replicas(app))
+    if (node_get(d->spec, "replicas"))
         add_object(app, out, "`replicas` of ", d, node_get(d->spec, "replicas"));
     if (is_applied_by_flux(app))
         return;
@@ -56,12 +54,12 @@ static void list_handed_over(const struct app *app, struct strbuf *out)
         add_object(app, out, "", route, NULL);
 }
 
-static void add_wait(const struct app *app, const char *number, struct strbuf *out)
+static void add_wait(const struct app *app, struct strbuf *out)
 {
     strbuf_addf(out,
-                "%s Wait: kubectl%s%s wait canary/%s --for=jsonpath='{.status.phase}'=Initialized "
+                "  2. Wait: kubectl%s%s wait canary/%s --for=jsonpath='{.status.phase}'=Initialized "
                 "--timeout=10m\n",
-                number, app->ns ? " -n " : "", app->ns ? shell_word(app->ns).text : "",
+                app->ns ? " -n " : "", app->ns ? shell_word(app->ns).text : "",
                 shell_word(app->deployment->name).text);
 }
 
@@ -74,29 +72,22 @@ static void add_query_escape(const struct app *app, struct strbuf *out)
 
 static void add_steps_for_chart(const struct app *app, struct strbuf *out)
 {
-    strbuf_adds(out,
-                "When you are ready for a cluster, follow these steps in order (" GUIDE "#helm):\n"
-                "  1. Prepare the chart. Delete no template, because every environment uses it.\n"
-                "     Add `canary: {enabled: false, handedOver: false}` to values.yaml.\n"
-                "     Copy docs/guides/helm/templates/canary-guard.yaml, and set the name in it.\n"
-                "     Save the Canary as templates/canary.yaml, inside "
-                "`{{- if .Values.canary.enabled }}`.\n");
+    const struct object *route = taken_route(app);
+
+    strbuf_adds(out, "Next, follow " GUIDE "#helm (Argo CD has other steps):\n");
+    app_list_fixed_values(app, "  1. Prepare the chart. ", out);
     add_query_escape(app, out);
-    strbuf_adds(out, "     Put these inside `{{- if not .Values.canary.handedOver }}`:\n");
-    list_handed_over(app, out);
-    if (app->route.object && !taken_route(app) && app_has_weights(app))
-        strbuf_adds(out, "     If a note above says to change a route, make that change depend on "
-                         "canary.handedOver too.\n");
-    strbuf_adds(out, "  2. Run `coalmine check` on each environment's render, with "
-                     "canary.enabled=true.\n"
-                     "  3. Hand over in each environment, without --atomic or "
-                     "--rollback-on-failure:\n"
-                     "     a. Upgrade with canary.enabled=true, and change nothing else.\n");
-    add_wait(app, "     b.", out);
-    strbuf_adds(out, "     c. Only then upgrade with canary.handedOver=true as well.\n");
+    strbuf_addf(out,
+                "  2. Upgrade with only canary.enabled=true, and wait for the phase Initialized.\n"
+                "  3. Only then set canary.handedOver=true, for replicas%s%s.\n",
+                route ? ", route" : "", app->service ? " and Service" : "");
+    if (app->route.object && !route && app_has_weights(app))
+        strbuf_adds(out, "     If a note above changes a route, let that depend on the same value.\n");
+    strbuf_adds(out, "Run these two upgrades without --atomic or --rollback-on-failure.\n");
     if (app->autoscaler)
-        strbuf_adds(out, "With Helm 4, add --force-conflicts to every helm upgrade and helm "
-                         "rollback, because releases raise the autoscaler's minimum.\n");
+        strbuf_adds(out, "With Helm 4, add --force-conflicts to every upgrade and rollback.\n");
+    strbuf_addf(out, "Production then runs as %s-primary; point your alerts at that name.\n",
+                app->deployment->name);
 }
 
 /* A pipe or a cluster does not show whether the objects come from a shared base. */
@@ -119,7 +110,7 @@ static void add_steps_for_files(const struct app *app, struct strbuf *out)
                 "When you are ready for a cluster, follow these steps in order:\n"
                 "  1. Add the Canary to %s, and deploy. Remove nothing yet.\n",
                 has_layer ? "the layer" : "this environment's manifests");
-    add_wait(app, "  2.", out);
+    add_wait(app, out);
     list_handed_over(app, &list);
     if (list.len > 0)
         strbuf_addf(out,
@@ -132,46 +123,49 @@ static void add_steps_for_files(const struct app *app, struct strbuf *out)
     strbuf_release(&list);
 }
 
+static void add_ignored(struct strbuf *out, const char *group, const char *kind, const char *fields)
+{
+    strbuf_addf(out, "      - group: %.*s\n        kind: %s\n        jsonPointers: [%s]\n",
+                (int)strcspn(group, "/"), group, kind, fields);
+}
+
 /* Argo CD compares its files with what the operator has written, and would undo these fields. */
 static void add_ignored_fields(const struct app *app, struct strbuf *out)
 {
     const struct object *route = taken_route(app);
 
-    strbuf_adds(out, "    ignoreDifferences:\n"
-                     "      - {group: apps, kind: Deployment, jsonPointers: [/spec/replicas]}\n"
-                     "      - {group: \"\", kind: Service, jsonPointers: [/spec/selector]}\n");
-    strbuf_addf(out,
-                "      - {group: autoscaling, kind: HorizontalPodAutoscaler, jsonPointers: "
-                "[/spec/minReplicas%s]}\n",
-                app->port ? "" : ", /spec/maxReplicas");
+    strbuf_adds(out, "    ignoreDifferences:\n");
+    add_ignored(out, "apps", "Deployment", "/spec/replicas");
+    add_ignored(out, "\"\"", "Service", "/spec/selector");
+    add_ignored(out, "autoscaling", "HorizontalPodAutoscaler",
+                app->port ? "/spec/minReplicas" : "/spec/minReplicas, /spec/maxReplicas");
     if (app->autoscaler && text_is(app->autoscaler->kind, "ScaledObject"))
-        strbuf_addf(out,
-                    "      - {group: keda.sh, kind: ScaledObject, jsonPointers: "
-                    "[/spec/minReplicaCount%s]}\n",
-                    app->port ? "" : ", /spec/maxReplicaCount");
+        add_ignored(out, "keda.sh", "ScaledObject",
+                    app->port ? "/spec/minReplicaCount"
+                              : "/spec/minReplicaCount, /spec/maxReplicaCount");
     if (route) {
-        const char *version = text_of(route->root, "apiVersion");
-
-        strbuf_addf(out, "      - {group: %.*s, kind: %s, name: %s, jsonPointers: [/spec]}\n",
-                    (int)strcspn(version, "/"), version, route->kind, route->name);
+        add_ignored(out, text_of(route->root, "apiVersion"), route->kind, "/spec");
+        strbuf_addf(out, "        name: %s\n", route->name);
     }
     /* By default Argo CD prunes in the foreground, which deletes the primary before the Canary. */
-    strbuf_adds(out, "    syncPolicy: {syncOptions: [RespectIgnoreDifferences=true, "
-                     "PrunePropagationPolicy=background]}\n");
+    strbuf_adds(out, "    syncPolicy:\n"
+                     "      syncOptions:\n"
+                     "        - RespectIgnoreDifferences=true\n"
+                     "        - PrunePropagationPolicy=background\n");
 }
 
 static void add_first_step_in_place(const struct app *app, struct strbuf *out)
 {
     if (app->tool == TOOL_HELM)
-        strbuf_adds(out, "  1. Save the Canary as templates/canary.yaml in the chart, and run helm "
-                         "upgrade.");
+        strbuf_adds(out, "  1. Save the Canary as templates/canary.yaml.");
     else if (app->tool == TOOL_KUSTOMIZE)
-        strbuf_addf(
-            out, "  1. List the Canary under `resources` in the kustomization of %s, and deploy.",
-            app->wishes->overlay);
+        strbuf_addf(out, "  1. List the Canary under `resources` in the kustomization of %s.",
+                    app->wishes->overlay);
     else
-        strbuf_adds(out, "  1. Add the Canary to your manifests, and deploy.");
-    strbuf_adds(out, " Change nothing else, because this deploy is not analysed.\n");
+        strbuf_adds(out, "  1. Add the Canary to your manifests.");
+    app_list_fixed_values(app, " ", out);
+    if (!ends_with(strbuf_str(out), "\n"))
+        strbuf_addc(out, '\n');
     if (app_may_be_renamed(app))
         strbuf_adds(out, "     The Canary uses the final names. If a kustomization has a "
                          "namePrefix or nameSuffix, add the Canary in a layer above that one.\n");
@@ -181,15 +175,17 @@ static void add_first_step_in_place(const struct app *app, struct strbuf *out)
 
 static void add_steps_in_place(const struct app *app, struct strbuf *out)
 {
-    strbuf_adds(out, "In-place mode needs Coalmine's chart with `inPlace.enabled: true`, and "
-                     "Kubernetes 1.36 or the feature gate MutatingAdmissionPolicy.\n");
     add_shared_files(app, out);
+    strbuf_adds(out, "In-place mode needs Coalmine's chart with `inPlace.enabled: true`, and "
+                     "Kubernetes 1.36 or a feature gate. Next, follow docs/guides/in-place.md:\n");
     add_first_step_in_place(app, out);
-    add_wait(app, "  2.", out);
-    strbuf_adds(out, "  3. Raise the timeout of each tool that waits for the Deployment, because "
-                     "it now waits for the verdict (docs/guides/in-place.md).\n"
-                     "Your other manifests stay where they are, and no pod restarts, unless your "
-                     "chart changes the pods' annotations or labels at every upgrade.\n");
+    strbuf_addf(out,
+                "  2. Deploy it without any other change, and wait for the phase Initialized.\n"
+                "  3. Raise the timeout of each tool that waits for the Deployment to %s.\n",
+                duration_text(forecast_longest_ms(app, &app->analysis)).text);
+    if (app->tool == TOOL_HELM)
+        strbuf_adds(out, "Helm with --wait locks its release until the verdict; abort before a "
+                         "hotfix.\n");
     app_changed_habits(app, out);
 }
 
@@ -245,8 +241,13 @@ void app_install_steps(const struct app *app, struct strbuf *out)
                     node_text(node_get(owner, "kind")), node_text(node_get(owner, "name")));
         return;
     }
+    if (app->tool == TOOL_HELM) {
+        add_steps_for_chart(app, out);
+        return;
+    }
     add_new_name(app, out);
     add_shared_files(app, out);
+    app_list_fixed_values(app, "", out);
     if (app->tool == TOOL_ARGO_CD) {
         strbuf_adds(out,
                     "Argo CD deploys it. First add this to the Application's spec, then commit "
@@ -254,10 +255,7 @@ void app_install_steps(const struct app *app, struct strbuf *out)
         add_ignored_fields(app, out);
         return;
     }
-    if (app->tool == TOOL_HELM)
-        add_steps_for_chart(app, out);
-    else
-        add_steps_for_files(app, out);
+    add_steps_for_files(app, out);
     if (is_applied_by_flux(app))
         strbuf_adds(out, "Flux deploys it, so the Service and the route stay in Git (" GUIDE
                          "#flux).\n");

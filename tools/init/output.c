@@ -6,7 +6,6 @@
 #include "adapters/base/file_write.h"
 #include "tools/args/offered_commands.h"
 #include "tools/init/chart_names.h"
-#include "tools/init/fixed_values.h"
 #include "tools/init/series_file.h"
 
 /* Print a part of standard error after an empty line, and clear it. */
@@ -24,13 +23,10 @@ static int print_advice(const struct init *in, const struct app *app, struct res
     struct strbuf text = STRBUF_INIT;
 
     app_summary(app, &text);
-    offered_printf(stderr, in->args, "%s", strbuf_str(&text));
+    offered_printf(stderr, in->args, "%s%s", strbuf_str(&text), strbuf_str(&result->notes));
     strbuf_clear(&text);
     print_section(in->args, &result->changes);
-    print_section(in->args, &result->notes);
     app_chart_values(app, &text);
-    print_section(in->args, &text);
-    app_list_fixed_values(app, &result->canary, &text);
     print_section(in->args, &text);
     app_install_steps(app, &text);
     print_section(in->args, &text);
