@@ -59,7 +59,7 @@ test_a_route_of_openshift_leads_to_steps_by_pods() {
     application
     object route.openshift.io/v1 Route shop '' 'host: shop.example.com, to: {kind: Service, name: web}, port: {targetPort: http}'
     exits 0 "$coalmine" init app.yaml
-    says 'route       Route shop'
+    says 'behind Route shop'
     says 'coalmine.dev/weight-by: pods'
 }
 

@@ -41,26 +41,16 @@ new_chart() {
 }
 test_init_names_the_values_of_one_environment() {
     new_chart
-    tr -s ' ' <"$err" >said && mv said "$err"
-    says 'spec.service.hosts ["staging.example.com"]'
-    says 'spec.service.gatewayRefs [{"name":"internal"}]'
-    says 'coalmine.dev/replicas "2"'
-    says 'spec.autoscalerRef none'
-    says 'spec.provider "gatewayapi:v1"'
-    does_not_say 'metadata.name'
-    says 'Delete no template'
-    says 'Hand over in each environment, without --atomic or --rollback-on-failure'
-    says "check\` on each environment's render"
+    says 'from values: provider, gatewayRefs, hosts, match, autoscalerRef or coalmine.dev/replicas.'
+    says 'without --atomic or --rollback-on-failure'
     does_not_say 'ignoreDifferences'
     does_not_say 'Helm 4'
     render -f prod.yaml >prod.out
     exits 0 coalmine init -n shop --load-tester http://tester.ci/ prod.out
-    says 'HorizontalPodAutoscaler web'
-    says '"http://tester.ci/"'
-    says '`replicas` of Deployment web' # which staging has
+    says 'webhooks, autoscalerRef or coalmine.dev/replicas' # staging needs the annotation
+    says 'to omit the route, the Service and'
     exits 0 coalmine init -n shop --in-place prod.out
-    says 'spec.autoscalerRef'
-    says "check\` on each environment's render"
+    says 'from values: autoscalerRef.'
     does_not_say handedOver
 }
 test_check_finds_the_value_of_another_environment() {
@@ -220,6 +210,7 @@ test_in_place_a_generated_config_is_analysed() {
     exits 0 coalmine init --in-place app
     says CM762
 }
+as_application() { { printf 'apiVersion: argoproj.io/v1alpha1\nkind: Application\n' && cat; } | kubectl patch --local -f - --type merge -p '{}' -o json; }
 test_all_input_but_a_chart_links_to_the_layer() {
     local tool mode
     kubectl kustomize "$guide/kustomize/prod" | sed 's/^  name: web-.*/&\n  annotations: {helm.sh\/resource-policy: keep}/' >built.yaml
@@ -231,7 +222,9 @@ test_all_input_but_a_chart_links_to_the_layer() {
             says 'deploy-tools.md#add-a-layer-for-the-canary'
         done
         [[ $tool = argocd* ]] || does_not_say ignoreDifferences
-        [[ $tool != argocd* ]] || says "$(grep -o '{group: gateway.*' "$root/docs/operations/gitops/application.yaml")"
+        [[ $tool = argocd* ]] || continue
+        as_application <"$root/docs/operations/gitops/application.yaml" >wanted
+        { echo spec: && sed -n '/^    ignoreDifferences/,/^$/p' "$err"; } | as_application | diff wanted -
     done
     says 'the Service and the route stay in Git'
     equals "$(sed -n 's/^       //p' "$err")" '`replicas` of Deployment web'

@@ -95,7 +95,7 @@ cp plain.yaml "$work/chart/templates/"
 expect 3 "helm template RELEASE $work/chart | coalmine init -" "$work/chart"
 { echo '---' && cat tangled.yaml; } | sed 's|^---$|&\n# Source: shop/templates/all.yaml|' >"$work/rendered"
 said=$("$coalmine" init - --name web <"$work/rendered" 2>&1 >/dev/null)
-[[ $said == *'templates/canary.yaml'*$'\nshop/templates/all.yaml: warning: .spec.selector'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
+[[ $said == *'Prepare the chart'*$'\nshop/templates/all.yaml: warning: .spec.selector'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
 { echo '# Source: shop/templates/all.yaml' && cat plain.yaml; } >"$work/rendered"
 expect 0 'With Helm 4, add --force-conflicts' "$work/rendered"
 if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result to the Canary of the plain files
@@ -106,7 +106,7 @@ if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result t
     diff <("$coalmine" init linkerd.yaml --queries -n prod --load-tester http://tester.ci/ 2>/dev/null | grep -v '^  namespace: ') \
         <(render prod -s templates/canary.yaml | sed '1,2d; /^$/d') || fail 'the Canary as a template of the chart'
     PATH=$helm:$PATH helm template web ../../../docs/guides/helm --set gateway=public >"$work/rendered"
-    expect 0 'HTTPRoute web (web/templates/route.yaml)' "$work/rendered" -n shop # its Gateway is in that namespace too
+    expect 0 'to omit the route, the Service and' "$work/rendered" -n shop # its Gateway is in that namespace too
     # In place it follows another release, whether init finds the chart's source or only its labels.
     PATH=$helm:$PATH helm create "$work/app" >/dev/null
     sed -i '0,/^metadata:/s//&\n  namespace: {{ .Release.Namespace }}/' "$work/app/templates/deployment.yaml"

@@ -58,6 +58,7 @@ test_a_young_series_is_named() {
     # The series ages while the test runs, so audit drafts the Canary as of a minute with two to four samples.
     exits 3 "$coalmine" audit app.yaml --prometheus "$address" --since 1h --until "$(date -u -d "@$((born + 90))" +%FT%TZ)"
     says 'too young'
+    says 'a minute'
 }
 test_the_first_minutes_of_a_series_do_not_lower_its_traffic() {
     init 0 recent
@@ -69,7 +70,7 @@ test_a_failing_scrape_is_named() {
     says 'every scrape of its pods by the job "pods" fails'
     init 0 down --in-place
     says 'the job "pods" fails'
-    init 0 installed
+    init 1 installed # only its primary is known
     init 0 installed canary.yaml
     says 'the job "pods" fails'
 }

@@ -128,7 +128,7 @@ for each in flask fastapi django opentelemetry express annotated; do
 done
 PROBE=/actuator/health/readiness init spring && judges_users_only
 PORT=grpc init grpc && judges_users_only
-NAMESPACE='' init express && says 'last hour   98.00%'
+NAMESPACE='' init express && says '98.00% succeeded'
 init seldom && says 'interval: 5m' && judges_users_only
 init caddy && says 'probes may count as requests' && says 'no failure was ever counted' && measures success-rate 100 100
 PROBE=/ init express && says 'a probe asks for /'
@@ -136,7 +136,7 @@ init istio && measures success-rate 97.99 98.01
 init linkerd && measures success-rate 97.99 98.01
 init store && measures success-rate 97.99 98.01 && says 'interval: 1m  # between' && says '        interval: 2m' # three scrapes
 init mailer && says jobs_processed_total && measures success-rate 97.99 98.01 && never_says 'count as requests'
-init office && says 'last 3 days 100.00% succeeded'
+init office && says '100.00% succeeded'
 init old-otel && measures duration 39.9 40.1
 init unitless && says 'not checked: the name http_latency does not tell its unit'
 
@@ -157,12 +157,12 @@ says 'metricsServer: http://mimir:8080' && says 'X-Scope-OrgID: VALUE' && says '
 
 # The first Canary had no metrics, and is installed: only the primary has pods.
 init installed && mv "$dir/canary.yaml" "$dir/first.yaml"
-init installed "$dir/first.yaml" && says 'last hour   98.00%' && never_says '-primary-'
+init installed "$dir/first.yaml" && says '98.00% succeeded' && never_says '-primary-'
 
 init "${long:0:47}" && measures success-rate 97.99 98.01
 init "${long:0:50}" && measures success-rate 97.99 98.01
 init "${long:0:40}" && mv "$dir/canary.yaml" "$dir/first.yaml"
-init "${long:0:40}" "$dir/first.yaml" && says 'last hour   98.00%'
+init "${long:0:40}" "$dir/first.yaml" && says '98.00% succeeded'
 
 audits() {
     "$coalmine" audit "$dir/app.yaml" --prometheus "$address" --history "$dir/$name.db" --runs 100 --since 1d -o json >"$dir/answer" 2>"$dir/said"
@@ -213,12 +213,12 @@ rates="$(rate --hash 7777b --at "$at") $(rate --hash 8888b --at "$at")"
 
 for name in nginx traefik contour; do # a gateway is tried with the Service that it leads to today
     sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n shop --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
-    says 'last hour   98.00%'
+    says '98.00% succeeded'
     says 'thresholdRange: {min: 96}'
 done
 for name in nginx traefik; do # scraped without honorLabels
     sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n renamed --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
-    says 'last hour   98.00%' && says 'prefix=exported_'
+    says '98.00% succeeded' && says 'prefix=exported_'
 done
 
 # A store as Google's and Azure's, behind a proxy that takes no long address.
@@ -261,11 +261,11 @@ stack() {
 community() { prometheus_service old prometheus-server 'selector: {app: prometheus, component: server}, ports: [{port: 80, targetPort: 9090}]' "$@"; }
 init store
 in_cluster init shop/store < <(stack)
-says 'Service monitoring/stack-prometheus' && says 'metricsServer: http://stack-prometheus.monitoring:9090' && says 'last hour   98.00%'
+says 'Service monitoring/stack-prometheus' && says 'metricsServer: http://stack-prometheus.monitoring:9090' && says '98.00% succeeded'
 in_cluster init shop/store < <(stack && community)
 says 'service/stack-prometheus' && says 'service/prometheus-server' && says 'metrics: []'
 in_cluster init shop/store --prometheus "$address" < <(community "$address/elsewhere")
-says 'last hour   98.00%' && never_says prometheus-server
+says '98.00% succeeded' && never_says prometheus-server
 in_cluster init shop/store < <(community "$address/elsewhere")
 says 'cannot ask Service old/prometheus-server' && says 'metrics: []'
 in_cluster init shop/store < <(prometheus_service old prometheus-alertmanager 'selector: {app: prometheus, component: alertmanager}, ports: [{name: http, port: 80}]')

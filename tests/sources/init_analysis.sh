@@ -53,7 +53,7 @@ for way in '' --in-place; do
     for service in small:0.5 medium:5 busy:50; do
         rps=${service#*:}
         init "${service%:*}" ${way:+"$way"}
-        says 'requests a second are usual' && says 'gather=100' && says 'quick-revert: 24h'
+        says 'requests a second;' && says 'gather=100' && says 'quick-revert: 24h'
         sweeps "$rps" 0.001 ".stopped <= 0.02 and .minutes <= 30 and (.minutes - $(usual_minutes) | fabs) <= 2"
         sweeps "$rps" 0.05 '.stopped >= 0.95'
         "$coalmine" audit "$dir/canary.yaml" "$dir/app.yaml" --prometheus "$address" --history "$dir/$name$way.db" --since 1d "${until[@]}" --runs 500 \
@@ -74,7 +74,7 @@ sweeps 0.05 0.001 '.stopped <= 0.02 and .minutes <= 31'
 sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\)% may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
 
 init young
-says '0.50 requests a second today; Prometheus has less than a day of data'
+says '0.50 requests a second today' && says 'refit after a week'
 
 # The count of a gateway names the side, although the metric's own query does not.
 name=nginx

@@ -14,6 +14,10 @@ histogram() { # APP NAME LABELS
     own "$1" "$2_count" "$3" '300 * n' && own "$1" "$2_sum" "$3" '12 * n'
     for le in 0.05:210 0.1:291 0.25:300 1:300 +Inf:300; do own "$1" "$2_bucket" "$3,le=\"${le%:*}\"" "${le#*:} * n"; done
 }
+scrape() { # APP POD LABELS
+    local labels="namespace=\"shop\",pod=\"$1-5d4f8b7c9-$2\",$3"
+    series up "$labels" 1 && series http_requests_total "$labels,code=\"200\"" '300 * n'
+}
 {
     for app in dotnet both; do
         histogram $app http_server_request_duration_seconds 'http_route="/shop.Cart/Add",http_response_status_code="200"'
@@ -35,6 +39,12 @@ histogram() { # APP NAME LABELS
     own uneven http_requests_total 'handler="/cart",status="2xx"' '300 * n'
     own uneven http_requests_total 'handler="/ready",status="2xx"' '3 * n'
     histogram uneven http_request_duration_seconds 'handler="/cart"'
+    scrape twice x2k4p 'job="web"' && scrape twice x2k4p 'job="headless"'
+    scrape replicated x2k4p 'replica="0"' && scrape replicated x2k4p 'replica="1"'
+    scrape sidecar x2k4p 'job="web"' && scrape sidecar q8w2z 'job="web"' && own sidecar up 'container="proxy"' 1
+    scrape spread x2k4p 'env="eu"' && scrape spread q8w2z 'env="us"'
+    for region in north south; do own regional http_requests_total "env=\"prod\",region=\"$region\",code=\"200\"" '300 * n'; done
+    histogram sumless http_request_duration_seconds 'code="200"' | grep -v _sum
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -56,14 +66,14 @@ test_a_grpc_service_with_http_statuses_gets_no_promise() {
         says 'a failed gRPC call has the HTTP status 200'
         says 'export a counter with the gRPC status'
         says 'This Canary has no metric or test for errors'
-        does_not_say 'stops 95%'
+        does_not_say '95% of the versions'
         exits 1 "$coalmine" check --fail-on warning canary.yaml
         says CM313
     done
     port=grpc init 1 dotnet
     exits 1 "$coalmine" test --require-expect canary.yaml app.yaml
     init 0 dotnet
-    says 'stops 95%'
+    says '95% of the versions'
 }
 test_a_grpc_status_is_preferred() {
     port=grpc init 0 both
@@ -75,18 +85,43 @@ test_a_grpc_status_is_preferred() {
 test_a_counter_that_keeps_resetting_is_a_warning() {
     init 1 workers
     grep -E 'http_requests_total has reset (39|40) times in the last hour' "$err"
-    does_not_say 'stops 95%'
+    does_not_say '95% of the versions'
     does_not_say 'requests a second'
     exits 3 "$coalmine" audit app.yaml --prometheus "http://$address" -o wide
     says 'resets all the time'
     init 0 restarted
 }
-test_a_single_failure_shows_that_failures_are_counted() {
+test_a_counted_failure_does_not_show_that_panics_count() {
     init 0 flawless
-    equals "$(grep -c 'no failure was ever counted.*throw an exception' "$err")" 1
+    equals "$(grep -c 'no failure was ever counted.*frameworks.md' "$err")" 1
     does_not_say warning
     init 0 provoked
     does_not_say 'no failure was ever counted'
+    grep 'cannot see  uncounted panics, .*a rarely used route, full load, harm to other services' "$err"
+}
+test_a_pod_that_is_scraped_twice_is_a_warning() {
+    for app in twice replicated; do
+        init 1 $app
+        says 'warning: a pod is scraped twice'
+        does_not_say '95% of the versions'
+        does_not_say 'requests a second'
+    done
+    init 1 twice --in-place
+    init 0 sidecar
+}
+test_clusters_that_differ_by_env_are_not_added_up() {
+    init 2 spread
+    says '(eu, us): choose one with --metrics-label env=NAME'
+    init 0 spread --metrics-label env=eu
+    says only.env=eu
+    init 0 spread canary.yaml
+    says 'Your Canary is unchanged'
+    init 0 regional
+    does_not_say only.
+}
+test_an_unusable_histogram_is_named() {
+    init 0 sumless
+    says 'the histogram http_request_duration_seconds lacks its series _sum'
 }
 test_probes_that_count_get_a_next_step() {
     probe='{httpGet: {path: /healthz, port: 8080}}' init 0 pathless

@@ -57,7 +57,8 @@ END
 sweeps() { # CONDITION OPTION...
     "$coalmine" sweep canary.yaml app.yaml --runs 400 -o json "${@:2}" | jq -e ".cells[0].rollback.p | debug | $1"
 }
-promised_errors() { sed -n 's/.*stops 95% of the versions with \([0-9]*\)% errors/\1/p' summary; }
+promised_errors() { sed -n 's/.*95% of the versions with \([0-9]*\)% errors.*/\1/p' summary; }
+promised_slowdown() { sed -n 's/.* or \([0-9]*\) times the latency/\1/p' summary; }
 duration_of() { # APP: the verdict of Prometheus on its pods
     sed "s/name: spring/name: $1/" canary.yaml >asked.yaml
     "$coalmine" metric --canary asked.yaml --metrics-server "$address" -o json request-duration | jq -r .verdict
@@ -65,7 +66,8 @@ duration_of() { # APP: the verdict of Prometheus on its pods
 
 test_a_mean_stops_three_times_the_latency() {
     init 0 spring
-    says 'the mean must be at most 220 ms; stops a version that is 3 times as slow'
+    says '{max: 220}'
+    equals "$(promised_slowdown)" 3
     says 'management.metrics.distribution.percentiles-histogram.http.server.requests=true'
     equals "$(duration_of spring) $(duration_of slowed)" 'pass fail'
     # A median of 48 ms and a 99th percentile of 920 ms have that mean, and the spread that init assumes.
@@ -82,19 +84,19 @@ test_any_runtime_gets_a_warm_up() {
 }
 test_a_mean_of_few_requests_needs_more_room_and_says_the_price() {
     init 0 seldom
-    says 'as slow may get through'
+    [ "$(promised_slowdown)" -gt 3 ]
     sweeps '. <= 0.02' --rps 0.02 --error-rate 0 --latency 48,920
-    sweeps '. >= 0.95' --rps 0.02 --error-rate 0 --latency 48,920 --slowdown "$(sed -n 's/.*less than \([0-9]*\) times.*/\1/p' summary)"
+    sweeps '. >= 0.95' --rps 0.02 --error-rate 0 --latency 48,920 --slowdown "$(promised_slowdown)"
 }
 test_slow_hours_raise_the_bound_of_a_mean() {
     init 0 batches
-    says 'as slow may get through'
+    [ "$(promised_slowdown)" -gt 3 ]
     sweeps '. <= 0.02' --rps 5 --error-rate 0 --latency 330,1400 # a mean of 400 ms
 }
 test_a_counter_that_can_leave_probes_out_is_preferred() {
     init 0 django
     says 'by_status_view_total of the application'
-    says '0.50 requests a second are usual'
+    says '0.50 requests a second;'
     does_not_say 'may count as requests'
     init 0 hidden
     says 'by_status_view_total of the application'
@@ -109,18 +111,18 @@ test_probes_alone_get_a_warning_and_no_promise() {
 test_a_promise_is_about_the_errors_of_users() {
     init 0 half --save-series series.yaml
     equals "$(awk '$1 == "requests:" { printf "%.1f", $2 }' series.yaml)" 0.9
-    says '0.93 requests a second are usual'
+    says '0.93 requests a second;'
     sweeps '. >= 0.95' --rps 1.866 --error-rate "$(jq -n "$(promised_errors) / 200")" # half of the requests are probes
     sweeps '. <= 0.02' --rps 1.866 --error-rate 0.001
 }
 test_probes_fill_the_verdicts_of_a_night() {
     init 0 office
-    says 'by day, and 0.00 at night'
+    says 'by day, 0.00 at night'
     says 'in quiet hours, probes alone may promote any version'
 }
 test_fewer_requests_than_probes_show_that_those_do_not_count() {
     init 0 unprobed
-    says '0.10 requests a second are usual'
+    says '0.10 requests a second;'
     does_not_say 'more a second may be probes'
 }
 test_refusals_of_grpc_are_said_to_succeed() {

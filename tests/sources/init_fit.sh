@@ -62,8 +62,10 @@ keeps_the_budget() {
 
 test_a_slow_tail_costs_no_release_and_three_times_the_latency_is_stopped() {
     init reports
-    says '95% must take at most 250 ms, and the mean at most'
-    says 'stops a version that is 3 times as slow'
+    says percentile=95
+    says '{max: 250}'
+    says request-mean-duration
+    says 'or 3 times the latency'
     keeps_the_budget
     says 'request-4xx-rate is not modelled'
     sweeps '.rollback.p >= 0.95' --history history.db --error-rate 0 --slowdown 3
@@ -77,13 +79,13 @@ test_written_out_queries_keep_the_budget_too() {
 
 test_slow_half_hours_raise_the_bound_and_the_summary_says_the_price() {
     init batches
-    says 'as slow may get through'
+    grep -E 'or ([4-9]|[0-9]{2}) times the latency' "$err"
     keeps_the_budget
 }
 
 test_office_hours_get_the_canary_of_their_days() {
     init office
-    says '5.00 requests a second by day, and 0.05 at night'
+    says '5.00 requests a second by day, 0.05 at night'
     says 'gather=100'
     says 'stepWeights: [10, 25, 50]'
     says 'coalmine promote shop/office'
@@ -105,7 +107,7 @@ test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
 
 test_one_day_of_a_scanner_is_not_ordinary() {
     init scanned
-    says 'at most 25%; the service had 2.0%'
+    says '{max: 25}'
     sweeps '.rollback.p == 1' --rps 5 --error-rate 1 --base-error-rate 0.02 --error-status 4xx
     sweeps '.rollback.p == 0' --rps 5 --error-rate 0.95 --base-error-rate 0.95 --error-status 4xx
 }
@@ -119,7 +121,7 @@ test_many_4xx_every_other_day_are_ordinary() {
 test_mostly_4xx_allow_no_bound() {
     init lost
     says 'no bound is safely above the 80%'
-    says 'cannot see  4xx, requests that hang'
+    says 'cannot see  4xx, '
     does_not_say request-4xx-rate
 }
 

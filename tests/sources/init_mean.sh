@@ -96,7 +96,6 @@ test_the_bound_is_twice_the_mean_and_at_least_10_ms_more() {
     equals "$(bound_of request-duration) $(bound_of request-mean-duration)" '1000 450'
     says 'coalmine.dev/judge.request-mean-duration: threshold gather=100'
     says 'coalmine.dev/warm-up: 1m '
-    says 'the mean at most 450 ms'
     exits 0 "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}"
     grep -qE '^value +(205\.99|206)' "$out"
     init quick pods
@@ -135,7 +134,7 @@ test_the_summary_promises_what_sweep_finds() {
     for name in pay sleepy quick tail summary; do
         for mode in "${modes[@]}"; do
             init $name "$mode" --save-series series.yaml
-            slowdown=$(tr -s ' \n' ' ' <summary | sed -n 's/.* \([0-9][0-9]*\) times as slow.*/\1/p')
+            slowdown=$(tr -s ' \n' ' ' <summary | sed -n 's/.* \([0-9][0-9]*\) times the latency.*/\1/p')
             echo "$name, $mode: ${slowdown:?} times as slow"
             [ "$slowdown" -le "$([ $name = quick ] && echo 7 || echo 4)" ]
             sweeps '.rollback.p >= 0.95' series.yaml --error-rate 0 --slowdown "$slowdown"

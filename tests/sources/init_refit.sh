@@ -17,6 +17,7 @@ series() { # NAME LABELS GROWTH: for two hours, and some time to come
 service() { # NAMESPACE DEPLOYMENT COUNTER ERRORS_OF_1000 [SLOWDOWN]
     local labels="namespace=\"$1\",pod=\"$2-5d4f8b7c9-x2k4p\",path=\"/cart\"" name=http_request_duration_seconds le
     series "$3" "$labels,code=\"200\"" $((1000 - $4)) && series "$3" "$labels,code=\"500\"" "$4"
+    series "$3" "${labels/cart/healthz},code=\"200\"" 4
     [ $# = 5 ] || return 0
     series ${name}_count "$labels" 1000 && series ${name}_sum "$labels" $((40 * $5))
     for le in 50:700 100:970 250:1000 500:1000 1000:1000; do series ${name}_bucket "$labels,le=\"$((${le%:*} * $5))e-3\"" "${le#*:}"; done
@@ -188,6 +189,18 @@ test_a_chart_gets_its_template_back() {
     exits 0 coalmine init rendered.yaml -n same --prometheus "http://$address"
     diff web/templates/canary.yaml "$out"
     says 'If you have edited web/templates/canary.yaml by hand, merge'
+}
+test_the_summary_of_a_chart_fits_on_one_screen() {
+    local values mode
+    helm create web >/dev/null
+    for values in replicaCount=2 autoscaling.enabled=true httpRoute.enabled=true,autoscaling.enabled=true; do
+        helm template web ./web -n first --set "$values,livenessProbe.httpGet.path=/healthz,readinessProbe.httpGet.path=/healthz" >rendered.yaml
+        for mode in '' --in-place; do
+            TERM=xterm SHELL=/bin/sh script -qec "stty cols 80; coalmine init rendered.yaml -n first $mode --prometheus http://$address >canary.yaml" /dev/null </dev/null | tee screen
+            grep -q max-wait screen
+            [ "$(tr -d '\r' <screen | fold -w 80 | wc -l)" -lt 24 ] # the prompt needs a line
+        done
+    done
 }
 test_the_guide_replaces_the_file_only_after_exit_0() {
     first

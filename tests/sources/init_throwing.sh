@@ -59,7 +59,7 @@ test_the_canary_stops_a_version_that_throws() {
     for name in "${seeing[@]}"; do
         echo "$name"
         init 0 "$name"
-        says 'stops 95% of the versions'
+        says '95% of the versions'
         does_not_say 'no failure was ever counted'
         does_not_say 'cannot be left out'
         equals "$(check canary.yaml request-success-rate), $(check broken.yaml request-success-rate)" 'pass 98, fail 50'

@@ -101,7 +101,7 @@ test_init_writes_the_same_canary_after_an_incident() {
 }
 test_init_keeps_the_bound_of_a_mean() {
     init 0 mean
-    says 'stops a version that is 3 times as slow'
+    says 'or 3 times the latency'
     says 'left out'
 }
 test_init_warns_during_an_incident() {
@@ -142,7 +142,7 @@ test_tune_follows_a_change_that_lasts() {
 }
 test_init_names_a_history_of_less_than_a_week() {
     init 0 calm
-    says 'the bounds come from the last 3 days, which is all that Prometheus has'
+    says 'the bounds come from the last 3 days; refit after a week'
     mv canary.yaml calm.yaml
     port=$("$root/tests/cluster/free_port")
     RANGE_MAX=100000 perl "$root/tests/sources/strict.pl" "$port" "$address" &

@@ -25,4 +25,14 @@ sed -i '1i # coalmine: ignore-document CM403 the server speaks MetricsQL' "$dir/
 expect 'MetricsQL is asked where it is meant' 1 10
 template 'type: prometheus' 'sum(nothing)'
 expect 'no series is no value' 1 'no values found'
+
+# A young service with vmrange buckets. The server rounds a week's query down to the half hour, which may be before its first sample.
+for ((i = 0; i <= 102; i++)); do
+    for series in 'count{code="200"' 'count{code="404"' 'sum{code="200"' 'bucket{code="200",vmrange="8.799e-01...1.000e+00"'; do
+        echo "http_request_duration_seconds_$series,namespace=\"shop\",pod=\"web-5d4f8b7c9-x2k4p\"} $((i * 50)) $(((now - 120 + i * 10) * 1000))"
+    done
+done | curl -fs --data-binary @- "$address/api/v1/import/prometheus"
+until_true sh -c "curl -fs '$address/api/v1/query?nocache=1&query=http_request_duration_seconds_bucket' | grep -q pod"
+said=$("$coalmine" init docs/guides/shop/app.yaml --prometheus "$address" 2>&1)
+[[ $said == *'name: request-4xx-rate'*'as a histogram with the label'* ]] || { echo "FAILED init: $said" && failed=1; }
 exit $failed

@@ -79,8 +79,8 @@ static void add_steps_for_chart(const struct app *app, struct strbuf *out)
     add_query_escape(app, out);
     strbuf_addf(out,
                 "  2. Upgrade with only canary.enabled=true, and wait for the phase Initialized.\n"
-                "  3. Only then set canary.handedOver=true, for replicas%s%s.\n",
-                route ? ", route" : "", app->service ? " and Service" : "");
+                "  3. Only then set canary.handedOver=true, to omit %s%s`replicas`.\n",
+                route ? "the route, " : "", app->service ? "the Service and " : "");
     if (app->route.object && !route && app_has_weights(app))
         strbuf_adds(out, "     If a note above changes a route, let that depend on the same value.\n");
     strbuf_adds(out, "Run these two upgrades without --atomic or --rollback-on-failure.\n");

@@ -25,8 +25,9 @@ static void add_shares(const struct app *app, struct strbuf *out)
     const bool is_http = app->port && !app->not_http;
 
     if (app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse))
-        strbuf_addf(out, INDENT "with %d pod%s, the smallest step gives the new version %d%%\n",
-                    (int)app->pods, app->pods == 1 ? "" : "s", percent);
+        strbuf_addf(out, INDENT "with %d pod%s, the smallest step has %d%% of the %s\n",
+                    (int)app->pods, app->pods == 1 ? "" : "s", percent,
+                    app_has_even_shares(app) && app->port ? "traffic" : "pods");
     if (!app_has_even_shares(app))
         strbuf_adds(out, INDENT "the steps set the new version's share of the pods; your routing "
                                 "decides its share of the requests, which may be none or all of "
