@@ -577,7 +577,8 @@ static struct pod_split counted_pods(const struct explaining *e)
     for (uint32_t i = e->release->heard_count; i > 0; i--) {
         const struct heard *h = &e->release->heard[i - 1];
 
-        if (h->kind == ASK_CANARY_READY && h->answer.canary > 0 && h->answer.primary >= 0)
+        if ((h->kind == ASK_CANARY_READY || h->kind == ASK_PRIMARY_READY) && h->answer.canary > 0 &&
+            h->answer.primary >= 0)
             return (struct pod_split){.canary = h->answer.canary, .primary = h->answer.primary};
     }
     return (struct pod_split){0};

@@ -26,6 +26,13 @@ static void say_what_lacks(const struct op_tick *t, const struct replica_sets *s
         strbuf_adds(out, ": the Deployment is paused");
 }
 
+/* The reason of a rollback names these pods. */
+static void answer_serving(const struct in_place_pods *pods, struct answer *answer)
+{
+    answer->canary = (int32_t)in_place_serving(pods, SET_CANARY);
+    answer->primary = (int32_t)(in_place_old_serving(pods) + in_place_serving(pods, SET_LEAVING));
+}
+
 /* ---- the canary ---- */
 
 void in_place_time_step(struct op_tick *t, const struct replica_sets *s)
@@ -130,13 +137,8 @@ void in_place_perform_canary_ready(struct op_tick *t, const struct ask *ask, str
                                      t->job->rollout->command == COMMAND_PROMOTE);
     answer->ready_pods = (uint8_t)r.ready_pods;
     answer->lack = (uint8_t)r.lack;
-    if (r.available > 0) {
-        const struct in_place_pods *pods = &t->ask->in_place->sets.pods;
-
-        answer->canary = (int32_t)r.available;
-        answer->primary =
-            (int32_t)(in_place_old_serving(pods) + in_place_serving(pods, SET_LEAVING));
-    }
+    if (r.available > 0)
+        answer_serving(&t->ask->in_place->sets.pods, answer);
     /* A step gets its pods a few at a time, so each new one starts the deadline again. */
     if (r.lack == LACK_STANDING && r.available > *most_ready)
         answer->lack = LACK_HELD;
@@ -202,6 +204,8 @@ void in_place_perform_primary_ready(struct op_tick *t, const struct ask *ask, st
     answer->promoted = s->stable && text_revision(s->stable_revision) == status->applied &&
                        (is_under_way(status) || status->applied != status->promoted);
     answer->ready_pods = in_place_old_serving(&s->pods) > 0 ? PODS_SOME : PODS_NONE;
+    if (t->job->rollout->command == COMMAND_ABORT) /* an abort does not ask about the canary */
+        answer_serving(&s->pods, answer);
     if (promotes)
         answer_promotion(t, s, answer);
     else if (answer->ready_pods == PODS_NONE && !answer->no_pods)
