@@ -79,6 +79,24 @@ static enum command_fit fit_before_promotion(const struct spec *s, const struct 
     return FIT_NOW;
 }
 
+/*
+ * A retry needs the failed version in the target. In a group it also releases a newer version
+ * without the other members. Once a retry is announced, only a revert stops it.
+ */
+static enum command_fit fit_retry(const struct spec *s, const struct command_facts *f)
+{
+    const bool takes_newer = s->group != NULL || f->memory.retrying;
+
+    if (!phase_has(f, F_FAILED) || !deviates(s, KEEP_WORD))
+        return FIT_NOW;
+    if (!f->has_read_target)
+        return FIT_NEEDS_TARGET;
+    if (f->is_revert)
+        return FIT_NEVER;
+    return takes_newer || release_id_fits(with_any_configs(f->shown.target), f->target) ? FIT_NOW
+                                                                                        : FIT_NEVER;
+}
+
 static enum command_fit fit_and_bind(const struct spec *s, const struct command_facts *f,
                                      enum command command, struct release_id *meant)
 {
@@ -90,7 +108,7 @@ static enum command_fit fit_and_bind(const struct spec *s, const struct command_
     if (command == COMMAND_PAUSE || command == COMMAND_RESUME)
         return FIT_NOW; /* they apply to the Canary, whatever it releases */
     if (command == COMMAND_RETRY)
-        return phase_has(f, F_FAILED) && !fits_shown ? FIT_NEVER : FIT_NOW;
+        return phase_has(f, F_FAILED) && !fits_shown ? FIT_NEVER : fit_retry(s, f);
     if (phase_has(f, F_PROMOTING | F_FINALISING))
         return fit_in_promotion(s, f, command, *meant);
     if (command == COMMAND_ABORT && fits_shown && (phase_has(f, F_ANALYSING) || !is_named))

@@ -35,7 +35,8 @@ struct command_facts {
     bool is_pending; /* at rest, the target has a version whose release is still to begin */
     bool has_read_target;
     struct release_id target;
-    bool is_revert; /* during a promotion of configs alone: the old ones are back */
+    /* In phase Failed, or during a promotion of configs alone: the whole old version is back. */
+    bool is_revert;
 };
 
 enum command_fit {

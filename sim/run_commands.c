@@ -21,6 +21,16 @@ static bool is_pending(const struct world *w)
            (!release_id_equal(target_of(w), production) || primary_may_differ(&w->memory));
 }
 
+static bool is_revert(struct world *w)
+{
+    if (w->stored.phase != PHASE_FAILED)
+        return world_hurry_facts(w).is_revert;
+    if (primary_may_differ(&w->memory) || w->stored.stage == RELEASE_PROMOTION_LATE)
+        return false;
+    return w->target == w->stored.promoted &&
+           (!w->spec->tracks_configs || w->configs == w->primary_configs);
+}
+
 static struct command_facts facts_of(const struct sim *s, struct actor *a)
 {
     const struct commands *c = &a->commands;
@@ -36,7 +46,7 @@ static struct command_facts facts_of(const struct sim *s, struct actor *a)
         .is_pending = is_pending(w),
         .has_read_target = true,
         .target = target_of(w),
-        .is_revert = world_hurry_facts(&a->world).is_revert,
+        .is_revert = is_revert(&a->world),
     };
 }
 
@@ -148,9 +158,9 @@ bool commands_send(struct sim *s, struct actor *a, enum command command)
 void commands_before_tick(struct sim *s, struct actor *a)
 {
     const struct commands *c = &a->commands;
-    const bool may_hit_later_deploy = command_lets_release_go_on(c->last) &&
-                                      a->rollout.command == c->last &&
-                                      !(phase_facts[a->world.stored.phase] & F_ANALYSING);
+    const bool may_hit_later_deploy =
+        (command_lets_release_go_on(c->last) || c->last == COMMAND_RETRY) &&
+        a->rollout.command == c->last && !(phase_facts[a->world.stored.phase] & F_ANALYSING);
 
     if (c->waits_for_tick || c->is_deferred || may_hit_later_deploy)
         (void)offer(s, a);

@@ -50,6 +50,9 @@ const char *steered_reason(const struct release_memory *memory);
 #define NOT_ARRIVED_REASON "NotArrived"
 /* The condition, and the Event, that say that somebody has changed the primary. */
 #define PRIMARY_CHANGED_TYPE "PrimaryChanged"
+/* The reasons of the Events of keep/held_restart.c and ask/old_pods.c. */
+#define NOT_RESTARTED_REASON "NotRestarted"
+#define OLD_PODS_REASON "OldPodsMissing"
 
 /* The condition that names the config of a rejected deploy; see ask/in_place_config.c. */
 #define REJECTED_CONFIG_TYPE "RejectedConfig"

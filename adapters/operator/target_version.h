@@ -22,6 +22,8 @@ struct target_version target_version_read(struct kube_client *kube, const cJSON 
 struct target_version target_version_of(const cJSON *target, const cJSON *canary);
 /* Does the status show that no operator has seen this version? */
 bool target_version_is_unseen(const struct target_version *version, const cJSON *canary);
+/* Has the operator found that this revision is only a restart of the aborted one? */
+bool revision_is_held_restart(const char *revision, const cJSON *canary);
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary);
 

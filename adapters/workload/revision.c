@@ -10,7 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/release_record.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/in_place.h"
 #include "adapters/workload/build.h"
 #include "engine/checksum.h"
 #include "engine/hash.h"
@@ -184,6 +186,72 @@ static bool is_old_hash(const struct workload *p, const cJSON *target, const cha
     return same;
 }
 
+/* ---- a restart of an aborted version is no new revision ---- */
+
+static void unstamped_hash(const struct workload *p, const cJSON *target,
+                           char out[WORKLOAD_HASH_SIZE])
+{
+    static const char *const stamps[] = {"kubectl.kubernetes.io/restartedAt",
+                                         "reloader.stakater.com/last-reloaded-from",
+                                         "vso.secrets.hashicorp.com/restartedAt"};
+    cJSON *template = build_copy(json_at(target, "spec", "template", NULL));
+    cJSON *unstamped = build_object("spec", build_object("template", template, NULL), NULL);
+
+    for (size_t i = 0; i < sizeof stamps / sizeof *stamps; i++)
+        json_remove(json_at(template, "metadata", "annotations", NULL), stamps[i]);
+    if (template)
+        build_set(template, "spec", pod_spec_without_stamps(target));
+    revision_hash(p, unstamped, out);
+    json_free(unstamped);
+}
+
+bool workload_unstamped(const struct workload_request *q, char ret_hash[WORKLOAD_HASH_SIZE])
+{
+    struct object_plan unused;
+    struct workload p;
+    cJSON *target = NULL;
+    bool is_read;
+
+    workload_open(&p, q, &unused);
+    is_read = plan_get(p.plan, p.traits->resource, p.target, &target) == 0;
+    if (is_read)
+        unstamped_hash(&p, target, ret_hash);
+    json_free(target);
+    (void)workload_close(&p);
+    plan_release(&unused);
+    return is_read;
+}
+
+/*
+ * The unstamped hash of the last release, or "" if it changes no image. Records before 0.13 lack
+ * it. The revision is the same hash, unless the version came with a stamp.
+ */
+static const char *recorded_unstamped(const cJSON *status, const cJSON *record)
+{
+    const char *applied = json_text(status, "lastAppliedSpec");
+    const bool changes_image = !json_equal(json_get(record, "before"), json_get(record, "after")) &&
+                               strcmp(applied, json_text(status, "lastPromotedSpec")) != 0;
+
+    return json_str_or(record, "unstamped", changes_image ? applied : "");
+}
+
+static bool is_aborted_version(const struct workload *p, const cJSON *target)
+{
+    const cJSON *status = json_get(p->q->object, "status");
+    char hash[WORKLOAD_HASH_SIZE];
+    cJSON *record;
+    bool is_same;
+
+    if (!p->q->is_aborted || !p->traits->has_template ||
+        strcmp(json_text(status, "phase"), phase_name(PHASE_WAITING)) == 0)
+        return false;
+    record = release_record_parse(status);
+    unstamped_hash(p, target, hash);
+    is_same = strcmp(hash, recorded_unstamped(status, record)) == 0;
+    json_free(record);
+    return is_same;
+}
+
 /* ---- seen before? ---- */
 
 revision_t text_revision(const char *text)
@@ -233,6 +301,9 @@ void revision_name(const struct workload *p, const cJSON *target, char ret_name[
         : is_old_hash(p, target, promoted) ? promoted
                                            : hash;
     *seen = seen_now(target, name, hash);
+    /* `seen` keeps the real name, because a retry releases the target under that name. */
+    if (strcmp(name, applied) != 0 && is_aborted_version(p, target))
+        name = applied;
     snprintf(ret_name, WORKLOAD_HASH_SIZE, "%s", name);
 }
 

@@ -318,10 +318,19 @@ static void aborted_then_configured(struct draft *d)
     d->good = d->calm = false;
     d->config = true;
     draft_happen(d, at, "command: abort");
-    draft_happen(
-        d, at + draft_between(d, 60000, 300000),
-        "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: "
-        "blue}}");
+    at += draft_between(d, 60000, 300000);
+    draft_happen(d, at,
+                 "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+                 "{color: blue}}");
+    /*
+     * In half of the lives, Reloader answers with a restart. If the abort was too late, that is a
+     * release, and the in-place invariants cannot tell two ReplicaSets of one image apart.
+     */
+    if (at % 2 == 0 && !d->in_place)
+        draft_happen(d, at,
+                     "apply: {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, "
+                     "spec: {template: {metadata: {annotations: "
+                     "{reloader.stakater.com/last-reloaded-from: settings}}}}}");
 }
 
 /* The Canary names no provider, and the operator has another default since. */

@@ -51,7 +51,8 @@ static bool push_may_wait(struct kube_client *kube, const struct outlook *o, enu
         return is_applied ? o->status.configs != 0 : !is_promoted || action == ACTION_PROMOTE;
     if (!phase_is_at_rest(o->status.phase))
         return false;
-    if (*target != '\0' && !is_applied && !is_promoted)
+    if (*target != '\0' && !is_applied && !is_promoted &&
+        !revision_is_held_restart(target, o->object))
         return true;
     if (*in_sync_reason(o->object) == '\0')
         return *target == '\0' || o->status.configs != 0;
@@ -90,6 +91,17 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
     return true;
 }
 
+/* Has a deploy replaced the failed template? In a group, a retry releases that deploy alone. */
+static bool failure_is_replaced(struct kube_client *kube, const struct outlook *o)
+{
+    struct target_version target;
+
+    if (o->status.phase != PHASE_FAILED || !o->is_pending || o->group)
+        return false;
+    target = target_version_read(kube, o->object);
+    return *target.revision != '\0' && text_revision(target.revision) != o->status.applied;
+}
+
 static enum command_outlook check_action(const struct args *args, struct kube_client *kube,
                                          const struct outlook *o, enum action action,
                                          const struct command_order *order,
@@ -99,7 +111,7 @@ static enum command_outlook check_action(const struct args *args, struct kube_cl
 
     if (action == ACTION_PROMOTE && !o->canary.spec.suspend && must_name_revision(o, order, target))
         return COMMAND_POINTLESS;
-    if (action_fits(o, action, 0))
+    if (action_fits(o, action, 0) && !(action == ACTION_RETRY && failure_is_replaced(kube, o)))
         return COMMAND_FITS;
     if (means_target && push_may_wait(kube, o, action, target->revision))
         return COMMAND_MAY_FIT;

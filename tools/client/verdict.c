@@ -189,6 +189,9 @@ static enum verdict judge(struct look *l)
     /* A command that waits may be a retry. */
     if (!o->in_sync && json_at(o->object, "metadata", "annotations", COMMAND_ANNOTATION, NULL))
         return VERDICT_NONE;
+    if (o->is_rejected && revision_is_held_restart(l->a->version.revision, o->object))
+        return say(l, VERDICT_REJECTED,
+                   "nothing was restarted, because the target still has the aborted version");
     if (o->is_rejected && o->waiting.what == FOR_RETRY && has_waited(l, NOTICE_MS) &&
         status_names(l, "lastAppliedSpec", l->a->version.revision))
         return rejected(l); /* after an abort, new configs start no release */

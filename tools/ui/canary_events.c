@@ -29,6 +29,8 @@ bool canary_event_is_aside(const struct canary_event *event)
     return strcmp(event->reason, "Command") == 0 || strcmp(event->reason, "Alert") == 0 ||
            strcmp(event->reason, "Revert") == 0 || strcmp(event->reason, HELD_TYPE) == 0 ||
            strcmp(event->reason, NOT_ARRIVED_REASON) == 0 ||
+           strcmp(event->reason, NOT_RESTARTED_REASON) == 0 ||
+           strcmp(event->reason, OLD_PODS_REASON) == 0 ||
            strcmp(event->reason, PRIMARY_CHANGED_TYPE) == 0;
 }
 

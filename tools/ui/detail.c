@@ -134,7 +134,10 @@ static bool may(const struct actor *who, const struct outlook *o, enum action a,
 
 static void add_action(cJSON *list, const struct outlook *o, enum action a, bool allowed)
 {
-    if (action_fits(o, a, 0))
+    /* A change after the failure gets its own release, unless its group blocks it. */
+    const bool is_superseded = a == ACTION_RETRY && o->is_pending && !o->group;
+
+    if (action_fits(o, a, 0) && !is_superseded)
         build_append(list, build_object("action", build_str(action_name(a)), "gate",
                                         cJSON_CreateNull(), "allowed", build_bool(allowed),
                                         "effect", build_str(action_effect(o, a, 0)), NULL));

@@ -169,6 +169,8 @@ static const char *advice_for(const struct outlook *o)
 {
     const char *advice = release_wait_advice((enum release_wait)o->waiting.what);
 
+    if (o->waiting.what == FOR_RETRY && json_get(o->record, "heldRestart"))
+        return "revert the deploy; run coalmine retry only to release the aborted version";
     if (o->waiting.what == FOR_GATE && o->held.reason == HELD_GATE_DOWN)
         return "repair the gate or its URL, or run coalmine promote";
     if (o->waiting.what == FOR_REQUESTS && spec_gather_checks(&o->canary.spec) > 0)

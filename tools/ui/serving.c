@@ -139,6 +139,23 @@ static void say_not_begun(cJSON *list, const struct versions *v)
                  build_strf("%s names %s, whose release has not begun yet", v->target, v->named));
 }
 
+static void say_way_out(cJSON *list, const struct outlook *o)
+{
+    const struct spec *spec = &o->canary.spec;
+
+    if (!json_get(o->record, "heldRestart")) {
+        build_append(list, build_strf("deploy a fix, or revert your manifest; 'coalmine retry "
+                                      "%s/%s' tries the same version again",
+                                      shell_word(spec->ns).text, shell_word(spec->name).text));
+        return;
+    }
+    build_append(list, build_str("nothing was restarted, because that version was aborted; a "
+                                 "rotated Secret has not reached production"));
+    build_append(list, build_strf("revert your manifest, and then restart; run 'coalmine retry "
+                                  "%s/%s' only to release the aborted version",
+                                  shell_word(spec->ns).text, shell_word(spec->name).text));
+}
+
 static void say_rolled_back(cJSON *list, const struct versions *v)
 {
     const struct outlook *o = v->o;
@@ -149,7 +166,7 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
         return;
     }
     say_what_serves(list, v, "the old version");
-    if (!v->differ && o->is_rejected && v->is_restarted) {
+    if (!v->differ && o->is_rejected && v->is_restarted && !json_get(o->record, "heldRestart")) {
         build_append(list, build_strf("%s still has the restart that was rolled back, which your "
                                       "manifests lack, so upgrades fail",
                                       v->target));
@@ -166,9 +183,7 @@ static void say_rolled_back(cJSON *list, const struct versions *v)
         build_append(list, build_strf("unless you have reverted %s, it still has the change that "
                                       "was rolled back",
                                       v->target));
-    build_append(list, build_strf("deploy a fix, or revert your manifest; 'coalmine retry %s/%s' "
-                                  "tries the same version again",
-                                  shell_word(spec->ns).text, shell_word(spec->name).text));
+    say_way_out(list, o);
     build_append(
         list,
         build_str(spec->in_place

@@ -279,6 +279,13 @@ int service_uninstall(struct op_tick *t);
 void claims_note(struct op_tick *t);
 void claims_forget(struct job *j);
 
+/* ---- old pods that do not return after a rollback: old_pods.c ---- */
+
+/* Does this save end a rollback while the old version lacks ready pods? */
+bool rollback_lacks_old_pods(struct op_tick *t, const struct save *save);
+/* After a tick: report once that they are still missing at the progress deadline. */
+void old_pods_review(struct op_tick *t);
+
 /* ---- a target or a Service belongs to one Canary at a time: shared_target.c ---- */
 
 /* Note which target and which Service the Canary has. */

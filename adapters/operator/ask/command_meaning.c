@@ -44,6 +44,8 @@ static void read_target(struct op_tick *t, struct releases *r)
         r->facts.is_revert = promotion_is_reverted(t);
         strbuf_clear(&t->reads.failed);
     }
+    if (st->phase == PHASE_FAILED)
+        r->facts.is_revert = target_is_reverted(t);
     t->reads.past_caches--;
     r->facts.target = release_id_of(r->target);
     r->facts.has_read_target = true;
@@ -117,6 +119,17 @@ static bool bind_release(struct op_tick *t, struct queued_command *w, const cJSO
            !promote_is_ambiguous(&r.facts);
 }
 
+/* The sender takes a restart of the aborted version for a new revision. */
+static void bind_past_restart(struct op_tick *t, struct queued_command *w)
+{
+    char restart[WORKLOAD_HASH_SIZE];
+
+    if (held_restart_read(t, restart) && *restart != '\0' &&
+        release_id_of(w->release).target == text_revision(restart))
+        snprintf(w->release, sizeof w->release, "%s",
+                 json_text(json_get(newest(t), "status"), "lastAppliedSpec"));
+}
+
 static void tell_asked(struct op_tick *t, enum command command, const cJSON *parsed)
 {
     const char *who = json_text(parsed, "who"), *why = json_text(parsed, "why");
@@ -145,6 +158,7 @@ void command_acknowledge(struct op_tick *t, struct queued_command *w)
     parsed = json_parse(w->text, strlen(w->text), NULL);
     tell_asked(t, w->command, parsed);
     w->needs_revision = !bind_release(t, w, parsed);
+    bind_past_restart(t, w);
     json_free(parsed);
 }
 

@@ -63,6 +63,7 @@ void requests_init(struct op_tick *t, struct requests *r)
                                   .served = t->job->ask->served,
                                   .first_bounds = t->job->ask->first_bounds,
                                   .primary_has_scaler = shifting_of(t)->primary_has_scaler(t),
+                                  .is_aborted = t->job->rollout->release.memory.aborted,
                                   .replaces_promotion = replaces_promotion(t)};
 }
 

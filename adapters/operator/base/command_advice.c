@@ -40,6 +40,8 @@ const char *command_advice(enum command command, enum refusal why, enum phase ph
     case REFUSED_PROMOTED:
         return REVERT;
     case REFUSED_CHANGED:
+        if (command == COMMAND_RETRY)
+            return "The target no longer has the failed version; to release it, deploy it again";
         return "If you mean the version that coalmine status shows now, send the command again";
     case REFUSED_AT_REST:
         return command == COMMAND_ABORT

@@ -132,6 +132,15 @@ struct target_version target_version_read_with_configs(struct kube_client *kube,
 
 /* ---- comparing it with the status ---- */
 
+bool revision_is_held_restart(const char *revision, const cJSON *canary)
+{
+    cJSON *record = release_record_parse(json_get(canary, "status"));
+    const bool is_held = *revision && strcmp(revision, json_text(record, "heldRestart")) == 0;
+
+    json_free(record);
+    return is_held;
+}
+
 /* A running operator answers a push within a second: at rest in InSync, and else by a new start. */
 bool target_version_is_unseen(const struct target_version *version, const cJSON *canary)
 {
@@ -143,7 +152,7 @@ bool target_version_is_unseen(const struct target_version *version, const cJSON 
     if (*version->revision == '\0')
         return false;
     if (strcmp(json_text(in_sync, "status"), "True") == 0 || strcmp(reason, "Rejected") == 0)
-        return !is_applied && !is_promoted;
+        return !is_applied && !is_promoted && !revision_is_held_restart(version->revision, canary);
     return strcmp(reason, "Releasing") == 0 && !is_applied &&
            strcmp(json_text(status, "phase"), phase_name(PHASE_PROGRESSING)) == 0 &&
            held_read(status).reason == FOR_NOTHING;

@@ -153,6 +153,26 @@ static enum sync_state state_of(struct op_tick *t, const cJSON *canary)
     return phase_is_at_rest(c.status.phase) ? state : SYNC_RELEASING;
 }
 
+bool target_is_reverted(struct op_tick *t)
+{
+    struct workload_options options = t->op->workload;
+    struct object_reader world;
+    struct comparison c = {.t = t, .request = request_of(t, &world)};
+    struct sync_facts f = {0};
+    bool is_reverted = sync_facts_read(t, &f) == 0;
+
+    options.config_self = t;
+    c.request.options = &options;
+    status_read(newest(t), &c.status);
+    memcpy(c.hash, f.applied, sizeof c.hash);
+    c.configs = f.configs;
+    is_reverted = is_reverted && text_revision(c.hash) == c.status.promoted &&
+                  !primary_has_failed(&c) && primary_agrees(&c) && !read_has_failed(t);
+    json_free(f.configs);
+    strbuf_clear(&t->reads.failed);
+    return is_reverted;
+}
+
 /* ---- the conditions ---- */
 
 static bool remove_condition(cJSON *status, const char *type)

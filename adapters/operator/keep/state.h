@@ -45,10 +45,17 @@ void release_put(struct op_tick *t, cJSON *status, const struct status *now,
                  const struct save *save);
 /* The same for a status whose phase and counts are as they are stored. */
 void release_put_stored(struct op_tick *t, cJSON *status);
+/* Does the target have other images than the primary? Init containers count too. */
+bool release_changes_image(struct op_tick *t);
 /* Is this a save in the middle of a tick that has got past its wait? */
 bool wait_is_over(const struct op_tick *t);
 /* Give the Canary's member of a group the set of revisions that the record has. */
 void release_recall_set(struct op_tick *t, const cJSON *record);
+
+/* ---- held_restart.c ---- */
+
+/* Add to `record` what is needed to recognise a restart of the revision in `now`. */
+void held_restart_record(struct op_tick *t, cJSON *record, const struct status *now);
 
 /* ---- held.c, problem.c ---- */
 
