@@ -98,7 +98,7 @@ push() { # NAME IMAGE
 "$build/coalmine" pause default/held --kubeconfig "$dir/kubeconfig" >"$dir/pause.log" 2>&1 || die "no pause"
 for name in good bad held; do push $name x:2; done
 until_true phases "Failed Succeeded Initialized" || die "the releases did not end as they should"
-scraped() { [ "$(count 'flagger_canary_successes_total or flagger_canary_failures_total')" = 2 ] && [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 1 ]; }
+scraped() { [ "$(count 'flagger_canary_successes_total > 0 or flagger_canary_failures_total > 0')" = 2 ] && [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 1 ]; }
 until_true scraped || die "Prometheus has not seen the ends of the releases"
 if [ -n "${HOLD:-}" ]; then echo "$prometheus, $operator"; wait; fi
 ended=$(($(date +%s) + 1)) # the next whole second: what has been scraped lies before it

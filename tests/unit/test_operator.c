@@ -220,6 +220,24 @@ START_TEST(metrics_have_flaggers_names_and_labels)
 }
 END_TEST
 
+START_TEST(release_counters_begin_at_zero)
+{
+    static const char *const counters[][2] = {
+        {"successes", "completed"}, {"successes", "skipped"}, {"failures", "completed"}};
+    char sample[160];
+
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_run_for(&w, 60000);
+    for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++) {
+        (void)snprintf(sample, sizeof(sample),
+                       "flagger_canary_%s_total{name=\"podinfo\",namespace=\"test\","
+                       "deployment_strategy=\"canary\",analysis_status=\"%s\"} 0\n",
+                       counters[i][0], counters[i][1]);
+        ck_assert_msg(strstr(strbuf_str(&w.metrics), sample) != NULL, "no %s", sample);
+    }
+}
+END_TEST
+
 /* ConfigMaps and Secrets: as metadata, and only beside Canaries. */
 START_TEST(configs_are_watched_only_where_canaries_are)
 {
@@ -609,6 +627,7 @@ static const struct test tests[] = {
     TEST_TIMES(blue_green_and_ab_are_promoted, 2),
     TEST(a_changed_config_is_a_release),
     TEST(metrics_have_flaggers_names_and_labels),
+    TEST(release_counters_begin_at_zero),
     TEST(configs_are_watched_only_where_canaries_are),
     TEST(a_closed_gate_holds_the_release_until_it_opens),
     TEST(a_person_aborts_and_retries),

@@ -321,18 +321,27 @@ void tell_warning(struct op_tick *t, const char *message)
 
 /* ---- gauges ---- */
 
-static void count_end(struct op_tick *t, const struct note *n)
+static void count_releases(struct op_tick *t, enum gauge_id counter, enum analysis_status analysis,
+                           double count)
 {
     struct label labels[] = {
         {"name", t->spec->target_name},
         {"namespace", t->job->ns},
         {"deployment_strategy", strategy_name(spec_strategy(t->spec))},
-        {"analysis_status", n->a == ANALYSIS_SKIPPED ? "skipped" : "completed"}};
+        {"analysis_status", analysis == ANALYSIS_SKIPPED ? "skipped" : "completed"}};
 
     registry_add(&t->op->tell->registry,
-                 n->id == GAUGE_SUCCESSES ? "flagger_canary_successes_total"
-                                          : "flagger_canary_failures_total",
-                 labels, 4, 1);
+                 counter == GAUGE_SUCCESSES ? "flagger_canary_successes_total"
+                                            : "flagger_canary_failures_total",
+                 labels, 4, count);
+}
+
+/* Prometheus' increase() misses the first release of a series that begins at 1. */
+static void create_counters(struct op_tick *t)
+{
+    count_releases(t, GAUGE_SUCCESSES, ANALYSIS_COMPLETED, 0);
+    count_releases(t, GAUGE_SUCCESSES, ANALYSIS_SKIPPED, 0);
+    count_releases(t, GAUGE_FAILURES, ANALYSIS_COMPLETED, 0);
 }
 
 static void set_weights(struct op_tick *t, const struct note *n)
@@ -398,7 +407,7 @@ static void tell_gauge(struct op_tick *t, const struct note *n)
         break;
     case GAUGE_SUCCESSES:
     case GAUGE_FAILURES:
-        count_end(t, n);
+        count_releases(t, (enum gauge_id)n->id, (enum analysis_status)n->a, 1);
         break;
     case GAUGE_ID_COUNT:
         break;
@@ -456,6 +465,10 @@ static struct note as_it_ended(const struct op_tick *t, struct note n)
 
 void tell_notes(struct op_tick *t, const struct step *step)
 {
+    /* Every tick begins with this ask, even if the Canary is paused and sets no gauge. */
+    if (step->ask.kind == ASK_LOAD && t->kind == TICK_ANALYSIS &&
+        deviates(&t->op->o, FORGET_SERIES))
+        create_counters(t);
     for (uint32_t i = 0; i < step->note_count; i++) {
         const struct note note = as_it_ended(t, step->notes[i]), *n = &note;
         char *message;
