@@ -134,6 +134,12 @@ struct command_decision command_fit(const struct spec *s, const struct command_f
     return d;
 }
 
+/* The engine refuses a command as soon as it has loaded the status. */
+bool command_cancels_webhook(const struct rollout *r, const struct ask *ask)
+{
+    return (r->command == COMMAND_ABORT || r->command == COMMAND_PROMOTE) && ask->kind != ASK_LOAD;
+}
+
 /* Nobody can mean to promote a release that is rolled back, or promoted already. */
 bool promote_is_ambiguous(const struct command_facts *f)
 {

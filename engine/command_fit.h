@@ -64,6 +64,11 @@ struct command_decision command_fit(const struct spec *s, const struct command_f
  */
 bool command_lets_release_go_on(enum command command);
 /*
+ * Has the engine accepted an abort or a promote by the time of this ask? The driver then cancels a
+ * webhook that an earlier tick has left running.
+ */
+bool command_cancels_webhook(const struct rollout *r, const struct ask *ask);
+/*
  * Has a deploy replaced a running release so recently that the sender of a new promote may still
  * mean the old one? Then the promote is refused unless it names its revision.
  */

@@ -120,6 +120,8 @@ static void perform_or_give_way(struct op_tick *t, const struct ask *ask, struct
 {
     const struct rollout *r = t->job->rollout;
 
+    if (command_cancels_webhook(r, ask))
+        hook_cancel_left(t->job);
     if (rollout_yields(r) &&
         (command_waiting(t->job) || (ask->kind == ASK_PROMOTE && check_must_be_repeated(t)))) {
         memset(answer, 0, sizeof(*answer));
