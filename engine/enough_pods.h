@@ -110,8 +110,8 @@ void pods_answer(const struct pods_move *m, const struct ask *ask, struct answer
  */
 int32_t pods_next_share(const struct spec *s, int32_t weight);
 /*
- * Must the idle primary keep enough pods for all traffic? It must from the start of the bake time
- * until the traffic has returned.
+ * Must the primary keep enough pods for all traffic? It must from the start of the bake time until
+ * the traffic has returned, and behind a router when a rollback is one failed check away.
  */
 bool pods_stand_by(const struct spec *s, const struct status *status);
 /*
