@@ -81,7 +81,8 @@ static void answer_canary_ready(struct op_tick *t, const struct ask *ask, struct
 
     perform_ready(t, ask, answer);
     if (stored->phase != PHASE_PROMOTING || stored->canary_weight < WEIGHT_TOTAL ||
-        !by_pods_split(t, &split) || split.mode == SPLIT_AUTOSCALED)
+        !t->job->rollout->release.memory.stands_in || !by_pods_split(t, &split) ||
+        split.mode == SPLIT_AUTOSCALED)
         return;
     primary = side_get(t, false);
     answer->blocks_primary =
