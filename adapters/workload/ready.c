@@ -193,7 +193,12 @@ static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *obje
 
     if (available > 0)
         return PODS_SOME;
-    return canary || was_complete || is_routed || was_updated(object) ? PODS_NONE : PODS_UNKNOWN;
+    if (canary)
+        return PODS_NONE;
+    if (!was_complete && !is_routed && !was_updated(object))
+        return PODS_UNKNOWN;
+    /* A Service ignores minReadySeconds, so a primary that has just recovered already serves. */
+    return json_int(json_get(object, "status"), "readyReplicas", 0) > 0 ? PODS_SOME : PODS_NONE;
 }
 
 static enum pods_lack canary_lack_of(const struct workload *p, const cJSON *object,
