@@ -101,8 +101,8 @@ static void lose_command(const struct stage *s, struct watched *w, const struct 
 {
     struct steering *before = &w->before_command;
 
-    if (e->action == ACTION_RESTART)
-        w->restarted_ms = stage_now(s);
+    if (e->action == ACTION_RESTART || e->action == ACTION_AWAY)
+        w->restarted_ms = longer_ms(w->restarted_ms, stage_now(s) + e->away_ms);
     if (e->action == ACTION_REPLACE &&
         (!before->taken || json_get(annotations_of(s, w), COMMAND_ANNOTATION)))
         before->wiped_out = true;
@@ -168,7 +168,7 @@ void rules_event(struct stage *s, struct watched *w, const struct story_event *e
         adopt(s, w, e->options.config_tracking);
     if (e->action == ACTION_RESTART || e->action == ACTION_AWAY)
         w->waiting_ms = 0; /* the clock of a release without users is not stored */
-    if (e->action == ACTION_RESTART || e->action == ACTION_REPLACE)
+    if (e->action == ACTION_RESTART || e->action == ACTION_AWAY || e->action == ACTION_REPLACE)
         lose_command(s, w, e);
     if (e->action == ACTION_COMMAND)
         hear_command(w, e, stage_now(s));

@@ -146,7 +146,8 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
     const bool has_iterations =
         json_int(status, "iterations", 0) > 0 && stage_now(s) > w->pushed_ms + a->interval_ms;
 
-    count_time(&p->ready_ms, u->ready[SIDE_CANARY] > 0, false, ms);
+    /* No tick looks at pods that a manifest has started before the release. */
+    count_time(&p->ready_ms, u->ready[SIDE_CANARY] > 0 && is_analysing(&w->seen), false, ms);
     if (p->ready_ms > 0 &&
         (u->work || u->share[SIDE_CANARY] > 0 || p->ready_ms > a->interval_ms || has_iterations))
         p->seen_ready = true;

@@ -166,6 +166,7 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     /* No weight moves those who do not match an A/B test, or who still use the mesh before. */
     bool unmatched =
         (u->share[SIDE_CANARY] == 100 && refusals_of(s).spare_weights) || has_left_mesh(s);
+    ms_t allowed_ms;
 
     for (int i = 0; i < SIDES; i++) {
         enum story_side other = i == SIDE_PRIMARY ? SIDE_CANARY : SIDE_PRIMARY;
@@ -185,8 +186,10 @@ static void judge_nowhere(struct stage *s, struct watched *w, const struct asked
     /* A watch tells of a canary that falls, even while a tick waits. */
     at_once |= u->ready[SIDE_CANARY] == 0 && is_analysing(&w->seen) && s->processes == 1 &&
                is_prompt(s) && !w->cannot_run && !w->undone.selector;
-    if (w->nowhere_ms >
-        (at_once ? 0 : a->interval_ms) + (refusals_of(s).were_met ? PATIENCE_MS : 0) + SLACK_MS)
+    allowed_ms = (at_once ? 0 : a->interval_ms) + (refusals_of(s).were_met ? PATIENCE_MS : 0);
+    if (w->misled && is_analysing(&w->seen)) /* a route is corrected when the tick ends */
+        allowed_ms += hooks_take_ms(s, a);
+    if (w->nowhere_ms > allowed_ms + SLACK_MS)
         rule_broken(s, rule_of_nowhere(s), w,
                     "users are led to a side without pods, and the other has some");
     if (lost && rests && same && s->watched_count > 1 && !w->misled && !w->undone.selector &&

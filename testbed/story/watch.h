@@ -242,7 +242,7 @@ struct watched {
     ms_t paused_ms;   /* when a person said so; MS_NEVER = it is not */
     bool pause_may_last; /* the command that would end it came to nothing */
     ms_t tracked_ms;     /* when config tracking was last switched */
-    ms_t restarted_ms;   /* when the operator was last told to restart */
+    ms_t restarted_ms;   /* when the operator's last restart or downtime ends */
     uint64_t paused_on;  /* the revision of the target at the last command */
     struct steering before_command;
     ms_t pushed_ms;      /* when the target changed last */
