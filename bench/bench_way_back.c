@@ -12,7 +12,8 @@
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define ROUTER_WANTED_S 155
-#define QUOTA_WANTED_S 550
+/* The simulated autoscaler keeps idle pods for its scale-down window, and they fill the quota. */
+#define QUOTA_WANTED_S 632
 
 enum { MOMENTS = 3, V2_S = 599, LATER_S = 2400, POD_START_S = 120, FIX_S = 90, UNTIL_S = 3900 };
 
