@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/empty_metric.h"
 #include "adapters/base/json_build.h"
 
 static const cJSON *current_condition(const cJSON *status)
@@ -105,9 +106,14 @@ bool release_record_add_wait(struct strbuf *out, const cJSON *record)
 {
     enum release_wait wait = (enum release_wait)release_record_waiting(record).what;
     const char *name = json_text(json_get(record, "waits"), "name");
+    const char *metric = json_str(record, "noSeries");
 
     if (wait == FOR_NOTHING)
         return false;
+    if (wait == FOR_REQUESTS && metric != NULL) {
+        strbuf_addf(out, "waits for metric %s, which has no series: " EMPTY_METRIC_ADVICE, metric);
+        return true;
+    }
     strbuf_addf(out, "waits for %s", release_wait_text(wait));
     if (*name)
         strbuf_addf(out, " (%s)", name);

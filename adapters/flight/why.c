@@ -424,6 +424,20 @@ static void hear_cause(struct explaining *e, const struct note *n)
         e->why->detail = without_preamble(text);
 }
 
+struct empty_metric why_empty_metric(const struct release *r, const struct release_tick *tick)
+{
+    const struct analysis_spec *an = &tick->spec->analysis;
+    struct empty_metric empty = {0};
+
+    for (uint32_t i = 0; i < tick->heard_count; i++) {
+        const struct heard *h = &r->heard[tick->heard_at + i];
+
+        if (h->kind == ASK_METRIC && !h->is_extra && h->index < an->metric_count)
+            empty_metric_add(&empty, &an->metrics[h->index], &h->answer);
+    }
+    return empty;
+}
+
 /* Said at the end of a tick that moved nothing. */
 static void hear_hold(struct explaining *e, const struct note *n)
 {
@@ -435,6 +449,12 @@ static void hear_hold(struct explaining *e, const struct note *n)
                            : text     ? text
                                       : "");
     e->held_tick = e->tick;
+    if (n->id == EVENT_M_QUIET && e->tick) {
+        const struct empty_metric empty = why_empty_metric(e->release, e->tick);
+
+        if (empty_metric_without_series(&empty))
+            e->held = arena_printf(e->arena, "metric %s has no series", empty.name);
+    }
 }
 
 static void hear_event(struct explaining *e, const struct note *n, ms_t at_ms)

@@ -3,6 +3,7 @@
 #ifndef COALMINE_FLIGHT_WHY_INT_H
 #define COALMINE_FLIGHT_WHY_INT_H
 
+#include "adapters/base/empty_metric.h"
 #include "adapters/flight/why.h"
 
 /* What a metric gave in one failed check. */
@@ -45,6 +46,8 @@ const char *why_sentence(struct explaining *e, bool cause_only);
 /* Did this check count towards the threshold? */
 bool why_counts(const struct why_check *c);
 bool why_any_check_counted(const struct why *w);
+/* Which metric had no values in this tick? */
+struct empty_metric why_empty_metric(const struct release *r, const struct release_tick *tick);
 /* NULL unless the weight stands for a share of pods. */
 const char *why_share_of_pods(const struct explaining *e, int32_t weight);
 /* NULL unless a release in place was rolled back, and its pods were counted. */

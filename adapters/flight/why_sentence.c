@@ -145,6 +145,19 @@ static void say_earlier_failures(struct explaining *e, struct strbuf *out)
                     e->failed_checks == 1 ? "" : "s");
 }
 
+/* The engine's own words blame the traffic, and name no metric. */
+static void say_empty_metric(const struct release *r, struct strbuf *out)
+{
+    struct empty_metric empty = {0};
+
+    for (uint32_t t = r->tick_count; t > 0 && !empty.has_answers; t--)
+        empty = why_empty_metric(r, &r->ticks[t - 1]);
+    if (empty_metric_without_series(&empty))
+        strbuf_addf(out, "; metric %s had no series", empty.name);
+    else if (empty.name)
+        strbuf_addf(out, "; metric %s had no values for either version", empty.name);
+}
+
 void why_outcome(const struct why_change *c, struct strbuf *out)
 {
     if (c->would == ENDING_PROMOTED)
@@ -237,6 +250,7 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     case WHY_UNJUDGED:
         strbuf_addf(out, "no check was completed for too long%s%s", *detail ? ": " : "", detail);
         say_earlier_failures(e, out);
+        say_empty_metric(e->release, out);
         break;
     case WHY_REFUSED:
         strbuf_addf(out, "the gateway refused its route%s%s", *detail ? ": " : "", detail);

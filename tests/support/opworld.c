@@ -415,7 +415,7 @@ static int web_perform(void *self, const struct http_request *req,
         strbuf_adds(&body, "\x1f\x8b, \xef\xbf\xbd");
     else if (strstr(req->url, "query_range"))
         answer_range(w, req->url, strstr(req->url, "primary") != NULL, &body);
-    else if (lacks_late_samples(w, req->url) ||
+    else if (lacks_late_samples(w, req->url) || strstr(req->url, "no_such_series") ||
              (w->canary_has_no_values && strstr(req->url, "podinfo") && !strstr(req->url, "-primary")))
         strbuf_adds(&body,
                     "{\"status\":\"success\",\"data\":{\"resultType\":\"vector\",\"result\":[]}}");

@@ -147,6 +147,56 @@ static void read_the_record(void)
     strbuf_release(&list);
 }
 
+/* ---- a metric without series ---- */
+
+#define RATE "{\"name\":\"request-success-rate\",\"thresholdRange\":{\"min\":99}}"
+#define ALERTS                                                                                     \
+    "{\"name\":\"alerts\",\"templateRef\":{\"name\":\"alerts\"},\"thresholdRange\":{\"max\":0}}"
+#define WITH_METRICS(list)                                                                         \
+    "{\"spec\":{\"progressDeadlineSeconds\":120,\"analysis\":{\"metrics\":[" list "]}}}"
+
+static void release_with_an_empty_metric(const char *patch)
+{
+    settle(false);
+    opworld_apply(&w, "apiVersion: flagger.app/v1beta1\n"
+                      "kind: MetricTemplate\n"
+                      "metadata: {name: alerts, namespace: test}\n"
+                      "spec:\n"
+                      "  provider: {type: prometheus, address: 'http://prometheus'}\n"
+                      "  query: 'sum(no_such_series{app=\"{{ target }}\"})'\n");
+    opworld_patch(&w, CANARY, patch);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+}
+
+START_TEST(a_metric_without_series_is_named_instead_of_the_traffic)
+{
+    start_recording((struct flight_options){0});
+    release_with_an_empty_metric(_i ? WITH_METRICS(ALERTS "," RATE)
+                                    : WITH_METRICS(RATE "," ALERTS));
+    expect_text("metric alerts has no series");
+    refuse_text("send traffic");
+    opworld_run_for(&w, 4 * MINUTE_MS);
+    ck_assert(opworld_events_hold(&w, "did not say enough; metric alerts had no series"));
+    ask(status);
+    expect_text("it is tried again when metric alerts has a series");
+    read_the_record();
+    expect_text("metric alerts had no series");
+}
+END_TEST
+
+START_TEST(without_a_sign_of_traffic_no_series_is_called_missing)
+{
+    release_with_an_empty_metric(WITH_METRICS(ALERTS));
+    expect_text("send traffic");
+    opworld_run_for(&w, 4 * MINUTE_MS);
+    ask(status);
+    expect_text("metric alerts had no values for either version");
+    refuse_text("no series");
+}
+END_TEST
+
 /* ---- one true number ---- */
 
 /* At a closed gate a worker's pods are judged, and those behind a Service are not. */
@@ -758,6 +808,8 @@ static const struct test tests[] = {
     TEST(why_does_not_go_on_to_the_share_that_it_had),
     TEST_TIMES(a_version_that_is_pushed_during_the_installation_is_explained_too, 4),
     TEST(a_long_step_tells_its_checks_from_the_next_step),
+    TEST_TIMES(a_metric_without_series_is_named_instead_of_the_traffic, 2),
+    TEST(without_a_sign_of_traffic_no_series_is_called_missing),
     TEST(a_rollback_that_is_due_is_not_called_well),
     TEST(by_pods_only_the_selected_pods_have_users),
     TEST(a_restart_is_shown_with_its_cause),

@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/base/empty_metric.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "tools/ui/outlook.h"
@@ -14,6 +15,12 @@
 static const char *wait_name(const struct outlook *o)
 {
     return json_text(json_get(o->record, "waits"), "name");
+}
+
+/* NULL unless the release waits for such a metric. */
+static const char *metric_without_series(const struct outlook *o)
+{
+    return o->waiting.what == FOR_REQUESTS ? json_str(o->record, "noSeries") : NULL;
 }
 
 static struct holder by_last_check(const struct outlook *o)
@@ -131,6 +138,10 @@ static struct holder by_wait(const struct outlook *o)
         return (struct holder){
             .kind = HOLDER_GROUP,
             .sentence = arena_printf(o->arena, "it waits for %s", *name ? name : "its group")};
+    if (metric_without_series(o))
+        return (struct holder){.kind = HOLDER_METRIC,
+                               .sentence = arena_printf(o->arena, "metric %s has no series",
+                                                        metric_without_series(o))};
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)
         return with_details(o, HOLDER_METRIC);
     if (wait == FOR_OLD_ERRORS || wait == FOR_WARM_UP)
@@ -173,6 +184,8 @@ static const char *advice_for(const struct outlook *o)
         return "revert the deploy; run coalmine retry only to release the aborted version";
     if (o->waiting.what == FOR_GATE && o->held.reason == HELD_GATE_DOWN)
         return "repair the gate or its URL, or run coalmine promote";
+    if (metric_without_series(o))
+        return EMPTY_METRIC_ADVICE;
     if (o->waiting.what == FOR_REQUESTS && spec_gather_checks(&o->canary.spec) > 0)
         return "wait, or send traffic to get the verdict sooner";
     if (o->waiting.what == FOR_REQUESTS && has_min_samples(&o->canary.spec) &&
@@ -217,6 +230,9 @@ const char *failure_with_wait(const struct outlook *o, const char *failure)
         return arena_printf(o->arena, "%s; it has been reverted", failure);
     if (o->in_sync)
         return arena_printf(o->arena, "%s; it has been reverted, and nothing is pending", failure);
+    if (metric_without_series(o))
+        return arena_printf(o->arena, "%s; it is tried again when metric %s has a series", failure,
+                            metric_without_series(o));
     if (wait == FOR_METRICS || wait == FOR_REQUESTS)
         return arena_printf(o->arena, "%s; it is tried again when %s", failure,
                             wait == FOR_METRICS       ? "its metrics can be read"

@@ -40,6 +40,8 @@ static enum refuser refuser_of(const struct op_tick *t, const struct ask *ask)
 
 void held_hear(struct op_tick *t, const struct ask *ask, const struct answer *answer)
 {
+    if (ask->kind == ASK_METRIC && ask->index < t->spec->analysis.metric_count)
+        empty_metric_add(&t->keep->empty_metric, &t->spec->analysis.metrics[ask->index], answer);
     if (answer->outcome != OUTCOME_OK && answer->outcome != OUTCOME_NO_VALUE &&
         answer->outcome != OUTCOME_GIVEN_UP && answer->text_len > 0)
         t->keep->refusals[refuser_of(t, ask)] =
