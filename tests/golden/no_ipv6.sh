@@ -24,7 +24,7 @@ test_the_load_tester_starts() {
 }
 
 test_the_operator_starts() {
-    serves /version 8082 cluster --write-kubeconfig kubeconfig "$root"/crds/*.yaml
+    serves /version 8082 cluster --write-kubeconfig kubeconfig --apply "$root/crds"
     serves /readyz 8083 operator --kubeconfig kubeconfig --metrics-server http://127.0.0.1:9
 }
 
