@@ -416,6 +416,31 @@ static void report_bad_byte(struct parser *r, size_t line_start, size_t at, uint
     parser_add_error(r, line + 1, col, what, hint);
 }
 
+static bool line_begins(const struct parser *r, size_t at, const char *text)
+{
+    return r->doc.source_len - at >= strlen(text) &&
+           memcmp(r->doc.source + at, text, strlen(text)) == 0;
+}
+
+/* `helm template --dependency-update` first reports its downloads, in lines that are not YAML. */
+static struct range skip_helm_downloads(const struct parser *r, struct range all)
+{
+    struct range rest = all;
+
+    if (!line_begins(r, all.start, "Saving ") && !line_begins(r, all.start, "Hang tight ") &&
+        !line_begins(r, all.start, "Getting updates "))
+        return all;
+    while (rest.start < r->doc.source_len && !line_begins(r, rest.start, "---")) {
+        const bool is_last = line_begins(r, rest.start, "Deleting outdated charts");
+
+        rest.start = next_line(r->doc.source, r->doc.source_len, rest.start);
+        rest.line++;
+        if (is_last)
+            return rest;
+    }
+    return all;
+}
+
 /* Split the file around bytes that are no text, so that the documents without any are still
  * read. */
 static void read_file(struct parser *r)
@@ -425,6 +450,7 @@ static void read_file(struct parser *r)
 
     if (r->doc.source_len >= 3 && memcmp(s, "\xef\xbb\xbf", 3) == 0)
         range.start = 3;
+    range = skip_helm_downloads(r, range);
     while (range.start < r->doc.source_len && !r->no_memory && !r->stopped) {
         size_t bad = find_bad_byte(s, r->doc.source_len, range.start, &what), at = range.start;
         uint32_t line = range.line;

@@ -1,6 +1,6 @@
 # .github/workflows/canary-comment.yml: comments on a pull request with the effect of its Canary changes, and updates the comment at each push.
 # It shows how long a release takes, what a bad version costs, and which recorded releases would have ended differently.
-# Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from. If they exist, the job also uses tests/
+# Fill in COALMINE_REPOSITORY below. If they exist, the job also uses tests/
 # (scenarios and series) and flight.db (a copy of production's flight record, from coalmine replay --copy-to).
 name: canary comment
 on:
@@ -10,9 +10,10 @@ permissions:
   contents: read
   pull-requests: write
 concurrency: canary-comment-${{ github.event.number }}
+env:
+  COALMINE_REPOSITORY: "" # the address to clone Coalmine from; a fork's run cannot read repository variables
 jobs:
   comment:
-    if: github.event.pull_request.head.repo.full_name == github.repository # a fork's run may not write
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -20,10 +21,9 @@ jobs:
           fetch-depth: 2 # the merge, and the branch that it goes to
       - name: Install coalmine
         env:
-          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY }}
           VERSION: 0.13.0
         run: |
-          : "${COALMINE_REPOSITORY:?set this variable of your repository to the address of your copy of Coalmine}"
+          : "${COALMINE_REPOSITORY:?fill in the address of your copy of Coalmine at the top of this workflow}"
           cd "$RUNNER_TEMP"
           if curl -fsSLo coalmine.deb "$COALMINE_REPOSITORY/releases/download/v$VERSION/coalmine_${VERSION}_amd64.deb"; then
             sudo apt-get update -qq
@@ -44,7 +44,8 @@ jobs:
           echo '<!-- coalmine diff -->' > comment.md
           coalmine diff before/deploy deploy "$@" >> comment.md
           cat comment.md >> "$GITHUB_STEP_SUMMARY"
-      - name: Comment
+      - name: Comment # a fork's run may not write, so it has only the job's summary
+        if: github.event.pull_request.head.repo.full_name == github.repository
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}

@@ -1,5 +1,5 @@
 # .github/workflows/canaries.yml: annotates a pull request with up to ten findings of each kind. The job's summary lists all findings, and so
-# does code scanning if it is enabled. Set the variable COALMINE_REPOSITORY to the repository that Coalmine is cloned from.
+# does code scanning if it is enabled. Fill in COALMINE_REPOSITORY below.
 name: canaries
 on:
   pull_request:
@@ -8,6 +8,8 @@ permissions:
   actions: read # the SARIF upload needs it in a private repository
   contents: read
   security-events: write
+env:
+  COALMINE_REPOSITORY: "" # the address to clone Coalmine from; a fork's run cannot read repository variables
 jobs:
   check:
     runs-on: ubuntu-24.04
@@ -15,10 +17,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
       - name: Install coalmine
         env:
-          COALMINE_REPOSITORY: ${{ vars.COALMINE_REPOSITORY }}
           VERSION: 0.13.0
         run: |
-          : "${COALMINE_REPOSITORY:?set this variable of your repository to the address of your copy of Coalmine}"
+          : "${COALMINE_REPOSITORY:?fill in the address of your copy of Coalmine at the top of this workflow}"
           cd "$RUNNER_TEMP"
           if curl -fsSLo coalmine.deb "$COALMINE_REPOSITORY/releases/download/v$VERSION/coalmine_${VERSION}_amd64.deb"; then
             sudo apt-get update -qq

@@ -98,6 +98,40 @@ test_a_loosened_bound_fails_a_saved_incident_and_each_environment_has_one_commen
     equals "$(jq length "$GH_STORE")" 2
 }
 
+test_a_dependency_need_not_be_committed() {
+    new_repository
+    add_chart
+    mkdir common
+    echo '{apiVersion: v2, name: common, version: 0.1.0, type: library}' >common/Chart.yaml
+    echo 'dependencies: [{name: common, version: 0.1.0, repository: "file://../common"}]' >>chart/Chart.yaml
+    commit chart
+    pull_request sed -i 's/min: 99/min: 98/' chart/templates/canary.yaml
+    begin_job production
+    step 0 Check
+    step 0 Test
+    post
+    comment 0 | grep -qF '`min: 99 → 98`'
+}
+
+test_the_report_of_a_download_is_skipped_but_its_lines_count() {
+    local first
+    for first in 'Saving 1 charts' 'Hang tight while we grab the latest from your chart repositories...' 'Getting updates for unmanaged Helm repositories...'; do
+        printf '%s\n' "$first" 'Downloading common from repo oci://registry.test' 'Pulled: registry.test/common:1' 'Digest: sha256:1' 'Deleting outdated charts' --- >report
+        cat report "$root/docs/checks/base.yaml" >rendered.yaml
+        exits 0 coalmine test rendered.yaml
+        coalmine convert --provider linkerd rendered.yaml >converted.yaml || true
+        exits 0 coalmine test converted.yaml
+        sed -i 's/threshold:/treshold:/' rendered.yaml
+        exits 1 coalmine check rendered.yaml
+        says "rendered.yaml:$(sed -n '/treshold/=' rendered.yaml):"
+    done
+    sed /^Deleting/d report | cat - "$root/docs/checks/base.yaml" | exits 3 coalmine test -
+}
+
+test_no_workflow_for_pull_requests_reads_what_a_fork_lacks() {
+    exits 1 grep -E '\b(vars|secrets)\.' "$root"/docs/ci/github-{action,chart,comment,workflow}.yml
+}
+
 test_a_mistake_in_the_canary_fails_the_check() {
     new_repository
     add_chart
