@@ -25,6 +25,7 @@ struct race {
     } * origins;
     size_t origin_cap;
     uint64_t moments;
+    bool allows_later_timeout, has_later_timeout;
     const char *incomplete;
 };
 
@@ -103,6 +104,25 @@ static uint32_t add_state(struct race *r, const struct both *b, struct origin or
     return r->incomplete ? SET_NONE : number;
 }
 
+static bool waits_alike(const struct spec *a, const struct spec *b)
+{
+    return a->analysis.interval_ms == b->analysis.interval_ms &&
+           spec_gather_checks(a) == spec_gather_checks(b) &&
+           spec_gather_requests(a) == spec_gather_requests(b) &&
+           spec_unjudged_checks(a) == spec_unjudged_checks(b);
+}
+
+/*
+ * The old policy has given up for lack of requests, and the new one only stays where it was. That
+ * happens under any stricter bound, because a failed check restarts the wait.
+ */
+static bool times_out_later(const struct race *r, const struct both *from, const struct both *b)
+{
+    return b->states[POLICY_OLD].world.memory.unmeasured &&
+           b->states[POLICY_NEW].world.stored.phase != PHASE_FAILED &&
+           exposure_of(r, b, POLICY_NEW) <= exposure_of(r, from, POLICY_NEW);
+}
+
 /* Breadth first: the first state in which the new policy is ahead, or SET_NONE. */
 static uint32_t find_lead(struct race *r)
 {
@@ -118,13 +138,16 @@ static uint32_t find_lead(struct race *r)
             from.states[POLICY_NEW].world.stored.phase == PHASE_FAILED)
             continue;
         do {
-            uint32_t number;
-
             memcpy(&b, &from, sizeof b);
             live_moment(r, &b, NULL);
-            number = add_state(r, &b, origin);
-            if (exposure_of(r, &b, POLICY_NEW) > exposure_of(r, &b, POLICY_OLD))
-                return number;
+            if (r->allows_later_timeout && times_out_later(r, &from, &b)) {
+                r->has_later_timeout = true;
+            } else {
+                const uint32_t number = add_state(r, &b, origin);
+
+                if (exposure_of(r, &b, POLICY_NEW) > exposure_of(r, &b, POLICY_OLD))
+                    return number;
+            }
             origin.moment++;
         } while (moment_next(&r->moment) && !r->incomplete);
     }
@@ -175,7 +198,7 @@ static void say_objection(struct claiming *c, const struct prove_story *s,
             claim_say(c, "is ");
             text_add_float(&c->text, r->value);
         } else if (r->kind == REPLY_DISASTER) {
-            claim_say(c, "is a disaster");
+            claim_say(c, "is bad enough to roll back at once");
         } else {
             claim_say(c, r->kind == REPLY_NO        ? "is bad"
                          : r->kind == REPLY_TOO_FEW ? "has few requests"
@@ -289,6 +312,7 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
         specs[0].manual_steps[i] = 0;
     }
     r.incomplete = prove_refusal(new_spec) ? prove_refusal(new_spec) : prove_refusal(old_spec);
+    r.allows_later_timeout = options->allows_later_timeout && waits_alike(new_spec, old_spec);
     lead = find_lead(&r);
     ret_verdict->states = r.keys.count;
     if (lead != SET_NONE)
@@ -308,6 +332,7 @@ void prove_against(const struct spec *new_spec, const struct spec *old_spec,
     if (c.claim->verdict == CLAIM_HOLDS)
         c.claim->exceptions =
             (exceptions_of(new_spec, MOVE_MISHAP | MOVE_PODS_LACK) & ~EXCEPT(EDIT)) |
+            (r.has_later_timeout ? EXCEPT(FEW_REQUESTS) : 0) |
             (new_spec->analysis.hook_count > 0 ? EXCEPT(SHORT_WAITS) : 0);
 }
 

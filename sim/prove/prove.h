@@ -47,6 +47,7 @@ struct prove_options {
     bool turns;          /* also prove the concurrency limit (sim/prove/fleet.h) */
     bool budget_only;    /* leave out the claims that the budget does not limit */
     bool long_waits_only; /* webhooks only count for what they take beyond one interval */
+    bool allows_later_timeout; /* against.h: a rollback for too few requests may come later */
     const char *uneven_share; /* why the pods of a step do not limit its share; or NULL */
     struct prove_budget budget;
     /* Polled during the proof, which stops if it returns true. May be NULL. */

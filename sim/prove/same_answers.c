@@ -174,12 +174,16 @@ static uint32_t telling_values(const struct metric_spec *const both[2], enum met
     return count;
 }
 
-/* There are enough requests, or one fewer than one of the two wants. */
+/*
+ * There are enough requests, or one fewer than one of the two wants. If both want the same, neither
+ * sees a value with too few, so one value stands for all.
+ */
 static bool has_too_few(struct moment *now, const struct metric_spec *const both[2],
-                        const uint32_t at[2], int policy)
+                        const uint32_t at[2], int policy, bool is_first_value)
 {
-    uint64_t wanted = both[policy]->judge.min_samples;
-    uint32_t chosen = wanted > 0 ? decide(now, TOPIC_REQUESTS, at, 3) : 0;
+    const uint64_t wanted = both[policy]->judge.min_samples;
+    const uint32_t choices = both[!policy]->judge.min_samples != wanted ? 3 : 1U + is_first_value;
+    const uint32_t chosen = wanted > 0 && choices > 1 ? decide(now, TOPIC_REQUESTS, at, choices) : 0;
 
     return chosen > 0 && both[chosen - 1]->judge.min_samples <= wanted;
 }
@@ -220,7 +224,7 @@ static struct prove_reply metric_reply(struct moment *now, int policy, const str
     chosen = decide(now, what, at, count + 1);
     if (chosen == count)
         return move_reply_of(m, REPLY_NO_VALUE);
-    if (has_too_few(now, both, at, policy))
+    if (has_too_few(now, both, at, policy, chosen == 0))
         return move_reply_of(m, REPLY_TOO_FEW);
     if (metric_is_compared(own))
         return move_reply_of(m, chosen == 0 ? REPLY_YES : REPLY_NO);
