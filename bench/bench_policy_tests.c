@@ -1,6 +1,6 @@
 /*
  * How long `coalmine test FOLDER` takes for 100 Canaries with two queries each and no scenario, and
- * how its time grows with applications that have a scenario each.
+ * how the times of `test` and `diff` grow with applications that have a scenario each.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -31,17 +31,23 @@ static void add_copy(struct strbuf *out, const char *text, int number)
     strbuf_adds(out, text);
 }
 
-static bool passes(const char *program, const char *folder)
+/* The arguments end at the first NULL. */
+static bool succeeds(const char *program, const char *const words[5])
 {
     const pid_t child = fork();
     int status;
 
     if (child == 0) {
         if (freopen("/dev/null", "w", stdout))
-            execl(program, program, "test", "--require-expect", folder, (char *)NULL);
+            execl(program, program, words[0], words[1], words[2], words[3], words[4], (char *)NULL);
         _exit(127);
     }
     return child > 0 && waitpid(child, &status, 0) == child && status == 0;
+}
+
+static bool passes(const char *program, const char *folder)
+{
+    return succeeds(program, (const char *[5]){"test", "--require-expect", folder});
 }
 
 /* Processor time, which depends less on what else the machine does. */
@@ -85,15 +91,50 @@ static double with_scenarios_s(struct arena *arena, const char *program, const c
     return ok ? children_s() - before_s : 0;
 }
 
+/* Each Canary has a loosened bound and two scenarios. Returns 0 if `diff` fails. */
+static double diff_s(struct arena *arena, const char *program, const char *top, int count)
+{
+    const char *sides[] = {arena_printf(arena, "%s/before", top),
+                           arena_printf(arena, "%s/after", top)};
+    const double before_s = children_s();
+    struct strbuf file = STRBUF_INIT;
+    bool ok = true;
+
+    for (int side = 0; side < 2; side++, strbuf_clear(&file)) {
+        for (int i = 0; i < count; i++)
+            strbuf_addf(
+                &file,
+                "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: s%d}, spec: "
+                "{targetRef: {apiVersion: apps/v1, kind: Deployment, name: s%d}, service: {port: "
+                "80}, analysis: {interval: 1m, threshold: 3, stepWeights: [10, 50], metrics: "
+                "[{name: request-success-rate, thresholdRange: {min: %d}}]}}}\n",
+                i, i, 99 - side);
+        ok = ok && file_write(sides[side], &file);
+    }
+    for (int i = 0; i < 2 * count; i++, strbuf_clear(&file)) {
+        strbuf_addf(&file, "canary: {from: '-', name: s%d}\nmodel: {requests: 50}\n", i / 2);
+        ok = ok && file_write(arena_printf(arena, "%s/%d.yaml", top, i), &file);
+    }
+    ok = ok && succeeds(program, (const char *[5]){"diff", "--runs=100", sides[0], sides[1], top});
+    for (int i = 0; i < 2 * count; i++)
+        (void)unlink(arena_printf(arena, "%s/%d.yaml", top, i));
+    (void)unlink(sides[0]);
+    (void)unlink(sides[1]);
+    strbuf_release(&file);
+    return ok ? children_s() - before_s : 0;
+}
+
 static bool print_growth(struct arena *arena, const char *program, const char *top,
                          const char *text)
 {
     const double few_s = with_scenarios_s(arena, program, top, text, 200);
     const double many_s = with_scenarios_s(arena, program, top, text, 2000);
+    const double four_s = diff_s(arena, program, top, 4), forty_s = diff_s(arena, program, top, 40);
 
-    if (few_s == 0 || many_s == 0)
+    if (few_s == 0 || many_s == 0 || four_s == 0 || forty_s == 0)
         return false;
     figure_at_most("test-2000-scenarios-over-200", many_s / few_s, "times", NO_LIMIT, 13);
+    figure_at_most("diff-40-canaries-over-4", forty_s / four_s, "times", NO_LIMIT, 13);
     return true;
 }
 
@@ -121,8 +162,7 @@ int main(void)
         (void)rmdir(folder);
     }
     if (!ok)
-        fputs("bench_policy_tests: coalmine test has not passed the copies of " SAMPLE "\n",
-              stderr);
+        fputs("bench_policy_tests: coalmine test or coalmine diff has failed\n", stderr);
     strbuf_release(&all);
     arena_free(arena);
     return ok ? 0 : 1;

@@ -41,8 +41,8 @@ jobs:
           set --
           if [ -d tests ]; then set -- "$@" tests; fi
           if [ -f flight.db ]; then set -- "$@" --record flight.db; fi
-          echo '<!-- coalmine diff -->' > comment.md
-          coalmine diff before/deploy deploy "$@" >> comment.md
+          coalmine diff before/deploy deploy "$@" > diff.md
+          echo '<!-- coalmine diff -->' | cat - diff.md > comment.md
           cat comment.md >> "$GITHUB_STEP_SUMMARY"
       - name: Comment # a fork's run may not write, so it has only the job's summary
         if: github.event.pull_request.head.repo.full_name == github.repository
@@ -54,6 +54,6 @@ jobs:
           id=$(gh api --paginate "$comments" --jq '.[] | select(.body | startswith("<!-- coalmine diff -->")) | .id' | sed -n 1p)
           if [ -n "$id" ]; then
             gh api --method PATCH "repos/$GITHUB_REPOSITORY/issues/comments/$id" --field body=@comment.md > /dev/null
-          else
+          elif [ "$(wc -l < diff.md)" -gt 1 ]; then # a single line says that nothing was edited
             gh api "$comments" --field body=@comment.md > /dev/null
           fi

@@ -183,7 +183,8 @@ static bool has_too_few(struct moment *now, const struct metric_spec *const both
 {
     const uint64_t wanted = both[policy]->judge.min_samples;
     const uint32_t choices = both[!policy]->judge.min_samples != wanted ? 3 : 1U + is_first_value;
-    const uint32_t chosen = wanted > 0 && choices > 1 ? decide(now, TOPIC_REQUESTS, at, choices) : 0;
+    const uint32_t chosen =
+        wanted > 0 && choices > 1 ? decide(now, TOPIC_REQUESTS, at, choices) : 0;
 
     return chosen > 0 && both[chosen - 1]->judge.min_samples <= wanted;
 }

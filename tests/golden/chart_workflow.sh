@@ -71,7 +71,7 @@ test_the_pull_request_that_adds_the_chart_passes() {
     step 0 Test
     says 'stops 50% errors'
     post
-    comment 0 | grep -qF '| `shop/web-chart` (new) |'
+    comment 0 | grep -qF '`shop/web-chart` is new'
 }
 
 test_a_loosened_bound_fails_a_saved_incident_and_each_environment_has_one_comment() {
@@ -87,15 +87,28 @@ test_a_loosened_bound_fails_a_saved_incident_and_each_environment_has_one_commen
         says 'FAILED tests/january.yaml'
         post
     done
-    equals "$(comment 0 | head -n 1)" '`shop/web-chart`: `min: 99 → 80` in `request-success-rate`'
+    equals "$(comment 0 | sed -n 3p)" '`shop/web-chart`: `min: 99 → 80` in `request-success-rate`'
     comment 0 | sed '/^<details>/,$d' | grep -qF '`tests/january.yaml` ends differently: Failed → **Succeeded**'
     begin_job staging
     step 0 Check
     step 0 Test
     post
-    equals "$(comment 1 | head -n 1)" '`staging/web-chart`: `min: 99 → 80` in `request-success-rate`'
-    equals "$(comment 1 | grep '^Environment')" 'Environment: staging'
+    equals "$(comment 1 | sed -n 3p)" '`staging/web-chart`: `min: 99 → 80` in `request-success-rate`'
+    equals "$(comment 1 | sed -n 1p)" '**Environment: staging**'
     equals "$(jq length "$GH_STORE")" 2
+}
+
+test_a_new_image_gets_no_comment_but_updates_one_that_exists() {
+    new_repository
+    add_chart
+    commit chart
+    pull_request sed -i 's/^appVersion: .*/appVersion: "2"/' chart/Chart.yaml
+    begin_job production
+    post
+    equals "$(jq length "$GH_STORE")" 0
+    echo '[{"id": 1, "body": "<!-- coalmine diff: production --> Worse"}]' >"$GH_STORE"
+    post
+    equals "$(comment 0 | sed 1,2d)" '`shop/web-chart`: the release policy is unchanged.'
 }
 
 test_a_dependency_need_not_be_committed() {

@@ -35,32 +35,31 @@ canary cart 1 >repo/deploy/cart.yaml
 canary new >repo/deploy/new.yaml
 web '' >repo/deploy/web.yaml
 "$program" diff before repo/deploy --runs 300 --record flight.db --scenarios repo/scenarios >comment.md 2>err || fail "diff of two folders: exit $?: $(cat err)"
-for line in '^The scenario `repo/scenarios/cart.yaml` ends differently: Succeeded → \*\*Failed\*\*.$' '^3 changed or new, 1 as they were, 1 removed: `test/old`.$' '^| `test/new` (new) |' '^| `default/web` |.*\*\*1 of 3\*\* would have ended differently |$' \
+for line in '^The scenario `repo/scenarios/cart.yaml` ends differently: Succeeded → \*\*Failed\*\*.$' '^`test/old` is removed$' '^`test/new` is new$' '^1 of 3 recorded releases would have ended differently.$' \
     '^| 2026-12-18T19:03:47Z | rolled back | \*\*promoted\*\* |$' 'a bad minute for the cart.*| Succeeded → \*\*Failed\*\* |'; do
     grep -q "$line" comment.md || fail "the comment lacks $line: $(cat comment.md)"
 done
-[ "$(head -n 5 comment.md)" = '`test/cart`: `threshold: 5 → 1`
-
-`test/new` is new
-
-`default/web`: `gate` removed from `webhooks`' ] || fail "the comment does not begin with the edits: $(cat comment.md)"
+[ "$(grep '^`' comment.md)" = '`test/old` is removed
+`test/cart`: `threshold: 5 → 1`
+`default/web`: `gate` removed from `webhooks`
+`test/new` is new' ] || fail "the comment does not begin with the worst edits: $(cat comment.md)"
 [ "$(grep -c 'a bad minute' comment.md)" = 1 ] || fail 'a scenario of one Canary is played with another'
 "$program" replay flight.db default/web --quiet --spec repo/deploy/web.yaml | grep -q '^default/web: 1 of 3 releases would have ended differently' || fail 'replay says otherwise'
 "$program" diff before repo/deploy --runs 300 --record flight.db -o json 2>/dev/null | jq -e '.unchanged == 1 and .removed == 1 and (.canaries | map({key: .canary, value: .}) | from_entries
     | .["default/web"].diff.recorded.flipped == 1 and .["test/new"].new and (.["test/cart"].diff.verdicts.of == 4))' >/dev/null || fail 'the JSON of two folders'
 "$program" diff before repo/deploy --runs 300 --record flight.db --exit-code >/dev/null 2>&1; [ $? = 1 ] || fail '--exit-code: a flip is no news'
 "$program" diff before before >same.md || fail "nothing changed: exit $?"
-grep -q '^0 changed or new, 4 as they were, 0 removed.$' same.md || fail "nothing changed: $(cat same.md)"
+[ "$(cat same.md)" = 'The release policies are unchanged.' ] || fail "nothing changed: $(cat same.md)"
 
 # figures that come of missing traffic say so
 mkdir green && canary green | sed 's/stepWeight: .*/iterations: 10/; /maxWeight/d' >green/green.yaml
-"$program" diff before green --runs 20 2>/dev/null | grep -q 'only a load test reaches `test/green`' || fail 'blue/green: nothing is said of its traffic'
+"$program" diff before green --runs 20 2>/dev/null | grep -q 'only a load test reaches this Canary' || fail 'blue/green: nothing is said of its traffic'
 grep -q 'load test reaches' comment.md && fail 'a Canary with steps has traffic'
 
 # a change that mends a Canary says so, and is no error
 sed 's/threshold: 5/treshold: 5/' before/cart.yaml >before/cart.new && mv before/cart.new before/cart.yaml
 "$program" diff before repo/deploy --runs 20 >mended.md 2>/dev/null || fail "a mended Canary: exit $?"
-grep -q '^| `test/cart` (was not valid) |' mended.md || fail "a mended Canary: $(cat mended.md)"
+grep -A2 '^`test/cart`' mended.md | grep -q '^It was not valid before' || fail "a mended Canary: $(cat mended.md)"
 
 # a large change: the limit holds, what is left out is counted, and every table is whole
 mkdir -p large/before large/after large/scenarios
@@ -98,8 +97,10 @@ for push in 1 2; do
     for shell in Compare Comment; do
         bash --noprofile --norc -eo pipefail -c "$(step $shell)" >../out 2>&1 || fail "push $push, step $shell: exit $?: $(tail -n 3 ../out)"
     done
-    jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n`test/cart`: `treshold: 5 → (unset)`")
+    jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n`test/old` is removed") and contains("`test/cart`: `treshold: 5 → (unset)`")
         and contains("`default/web`: `gate` removed")
-        and contains("**1 of 3** would have ended differently"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
+        and contains("1 of 3 recorded releases would have ended differently"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
 done
+git worktree remove --force before && git commit -q --allow-empty -m 'no edit' && echo '[]' >"$GH_STORE"
+bash -ec "$(step Compare; step Comment)" >../out 2>&1 && [ "$(jq length "$GH_STORE")" = 0 ] || fail "a comment without an edit: $(cat ../out "$GH_STORE")"
 exit $failed

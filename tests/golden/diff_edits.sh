@@ -46,7 +46,7 @@ s/coalmine.dev.rollback: at-once//|: `coalmine.dev/rollback: at-once → (unset)
 s/- {name: queue.*/- {name: request-duration, thresholdRange: {max: 500}}/|: `queue` removed from `metrics`; `request-duration` added to `metrics`
 s/sum(queue)/max(queue)/|: `query: sum(queue) → max(queue)` in `shop/queue`
 /name: request-success-rate/{h;d}; /- {name: queue/G|: `metrics` changed
-s/interval: 1m/& # a comment/| was not edited
+s/^  provider: istio/&\n  autoscalerRef: {apiVersion: autoscaling\/v2, kind: HorizontalPodAutoscaler, name: web}/|: `autoscalerRef` added
 END
 }
 
@@ -56,10 +56,11 @@ test_an_address_or_a_header_is_not_quoted() {
     does_not_say secret
 }
 
-test_one_consequence_and_one_table_stay_unfolded() {
+test_only_the_edit_and_its_verdict_stay_unfolded() {
     compare 's/min: 99/min: 90/; /- {name: queue/d'
-    equals "$(sed '/^<details>/,$d; /^$/d' "$out" | cut -d' ' -f1 | paste -sd' ')" '`shop/web`: ✗ | | |'
+    equals "$(sed '/^<details>/,$d; /^$/d' "$out" | cut -d' ' -f1 | paste -sd' ')" '`shop/web`: ✗'
     says '✗ **Worse:** a release in which 5% of requests fail is no longer stopped.'
+    equals "$(grep -c '5% of requests fail' "$out")" 1
     says '| users exposed |'
     equals "$(tail -n 1 "$out")" '</details>'
 }
@@ -67,6 +68,63 @@ test_one_consequence_and_one_table_stay_unfolded() {
 test_the_text_begins_with_the_edits_too() {
     compare 's/min: 99/min: 95/' -o text
     equals "$(head -n 1 "$out")" 'shop/web: min: 99 → 95 in request-success-rate'
+}
+
+test_an_unedited_policy_gets_one_line_but_all_its_json() {
+    compare 's/interval: 1m/& # a comment/' --exit-code
+    equals "$(cat "$out" "$err")" '`shop/web`: the release policy is unchanged.'
+    compare 's|at-once|&, coalmine.dev/version: v2|' -o text
+    equals "$(cat "$out")" 'shop/web: the release policy is unchanged.'
+    compare '' -o json
+    jq -e '.proof.verdict == "holds" and .verdicts.of == 2' "$out"
+}
+
+test_a_removed_canary_is_worse_but_exits_0() {
+    compare '1,/^---/d' --exit-code
+    equals "$(cat "$out")" $'`shop/web` is removed\n\n✗ **Worse:** this Canary no longer protects its workload.'
+}
+
+test_skipping_the_analysis_is_worse_and_has_no_gain() {
+    compare 's/^spec:/&\n  skipAnalysis: true/'
+    equals "$(sed '1d; /^<details>/,$d; /^$/d' "$out")" '✗ **Worse:** a release in which every request fails is no longer stopped.'
+}
+
+test_a_new_host_raises_no_doubt_above_the_fold() {
+    compare 's/port: 80/&, hosts: [web.test]/'
+    equals "$(sed '1d; /^<details>/,$d' "$out")" ''
+}
+
+test_only_an_assumed_rate_is_called_so() {
+    compare 's/min: 99/min: 90/'
+    says '| 20 | 5% |'
+    exits 0 "$coalmine" diff old.yaml new.yaml --runs 50
+    says '| 20 (assumed) | 5% |'
+}
+
+test_the_reason_for_not_simulating_stays_text() {
+    write_old
+    sed 's/{name: queue, templateRef: {name: queue}/{name: "<img src=x> @team", query: sum(queue)/' old.yaml >new.yaml
+    sed -i '/- {name: queue/d' old.yaml
+    echo '{canary: {from: "-"}, model: {requests: 50, versions: {v2: {errors: 15%}}}}' >errors.yaml
+    exits 0 "$coalmine" diff old.yaml new.yaml errors.yaml --runs 20
+    grep '^Not simulated:.*&lt;img' "$out" | grep -vE '<img|@team'
+}
+
+test_a_later_rollback_for_too_few_requests_is_worse_only_if_the_wait_was_edited() {
+    local wait edit judge
+    for wait in 1m 3m; do
+        judge="threshold gather=100 max-wait=$wait"
+        write_old
+        sed -i "s|at-once|&, coalmine.dev/judge.request-success-rate: $judge, coalmine.dev/judge.request-duration: $judge|
+            s/- {name: queue.*/- {name: request-duration, thresholdRange: {max: 500}}/" old.yaml
+        sed 's/min: 99/min: 99.5/' old.yaml | exits 0 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
+        says '✓ The new policy never'
+        says 'Not covered: a rollback for too few requests'
+        for edit in 's/min: 99/min: 98.9/' 's/min: 99/min: 99.5/; s/max: 500/max: 501/' "s/max-wait=$wait/max-wait=4m/" s/gather=100/gather=99/ 's/threshold: 3/threshold: 4/'; do
+            sed "$edit" old.yaml | exits 1 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
+            says 'can expose users more'
+        done
+    done
 }
 
 run_cases

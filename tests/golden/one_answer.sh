@@ -74,7 +74,8 @@ test_an_assumed_latency_lies_within_the_bound() {
     local verb bound
     for bound in 10 100 250; do
         steps "$rate, $(duration $bound)" >c.yaml
-        for verb in simulate 'simulate --errors 0.1%' test {sweep,mutate,tune}' --runs 500' 'diff --runs 100 c.yaml'; do
+        sed 's/min: 99/min: 99.1/' c.yaml >old.yaml
+        for verb in simulate 'simulate --errors 0.1%' test {sweep,mutate,tune}' --runs 500' 'diff --runs 100 old.yaml'; do
             # shellcheck disable=SC2086 # the verb has options
             exits 0 "$coalmine" $verb c.yaml
             says "and p99 $((bound * 4 / 10))ms (assumed, so it proves nothing about the bound)"
@@ -149,8 +150,9 @@ test_a_load_test_begins_with_the_first_check() {
 test_every_command_reads_the_configuration() {
     local verb
     steps "$rate" >c.yaml
+    sed 's/min: 99/min: 99.1/' c.yaml >old.yaml
     printf 'scrapeInterval: 1m\nrps: 30\n' >.coalmine.yaml
-    for verb in simulate test {sweep,mutate}' --runs 40' 'tune --runs 40 --set analysis.threshold=3' 'diff --runs 40 -o text c.yaml'; do
+    for verb in simulate test {sweep,mutate}' --runs 40' 'tune --runs 40 --set analysis.threshold=3' 'diff --runs 40 -o text old.yaml'; do
         # shellcheck disable=SC2086 # the verb has options
         "$coalmine" $verb c.yaml >"$out" 2>"$err" || true
         says 'healthy service: 30 requests a second (.coalmine.yaml)'
@@ -282,7 +284,8 @@ test_diff_leads_with_a_release_that_is_no_longer_stopped() {
     sed 's/name: shop/name: cart/' old/c.yaml >old/a.yaml
     sed 's/20, 50/10, 20, 50/' old/a.yaml >new/a.yaml
     exits 1 "$coalmine" diff --exit-code --runs 200 old new
-    equals "$(first_line)" "✗ **Worse:** \`prod/shop\`: a version that answers only 404 is no longer stopped."
+    head -n 1 "$out" | grep -q '^.prod/shop'
+    equals "$(first_line)" '✗ **Worse:** a version that answers only 404 is no longer stopped.'
 }
 
 test_diff_tells_doubt_from_harm() {
@@ -297,7 +300,7 @@ test_diff_tells_doubt_from_harm() {
         # A larger step is worse whatever the changed part answers.
         sed -i 's/20, 50/30, 50/' new.yaml
         exits 1 "$coalmine" diff --exit-code --runs 200 old.yaml new.yaml
-        says '✗ The new policy can expose users more'
+        says '✗ **Worse:** the new policy can expose users more'
     done
 }
 

@@ -58,9 +58,9 @@ test_advice_is_wrapped_but_the_canary_is_not() {
 
 # Standard output has the same bytes in a terminal of 40 columns as in a pipe, from the first line that matches FROM.
 is_data() { # ARGUMENT...
-    "$coalmine" "$@" 2>talk | sed -n "/${FROM:-^}/,\$p" >piped
-    [ -s piped ] || fail "coalmine $* prints nothing: $(cat talk)"
-    NO_COLOR='' TERM=xterm SHELL=/bin/sh script -qec "stty cols 40 -opost; $(printf '%q ' "$coalmine" "$@") 2>talk" /dev/null </dev/null |
+    "$coalmine" "$@" 2>stderr | sed -n "/${FROM:-^}/,\$p" >piped
+    [ -s piped ] || fail "coalmine $* prints nothing: $(cat stderr)"
+    NO_COLOR='' TERM=xterm SHELL=/bin/sh script -qec "stty cols 40 -opost; $(printf '%q ' "$coalmine" "$@") 2>stderr" /dev/null </dev/null |
         sed -n "/${FROM:-^}/,\$p" | cmp - piped || fail "coalmine $* differs in a terminal"
     echo "$1" >>tried
 }

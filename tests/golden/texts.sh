@@ -86,7 +86,7 @@ calm explain.txt
 
 # what a reader of Markdown sees: no mark is left but the text's own, each of them escaped
 "$coalmine" explain -o markdown canary.yaml >explain.md
-"$coalmine" diff "$policy" "$policy" --runs 20 --scenarios run.yaml --output markdown >diff.md 2>diff.txt
+sed 's/interval: 1m/interval: 2m/' "$policy" | "$coalmine" diff "$policy" - --runs 20 --scenarios run.yaml --output markdown >diff.md 2>diff.txt
 for page in explain.md diff.md; do
     grep -F 'touch ran' "$page" | LC_ALL=C.UTF-8 perl -CSD -Mutf8 -ne '
         s/\x{2060}//g; s/\\([\\`*_\[\]|~\$#])/$1/g; s/&lt;/</g; s/&gt;/>/g; s/&amp;/&/g; print' >seen

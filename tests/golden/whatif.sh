@@ -118,8 +118,8 @@ jq -ne "$day > 15 * $night and $any > 5 * $night and $any < 0.7 * $day" >/dev/nu
 expect 2 'needs --diurnal or --trace' sweep "$two" --start 6h
 
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --runs 2000 >"$work/diff.md" || fail "diff: exit $?"
-grep -q '^| 20 | 5% | bad | 100.0% | 0.0% | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
-"$coalmine" diff docs/whatif/gloo.yaml docs/whatif/gloo.yaml --runs 500 | grep -q '→ \*\*' && fail 'diff of one with itself'
+grep -q '^| 20 (assumed) | 5% | bad | 100.0% | 0.0% | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
+"$coalmine" diff docs/whatif/gloo.yaml docs/whatif/gloo.yaml --runs 500 -o json | jq -e '.a.sweep and .a == .b' >/dev/null || fail 'diff of one with itself'
 
 # diff over a corpus: what the releases in it come to under either policy
 mkdir "$work/corpus"
@@ -155,7 +155,7 @@ grep -q '^| one bad minute \\| and no more<br>`.*/blip.yaml` | Failed → \*\*Su
 grep -q '^Of 3 releases in the corpus 1 ends differently, 1 ends the same way at another time or cost, 0 play out the same, and 1 cannot' "$work/corpus.md" ||
     fail "diff --scenarios: $(head -4 "$work/corpus.md")"
 expect 1 'ends Failed → Succeeded; at ' "${corpus[@]}" --output text --exit-code
-expect 0 '1 plays out the same' diff "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios "$work/corpus/blip.yaml" --exit-code
+expect 0 '"same":1' diff -o json "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios "$work/corpus/blip.yaml" --exit-code
 printf 'gibt: es\ncanary: {analysis: {interval: 1m}}\n' >"$work/broken.yaml"
 expect 3 'gibt: unknown field' diff "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios "$work/broken.yaml"
 expect 3 'no scenarios there' diff "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios docs/pictures
@@ -225,7 +225,7 @@ holds '.corpus.releases | length == 1' diff docs/checks/base.yaml docs/checks/ba
 mkdir -p "$work"/tree/{dev,prod}
 cp "$work/400.yaml" "$work/tree/dev/app.yaml"
 cp "$two" "$work/tree/prod/app.yaml"
-expect 0 '0 changed or new, 2 as they were' diff "$work/tree" "$work/tree" --runs 10
+expect 0 'policies are unchanged' diff "$work/tree" "$work/tree" --runs 10
 
 # the files say what a query measures, in which unit and of which version
 templated() { # QUERY BOUNDS
@@ -263,7 +263,7 @@ for verb in sweep tune mutate; do
     expect 3 'No figures' $verb "$work/t.yaml"
     holds '.notModelled[0].what == "metric own" and (.cells // .faults // .patch | not)' $verb "$work/t.yaml" -o json
 done
-"$coalmine" diff "$work/t.yaml" "$work/t.yaml" 2>/dev/null >"$work/t.md"
+sed 's/threshold: [0-9]*/&0/' "$work/t.yaml" | "$coalmine" diff "$work/t.yaml" - 2>/dev/null >"$work/t.md"
 { grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q '% |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
 expect 3 '? ten times the latency                    yes      unknown' mutate "$work/queue.yaml" --runs 100
 # the load test, the cookie and a trace count as the files say

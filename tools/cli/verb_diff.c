@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "tools/check/check.h"
 #include "tools/cli/verbs.h"
@@ -14,9 +15,7 @@
 
 enum {
     COMMENT_MAX = 59900,    /* characters, and a line of the poster's own: GitHub takes 65,536 */
-    SUMMARY_MAX = 30000,    /* of them for the table of all Canaries */
-    WORST_MAX = 20000,      /* of those for the lines above it */
-    EDITS_MAX = 10000,      /* of those for the edits */
+    VERDICTS_MAX = 30000,   /* of them above the fold */
     ROOM_FOR_WORDS = 500,   /* what is said when something is left out */
     ROOM_FOR_FIGURES = 6000 /* tables of a Canary, beside its releases */
 };
@@ -27,11 +26,13 @@ struct diffing {
     struct arena *arena;
     struct diff_inputs inputs;
     struct manifests a, b;
+    cJSON *scenarios; /* see corpus_find(); NULL until a pair needs them */
     struct diff_pair *pairs;
     size_t count, unchanged;
     bool single;           /* one Canary on either side, whatever their names */
-    struct strbuf removed; /* names, with commas */
-    size_t removed_count;
+    bool is_unedited;      /* that Canary is only read */
+    bool json, markdown;
+    cJSON *removed; /* a list of names */
 };
 
 /* ---- which Canary is compared with which ---- */
@@ -62,9 +63,10 @@ static const struct document *find(const struct manifests *m, const struct docum
     return found;
 }
 
-static bool is_same(const struct diffing *d, const struct document *a, const struct document *b)
+static bool is_same(const struct diffing *d, const struct document *a, const struct document *b,
+                    enum edits_scope scope)
 {
-    cJSON *edits = edits_between(&d->a, a, &d->b, b);
+    cJSON *edits = edits_between(&d->a, a, &d->b, b, scope);
     const bool same = edits->child == NULL;
 
     json_free(edits);
@@ -105,6 +107,8 @@ static int play_side(struct side *s, const struct diffing *d)
 {
     int rc;
 
+    if (d->is_unedited)
+        return 0;
     whatif_tell_metrics(&s->setup, d->args);
     s->unknown = s->blind = whatif_is_blind(&s->setup, false);
     if (s->blind)
@@ -128,17 +132,26 @@ static int compare_pair(struct diffing *d, struct diff_pair *p)
 
     if (!scenario_options_of(d->args, &options))
         return EXIT_USAGE;
+    if (p->is_new)
+        return 0;
     of_files = options;
     of_files.provider = d->b.provider;
-    if (!p->is_new) {
+    if (!d->is_unedited) {
         exposure_compare(a, b, &p->exposure);
         rc = diff_find_losses(p, &of_files, &a, &b);
     }
     if (rc != 0)
         return whatif_failed("diff", rc);
     c->paths = d->inputs.paths;
-    for (const struct diff_file *f = d->inputs.scenarios; rc == 0 && !p->is_new && f; f = f->next)
-        rc = corpus_add(c, f->path, &options, a, b);
+    c->only_reads = d->is_unedited;
+    options.paths = c->paths[DIFF_AFTER];
+    if (!d->scenarios) {
+        d->scenarios = build_list(NULL);
+        for (const struct diff_file *f = d->inputs.scenarios; rc == 0 && f; f = f->next)
+            rc = corpus_find(d->scenarios, f->path, &options);
+    }
+    if (rc == 0)
+        rc = corpus_add(c, d->scenarios, &options, a, b);
     corpus_finish(c);
     if (rc == 0 && d->single && args_has(d->args, "scenarios") && c->count == 0) {
         fprintf(stderr, "coalmine diff: %s: no scenarios there\n",
@@ -160,7 +173,8 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
         rc = play_side(&p->a, d);
     }
     p->name = full_name(d, b);
-    p->edits = a ? edits_between(&d->a, a, &d->b, b) : NULL;
+    p->edits = a ? edits_between(&d->a, a, &d->b, b, EDITS_OF_POLICY) : NULL;
+    p->edits_only_service = a && is_same(d, a, b, EDITS_BESIDE_SERVICE);
     p->is_new = a == NULL || rc == EXIT_INPUT;
     p->was_wrong = a != NULL && rc == EXIT_INPUT;
     if (p->was_wrong && !d->single) /* the change may be what mends it */
@@ -172,7 +186,7 @@ static int play_pair(struct diffing *d, const struct document *a, const struct d
         rc = new_rc != 0 ? new_rc : play_side(&p->b, d);
     if (rc == 0)
         rc = compare_pair(d, p);
-    if (rc == 0)
+    if (rc == 0 && !d->is_unedited)
         rc = recorded_add(&p->record, d->args, document_namespace(b), document_name(b),
                           p->b.setup.source.object);
     return rc;
@@ -192,19 +206,21 @@ static int play(struct diffing *d)
         return whatif_failed("diff", -ENOMEM);
     a = manifests_canary(&d->a, only, 0);
     d->single = count == 1 && a && !manifests_canary(&d->a, only, 1);
+    b = manifests_canary(&d->b, only, 0);
+    d->is_unedited = d->single && !d->json && is_same(d, a, b, EDITS_OF_POLICY);
     if (d->single)
-        return play_pair(d, a, manifests_canary(&d->b, only, 0));
+        return play_pair(d, a, b);
     for (size_t i = 0; rc == 0 && i < count; i++) {
         b = manifests_canary(&d->b, only, i);
         a = find(&d->a, b);
-        if (a && is_same(d, a, b))
+        if (a && is_same(d, a, b, d->json ? EDITS_ALL : EDITS_OF_POLICY))
             d->unchanged++;
         else
             rc = play_pair(d, a, b);
     }
     for (size_t i = 0; (a = manifests_canary(&d->a, only, i)) != NULL; i++)
         if (!find(&d->b, a))
-            strbuf_addf(&d->removed, "%s%s", d->removed_count++ ? ", " : "", full_name(d, a));
+            build_append(d->removed, build_str(full_name(d, a)));
     return rc;
 }
 
@@ -217,70 +233,43 @@ static size_t room_left(const struct strbuf *out)
     return taken < COMMENT_MAX ? COMMENT_MAX - taken : 0;
 }
 
-static void add_edits(struct strbuf *out, const struct diffing *d, bool markdown)
+/* 0 = shown to be worse, 1 = may be worse, 2 = anything else. */
+static int rank_of(const struct diff_pair *p)
 {
-    size_t i = 0;
-
-    for (; i < d->count && (!markdown || out->len < EDITS_MAX); i++)
-        if (markdown || d->pairs[i].edits != NULL) /* the text names new ones below */
-            edits_write(out, d->pairs[i].name, d->pairs[i].edits, markdown);
-    if (i < d->count)
-        strbuf_addf(out, "… and %zu more Canaries.\n\n", d->count - i);
+    return p->is_new || !diff_is_worse(p) ? 2 : !diff_is_shown_worse(p);
 }
 
-/* What is shown to be worse comes before any doubt. */
-static void add_worst(struct strbuf *out, const struct diffing *d, bool markdown)
+static bool has_room(const struct strbuf *out, const struct diffing *d)
 {
-    for (int shown = 1; shown >= 0; shown--)
-        for (size_t i = 0; i < d->count && (!markdown || out->len < WORST_MAX); i++)
-            if (!d->pairs[i].is_new && diff_is_shown_worse(&d->pairs[i]) == shown)
-                diff_write_worst(out, &d->pairs[i], markdown);
+    return !d->markdown || out->len < VERDICTS_MAX;
 }
 
-static void add_table(struct strbuf *out, const struct diffing *d)
+/* The worst comes first. Text has no fold, so its details follow each verdict. */
+static void add_verdicts(struct strbuf *out, const struct diffing *d)
 {
-    size_t shown = 0;
+    size_t left = d->count + json_count(d->removed);
 
-    if (d->count > 0)
-        diff_write_summary_head(out);
-    for (; shown < d->count && characters_in(strbuf_str(out)) < SUMMARY_MAX; shown++)
-        diff_write_summary(out, &d->pairs[shown]);
-    if (shown < d->count)
-        strbuf_addf(out, "\n… and %zu more Canaries.\n", d->count - shown);
-    strbuf_adds(out, d->count > 0 ? "\n" : "");
-}
-
-/* Figures that are those of no traffic, and not of the policy. */
-static void add_silent(struct strbuf *out, const struct diffing *d)
-{
-    struct strbuf names = STRBUF_INIT;
-
-    for (size_t i = 0; i < d->count && names.len < ROOM_FOR_FIGURES; i++) {
-        if (d->pairs[i].b.unknown || !whatif_is_silent(&d->pairs[i].b.setup))
-            continue;
-        strbuf_adds(&names, names.len > 0 ? ", " : "");
-        quote_markdown_code(&names, d->pairs[i].name);
+    for (const cJSON *name = d->removed->child; name && has_room(out, d); name = name->next) {
+        (d->markdown ? quote_markdown_code : quote_line)(out, name->valuestring);
+        strbuf_adds(out, d->markdown ? " is removed\n\n" : " is removed\n");
+        loss_write(out,
+                   &(struct loss){.sentence = "this Canary no longer protects its workload",
+                                  .is_shown = true},
+                   d->markdown);
+        left--;
     }
-    if (names.len > 0)
-        strbuf_addf(out,
-                    "Before its promotion, only a load test reaches %s. Without "
-                    "one, no check finds values and every release is rolled back; "
-                    "describe it with `--load-rps`.\n\n",
-                    strbuf_str(&names));
-    strbuf_release(&names);
-}
-
-static void add_others(struct strbuf *out, const struct diffing *d)
-{
-    if (d->single)
-        return;
-    strbuf_addf(out, "%zu changed or new, %zu as they were, %zu removed", d->count, d->unchanged,
-                d->removed_count);
-    if (d->removed_count > 0 && characters_in(strbuf_str(&d->removed)) < ROOM_FOR_FIGURES) {
-        strbuf_adds(out, ": ");
-        quote_markdown_code(out, strbuf_str(&d->removed));
-    }
-    strbuf_adds(out, ".\n\n");
+    for (int rank = 0; rank <= 2; rank++)
+        for (size_t i = 0; i < d->count && has_room(out, d); i++) {
+            if (rank_of(&d->pairs[i]) != rank)
+                continue;
+            strbuf_adds(out, !d->markdown && out->len > 0 ? "\n" : "");
+            diff_write_verdict(out, &d->pairs[i], d->markdown);
+            if (!d->markdown && !d->pairs[i].is_new)
+                diff_write_text(out, &d->pairs[i]);
+            left--;
+        }
+    if (left > 0)
+        strbuf_addf(out, "… and %zu more Canaries.\n\n", left);
 }
 
 /* What one Canary comes to, as far as there is room; false when there is none. */
@@ -292,15 +281,14 @@ static bool add_details(struct strbuf *out, const struct diffing *d, const struc
 
     for (int releases = 1; releases >= 0 && !fits; releases--) {
         strbuf_clear(&part);
-        if (!d->single) {
+        if (d->count > 1) {
             strbuf_adds(&part, "<details><summary>");
             quote_markdown(&part, p->name);
             strbuf_adds(&part, "</summary>\n\n");
         }
-        diff_write_marks(&part, p, true);
         diff_write_markdown(&part, p,
                             releases && room > ROOM_FOR_FIGURES ? room - ROOM_FOR_FIGURES : 0);
-        strbuf_adds(&part, d->single ? "" : "\n</details>\n\n");
+        strbuf_adds(&part, d->count > 1 ? "\n</details>\n\n" : "");
         fits = characters_in(strbuf_str(&part)) <= room;
     }
     if (fits)
@@ -313,13 +301,9 @@ static void add_folded(struct strbuf *out, const struct diffing *d)
 {
     size_t left_out = 0;
 
-    strbuf_adds(out, "<details><summary>Details</summary>\n\n"
-                     "The table is for the highest rate of traffic. It has the median time until a "
-                     "healthy release is promoted, and how many failed requests a bad one costs on "
-                     "average until it is rolled back or promoted.\n\n");
+    strbuf_adds(out, "<details><summary>Details</summary>\n\n");
     for (size_t i = 0; i < d->count; i++)
-        if (!d->pairs[i].is_new)
-            left_out += !add_details(out, d, &d->pairs[i]);
+        left_out += !add_details(out, d, &d->pairs[i]);
     if (left_out > 0)
         strbuf_addf(out,
                     "For the details of %zu more there is no room here: coalmine diff --output "
@@ -328,43 +312,21 @@ static void add_folded(struct strbuf *out, const struct diffing *d)
     strbuf_adds(out, "\n</details>\n");
 }
 
-/* A reviewer reads what was edited, then its consequence, and unfolds the rest if needed. */
-static void write_markdown(struct strbuf *out, const struct diffing *d)
+/* The workflows in docs/ci rely on this: the comment has a single line only if there is no news. */
+static void write_comment(struct strbuf *out, const struct diffing *d)
 {
-    add_edits(out, d, true);
-    if (d->single)
-        diff_write_consequence(out, &d->pairs[0]);
-    else
-        add_worst(out, d, true);
-    for (size_t i = 0; i < d->count && out->len < WORST_MAX; i++)
-        diff_write_other_end(out, &d->pairs[i]);
-    add_others(out, d);
-    strbuf_adds(out, strbuf_str(&d->omitted));
-    add_table(out, d);
-    add_silent(out, d);
-    if (d->count > 0)
-        add_folded(out, d);
-}
-
-static void write_text(struct strbuf *out, const struct diffing *d)
-{
-    add_edits(out, d, false);
-    if (d->count > 1)
-        add_worst(out, d, false);
-    for (size_t i = 0; i < d->count; i++) {
-        if (!d->single) {
-            strbuf_adds(out, out->len > 0 ? "\n" : "");
-            quote_line(out, d->pairs[i].name);
-            strbuf_adds(out, d->pairs[i].was_wrong ? " was not valid before\n"
-                             : d->pairs[i].is_new  ? " is new\n"
-                                                   : "\n");
-        }
-        if (!d->pairs[i].is_new)
-            diff_write_text(out, &d->pairs[i]);
+    if (d->is_unedited) {
+        (d->markdown ? quote_markdown_code : quote_line)(out, d->pairs[0].name);
+        strbuf_adds(out, ": the release policy is unchanged.\n");
+    } else if (d->count == 0 && !d->removed->child) {
+        strbuf_adds(out, "The release policies are unchanged.\n");
+    } else {
+        add_verdicts(out, d);
     }
-    if (!d->single)
-        strbuf_addf(out, "%zu changed or new, %zu as they were, %zu removed\n", d->count,
-                    d->unchanged, d->removed_count);
+    if (d->markdown)
+        strbuf_adds(out, strbuf_str(&d->omitted));
+    if (d->markdown && d->count > 0 && !d->is_unedited)
+        add_folded(out, d);
 }
 
 static void write_json(struct strbuf *out, const struct diffing *d)
@@ -375,7 +337,7 @@ static void write_json(struct strbuf *out, const struct diffing *d)
         return;
     }
     strbuf_addf(out, "{\"unchanged\":%zu,\"removed\":%zu,\"canaries\":[", d->unchanged,
-                d->removed_count);
+                json_count(d->removed));
     for (size_t i = 0; i < d->count; i++) {
         strbuf_adds(out, i ? ",\n{\"canary\":" : "\n{\"canary\":");
         strbuf_add_json(out, d->pairs[i].name, strlen(d->pairs[i].name));
@@ -391,16 +353,10 @@ static void write_json(struct strbuf *out, const struct diffing *d)
 
 static int print(const struct diffing *d)
 {
-    const char *form = args_get(d->args, "output", "markdown");
     struct strbuf out = STRBUF_INIT;
     bool failed, worse = false;
 
-    if (form[0] == 'm')
-        write_markdown(&out, d);
-    else if (form[0] == 't')
-        write_text(&out, d);
-    else
-        write_json(&out, d);
+    (d->json ? write_json : write_comment)(&out, d);
     failed = out.failed;
     if (!failed)
         fwrite(strbuf_str(&out), 1, out.len, stdout);
@@ -470,7 +426,12 @@ static void release_side(struct side *s)
 
 static int run(const struct args *args)
 {
-    struct diffing d = {.args = args, .arena = arena_new(0)};
+    const char *form = args_get(args, "output", "markdown");
+    struct diffing d = {.args = args,
+                        .arena = arena_new(0),
+                        .json = strcmp(form, "json") == 0,
+                        .markdown = strcmp(form, "markdown") == 0,
+                        .removed = build_list(NULL)};
     int rc = d.arena ? compare(&d) : whatif_failed("diff", -ENOMEM);
 
     for (size_t i = 0; i < d.count; i++) {
@@ -481,7 +442,8 @@ static int run(const struct args *args)
         release_side(&d.pairs[i].b);
     }
     free(d.pairs);
-    strbuf_release(&d.removed);
+    json_free(d.removed);
+    json_free(d.scenarios);
     strbuf_release(&d.omitted);
     manifests_release(&d.a);
     manifests_release(&d.b);

@@ -46,14 +46,17 @@ struct corpus {
      * may hold the releases of several services. NULL = all count. */
     const char *own;
     size_t others;
+    bool only_reads; /* find mistakes in the scenarios, but simulate nothing */
 };
 
+/* Add the scenarios of a file or a folder to the list `files`. Returns 0 or an exit code. */
+int corpus_find(cJSON *files, const char *path, const struct scenario_options *options);
 /*
- * Play every scenario at `path` (a file, or a folder of them) with both Canaries and add what came
- * out. `options` without a Canary. Returns 0 or an exit code after telling what is wrong; a
- * scenario that cannot be read by itself is an error, one that a policy does not fit is a row.
+ * Simulate those scenarios with both Canaries. `options` has no Canary, and the second policy's
+ * paths. Returns 0 or an exit code after telling what is wrong; a scenario that cannot be read by
+ * itself is an error, one that a policy does not fit is a row.
  */
-int corpus_add(struct corpus *c, const char *path, const struct scenario_options *options,
+int corpus_add(struct corpus *c, const cJSON *files, const struct scenario_options *options,
                struct exposure_side a, struct exposure_side b);
 /*
  * Play one release whose new version is as this text of a scenario says, such as "{errors: 5%}".

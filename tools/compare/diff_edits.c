@@ -5,6 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
+#include "adapters/operator/stored.h"
 #include "adapters/yaml/node.h"
 
 enum { VALUE_MAX = 80, SHOWN_MAX = 12 };
@@ -130,7 +131,9 @@ static void compare(struct walk w, const char *key, const cJSON *was, const cJSO
     inner = w;
     if (!w.is_in_item && strcmp(key, "analysis") != 0)
         inner.place = key;
-    if ((!was || cJSON_IsObject(was)) && (!is || cJSON_IsObject(is)))
+    if ((!was || !is) && strcmp(key, "autoscalerRef") == 0)
+        w.hides_values = true; /* one edit, and not one for each field */
+    else if ((!was || cJSON_IsObject(was)) && (!is || cJSON_IsObject(is)))
         compare_members(inner, was, is);
     else if (has_named_items(was) && has_named_items(is))
         compare_items(w, key, was, is);
@@ -155,7 +158,8 @@ static void compare_templates(struct walk w, const cJSON *was, const cJSON *is)
 }
 
 cJSON *edits_between(const struct manifests *old_files, const struct document *old_canary,
-                     const struct manifests *new_files, const struct document *new_canary)
+                     const struct manifests *new_files, const struct document *new_canary,
+                     enum edits_scope scope)
 {
     const struct walk w = {.edits = build_list(NULL)};
     cJSON *was = node_to_json(old_canary->root);
@@ -163,6 +167,14 @@ cJSON *edits_between(const struct manifests *old_files, const struct document *o
     cJSON *old_templates = manifests_templates(old_files, old_canary);
     cJSON *new_templates = manifests_templates(new_files, new_canary);
 
+    if (scope != EDITS_ALL) {
+        json_remove(build_child(build_child(was, "metadata"), "annotations"), VERSION_ANNOTATION);
+        json_remove(build_child(build_child(is, "metadata"), "annotations"), VERSION_ANNOTATION);
+    }
+    if (scope == EDITS_BESIDE_SERVICE) {
+        json_remove(build_child(was, "spec"), "service");
+        json_remove(build_child(is, "spec"), "service");
+    }
     compare_members(w, json_get(was, "spec"), json_get(is, "spec"));
     compare_members(w, json_at(was, "metadata", "annotations", NULL),
                     json_at(is, "metadata", "annotations", NULL));
@@ -181,7 +193,7 @@ void edits_write(struct strbuf *out, const char *name, const cJSON *edits, bool 
     size_t count = 0;
 
     quote(out, name);
-    strbuf_adds(out, !edits ? " is new" : !edits->child ? " was not edited" : ": ");
+    strbuf_adds(out, !edits ? " is new" : ": ");
     for (const cJSON *e = edits ? edits->child : NULL; e != NULL && count < SHOWN_MAX;
          e = e->next, count++) {
         strbuf_adds(out, count > 0 ? "; " : "");

@@ -6,12 +6,19 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/lookup.h"
 
+enum edits_scope {
+    EDITS_ALL,
+    EDITS_OF_POLICY,     /* without coalmine.dev/version, which changes with every deploy */
+    EDITS_BESIDE_SERVICE /* also without spec.service */
+};
+
 /*
  * The edits of the spec, the annotations and the MetricTemplates, as a list that is empty if there
  * are none. The caller frees it.
  */
 cJSON *edits_between(const struct manifests *old_files, const struct document *old_canary,
-                     const struct manifests *new_files, const struct document *new_canary);
+                     const struct manifests *new_files, const struct document *new_canary,
+                     enum edits_scope scope);
 /* One paragraph, which begins with the Canary's name. `edits` is NULL for a new Canary. */
 void edits_write(struct strbuf *out, const char *name, const cJSON *edits, bool markdown);
 

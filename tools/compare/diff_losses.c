@@ -15,7 +15,7 @@ void losses_add(struct losses *l, bool is_shown, const char *sentence)
         return;
     for (; is_shown && at > 0 && !l->items[at - 1].is_shown; at--)
         l->items[at] = l->items[at - 1];
-    l->items[at] = (struct loss){sentence, is_shown};
+    l->items[at] = (struct loss){.sentence = sentence, .is_shown = is_shown};
     l->count++;
 }
 
@@ -155,16 +155,13 @@ int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
     return rc;
 }
 
-void loss_write(struct strbuf *out, const struct loss *loss, const char *whose, bool markdown)
+void loss_write(struct strbuf *out, const struct loss *loss, bool markdown)
 {
     const char *bold = markdown ? "**" : "";
 
     strbuf_addf(out, loss->is_shown ? "✗ %sWorse:%s " : "? %sMay be worse:%s ", bold, bold);
-    if (whose) {
-        (markdown ? quote_markdown_code : quote_line)(out, whose);
-        strbuf_adds(out, ": ");
-    }
     (markdown ? quote_markdown : quote_line)(out, loss->sentence);
+    strbuf_adds(out, loss->assumes_rate ? " (the request rate is assumed)" : "");
     strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 

@@ -11,6 +11,7 @@ struct losses {
     struct loss {
         const char *sentence;
         bool is_shown; /* else it is a doubt */
+        bool assumes_rate;
     } items[LOSSES_MAX];
     size_t count;
 };
@@ -23,8 +24,7 @@ int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
 /* The metrics that went blind, and the new mistakes. */
 void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
                           const struct whatif_setup *after);
-/* One line; `whose` is the Canary's name, or NULL. */
-void loss_write(struct strbuf *out, const struct loss *loss, const char *whose, bool markdown);
+void loss_write(struct strbuf *out, const struct loss *loss, bool markdown);
 /* `,"losses":[…]` */
 void losses_write_json(struct strbuf *out, const struct losses *l);
 

@@ -7,6 +7,7 @@
 #include "adapters/metrics/builtin.h"
 #include "engine/duration.h"
 #include "engine/num.h"
+#include "tools/compare/diff_edits.h"
 
 #define BUSY_RPS 1000 /* enough for any judge */
 
@@ -88,7 +89,7 @@ static void add_row(struct strbuf *out, const struct side *a, const struct side 
     whatif_cell_place(g, i, axes, &rps, &error);
     strbuf_adds(out, "| ");
     whatif_add_number(out, g->rps[rps]);
-    strbuf_adds(out, " | ");
+    strbuf_adds(out, b->setup.healthy.rps_from ? " | " : " (assumed) | ");
     whatif_add_number(out, g->errors[error] * 100);
     strbuf_addf(out, "%% | %s |", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
@@ -162,6 +163,7 @@ static void find_worse_row(struct diff_pair *p)
                             100 * g->errors[error],
                             rolled_back(is, sizeof is, &p->b.results[worst]),
                             rolled_back(was, sizeof was, &p->a.results[worst])));
+    p->losses.items[0].assumes_rate = !p->b.setup.healthy.rps_from;
 }
 
 /* What the sweeps cannot play, the simulator can. `version` is as for corpus_play_version(). */
@@ -239,13 +241,12 @@ static void add_untested(struct strbuf *out, const struct side *a, const struct 
     }
 }
 
-static void add_verdicts(struct strbuf *out, const struct side *a, const struct verdicts *v)
+static void add_legend(struct strbuf *out, const struct side *s)
 {
     strbuf_addf(out,
-                "Of %zu rows, %u got better and %u worse. "
-                "Each has %u simulated releases; seed %llu, coalmine %s.\n",
-                a->count, v->better, v->worse, a->setup.plan.runs,
-                (unsigned long long)a->setup.plan.seed, COALMINE_VERSION);
+                "Each row has %u simulated releases with that share of errors. Requests and users "
+                "count only until the rollback or the promotion. Seed %llu, coalmine %s.\n",
+                s->setup.plan.runs, (unsigned long long)s->setup.plan.seed, COALMINE_VERSION);
 }
 
 /* The notes of the model, once if both sides have the same. */
@@ -270,109 +271,31 @@ static void add_notes(struct strbuf *out, const struct side *a, const struct sid
     strbuf_release(&is);
 }
 
-/* The healthiest and the worst release at the busiest rate; cells go by rate, then by errors. */
-static const struct whatif_result *busiest(const struct side *s, bool bad)
-{
-    const struct whatif_grid *g = &s->setup.grid;
-    size_t rps = 0, error = 0;
-
-    for (size_t i = 1; i < g->rps_count; i++)
-        rps = g->rps[i] > g->rps[rps] ? i : rps;
-    for (size_t i = 1; i < g->error_count; i++)
-        if (bad ? g->errors[i] > g->errors[error] : g->errors[i] < g->errors[error])
-            error = i;
-    return &s->results[rps * g->error_count + error];
-}
-
-static void add_clause(struct strbuf *list, const char *clause)
-{
-    strbuf_addf(list, "%s%s", list->len > 0 ? " and " : "", clause);
-}
-
-/* Differences of less than a tenth are not worth a word. */
-static void weigh(struct strbuf *gains, struct strbuf *costs, double was, double is,
-                  const char *less, const char *more)
-{
-    if (!num_is_finite(was) || !num_is_finite(is))
-        return;
-    if (is < 0.9 * was)
-        add_clause(gains, less);
-    else if (was < 0.9 * is)
-        add_clause(costs, more);
-}
-
-/* One sentence, if the change is better in one respect and worse in another. */
-static void write_trade_off(struct strbuf *out, const struct diff_pair *p, bool markdown)
-{
-    const struct side *a = &p->a, *b = &p->b;
-    struct strbuf gains = STRBUF_INIT, costs = STRBUF_INIT;
-    bool more[2] = {false, false}, fewer[2] = {false, false}; /* rollbacks: of healthy, of bad */
-
-    if (a->unknown || b->unknown || a->count == 0)
-        return;
-    for (size_t i = 0; i < a->count; i++) {
-        more[is_bad(a, b, i)] |= b->results[i].rollback_low > a->results[i].rollback_high;
-        fewer[is_bad(a, b, i)] |= b->results[i].rollback_high < a->results[i].rollback_low;
-    }
-    if (more[0] != fewer[0])
-        add_clause(more[0] ? &costs : &gains, more[0] ? "more healthy releases are rolled back"
-                                                      : "fewer healthy releases are rolled back");
-    if (more[1] != fewer[1])
-        add_clause(more[1] ? &gains : &costs,
-                   more[1] ? "more bad releases are stopped" : "fewer bad releases are stopped");
-    weigh(&gains, &costs, busiest(a, false)->promotion.median_s,
-          busiest(b, false)->promotion.median_s, "releases finish sooner", "releases take longer");
-    weigh(&gains, &costs, busiest(a, true)->bad_mean, busiest(b, true)->bad_mean,
-          "a bad release fails fewer requests", "a bad release fails more requests");
-    if (costs.len == 0 && diff_is_shown_worse(p))
-        add_clause(&costs, has_shown_loss(p)
-                               ? "the policy protects less"
-                               : "a new version can get traffic sooner or for longer");
-    if (gains.len > 0 && costs.len > 0)
-        strbuf_addf(out, "This is a trade-off: %s, but %s.\n%s", strbuf_str(&gains),
-                    strbuf_str(&costs), markdown ? "\n" : "");
-    strbuf_release(&gains);
-    strbuf_release(&costs);
-}
-
-void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown)
-{
-    size_t i = 0;
-
-    write_trade_off(out, p, markdown);
-    for (; i < p->losses.count && p->losses.items[i].is_shown; i++)
-        loss_write(out, &p->losses.items[i], NULL, markdown);
-    if (p->exposure.verdict == CLAIM_BROKEN)
-        exposure_write_line(out, &p->exposure, markdown);
-    for (; i < p->losses.count; i++)
-        loss_write(out, &p->losses.items[i], NULL, markdown);
-    if (p->exposure.verdict != CLAIM_BROKEN)
-        exposure_write_line(out, &p->exposure, markdown);
-}
-
 bool diff_is_shown_worse(const struct diff_pair *p)
 {
     return has_shown_loss(p) || p->exposure.verdict == CLAIM_BROKEN;
 }
 
-void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown)
+/* The proof gives the verdict, unless a loss is at least as bad, or the edit is not its subject. */
+static bool proof_leads(const struct diff_pair *p)
 {
-    if (!has_shown_loss(p) && p->exposure.verdict == CLAIM_BROKEN)
-        loss_write(out, &(struct loss){p->exposure.text, true}, p->name, markdown);
-    else if (p->losses.count > 0)
-        loss_write(out, &p->losses.items[0], p->name, markdown);
+    if (p->exposure.verdict == CLAIM_BROKEN)
+        return !has_shown_loss(p);
+    return p->losses.count == 0 && !(p->exposure.beyond_model && p->edits_only_service);
 }
 
-void diff_write_consequence(struct strbuf *out, const struct diff_pair *p)
+/* The lines with ✗ or ? that are not the verdict, and the limits of a ✓. */
+static void add_other_marks(struct strbuf *out, const struct diff_pair *p, bool markdown)
 {
-    if (has_shown_loss(p) || (p->losses.count > 0 && p->exposure.verdict != CLAIM_BROKEN))
-        loss_write(out, &p->losses.items[0], NULL, true);
-    else
-        exposure_write_line(out, &p->exposure, true);
-    write_trade_off(out, p, true);
+    for (size_t i = proof_leads(p) ? 0 : 1; i < p->losses.count; i++)
+        loss_write(out, &p->losses.items[i], markdown);
+    if (proof_leads(p) && p->exposure.verdict == CLAIM_HOLDS)
+        exposure_write_limits(out, &p->exposure, markdown);
+    else if (!proof_leads(p) && p->exposure.verdict != CLAIM_HOLDS)
+        exposure_write_line(out, &p->exposure, markdown);
 }
 
-void diff_write_other_end(struct strbuf *out, const struct diff_pair *p)
+static void add_other_end(struct strbuf *out, const struct diff_pair *p)
 {
     const size_t count = p->corpus.changes[CORPUS_ENDS];
     const struct corpus_row *first = p->corpus.rows;
@@ -390,11 +313,27 @@ void diff_write_other_end(struct strbuf *out, const struct diff_pair *p)
     strbuf_adds(out, ".\n\n");
 }
 
+void diff_write_verdict(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    edits_write(out, p->name, p->edits, markdown);
+    if (p->was_wrong)
+        strbuf_addf(out, "It was not valid before.\n%s", markdown ? "\n" : "");
+    else if (!p->is_new && proof_leads(p))
+        exposure_write_line(out, &p->exposure, markdown);
+    else if (p->losses.count > 0)
+        loss_write(out, &p->losses.items[0], markdown);
+    if (markdown) {
+        add_other_end(out, p);
+        recorded_write_summary(out, &p->record, true);
+    }
+}
+
 void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t room)
 {
-    const struct side *a = &p->a, *b = &p->b;
-    struct verdicts v = count_verdicts(a, b);
+    const struct side *b = &p->b, *a = p->is_new ? b : &p->a;
 
+    if (!p->is_new)
+        add_other_marks(out, p, true);
     corpus_write_markdown(out, &p->corpus, room);
     recorded_write_markdown(out, &p->record);
     if (a->blind || b->blind) {
@@ -407,6 +346,9 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
         strbuf_addf(out, " has %s.\n", whatif_why(-ENOTSUP));
         return;
     }
+    if (whatif_is_silent(&b->setup))
+        strbuf_adds(out, "Before its promotion, only a load test reaches this Canary. Without one, "
+                         "every release is rolled back; describe it with `--load-rps`.\n\n");
     strbuf_adds(out, "| requests/s | errors | release |");
     for (int column = 0; column < column_count(a); column++)
         strbuf_addf(out, " %s |", columns[column]);
@@ -417,7 +359,7 @@ void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t r
     for (size_t i = 0; i < a->count; i++)
         add_row(out, a, b, i);
     strbuf_addc(out, '\n');
-    add_verdicts(out, a, &v);
+    add_legend(out, b);
     if (p->losses.count == 0)
         add_untested(out, a, b, quote_markdown_code);
     add_notes(out, a, b, true);
@@ -430,7 +372,7 @@ static void text_cell(struct strbuf *out, const struct side *a, const struct sid
 
     whatif_cell_place(g, i, axes, &rps, &error);
     whatif_add_number(out, g->rps[rps]);
-    strbuf_adds(out, " requests/s, ");
+    strbuf_addf(out, " requests/s%s, ", b->setup.healthy.rps_from ? "" : " (assumed)");
     whatif_add_number(out, g->errors[error] * 100);
     strbuf_addf(out, "%% errors, %s\n", is_bad(a, b, i) ? "bad" : "healthy");
     for (int column = 0; column < column_count(a); column++) {
@@ -450,9 +392,8 @@ static void text_cell(struct strbuf *out, const struct side *a, const struct sid
 void diff_write_text(struct strbuf *out, const struct diff_pair *p)
 {
     const struct side *a = &p->a, *b = &p->b;
-    struct verdicts v = count_verdicts(a, b);
 
-    diff_write_marks(out, p, false);
+    add_other_marks(out, p, false);
     corpus_write_text(out, &p->corpus);
     recorded_write_text(out, &p->record);
     add_notes(out, a, b, false);
@@ -460,7 +401,7 @@ void diff_write_text(struct strbuf *out, const struct diff_pair *p)
         return;
     for (size_t i = 0; i < a->count; i++)
         text_cell(out, a, b, i);
-    add_verdicts(out, a, &v);
+    add_legend(out, b);
     if (p->losses.count == 0)
         add_untested(out, a, b, quote_line);
 }
@@ -496,51 +437,6 @@ void diff_write_json(struct strbuf *out, const struct diff_pair *p)
     strbuf_adds(out, ",\"b\":");
     json_side(out, b);
     strbuf_addc(out, '}');
-}
-
-/* ---- one line for the top ---- */
-
-static void add_summary(struct strbuf *out, const struct side *s, int column)
-{
-    if (s->unknown || s->count == 0) {
-        strbuf_adds(out, "–");
-        return;
-    }
-    const struct whatif_result *healthy = busiest(s, false), *bad = busiest(s, true);
-    if (column == 0)
-        add_percent(out, bad->rolled_back, bad->runs);
-    else if (column == 1)
-        add_seconds(out, healthy->promotion.median_s);
-    else if (column == 2)
-        strbuf_addf(out, "%.1f", bad->bad_mean);
-    else
-        add_percent(out, healthy->rolled_back, healthy->runs);
-}
-
-void diff_write_summary_head(struct strbuf *out)
-{
-    strbuf_adds(out, "| Canary | bad releases stopped | promoted after | failed requests | false "
-                     "rollbacks | recorded releases |\n"
-                     "| --- | ---: | ---: | ---: | ---: | --- |\n");
-}
-
-void diff_write_summary(struct strbuf *out, const struct diff_pair *p)
-{
-    strbuf_adds(out, "| ");
-    quote_markdown_code(out, p->name);
-    strbuf_adds(out, p->was_wrong ? " (was not valid) |" : p->is_new ? " (new) |" : " |");
-    for (int column = 0; column < 4; column++) {
-        struct strbuf a = STRBUF_INIT, b = STRBUF_INIT;
-
-        add_summary(&b, &p->b, column);
-        add_summary(&a, p->is_new ? &p->b : &p->a, column);
-        add_change(out, &a, &b);
-        strbuf_release(&a);
-        strbuf_release(&b);
-    }
-    strbuf_addc(out, ' ');
-    recorded_write_summary(out, &p->record);
-    strbuf_adds(out, " |\n");
 }
 
 bool diff_is_worse(const struct diff_pair *p)

@@ -23,6 +23,7 @@ struct diff_pair {
     bool is_new;      /* there was none before that could be played: `a` is empty */
     bool was_wrong;   /* there was one, and it was not valid */
     cJSON *edits;     /* see diff_edits.h; NULL if there was none before */
+    bool edits_only_service;
     struct side a, b;
     struct claim exposure;
     struct losses losses;
@@ -37,19 +38,10 @@ int diff_find_losses(struct diff_pair *p, const struct scenario_options *options
 bool diff_is_worse(const struct diff_pair *p);
 bool diff_is_shown_worse(const struct diff_pair *p); /* there is a ✗ */
 
-/* The trade-off if there is one, and then the lines that begin with ✗, ? or ✓, in that order. */
-void diff_write_marks(struct strbuf *out, const struct diff_pair *p, bool markdown);
-/* Only the worst of them, with the Canary's name; nothing unless it is a ✗ or a loss. */
-void diff_write_worst(struct strbuf *out, const struct diff_pair *p, bool markdown);
-/* As Markdown: only the first of those lines, and then the trade-off if there is one. */
-void diff_write_consequence(struct strbuf *out, const struct diff_pair *p);
-/* As Markdown: the first scenario that ends differently, if there is one. */
-void diff_write_other_end(struct strbuf *out, const struct diff_pair *p);
-/* A row for each pair: what most people want to know. */
-void diff_write_summary_head(struct strbuf *out);
-void diff_write_summary(struct strbuf *out, const struct diff_pair *p);
-/* The releases that go another way, and the table of figures. `room`: characters that the releases
- * may take; what does not fit is counted. */
+/* The edits, and their worst consequence. */
+void diff_write_verdict(struct strbuf *out, const struct diff_pair *p, bool markdown);
+/* The details: other consequences, the releases that go another way, and the table of figures.
+ * `room`: characters that the releases may take; what does not fit is counted. */
 void diff_write_markdown(struct strbuf *out, const struct diff_pair *p, size_t room);
 void diff_write_text(struct strbuf *out, const struct diff_pair *p);
 void diff_write_json(struct strbuf *out, const struct diff_pair *p); /* an object */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "tools/compare/diff_losses.h"
 #include "tools/prove/policy.h"
 
 /* A change may touch hundreds of Canaries, so mishaps are left to `prove`. */
@@ -11,7 +12,8 @@
 void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim)
 {
-    const struct prove_options options = {.mishaps = 0, .states_max = DIFF_STATES_MAX};
+    const struct prove_options options = {
+        .mishaps = 0, .states_max = DIFF_STATES_MAX, .allows_later_timeout = true};
     cJSON *old_templates = manifests_templates(before.files, before.doc);
     cJSON *new_templates = manifests_templates(after.files, after.doc);
     const struct proved_canary old_canary = {before.source->object, &before.source->canary.spec,
@@ -29,12 +31,21 @@ void exposure_compare(struct exposure_side before, struct exposure_side after,
 
 void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown)
 {
+    if (c->verdict == CLAIM_BROKEN) {
+        loss_write(out, &(struct loss){.sentence = c->text, .is_shown = true}, markdown);
+        return;
+    }
     strbuf_addf(out, "%s %c", claim_mark(c->verdict), c->text[0] - 'a' + 'A');
     (markdown ? quote_markdown : quote_line)(out, c->text + 1);
-    if (c->verdict == CLAIM_HOLDS) {
-        strbuf_adds(out, ".\n  Not covered: ");
-        strbuf_add_exceptions(out, c->exceptions);
-    }
+    strbuf_adds(out, markdown ? ".\n\n" : ".\n");
+}
+
+void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown)
+{
+    strbuf_adds(out, "Not covered: ");
+    if (c->exceptions & EXCEPT(FEW_REQUESTS))
+        strbuf_adds(out, "a rollback for too few requests (it can come later), ");
+    strbuf_add_exceptions(out, c->exceptions & ~EXCEPT(FEW_REQUESTS));
     strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 

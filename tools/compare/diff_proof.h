@@ -17,6 +17,7 @@ struct exposure_side {
 void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim);
 void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown);
+void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown); /* of a ✓ */
 void exposure_write_json(struct strbuf *out, const struct claim *c); /* a member, and a comma */
 
 #endif

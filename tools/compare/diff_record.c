@@ -90,17 +90,15 @@ void recorded_forget(struct recorded_change *c)
     strbuf_release(&c->json);
 }
 
-void recorded_write_summary(struct strbuf *out, const struct recorded_change *c)
+void recorded_write_summary(struct strbuf *out, const struct recorded_change *c, bool markdown)
 {
-    if (c->releases == 0) {
-        strbuf_adds(out, c->asked ? "none" : "–");
+    if (!c->asked)
         return;
-    }
-    strbuf_addf(out, "%s%llu of %llu%s would have ended differently", c->flipped > 0 ? "**" : "",
-                (unsigned long long)c->flipped, (unsigned long long)c->releases,
-                c->flipped > 0 ? "**" : "");
+    strbuf_addf(out, "%llu of %llu recorded releases would have ended differently",
+                (unsigned long long)c->flipped, (unsigned long long)c->releases);
     if (c->unknown > 0)
         strbuf_addf(out, ", %llu unknown", (unsigned long long)c->unknown);
+    strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 
 void recorded_write_markdown(struct strbuf *out, const struct recorded_change *c)
@@ -115,13 +113,8 @@ void recorded_write_markdown(struct strbuf *out, const struct recorded_change *c
 
 void recorded_write_text(struct strbuf *out, const struct recorded_change *c)
 {
-    if (!c->asked)
-        return;
-    strbuf_addf(out, "recorded releases: %llu of %llu would have ended differently",
-                (unsigned long long)c->flipped, (unsigned long long)c->releases);
-    if (c->unknown > 0)
-        strbuf_addf(out, ", %llu unknown", (unsigned long long)c->unknown);
-    strbuf_addf(out, "\n%s", strbuf_str(&c->text));
+    recorded_write_summary(out, c, false);
+    strbuf_adds(out, strbuf_str(&c->text));
     if (c->flipped > LINES_MAX)
         strbuf_addf(out, "  … and %llu more\n", (unsigned long long)(c->flipped - LINES_MAX));
 }

@@ -23,7 +23,7 @@ int recorded_add(struct recorded_change *c, const struct args *args, const char 
                  const char *name, const cJSON *policy);
 void recorded_forget(struct recorded_change *c);
 
-void recorded_write_summary(struct strbuf *out, const struct recorded_change *c);
+void recorded_write_summary(struct strbuf *out, const struct recorded_change *c, bool markdown);
 void recorded_write_markdown(struct strbuf *out, const struct recorded_change *c);
 void recorded_write_text(struct strbuf *out, const struct recorded_change *c);
 void recorded_write_json(struct strbuf *out,
