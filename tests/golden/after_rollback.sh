@@ -59,7 +59,7 @@ released='phase: Succeeded, promoted: v2, serving: 8'
 few_rules='[no users on pods that do not exist]'
 
 test_no_known_stamp_releases_an_aborted_version() {
-    lives "$held, states: [{at: 902s, inSync: Rejected}]" "${aborted[@]}" "15m, $(restart first)" '16m, restart: true' \
+    lives "$held" "${aborted[@]}" "15m, $(restart first)" '16m, restart: true' \
         "17m, $(annotate 'vso.secrets.hashicorp.com/restartedAt: now')" '18m, restart: true' \
         "19m, $(annotate 'reloader.stakater.com/last-reloaded-from: settings')" '20m, restart: true' \
         "23m, $(configure rotated)" "23m, $(container "image: 'podinfo:v2', env: [{name: STAKATER_SETTINGS_CONFIGMAP, value: 5c1f}]")"
@@ -68,6 +68,7 @@ test_no_known_stamp_releases_an_aborted_version() {
 }
 
 test_a_deploy_tool_sees_the_rejection_at_once() {
+    lives "$held, states: [{at: 912s, inSync: Rejected}]" "${aborted[@]}" "910s, $(configure rotated)" "910s, $(restart now)"
     modes=in-place lives "$held, rollout: failed, states: [{at: 902s, rollout: failed}]" "${aborted[@]}" "15m, $(restart now)"
 }
 

@@ -102,6 +102,15 @@ static bool primary_has_failed(const struct comparison *c)
            c->t->job->rollout->release.memory.primary_lost;
 }
 
+/* After an abort, edited configs start no release. With a restart, that is known before a tick. */
+static bool configs_wait_for_retry(struct op_tick *t)
+{
+    char restart[WORKLOAD_HASH_SIZE];
+
+    return t->job->rollout->release.waiting.what == FOR_RETRY ||
+           (held_restart_read(t, restart) && *restart != '\0');
+}
+
 static enum sync_state state_at_rest(const struct comparison *c)
 {
     const struct status *s = &c->status;
@@ -118,8 +127,7 @@ static enum sync_state state_at_rest(const struct comparison *c)
         return SYNC_REVERTED;
     if (target != s->applied)
         return SYNC_PENDING;
-    /* After an abort, an edit of the configs starts no release. */
-    if (has_new_configs && c->t->job->rollout->release.waiting.what != FOR_RETRY)
+    if (has_new_configs && !configs_wait_for_retry(c->t))
         return SYNC_PENDING;
     /* Then "rejected" would be a lie, because the primary may run this very image. */
     return difference_in_images(&c->request, NULL) ? SYNC_DIVERGED : SYNC_REJECTED;
