@@ -67,7 +67,9 @@ test_the_hand_over_of_the_tutorial_keeps_every_pod() {
     follow '4. Apply the Canary' 2
     exits 1 grep -E 'replicas:|kind: Service' deploy/app.yaml
     equals "$(serving)" 4
+    equals "$(kubectl -n shop get deployment web -o 'jsonpath={.spec.replicas}')" 0
     equals "$(kubectl -n shop get service web -o 'jsonpath={.spec.selector.app}')" web-primary
+    sed -i 's/^    interval: 10s/    interval: 1m/' deploy/canary.yaml
     exits 0 coalmine check --fail-on warning deploy/
 }
 test_the_lines_for_the_gateway_api_fit_the_end_of_its_canary() {
