@@ -82,5 +82,19 @@ test_a_revert_calls_no_post_rollout_webhook() {
     release 'phase: Succeeded, promoted: v1' 'at: 9m30s, deploy: v1'
     calls report 0
 }
+test_the_simulator_also_lets_the_call_finish() {
+    cat >scenario.yaml <<'END'
+canary:
+  provider: istio
+  analysis:
+    interval: 1m
+    stepWeights: [20, 50]
+    webhooks: [{name: test, type: pre-rollout, url: "http://test/", timeout: 5m}]
+hooks: {test: {status: 200, takes: 3m}}
+timeline: [{at: 0s, deploy: v2}, {at: 2m, command: pause}, {at: 2m30s, command: resume}]
+expect: {phase: Succeeded, events: [{text: Advance podinfo.test canary weight 20, at: 4m}]}
+END
+    exits 0 "$coalmine" test scenario.yaml
+}
 
 run_cases
