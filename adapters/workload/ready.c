@@ -193,11 +193,11 @@ static enum ready_pods ready_pods_of(const struct workload *p, const cJSON *obje
 
     if (available > 0)
         return PODS_SOME;
-    if (canary)
+    if (canary && !is_routed)
         return PODS_NONE;
     if (!was_complete && !is_routed && !was_updated(object))
         return PODS_UNKNOWN;
-    /* A Service ignores minReadySeconds, so a primary that has just recovered already serves. */
+    /* A Service ignores minReadySeconds, so a side that has just recovered already serves. */
     return json_int(json_get(object, "status"), "readyReplicas", 0) > 0 ? PODS_SOME : PODS_NONE;
 }
 
