@@ -90,6 +90,15 @@ test_only_measured_values_change_and_each_is_named() {
     grep 'kept .*queue.*coalmine.dev/window' "$err"
     equals "$(changed_keys)" thresholdRange
 }
+test_an_own_query_stays_even_with_a_name_of_init() {
+    local orders='sum(increase(orders_total{pod=~"{{ pods }}"}[{{ interval }}]))'
+    first
+    sed -i -e "/^  annotations:/a\    coalmine.dev/judge-requests.success-rate: $orders" -e '/judge.request-success-rate/d' \
+        -e "s/name: request-success-rate/name: success-rate\n        query: $orders/" deploy/canary.yaml
+    refit 0 same
+    equals "$(grep -cF "$orders" "$out")" 2
+    says 'added       request-success-rate'
+}
 test_a_bake_time_stays() {
     first
     sed -i '/^  annotations:/a\    coalmine.dev/watch: 2m' deploy/canary.yaml

@@ -160,17 +160,27 @@ static bool has_query(const cJSON *metric)
     return json_get(metric, "query") || json_get(metric, "templateRef");
 }
 
-/* People use the same names for their queries, but `init` always adds a count of the requests. */
+/* People use the same names for their queries, but `init` has its own way to count requests. */
+static bool is_query_of_init(const cJSON *canary, const cJSON *metric)
+{
+    static const char *const counts[] = {"last_over_time(", "histogram_count(", NULL};
+    const char *template = json_str(json_get(metric, "templateRef"), "name");
+    const char *target = json_text(json_get(spec_of(canary), "targetRef"), "name");
+    char key[64];
+
+    (void)snprintf(key, sizeof key, JUDGE_ANNOTATION "-requests.%s", json_text(metric, "name"));
+    return contains_one_of(json_text(annotations_of(canary), key), counts) &&
+           (!template || starts_with(template, target));
+}
+
 static cJSON *metric_of(const cJSON *canary, enum role role)
 {
-    const char *name = role_names[role] + strlen(BUILT_IN);
     cJSON *built_in = refit_named(refit_metrics(canary), role_names[role]);
-    char key[64];
+    cJSON *query = refit_named(refit_metrics(canary), role_names[role] + strlen(BUILT_IN));
 
     if (built_in && !has_query(built_in))
         return built_in;
-    (void)snprintf(key, sizeof key, JUDGE_ANNOTATION "-requests.%s", name);
-    return json_get(annotations_of(canary), key) ? refit_named(refit_metrics(canary), name) : NULL;
+    return is_query_of_init(canary, query) ? query : NULL;
 }
 
 bool refit_has_queries(const struct object *canary)

@@ -58,6 +58,11 @@ static bool uses_template(const cJSON *canary, const struct object *o)
     return false;
 }
 
+static bool share_a_file(const struct object *a, const struct object *b)
+{
+    return text_is(a->file, b->file) && is_same_text(a->template_file, b->template_file);
+}
+
 static void write_template(struct file *f, const struct object *draft)
 {
     const struct app *app = f->refit.app;
@@ -68,6 +73,9 @@ static void write_template(struct file *f, const struct object *draft)
     build_set(spec, "query", build_str(text_of(draft->spec, "query")));
     build_set(json_get(spec, "provider"), "address", build_str(app->wishes->metrics_server));
     refit_add_changes(draft->name, before, after, f->rewrite.changes);
+    if (old && !share_a_file(old, app->former))
+        strbuf_addf(f->rewrite.changes, "  moved       MetricTemplate %s; delete it from %s\n",
+                    old->name, or_default(old->template_file, old->file));
     write_object(f, old, draft, after);
     json_free(before);
     json_free(after);
@@ -77,11 +85,6 @@ static bool is_refitted(const struct file *f, const struct object *template)
 {
     return uses_template(f->refit.draft, template) &&
            json_list_holds(f->refit.templates, template->name);
-}
-
-static bool share_a_file(const struct object *a, const struct object *b)
-{
-    return text_is(a->file, b->file) && is_same_text(a->template_file, b->template_file);
 }
 
 /* A pipe does not show which of its objects stood in the Canary's file. */
