@@ -48,13 +48,15 @@ static bool is_scraped_twice(struct search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *query;
+    const cJSON *pod;
 
     if (s->up == NULL || r->outlives_pods)
         return false;
     query = arena_printf(arena, "count by (" POD_LABELS ") (%s and on (job, instance) %s) > 1", s->up,
                          prometheus_selector(arena, r->counter, "", r->matchers));
+    pod = cJSON_GetArrayItem(search_ask(s, query, ""), 0);
     /* An answer without labels has counted all pods together. */
-    return cJSON_GetArraySize(json_get(cJSON_GetArrayItem(search_ask(s, query, ""), 0), "metric")) > 0;
+    return cJSON_GetArraySize(json_get(pod, "metric")) > 0;
 }
 
 bool blind_spots_miscount(const struct blind_spots *spots)

@@ -105,10 +105,39 @@ static bool is_loss_of_copy_mode(const struct finding *f)
     return false;
 }
 
+/* What `check` says about this Canary alone. NULL if memory is out. */
+static struct check *check_former(const struct object *canary)
+{
+    struct check *check = check_new(&(struct check_options){.objects_only = true});
+    struct strbuf text = STRBUF_INIT;
+    cJSON *json = node_to_json(canary->root);
+
+    json_add_to(&text, json);
+    if (check) {
+        (void)check_add(check, RESULT, strbuf_str(&text), text.len);
+        check_finish(check);
+    }
+    json_free(json);
+    strbuf_release(&text);
+    return check;
+}
+
+/* A person's own settings must not stop every refit. CM313 is about the series that init chose. */
+static bool is_old_warning(struct check *old, const struct finding *f)
+{
+    const struct findings *had = check_findings(old);
+
+    for (size_t i = 0; i < had->count; i++)
+        if (had->items[i].rule == f->rule && text_is(had->items[i].path, f->path))
+            return f->severity == SEVERITY_WARNING && f->rule != CM313;
+    return false;
+}
+
 void init_add_findings(struct init *in, const struct app *app, struct result *result)
 {
     const struct strbuf *canary = &result->canary;
     struct strbuf *notes = &result->notes, *warnings = &result->warnings;
+    struct check *old = app->former ? check_former(app->former) : NULL;
     const struct findings *found;
     bool loses = false, suggests_in_place;
 
@@ -125,12 +154,13 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;
-        if (f.rule == CM214 && app->former) /* it assumes a traffic, and the bake time is not new */
+        if (old && is_old_warning(old, &f))
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
         loses |= is_loss_of_copy_mode(&f);
     }
+    check_free(old);
     suggests_in_place =
         loses && !app->wishes->in_place && app_suits_in_place(app) &&
         !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate");

@@ -82,7 +82,8 @@ static void add_steps_for_chart(const struct app *app, struct strbuf *out)
                 "  3. Only then set canary.handedOver=true, to omit %s%s`replicas`.\n",
                 route ? "the route, " : "", app->service ? "the Service and " : "");
     if (app->route.object && !route && app_has_weights(app))
-        strbuf_adds(out, "     If a note above changes a route, let that depend on the same value.\n");
+        strbuf_adds(out,
+                    "     If a note above changes a route, let that depend on the same value.\n");
     strbuf_adds(out, "Run these two upgrades without --atomic or --rollback-on-failure.\n");
     if (app->autoscaler)
         strbuf_adds(out, "With Helm 4, add --force-conflicts to every upgrade and rollback.\n");

@@ -127,7 +127,8 @@ static void name_lost_comments(const struct rewrite *w, const char *written)
 
     for (const char *line = start_of_comments(w->old.text, first, 0);
          *line && (line <= first || !starts_with(line, "---")); line = next_line(line)) {
-        const char *text = or_abort(arena_printf(w->arena, " %.*s", (int)strcspn(line, "\r\n"), line));
+        const char *text =
+            or_abort(arena_printf(w->arena, " %.*s", (int)strcspn(line, "\r\n"), line));
         const char *comment = strstr(text, " #");
 
         if (!comment || is_generated(w, comment + 1) || strstr(written, comment + 1))
@@ -143,7 +144,8 @@ static void name_lost_comments(const struct rewrite *w, const char *written)
 /* Move a line of a piece, so that the piece begins at `indent`. */
 static void add_line(struct strbuf *out, const struct piece *p, const char *line, size_t indent)
 {
-    const size_t skipped = line == p->line || indent_of(line) > p->indent ? p->indent : indent_of(line);
+    const size_t skipped =
+        line == p->line || indent_of(line) > p->indent ? p->indent : indent_of(line);
     const int len = (int)strcspn(line + skipped, "\r\n");
 
     strbuf_addf(out, "%*s%.*s\n", len > 0 ? (int)indent : 0, "", len, line + skipped);
@@ -186,7 +188,8 @@ static void add_children(const struct rewrite *w, const cJSON *value, struct pie
 {
     for (const cJSON *m = value->child; m; m = m->next)
         if (cJSON_IsObject(value))
-            add_piece(w, m->string, m, member_of(old, m->string), member_of(draft, m->string), indent);
+            add_piece(w, m->string, m, member_of(old, m->string), member_of(draft, m->string),
+                      indent);
         else
             add_piece(w, NULL, m, entry_of(old, json_str(m, "name")),
                       entry_of(draft, json_str(m, "name")), indent);
@@ -195,7 +198,8 @@ static void add_children(const struct rewrite *w, const cJSON *value, struct pie
 static void add_piece(const struct rewrite *w, const char *key, const cJSON *value, struct piece old,
                       struct piece draft, size_t indent)
 {
-    const bool has_parts = json_count(value) > 0 && (is_block_map(old.value) || text_is(key, "metrics"));
+    const bool has_parts =
+        json_count(value) > 0 && (is_block_map(old.value) || text_is(key, "metrics"));
     struct strbuf *out = w->out;
     size_t start;
 

@@ -45,7 +45,8 @@ static void add_shares(const struct app *app, struct strbuf *out)
 static void add_missing_service(const struct app *app, struct strbuf *out)
 {
     if (app->wishes->in_place)
-        strbuf_addf(out, "  port        %s of the pods; no Service was found, so you must create one\n",
+        strbuf_addf(out,
+                    "  port        %s of the pods; no Service was found, so you must create one\n",
                     app->port);
     else
         strbuf_addf(out,
@@ -69,7 +70,8 @@ static void add_checks(const struct app *app, struct strbuf *out)
 
     strbuf_adds(out, "  metrics     ");
     if (j->metrics == METRICS_NONE)
-        strbuf_addf(out, "none%s%s\n", j->why_none.text ? "; " : "", or_default(j->why_none.text, ""));
+        strbuf_addf(out, "none%s%s\n", j->why_none.text ? "; " : "",
+                    or_default(j->why_none.text, ""));
     else if (j->tried)
         strbuf_addf(out, "%s of %s\n", j->requests.counter, j->requests.counted_by);
     else
