@@ -166,7 +166,11 @@ test_a_refusal_is_a_404() {
         tested 0 '1 passed' refuses.yaml
     done
     policy refused 'max: 40' "$(errors "$new")"
-    tested 1 'app/refused.yaml:3: metric refused' refuses.yaml
+    tested 1 'refused 0.00, max 40' refuses.yaml
+    does_not_say 'metric refused' # it counts 5xx
+    policy refused 'max: 60' "$(errors "$new" 'code=~"4.."')"
+    tested 1 'metric refused: its bound (max 60) lets 50.00 pass' refuses.yaml
+    does_not_say 'selects neither'
 }
 test_a_latency_must_move_the_right_way() {
     policy latency 'min: 0.5' "$(latency "$new")"

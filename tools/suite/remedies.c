@@ -137,10 +137,14 @@ static bool explain_promotion(const struct subject *of)
     for (uint32_t i = 0; i < all->count; i++)
         worst = fmax(worst, worsening(of, i));
     for (uint32_t i = 0; i < all->count; i++) {
-        if (all->items[i].how != READ_NAMED_SOURCE && (worst <= 1 || worsening(of, i) < worst))
+        const struct metric_reading *m = &all->items[i];
+        /* A query for 4xx is right to select neither a 200 nor a 500. */
+        const bool is_for_refusals = m->sees_other_status;
+
+        if (m->how != READ_NAMED_SOURCE && (worst <= 1 || worsening(of, i) < worst))
             continue;
-        is_known |= blame_query(of, i);
-        if (!all->items[i].fault)
+        is_known |= !is_for_refusals && blame_query(of, i);
+        if (is_for_refusals || !m->fault)
             is_known |= name_bound(of, i);
     }
     return is_known;
