@@ -212,7 +212,7 @@ test("a release whose first Event was dropped lists none of the release before",
       firstTimestamp: ago(minutes),
       lastTimestamp: ago(minutes),
     });
-  const message = `\n${JSON.stringify({ began: ago(3) })}`;
+  const message = `\n${JSON.stringify({ began: ago(3), before: { c: "app:1" }, after: { c: "app:2" } })}`;
   const conditions = [{ type: "Release", status: "True", reason: "Progressing", lastUpdateTime: ago(1), message }];
   await world.patch(`${path("pay")}/status`, { status: { phase: "Progressing", conditions } });
   const page = await tab(browser);
