@@ -75,7 +75,7 @@ static bool is_long(const cJSON *value)
     const char *text = cJSON_GetStringValue(value);
 
     return (text && strchr(text, '\n')) || cJSON_IsObject(value) ||
-           (cJSON_IsArray(value) && cJSON_IsObject(value->child));
+           (cJSON_IsArray(value) && cJSON_IsObject(cJSON_GetArrayItem(value, 0)));
 }
 
 static void add_value(struct strbuf *out, const char *before, const cJSON *value)

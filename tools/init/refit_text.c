@@ -216,7 +216,7 @@ static void add_piece(const struct rewrite *w, const char *key, const cJSON *val
         if (key)
             strbuf_addf(out, "%*s%s:\n", (int)indent, "", key);
         add_children(w, value, old, draft, indent + 2);
-        if (!key && !out->failed)
+        if (!key && out->data && !out->failed)
             out->data[start + indent] = '-';
     } else if (has_value(draft.value, value)) {
         add_lines(out, &draft, draft.line, draft.end, indent);
