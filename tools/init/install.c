@@ -183,7 +183,8 @@ static void add_steps_in_place(const struct app *app, struct strbuf *out)
     strbuf_addf(out,
                 "  2. Deploy it without any other change, and wait for the phase Initialized.\n"
                 "  3. Raise the timeout of each tool that waits for the Deployment to %s.\n",
-                duration_text(forecast_longest_ms(app, &app->analysis)).text);
+                app->former ? "your longest release" /* the forecast knows only the draft */
+                            : duration_text(forecast_longest_ms(app, &app->analysis)).text);
     if (app->tool == TOOL_HELM)
         strbuf_adds(out, "Helm with --wait locks its release until the verdict; abort before a "
                          "hotfix.\n");
