@@ -226,7 +226,7 @@ START_TEST(a_rollback_by_pods_names_the_share_and_not_the_weight)
     stop_recording();
     ck_assert(opworld_events_hold(&w, said));
     ask(status);
-    expect_text(said);
+    expect_text("it was rolled back at one of five pods (20 %): ");
     strbuf_clear(&text);
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &text), 0);
     expect_text(said);

@@ -193,7 +193,8 @@ test("a queued release names the one ahead of it, until that one ends", limit, a
 });
 
 test("a release whose first Event was dropped lists none of the release before", limit, async () => {
-  const ago = (minutes) => new Date(Date.now() - minutes * 60_000).toISOString().replace(/\.\d+/, "");
+  const now = Date.now();
+  const ago = (minutes) => new Date(now - minutes * 60_000).toISOString().replace(/\.\d+/, "");
   const { uid } = (await world.get(path("pay"))).metadata;
   for (const [minutes, message] of [
     [9, "Initialization done! pay.prod"],
@@ -214,7 +215,7 @@ test("a release whose first Event was dropped lists none of the release before",
     });
   const message = `\n${JSON.stringify({ began: ago(3), before: { c: "app:1" }, after: { c: "app:2" } })}`;
   const conditions = [{ type: "Release", status: "True", reason: "Progressing", lastUpdateTime: ago(1), message }];
-  await world.patch(`${path("pay")}/status`, { status: { phase: "Progressing", conditions } });
+  await world.patch(`${path("pay")}/status`, { status: { phase: "Progressing", lastTransitionTime: ago(1), conditions } });
   const page = await tab(browser);
   await page.goto(world.page);
   await page.getByRole("link", { name: "pay", exact: true }).click();
