@@ -142,7 +142,7 @@ test_the_report_of_a_download_is_skipped_but_its_lines_count() {
 }
 
 test_no_workflow_for_pull_requests_reads_what_a_fork_lacks() {
-    exits 1 grep -E '\b(vars|secrets)\.' "$root"/docs/ci/github-{action,chart,comment,workflow}.yml
+    exits 1 grep -E '\b(vars|secrets)\.' "$root"/docs/ci/github-*.yml
 }
 
 test_a_mistake_in_the_canary_fails_the_check() {

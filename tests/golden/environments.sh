@@ -26,9 +26,11 @@ test_the_charts_canary_is_what_init_writes_for_each_environment() {
         render --set "$values" >plain.yaml
         coalmine init -n shop plain.yaml >written.yaml 2>said
         sed '/step-lengths/d; s/{{[^}]*}}/web/' written.yaml | essence >wanted
-        render --set "$values,canary.enabled=true" -s templates/canary.yaml | essence | diff wanted -
+        render --set "$values,canary.enabled=true" -s templates/canary.yaml | grep -v 'dev/judge\|dev/series' | essence | diff wanted -
         render --set "$values,canary.enabled=true" >all.yaml
-        equals "$(coalmine check -n shop -o json all.yaml | jq -c '[.findings[] | select(.severity != "info").id]')" '["CM317"]'
+        equals "$(coalmine check -n shop -o json all.yaml | jq -c '[.findings[] | select(.severity != "info").id]')" '[]'
+        exits 0 coalmine test -n shop all.yaml
+        says 'stops 50% errors and 5% errors'
     done
 }
 new_chart() {
@@ -75,6 +77,12 @@ test_check_finds_the_value_of_another_environment() {
     says www.example.com
 }
 
+test_the_charts_own_include_follows_an_overridden_name() {
+    new_chart
+    sed '/^ *name: .*{{/s/{{.*}}/{{ include "web.fullname" . }}/' "$out" >web/templates/canary.yaml
+    render -f staging.yaml --set fullnameOverride=other -s templates/canary.yaml >canary.yaml
+    equals "$(kubectl patch --local -f canary.yaml --type merge -p '{}' -o 'jsonpath={.metadata.name} {.spec.targetRef.name}')" 'other other'
+}
 test_in_place_drops_what_only_the_first_canary_could_use() {
     new_chart
     cp "$out" web/templates/canary.yaml
@@ -110,44 +118,51 @@ test_a_baseline_with_that_finding_at_the_canary_still_covers_it() {
 }
 
 # ---- Kustomize
-layers() {
-    ln -s "$root/docs" docs
-    cp -R docs/guides/kustomize app
-    exits 0 bash -eo pipefail -c "$(page_commands "$guide/deploy-tools.md" 'Add a layer for the Canary')"
-    mkdir app/staging-layer
-    sed s/prod/staging/ app/prod-layer/kustomization.yaml >app/staging-layer/kustomization.yaml
+layers() { # without metrics; tests/sources/many_services.sh has a Prometheus for those
+    cp -R "$guide/kustomize" app
+    exits 0 bash -eo pipefail -c "$(page_commands "$guide/deploy-tools.md" 'Add a layer for the Canary' | sed 's/--prometheus [^ ]*//')"
 }
 built() { kubectl kustomize "app/$1" | kubectl patch --local -f - --type merge -p '{}' -o json | jq -cs "$2"; } # FOLDER FILTER
 canary() { built "$1-layer" ".[] | select(.kind == \"Canary\") | $2"; }                                        # OVERLAY FILTER
-own_values='[.metadata.namespace, .metadata.annotations["coalmine.dev/replicas"], .spec.service.hosts[], .spec.service.gatewayRefs[].name]'
+own_values='[.metadata.namespace, .metadata.annotations["coalmine.dev/replicas"], .spec.autoscalerRef.name, .spec.service.hosts[], .spec.service.gatewayRefs[].name]'
 
 test_the_component_copies_each_overlays_values() {
     layers
-    equals "$(canary prod "$own_values")" '["shop","4","shop.example.com","public"]'
-    equals "$(canary staging "$own_values")" '["staging","2","staging.example.com","internal"]'
+    equals "$(canary prod "$own_values")" '["shop",null,"web","shop.example.com","public"]'
+    equals "$(canary staging "$own_values")" '["staging","2",null,"staging.example.com","internal"]'
     equals "$(built prod-layer 'map(select(.kind != "Canary"))')" "$(built prod .)"
     kubectl kustomize app/staging-layer >built.yaml
     exits 0 coalmine check built.yaml
     eval "$(page_commands "$guide/deploy-tools.md" 'Take the Service and `replicas` out' | grep -v '^kubectl')"
     sed -i s/shop.example.com/new.example.com/ app/prod/kustomization.yaml
-    equals "$(canary prod "$own_values")" '["shop","4","new.example.com","public"]'
-    equals "$(built prod-layer 'map(.kind, (.spec.replicas | values)) | sort')" '["Canary","ConfigMap","Deployment"]'
+    equals "$(canary prod "$own_values")" '["shop",null,"web","new.example.com","public"]'
+    equals "$(built prod-layer 'map(.kind, (.spec.replicas | values)) | sort')" '["Canary","ConfigMap","Deployment","HorizontalPodAutoscaler"]'
     equals "$(built staging 'map(.kind) | sort')" '["ConfigMap","Deployment","HTTPRoute","Service"]'
 }
 test_the_components_version_follows_the_config_and_the_pods() {
     layers
     version() { canary prod '.metadata.annotations["coalmine.dev/version"]' >>versions; }
     version
-    sed -i s/ERROR=false/ERROR=true/ app/base/kustomization.yaml && version
-    sed -i s/6.1.3/6.1.4/ app/base/deployment.yaml && version
+    sed -i s/ERRORS=0/ERRORS=10/ app/base/kustomization.yaml && version
+    sed -i s/3.11-slim/3.12-slim/ app/base/deployment.yaml && version
     sed -i s/readyz/healthz/ app/base/deployment.yaml && version
-    sed -i 's/count: 4/count: 5/' app/prod/kustomization.yaml && version
+    sed -i 's/minReplicas: 4/minReplicas: 5/' app/prod/hpa.yaml && version
     equals "$(uniq -c versions | awk '{print $1}' | paste -sd' ')" '1 1 1 2'
 }
 test_the_component_follows_a_name_prefix() {
     layers
     echo 'namePrefix: test-' >>app/staging/kustomization.yaml
     equals "$(canary staging '[.metadata.name, .spec.targetRef.name, .spec.service.hosts[]]')" '["test-web","test-web","staging.example.com"]'
+    echo 'namePrefix: live-' >>app/prod/kustomization.yaml
+    equals "$(canary prod .spec.autoscalerRef.name)" '"live-web"'
+}
+test_a_canary_that_was_written_for_staging_gets_productions_autoscaler() {
+    layers
+    kubectl kustomize app/staging | coalmine init - >app/canary/canary.yaml 2>said
+    equals "$(canary prod "$own_values")" '["shop",null,"web","shop.example.com","public"]'
+}
+test_both_examples_run_the_same_server() {
+    diff <(sed -n '/command: #/,$p' "$guide/helm/templates/deployment.yaml") <(grep -A99 'command: #' "$guide/kustomize/base/deployment.yaml")
 }
 
 overlay() { # EXIT KUSTOMIZATION: of an overlay on the guide's base
@@ -213,7 +228,7 @@ test_in_place_a_generated_config_is_analysed() {
 as_application() { { printf 'apiVersion: argoproj.io/v1alpha1\nkind: Application\n' && cat; } | kubectl patch --local -f - --type merge -p '{}' -o json; }
 test_all_input_but_a_chart_links_to_the_layer() {
     local tool mode
-    kubectl kustomize "$guide/kustomize/prod" | sed 's/^  name: web-.*/&\n  annotations: {helm.sh\/resource-policy: keep}/' >built.yaml
+    kubectl kustomize "$guide/kustomize/staging" | sed 's/^  name: web-.*/&\n  annotations: {helm.sh\/resource-policy: keep}/' >built.yaml
     for tool in 'team: a' 'argocd.argoproj.io/instance: a' 'kustomize.toolkit.fluxcd.io/name: a'; do
         for mode in --in-place --name=web; do
             sed "s|^metadata:|&\n  labels: {$tool}|" built.yaml >marked.yaml

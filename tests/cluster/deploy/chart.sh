@@ -28,9 +28,9 @@ is_at_a_step() {
 ignore_hpa_health() { sed -i '/^metadata:/a\  annotations: {argocd.argoproj.io/ignore-healthcheck: "true"}' web/templates/hpa.yaml; }
 write_canary() { # HEADING in the guide. In place, init's Canary replaces the chart's own.
     local edit=
-    ! has inplace || edit='s/coalmine init/& --in-place/; s|>canary.yaml|& \&\& mv canary.yaml web/templates|'
+    ! has inplace || edit='s/coalmine init/& --in-place/; s|canary.yaml$|web/templates/&|'
     follow "$1" "$edit"
-    add_test web/templates/canary.yaml
+    shorten_intervals web/templates/canary.yaml
     [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/guides/deploy-tools.md") web/templates/canary.yaml
 }
 # The commands of remove.md, as it tells this tool's users to change them

@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # variables of drive.sh, and $app of the life
-# What the lives of an application share: an operator, the commands of a guide, and a count of the ready endpoints at all times.
+# What the lives of an application share: an operator, its running containers, the commands of a guide, and a count of the ready endpoints at all times.
 # shellcheck source=../../support/page.sh
 . "$root/tests/support/page.sh"
 export KUBECONFIG=$config KUBECACHEDIR=$dir/kube-cache HELM_CACHE_HOME=$dir/helm PATH=$build:$PATH
 ln -s "$root/docs" "$dir/docs"
 cd "$dir" || exit 2
 has() { [[ $ns- = *-$1-* ]]; } # WORD of the life's name
-has_route() { [[ $ns = @(helm4|overlay|flux*|argo*) && $ns != *-* ]] || has environments; }
+has_route() { [[ $ns = @(helm4|overlay|flux*|argo*) && $ns != *-* ]] || has environments || has staging || has shared; }
 start_operator() {
     local options=()
     ! has_route || options=(--set 'providers={gatewayapi}')
@@ -17,13 +17,15 @@ start_operator() {
     operator operator
 }
 start_operator
-loadtester
+# While the file `hold` exists, the pods get so few requests that a release waits at its step.
+"$cluster/deploy/containers.py" "$ns" "${TARGETS:?}/$ns.json" "$dir/hold" 2>"$dir/containers.log" &
+pids+=($!)
 
 # ---- The guide
 # Runs the commands under a heading, in this life's namespace.
 follow() { # HEADING [SED SCRIPT]
-    page_commands <(cat "$root"/docs/guides/{deploy-tools,remove}.md) "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
-    sed -i "s/-n shop/-n $ns/; s/ shop\([ /]\)/ $ns\1/g; ${2-}" "$dir/commands"
+    page_commands <(cat "$root"/docs/guides/{deploy-tools,remove,many-services}.md) "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
+    sed -i "s/-n shop/-n $ns/; s/ shop\([ /]\)/ $ns\1/g; s|http://localhost:9090|$PROMETHEUS|; ${2-}" "$dir/commands"
     (
         set -eo pipefail
         # shellcheck source=/dev/null
@@ -32,29 +34,7 @@ follow() { # HEADING [SED SCRIPT]
     # shellcheck disable=SC2181 # as a condition, the subshell would ignore set -e
     [ $? = 0 ] || fail "'$1': $(tail -n 3 "$dir/follow.log")"
 }
-hook() { echo "{name: $1, type: $2, url: '$hooks/', timeout: 60s, metadata: {type: bash, cmd: '$dir/$1'}}"; } # PROGRAM TYPE
-# The pods run nothing. So the test that the guide asks for looks at the image and the config of the new version instead of its answers.
-# While the file `hold` exists, a gate keeps a release at its first step.
-add_test() { # FILE of the Canary
-    cat >"$dir/test" <<END
-#!/bin/sh
-get() { $(command -v kubectl) --kubeconfig $config --cache-dir $KUBECACHEDIR -n $ns get "\$1" -o "jsonpath={\$2}"; }
-get deployment/$app '.spec.template.spec.containers[0].image' | grep -qv :bad || exit 1
-name=\$(get deployment/$app '.spec.template.spec.containers[0].envFrom[0].configMapRef.name')
-[ "\$(get "configmap/\$name" .data.PODINFO_RANDOM_ERROR)" = false ]
-END
-    cat >"$dir/gate" <<END
-#!/bin/sh
-[ ! -e $dir/hold ] || tail -n 1 $dir/endpoints | grep -q ' 0$'
-END
-    ! has_route || cat >"$dir/gate" <<END
-#!/bin/sh
-[ ! -e $dir/hold ] || $(command -v kubectl) --kubeconfig $config --cache-dir $KUBECACHEDIR -n $ns get canary/$app -o 'jsonpath={.status.canaryWeight}' | grep -qx 0
-END
-    chmod +x "$dir/test" "$dir/gate"
-    sed -i "s/^    interval: 1m/    interval: 10s/; s/^    threshold: 3/    threshold: 2/
-        /^  analysis:/a\\    webhooks: [$(hook test rollout), $(hook gate confirm-traffic-increase)]" "$1"
-}
+shorten_intervals() { sed -i -E 's/^( +interval:) [0-9]+m/\1 10s/; /step-lengths/s/=([0-9]+)m/=\10s/g' "$1"; } # FILE of the Canary
 
 # ---- The endpoints. Each change of the Service's EndpointSlices adds a line: the ready pods in all, and those of the target.
 # In place, the second number counts the pods outside the largest ReplicaSet.
@@ -88,6 +68,10 @@ target_had_at_most() { # PODS
     local had
     had=$(counts | cut -d' ' -f2 | sort -n | tail -n 1)
     [ "$had" -le "$1" ] || fail "the bad version had $had endpoints, but its first step has $1"
+}
+stopped_by_the_success_rate() { # as the guide's `why` has said
+    want "the phase" Failed phase "$app"
+    tr -s ' \n' ' ' <"$dir/follow.log" | grep -qE 'request-success-rate was (between )?[89][0-9]' || fail "the success rate did not stop it: $(cat "$dir/follow.log")"
 }
 address() {
     get service "$app" '{.metadata.uid} {.spec.clusterIP}'

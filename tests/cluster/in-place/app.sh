@@ -8,7 +8,7 @@ export KUBECONFIG=$config KUBECACHEDIR=${config%/*}/cache HELM_CACHE_HOME=$dir/h
 cd "$dir" || exit 1
 ln -s "$root/charts" charts
 cp -R "$root/docs/guides/helm" web
-sed -i 's/6\.1\.3/v1/; s/{cpu: 10m}/{cpu: 10m, memory: 100Mi}/' web/values.yaml web/templates/deployment.yaml
+sed -i 's/3\.11-slim/v1/; s/{cpu: 100m}/{cpu: 100m, memory: 100Mi}/' web/values.yaml web/templates/deployment.yaml
 
 must() { "$@" >said.log 2>&1 || fail "$*"; }
 refused() { # WORDS COMMAND...
@@ -19,7 +19,7 @@ refused() { # WORDS COMMAND...
 follow() { # HEADING [VERSION]
     local commands
     commands=$(awk -v heading="$1" '/^#/ { here = substr($0, index($0, " ") + 1) == heading } /^```/ { inside = $0 == "```sh"; next } here && inside' \
-        "$root/${guide:?}" | sed "s/shop\|coalmine-system/$ns/g; s/6\.1\.4/${2:-}/")
+        "$root/${guide:?}" | sed "s/shop\|coalmine-system/$ns/g; s/3\.12-slim/${2:-}/")
     [ -n "$commands" ] || fail "the guide has no commands under '$1'"
     timeout 600 bash -e -o pipefail -c "$commands"
 }
@@ -67,7 +67,7 @@ install_web() { # REPLICAS
 }
 add_canary() { in_place | apply; reaches Initialized; }
 set_up() { install_coalmine; install_web "$1"; add_canary; } # REPLICAS
-push() { must kn set image deployment/web "podinfo=ghcr.io/stefanprodan/podinfo:$1"; }
+push() { must kn set image deployment/web "web=python:$1"; }
 scale() { must kn scale deployment/web --replicas "$1"; }
 edit() { must kn patch deployment/web --type merge -p "spec: {$1}"; }
 approve() { reaches Progressing "${1:-50}"; must coalmine approve "$ns/web"; }

@@ -46,7 +46,7 @@ func measure(pods *http.Response) (items []object) {
 	for _, pod := range list.Items {
 		if time.Since(pod.Metadata.CreationTimestamp) > 10*time.Second {
 			items = append(items, object{"metadata": object{"name": pod.Metadata.Name}, "timestamp": time.Now(), "window": "1s",
-				"containers": []object{{"name": "podinfo", "usage": object{"memory": "85Mi"}}}})
+				"containers": []object{{"name": "web", "usage": object{"memory": "85Mi"}}}})
 		}
 	}
 	return items

@@ -73,7 +73,7 @@ docs/ci/README.md)
         wait $!
     }
     ;;
-docs/guides/deploy-tools.md)
+docs/guides/many-services.md)
     rm -rf deploy
     mkdir deploy policy
     cp "$ROOT/docs/guides/shop/app.yaml" deploy/web.yaml

@@ -12,6 +12,8 @@ metadata:
     {{- if not .Values.gateway }}
     coalmine.dev/weight-by: pods
     {{- end }}
+    coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait={{ .Values.canary.maxWait }} disaster=50
+    coalmine.dev/series: http_requests_total namespace=kubernetes_namespace pod=kubernetes_pod_name missing-status=failed ignore.path=/readyz,/metrics
 spec:
   provider: {{ if .Values.gateway }}gatewayapi:v1{{ else }}kubernetes{{ end }}
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ .Release.Name }}}
@@ -33,5 +35,8 @@ spec:
     {{- if and .Values.gateway .Values.autoscaling.enabled }}
     stepWeightPromotion: 25
     {{- end }}
-    metrics: [] # coalmine: ignore CM301 until there is a metric
+    metrics:
+      - name: request-success-rate
+        thresholdRange: {min: 99}
+        interval: 1m
 {{- end }}

@@ -3,4 +3,4 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
 data:
-  PODINFO_RANDOM_ERROR: {{ .Values.randomErrors | quote }}
+  ERRORS: {{ .Values.errors | quote }}

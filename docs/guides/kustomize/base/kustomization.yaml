@@ -4,4 +4,4 @@ resources:
   - route.yaml
 configMapGenerator:
   - name: web
-    literals: [PODINFO_RANDOM_ERROR=false]
+    literals: [ERRORS=0]

@@ -1,4 +1,4 @@
-# One Canary for every overlay. List this folder under `components` in a layer above each overlay.
+# One Canary for every overlay. List this folder under `components` in a layer above each overlay, followed by ../autoscaler or ../replicas.
 # `web` is the name of each object in the base, before any namePrefix or nameSuffix.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -20,8 +20,6 @@ replacements:
     targets:
       - {select: {kind: Canary}, fieldPaths: [metadata.namespace], options: {create: true}}
       - {select: {name: canary-version}, fieldPaths: [metadata.namespace], options: {create: true}}
-  - source: {kind: Deployment, name: web, fieldPath: spec.replicas}
-    targets: [{select: {kind: Canary}, fieldPaths: ['metadata.annotations.[coalmine.dev/replicas]']}]
   - source: {kind: HTTPRoute, name: web, fieldPath: spec.hostnames}
     targets: [{select: {kind: Canary}, fieldPaths: [spec.service.hosts]}]
   - source: {kind: HTTPRoute, name: web, fieldPath: spec.parentRefs}

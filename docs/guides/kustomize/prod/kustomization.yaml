@@ -1,7 +1,7 @@
 namespace: shop
 resources:
   - ../base
-replicas: [{name: web, count: 4}]
+  - hpa.yaml
 patches:
   - target: {kind: HTTPRoute, name: web}
     patch: |

@@ -1,0 +1,198 @@
+#!/usr/bin/env bash
+# docs/guides/many-services.md with its workflow, and the two environments of docs/guides/deploy-tools.md, against a real Prometheus.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
+# shellcheck source=tests/support/page.sh
+. "$root/tests/support/page.sh"
+tools=$("$root/tests/cluster/tools") || skip "$tools"
+export PATH=${coalmine%/*}:$tools:$PATH GIT_CONFIG_GLOBAL=/dev/null KUBECONFIG=/dev/null HELM_CACHE_HOME=$work/helm HELM_CONFIG_HOME=$work/helm
+command -v helm >/dev/null || skip 'no helm'
+workflow=$root/docs/ci/github-refit.yml
+now=$(date +%s)
+
+# No request fails, so no verdict depends on chance.
+series() { # NAMESPACE NAME RPS [COUNTER [FROM TO]]: in hours ago
+    awk -v labels="kubernetes_namespace=\"$1\",kubernetes_pod_name=\"$2-5d4f8b7c9-x2k4p\"" -v rps="$3" -v counter="${4-http_requests_total}" \
+        -v from=$((now - ${5-40} * 3600)) -v to=$((now - ${6--1} * 3600)) 'BEGIN {
+            for (t = from; t < to; t += 30) printf "%s{%s,path=\"/\",status=\"200\"} %d %d\n", counter, labels, (t - from) * rps, t
+        }'
+}
+{
+    series shop web 40
+    series shop cart 20
+    series staging web 0.5
+    series shop renamed-primary 20 http_requests_total 40 10
+    series shop renamed-primary 20 app_requests_total 10
+    series shop gone-primary 20 http_requests_total 40 10
+    echo '# EOF'
+} >"$work/past"
+serve_past "$work/past"
+
+follow() { # HEADING [SED SCRIPT]
+    [ -e docs ] || ln -s "$root/docs" docs
+    page_commands <(cat docs/guides/{deploy-tools,many-services}.md) "$1" >"$work/commands"
+    exits 0 bash -eo pipefail -c "$(sed "${2-}; s/localhost:9090/$address/" "$work/commands")"
+}
+canary() { kubectl patch --local -f - --type merge -p '{}' -o json | jq -c "select(.kind == \"Canary\") | $1"; } # FILTER
+size='[.spec.autoscalerRef.name, .metadata.annotations["coalmine.dev/replicas"]]'
+
+# ---- Production and staging
+test_a_chart_gives_staging_its_own_pods_and_wait() {
+    cp -R "$root/docs/guides/helm" web
+    follow 'Production and staging'
+    does_not_say warning:
+    equals "$(grep -cE '^  (shop|staging)/web +never' "$out")" 2
+    equals "$(canary "$size" <rendered-shop.yaml)" '["web",null]'
+    equals "$(canary "$size" <rendered-staging.yaml)" '[null,"2"]'
+}
+test_a_layer_gives_staging_its_own_pods_and_audit_advises_a_longer_wait() {
+    cp -R "$root/docs/guides/kustomize" app
+    follow 'Add a layer for the Canary'
+    equals "$(kubectl kustomize app/prod-layer | canary "$size")" '["web",null]'
+    equals "$(kubectl kustomize app/staging-layer | canary "$size")" '[null,"2"]'
+    follow 'Audit each layer'
+    grep -qE '^  shop/web +never' "$out"
+    sed -n '/^  staging.web/,$p' "$out" | grep -q max-wait
+}
+
+# ---- One chart
+onboard() { # [OPTION OF INIT]
+    follow 'Prepare the chart'
+    echo 'gateway: public' >>prod/shop/cart/values.yaml
+    follow 'Write a Canary for each' "s/coalmine init/& ${1-}/"
+    [ ! -s "$out" ] || fail "$(cat prod/*/*/init.txt)"
+}
+render() { ./helm.sh template "prod/shop/$1" --set canary.enabled=true "${@:2}"; } # NAME [OPTION]...
+window() { render "$1" | canary '.metadata.annotations["coalmine.dev/window"]'; }
+
+test_inits_file_works_unedited_in_every_form_and_the_loop_changes_it() {
+    local option
+    for option in '' --in-place --queries; do
+        rm -rf chart prod
+        onboard "$option"
+        render cart >rendered.yaml
+        exits 0 coalmine test --require-expect -n shop rendered.yaml
+        says 'shop/cart: promotes a healthy release; stops 50% errors'
+        follow 'Change all Canaries' s/Mon-Thu/Fri/
+        follow 'Change all Canaries'
+        equals "$(window web) $(window cart)" '"Mon-Thu 9-16 Europe/Berlin" "Mon-Thu 9-16 Europe/Berlin"'
+    done
+}
+test_a_failed_init_writes_no_canary_and_helm_refuses_an_empty_one() {
+    onboard
+    rm prod/shop/web/canary.yaml
+    follow 'Write a Canary for each' 's|localhost:9090|&/wrong|'
+    says 'read prod/shop/web/init.txt'
+    does_not_say cart
+    [ ! -e prod/shop/web/canary.yaml ]
+    exits 1 render web --set-file canary.file=prod/shop/web/canary.new
+    says 'pass --set-file'
+}
+
+# ---- The workflow
+# A mock of GitHub's CLI. The file $PULL_REQUEST has the description of the open pull request.
+gh() {
+    case "$1 $2" in
+    'pr list') [ ! -e "$PULL_REQUEST" ] || jq -r "${*: -1}" <<<'[{"url": "pull/1", "isCrossRepository": false}]' ;;
+    'pr create') cat >"$PULL_REQUEST" ;;
+    *) return 1 ;;
+    esac
+}
+export -f gh
+step() { # CODE NAME
+    local script
+    script=$(kubectl patch --local -f - --type merge --patch-file "$workflow" -o json <<<'{"apiVersion": "v1", "kind": "File"}' |
+        jq -er --arg name "$2" '.jobs[].steps[] | select(.name == $name).run')
+    exits "$1" bash --noprofile --norc -e -c "$script"
+}
+# The services have handed over, and the chart has a dependency that is not committed.
+repository() { # NAME...: more services, with the Canary that fits cart
+    local name
+    git init -q -b main origin
+    cd origin
+    export origin=$PWD PULL_REQUEST=$PWD.md CLUSTER=prod PROMETHEUS=http://$address
+    onboard
+    follow 'Change all Canaries'
+    echo 'canary: {enabled: true, handedOver: true}' | tee -a prod/*/*/values.yaml >/dev/null
+    for name; do
+        cp -R prod/shop/cart "prod/shop/$name"
+        sed -i "s/cart/$name/" "prod/shop/$name/canary.yaml"
+    done
+    rm -r prod/shop/cart
+    mkdir common
+    echo '{apiVersion: v2, name: common, version: 1.0.0, type: library}' >common/Chart.yaml
+    echo 'dependencies: [{name: common, version: 1.0.0, repository: "file://../common"}]' >>chart/Chart.yaml
+}
+commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -qm services; }
+new_runner() {
+    RUNNER_TEMP=$(mktemp -d -p "$work")
+    export RUNNER_TEMP GITHUB_STEP_SUMMARY=$RUNNER_TEMP/summary.md
+    git clone -q "$origin" "$RUNNER_TEMP/checkout"
+    cd "$RUNNER_TEMP/checkout"
+}
+run_workflow() { # CODE
+    new_runner
+    step 0 Audit
+    step 0 Refit
+    step 0 'Open a pull request'
+    step "$1" 'Fail if a Canary needs a person'
+}
+headings() { sed -n 's/^### //p' "$1" | paste -sd,; }
+
+test_the_workflow_proposes_a_refit_of_only_what_audit_reports() {
+    local branches
+    repository renamed gone
+    sed -i 's/min: 99/min: 98.5/' prod/shop/web/canary.yaml # which a refit would undo
+    commit
+    run_workflow 0
+    equals "$(git -C "$origin" diff --name-only main canary-refit-prod)" prod/shop/renamed/canary.yaml
+    equals "$(headings "$PULL_REQUEST")" 'prod/shop/gone: no verdict,prod/shop/renamed: refitted'
+    grep -q app_requests_total prod/shop/renamed/canary.yaml
+    equals "$(window renamed) $(render renamed | canary "$size")" '"Mon-Thu 9-16 Europe/Berlin" [null,"2"]'
+    equals "$(render renamed | canary '.spec | [.provider, .service.hosts[]]')" '["gatewayapi:v1","shop.example.com"]'
+
+    # The open pull request may have a reviewer's commits.
+    git -C "$origin" branch -f canary-refit-prod main
+    branches=$(git -C "$origin" show-ref)
+    run_workflow 0
+    equals "$(git -C "$origin" show-ref)" "$branches"
+}
+test_the_workflow_proposes_nothing_if_all_is_fine() {
+    repository
+    commit
+    run_workflow 0
+    equals "$(git -C "$origin" branch)" '* main'
+    [ ! -e "$PULL_REQUEST" ]
+}
+test_the_workflow_fails_and_keeps_the_file_if_prometheus_fails() {
+    repository renamed
+    commit
+    new_runner
+    PROMETHEUS=$PROMETHEUS/wrong step 1 Audit
+    step 0 Audit
+    PROMETHEUS=$PROMETHEUS/wrong step 0 Refit
+    git diff --exit-code HEAD
+    step 1 'Fail if a Canary needs a person'
+    says prod/shop/renamed/canary.yaml
+}
+
+# ---- Counts. The operator restarts on the second day, so its counters begin again.
+test_the_queries_count_releases_across_a_restart() {
+    local queries
+    mapfile -t queries < <(grep '^round(sum' "$root/docs/guides/many-services.md")
+    cat >counts.yaml <<END
+evaluation_interval: 1d
+tests:
+  - interval: 1h
+    input_series:
+      - {series: 'flagger_canary_successes_total{namespace="shop",name="web"}', values: 0x9 1x9 2x9 0x9 1x9}
+      - {series: 'flagger_canary_failures_total{namespace="shop",name="web"}', values: 0x39 1x9}
+    promql_expr_test:
+      - {expr: '${queries[0]}', eval_time: 49h, exp_samples: [{labels: '{namespace="shop",name="web"}', value: 3}]}
+      - {expr: '${queries[1]}', eval_time: 49h, exp_samples: [{labels: '{namespace="shop",name="web"}', value: 1}]}
+END
+    exits 0 promtool test rules counts.yaml
+}
+run_cases
