@@ -32,7 +32,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         struct fetching f = {.server = &server, .arena = arena, .provider = p.provider};
         struct replica_sets sets;
 
-        if (replica_sets_ask(&f, &request, "requests_total{pod=~\"shop-.+\"}", &sets) == 0) {
+        if (replica_sets_ask(&f, &request, "requests_total{pod=~\"shop-.+\"}", size % 2 == 1,
+                             &sets) == 0) {
             for (uint32_t i = 0; i < sets.count; i++)
                 hold(arena, &sets.items[i]);
         }
