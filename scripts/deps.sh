@@ -43,6 +43,7 @@ fuzz     clang                 clang
 fuzz     libclang-rt-dev       -fsanitize=fuzzer,address
 fuzz     valgrind              valgrind
 lint     clang-tidy            clang-tidy
+lint     pyflakes3             pyflakes3
 lint     shellcheck            shellcheck
 bench    curl                  curl
 bench    time                  /usr/bin/time

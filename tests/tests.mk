@@ -191,7 +191,7 @@ $(BUILD)/.deps-sources: scripts/deps.sh
 	@scripts/deps.sh --if-packaged graphite influxdb moto victoria
 	@touch $@
 
-# what the project bans; clang-tidy, shellcheck, tsc and ESLint on what scripts/new-files names, on LINT="FILE...", or on everything: LINT=all
+# what the project bans; clang-tidy, shellcheck, Pyflakes, tsc and ESLint on what scripts/new-files names, on LINT="FILE...", or on everything: LINT=all
 LINT = # make itself says "lint"
 lint: $(BUILD)/.deps-check $(BUILD)/.deps-lint $(EMBEDDED_HEADERS) $(BUILD)/gen/pages.h $(BUILD)/gen/ui_page.h
 	@scripts/lint.sh
