@@ -55,7 +55,14 @@ static const char *chart_of(const cJSON *workload)
                      "helm.sh/chart");
 }
 
-/* A life knows a template by the versions of its image and its chart. */
+static bool has_same_stamps(const cJSON *a, const cJSON *b)
+{
+    a = json_at(a, "spec", "template", "metadata", "annotations", NULL);
+    b = json_at(b, "spec", "template", "metadata", "annotations", NULL);
+    return json_count(a) + json_count(b) == 0 || json_equal(a, b);
+}
+
+/* A life knows a template by the versions of its image and its chart, and by its annotations. */
 static bool add_set(void *ctx, const cJSON *set)
 {
     struct owned_sets *o = ctx;
@@ -67,6 +74,7 @@ static bool add_set(void *ctx, const cJSON *set)
     o->wanted[SIDE_PRIMARY] += owned_set_size(set);
     if (strcmp(stage_version_of(set), stage_version_of(o->deployment)) == 0 &&
         strcmp(chart_of(set), chart_of(o->deployment)) == 0 &&
+        has_same_stamps(set, o->deployment) &&
         quantities_equal(json_at(set, "spec", "template", "spec", NULL),
                          json_at(o->deployment, "spec", "template", "spec", NULL)))
         o->newest = set;
