@@ -169,7 +169,7 @@ check check-all: say-compiling all $(filter $(TESTS),$(UNIT_BINS)) $(SCRIPT_BINS
 LEFT_OUT = $(BUILD)/left-out.txt
 check:
 	@LEFT_OUT=$(LEFT_OUT) SLOWEST=$${SLOWEST:-0} SAMPLE_STEP=7 NO_DOWNLOADS=1 TOO_LONG="$(if $(filter file,$(origin TESTS)),$(LONG_TESTS))" \
-	    AGAIN='make check' $(RUN_TESTS)
+	    LIMIT=$${LIMIT:-1200} AGAIN='make check' $(RUN_TESTS)
 check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
 # The suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
