@@ -172,10 +172,10 @@ check:
 	    LIMIT=$${LIMIT:-1200} AGAIN='make check' $(RUN_TESTS)
 check-all: | $(BUILD)/.deps-web $(BUILD)/.deps-prometheus $(BUILD)/.deps-sources
 	@$(RUN_TESTS)
-# The suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
+# All but the slow suites, the scenarios, the lives of tests/swarm, and what was recorded of Flagger.
 quick-programs: all $(UNIT_BINS) $(filter-out %/calls,$(RECORDED_BINS))
 quick: quick-programs
-	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run tests/swarm/check.sh $(SLOW_SUITES) $(UNIT_BINS) tests/golden/scenarios.sh \
+	@BUILD=$(BUILD) SLOWEST=3 SAMPLE_STEP=7 tests/run tests/swarm/check.sh $(filter-out $(SLOW_SUITES),$(UNIT_BINS)) tests/golden/scenarios.sh \
 	    $(sort $(wildcard tests/conformance/*.sh)) --waiting $(WAITING_SUITES)
 
 # These goals link their many programs with a faster linker where there is one.
