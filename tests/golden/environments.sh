@@ -90,6 +90,7 @@ test_in_place_drops_what_only_the_first_canary_could_use() {
     render -f staging.yaml >staging.out
     exits 0 coalmine init -n shop --in-place staging.out
     does_not_say CM611
+    does_not_say 'the comment #'
     says 'cannot change its mode'
     says 'inPlace.enabled'
     equals "$(sed -n '/^  service:/,/^  analysis:/p' "$out" | paste -sd' ' | tr -s ' ')" ' service: port: 80 targetPort: http analysis:'

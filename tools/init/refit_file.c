@@ -109,13 +109,15 @@ static void write_neighbours(struct file *f)
     }
 }
 
-/* The comments of `init` are those of this draft, and those that it writes without a Prometheus. */
+/* The comments of `init` are this draft's, and those without a Prometheus, in any mode. */
 static const char *generated_text(const struct app *app, const char *draft)
 {
     struct strbuf text = STRBUF_INIT;
+    struct app_wishes wishes = *app->wishes;
     struct app plain = *app;
     const char *both;
 
+    plain.wishes = &wishes;
     plain.load_tester = NULL;
     plain.autoscaler = NULL;
     plain.judging.tried = false;
@@ -125,6 +127,12 @@ static const char *generated_text(const struct app *app, const char *draft)
     app_write(&plain, &text);
     plain.judging.metrics = METRICS_NONE;
     app_write(&plain, &text);
+    wishes.in_place = false;
+    plain.provider = "istio"; /* any that has weights */
+    for (int by_pods = 0; by_pods <= 1; by_pods++) {
+        plain.by_pods = by_pods;
+        app_write(&plain, &text);
+    }
     both = or_abort(arena_printf(app->all->arena, "%s%s", draft, strbuf_str(&text)));
     strbuf_release(&text);
     return both;
