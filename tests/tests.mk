@@ -141,16 +141,22 @@ SLOW_SUITES := $(addprefix $(BUILD)/tests/test_,replaced story_rules git git_rev
 WAITING_SUITES := $(addprefix $(BUILD)/tests/test_,silent_connections traffic_live)
 # These start first, or the last of them would run alone
 LONGEST := tests/web/ui.sh tests/proofs/check.sh tests/claims/check.sh tests/claims/overclaims.sh $(SLOW_SUITES) \
-	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/sequences/check.sh tests/sequences/disturbances.sh tests/swarm/check.sh
+	tests/proofs/small.sh tests/web/login.sh tests/docs/shell.sh tests/plants/check.sh tests/sequences/check.sh tests/sequences/disturbances.sh tests/swarm/check.sh \
+	tests/docs/commands.sh
 # These mostly wait for intervals and time-outs. They all start at once, and take none of the places of tests/run.
 WAITING := $(WAITING_SUITES) tests/golden/loadtester.sh $(BUILD)/poll/test_silent_connections \
 	tests/sources/clouds.sh \
-	$(patsubst %,tests/simkube/%.sh,advice back chart health migrate monitoring operator_down playground playground_poll ui ui_apart wait)
+	$(patsubst %,tests/simkube/%.sh,advice back chart commands health migrate monitoring operator_down playground playground_poll \
+	    status_wait status_wait_flagger ui ui_apart wait)
 .PHONY: check check-all crash-everywhere coverage lint poison quick quick-programs same sanitize sanitize-programs sanitize-quick valgrind
 ALL_TESTS := $(LONGEST) $(UNIT_BINS) $(BUILD)/poll/test_loop $(CHECK_SCRIPTS) $(WAITING)
 # Only check-all runs these. Most are searches in virtual time, with the same result on every machine.
 SEARCHES := tests/claims/% tests/plants/% tests/proofs/%
-LONG_TESTS := $(sort $(filter $(SEARCHES) tests/sources/%,$(ALL_TESTS)) $(SLOW_SUITES) \
+# Each of these computes for over five seconds. CI empties the list, because only its bare system shows a missing package.
+MEDIUM_TESTS := $(addprefix $(BUILD)/tests/test_,annotations large_texts models operator_pace prove swarm whole_release) \
+	$(patsubst %,tests/golden/%.sh,after_rollback argo argo_move audit balancing comment exports one_answer same_outcomes sweep whatif) \
+	tests/cluster/compare_test.sh tests/simkube/playground_poll.sh tests/simkube/status_wait_flagger.sh
+LONG_TESTS := $(sort $(filter $(SEARCHES) tests/sources/%,$(ALL_TESTS)) $(SLOW_SUITES) $(MEDIUM_TESTS) \
 	tests/docs/shell.sh tests/golden/layers_check.sh tests/golden/reading.sh)
 # TESTS="..." runs only those.
 TESTS = $(filter-out $(if $(filter check-all,$(MAKECMDGOALS)),,$(LONG_TESTS)),$(ALL_TESTS))
