@@ -39,7 +39,8 @@ kn() { kubectl --kubeconfig "$config" -n "$ns" "$@"; }
 apply() { kn apply -f - >/dev/null || fail "a manifest was refused"; }
 # Starts another drive in the background. It notes its failure in a file, because bash forgets a child whose pid is used again.
 playing=()
-start_drive() { # NAME PROGRAM
+start_drive() { # NAME PROGRAM MOST_AT_ONCE
+    while [ "$(jobs -rp | grep -cxFf <(printf '%s\n' "${playing[@]}"))" -ge "$3" ]; do sleep 1; done
     {
         DRIVE_NAME=$1 "$2" "$config" >"$dir/$1.out" 2>&1 &
         trap 'kill $!; wait' TERM
