@@ -97,6 +97,8 @@ cp canary.yaml before.yaml
 says 'three hours give no verdict' 3 'too little data' "${audit[@]}"
 says 'and no advice' 3 'too little data' tune canary.yaml "${past[@]}" --write
 cmp canary.yaml before.yaml || failed=1
+sed -i '0,/interval: 1m/s//interval: 2h/' canary.yaml
+says 'a release that outlasts the data blames no window' 3 'too little data for one release' "${audit[@]}"
 canary nobody "$own" "$good"
 says 'the reason stands in the line' 3 'the server has no series' "${audit[@]}"
 says 'and the kept file repeats it' 3 'the server has no series' audit canary.yaml --history history.db

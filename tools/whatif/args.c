@@ -760,7 +760,7 @@ const char *whatif_why(int rc)
            : rc == -ENOTSUP
                ? "a Mann-Whitney judge whose window does not divide the interval, which "
                  "cannot be simulated"
-           : rc == -ENODATA ? "no release fits into the history and the Canary's window"
+           : rc == -ENODATA ? "too little data for one release, in the hours when it may run"
            : rc == -EINVAL  ? "a changed Canary that is not valid"
                             : "no memory left";
 }
