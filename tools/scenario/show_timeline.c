@@ -33,7 +33,8 @@ static bool is_observed(const struct row *check)
 static void add_value(struct strbuf *out, const struct row *check, double value, bool exact)
 {
     part_value(out, check, value, exact);
-    strbuf_adds(out, check->spec->analysis.metrics[check->u.check.index].is_refusal_rate ? "%" : "");
+    if (check->spec->analysis.metrics[check->u.check.index].is_refusal_rate)
+        strbuf_addc(out, '%');
 }
 
 static void line_check(struct canvas *c, struct strbuf *out, const struct row *row)
