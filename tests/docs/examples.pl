@@ -1,6 +1,6 @@
 #!/usr/bin/env perl
 # commands.sh and shell.sh run the blocks. For commands in sentences, and those that cannot run here, this checks what can be known
-# without running them: shell syntax, verbs, options, choices, make targets, files of ours.
+# without running them: shell syntax, verbs, options, choices, make targets, files of ours, and a sed that works on macOS.
 use strict;
 use warnings;
 use FindBin;
@@ -54,8 +54,19 @@ sub check_line {
     }
 }
 
+# Refuse the two forms of GNU sed that BSD sed, as on macOS, does not take.
+sub check_sed {
+    my ($page, $text) = @_;
+    for my $arguments ($text =~ s/\\\n/ /gr =~ /\bsed( (?:'[^'\n]*'|"[^"\n]*"|[^\n|;&`'"])*)/g) {
+        fail("$page: BSD sed needs a suffix after -i; write sed -i.bak ... && rm FILE.bak")
+            if grep {/^(?:-[Enr]*i$|--in-place)/} shellwords($arguments);
+    }
+    fail("$page: BSD sed needs a new line after a\\, i\\ and c\\") if $text =~ m{\bsed .*(?:['"]\d+|['"]\$|['"]/[^'"\n]*/)[aic]\\? };
+}
+
 for my $page (grep { $_ ne 'CHANGELOG.md' } pages()) {
     my $text = slurp($page);
+    check_sed($page, $text);
     for my $block ($text =~ /^ *```(?:sh|bash|shell)\n(.*?)^ *```/msg) {
         fail("$page: a block is not valid shell") if system('bash', '-n', '-c', $block) != 0;
         check_line($page, $_) for split /\n/, $block =~ s/\\\n//gr;

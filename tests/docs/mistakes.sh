@@ -32,6 +32,10 @@ example 'coalmine check -o pdf' 'not pdf'
 example 'coalmine test scenarios/gone.yaml' 'there is no scenarios/gone.yaml'
 example 'make everything' 'no target everything'
 example 'echo "open' 'not valid shell'
+example 'sed -i s/a/b/ prod.yaml' 'needs a suffix'
+example "for file in *; do sed -e 's|a|b|; s/c/d/' -Ei \$file; done" 'needs a suffix'
+finds tests/docs/examples.pl 'needs a suffix' "${fence}console" '$ sed -i s/a/b/ prod.yaml' "$fence"
+example "sed -i.bak '/^spec:/a\\  paused: true' prod.yaml" 'needs a new line'
 finds tests/docs/examples.pl 'no option --now' "Run \`coalmine abort --now\`."
 
 export TOOLS= # no kubectl is needed
