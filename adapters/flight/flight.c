@@ -132,12 +132,25 @@ static int prepare(struct flight *f)
                : -EIO;
 }
 
-/* Writing into a damaged file could destroy what can still be read of it. */
+/*
+ * Check the pages of `db`, because writing into a damaged file could destroy what can still be
+ * read of it. Returns 0, or -EIO with the damage or SQLite's own error in `reterr`.
+ */
 static int check_whole(sqlite3 *db, const char *path, char *reterr, size_t reterr_size)
 {
-    if (sql_query_int(db, "SELECT quick_check = 'ok' FROM pragma_quick_check(1)", 0) == 1)
-        return 0;
-    return flight_fail(db, -EIO, path, "the file is damaged", reterr, reterr_size);
+    sqlite3_stmt *s = NULL;
+    int rc = sqlite3_prepare_v2(db, "PRAGMA quick_check(1)", -1, &s, NULL);
+
+    if (rc == SQLITE_OK)
+        rc = sqlite3_step(s);
+    if (rc == SQLITE_ROW && strcmp(sql_column_text(s, 0), "ok") == 0)
+        rc = 0;
+    else if (rc == SQLITE_ROW || rc == SQLITE_CORRUPT)
+        rc = flight_fail(db, -EIO, path, "the file is damaged", reterr, reterr_size);
+    else
+        rc = flight_fail(db, -EIO, path, NULL, reterr, reterr_size);
+    sqlite3_finalize(s);
+    return rc;
 }
 
 static int open_file(struct flight *f, const struct flight_options *o,
