@@ -436,8 +436,8 @@ void story_read_timeline(struct story_reader *s, const struct node *root)
     bool is_list = list && list->kind != NODE_NULL && field_is_list(&s->r, list);
     struct story *story = s->story;
 
-    story->events =
-        arena_alloc(s->r.arena, ((is_list ? list->u.list.count : 0) + 2) * sizeof(*story->events));
+    /* gcc 14 and 15 miscompile `(is_list ? list->u.list.count : 0) + 2`, and read through NULL. */
+    story->events = arena_alloc(s->r.arena, (node_length(list) + 2) * sizeof(*story->events));
     if (story->events == NULL)
         return;
     read_first(s, root, "hooks", ACTION_HOOK, &story->events[story->event_count]);
