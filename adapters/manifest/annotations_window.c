@@ -10,6 +10,7 @@
 #define EVERY_DAY 0x7fu
 #define HINT                                                                                       \
     "write days, hours and a time zone, such as \"Mon-Thu 9-16; Fri 9-11:30 Europe/Berlin\""
+#define LEGACY_HINT "old names such as CET and US/Eastern may need the package tzdata-legacy"
 
 struct window_reader {
     const struct annotation *a;
@@ -83,14 +84,14 @@ static bool read_zone(struct window_reader *r, const char *word)
         return !known || annotation_wrong(r->a, "all windows of a Canary share one time zone",
                                           "both %s and %s are named", known, word);
     if (!strchr(word, '/'))
-        return annotation_wrong(r->a, HINT, "'%.60s' is neither days (Mon to Sun) nor a time zone",
-                                word);
+        return annotation_wrong(r->a, HINT "; " LEGACY_HINT,
+                                "'%.60s' is neither days (Mon to Sun) nor a time zone", word);
     if (zone_load(arena, "Etc/GMT", &(struct zone){0}) != 0) /* every database has it */
         return annotation_wrong(r->a, "install the package tzdata, or name its folder in TZDIR",
                                 "this system has no time-zone database in %.200s, so '%.60s' "
                                 "cannot be read",
                                 zone_folder(), word);
-    return annotation_wrong(r->a, "check its spelling, and that the package tzdata is installed",
+    return annotation_wrong(r->a, "check its spelling; " LEGACY_HINT,
                             "%.200s has no time zone '%.60s'", zone_folder(), word);
 }
 

@@ -82,6 +82,8 @@ static const char *const mistakes[][3] = {
     {"window: Mon 9:60-11", STEPS, "range of hours"},
     {"window: Mon 9-", STEPS, "range of hours"},
     {"window: Mon Europe/Berln", STEPS, "no time zone 'Europe/Berln'"},
+    {"window: Mon XYT", STEPS, "tzdata-legacy"},
+    {"window: Mon US/Nowhere", STEPS, "tzdata-legacy"},
     {"window: Mon Europe/../UTC", STEPS, "no time zone"},
     {"window: Mon UTC; Tue Asia/Tokyo", STEPS, "share one time zone"},
     {"window: 0-1 1-2 2-3 3-4 4-5 5-6 6-7 7-8 8-9 9-10 10-11", STEPS, "70 windows"},
