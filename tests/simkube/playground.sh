@@ -12,13 +12,14 @@ export TMPDIR=$dir/tmp KUBECONFIG=$dir/config PATH=${coalmine%/*}:$PATH
 
 fail() { echo "FAILED - $*"; cat out; exit 1; }
 eventually() {
-    for _ in $(seq 1500); do
-        ! "$@" || return 0
+    local end=$((SECONDS + ${WITHIN:-600}))
+    until "$@"; do
+        [ $SECONDS -le $end ] || fail "never: $*"
         sleep 0.2
     done
-    fail "never: $*"
 }
 says() { grep -q -- "$1" out; }
+has_recorded_a_tick() { coalmine replay tmp/*/flight.db --output json 2>/dev/null | grep '"tick"' >/dev/null; }
 is_closed() { ! curl -s -o /dev/null "$1"; }
 start() {
     : >out
@@ -35,6 +36,7 @@ refuses() { # refuses CODE WORDS OPTION...
 }
 
 start
+WITHIN=50 eventually has_recorded_a_tick
 curl -fsS -o page.html "$page"
 if grep -q 'built without its dashboard' page.html; then promise='without its dashboard'; else promise='in a browser'; fi
 says "$promise" || fail "it does not say: $promise"

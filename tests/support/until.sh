@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # until_true COMMAND...: wait until it succeeds. To be sourced.
 # It gives up when the process that was started last has ended, because nothing will change then, and after ten minutes, which
-# is a hang on any machine.
+# is a hang on any machine. WITHIN=SECONDS sets a shorter limit.
 until_true() {
-    local end=$((SECONDS + 600))
+    local end=$((SECONDS + ${WITHIN:-600}))
     until "$@" >/dev/null 2>&1; do
         if ! kill -0 $! 2>/dev/null || [ $SECONDS -gt $end ]; then
             "$@" >/dev/null 2>&1
