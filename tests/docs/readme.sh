@@ -103,6 +103,11 @@ test_the_second_edit_closes_the_latency_gap() {
     says 'stops 50% errors, 5% errors and 10x latency'
     says 'no findings'
 }
+test_the_example_exports_the_series_of_the_quick_start() {
+    local series
+    series=$(section '2. Add a metric' | sed -n 's|^+ *coalmine.dev/series: ||p')
+    grep -qF "\"${series%count}%s " "$root/docs/guides/shop/app.yaml"
+}
 test_a_new_helm_chart_is_tested_and_checked() {
     helm create chart
     exits 0 eval "$(block 'From a Helm chart' 1)"
