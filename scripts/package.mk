@@ -17,7 +17,7 @@ install: | $(filter all ui,$(MAKECMDGOALS))
 	@STRIP='$(STRIP)' scripts/package/install '$(BUILD)/coalmine' '$(MANUAL)' '$(PLACE)' '$(INSTALLED_PREFIX)'
 uninstall:
 	@scripts/package/uninstall '$(PLACE)'
-CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint install owner published version)
+CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint builder install owner published version)
 
 # ---- packages: make deb, make deb ARCH=arm64, make dist -------------------------------------------------------
 # What is packed is built apart, without debug information: so its bytes do not depend on the folder. Another
@@ -33,6 +33,13 @@ triplet_amd64 := x86_64-linux-gnu
 triplet_arm64 := aarch64-linux-gnu
 triplet_armhf := arm-linux-gnueabihf
 cross = $(if $(filter-out $(HOST_ARCH),$1),CC='$(triplet_$1)-gcc --sysroot=$(abspath $(PACK)/root-$1)' AR=$(triplet_$1)-ar)
+
+# These goals download Debian's libraries. On other systems, they stop before anything is compiled.
+debian_goals := $(filter image image-loadtester tarball,$(MAKECMDGOALS))
+given_settings = $(foreach name,ARCH ARCHES HOOK_TOOLS REGISTRY REPOSITORY,$(if $(filter command,$(origin $(name))),'$(name)="$($(name))"'))
+ifneq ($(debian_goals),)
+$(if $(shell scripts/package/needs-debian $(debian_goals) $(given_settings) || echo no),$(error $(debian_goals) needs Debian))
+endif
 
 .PHONY: deb dist FORCE
 .PRECIOUS: $(PACK)/%/coalmine

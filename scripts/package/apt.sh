@@ -23,6 +23,6 @@ apt_begin() {
         apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(RELEASE) $(COMPONENT)' 'Created-By: Packages' |
             sed -n "s,^Debian ,$apt_type [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ,p"
     done | sed "${RELEASE_OF_DEBIAN:+s, [a-z]*\\([^ ]* [^ ]*\\)\$, $RELEASE_OF_DEBIAN\\1,}" | sort -u >"$apt_state/sources.list"
-    [ -s "$apt_state/sources.list" ] || { echo "this machine has no package lists of Debian: run apt-get update first" >&2; exit 1; }
+    [ -s "$apt_state/sources.list" ] || { echo "this needs Debian's package lists: run it on Debian, after apt-get update" >&2; exit 1; }
     apt update
 }

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # Parts of an OCI image layout, for the scripts beside this one. They set `work`, a folder of their own, and `epoch`.
 : "${work:?}" "${epoch:?}"
-pack() { # FOLDER: a tar of it without owners, times and order of this machine
-    tar -c -C "$1" --format=gnu --sort=name --owner=0 --group=0 --numeric-owner --mtime="@$epoch" .
+pack() { # FOLDER: a tar of it without owners, umask, times and order of this machine
+    tar -c -C "$1" --format=gnu --sort=name --owner=0 --group=0 --numeric-owner --mode=go+rX --mtime="@$epoch" .
 }
 descriptor() { # TYPE FILE: store the file as a blob, print how it is referred to
     local digest size
