@@ -108,9 +108,7 @@ image-loadtester: packages
 	    $(foreach arch,$(ARCHES),$(arch)=$(PACK)/image-loadtester-$(arch))
 
 # ---- a release: make release builds its files, make push and make publish bring them to people -----------------------
-# ONLY=images: push and sign nothing else
-ONLY     ?=
-.PHONY: charts manifests install-yaml sbom checksums release push sign publish keep-fixed republish
+.PHONY: charts manifests install-yaml sbom checksums release artifact-check push sign publish find-fixes
 charts: | $(BUILD)/.deps-package
 	@scripts/package/charts $(VERSION) $(REGISTRY) $(RELEASE)
 manifests: | $(BUILD)/.deps-package
@@ -129,19 +127,20 @@ release:
 	@scripts/package/notes $(VERSION) >/dev/null
 	@rm -rf $(RELEASE)
 	+@for step in dist packages tarballs image image-loadtester sbom charts manifests install-yaml checksums; do $(MAKE) --no-print-directory PUBLISHED=1 $$step || exit 1; done
+# Runs the amd64 files that are in $(RELEASE), and builds nothing.
+artifact-check:
+	@CASE= tests/package/artifacts.sh $(VERSION) '$(RELEASE)'
 push:
-	@scripts/package/push $(VERSION) $(REGISTRY) $(RELEASE) $(ONLY)
+	@scripts/package/push $(VERSION) $(REGISTRY) $(RELEASE)
 sign:
-	@scripts/package/sign $(VERSION) $(REGISTRY) $(RELEASE) $(ONLY) >$(BUILD)/signed.txt && cat $(BUILD)/signed.txt
+	@scripts/package/sign $(VERSION) $(REGISTRY) $(RELEASE) >$(BUILD)/signed.txt && cat $(BUILD)/signed.txt
 publish:
 	scripts/package/notes $(VERSION) >$(BUILD)/notes.md
 	gh release create v$(VERSION) --title 'Coalmine $(VERSION)' --notes-file $(BUILD)/notes.md $(RELEASE)/*
-# After a rebuild with newer libraries: keep-fixed drops the files that got no fix, and republish replaces the others.
-keep-fixed:
+# After the release was built again: fails if newer libraries have changed a published file.
+find-fixes:
 	gh release download v$(VERSION) --pattern SHA256SUMS --clobber --output $(BUILD)/released.txt
-	@scripts/package/keep-fixed $(BUILD)/released.txt $(RELEASE)
-republish:
-	gh release upload v$(VERSION) --clobber $(RELEASE)/*
+	@scripts/package/find-fixes $(BUILD)/released.txt $(RELEASE)/SHA256SUMS
 
 # Packages, archive and image do their job where nothing else of Coalmine is: an hour, and root for the roots
 .PHONY: package-check

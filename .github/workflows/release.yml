@@ -1,6 +1,6 @@
 # A tag v1.2.3 becomes a release: tarballs, packages, source, images for three architectures, charts, manifests, lists of contents, checksums.
 # Each step is a make target that a person can run, too (docs/start/install.md). All that is published is signed.
-# Every week the last release is built again, and the files that got a fix from Debian or Go are replaced.
+# Every week the last release is built again. That publishes nothing, and fails if Debian or Go has a fix for it.
 # A manual run is a rehearsal: it tests and builds everything, and publishes nothing. docs/design/packages.md lists the owner's steps.
 name: release
 on:
@@ -11,7 +11,7 @@ on:
   workflow_dispatch:
     inputs:
       rebuild:
-        description: Rebuild the last release and publish its fixes, instead of a rehearsal
+        description: Rebuild the last release and look for fixes of its libraries, instead of a rehearsal
         type: boolean
 permissions:
   contents: read
@@ -69,10 +69,45 @@ jobs:
           path: build/release/
           if-no-files-found: error
 
+  artifacts:
+    needs: [plan, build]
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ["debian:12", "debian:13"]
+    runs-on: ubuntu-latest
+    container: ${{ matrix.image }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ needs.plan.outputs.ref }}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+          path: build/release/
+      - run: make artifact-check
+
+  fixes:
+    needs: [plan, build]
+    if: needs.plan.outputs.action == 'rebuild'
+    runs-on: ubuntu-latest # has gh
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ needs.plan.outputs.ref }}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+          path: build/release/
+      - run: make find-fixes
+
   publish:
-    needs: [plan, build, check, macos]
+    needs: [plan, build, artifacts, check, macos]
     # If the Mac's tests fail, the release only lacks the Mac's tarball.
-    if: ${{ !cancelled() && needs.plan.outputs.action != 'rehearse' && needs.build.result == 'success' && needs.check.result == 'success' }}
+    if: ${{ !cancelled() && needs.plan.outputs.action == 'publish' && needs.artifacts.result == 'success' && needs.check.result == 'success' }}
     runs-on: ubuntu-latest # has skopeo, helm and gh
     permissions:
       attestations: write
@@ -81,8 +116,13 @@ jobs:
       packages: write
     env:
       GH_TOKEN: ${{ github.token }}
-      ONLY: ${{ needs.plan.outputs.action == 'rebuild' && 'images' || '' }}
     steps:
+      # A second run for the same tag would replace its images and charts.
+      - run: |
+          if gh release view "$GITHUB_REF_NAME" --repo "$REPOSITORY" >/dev/null; then
+            echo "$GITHUB_REF_NAME is already published; tag a patch release" >&2
+            exit 1
+          fi
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           ref: ${{ needs.plan.outputs.ref }}
@@ -98,31 +138,24 @@ jobs:
           name: macos
           path: build/release/
       - run: make checksums
-      - if: needs.plan.outputs.action == 'rebuild'
-        run: make keep-fixed
       # This comes first because it fails in most private repositories, and then nothing has been pushed.
-      - if: hashFiles('build/release/SHA256SUMS') != ''
-        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-path: build/release/*
       - run: |
           echo "$GH_TOKEN" | skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
           echo "$GH_TOKEN" | helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
           echo "$GH_TOKEN" | cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-      - run: make push ONLY="$ONLY"
-      - run: make sign ONLY="$ONLY"
-      - if: hashFiles('build/release/*-image-*.tar') != ''
-        uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+      - run: make push
+      - run: make sign
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
         with:
           subject-checksums: build/signed.txt
-      - if: needs.plan.outputs.action == 'publish'
-        run: make publish
-      - if: needs.plan.outputs.action == 'rebuild' && hashFiles('build/release/SHA256SUMS') != ''
-        run: make republish
+      - run: make publish
 
   site:
-    needs: [plan, publish]
-    if: ${{ !cancelled() && needs.plan.outputs.action == 'publish' && needs.publish.result == 'success' }}
+    needs: publish
+    if: ${{ !cancelled() && needs.publish.result == 'success' }}
     runs-on: ubuntu-latest
     permissions:
       contents: read

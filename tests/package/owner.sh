@@ -61,27 +61,26 @@ test_only_a_release_gets_the_commands_that_download_it() {
     grep -F "https://github.com/Example/canaries/releases/download/v$version" page.md
 }
 
-release_and_build_again() {
-    mkdir files
-    touch files/{c-1.tgz,c_1_amd64.deb,c_1_{linux_amd64,darwin_arm64}.tar.gz,{c,c-loadtester}-image-1.{tar,spdx.json}}
-    (cd files && sha256sum -- * >../sums)
-    cp -R files released
-    cp sums files/SHA256SUMS
-    rm files/*darwin*
-    echo 'packed by a newer Helm' >files/c-1.tgz
+find_fixes_after_changing() { # FILE...
+    touch c-1.tgz c_1_amd64.deb c_1_{linux_amd64,darwin_arm64}.tar.gz {c,c-loadtester}-image-1.{tar,spdx.json}
+    sha256sum c* >published
+    rm c_1_darwin*
+    echo changed | tee -a "$@" >/dev/null
+    sha256sum c* >rebuilt
+    package find-fixes "$PWD/published" "$PWD/rebuilt"
 }
-test_a_rebuild_without_a_fix_changes_nothing() {
-    release_and_build_again
-    package keep-fixed "$PWD/sums" "$PWD/files"
-    equals "$(ls files)" ''
+test_a_chart_packed_by_a_newer_helm_is_no_fix() {
+    exits 0 find_fixes_after_changing c-1.tgz
 }
-test_a_rebuild_replaces_only_what_got_a_fix() {
-    release_and_build_again
-    echo fixed >files/c-image-1.tar
-    package keep-fixed "$PWD/sums" "$PWD/files"
-    equals "$(cd files && echo c*)" 'c-image-1.spdx.json c-image-1.tar'
-    cp files/* released
-    equals "$(cd released && sha256sum --check SHA256SUMS | cut -d' ' -f2 | uniq -c | xargs)" '8 OK'
+test_a_rebuild_with_a_fix_asks_for_a_patch_release() {
+    for file in c_1_amd64.deb c_1_linux_amd64.tar.gz c-image-1.tar c-loadtester-image-1.tar; do
+        exits 1 find_fixes_after_changing c-1.tgz "$file"
+        equals "$(grep '^  ' "$out")" "  $file"
+        says 'Tag a patch release'
+    done
+}
+test_a_rebuild_without_checksums_fails() {
+    exits 3 package find-fixes /dev/null /dev/null
 }
 
 plan() { GITHUB_EVENT_NAME=$1 GITHUB_REF_NAME=v0.9.0 GITHUB_SHA=abc "$root/scripts/package/plan" | xargs; }
