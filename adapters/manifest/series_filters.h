@@ -1,9 +1,19 @@
-/* adapters/manifest/series_filters.h — filters of coalmine.dev/series that would blind a metric. */
+/* adapters/manifest/series_filters.h — the words ignore. and only. of coalmine.dev/series. */
 #ifndef COALMINE_MANIFEST_SERIES_FILTERS_H
 #define COALMINE_MANIFEST_SERIES_FILTERS_H
 
 #include "adapters/manifest/annotations.h"
 #include "adapters/metrics/promql_tree.h"
+
+struct series_filter {
+    struct promql_matcher matcher;
+    const char *word; /* such as ignore.path=/a,/b */
+    const char *text; /* the matcher for a query, behind a comma; "" if the word has a mistake */
+    struct series_filter *next;
+};
+
+/* Read the filters of a Canary in their order, even if the annotation's other words are wrong. */
+struct series_filter *series_filters_read(struct reader *reader, const struct node *canary);
 
 struct series_filters {
     struct promql_matcher *first;  /* ignore. is "!~", and only. is "=~" */

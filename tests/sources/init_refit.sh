@@ -118,7 +118,7 @@ test_a_renamed_counter_replaces_the_old_one() {
     first
     sed -i 's/missing-status=failed/& ignore.method=HEAD/' deploy/canary.yaml
     refit 0 renamed
-    grep 'series: http_responses_total .*ignore.method=HEAD' "$out"
+    paste -s "$out" | grep -q 'series:.* http_responses_total .*ignore.method=HEAD'
     first --queries --metrics-server http://prometheus:9090
     refit 0 renamed
     says 'web-success-rate query'

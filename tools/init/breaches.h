@@ -4,7 +4,7 @@
 
 #include "tools/init/app.h"
 
-/* Call it once the bounds are chosen. Sets judging.breach. Returns 0, or -EIO with *reterr. */
+/* Set judging.breach and .outage, once the bounds are chosen. Returns 0, or -EIO with *reterr. */
 int breaches_ask(struct app *app, const char **reterr);
 
 #endif

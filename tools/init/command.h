@@ -35,6 +35,7 @@ struct init {
 struct result {
     struct strbuf canary, changes, notes, warnings;
     bool is_blind; /* `check` finds nothing in the Canary that sees a wrong answer */
+    bool needs_a_person; /* a warning gives exit 1 even with --save-series */
 };
 
 /* input.c: read the user's objects, and choose the Deployment among them. */

@@ -41,6 +41,9 @@ const cJSON *search_ask_range(struct search *s, struct arena *arena, const char 
  */
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
+/* Ask in that way for one value at each moment, or -1. Returns whether the server has answered. */
+bool search_week(struct search *s, const char *query, const struct metric_range *week,
+                 double *ret_values);
 /* The same series, with the matchers of the pods that serve today. */
 struct requests search_trial_of(const struct requests *r);
 /* Note for the summary which of the newest `count` slots a bound leaves out. */

@@ -17,6 +17,8 @@ struct means {
 /* `today_ms` is the mean that has been measured already. */
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means);
+/* Describe the route with most of the duration and under a tenth of the requests; or NULL. */
+const char *means_slow_route(struct search *s, const struct requests *trial, const char *past);
 /* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
 double means_exceed(double mean_ms, double requests, double bound_ms);
 /* The first round bound from `ms` on: 10, 12, 15, 18, 20, and so on. */

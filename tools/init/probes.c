@@ -2,6 +2,7 @@
 
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
+#include "tools/init/former.h"
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
@@ -180,7 +181,7 @@ static bool has_paths_in(const cJSON *series, const char *label)
     return false;
 }
 
-static const char *path_label(const cJSON *series)
+const char *probes_path_label(const cJSON *series)
 {
     static const char *const labels[] = {"http.route",
                                          "url.path",
@@ -274,13 +275,14 @@ static struct probe_filter filter_of(struct arena *arena, const struct paths *pa
 }
 
 /* One probe without series is the one that has another name, if there is such a value. */
-static void find_missed_probes(struct arena *arena, const struct paths *paths, const char *label,
+static void find_missed_probes(const struct app *app, const struct paths *paths, const char *label,
                                const char *name, const cJSON *series, struct probe_filter *filter)
 {
+    struct arena *arena = app->all->arena;
     size_t missed = 0;
 
     for (size_t i = paths->probe_count; i-- > 0;) {
-        if (has_series_of(series, label, paths->items[i]))
+        if (has_series_of(series, label, paths->items[i]) || !former_counts(app, label, ""))
             continue;
         missed++;
         filter->per_pod += paths->per_second[i];
@@ -295,8 +297,8 @@ static void find_missed_probes(struct arena *arena, const struct paths *paths, c
         filter->caveat = NULL;
         filter->per_pod = 0;
     }
-    filter->per_pod += paths->of_root;
-    if (paths->probes_root) {
+    if (paths->probes_root && former_counts(app, label, "/")) {
+        filter->per_pod += paths->of_root;
         filter->caveat = "a probe asks for /, as real requests do, so probes count as requests";
         filter->remedy = "give the probes a path of their own, such as /healthz, and run init again";
     }
@@ -306,7 +308,7 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
 {
     struct arena *arena = app->all->arena;
     const struct paths paths = paths_of(app);
-    const char *label = path_label(series);
+    const char *label = probes_path_label(series);
     struct probe_filter filter = {.word = ""};
 
     if (label == NULL) {
@@ -325,6 +327,6 @@ struct probe_filter probe_filter_of(const struct app *app, const char *name, con
         return filter;
     }
     filter = filter_of(arena, &paths, label, series);
-    find_missed_probes(arena, &paths, label, name, series, &filter);
+    find_missed_probes(app, &paths, label, name, series, &filter);
     return filter;
 }

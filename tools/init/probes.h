@@ -15,5 +15,7 @@ struct probe_filter {
 
 /* `series` are those of the metric `name`, as prometheus_ask() returns them. */
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series);
+/* Find the label that names the route in such series. Returns NULL if there is none. */
+const char *probes_path_label(const cJSON *series);
 
 #endif

@@ -99,17 +99,31 @@ static const char *cluster_word(struct arena *arena, const char *matcher)
     return word;
 }
 
+const char *series_filter_words(const struct app *app)
+{
+    const char *words = "";
+
+    for (const struct series_filter *f = app->filters; f; f = f->next)
+        words = series_words_join(app->all->arena, words, f->word);
+    return words;
+}
+
 const char *series_words(const struct app *app)
 {
     struct arena *arena = app->all->arena;
     const struct judging *j = &app->judging;
     const struct requests *r = &j->requests;
-    const char *words;
+    const char *own = r->proxy ? or_default(r->words, "") : r->words;
+    const char *words, *probes = own ? strstr(own, " ignore.") : NULL;
 
     if (j->metrics != METRICS_QUERIES || app->wishes->queries)
         return NULL;
     words = series_words_join(arena, r->proxy ? r->proxy : r->counter, duration_words(arena, r));
     words = series_words_join(arena, words, percentile_word(arena, j));
-    words = series_words_join(arena, words, r->proxy ? or_default(r->words, "") : r->words);
+    /* The team's filters come before those of the probes, so that their values keep their order. */
+    words = series_words_join(arena, words,
+                              probes ? arena_strndup(arena, own, (size_t)(probes - own)) : own);
+    words = series_words_join(arena, words, series_filter_words(app));
+    words = series_words_join(arena, words, own);
     return series_words_join(arena, words, cluster_word(arena, j->cluster));
 }

@@ -1,0 +1,140 @@
+#!/usr/bin/env bash
+# A refit measures the requests that the Canary will measure, and does not take an outage for normal.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
+export KUBECONFIG=$work/none
+now=$(date +%s)
+
+# route NAMESPACE PATH RPS PHASE...: a phase is HOURS_AGO:PERCENT_5XX:MEAN_MS[:PERCENT_4XX], the oldest first.
+# Durations are even between half the mean and one and a half times the mean.
+route() {
+    awk -v labels="namespace=\"$1\",pod=\"${pods:-web-primary}-5d4f8b7c9-x2k4p\",path=\"$2\"${more-}" -v rps="$3" -v phases="${*:4}" -v now="$now" '
+        function add(name, label, by) { printf "http_request%s{%s%s} %.3f %d\n", name, labels, label, total[name label] += by * rps * step, t }
+        BEGIN {
+            count = split(phases, phase, " "); split("100 250 1000 5000", edges, " ")
+            for (t = now - 3600 * phase[1]; t < now + 900; t += step) {
+                step = t < now - 4500 ? 150 : 15
+                for (i = 1; i <= count; i++) if (now - t <= 3600 * phase[i]) split(phase[i], p, ":")
+                add("s_total", ",code=\"200\"", 1 - (p[2] + p[4]) / 100); add("s_total", ",code=\"500\"", p[2] / 100); add("s_total", ",code=\"404\"", p[4] / 100)
+                add("_seconds_count", "", 1); add("_seconds_sum", "", p[3] / 1000); add("_seconds_bucket", ",le=\"+Inf\"", 1)
+                for (i = 1; i <= 4; i++) { below = edges[i] / p[3] - 0.5; add("_seconds_bucket", ",le=\"" edges[i] / 1000 "\"", below < 0 ? 0 : below > 1 ? 1 : below) }
+            }
+        }'
+}
+{
+    pods=web route first /cart 20 2:0.1:39
+    route routes /cart 20 2:0.1:39 && route routes '/events, live' 1 2:50:4000
+    route quiet /cart 20 2:0.1:39 && route quiet /pay 0.3 2:0.1:39
+    more=',cluster="eu"' route clusters /cart 20 2:0.1:39 && more=',cluster="us"' route clusters /cart 40 2:0.1:39
+    route outage /cart 20 60:0.1:39 30:20:200
+    route refusing /cart 20 60:0.1:39:1 30:0.1:39:30
+    route reverted /cart 20 84:0.1:39 58:0.1:120 8:0.1:39
+    route broken /cart 20 60:2:39 30:6:39
+    route young /cart 20 46:0.1:39 26:3:39
+    route drift /cart 20 60:0.7:39 30:1.2:70
+    route incident /cart 20 60:0.7:39 20:40:39 18:0.7:39
+    echo '# EOF'
+} >"$work/history"
+serve_past "$work/history"
+
+init() { exits "$1" "$coalmine" init deploy -n "$2" --prometheus "http://$address" "${@:3}"; } # CODE NAMESPACE [OPTION]...
+deployment() { # CONTAINER_FIELDS
+    rm -rf deploy && mkdir deploy
+    echo "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 10, selector: {matchLabels: {app: web}},
+      template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: 'app:1', $1}]}}}}" >deploy/app.yaml
+}
+canary() { # FILTERS [OPTION]...: the Canary of the healthy service
+    deployment 'ports: [{name: http, containerPort: 8080}]'
+    init 0 first "${@:2}"
+    sed "/namespace: first/d; s|ignore.path=/metrics|${1:-&}|" "$out" >deploy/canary.yaml
+}
+
+test_a_slow_route_is_named_with_a_filter_that_works() {
+    canary ''
+    init 0 routes
+    says 'has 84% of the total duration' # 4000 of 4780 ms each second
+    says 'min: 99 → 95'
+    canary "$(grep -o 'ignore.path=/events[^ ]*' "$err"),/metrics"
+    init 0 routes --save-series series.yaml
+    diff deploy/canary.yaml "$out"
+    says '20 requests a second today; 99.90% succeeded'
+    does_not_say 'of the total duration'
+    does_not_say 'leave these out'
+    grep 'requests: 20 ' series.yaml
+    grep 'mean: 39ms' series.yaml
+    exits 0 "$coalmine" test deploy series.yaml
+}
+test_filters_are_read_as_the_operator_reads_them() {
+    canary 'ignore.path = /metrics, /events*'
+    init 0 routes
+    says '{max: 80}'
+    grep -F '/events*' "$out"
+    init 0 routes --queries
+    grep -w 'max: 80' "$out"
+    says 'path!~"/metrics|/events.*"'
+}
+test_one_quiet_route_gets_its_own_steps() {
+    canary only.path=/pay
+    sed -i 's|ports:|readinessProbe: {httpGet: {path: /, port: http}}, &|' deploy/app.yaml
+    init 0 quiet
+    says '0.30 requests a second'
+    says 'stepWeights: [50]'
+    grep 'max-wait=2h' "$out"
+    does_not_say 'probes count'
+}
+test_a_filter_that_leaves_nothing_is_named() {
+    canary only.path=/gone
+    init 1 quiet
+    says 'no real request with only.path=/gone'
+    diff deploy/canary.yaml "$out"
+}
+test_the_clusters_of_the_canary_count_unless_an_option_names_another() {
+    canary only.cluster=eu,us
+    init 0 clusters
+    says '60 requests a second'
+    canary only.cluster=eu
+    init 0 clusters --metrics-label cluster=us
+    says '40 requests a second'
+    equals "$(grep -o 'only.cluster=[a-z]*' "$out")" only.cluster=us
+}
+test_a_change_to_in_place_mode_measures_the_primary() {
+    canary ''
+    init 0 quiet --in-place
+    says '20 requests a second'
+}
+test_an_outage_gives_a_warning_and_saves_no_series() {
+    for options in '' --queries; do
+        canary '' $options
+        : >series.yaml
+        init 1 outage --save-series series.yaml
+        says 'the error rate from 0.10% to 20.00%'
+        says 'the mean latency from 39 ms to 200 ms'
+        grep '{min: [56].}' "$out"
+        [ ! -s series.yaml ]
+    done
+    cp "$out" deploy/canary.yaml # the team accepts it
+    init 0 outage --save-series series.yaml
+    [ -s series.yaml ]
+}
+test_each_kind_of_bound_is_guarded() {
+    canary ''
+    init 1 refusing
+    says 'rose: the 4xx rate from 1.00% to 30.00%.'
+    init 1 reverted
+    says 'the mean latency from 39 ms to 120 ms'
+    sed -i 's/thresholdRange: {min: 99}/threshold: 99/' deploy/canary.yaml
+    init 1 outage
+    says 'the error rate from'
+    says 'the P99 latency from 99 ms to 970 ms' # as Prometheus interpolates the buckets
+}
+test_other_histories_loosen_a_bound_without_a_warning() {
+    canary ''
+    for history in broken young drift incident; do
+        init 0 $history
+        says 'min: 99 → '
+    done
+}
+
+run_cases

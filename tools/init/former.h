@@ -1,0 +1,14 @@
+/* tools/init/former.h — read the Canary that is refitted, and measure with its filters. */
+#ifndef COALMINE_INIT_FORMER_H
+#define COALMINE_INIT_FORMER_H
+
+#include "tools/init/app.h"
+
+/* Set app->former_spec and app->filters from app->former. */
+void former_read(struct app *app);
+/* Add the Canary's filters to the matchers of `found`. */
+struct requests former_filtered(const struct app *app, const struct requests *found);
+/* Do those filters count a request with this value? No value, "", fails only `only.LABEL`. */
+bool former_counts(const struct app *app, const char *label, const char *value);
+
+#endif
