@@ -62,7 +62,7 @@ static inline bool advice_is_given(const struct advice *a)
 void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a);
 /* A sentence on the faults that it lets through or the time that it needs, after a blank; or
  * nothing. */
-void advice_add_losses(struct strbuf *out, const struct advice *a);
+void advice_add_losses(struct strbuf *out, const struct budget *budget, const struct advice *a);
 /* A sentence that names the periods which were left out; they must exist. */
 void advice_add_left_out(struct strbuf *out, const struct advice *safe);
 /* `,"leftOutPeriods":[…]` */

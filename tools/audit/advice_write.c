@@ -72,7 +72,7 @@ void advice_add_price(struct strbuf *out, const struct backtest *today, const st
     strbuf_addc(out, '.');
 }
 
-void advice_add_losses(struct strbuf *out, const struct advice *a)
+void advice_add_losses(struct strbuf *out, const struct budget *budget, const struct advice *a)
 {
     const char *before = " But these bad releases would then get through: ";
 
@@ -82,8 +82,10 @@ void advice_add_losses(struct strbuf *out, const struct advice *a)
             before = "; ";
         }
     strbuf_adds(out, a->loses ? "." : "");
+    /* The search may have left out rare periods, which these figures count. */
     if (a->needs_s > 0)
-        strbuf_addf(out, " That meets the budget, but a release in quiet hours then takes %s.",
+        strbuf_addf(out, " %s release in quiet hours then takes %s.",
+                    budget_excess(budget, &a->figures) > 0 ? "A" : "That meets the budget, but a",
                     time_word(a->figures.duration_s).text);
 }
 

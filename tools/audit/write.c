@@ -317,7 +317,7 @@ static void write_next_step(FILE *out, const struct audit *a)
     const bool names_server = a->past.kind != PAST_TYPICAL && !a->past.asking.anonymous;
 
     offered_printf(out, a->past.args,
-                   "Nothing was changed.%cTo write a Canary: coalmine init %s%s\n",
+                   "No workload was changed.%cTo write a Canary: coalmine init %s%s\n",
                    a->of_cluster ? '\n' : ' ', /* --context makes the command long */
                    a->of_cluster ? "--cluster NAMESPACE/NAME" : "FILES --name NAME",
                    names_server ? " --prometheus URL" : "");
