@@ -332,6 +332,7 @@ static void explore(struct search *s)
                 play_new_revision(s, &from, who);
             }
         }
+        prove_show_progress(s->options, n, s->keys.count);
         if (s->options->must_stop && s->options->must_stop(s->options->ctx))
             s->incomplete = PROVE_NO_TIME;
     }

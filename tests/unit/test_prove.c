@@ -377,6 +377,80 @@ START_TEST(the_laxer_of_two_policies_has_a_story)
 }
 END_TEST
 
+/* Two metrics that gather requests. One can fail, and so restart the wait for the other. */
+#define TWO_WAITS(wait, max, steps)                                                                \
+    CANARY(steps "metrics: [" RATE(99) ", {name: request-duration, thresholdRange: {max: " #max    \
+                                       "}}]",                                                      \
+           "annotations: {coalmine.dev/judge.request-success-rate: threshold gather=100 "          \
+           "max-wait=" wait ", coalmine.dev/judge.request-duration: threshold gather=100 "         \
+           "max-wait=" wait "}")
+
+/* Compare two Canaries under `options`. The verdict has no stories. */
+static struct policy_verdict verdict_of(const char *new_text, const char *old_text)
+{
+    struct test_policy is, was;
+    struct policy_verdict v;
+
+    policy_open(&is, "new.yaml", new_text);
+    policy_open(&was, "old.yaml", old_text);
+    canaries_compare(&is.canary, &was.canary, &options, &v);
+    policy_verdict_release(&v);
+    policy_close(&is);
+    policy_close(&was);
+    return v;
+}
+
+START_TEST(a_stricter_bound_holds_at_the_same_cost_for_any_wait)
+{
+    struct policy_verdict minutes, day;
+
+    options.allows_later_timeout = true;
+    minutes = verdict_of(TWO_WAITS("10m", 200, STEPS), TWO_WAITS("10m", 250, STEPS));
+    day = verdict_of(TWO_WAITS("24h", 200, STEPS), TWO_WAITS("24h", 250, STEPS));
+    ck_assert_msg(day.claim.verdict == CLAIM_HOLDS, "%s", day.claim.text);
+    ck_assert(day.claim.exceptions & EXCEPT(FEW_REQUESTS));
+    ck_assert_uint_eq(day.states, minutes.states);
+}
+END_TEST
+
+static const char *const gathering[] = {
+    TWO_WAITS("6m", 250, "threshold: 2, stepWeights: [10, 20], "),
+    TWO_WAITS("6m", 200, "threshold: 2, stepWeights: [10, 20], "),
+    TWO_WAITS("5m", 200, "threshold: 2, stepWeights: [10, 20], "),
+    TWO_WAITS("6m", 250, "threshold: 1, stepWeights: [10, 20], "),
+};
+
+START_TEST(a_comparison_has_the_same_answer_without_folding)
+{
+    options.has_same_figures = true; /* exact figures take minutes */
+    for (size_t i = 0; i < 2 * COUNT(gathering); i++) {
+        struct policy_verdict quick, exact;
+
+        options.allows_later_timeout = i % 2 == 1;
+        options.exact = false;
+        quick = verdict_of(gathering[_i], gathering[i / 2]);
+        options.exact = true;
+        exact = verdict_of(gathering[_i], gathering[i / 2]);
+        ck_assert_int_ne(exact.claim.verdict, CLAIM_UNDECIDED);
+        ck_assert_str_eq(quick.claim.text, exact.claim.text);
+        ck_assert_uint_eq(quick.claim.exceptions, exact.claim.exceptions);
+    }
+}
+END_TEST
+
+START_TEST(other_bounds_give_the_same_figures)
+{
+    struct prove_budget loose;
+
+    (void)claim_of(TWO_WAITS("6m", 250, STEPS), "gone-within");
+    loose = proof.figures;
+    teardown();
+    (void)claim_of(TWO_WAITS("6m", 1, STEPS), "gone-within");
+    for (int figure = 0; figure < FIGURE_COUNT; figure++)
+        ck_assert_int_eq(proof.figures.most[figure], loose.most[figure]);
+}
+END_TEST
+
 START_TEST(no_policy_exposes_users_more_than_itself)
 {
     struct policy_verdict v;
@@ -443,6 +517,9 @@ static const struct test tests[] = {
     TEST(beyond_the_limit_nothing_holds_and_what_is_broken_stays_so),
     GROUP("against", .setup = setup, .teardown = teardown),
     TEST_EACH(the_laxer_of_two_policies_has_a_story, changes),
+    TEST(a_stricter_bound_holds_at_the_same_cost_for_any_wait),
+    TEST_EACH(a_comparison_has_the_same_answer_without_folding, gathering),
+    TEST(other_bounds_give_the_same_figures),
     TEST_TIMES(no_policy_exposes_users_more_than_itself, 20),
     TEST_EACH(a_change_that_the_prover_cannot_see_gets_no_answer, unseen),
 };

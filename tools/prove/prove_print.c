@@ -166,27 +166,38 @@ void proof_compare_with_flagger(struct proof_report *r, const struct spec *as_fl
 
         if (!c || c->verdict == CLAIM_UNDECIDED || own->verdict == CLAIM_UNDECIDED)
             continue;
-        if (c->verdict == CLAIM_BROKEN && own->verdict == CLAIM_HOLDS)
+        if (c->verdict == CLAIM_BROKEN && own->verdict == CLAIM_HOLDS) {
             r->flagger_breaks++;
-        else if (c->verdict != own->verdict || (c->unit != UNIT_NONE && c->value != own->value))
+            r->flagger_breaks_rules += is_folded(&r->proof, own, false);
+        } else if (c->verdict != own->verdict || (c->unit != UNIT_NONE && c->value != own->value)) {
             r->flagger_changes++;
+        }
     }
     r->knows_flagger = true;
     r->flagger_is_incomplete = other.incomplete != NULL;
     proof_release(&other);
 }
 
-static void add_profile(struct strbuf *out, const struct proof_report *r)
+/* Say what Flagger's rules would break or change. Rules that share one line are counted apart. */
+static void add_flagger(struct strbuf *out, const struct proof_report *r, bool all_rules)
 {
-    const uint32_t differ = r->flagger_breaks + r->flagger_changes;
+    const uint32_t rules = all_rules ? 0 : r->flagger_breaks_rules;
+    const uint32_t lines = r->flagger_breaks > 0 ? r->flagger_breaks - rules : r->flagger_changes;
 
+    strbuf_addf(out, " Flagger's rules would %s %s", r->flagger_breaks > 0 ? "break" : "change",
+                r->flagger_is_incomplete ? "at least " : "");
+    if (lines > 0)
+        strbuf_addf(out, "%u of these guarantees%s", lines, rules > 0 ? " and " : "");
+    if (rules > 0)
+        strbuf_addf(out, "%u of the engine's other rules", rules);
+    strbuf_adds(out, " (--profile flagger-1.44).");
+}
+
+static void add_profile(struct strbuf *out, const struct proof_report *r, bool all_rules)
+{
     strbuf_addf(out, "  Proved for profile %s.", profile_name(r->spec->deviations));
-    if (differ > 0)
-        strbuf_addf(out, " Flagger's rules would %s %s%u guarantee%s (--profile flagger-1.44).",
-                    r->flagger_breaks > 0 ? "break" : "change",
-                    r->flagger_is_incomplete ? "at least " : "",
-                    r->flagger_breaks > 0 ? r->flagger_breaks : differ,
-                    (r->flagger_breaks > 0 ? r->flagger_breaks : differ) == 1 ? "" : "s");
+    if (r->flagger_breaks + r->flagger_changes > 0)
+        add_flagger(out, r, all_rules);
     else if (r->knows_flagger && !r->flagger_is_incomplete)
         strbuf_adds(out, " Flagger's rules give the same answer.");
     else if (r->spec->in_place)
@@ -222,7 +233,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
         quote_line(out, r->old_story);
         strbuf_addc(out, '\n');
     }
-    add_profile(out, r);
+    add_profile(out, r, style.all_rules);
     add_old_errors(out, r->spec);
     if (!style.wide) {
         add_assumptions(out, &r->proof);

@@ -17,6 +17,7 @@ struct proof_report {
     /* What Flagger's rules would change; see proof_compare_with_flagger. */
     bool knows_flagger, flagger_is_incomplete;
     uint32_t flagger_breaks, flagger_changes; /* claims that hold here */
+    uint32_t flagger_breaks_rules;            /* of the broken ones, those that share one line */
 };
 
 /* Prove the Canary again as Flagger would run it, and count the claims that end differently. */
