@@ -122,10 +122,30 @@ printf '#!/bin/sh\nexec cat "$2"/*.yaml\n' >bin/kustomize && chmod +x bin/kustom
 git init -q . && git add deploy
 expect 0 check coalmine check --fail-on warning deploy/
 expect 0 'plain test' coalmine test deploy/
-expect 1 'GitHub step' sh -ec "$(value github-workflow.yml 'name: Test Canaries' run)"
-expect 1 'GitLab job' sh -ec "$(value gitlab-ci.yml 'stage: test' script)"
-expect 1 "pre-commit's entry" sh -ec "$(value pre-commit-config.yaml coalmine-test entry)"
-expect 1 'git hook' sh "$here/git-hook.sh"
-PATH="$PWD/bin:$PATH" expect 2 Makefile make -s -f "$here/example.mk" check-canaries
+each_example_fails() { # WORDS
+    local run
+    for run in "$(value github-workflow.yml 'name: Test Canaries' run)" "$(value gitlab-ci.yml 'stage: test' script)" \
+        "$(value pre-commit-config.yaml coalmine-test entry)" "sh '$here/git-hook.sh'" "make -s -f '$here/example.mk' check-canaries || exit 1"; do
+        : >coalmine-test.xml
+        PATH="$PWD/bin:$PATH" expect 1 "$run" sh -ec "$run"
+        grep -q "$1" out err coalmine-test.xml || fail "$run does not say '$1'"
+    done
+}
+each_example_fails 'not tested'
+
+# Only the saved series show that this service is slower than its bound.
+which=measured
+rm .coalmine.yaml
+sed 's/^\( *\)- name: request-success-rate/\1- {name: request-duration, thresholdRange: {max: 500}, interval: 1m}\n&/' "$base" | tee overlays/prod/app.yaml >deploy/app.yaml
+mkdir tests && touch tests/other.py
+expect 0 'test without series' coalmine test --require-expect deploy/ tests/
+cat >tests/series.yaml <<END
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: podinfo}
+spec: {requests: 50, latency: {p50: 800ms, p99: 2s}, series: [{name: http_requests_total}]}
+END
+git add deploy tests
+each_example_fails request-duration
 [ $failed = 0 ] && echo "docs/ci: every example does what it says"
 exit $failed
