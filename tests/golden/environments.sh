@@ -121,7 +121,7 @@ test_a_baseline_with_that_finding_at_the_canary_still_covers_it() {
 # ---- Kustomize
 layers() { # without metrics; tests/sources/many_services.sh has a Prometheus for those
     cp -R "$guide/kustomize" app
-    exits 0 bash -eo pipefail -c "$(page_commands "$guide/deploy-tools.md" 'Add a layer for the Canary' | sed 's/--prometheus [^ ]*//')"
+    exits 0 bash -eo pipefail -c "$(page_commands "$guide/deploy-tools.md" 'Add a layer for the Canary' | sed 's/--prometheus [^ ]* --save-series [^ ]*//')"
 }
 built() { kubectl kustomize "app/$1" | kubectl patch --local -f - --type merge -p '{}' -o json | jq -cs "$2"; } # FOLDER FILTER
 canary() { built "$1-layer" ".[] | select(.kind == \"Canary\") | $2"; }                                        # OVERLAY FILTER
