@@ -45,10 +45,11 @@ struct pods_move {
 };
 
 struct side_pods {
-    int64_t ready; /* excludes pods that are about to stop */
+    int64_t ready; /* excludes pods that are about to stop, or within their minReadySeconds */
     int64_t wanted;
     int64_t most; /* the maximum, from its autoscaler or its manifest */
     int64_t held; /* its autoscaler's current minimum, even if raised; 0 = unknown */
+    bool serves;  /* a pod takes requests, even if only within its minReadySeconds */
 };
 
 struct pod_counts {

@@ -66,7 +66,8 @@
     X(INHERIT_HISTORY, "gives a release the history of the last one's judges")                     \
     X(INHERIT_FAILURES, "gives a fix the failed checks of the version before")                     \
     X(SECRET_NOT_COPIED, "does not copy a Secret for the primary")                                 \
-    X(DEPLOY_ENDS_PAUSE, "ends a pause when a new version is deployed")
+    X(DEPLOY_ENDS_PAUSE, "ends a pause when a new version is deployed")                            \
+    X(MISS_CRASH_LOOP, "moves traffic to a side that lost its pods during the wait")
 
 enum plant {
     PLANT_NONE,

@@ -5,6 +5,8 @@
 #include "adapters/base/json_build.h"
 #include "testbed/story/rules_parts.h"
 
+#define RECOUNT_MS 1100 /* an operator that waits for pods counts them every second */
+
 static size_t ready_pods(const struct stage *s, const char *target, enum story_side side)
 {
     const cJSON *labels =
@@ -44,9 +46,22 @@ int canary_weight_seen(const struct stage *s, const struct watched *w)
 void rules_note_ready(const struct stage *s, struct watched *w)
 {
     for (int i = 0; i < SIDES; i++) {
-        if (ready_on(s, w, (enum story_side)i) > 0)
+        const bool is_ready = ready_on(s, w, (enum story_side)i) > 0;
+
+        if (is_ready || w->written.was_ready[i])
             w->written.ready_ms[i] = stage_now(s);
+        w->written.was_ready[i] = is_ready;
     }
+}
+
+/* How long after a side has lost its last pod may a write still send it more traffic? */
+static ms_t ready_grace_ms(const struct stage *s, const struct watched *w)
+{
+    const struct asked a = asked_by(s, w);
+
+    if (s->story->has_delays || refusals_of(s).were_met)
+        return GRACE_MS;
+    return RECOUNT_MS + hooks_take_ms(s, &a);
 }
 
 /* A side that is sent more traffic has ready pods, or had some when the write was decided. */
@@ -56,8 +71,8 @@ static void judge_sides(struct stage *s, const struct watched *w, const struct r
     const size_t ready[SIDES] = {ready_on(s, w, SIDE_PRIMARY), ready_on(s, w, SIDE_CANARY)};
 
     for (int i = 0; i < SIDES; i++) {
-        bool had_pods =
-            release_has(s, PODS_FALL) && w->written.ready_ms[i] + GRACE_MS > stage_now(s);
+        bool had_pods = release_has(s, PODS_FALL) &&
+                        w->written.ready_ms[i] + ready_grace_ms(s, w) > stage_now(s);
 
         if (now->share[i] > was->share[i] && ready[i] == 0 && ready[1 - i] > 0 && !had_pods)
             rule_broken(s, RULE_READY, w,

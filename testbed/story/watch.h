@@ -44,6 +44,7 @@ struct written {
     int known_to;         /* ... when so many processes had begun */
     uint64_t installed;   /* the revision that the primary was made of */
     ms_t ready_ms[SIDES]; /* when a pod was ready last */
+    bool was_ready[SIDES]; /* at the last write of a pod */
     ms_t whole_ms; /* since when all pods of the primary are there; MS_NEVER = they are not */
     ms_t deaf_ms;  /* since when a Service leads to a port that its pods lack; or MS_NEVER */
     bool held;     /* this rollout began while the canary held all traffic */

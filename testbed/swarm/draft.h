@@ -59,6 +59,7 @@ struct draft {
     bool taken_over; /* the app has a Service and a route before the Canary comes */
     int64_t gather_s; /* about how long a check waits for its requests */
     int64_t opens_s; /* when the window for releases opens; 0 = there is none */
+    int64_t primary_falls_ms; /* when the primary loses its pods for good; 0 = never */
 };
 
 /* Draw numbers before a call that needs several: compilers differ in which argument comes first. */
@@ -102,6 +103,7 @@ void draw_quota(struct draft *d); /* after all troubles */
 /* troubles_pods.c */
 void trouble_harmless_pods(struct draft *d);
 void trouble_config_under_pods(struct draft *d);
+void draw_crash_loop(struct draft *d); /* after all troubles */
 
 /* troubles_in_place.c */
 void draw_in_place_canary(struct draft *d);

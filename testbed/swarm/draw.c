@@ -356,6 +356,7 @@ void story_draw(uint64_t seed, uint64_t troubles, struct strbuf *out)
         draw_everyday(d, seed);
     draw_quota(d);
     draw_min_ready(d, seed);
+    draw_crash_loop(d);
     write_and_free(d, seed, out);
 }
 

@@ -130,6 +130,8 @@ static void pods_that_fall(struct draft *d)
     draft_happen(d, at, "pods: {%s: down}", side);
     if (draft_chance(d, 40))
         draft_happen(d, at + draft_between(d, 5000, 120000), "pods: {%s: up}", side);
+    else if (strcmp(side, "primary") == 0)
+        d->primary_falls_ms = at;
 }
 
 static void scaled_to_zero(struct draft *d)

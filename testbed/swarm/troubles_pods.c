@@ -40,3 +40,27 @@ void trouble_config_under_pods(struct draft *d)
                  "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
                  "{color: violet}}");
 }
+
+/*
+ * Turn a primary that has lost its pods into a crash loop. One of its pods is ready now and then,
+ * but never for its minReadySeconds.
+ */
+void draw_crash_loop(struct draft *d)
+{
+    const int64_t min_ready_s = d->interval_s / 2 + 2;
+    int64_t at = d->primary_falls_ms;
+
+    if (at == 0 || d->in_place || draft_chance(d, 30))
+        return;
+    strbuf_addf(&d->documents,
+                "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
+                "{minReadySeconds: %d}}\n",
+                (int)min_ready_s);
+    for (int64_t times = draft_between(d, 2, 6); times > 0; times--) {
+        at += draft_between(d, 10000, 160000);
+        draft_happen(d, at, "pods: {primary: up}");
+        draft_happen(d, at, "pods: {primary: 1}");
+        at += draft_between(d, 2000, (min_ready_s - 1) * 1000);
+        draft_happen(d, at, "pods: {primary: down}");
+    }
+}

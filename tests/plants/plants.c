@@ -100,6 +100,7 @@ static const struct known {
     [PLANT_INHERIT_FAILURES] = {.life = "fix-inherits-no-failed-checks"},
     [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday", .seed = 19},
     [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
+    [PLANT_MISS_CRASH_LOOP] = {.trouble = "pods-that-fall"},
 };
 
 /* test_story_rules.c plays as many seeds of `verdicts` and `everyday`, so those must be enough. */

@@ -1,0 +1,14 @@
+life: v1
+title: a rollback does not send all traffic to a primary without pods
+canary: {provider: "istio", progressDeadlineSeconds: 600, analysis: {interval: 60s, threshold: 2, stepWeights: [25, 50, 75]}}
+world: {replicas: 4, startup: 10s}
+until: 1500s
+expect: {canaryWeight: 100, outage: {below: 75s}}
+timeline:
+- {at: 490s, deploy: v2}
+- {at: 670s, pods: {primary: down}}
+- {at: 670s, metrics: {request-success-rate: 97}}
+- {at: 895s, pods: {primary: up}}
+- {at: 895s, pods: {primary: 1}}
+- {at: 905s, pods: {primary: down}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {minReadySeconds: 30}}
