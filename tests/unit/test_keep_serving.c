@@ -274,6 +274,47 @@ START_TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on)
 }
 END_TEST
 
+static void add_worker(void)
+{
+    deploy(1, HTTP(80));
+    apply("{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, namespace: "
+          "test, annotations: {coalmine.dev/weight-by: pods}}, spec: {provider: kubernetes, "
+          "targetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, analysis: "
+          "{interval: 10s, threshold: 2, stepWeights: [25, 50]}}}");
+}
+
+static size_t pods_behind(const char *name)
+{
+    return simkube_ready_pods(w.k, "test",
+                              json_at(get(&RESOURCE_SERVICE, name), "spec", "selector", NULL));
+}
+
+START_TEST(a_new_worker_does_not_empty_the_service_with_its_name)
+{
+    service("podinfo", "app: podinfo", "{port: 80}");
+    add_worker();
+    run_until("Initializing");
+    ck_assert(opworld_events_hold(&w, "Service podinfo.test selects app=podinfo"));
+    ck_assert(!opworld_events_hold(&w, "spec.service.name"));
+    ck_assert_uint_eq(pods_behind("podinfo"), 4);
+    opworld_patch(&w, "/api/v1/namespaces/test/services/podinfo",
+                  "{\"spec\":{\"selector\":{\"app\":null,\"team\":\"shop\"}}}");
+    run_until("Initialized");
+    ck_assert_uint_eq(pods_behind("podinfo"), 4);
+}
+END_TEST
+
+START_TEST(a_worker_that_runs_is_warned_of_the_service_with_its_name)
+{
+    add_worker();
+    run_until("Initialized");
+    service("podinfo", "app: podinfo", "{port: 80}");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert_str_eq(json_text(routed(), "reason"), "ServiceWithoutPods");
+}
+END_TEST
+
 START_TEST(an_older_route_for_the_host_shows_in_the_status)
 {
     static const char other[] =
@@ -646,6 +687,8 @@ static const struct test tests[] = {
     TEST(a_root_proxy_keeps_its_host_protocol_and_policies),
     GROUP("routes", .setup = setup, .teardown = teardown),
     TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),
+    TEST(a_new_worker_does_not_empty_the_service_with_its_name),
+    TEST(a_worker_that_runs_is_warned_of_the_service_with_its_name),
     TEST_TIMES(an_older_route_for_the_host_shows_in_the_status, 2),
     TEST_EACH(a_route_that_leads_past_the_weights_shows_in_the_status_and_stops_nothing, ways_in),
     TEST(what_a_gateway_says_shows_in_the_status_at_rest),
