@@ -137,8 +137,8 @@ each_example_fails 'not tested'
 which=measured
 rm .coalmine.yaml
 sed 's/^\( *\)- name: request-success-rate/\1- {name: request-duration, thresholdRange: {max: 500}, interval: 1m}\n&/' "$base" | tee overlays/prod/app.yaml >deploy/app.yaml
-mkdir tests && touch tests/other.py
-expect 0 'test without series' coalmine test --require-expect deploy/ tests/
+mkdir tests && echo '{ not ours' >tests/fixture.yaml
+expect 0 'test without series' coalmine test --require-expect deploy/
 cat >tests/series.yaml <<END
 apiVersion: coalmine.dev/v1alpha1
 kind: MetricSeries
@@ -147,5 +147,6 @@ spec: {requests: 50, latency: {p50: 800ms, p99: 2s}, series: [{name: http_reques
 END
 git add deploy tests
 each_example_fails request-duration
+expect 1 "the Action's pattern" coalmine test -- deploy/ "$(sed -n "s/.*&& '\([^']*\)'.*/\1/p" "$here/github-action.yml")"
 [ $failed = 0 ] && echo "docs/ci: every example does what it says"
 exit $failed
