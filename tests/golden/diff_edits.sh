@@ -50,6 +50,22 @@ s/^  provider: istio/&\n  autoscalerRef: {apiVersion: autoscaling\/v2, kind: Hor
 END
 }
 
+test_a_long_annotation_shows_its_changed_words() {
+    local text edit line words='first second third fourth fifth sixth seventh eighth ninth tenth eleventh twelfth'
+    while IFS='|' read -r text edit line; do
+        write_old
+        sed -i "s|at-once|&, note: '$text'|" old.yaml
+        sed "$edit" old.yaml | exits 0 "$coalmine" diff old.yaml - --runs 20 -o text
+        equals "$(head -n 1 "$out")" "shop/web: $line"
+    done <<END
+$words|s/first/1st/; s/tenth/10th/|first tenth → 1st 10th in note
+$words|s/third/& third/|third added to note
+$words|s/third //|third removed from note
+${words// /,}|s/third/3rd/|third → 3rd in note
+{"cmd":"$words secret1 "}|/note:/s/secret1/secret2/|note changed
+END
+}
+
 test_an_address_or_a_header_is_not_quoted() {
     compare s/secret1/secret2/g
     says '`url` changed in `notify`; `key` changed in `notify`'
@@ -118,7 +134,7 @@ test_a_later_rollback_for_too_few_requests_is_worse_only_if_the_wait_was_edited(
         sed -i "s|at-once|&, coalmine.dev/judge.request-success-rate: $judge, coalmine.dev/judge.request-duration: $judge|
             s/- {name: queue.*/- {name: request-duration, thresholdRange: {max: 500}}/" old.yaml
         sed 's/min: 99/min: 99.5/' old.yaml | exits 0 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
-        says '✓ The new policy never'
+        says 'The new policy never exposes users more'
         says 'Not covered: a rollback for too few requests'
         for edit in 's/min: 99/min: 98.9/' 's/min: 99/min: 99.5/; s/max: 500/max: 501/' "s/max-wait=$wait/max-wait=4m/" s/gather=100/gather=99/ 's/threshold: 3/threshold: 4/'; do
             sed "$edit" old.yaml | exits 1 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -

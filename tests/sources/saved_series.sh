@@ -52,6 +52,7 @@ done
 write_app flask
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
 grep -q '^  requests: 3.33 ' "$dir/series.yaml" || fail "the usual traffic: $(cat "$dir/series.yaml")"
+grep -qx '  errors: 2.00%' "$dir/series.yaml" || fail "two of them failed: $(cat "$dir/series.yaml")"
 init "$dir/flask.yaml" --prometheus "$address" --save-series "$dir/again.yaml" >"$dir/out" || fail "a refresh: $(cat "$dir/said")"
 cmp "$dir/series.yaml" "$dir/again.yaml" || fail 'a refresh writes another file'
 grep -q '^kind: Canary' "$dir/out" || fail 'a refresh prints no Canary'

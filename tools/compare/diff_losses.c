@@ -4,19 +4,25 @@
 
 #include "adapters/base/quote.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/usual.h"
 
 #define FEW_RUNS 200
 
-void losses_add(struct losses *l, bool is_shown, const char *sentence)
+void losses_insert(struct losses *l, struct loss loss)
 {
     size_t at = l->count;
 
-    if (!sentence || l->count == LOSSES_MAX)
+    if (!loss.sentence || l->count == LOSSES_MAX)
         return;
-    for (; is_shown && at > 0 && !l->items[at - 1].is_shown; at--)
+    for (; loss.is_shown && at > 0 && !l->items[at - 1].is_shown; at--)
         l->items[at] = l->items[at - 1];
-    l->items[at] = (struct loss){.sentence = sentence, .is_shown = is_shown};
+    l->items[at] = loss;
     l->count++;
+}
+
+void losses_add(struct losses *l, bool is_shown, const char *sentence)
+{
+    losses_insert(l, (struct loss){.sentence = sentence, .is_shown = is_shown});
 }
 
 static bool was_modelled(const struct whatif_setup *before, const char *name)
@@ -134,9 +140,9 @@ static int find_slow(struct losses *l, const struct whatif_setup *before,
 }
 
 int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
-                           const struct whatif_setup *after)
+                           const struct whatif_setup *after, bool tries_healthy)
 {
-    bool was = false, is = false;
+    bool was = false, is = true;
     size_t rate = 0;
     int rc;
 
@@ -148,10 +154,12 @@ int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
     rc = find_failing(l, before, after, rate);
     if (rc == 0 && !whatif_is_blind(after, true))
         rc = find_slow(l, before, after, rate);
-    if (rc == 0)
+    if (rc == 0 && tries_healthy)
         rc = play_control(after, rate, &is);
     if (rc == 0 && !is)
-        losses_add(l, true, "a healthy release is no longer promoted");
+        losses_add(l, true,
+                   arena_printf(after->arena, "a healthy release is no longer promoted%s",
+                                usual_why_failing(after)));
     return rc;
 }
 
@@ -161,7 +169,7 @@ void loss_write(struct strbuf *out, const struct loss *loss, bool markdown)
 
     strbuf_addf(out, loss->is_shown ? "✗ %sWorse:%s " : "? %sMay be worse:%s ", bold, bold);
     (markdown ? quote_markdown : quote_line)(out, loss->sentence);
-    strbuf_adds(out, loss->assumes_rate ? " (the request rate is assumed)" : "");
+    usual_say_assumptions(out, loss->assumptions);
     strbuf_adds(out, markdown ? ".\n\n" : ".\n");
 }
 

@@ -11,16 +11,21 @@ struct losses {
     struct loss {
         const char *sentence;
         bool is_shown; /* else it is a doubt */
-        bool assumes_rate;
+        bool is_minor; /* it is too small to be the verdict */
+        unsigned assumptions; /* enum assumption: what its figures rest on */
     } items[LOSSES_MAX];
     size_t count;
 };
 
 /* What is shown goes before all doubts. `sentence` must last, and may be NULL. */
 void losses_add(struct losses *l, bool is_shown, const char *sentence);
-/* The faults that only the old policy catches. Returns 0 or an error of whatif_run. */
+void losses_insert(struct losses *l, struct loss loss);
+/*
+ * Find the faults that only the old policy catches. With `tries_healthy`, also find out whether
+ * only the old policy promotes a healthy release. Returns 0 or an error of whatif_run.
+ */
 int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
-                           const struct whatif_setup *after);
+                           const struct whatif_setup *after, bool tries_healthy);
 /* The metrics that went blind, and the new mistakes. */
 void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
                           const struct whatif_setup *after);

@@ -3,31 +3,23 @@
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
-#include "tools/suite/test_suite.h"
 
-static void release(struct player *player, struct test_case *c)
+static void release(struct player *player)
 {
-    suite_release_case(c);
     scenario_checker_release(&player->checker);
     record_release(&player->record);
     sim_free(player->sim);
 }
 
-const char *suite_canary_failure(struct arena *arena, const struct scenario_options *options,
-                                 const struct manifests *files, const struct document *canary,
-                                 const struct healthy_service *stated)
+struct test_case suite_test_one_canary(struct suite *suite, const struct document *canary)
 {
-    struct suite suite = {.options = *options, .files = *files, .service = *stated};
-    struct player player = {.suite = &suite, .sim = or_abort(sim_new())};
+    struct player player = {.suite = suite, .sim = or_abort(sim_new())};
     struct test_case c = {.canary = canary, .is_manifest = true};
-    const char *failure = NULL;
 
     record_init(&player.record);
     suite_test_canary(&player, &c);
-    if (c.outcome != CASE_PASSED)
-        failure = or_abort(arena_strdup(arena, strbuf_str(&c.summary)));
-    release(&player, &c);
-    return failure;
+    release(&player);
+    return c;
 }
 
 enum scenario_grade suite_scenario_grade(const struct args *args,
@@ -42,6 +34,7 @@ enum scenario_grade suite_scenario_grade(const struct args *args,
     suite_test_scenario(&player, &c);
     if (c.outcome == CASE_PASSED)
         grade = c.idle ? SCENARIO_PASSES : SCENARIO_PASSES_STRICTLY;
-    release(&player, &c);
+    suite_release_case(&c);
+    release(&player);
     return grade;
 }

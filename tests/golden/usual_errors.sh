@@ -1,0 +1,223 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2016 # the backticks are Markdown
+# `test` and `diff` are green only if the Canary works for the service of the saved series.
+# stored/series-0.13.1.yaml is as that version wrote it, without errors: 8 requests a second, p95 47ms, p99 84ms, a mean of 19ms.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+old_series=$root/tests/golden/stored/series-0.13.1.yaml
+doubt='? It is not known whether good releases still pass, because'
+
+service() { # REQUESTS ERRORS
+    sed "s/  requests: .*/  requests: $1\n  errors: $2/" "$old_series" >series.yaml
+}
+edit() { # SED-SCRIPT: writes old.yaml and new.yaml
+    cat >old.yaml <<'END'
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: cart
+  namespace: shop
+  annotations:
+    coalmine.dev/series: http_requests_total status=code duration=http_request_duration_seconds percentile=95 missing-status=failed
+spec:
+  provider: istio
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: cart}
+  service: {port: 80}
+  analysis:
+    interval: 1m
+    threshold: 3
+    stepWeights: [20, 50]
+    metrics:
+      - {name: request-success-rate, thresholdRange: {min: 98}}
+      - {name: request-duration, thresholdRange: {max: 100}}
+      - {name: request-mean-duration, thresholdRange: {max: 40}}
+      - {name: request-4xx-rate, thresholdRange: {max: 25}}
+END
+    sed "$1" old.yaml >new.yaml
+}
+compare() { # EXIT-CODE [ARGUMENT]...
+    exits "$1" "$coalmine" diff --exit-code --runs 1000 old.yaml new.yaml "${@:2}"
+}
+verdict_is() { # PATTERN
+    local line
+    line=$(grep -m 1 '^✗\|^✓\|^?' "$out")
+    # shellcheck disable=SC2053 # it is a pattern
+    [[ $line == ${1/#\?/[?]} ]] || fail "expected the verdict '$1' in:"$'\n'"$(cat "$out")"
+}
+
+test_the_same_edit_harms_one_service_and_suits_another() {
+    local requests errors change mark test_code
+    while read -r requests errors mark test_code change; do
+        service "$requests" "$errors"
+        edit "$change"
+        compare "$([ "$mark" = ✓ ] && echo 0 || echo 1)" series.yaml
+        verdict_is "$mark *"
+        does_not_say assumed
+        exits "$test_code" "$coalmine" test new.yaml series.yaml
+    done <<'END'
+200 0.8% ✗ 1 s/min: 98/min: 99.5/
+200 0.1% ✓ 0 s/min: 98/min: 99.5/
+8 0.4% ✗ 0 s/min: 98/min: 99.5/
+2 1% ✗ 0 s/threshold: 3/threshold: 1/
+200 1% ✓ 0 s/threshold: 3/threshold: 1/
+200 0% ✗ 1 s/max: 40/max: 15/
+200 0% ✓ 0 s/max: 40/max: 25/
+END
+}
+
+test_the_odds_are_those_of_the_binomial_distribution() {
+    # One check of 240 requests fails at the first error. With 0.1% errors, 1 - exp(-0.24) = 21% do.
+    service 8 0.1%
+    edit 's/min: 98/min: 99.99/; s/threshold: 3/threshold: 1/; s/20, 50/50/'
+    exits 0 "$coalmine" test new.yaml series.yaml -o json
+    jq -e '.cases[0] | (.odds.healthy | .runs == 1000 and .rolledBack > 170 and .rolledBack < 260)
+        and .notes[0] == "chance decides: \(.odds.healthy.rolledBack) of 1000 healthy releases are rolled back"' "$out"
+}
+
+test_a_small_loss_is_no_cross_but_keeps_the_exit_code_of_an_older_file() {
+    service 8 0.1%
+    edit 's/min: 98/min: 99.9/'
+    compare 0 series.yaml --runs 4000
+    verdict_is '✓ *'
+    compare 1 "$old_series" --runs 4000
+    verdict_is "$doubt the error rate is assumed. *"
+    says 'instead of 0% (the error rate is assumed).'
+    says '| 8 | 0.1% (assumed) | healthy |'
+}
+
+test_an_assumed_service_gets_a_question_mark_with_the_proof() {
+    edit 's/max: 40/max: 15/'
+    compare 0
+    verdict_is "$doubt the service is assumed. *init --save-series*request-mean-duration*below 15. The new policy never exposes*"
+    compare 0 -o json
+    jq -e '.proof.verdict == "holds" and .losses == [] and .goodReleases.assumesErrors and .goodReleases.doubt' "$out"
+}
+
+test_an_edit_of_the_alerts_needs_no_measurement() {
+    edit 's/^    threshold: 3/&\n    alerts: [{name: team, severity: error, providerRef: {name: slack}}]/'
+    compare 0
+    verdict_is '✓ *'
+}
+
+test_a_stricter_metric_without_saved_values_stays_in_doubt() {
+    local change
+    service 200 0.1%
+    sed -i '/latency:/d' series.yaml
+    for change in 's/max: 25/max: 5/' 's/max: 100/max: 90/' '$s/$/\n      - {name: queue, query: sum(queue), thresholdRange: {max: 9}}/'; do
+        edit "$change"
+        compare 0 series.yaml
+        verdict_is "$doubt the saved series lack the values of *"
+        does_not_say --save-series
+    done
+}
+
+test_five_percent_errors_are_never_called_healthy() {
+    edit 's/min: 98/min: 94/; s/threshold: 3/threshold: 1/'
+    sed -i 's/min: 98/min: 94/' old.yaml
+    compare 1 --rps 20
+    says '| 5% | tolerated |'
+    does_not_say 'healthy release with 5%'
+    service 20 0.1%
+    compare 0 series.yaml
+    service 20 5%
+    compare 1 series.yaml
+    says '| 5% | usual |'
+}
+
+test_the_errors_option_keeps_the_usual_row() {
+    service 200 0.8%
+    edit 's/min: 98/min: 99.5/'
+    compare 1 series.yaml --errors 0,10%
+    verdict_is '✗ * the usual 0.8% errors, because metric request-success-rate is usually 99.2, and its min is 99.5.'
+}
+
+test_both_sides_use_the_newer_series() {
+    mkdir old new
+    edit 's/min: 98/min: 99.5/'
+    service 200 0.8% && mv series.yaml old.yaml old
+    service 200 0.1% && mv series.yaml new.yaml new
+    exits 0 "$coalmine" diff --exit-code --runs 200 old new -o json
+    jq -e '.a.sweep.cells[0].promote.p == 1 and .b.sweep.cells[0].promote.p == 1' "$out"
+}
+
+test_the_latency_is_fitted_through_the_bounded_percentile() {
+    service 500 0%
+    edit 's/max: 100/max: 50/' # a fit through p99 puts p95 at 53ms
+    compare 0 series.yaml
+    edit 's/max: 100/max: 45/'
+    compare 1 series.yaml
+    says 'because metric request-duration is usually 47, and its max is 45.'
+}
+
+test_a_failure_names_the_file_and_its_refresh() {
+    local change
+    service 200 0.8%
+    for change in 's/min: 98/min: 99.5/' 's/max: 40/max: 15/'; do
+        edit "$change"
+        exits 1 "$coalmine" test new.yaml series.yaml
+        says 'refresh series.yaml: coalmine init MANIFESTS --prometheus URL --save-series series.yaml'
+    done
+}
+
+test_chance_fails_no_test_without_saved_errors() {
+    edit 's/threshold: 3/threshold: 1/; s/max: 100/max: 50/; s/20, 50/2, 4, 6, 8/'
+    exits 0 "$coalmine" test new.yaml "$old_series" -o json
+    jq -e '.cases[0].odds.healthy.rolledBack > 500' "$out"
+    says 'healthy releases are rolled back (the error rate is assumed)'
+    service 8 0%
+    exits 1 "$coalmine" test new.yaml series.yaml
+}
+
+test_only_a_known_rate_gets_odds() {
+    edit ''
+    exits 0 "$coalmine" test old.yaml --rps 0.5
+    grep -E '^ +note: chance decides: [5-9].. of 1000 releases with 5% errors are promoted$' "$out"
+    exits 0 "$coalmine" test old.yaml --rps 1000000000
+    does_not_say chance
+    exits 0 "$coalmine" test old.yaml -o json
+    does_not_say odds
+}
+
+test_a_new_canary_says_what_it_stops() {
+    local stops='promotes a healthy release; stops 50% errors, 5% errors and 10x'
+    edit ''
+    : >old.yaml
+    compare 0
+    verdict_is "? *$stops*are assumed)*--save-series*"
+    service 200 0.1%
+    compare 0 series.yaml
+    verdict_is "? *$stops latency; the saved series lack the values of request-4xx-rate."
+    sed -i /4xx/d new.yaml
+    compare 0 series.yaml
+    verdict_is "✓ *$stops latency."
+    service 200 3%
+    compare 0 series.yaml
+    verdict_is '✗ *rolls back * healthy releases, because metric request-success-rate is usually 97*'
+}
+
+test_a_removed_metric_is_named() {
+    edit '/request-mean-duration/d'
+    service 200 0.1%
+    compare 1 series.yaml
+    verdict_is '✗ * a release that fails only request-mean-duration is no longer stopped.'
+}
+
+test_a_misspelt_series_is_named() {
+    edit s/http_requests_total/http_request_total/
+    compare 0
+    says '`shop/cart`: `http_requests_total → http_request_total` in `coalmine.dev/series`'
+    verdict_is "$doubt the new query of *"
+    service 200 0.1%
+    compare 1 series.yaml
+    verdict_is '✗ *100% of good releases*asks for a name that its series lack.'
+}
+
+test_errors_must_be_a_share() {
+    edit ''
+    service 8 4
+    exits 3 "$coalmine" test old.yaml series.yaml
+    says '4 is not between 0% and 100%'
+}
+
+run_cases

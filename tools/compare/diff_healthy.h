@@ -1,0 +1,21 @@
+/*
+ * tools/compare/diff_healthy.h — whether good releases still pass after a change. The proof is only
+ * about bad releases, so this needs a measured service.
+ */
+#ifndef COALMINE_COMPARE_DIFF_HEALTHY_H
+#define COALMINE_COMPARE_DIFF_HEALTHY_H
+
+#include "tools/compare/diff_pair.h"
+
+#define DIFF_MEASURING "`coalmine init --save-series`"
+
+/* Give both sides one service, and a first row with its usual errors if they are known. */
+void diff_share_service(struct diff_pair *p, const struct args *args);
+/* Check whether the figures leave it open that good releases still pass. */
+bool diff_doubts_healthy(const struct diff_pair *p);
+/* Append the sentences that say why that is open, without a mark. */
+void diff_say_doubt(struct strbuf *out, const struct diff_pair *p, bool markdown);
+/* Write the verdict on a Canary that has no valid predecessor: what `coalmine test` says of it. */
+void diff_write_test(struct strbuf *out, const struct diff_pair *p, bool markdown);
+
+#endif

@@ -1,0 +1,25 @@
+/* tools/compare/diff_metrics.h — how a change has edited the metrics that decide a release. */
+#ifndef COALMINE_COMPARE_DIFF_METRICS_H
+#define COALMINE_COMPARE_DIFF_METRICS_H
+
+#include "tools/whatif/args.h"
+
+/* Find the deciding metric of `other` that has the name of metric `index` of `own`, or NULL. */
+const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, uint32_t index,
+                                              const struct whatif_setup *other);
+/* Check whether `is` allows a value that `was` does not. NULL allows every value. */
+bool metrics_allows_more(const struct metric_spec *was, const struct metric_spec *is);
+
+/* Each of these returns the first such deciding metric, or NULL. */
+
+/* Find a metric of `own` that has no counterpart in `other`. */
+const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
+                                                const struct whatif_setup *other);
+/* Find a new or stricter metric whose usual values are not known. `before` may be NULL. */
+const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,
+                                                  const struct whatif_setup *after);
+/* Find a metric of requests whose query has changed. */
+const struct metric_spec *metrics_find_changed_query(const struct whatif_setup *before,
+                                                     const struct whatif_setup *after);
+
+#endif

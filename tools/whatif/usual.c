@@ -1,0 +1,108 @@
+#include "tools/whatif/usual.h"
+
+#include "adapters/base/json_build.h"
+#include "sim/verdict.h"
+
+unsigned usual_assumptions(const struct whatif_setup *s)
+{
+    const struct healthy_service *h = &s->healthy;
+
+    if (s->plan.model.history) /* only a generated one has an assumed latency */
+        return s->history.latency_is_assumed ? ASSUMES_RATE | ASSUMES_ERRORS | ASSUMES_LATENCY : 0;
+    return (h->rps_from ? 0U : ASSUMES_RATE) | (h->errors_from ? 0U : ASSUMES_ERRORS) |
+           (h->latency_from || !h->has_bound ? 0U : ASSUMES_LATENCY);
+}
+
+void usual_say_assumptions(struct strbuf *out, unsigned assumptions)
+{
+    static const char *const subjects[] = {
+        [ASSUMES_RATE] = "request rate is",
+        [ASSUMES_ERRORS] = "error rate is",
+        [ASSUMES_LATENCY] = "latency is",
+        [ASSUMES_RATE | ASSUMES_ERRORS] = "request rate and error rate are",
+        [ASSUMES_RATE | ASSUMES_LATENCY] = "request rate and latency are",
+        [ASSUMES_ERRORS | ASSUMES_LATENCY] = "error rate and latency are",
+        [ASSUMES_RATE | ASSUMES_ERRORS | ASSUMES_LATENCY] =
+            "request rate, error rate and latency are",
+    };
+
+    if (assumptions != 0)
+        strbuf_addf(out, " (the %s assumed)", subjects[assumptions]);
+}
+
+/* Check whether the latency is stated up to this quantile. A p100 only closes the range. */
+static bool knows_quantile(const struct healthy_service *h, double quantile)
+{
+    const struct latency *l = &h->latency;
+
+    if (!h->is_measured || policy_is_mean(quantile))
+        return h->latency_from != NULL;
+    for (uint32_t i = 0; i < l->count; i++)
+        if (l->q[i] < 1 && l->q[i] > quantile - 1e-9)
+            return true;
+    return false;
+}
+
+bool usual_is_known(const struct whatif_setup *s, uint32_t metric)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    struct policy_options o;
+
+    whatif_choose_metrics(spec, &s->metrics, &o);
+    if (metric >= POLICY_METRICS_MAX || o.kinds[metric] == POLICY_PASSES)
+        return false;
+    if (s->plan.model.history)
+        return usual_assumptions(s) == 0;
+    if (healthy_find_doubted(&s->healthy, spec, spec->analysis.metrics[metric].name))
+        return false;
+    if (policy_sees_latency(o.kinds[metric]))
+        return knows_quantile(&s->healthy, o.quantiles[metric]);
+    return s->healthy.errors_from != NULL;
+}
+
+/* Compute the usual value of a metric in its own unit. Returns false if no file states it. */
+static bool usual_value(const struct whatif_setup *s, uint32_t metric, double *ret_value)
+{
+    const struct healthy_service *h = &s->healthy;
+    struct policy_options o;
+    double ms;
+
+    if (s->plan.model.history || !usual_is_known(s, metric))
+        return false;
+    whatif_choose_metrics(&s->source.canary.spec, &s->metrics, &o);
+    if (policy_sees_errors(o.kinds[metric])) {
+        *ret_value = metric_of_errors(o.kinds[metric], 1, h->errors);
+        return true;
+    }
+    if (!h->is_measured)
+        return false;
+    ms = policy_is_mean(o.quantiles[metric]) ? h->latency.mean_ms
+                                             : healthy_latency_ms(h, o.quantiles[metric]);
+    *ret_value = o.kinds[metric] == POLICY_LATENCY_S ? ms / 1000 : ms;
+    return ms > 0;
+}
+
+const char *usual_why_failing(const struct whatif_setup *s)
+{
+    const struct analysis_spec *a = &s->source.canary.spec.analysis;
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, true);
+
+    if (flaw)
+        return or_abort(arena_printf(s->arena, ", because %s", flaw->brief));
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+        struct threshold_range b;
+        double value;
+        bool is_high;
+
+        if ((metric_is_compared(m) && !m->judge.keeps_bounds) || !usual_value(s, i, &value))
+            continue;
+        metric_bounds(m, &b);
+        is_high = b.has_max && value > b.max;
+        if (is_high || (b.has_min && value < b.min))
+            return or_abort(
+                arena_printf(s->arena, ", because metric %s is usually %g, and its %s is %g",
+                             m->name, value, is_high ? "max" : "min", is_high ? b.max : b.min));
+    }
+    return "";
+}

@@ -1,0 +1,21 @@
+/* tools/whatif/usual.h — what is known of a service's usual values, and what is only assumed. */
+#ifndef COALMINE_WHATIF_USUAL_H
+#define COALMINE_WHATIF_USUAL_H
+
+#include "tools/whatif/args.h"
+
+enum assumption { ASSUMES_RATE = 1, ASSUMES_ERRORS = 2, ASSUMES_LATENCY = 4 };
+
+/* Return the set of assumptions on which the figures of a healthy release rest. */
+unsigned usual_assumptions(const struct whatif_setup *s);
+/* Append a remark such as " (the error rate is assumed)". An empty set appends nothing. */
+void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
+/* Check whether a history, a MetricSeries or an option gives the values of this metric. */
+bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
+/*
+ * Explain why healthy releases fail, as in ", because metric M is usually 19, and its max is 15".
+ * Returns "" unless a metric has a mistake, or a usual value beyond its bound.
+ */
+const char *usual_why_failing(const struct whatif_setup *s);
+
+#endif
