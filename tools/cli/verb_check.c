@@ -180,7 +180,7 @@ static bool read_options(const struct args *args, struct check_options *o)
         return false;
     o->provider = args_get(args, "provider", NULL);
     o->whole_cluster = from_cluster(args) && args_get(args, "namespace", NULL) == NULL;
-    o->scenario_ns = args_get(args, "namespace", NULL);
+    o->default_ns = args_get(args, "namespace", NULL);
     o->argo = args_has(args, "argo");
     if (o->argo && from_cluster(args)) {
         usage_error(args, "--argo reads files: pipe in 'kubectl get rollouts,analysistemplates,"

@@ -147,7 +147,8 @@ static const char *rendered(const struct shared_service *s, const struct own_que
     const size_t count = node_member_count(q->variables);
     struct metric_variable *variables = arena_alloc(arena, (count + 1) * sizeof *variables);
     const struct metric_model model = {.name = cross_text(s->p->x, s->cd->name),
-                                       .name_space = or_default(s->balancing.ns, "default"),
+                                       .name_space =
+                                           or_default(s->balancing.ns, s->p->x->default_ns),
                                        .target = cross_text(s->p->x, s->cd->target),
                                        .service = s->balancing.name,
                                        .interval = "1m",

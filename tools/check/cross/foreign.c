@@ -28,8 +28,9 @@ static const struct known {
 };
 /* clang-format on */
 
-static const char *const pod_monitors[] = {"PodMonitor", "PodMonitoring", "ClusterPodMonitoring",
-                                           "VMPodScrape", NULL};
+/* Without the serving pods, these lose the metrics or the traffic of production. */
+static const char *const need_pods[] = {"PodMonitor",  "PodMonitoring", "ClusterPodMonitoring",
+                                        "VMPodScrape", "InferencePool", NULL};
 
 static void read_selectors_below(struct cross *x, struct selection s, const struct node *n,
                                  uint32_t line_base, int depth)
@@ -98,7 +99,7 @@ void cross_read_foreign(struct cross *x, const char *kind, const struct node *ro
     }
     like.role = ROLE_FOREIGN;
     like.plain = true;
-    like.scrapes = is_one_of(kind, pod_monitors);
+    like.needs_pods = is_one_of(kind, need_pods);
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         if (strcmp(kind, known[i].kind) != 0 || !resource_in_group(version, known[i].group))
             continue;

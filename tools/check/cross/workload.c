@@ -1,4 +1,5 @@
 /* What the rules ask of a Deployment or a DaemonSet. */
+#include "adapters/manifest/containers.h"
 #include "tools/check/cross/cross.h"
 
 const struct node *cross_selector(const struct summary *workload)
@@ -36,15 +37,7 @@ bool cross_recreates(const struct summary *workload)
 
 const struct node *cross_next_container(const struct summary *workload, size_t *cursor)
 {
-    const struct node *containers = node_get(cross_pod_spec(workload), "containers");
-    const struct node *init = node_get(cross_pod_spec(workload), "initContainers"), *found;
-
-    if (*cursor < node_length(containers))
-        return node_item(containers, (*cursor)++);
-    do
-        found = node_item(init, (*cursor)++ - node_length(containers));
-    while (found && !node_is(node_get(found, "restartPolicy"), "Always"));
-    return found;
+    return containers_next(cross_pod_spec(workload), cursor);
 }
 
 bool cross_has_port(const struct summary *workload, const char *name)
@@ -63,18 +56,8 @@ bool cross_has_port(const struct summary *workload, const char *name)
 
 uint32_t cross_probe_seconds(const struct summary *workload)
 {
-    const struct node *containers = node_get(cross_pod_spec(workload), "containers");
-    int64_t most = 0;
+    int64_t most = containers_delay_s(cross_pod_spec(workload));
 
-    for (size_t i = 0; i < node_length(containers); i++) {
-        const struct node *item = node_item(containers, i);
-        const int64_t delay =
-            check_int(node_at(item, "readinessProbe", "initialDelaySeconds", NULL), 0) +
-            check_int(node_at(item, "startupProbe", "initialDelaySeconds", NULL), 0);
-
-        if (delay > most)
-            most = delay;
-    }
     most += check_int(node_at(workload->root, "spec", "minReadySeconds", NULL), 0);
     return most < 0 || most > 1000000 ? 0 : (uint32_t)most;
 }

@@ -138,6 +138,10 @@ void view_canary(struct check *c, const struct node *root, struct canary_view *v
     v->name = v->said.spec.name;
     v->ns = v->said.spec.ns;
     v->ns_given = *node_text(node_get(v->metadata, "namespace")) != 0;
+    if (!v->ns_given && check_options(c)->default_ns) {
+        v->ns = check_options(c)->default_ns;
+        v->ns_given = true;
+    }
     if (check_home_of(c)->ns) { /* a kustomization has the last word */
         v->ns_given = *check_home_of(c)->ns != 0;
         v->ns = v->ns_given ? check_home_of(c)->ns : v->ns;

@@ -32,7 +32,7 @@ void check_series_user(struct check *c, const struct node *root, const struct no
     struct object target = kept(c, root, node_get(named, "name"));
 
     if (c->options.verb && !target.ns) /* the verbs that simulate put it into one namespace */
-        target.ns = or_default(c->options.scenario_ns, "default");
+        target.ns = or_default(c->options.default_ns, "default");
     if (!objects_add(&c->targets, target))
         c->no_memory = true;
 }
