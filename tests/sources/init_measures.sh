@@ -35,6 +35,9 @@ route() {
     route young /cart 20 46:0.1:39 26:3:39
     route drift /cart 20 60:0.7:39 30:1.2:70
     route incident /cart 20 60:0.7:39 20:40:39 18:0.7:39
+    pods=web route scraped /metrics 0.067 2:0:5 && pods=web route pathless '' 0.067 2:0:5
+    for ns in scraped pathless; do pods=web route $ns '' 20 2:0:5 | sed -n 's/http_requests_total\(.*\)code="200"/jobs_total\1status="ok"/p'; done
+    pods=web route codeless /cart 20 2:0:39 | grep -v _total
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -134,6 +137,19 @@ test_other_histories_loosen_a_bound_without_a_warning() {
     for history in broken young drift incident; do
         init 0 $history
         says 'min: 99 → '
+    done
+}
+test_only_requests_beside_scrapes_make_a_metrics_port_a_server() {
+    deployment 'ports: [{name: metrics, containerPort: 9090}]'
+    for history in scraped pathless; do
+        init 0 $history
+        says 'released as a worker'
+        says 'jobs_total of the application'
+    done
+    for history in first codeless; do
+        init 0 $history
+        says 'counts requests to its pods, so it is released as a server'
+        says 'port: 9090'
     done
 }
 

@@ -18,7 +18,6 @@ struct search {
     bool saw_target_info;  /* OpenTelemetry's series with the attributes of its pods */
     bool keeps_probes;     /* the matchers of the counters that are found leave no path out */
     struct search_gaps gaps;
-    const char *no_status; /* a counter of its requests that has no label for the status; or NULL */
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
     const char *histogram; /* the stem of a series with buckets; or NULL */
     const char *up;        /* the selector of its pods' series `up`; or NULL */
@@ -54,6 +53,7 @@ enum { COUNTERS_MAX = 12 };
 struct counters {
     struct requests items[COUNTERS_MAX]; /* the most promising first */
     size_t count;
+    struct requests without_status; /* the first that has no label for the status, if any */
 };
 void counters_find(struct search *s, struct counters *ret_counters);
 /* The selector of a counter of its requests whose series name its Service and no pod; or NULL. */

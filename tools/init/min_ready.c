@@ -1,11 +1,12 @@
 #include "tools/init/min_ready.h"
 
+#include "adapters/manifest/containers.h"
 #include "adapters/manifest/pod_total.h"
 #include "engine/least.h"
 
 struct rolling {
     int64_t pods;
-    ms_t wave_ms;
+    ms_t wave_ms, min_ready_ms;
     int64_t of_step, of_update; /* the pods of one wave */
 };
 
@@ -16,6 +17,7 @@ static int64_t waves(int64_t pods, int64_t at_once)
 
 static struct rolling rolling_of(const struct app *app)
 {
+    const struct node *pod = node_at(app->deployment->spec, "template", "spec", NULL);
     cJSON *deployment = node_to_json(app->deployment->root);
     const struct pod_total total = pod_total_of(deployment);
     const int64_t pods = most(app->pods, 1);
@@ -23,7 +25,8 @@ static struct rolling rolling_of(const struct app *app)
 
     json_free(deployment);
     return (struct rolling){.pods = pods,
-                            .wave_ms = (ms_t)total.min_ready_s * 1000,
+                            .wave_ms = (containers_delay_s(pod) + total.min_ready_s) * 1000,
+                            .min_ready_ms = (ms_t)total.min_ready_s * 1000,
                             .of_step = most(b.surge > 0 ? b.surge : b.unavailable, 1),
                             .of_update = most(b.surge + b.unavailable, 1)};
 }
@@ -41,7 +44,7 @@ ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a, ms_t ch
 
         count += waves(goal - has, r.of_step);
         if (goal > has && app->wishes->in_place)
-            overlap_ms += least(check_ms, r.wave_ms);
+            overlap_ms += least(check_ms, r.min_ready_ms);
         has = most(has, goal);
     }
     count += waves(r.pods - has, r.of_update);
