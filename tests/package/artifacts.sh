@@ -8,6 +8,7 @@ version=$1 folder=$(realpath -m "$2")
 tarball=$folder/coalmine_${version}_linux_amd64.tar.gz
 deb=$folder/coalmine_${version}_amd64.deb
 image=$folder/coalmine-image-$version.tar
+objects=("$root/docs/start/playground-istio.yaml" "$root/tools/playground/shop.yaml")
 
 for file in "$tarball" "$deb" "$image"; do
     [ -f "$file" ] || fail "$file is missing; build it with: make tarball image ARCHES=amd64"
@@ -28,9 +29,9 @@ wait_for() { # TEXT FILE
 }
 
 # Run the scenarios, then let the operator roll back a bad version in a simulated cluster, and ask its record why.
-# The subshell has a trap of its own, which stops the servers. SHARE and DATA are folders as the program sees them.
-check_program() ( # SHARE DATA COMMAND...
-    share=$1 data=$2 program=(env -i "${@:3}")
+# SHARE and DATA are folders as the program sees them.
+check_program() { # SHARE DATA COMMAND...
+    local api share=$1 data=$2 program=(env -i "${@:3}")
     trap 'jobs -p | xargs -r kill 2>/dev/null || true; wait' EXIT
 
     exits 0 "${program[@]}" --version
@@ -38,7 +39,7 @@ check_program() ( # SHARE DATA COMMAND...
     exits 0 "${program[@]}" test "$share/scenarios"
     says ' 0 failed, 0 unreadable'
 
-    "${program[@]}" cluster --port 0 --apply "$share/crds" --apply "$data/shop.yaml" >cluster.log 2>&1 &
+    "${program[@]}" cluster --port 0 --apply "$share/crds" --apply "$data/playground-istio.yaml" --apply "$data/shop.yaml" >cluster.log 2>&1 &
     wait_for http://127.0.0.1: cluster.log
     api=$(grep -om1 'http://[0-9.:]*' cluster.log)
     "${program[@]}" operator --master "$api" --metrics-server "$api/prometheus" --port 0 --record "$data/flight.db" >operator.log 2>&1 &
@@ -48,27 +49,27 @@ check_program() ( # SHARE DATA COMMAND...
     kill $!
     wait $!
 
-    cat operator.log
+    cat operator.log # shown only if the case fails
     exits 0 "${program[@]}" why "$data/flight.db" default/shop
     says 'default/shop was rolled back at 20% of the traffic'
     says 'request-success-rate'
-)
+}
 
 test_the_static_binary() {
     tar -xzf "$tarball" --strip-components=1
-    cp "$root/tools/playground/shop.yaml" .
+    cp "${objects[@]}" .
     check_program share/coalmine . bin/coalmine
 }
 test_the_installed_debian_package() {
     apt_get update
     trap 'apt_get purge coalmine >/dev/null' EXIT
     apt_get install --no-install-recommends "$deb" >/dev/null
-    cp "$root/tools/playground/shop.yaml" .
-    check_program /usr/share/coalmine . /usr/bin/coalmine
+    cp "${objects[@]}" .
+    (check_program /usr/share/coalmine . /usr/bin/coalmine) # in a subshell, because it sets a trap too
 }
 test_the_image_as_the_user_of_the_chart() {
     "$root/tests/package/unpack" "$image" amd64 image >config.json
-    install -m 644 "$root/tools/playground/shop.yaml" image/tmp
+    install -m 644 "${objects[@]}" image/tmp
     check_program /usr/share/coalmine /tmp "$(command -v chroot)" --userspec=10001:10001 image "$(jq -r '.config.Entrypoint[0]' config.json)"
 }
 run_cases
