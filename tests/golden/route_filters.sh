@@ -64,7 +64,7 @@ test_init_keeps_the_filters_when_only_the_former_canary_has_them() {
     application
     canary 'coalmine.dev/route-filters: traefik.io/Middleware/login'
     exits 0 "$coalmine" init app.yaml canary.yaml --provider gatewayapi:v1
-    says '    coalmine.dev/route-filters: traefik.io/Middleware/login'
+    says 'coalmine.dev/route-filters: traefik.io/Middleware/login'
 }
 
 test_rules_that_differ_in_their_filters_lead_to_steps_by_pods() {

@@ -11,8 +11,8 @@ export PATH=${coalmine%/*}:$tools:$PATH KUBECONFIG=$work/none
 command -v helm >/dev/null || skip 'no helm'
 now=$(date +%s)
 
-series() { # NAME LABELS GROWTH: for two hours, and some time to come
-    awk -v series="$1{$2}" -v now="$now" -v by="$3" 'BEGIN { for (n = 0; n < 400; n++) print series, by * n, now - 7200 + 20 * n }'
+series() { # NAME LABELS GROWTH: for two hours, and some time to come. GROWTH is for 20 s. Any 59 s have three samples.
+    awk -v series="$1{$2}" -v now="$now" -v by="$3" 'BEGIN { for (n = 0; n < 720; n++) printf "%s %.2f %d\n", series, by * n * 0.75, now - 7200 + 15 * n }'
 }
 service() { # NAMESPACE DEPLOYMENT COUNTER ERRORS_OF_1000 [SLOWDOWN]
     local labels="namespace=\"$1\",pod=\"$2-5d4f8b7c9-x2k4p\",path=\"/cart\"" name=http_request_duration_seconds le
@@ -63,6 +63,7 @@ spec:
   query: max(queue_length{namespace="{{ namespace }}", pod=~"{{ pods }}"})
 END
 }
+as_json() { kubectl patch --local -f "$1" --type merge -p '{}' -o json; }
 changed_keys() { diff deploy/canary.yaml "$out" | sed -n 's/^[<>] *\([^:]*\).*/\1/p' | sort -u | paste -sd' '; }
 
 test_an_unchanged_service_keeps_its_file_byte_for_byte() {
@@ -83,12 +84,92 @@ test_only_measured_values_change_and_each_is_named() {
     edit_by_hand
     sed -i 's/disaster=50/if-primary-fails=pass/; s/{min: 99} .*/{min: 99}  # our SLO/' deploy/canary.yaml
     refit 0 worse
-    says 'request-success-rate min: 99 → 93'
-    says 'request-mean-duration max: 80 → 250'
-    says 'the comment # our SLO'
+    says 'request-success-rate min: 99 → 93 (looser)'
+    says 'request-mean-duration max: 80 → 250 (looser)'
+    says 'The output replaces deploy/canary.yaml'
+    grep -F '{min: 93}  # our SLO' "$out"
     grep 'judge.request-success-rate: .*max-wait=10m if-primary-fails=pass' "$out"
     grep 'kept .*queue.*coalmine.dev/window' "$err"
     equals "$(changed_keys)" thresholdRange
+    cp "$out" deploy/canary.yaml
+    refit 0 same
+    says 'min: 93 → 99'
+    does_not_say looser
+}
+test_a_bound_in_the_short_form_stays_in_it() {
+    first
+    sed -i 's/thresholdRange: {min: 99}/threshold: 99/' deploy/canary.yaml
+    refit 0 worse
+    says 'request-success-rate min: 99 → 93 (looser)'
+    grep -F 'threshold: 93  # percent' "$out"
+}
+test_old_figures_of_init_leave_its_comments_when_they_become_false() {
+    first
+    sed -i 's/{max: 80}.*/&; usually 40; ask payments/; s/at once at that many.*/at once if 50% of them fail./' deploy/canary.yaml
+    refit 0 renamed
+    says '; usually 40;'
+    says 'if 50% of them fail'
+    refit 0 worse
+    says '{max: 250}  # milliseconds; ask payments'
+    does_not_say 'if 50% of them fail'
+    first --queries
+    sed -i 's/# A percentile/# The 50th percentile/' deploy/canary.yaml
+    refit 0 worse
+    says '# The percentile of'
+}
+test_a_comment_that_goes_with_its_field_is_named() {
+    first
+    sed -i 's/revertOnDeletion: true.*/revertOnDeletion: true # see the runbook/' deploy/canary.yaml
+    refit 0 first --in-place
+    equals "$(grep 'the comment' "$err")" '  removed     the comment # see the runbook'
+}
+test_a_file_with_the_deployment_is_printed_whole_with_a_warning() {
+    first
+    { echo --- && cat deploy/canary.yaml; } >>deploy/app.yaml
+    mv deploy/canary.yaml wanted.yaml
+    for option in '' --save-series=series.yaml; do
+        refit 1 first $option
+        diff deploy/app.yaml "$out"
+        says 'deploy/app.yaml: warning: this file also holds the Deployment'
+    done
+    exits 0 coalmine init - <deploy/app.yaml
+    diff wanted.yaml "$out"
+    exits 0 coalmine init <(cat deploy/app.yaml)
+    diff wanted.yaml "$out"
+}
+test_a_pipe_and_a_list_keep_the_comments_of_the_canary() {
+    first
+    sed -i '1i # Owned by the checkout team.' deploy/canary.yaml
+    refit 0 worse
+    cp "$out" wanted.yaml
+    { printf 'apiVersion: v1\nkind: List\nitems:\n' && sed '1b; 2s/^/- /; t; s/^/  /' deploy/canary.yaml && sed '1s/^/- /' deploy/app.yaml; } >list.yaml
+    exits 0 coalmine init list.yaml --prometheus "http://$address"
+    diff wanted.yaml "$out"
+    sed -i '1i # A licence.\n---' deploy/canary.yaml wanted.yaml
+    exits 0 coalmine init deploy/app.yaml - --prometheus "http://$address" <deploy/canary.yaml
+    diff wanted.yaml "$out"
+}
+test_what_would_make_the_canary_invalid_is_left_out() {
+    first
+    sed -i '/judge[.]/d; /warm-up/d; /series:/,/^spec/{/^spec/!d}; /name: request-success-rate/,$d' deploy/canary.yaml
+    add_metrics() { printf '      - {name: %s, query: max(queue_length), thresholdRange: {max: 9}}\n' "$@" >>deploy/canary.yaml; }
+    add_metrics a b c d e f
+    refit 0 same
+    says 'left out    the new request-mean-duration, because only the first 8 metrics'
+    says 'added       request-success-rate min: 99'
+    add_metrics g h
+    refit 0 same
+    says 'left out    the new request-success-rate'
+    sed -i '/name: [b-h],/d; s/threshold: 3/threshold: 2/; /^  targetRef:/i\  progressDeadlineSeconds: 60' deploy/canary.yaml
+    refit 0 same
+    says 'left out    the new warm-up, because'
+    cp "$out" deploy/canary.yaml
+    exits 0 coalmine check deploy
+}
+test_generated_files_change_only_as_listed() {
+    first
+    move_to worse
+    python3 "$root/tests/sources/refit_property.py" "http://$address" "${FIRST_SEED-1}" "${SEEDS-25}"
 }
 test_an_own_query_stays_even_with_a_name_of_init() {
     local orders='sum(increase(orders_total{pod=~"{{ pods }}"}[{{ interval }}]))'
@@ -111,18 +192,20 @@ test_a_canary_without_metrics_gets_those_of_a_first_one() {
     exits 0 coalmine init deploy
     cp "$out" deploy/canary.yaml
     refit 0 first
-    diff <(sort wanted.yaml) <(sort "$out")
+    diff <(as_json wanted.yaml) <(as_json "$out")
+    does_not_say CM301
     does_not_say removed
 }
 test_a_renamed_counter_replaces_the_old_one() {
     first
     sed -i 's/missing-status=failed/& ignore.method=HEAD/' deploy/canary.yaml
     refit 0 renamed
-    paste -s "$out" | grep -q 'series:.* http_responses_total .*ignore.method=HEAD'
+    as_json "$out" | grep 'series": "http_responses_total .*ignore.method=HEAD'
+    grep 'series: >-  # ' "$out"
     first --queries --metrics-server http://prometheus:9090
     refit 0 renamed
-    says 'web-success-rate query'
-    does_not_say http_requests_total
+    grep 'web-success-rate query: .*http_requests_total.* → .*http_responses_total' "$err"
+    equals "$(grep http_requests_total "$out")" ''
 }
 test_the_option_queries_converts_the_metrics() {
     first --queries
@@ -179,7 +262,6 @@ test_a_gateway_is_asked_about_the_primary() {
 test_json_and_aliases_keep_their_meaning() {
     first
     sed -i 's/{min: 99}/\&slo {min: 99}/; $a\      - {name: uptime, query: "avg(uptime_percent)", thresholdRange: *slo}' deploy/canary.yaml
-    as_json() { kubectl patch --local -f "$1" --type merge -p '{}' -o json; }
     for _ in yaml json; do
         refit 0 worse
         equals "$(as_json "$out" | jq -c '[.spec.analysis.metrics[].thresholdRange.min | values]')" '[93,99]'
@@ -198,6 +280,26 @@ test_a_chart_gets_its_template_back() {
     exits 0 coalmine init rendered.yaml -n same --prometheus "http://$address"
     diff web/templates/canary.yaml "$out"
     says 'If you have edited web/templates/canary.yaml by hand, merge'
+}
+test_in_a_chart_the_scripts_and_references_of_a_person_stay() {
+    helm create web >/dev/null
+    helm template web ./web -n first >rendered.yaml
+    exits 0 coalmine init rendered.yaml -n first --prometheus "http://$address"
+    { printf '# A licence.\n---\n' && sed "s/^    name: .*/& # the team's name/" "$out" && cat; } >web/templates/canary.yaml <<'END'
+      - name: queue
+        templateRef:
+          name: web-queue # orders mustn't pile up
+        thresholdRange: {max: 9}
+    webhooks:
+      - name: smoke-test
+        url: http://web-tester.first/
+        metadata:
+          cmd: |
+            curl http://web-canary.first/ | grep -x "    name: web-migrate"
+END
+    helm template web ./web -n first >rendered.yaml
+    exits 0 coalmine init rendered.yaml -n first
+    diff web/templates/canary.yaml "$out"
 }
 test_the_summary_of_a_chart_fits_on_one_screen() {
     local values mode

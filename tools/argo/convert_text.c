@@ -47,19 +47,6 @@ const char *argo_document_text(struct arena *arena, const struct document *doc,
     return text;
 }
 
-/* NULL unless the text is exactly one document. */
-static const struct node *parse(struct arena *arena, const char *text)
-{
-    struct documents docs = {NULL, 0};
-    struct diags ignored;
-    int code;
-
-    diags_init(&ignored, arena);
-    code = node_parse_all(arena, &ignored, "", text, strlen(text), NULL, &docs);
-    diags_release(&ignored);
-    return code == 0 && docs.count == 1 ? docs.items[0].root : NULL;
-}
-
 static bool says(const struct node *n, const cJSON *wanted)
 {
     cJSON *has = n ? node_to_json(n) : NULL;
@@ -94,17 +81,17 @@ static void edit_map(struct yaml_edits *e, const struct node *map, const cJSON *
 /* Anchors, merge keys and other encodings defeat edits, so the result is read again. */
 void argo_write_like(struct arena *arena, const char *text, const cJSON *wanted, struct strbuf *out)
 {
-    const struct node *root = text ? parse(arena, text) : NULL;
+    const struct node *root = text ? yaml_read_map(arena, text, NULL) : NULL;
     struct strbuf edited = STRBUF_INIT;
     struct yaml_edits e;
 
-    if (root && root->kind == NODE_MAP) {
+    if (root) {
         yaml_edits_init(&e, text, strlen(text));
         edit_map(&e, root, wanted);
         yaml_edits_apply(&e, &edited);
         yaml_edits_release(&e);
     }
-    if (edited.len > 0 && says(parse(arena, strbuf_str(&edited)), wanted))
+    if (edited.len > 0 && says(yaml_read_map(arena, strbuf_str(&edited), NULL), wanted))
         strbuf_add(out, edited.data, edited.len);
     else
         yaml_write(out, wanted);

@@ -9,38 +9,6 @@
 
 /* ---- the edit ---- */
 
-/* A Canary may stand in a List or in a scenario. */
-static const struct node *find_map(const struct node *n, const struct node *like)
-{
-    size_t count = n->kind == NODE_MAP    ? n->u.map.count
-                   : n->kind == NODE_LIST ? n->u.list.count
-                                          : 0;
-    const struct node *found = NULL;
-
-    if (n->kind == NODE_MAP && n->line == like->line && n->col == like->col)
-        return n;
-    for (size_t i = 0; i < count && !found; i++)
-        found =
-            find_map(n->kind == NODE_MAP ? n->u.map.members[i].value : n->u.list.items[i], like);
-    return found;
-}
-
-/* The Canary as the text has it, without the namespace and defaults that reading may have added. */
-static const struct node *read_canary(struct arena *arena, const struct document *canary,
-                                      const char *text, size_t len)
-{
-    const struct node *found = NULL;
-    struct documents docs = {NULL, 0};
-    struct diags diags;
-
-    diags_init(&diags, arena);
-    if (node_parse_all(arena, &diags, canary->file, text, len, NULL, &docs) == 0)
-        for (size_t i = 0; i < docs.count && !found; i++)
-            found = find_map(docs.items[i].root, canary->root);
-    diags_release(&diags);
-    return found;
-}
-
 static bool is_longer_list(const struct node *n, const cJSON *wanted)
 {
     return n && n->kind == NODE_LIST && n->u.list.count > (size_t)cJSON_GetArraySize(wanted);
@@ -74,24 +42,12 @@ static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted
     }
 }
 
-/* New lines end as the others do. */
-static void add_with_line_ends(struct strbuf *out, const char *text, bool crlf)
-{
-    for (const char *s = text; *s; s++) {
-        if (crlf && *s == '\n' && (s == text || s[-1] != '\r'))
-            strbuf_addc(out, '\r');
-        strbuf_addc(out, *s);
-    }
-}
-
 bool file_change_apply(struct strbuf *out, struct arena *arena, const struct document *canary,
                        const struct advice *advice)
 {
-    const struct node *before = read_canary(arena, canary, canary->source, canary->source_len),
-                      *after;
-    const char *line_end = memchr(canary->source, '\n', canary->source_len);
+    /* The Canary as the text has it, without the namespace and defaults that reading may add. */
+    const struct node *before = yaml_read_map(arena, canary->source, canary->root), *after;
     cJSON *wanted = before ? node_to_json(before) : NULL, *got;
-    struct strbuf text = STRBUF_INIT;
     struct yaml_edits e;
     bool ok = wanted != NULL;
 
@@ -100,12 +56,9 @@ bool file_change_apply(struct strbuf *out, struct arena *arena, const struct doc
     yaml_edits_init(&e, canary->source, canary->source_len);
     if (ok)
         edit(&e, before, wanted);
-    yaml_edits_apply(&e, &text);
+    yaml_edits_apply(&e, out);
     yaml_edits_release(&e);
-    add_with_line_ends(out, strbuf_str(&text),
-                       line_end && line_end > canary->source && line_end[-1] == '\r');
-    strbuf_release(&text);
-    after = ok ? read_canary(arena, canary, strbuf_str(out), out->len) : NULL;
+    after = ok ? yaml_read_map(arena, strbuf_str(out), canary->root) : NULL;
     got = after ? node_to_json(after) : NULL;
     ok = got && json_equal(got, wanted) && !out->failed;
     json_free(got);

@@ -4,10 +4,14 @@
 
 #include "tools/init/app.h"
 
+/* The smoke test of `init` calls the new version with this text, and then its host. */
+#define SMOKE_CALL "status=$(curl -sS -m 10 -o /dev/null -w '%{http_code}' http://"
+
 /*
- * Make a template of a Canary: escape its braces, and replace its names by expressions of Helm. If
- * nothing tells how the chart makes its names, they stay, and `talk` gets a note.
+ * Make a template of a Canary: escape its braces, and replace the names that `init` writes by
+ * expressions of Helm. If nothing tells how the chart makes its names, they stay, and `talk` gets a
+ * note. Returns false if the text cannot be edited.
  */
-void app_follow_release(const struct app *app, struct strbuf *canary, struct strbuf *talk);
+bool app_follow_release(const struct app *app, struct strbuf *canary, struct strbuf *talk);
 
 #endif

@@ -48,6 +48,8 @@ const char *init_piped_command(const struct init *in);
 /* findings.c: add what `check` says about the new Canary, or because of it. Errors count as
  * warnings. */
 void init_add_findings(struct init *in, const struct app *app, struct result *result);
+/* Give the first error that `check` finds in this Canary, but not in app->former; or NULL. */
+const char *init_new_error(const struct app *app, const cJSON *canary);
 
 /* refit_file.c: replace the draft in `result` by app->former, refitted. False if memory is out. */
 bool init_refit(const struct init *in, const struct app *app, struct result *result);

@@ -1,6 +1,7 @@
 /* tools/init/findings.c — run `check` on the new Canary, and keep the findings that it causes. */
 #include "tools/init/command.h"
 
+#include "adapters/base/json_build.h"
 #include "adapters/yaml/node.h"
 #include "tools/init/skews.h"
 
@@ -105,12 +106,11 @@ static bool is_loss_of_copy_mode(const struct finding *f)
     return false;
 }
 
-/* What `check` says about this Canary alone. NULL if memory is out. */
-static struct check *check_former(const struct object *canary)
+/* Run `check` on this Canary alone, and free the Canary. NULL if memory is out. */
+static struct check *check_alone(cJSON *json)
 {
     struct check *check = check_new(&(struct check_options){.objects_only = true});
     struct strbuf text = STRBUF_INIT;
-    cJSON *json = node_to_json(canary->root);
 
     json_add_to(&text, json);
     if (check) {
@@ -122,22 +122,36 @@ static struct check *check_former(const struct object *canary)
     return check;
 }
 
-/* A person's own settings must not stop every refit. CM313 is about the series that init chose. */
-static bool is_old_warning(struct check *old, const struct finding *f)
+static bool has_finding(struct check *old, const struct finding *f)
 {
     const struct findings *had = check_findings(old);
 
     for (size_t i = 0; i < had->count; i++)
         if (had->items[i].rule == f->rule && text_is(had->items[i].path, f->path))
-            return f->severity == SEVERITY_WARNING && f->rule != CM313;
+            return true;
     return false;
+}
+
+const char *init_new_error(const struct app *app, const cJSON *canary)
+{
+    struct check *old = or_abort(check_alone(node_to_json(app->former->root)));
+    struct check *now = or_abort(check_alone(build_copy(canary)));
+    const struct findings *found = check_findings(now);
+    const char *error = NULL;
+
+    for (size_t i = 0; i < found->count && !error; i++)
+        if (found->items[i].severity == SEVERITY_ERROR && !has_finding(old, &found->items[i]))
+            error = or_abort(arena_strdup(app->all->arena, found->items[i].what));
+    check_free(old);
+    check_free(now);
+    return error;
 }
 
 void init_add_findings(struct init *in, const struct app *app, struct result *result)
 {
     const struct strbuf *canary = &result->canary;
     struct strbuf *notes = &result->notes, *warnings = &result->warnings;
-    struct check *old = app->former ? check_former(app->former) : NULL;
+    struct check *old = app->former ? check_alone(node_to_json(app->former->root)) : NULL;
     const struct findings *found;
     bool loses = false, suggests_in_place;
 
@@ -154,7 +168,8 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;
-        if (old && is_old_warning(old, &f))
+        /* A person's own settings must not stop every refit. CM313 is about init's series. */
+        if (old && f.severity == SEVERITY_WARNING && f.rule != CM313 && has_finding(old, &f))
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
