@@ -77,6 +77,7 @@ jobs:
         image: ["debian:12", "debian:13"]
     runs-on: ubuntu-latest
     container: ${{ matrix.image }}
+    timeout-minutes: 30
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

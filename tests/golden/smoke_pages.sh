@@ -3,7 +3,7 @@
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/until.sh"
-trap 'jobs -p | xargs kill; wait; rm -rf "$work"' EXIT
+trap 'kill $(jobs -p); wait; rm -rf "$work"' EXIT
 # shellcheck disable=SC2016 # the backticks are Markdown's
 webhook=$(sed '1,/^<!-- run by: .*smoke_pages.sh -->$/d; /^```yaml$/d; /^```$/,$d' "$root/docs/guides/webhooks.md")
 

@@ -32,7 +32,7 @@ wait_for() { # TEXT FILE
 # SHARE and DATA are folders as the program sees them.
 check_program() { # SHARE DATA COMMAND...
     local api share=$1 data=$2 program=(env -i "${@:3}")
-    trap 'jobs -p | xargs -r kill 2>/dev/null || true; wait' EXIT
+    trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT
 
     exits 0 "${program[@]}" --version
     says "$version"
