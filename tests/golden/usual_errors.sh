@@ -169,6 +169,16 @@ test_chance_fails_no_test_without_saved_errors() {
     exits 1 "$coalmine" test new.yaml series.yaml
 }
 
+test_tune_advises_nothing_that_the_odds_would_fail() {
+    local goal=(--max-false-rollbacks 60% --catch 50%@90% --runs 200 --set 'analysis.threshold=1,8')
+    edit '/name: request-.*duration/d; s/min: 98/min: 99.7/; s/threshold: 3/threshold: 10/'
+    exits 0 "$coalmine" tune new.yaml "$old_series" "${goal[@]}"
+    equals "$(tail -n 1 "$out")" '    threshold: 1'
+    service 8 0.4%
+    exits 0 "$coalmine" tune new.yaml series.yaml "${goal[@]}"
+    equals "$(tail -n 1 "$out")" '    threshold: 8'
+}
+
 test_only_a_known_rate_gets_odds() {
     edit ''
     exits 0 "$coalmine" test old.yaml --rps 0.5
