@@ -204,14 +204,21 @@ static enum query_versions of_words(struct arena *arena, const struct in_place_q
                                                                          : QUERY_OF_UNKNOWN;
 }
 
-static enum query_versions of_query(struct arena *arena, const struct in_place_query *q)
+static struct metric_model model_of_new_pods(struct arena *arena, const struct in_place_query *q)
 {
     struct metric_model model = metric_model_of_side(arena, &q->model, false);
-    const struct promql_tree *tree;
-    const char *unused, *query;
 
     model.pods = (struct metric_pods){PODS_OF_HASH, NEW_HASH};
     model.interval = "1m";
+    return model;
+}
+
+static enum query_versions of_query(struct arena *arena, const struct in_place_query *q)
+{
+    const struct metric_model model = model_of_new_pods(arena, q);
+    const struct promql_tree *tree;
+    const char *unused, *query;
+
     query = q->is_promql ? metric_render(arena, q->text, &model, &unused) : NULL;
     tree = query ? promql_tree(arena, query, strlen(query)) : NULL;
     return tree ? of_tree(q, tree) : of_words(arena, q, model);
@@ -225,6 +232,52 @@ enum query_versions query_in_place(struct arena *arena, const struct in_place_qu
 
     arena_free(scratch);
     return versions;
+}
+
+/* Check whether `text` has NAME-primary, and not only as the end of a longer name. */
+static bool names_primary(const char *text, const char *name)
+{
+    char primary[NAME_SIZE];
+
+    (void)snprintf(primary, sizeof primary, "-%s-primary", name ? name : "");
+    return has_name(text, primary + 1) && !strstr(text, primary);
+}
+
+/* Check whether a matcher selects the primary of `name`, and nothing that exists in place. */
+static bool selects_only_primary(const struct promql_matcher *m, const char *name)
+{
+    if (m->op[0] == '!' || !strstr(m->value, "primary") || passes(m, "", "primary") ||
+        passes(m, name, "") || passes(m, name, "-canary") || passes(m, name, "-" NEW_HASH "-zq8wn"))
+        return false;
+    return names_primary(m->value, name) || passes(m, name, "-primary-" OLD_HASH "-zq8wn");
+}
+
+static bool tree_needs_primary(const struct in_place_query *q, const struct promql_tree *t,
+                               int depth)
+{
+    for (const struct promql_matcher *m = t->matchers; m; m = m->next)
+        if (selects_only_primary(m, q->model.target) ||
+            (names_primary(m->value, q->model.service) &&
+             selects_only_primary(m, q->model.service)))
+            return true;
+    for (const struct promql_tree *part = t->first; part && depth < DEPTH_MAX; part = part->next)
+        if (tree_needs_primary(q, part, depth + 1))
+            return true;
+    return false;
+}
+
+bool query_in_place_needs_primary(struct arena *arena, const struct in_place_query *q)
+{
+    static const char *const negations[] = {"!", "<>", "NOT", "not", "exclude", NULL};
+    const struct metric_model model = model_of_new_pods(arena, q);
+    const char *unused, *query = metric_render(arena, q->text, &model, &unused);
+    const struct promql_tree *tree;
+
+    if (!query || !strstr(query, "primary"))
+        return false;
+    tree = q->is_promql ? promql_tree(arena, query, strlen(query)) : NULL;
+    return tree ? tree_needs_primary(q, tree, 0)
+                : names_primary(query, q->model.target) && !contains_one_of(query, negations);
 }
 
 bool query_in_place_is_refused(enum query_versions versions)

@@ -25,6 +25,8 @@ struct in_place_query {
  * QUERY_OF_UNKNOWN. So is one that cannot be rendered.
  */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q);
+/* Check whether a part of the query selects only NAME-primary, which does not exist in place. */
+bool query_in_place_needs_primary(struct arena *arena, const struct in_place_query *q);
 
 /* Must such a query not decide a release? */
 bool query_in_place_is_refused(enum query_versions versions);

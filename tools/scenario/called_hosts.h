@@ -25,6 +25,10 @@ static inline int host_length(const struct host *h)
 const char *host_next(const char *at, struct host *ret);
 /* Is it the Service of this Canary that ends with `suffix`? That is "", "-canary" or "-primary". */
 bool host_is_own(struct callee to, const struct host *h, const char *suffix);
+/* Check whether an address in `text` has that Service as its host. */
+bool host_is_called(struct callee to, const char *text, const char *suffix);
+/* Check whether `name` is a word of `text` outside a path, as in a variable or a Host header. */
+bool host_may_be_named(const char *text, const char *name);
 
 struct wrong_call {
     enum {

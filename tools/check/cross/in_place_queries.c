@@ -1,6 +1,7 @@
 /*
- * Queries that select both versions of a release in place: CM760. Inline queries also wait for the
- * last file, because the Deployment's selector says which labels the versions share.
+ * Queries of a release in place that select both versions (CM760), or a primary (CM770). Inline
+ * queries also wait for the last file, because the Deployment's selector says which labels the
+ * versions share.
  */
 #include <string.h>
 
@@ -120,6 +121,16 @@ static void check_query(struct pass *p, const struct deciding_query *d)
         return;
     }
     q.text = q.text ? q.text : template->source.query;
+    if (query_in_place_needs_primary(check_scratch(p->c), &q))
+        check_find_at(
+            p->c, check_rules[CM770].severity, CM770, cd->seat.file, d->line, d->col, d->path,
+            q.is_promql
+                ? "select the old pods by a label of the Deployment and pod!~\"{{ pods }}\", or use copy mode"
+                : "select the old pods as those without {{ hash }}, or use copy mode",
+            check_text(
+                p->c,
+                "the query of metric %s selects %.60s-primary, which does not exist in in-place mode, so that part is always empty",
+                d->metric, d->model.target));
     versions = query_in_place(check_scratch(p->c), &q);
     if (versions != QUERY_OF_CANARY)
         check_find_at(p->c,

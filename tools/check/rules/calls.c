@@ -1,8 +1,9 @@
-/* Whom the hooks talk to, and what that one can answer: CM514 to CM519, and CM521. */
+/* Whom the hooks talk to, and what that one can answer: CM514 to CM519, CM521 and CM522. */
 #include <string.h>
 
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
+#include "adapters/manifest/targets.h"
 #include "adapters/metrics/builtin.h"
 #include "tools/scenario/load_test.h"
 
@@ -223,6 +224,53 @@ static void other_service(struct check *c, const struct canary_view *v, const st
                    host_length(h), h->name);
 }
 
+/* Check whether any pre-rollout webhook names the Service of the new version. */
+static bool tests_new_version(struct check *c, const struct canary_view *v)
+{
+    const struct analysis_spec *an = &v->said.spec.analysis;
+    const char *service = check_text(c, "%s-canary", v->apex);
+
+    for (uint32_t i = 0; i < an->hook_count; i++) {
+        const struct hook_spec *hook = &an->hooks[i];
+
+        if (hook->type != HOOK_PRE_ROLLOUT)
+            continue;
+        if (hook->url && host_may_be_named(hook->url, service))
+            return true;
+        for (uint32_t k = 0; k < hook->metadata_count; k++)
+            if (hook->metadata[k].value && host_may_be_named(hook->metadata[k].value, service))
+                return true;
+    }
+    return false;
+}
+
+/* Check whether `text` calls the Service with this suffix. curl and wget need no scheme. */
+static bool calls_service(struct check *c, const struct canary_view *v, const char *text,
+                          const char *suffix)
+{
+    return host_is_called(callee_of(v), text, suffix) ||
+           strstr(text, check_text(c, " %s%s.%s/", v->apex, suffix, v->ns)) != NULL;
+}
+
+static void old_version_tested(struct check *c, const struct canary_view *v,
+                               const struct call *call, const struct node *text, const char *field)
+{
+    const struct spec *spec = &v->said.spec;
+    const char *suffix;
+
+    if (!text || strcmp(call->type, "pre-rollout") != 0 || spec->in_place || spec->is_worker ||
+        v->skip_analysis || *v->apex == 0 || target_traits(spec->target_kind)->is_service)
+        return;
+    suffix = calls_service(c, v, node_text(text), "-primary") ? "-primary" : "";
+    if (calls_service(c, v, node_text(text), suffix) && !tests_new_version(c, v))
+        check_find(c, CM522, text,
+                   check_text(c, ".spec.analysis.webhooks[%zu]%s", call->index, field),
+                   check_text(c, "call %.60s-canary", v->apex),
+                   "before the first step, %.60s%s leads only to the old version, so this webhook "
+                   "passes a broken new one",
+                   v->apex, suffix);
+}
+
 static void missing_load(struct check *c, const struct canary_view *v, const struct call *call)
 {
     struct load load;
@@ -307,6 +355,9 @@ void rules_calls(struct check *c, const struct canary_view *v)
         other_service(c, v, call, call->url, ".url");
         other_service(c, v, call, call->cmd, ".metadata.cmd");
         other_service(c, v, call, call->script, ".metadata.script");
+        old_version_tested(c, v, call, call->url, ".url");
+        old_version_tested(c, v, call, call->cmd, ".metadata.cmd");
+        old_version_tested(c, v, call, call->script, ".metadata.script");
         past_the_ingress(c, v, call);
         missing_load(c, v, call);
     }
