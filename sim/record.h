@@ -65,6 +65,8 @@ struct check_row {
     bool has_min, has_max;  /* bounds in force (deprecated thresholds included) */
     bool has_bound;         /* `bound` is the one that was crossed */
     int16_t canary_weight;  /* routed while it was evaluated */
+    int16_t canary_share;   /* simulator only: percent of the requests, mirrored ones included */
+    ms_t canary_age_ms;     /* simulator only: since the new version started */
     int64_t window_ms;      /* 0 = unknown */
     double value;           /* rate in percent, duration in ms, or as the source gave it */
     double min, max, bound; /* same unit as value */

@@ -75,6 +75,90 @@ test_only_the_metric_that_is_meant_to_see_a_fault_is_blamed() {
     fails_with '17: metric request-4xx-rate: its bound (max 25) lets 20.00 pass'
 }
 
+test_a_late_fault_is_the_cause_and_the_advised_bake_time_stops_it() {
+    local onset cause watch
+    while IFS='|' read -r onset cause; do
+        project ''
+        scenario incident "onset: {$onset, errors: 9%}" 'phase: Failed'
+        exits 1 coalmine test 'my chart' tests
+        says "tests/incident.yaml:2: the fault begins $cause"
+        says steps
+        does_not_say 'its bound'
+        watch=$(grep -o 'coalmine.dev/watch: [0-9a-z]*' "$out")
+        project "s|annotations: {|&$watch, |"
+        scenario incident "onset: {$onset, errors: 9%}" 'phase: Failed'
+        exits 0 coalmine test --require-expect 'my chart' tests
+        does_not_say warning
+    done <<END
+after: 5m|5m after the version starts, but the last check was after 4m
+after: 4m|4m after the version starts, but the last check was after 4m
+at: 20m, after: 1m|at 20m, but the last check was at 4m
+weight: 60|at a weight of 60%, but no check saw more than 50%
+END
+}
+
+test_a_fault_that_fills_only_a_part_of_the_window_is_called_late() {
+    project ''
+    scenario incident 'onset: {after: 3m45s, errors: 2%}' 'phase: Failed'
+    exits 1 coalmine test 'my chart' tests
+    says 'the last check saw only 15s of it'
+    says 'add a bake time'
+}
+
+test_a_guessed_field_of_a_scenario_gets_the_real_ones() {
+    project ''
+    scenario incident 'beginning: 5m' 'phase: Failed'
+    exits 3 coalmine test 'my chart' tests
+    says 'hint: one of errors, refusals, latency, onset'
+}
+
+test_a_bound_is_blamed_for_a_late_fault_that_the_checks_saw() {
+    project 's/min: 99/min: 90/'
+    scenario incident 'onset: {weight: 25, errors: 9%}' 'phase: Failed'
+    fails_with '18: metric request-success-rate: its bound (min 90%) lets 91.00% pass'
+}
+
+test_a_bake_time_is_advised_only_where_there_can_be_one() {
+    project 's/stepWeights: .*/iterations: 3\n    match: [{headers: {user: {exact: a}}}]/'
+    scenario incident 'onset: {after: 1h, errors: 9%}' 'phase: Failed'
+    exits 1 coalmine test 'my chart' tests
+    says 'raise `iterations`'
+    does_not_say 'bake time'
+    project 's/provider: istio/provider: kubernetes/; s|annotations: {|&coalmine.dev/in-place: "true", |'
+    scenario incident 'onset: {after: 1h, errors: 9%}' 'phase: Failed'
+    exits 1 coalmine test 'my chart' tests
+    says 'use more or longer steps'
+    does_not_say 'bake time'
+}
+
+test_a_rollback_before_the_fault_gets_a_warning() {
+    project 's/min: 99/min: 99.99/'
+    scenario incident 'errors: 0.1%, onset: {after: 5m, errors: 9%}' 'phase: Failed'
+    exits 0 coalmine test 'my chart' tests/incident.yaml
+    says 'warning: the rollback came before the fault'
+}
+
+test_a_value_that_stands_for_good_is_not_blamed() {
+    project 's/min: 99/min: 90/'
+    echo 'metrics: {request-4xx-rate: good}' >>tests/incident.yaml
+    fails_with '18: metric request-success-rate: its bound (min 90%) lets 91.00% pass'
+    sed -i 's/: good/: [good, 3]/' tests/incident.yaml
+    exits 1 coalmine test 'my chart' tests
+    says 'its bound (max 25) lets 3.00 pass'
+}
+
+test_an_assumed_latency_is_not_blamed() {
+    project '/annotations/d; s/request-4xx-rate/request-duration/; s/max: 25/max: 900/'
+    rm tests/series.yaml
+    scenario incident 'onset: {after: 1s, slowdown: 3}' 'phase: Failed'
+    exits 1 coalmine test 'my chart' tests
+    says 'tests/incident.yaml:2: metric request-duration sees an assumed latency'
+    does_not_say 'its bound'
+    sed -i 's/max: 900/max: 20/' 'my chart/canary.yaml'
+    exits 1 coalmine test 'my chart' tests
+    says 'tests/healthy.yaml:2: metric request-duration sees an assumed latency'
+}
+
 test_a_skipped_analysis_is_the_cause() {
     project 's/skipAnalysis: false/skipAnalysis: true/'
     fails_with '8: skipAnalysis promotes every version without a check' --require-expect
