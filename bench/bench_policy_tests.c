@@ -1,6 +1,7 @@
 /*
  * How long `coalmine test FOLDER` takes for 100 Canaries with two queries each and no scenario, and
- * how the times of `test` and `diff` grow with applications that have a scenario each.
+ * how the times of `test` and `diff` grow with applications that have a scenario each. Also what
+ * `diff` costs for a stricter bound on the Canary that `init` writes.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,8 @@
 #include "bench/figure.h"
 
 #define SAMPLE "tests/golden/queries/istio.yaml"
+#define FROM_INIT "bench/from-init.yaml"
+#define LATENCY_BOUND "max: 250"
 #define NAMESPACE "namespace: shop"
 
 enum { CANARIES = 100 };
@@ -138,6 +141,36 @@ static bool print_growth(struct arena *arena, const char *program, const char *t
     return true;
 }
 
+/* Print the time of `diff` for a stricter bound, over that of one proof without faults. */
+static bool print_stricter_bound(struct arena *arena, const char *program, const char *top)
+{
+    const char *path = arena_printf(arena, "%s/stricter.yaml", top), *text, *bound;
+    const double start_s = children_s();
+    struct strbuf file = STRBUF_INIT;
+    double compared_s;
+    size_t len;
+    bool ok;
+
+    if (!path || file_read(arena, FROM_INIT, 0, &text, &len) != 0)
+        return false;
+    bound = strstr(text, LATENCY_BOUND);
+    if (!bound)
+        return false;
+    strbuf_addf(&file, "%.*smax: 200%s", (int)(bound - text), text, bound + strlen(LATENCY_BOUND));
+    ok = file_write(path, &file) &&
+         succeeds(program, (const char *[5]){"diff", "--runs=100", FROM_INIT, path});
+    compared_s = children_s();
+    ok = ok &&
+         succeeds(program, (const char *[5]){"prove", "--mishaps=0", "--no-stories", FROM_INIT});
+    if (ok)
+        figure_at_most("diff-stricter-bound-over-proof",
+                       (compared_s - start_s) / (children_s() - compared_s), "times", NO_LIMIT,
+                       0.8);
+    (void)unlink(path);
+    strbuf_release(&file);
+    return ok;
+}
+
 int main(void)
 {
     const char *build = getenv("BUILD"), *text = "", *path, *program;
@@ -159,6 +192,7 @@ int main(void)
         if (path)
             (void)unlink(path);
         ok = ok && print_growth(arena, program, folder, text);
+        ok = ok && print_stricter_bound(arena, program, folder);
         (void)rmdir(folder);
     }
     if (!ok)
