@@ -72,6 +72,7 @@ static const char *const mistakes[][3] = {
     {"judge.request-duration: threshold gather=9 max-wait=2d", STEPS, "from 1s to 24h"},
     {"series: a_ms_count ignore.path= only.zone=a", STEPS, "'ignore.path=' is not NAME=VALUE"},
     {"observe-only: request-duraton", STEPS, "did you mean request-duration?"},
+    {"judge.request-mean-duration: threshold", STEPS, "remove it here too"},
     {"window: ''", STEPS, "no days and no hours"},
     {"window: Montag 9-16", STEPS, "'Montag' is neither"},
     {"window: Mon 1-5pm", STEPS, "range of hours"},

@@ -239,7 +239,7 @@ static void add_period(struct strbuf *out, const struct subject *of)
     static const char *const ends[] = {
         [INCIDENT_END_GIVEN] = "",
         [INCIDENT_END_RECOVERY] = ", when it recovered",
-        [INCIDENT_END_OF_DATA] = "; the incident went on after that",
+        [INCIDENT_END_OF_DATA] = ", where the data that was read ends",
         [INCIDENT_END_ASSUMED] = "",
         [INCIDENT_END_VERSION_GONE] = ", when that version got its last request",
     };

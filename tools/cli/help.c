@@ -102,6 +102,7 @@ struct option_walk {
     void (*heading)(const struct option_walk *w, const char *group);
     void (*each)(const struct option_walk *w, const struct option_spec *o);
     const char *main; /* the options that come first, in a group of their own: "--set --rps" */
+    bool has_hidden;  /* also walk the options that only the manual lists */
 };
 
 static bool is_main(const struct option_walk *w, const struct option_spec *o)
@@ -122,10 +123,16 @@ static const char *option_group(const struct option_walk *w, const struct option
 static void walk_group(const struct option_walk *w, const struct option_spec *options,
                        const struct option_spec *first)
 {
-    w->heading(w, option_group(w, first));
-    for (const struct option_spec *o = options; o->name; o++)
-        if (strcmp(option_group(w, o), option_group(w, first)) == 0)
-            w->each(w, o);
+    size_t count = 0;
+
+    for (const struct option_spec *o = options; o->name; o++) {
+        if ((o->hidden && !w->has_hidden) ||
+            strcmp(option_group(w, o), option_group(w, first)) != 0)
+            continue;
+        if (count++ == 0)
+            w->heading(w, option_group(w, first));
+        w->each(w, o);
+    }
 }
 
 static void walk_main_options(const struct option_walk *w)
@@ -163,8 +170,7 @@ static void help_heading(const struct option_walk *w, const char *group)
 
 static void help_each(const struct option_walk *w, const struct option_spec *o)
 {
-    if (!o->hidden)
-        help_option(w->out, w->verb, o);
+    help_option(w->out, w->verb, o);
 }
 
 static void help_exits(FILE *out, const char *verb)
@@ -184,7 +190,7 @@ void help_verb(FILE *out, const struct verb *verb)
 {
     const struct help_entry first = help_text(verb->name, "main");
     const struct help_entry others = help_text(verb->name, "others");
-    const struct option_walk w = {out, verb, help_heading, help_each, first.text};
+    const struct option_walk w = {out, verb, help_heading, help_each, first.text, false};
 
     fprintf(out, "coalmine %s: ", verb->name);
     wrap(out, help_text(verb->name, "purpose").text, 4, strlen("coalmine : ") + strlen(verb->name));
@@ -303,7 +309,7 @@ static void man_exits(FILE *out, const char *verb)
 static void man_verb(FILE *out, const struct verb *verb)
 {
     const struct help_entry first = help_text(verb->name, "main");
-    const struct option_walk w = {out, verb, man_heading, man_each, first.text};
+    const struct option_walk w = {out, verb, man_heading, man_each, first.text, true};
     struct help_entry purpose = help_text(verb->name, "purpose");
     const char *question = strrchr(purpose.text, '?');
 

@@ -186,6 +186,8 @@ static int send_command(const struct args *args, struct arena *arena, const char
     sent.last_answer = last_answer = command_last_answer(kube, arena, ns, name);
     if (operator_command(kube, ns, name, &order, &error) != 0) {
         fprintf(stderr, "coalmine: %s/%s: %s\n", ns, name, error.message);
+        if (error.reason == KUBE_NOT_FOUND)
+            (void)rollout_hint_at_nearest(kube, arena, &(struct rollout_name){ns, name});
         json_free(last_answer);
         return EXIT_WORLD;
     }
