@@ -1,0 +1,15 @@
+life: v1
+title: a worker's only working pods are not stopped for a crash-looping primary
+canary: {service: null, provider: kubernetes, progressDeadlineSeconds: 600, analysis: {interval: 60s, threshold: 2, stepWeights: [25, 50, 75]}}
+world: {replicas: 4, startup: 10s}
+until: 1500s
+expect: {canaryWeight: 100, outage: {below: 75s}}
+timeline:
+- {at: 490s, deploy: v2}
+- {at: 670s, pods: {primary: down}}
+- {at: 670s, metrics: {request-success-rate: 97}}
+- {at: 895s, pods: {primary: up}}
+- {at: 895s, pods: {primary: 1}}
+- {at: 905s, pods: {primary: down}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {minReadySeconds: 30}}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/weight-by: "pods"}}}
