@@ -73,22 +73,32 @@ static bool waits_in_line(const struct stage *s, const struct watched *w)
            (not_begun || is_in(&w->seen, "Progressing"));
 }
 
-/* Has the target something that the status does not name yet, or that has not left Waiting? */
-static bool is_unstarted(const struct watched *w)
+/*
+ * Does the target differ only by a config that is gone? Such a config counts as unchanged, so only
+ * an image that neither the primary nor the last release has had is news.
+ */
+static bool differs_by_lost_config(const struct stage *s, const struct watched *w)
 {
-    /* The primary keeps its copy of a config that is gone, so only another image is news. */
-    const bool differs_by_lost_config =
-        w->lacked && strcmp(w->seen.version[SIDE_CANARY], w->seen.version[SIDE_PRIMARY]) == 0;
+    const char *version = w->seen.version[SIDE_CANARY];
+    const cJSON *template = json_at(stage_workload(s, w->target), "spec", "template", NULL);
 
+    if (w->lacked && strcmp(version, w->seen.version[SIDE_PRIMARY]) == 0)
+        return true;
+    return strcmp(version, w->progress.tried) == 0 && facts_missing_configs(s, template) != 0;
+}
+
+/* Has the target something that the status does not name yet, or that has not left Waiting? */
+static bool is_unstarted(const struct stage *s, const struct watched *w)
+{
     return !w->seen.alike && w->seen.revision[SIDE_PRIMARY] && w->seen.revision[SIDE_CANARY] &&
            (is_in(&w->seen, "Waiting") ||
             (is_rest(w->seen.phase) && w->pushed_ms > w->progress.under_way_ms &&
-             !in_place_stays_rejected(w) && !differs_by_lost_config));
+             !in_place_stays_rejected(w) && !differs_by_lost_config(s, w)));
 }
 
 static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
-    bool unstarted = is_unstarted(w),
+    bool unstarted = is_unstarted(s, w),
          due = unstarted || is_analysing(&w->seen) ||
                (is_promoting(&w->seen) && primary_can_serve(&w->seen));
     /* Pods have their deadline, metrics that cannot be read theirs, and each check its interval. */
@@ -107,7 +117,7 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct as
 static void judge_repair(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
 {
     count_time(&w->progress.repair_ms,
-               repairs(w) && is_unstarted(w) && !waits_for_somebody(s, w, a), false, ms);
+               repairs(w) && is_unstarted(s, w) && !waits_for_somebody(s, w, a), false, ms);
     if (w->progress.repair_ms > a->deadline_ms + (2 + lost_ticks(s)) * a->interval_ms + SLACK_MS)
         rule_broken(s, RULE_EMERGENCY, w, "the primary has no ready pod, and its repair waits");
 }
@@ -261,8 +271,10 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
     if (strcmp(now->version[SIDE_CANARY], w->seen.version[SIDE_CANARY]) != 0 && is_rest(now->phase))
         p->aborted = false;
     if (is_in(now, "Progressing") || is_in(now, "WaitingPromotion") ||
-        (is_in(&w->seen, "Waiting") && is_in(now, "Failed"))) /* rolled back while it waited */
+        (is_in(&w->seen, "Waiting") && is_in(now, "Failed"))) { /* rolled back while it waited */
         p->under_way_ms = stage_now(s);
+        memcpy(p->tried, now->version[SIDE_CANARY], sizeof(p->tried));
+    }
     if (is_analysing(&w->seen) || is_promoting(&w->seen))
         p->past_gate_ms = stage_now(s);
     if (is_at_manual_step(s, w, &a) && waits_for_approval(s, w)) /* each quiet night earns a new try */

@@ -74,6 +74,7 @@ struct progress {
     ms_t inherited_ms;           /* users have had a version that was pushed over theirs */
     ms_t kept_ms;                /* users who are called back have not gone where there is room */
     ms_t began_ms, under_way_ms; /* when the last analysis began, and was seen last */
+    char tried[24];              /* the target's version at under_way_ms */
     ms_t past_gate_ms;           /* when a release was last analysed or promoted */
     bool pushed_while_down, inherited;
     bool has_returned_some; /* the last move took a part of the users off the canary */
