@@ -195,6 +195,14 @@ static enum split_activity activity_of(const struct sides *s, const struct split
     return SPLIT_UPDATE;
 }
 
+/* Would a worker's pods run an edit that came during the promotion, although the primary works? */
+static bool worker_is_outdated(const struct workload *p, const struct sides *s,
+                               const struct split_moment *moment)
+{
+    return p->told->is_worker && moment->is_outdated && s->notes.split.weight < WEIGHT_TOTAL &&
+           replicas_serving(s->primary) > 0;
+}
+
 static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
                                     const struct split_moment *moment)
 {
@@ -203,6 +211,16 @@ static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
 
     if (s->target == NULL)
         return;
+    if (worker_is_outdated(p, s, moment)) {
+        scaler_set_paused(p, true);
+        scale_target(p, s, 0);
+        return;
+    }
+    if (p->told->is_worker && replicas_of(s->target) == 0) {
+        scaler_set_paused(p, false);
+        if (p->plan->count > 0)
+            return; /* a second write of the ScaledObject would conflict, so the next move scales */
+    }
     canary = scaler_hold_canary(p, canary, p->told->is_worker);
     if (canary > replicas_of(s->target) || is_exact)
         scale_target(p, s, canary);

@@ -315,6 +315,59 @@ START_TEST(a_worker_that_runs_is_warned_of_the_service_with_its_name)
 }
 END_TEST
 
+static bool keda_is_paused(void)
+{
+    return json_at(get(&RESOURCE_SCALED_OBJECT, "podinfo"), "metadata", "annotations",
+                   "autoscaling.keda.sh/paused-replicas", NULL) != NULL;
+}
+
+static void run_into(const char *phase)
+{
+    while (strcmp(opworld_status(&w, "podinfo", "phase"), phase) != 0 ||
+           json_int(json_get(get(&RESOURCE_CANARY, "podinfo"), "status"), "canaryWeight", 0) == 0) {
+        ck_assert_int_lt(w.now_ms, 15 * MINUTE);
+        opworld_run_for(&w, 11000);
+    }
+}
+
+START_TEST(keda_starts_no_worker_that_was_deployed_in_a_pause)
+{
+    apply("{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: podinfo, "
+          "namespace: test}, spec: {scaleTargetRef: {name: podinfo}, minReplicaCount: 4}}");
+    add_worker();
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"autoscalerRef\":{\"apiVersion\":\"keda.sh/v1alpha1\","
+                  "\"kind\":\"ScaledObject\",\"name\":\"podinfo\"}}}");
+    run_until("Initialized");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    run_into(_i ? "Promoting" : "Progressing");
+    opworld_command(&w, "pause");
+    opworld_run_for(&w, MINUTE);
+    ck_assert(!keda_is_paused());
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, MINUTE);
+    ck_assert(keda_is_paused());
+    ck_assert_int_eq(
+        json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo"), "spec"), "replicas", 1), 0);
+    opworld_command(&w, "resume");
+    run_into("Progressing");
+    ck_assert(!keda_is_paused());
+    run_until("Succeeded");
+}
+END_TEST
+
+START_TEST(a_service_that_goes_with_its_namespace_is_not_reported)
+{
+    deploy(1, HTTP(80));
+    canary("istio", "", _i ? "revertOnDeletion: true," : "");
+    run_until("Initialized");
+    opworld_delete_later(&w, "/api/v1/namespaces/test", MINUTE);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_SERVICE, "podinfo"));
+    ck_assert(!opworld_said(&w, "a new cluster IP"));
+}
+END_TEST
+
 START_TEST(an_older_route_for_the_host_shows_in_the_status)
 {
     static const char other[] =
@@ -687,6 +740,8 @@ static const struct test tests[] = {
     TEST(a_root_proxy_keeps_its_host_protocol_and_policies),
     GROUP("routes", .setup = setup, .teardown = teardown),
     TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),
+    TEST_TIMES(keda_starts_no_worker_that_was_deployed_in_a_pause, 2),
+    TEST_TIMES(a_service_that_goes_with_its_namespace_is_not_reported, 2),
     TEST(a_new_worker_does_not_empty_the_service_with_its_name),
     TEST(a_worker_that_runs_is_warned_of_the_service_with_its_name),
     TEST_TIMES(an_older_route_for_the_host_shows_in_the_status, 2),
