@@ -67,7 +67,8 @@
     X(INHERIT_FAILURES, "gives a fix the failed checks of the version before")                     \
     X(SECRET_NOT_COPIED, "does not copy a Secret for the primary")                                 \
     X(DEPLOY_ENDS_PAUSE, "ends a pause when a new version is deployed")                            \
-    X(MISS_CRASH_LOOP, "moves traffic to a side that lost its pods during the wait")
+    X(MISS_CRASH_LOOP, "moves traffic to a side that lost its pods during the wait")               \
+    X(NO_LEADER_FENCE, "writes after its Lease has run out, until it learns of that")
 
 enum plant {
     PLANT_NONE,

@@ -36,9 +36,9 @@ static void update_copy(struct call *c, const char *name, const cJSON *source, c
     if (json_get(annotations, COPY_ANNOTATION) == NULL) {
         json_free(live);
     } else if (source == NULL) {
-        json_free(live);
-        plan_write(c->plan, WRITE_DELETE, &RESOURCE_APISIX_UPSTREAM, name, NULL,
+        plan_write(c->plan, WRITE_DELETE, &RESOURCE_APISIX_UPSTREAM, name, delete_options_for(live),
                    "ApisixUpstream %s.%s delete error: ", name, c->ns);
+        json_free(live);
     } else if (json_equal(json_get(live, "spec"), json_get(source, "spec"))) {
         json_free(live);
     } else {

@@ -358,3 +358,10 @@ int router_does_nothing(struct call *c)
     (void)c;
     return 0;
 }
+
+cJSON *delete_options_for(const cJSON *live)
+{
+    cJSON *uid = build_copy(json_at(live, "metadata", "uid", NULL));
+
+    return build_object("preconditions", build_object("uid", uid, NULL), NULL);
+}

@@ -65,6 +65,8 @@ const char *call_label(struct call *c, const char *format, ...)
  * over. */
 cJSON *call_new_object(struct call *c, const struct resource *r, const char *name, cJSON *labels,
                        cJSON *annotations, cJSON *spec);
+/* Build the options of a DELETE that spares any later object with the name of `live`. */
+cJSON *delete_options_for(const cJSON *live);
 /* A copy of a live object with another spec (taken over); keeps unknown spec fields where that is
  * wanted. */
 cJSON *call_with_spec(const struct call *c, const struct shape *shape, const cJSON *live,

@@ -275,6 +275,17 @@ static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *c
     return call_new_object(c, &RESOURCE_GLOO_UPSTREAM, name, NULL, NULL, spec);
 }
 
+/* Merge `spec` into the Upstream, unless it has changed since `live`. Takes over `spec`. */
+static void patch_upstream(struct call *c, const cJSON *live, const char *name, cJSON *spec)
+{
+    cJSON *version = build_copy(json_at(live, "metadata", "resourceVersion", NULL));
+    cJSON *metadata = build_object("resourceVersion", version, NULL);
+
+    plan_write(c->plan, WRITE_PATCH, &RESOURCE_GLOO_UPSTREAM, name,
+               build_object("metadata", metadata, "spec", spec, NULL),
+               "upstream %s.%s spec patch error: ", name, c->ns);
+}
+
 /* All settings follow the user's Upstream, not only how the load is balanced. */
 static void sync_settings(struct call *c, const cJSON *live, const cJSON *config, const char *name)
 {
@@ -292,9 +303,7 @@ static void sync_settings(struct call *c, const cJSON *live, const cJSON *config
         json_free(changed);
         return;
     }
-    plan_write(c->plan, WRITE_PATCH, &RESOURCE_GLOO_UPSTREAM, name,
-               build_object("spec", changed, NULL), "upstream %s.%s spec patch error: ", name,
-               c->ns);
+    patch_upstream(c, live, name, changed);
 }
 
 static void sync_upstream(struct call *c, const cJSON *live, const cJSON *config, const char *name)
@@ -311,9 +320,7 @@ static void sync_upstream(struct call *c, const cJSON *live, const cJSON *config
         json_free(value);
         return;
     }
-    plan_write(c->plan, WRITE_PATCH, &RESOURCE_GLOO_UPSTREAM, name,
-               build_object("spec", build_object("loadBalancerConfig", value, NULL), NULL),
-               "upstream %s.%s spec patch error: ", name, c->ns);
+    patch_upstream(c, live, name, build_object("loadBalancerConfig", value, NULL));
 }
 
 static int reconcile_upstream(struct call *c, const char *role, const char *service_name)

@@ -143,9 +143,9 @@ static void drop_traffic_route(struct call *c, cJSON *old)
                    "TrafficRoute %s update error: ", c->names.apex);
         return;
     }
+    plan_write(c->plan, WRITE_DELETE, &RESOURCE_KUMA_TRAFFIC_ROUTE, c->names.apex,
+               delete_options_for(old), "TrafficRoute %s delete error: ", c->names.apex);
     json_free(old);
-    plan_write(c->plan, WRITE_DELETE, &RESOURCE_KUMA_TRAFFIC_ROUTE, c->names.apex, NULL,
-               "TrafficRoute %s delete error: ", c->names.apex);
 }
 
 /*

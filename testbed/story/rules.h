@@ -64,6 +64,7 @@
     X(INSTALLED,   NULL, "an installed Canary has a primary") \
     X(READ_STAYS,  NULL, "what pods read stays") \
     X(OLDER,       NULL, "an older write never lands over a newer one") \
+    X(BLIND,       NULL, "every write has its precondition") \
     X(DEPOSED,     NULL, "a deposed leader changes nothing after its successor") \
     X(ONE_LIST,    NULL, "a tick lists pods at most once") \
     /* in place */ \

@@ -33,6 +33,7 @@ static const char *const texts[PLANT_COUNT] = {
  * moves the faults of a seed. Then all are searched, which is slow, so note the new one here.
  */
 #define CRASHES "crashes" /* no trouble, but the lives of crash_breaks() */
+#define STALLS "stalls"   /* the same */
 #define FIRST_CANARY "first-canary"
 static const struct known {
     const char *trouble;
@@ -101,6 +102,7 @@ static const struct known {
     [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday", .seed = 19},
     [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
     [PLANT_MISS_CRASH_LOOP] = {.trouble = "pods-that-fall"},
+    [PLANT_NO_LEADER_FENCE] = {.trouble = STALLS},
 };
 
 /* test_story_rules.c plays as many seeds of `verdicts` and `everyday`, so those must be enough. */
@@ -131,8 +133,11 @@ static bool plan_breaks(struct swarm *from, uint64_t seed, struct finding *f)
     return r.wrong_count > 0;
 }
 
-/* One calm release, whose operator dies right after this request. */
-static bool crash_breaks(struct swarm *from, uint64_t request, struct finding *f)
+/*
+ * Run one calm release, whose operator dies right after this request. With `stalls`, the answer
+ * comes so late instead that a second operator takes the Lease.
+ */
+static bool crash_breaks(struct swarm *from, uint64_t request, bool stalls, struct finding *f)
 {
     struct swarm_plan plan;
     struct story_result r;
@@ -142,7 +147,8 @@ static bool crash_breaks(struct swarm *from, uint64_t request, struct finding *f
     plan.faulty = 400000;
     plan.end_count = 1;
     plan.ends[0].request = (int64_t)request;
-    plan.ends[0].end = END_AFTER;
+    plan.ends[0].end = stalls ? END_DEPOSED : END_AFTER;
+    plan.operators = stalls ? 2 : 1;
     swarm_plan_add(&plan, 60000, ACT_RELEASE, 0);
     if (swarm_live(from, &plan, NULL, NULL, &r) != 0)
         exit(4);
@@ -185,8 +191,8 @@ static bool breaks(struct swarm *from, enum plant plant, uint64_t seed, const ch
                    struct finding *f)
 {
     plant_now = plant;
-    if (trouble && strcmp(trouble, CRASHES) == 0)
-        return crash_breaks(from, seed, f);
+    if (trouble && (strcmp(trouble, CRASHES) == 0 || strcmp(trouble, STALLS) == 0))
+        return crash_breaks(from, seed, strcmp(trouble, STALLS) == 0, f);
     if (trouble && strcmp(trouble, FIRST_CANARY) == 0)
         return story_breaks(from, seed, 0, f);
     if (trouble)

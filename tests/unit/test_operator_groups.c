@@ -424,12 +424,25 @@ START_TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause)
 }
 END_TEST
 
+/* Abort pay after the Canaries were listed, just before its pause arrives. */
+static int abort_before_pause(void *self, const struct http_request *req, struct http_response *ret)
+{
+    if (req->body && strstr(req->url, "/canaries/pay") && strstr(req->body, PAUSED_WITH_ALL)) {
+        w.api.perform = watched_api;
+        opworld_patch(&w, CANARIES "pay", COMMAND("abort"));
+    }
+    return watched_api(self, req, ret);
+}
+
 START_TEST(pause_all_does_not_replace_an_abort)
 {
     install_members(IN_GROUP);
     release_all();
     opworld_run_for(&w, 65000);
-    opworld_patch(&w, CANARIES "pay", COMMAND("abort"));
+    if (_i == 0)
+        w.api.perform = abort_before_pause;
+    else
+        opworld_patch(&w, CANARIES "pay", COMMAND("abort"));
     command_all_and_run("pause");
     assert_all("Failed", 0);
     ck_assert_int_eq(results[PAUSE_SENT], 3);
@@ -444,8 +457,9 @@ static const struct test tests[] = {
     TEST(the_record_of_a_group_replays_and_says_why),
     TEST(the_record_of_a_late_member_replays),
     TEST(the_page_shows_who_waits_for_a_turn),
+    GROUP("pause all"),
     TEST(pause_all_holds_everything_and_resume_all_keeps_an_earlier_pause),
-    TEST(pause_all_does_not_replace_an_abort),
+    TEST_TIMES(pause_all_does_not_replace_an_abort, 2),
     GROUP("crashes", .timeout_s = 600),
     TEST(killed_anywhere_a_group_goes_back_together),
     TEST(killed_anywhere_a_group_is_promoted_as_a_whole),

@@ -1,0 +1,64 @@
+#include "testbed/story/preconditions.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/operator/pause_all.h"
+#include "adapters/operator/stored.h"
+
+static bool has_method(const struct http_request *req, const char *method)
+{
+    return req->method && strcmp(req->method, method) == 0;
+}
+
+/* Does the patch set a command for one Canary, and nothing else? `pause --all` also sets a mark. */
+static bool is_single_command(const cJSON *patch)
+{
+    const cJSON *metadata = json_get(patch, "metadata");
+    const cJSON *annotations = json_get(metadata, "annotations");
+
+    for (const cJSON *a = build_members(annotations); a; a = a->next) {
+        if (strcmp(a->string, cJSON_IsNull(a) ? PAUSED_WITH_ALL : COMMAND_ANNOTATION) != 0)
+            return false;
+    }
+    return json_str(annotations, COMMAND_ANNOTATION) && patch->child->next == NULL &&
+           metadata->child->next == NULL;
+}
+
+/* May this write go without a precondition? Each exception stands below its reason. */
+static bool is_exception(const struct http_request *req, const cJSON *body,
+                         struct deviations deviations)
+{
+    /* A dry run stores nothing. */
+    if (strstr(req->url, "dryRun=All"))
+        return true;
+    /* Only its sender counts an Event up. */
+    if (has_method(req, "PATCH") && strstr(req->url, "/events/"))
+        return true;
+    /* A person's command must never fail on a conflict, and the newest command wins. */
+    if (has_method(req, "PATCH") && strstr(req->url, "/canaries/") && is_single_command(body))
+        return true;
+    /* A Keptn Analysis has a random name, and lives for one query of ours. */
+    if (has_method(req, "DELETE") && strstr(req->url, "/apis/metrics.keptn.sh/"))
+        return true;
+    /* Flagger deletes Skipper's canary Ingress without reading it, and so does its profile. */
+    return has_method(req, "DELETE") && strstr(req->url, "/ingresses/") &&
+           !deviations_have(&deviations, DEV_SAFE_SHARING);
+}
+
+bool request_lacks_precondition(const struct http_request *req, struct deviations deviations)
+{
+    const bool deletes = has_method(req, "DELETE");
+    const cJSON *given;
+    cJSON *body;
+    bool lacks;
+
+    if (!deletes && !has_method(req, "PUT") && !has_method(req, "PATCH"))
+        return false;
+    body = req->body ? json_parse(req->body, req->body_len, NULL) : NULL;
+    given = json_get(body, deletes ? "preconditions" : "metadata");
+    lacks = !*json_text(given, "resourceVersion") && !(deletes && *json_text(given, "uid")) &&
+            !is_exception(req, body, deviations);
+    json_free(body);
+    return lacks;
+}
