@@ -101,8 +101,8 @@ static const struct known {
     [PLANT_INHERIT_FAILURES] = {.life = "fix-inherits-no-failed-checks"},
     [PLANT_SECRET_NOT_COPIED] = {.trouble = "everyday", .seed = 19},
     [PLANT_DEPLOY_ENDS_PAUSE] = {.trouble = "push-during-a-pause"},
-    [PLANT_MISS_CRASH_LOOP] = {.trouble = "pods-that-fall"},
-    [PLANT_NO_LEADER_FENCE] = {.trouble = STALLS},
+    [PLANT_MISS_CRASH_LOOP] = {.trouble = "pods-that-fall", .seed = 57},
+    [PLANT_NO_LEADER_FENCE] = {.trouble = STALLS, .seed = 30},
 };
 
 /* test_story_rules.c plays as many seeds of `verdicts` and `everyday`, so those must be enough. */
