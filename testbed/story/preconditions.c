@@ -41,6 +41,10 @@ static bool is_exception(const struct http_request *req, const cJSON *body,
     /* A Keptn Analysis has a random name, and lives for one query of ours. */
     if (has_method(req, "DELETE") && strstr(req->url, "/apis/metrics.keptn.sh/"))
         return true;
+    /* Flagger overwrites its copies of configs, and so does its profile. */
+    if (has_method(req, "PUT") &&
+        (strstr(req->url, "/configmaps/") || strstr(req->url, "/secrets/")))
+        return !deviations_have(&deviations, DEV_FENCED_COPIES);
     /* Flagger deletes Skipper's canary Ingress without reading it, and so does its profile. */
     return has_method(req, "DELETE") && strstr(req->url, "/ingresses/") &&
            !deviations_have(&deviations, DEV_SAFE_SHARING);

@@ -20,6 +20,7 @@ static const struct request_case {
     {"POST",   DEPLOYMENT, "{}", false},
     {"PUT",    DEPLOYMENT, "{\"metadata\":{\"resourceVersion\":\"7\"}}", false},
     {"PUT",    DEPLOYMENT, "{\"metadata\":{\"uid\":\"a\"}}", true},
+    {"PUT",    "/api/v1/namespaces/test/secrets/a-primary", "{}", true},
     {"PATCH",  DEPLOYMENT, "{\"metadata\":{\"resourceVersion\":\"\"}}", true},
     {"PATCH",  DEPLOYMENT "?dryRun=All", "{}", false},
     {"DELETE", DEPLOYMENT, "{\"preconditions\":{\"uid\":\"a\"}}", false},
