@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "tools/ui/internal.h"
+#include "tests/support/script.h"
 #include "tests/support/suite.h"
 
 #define CANARIES 300
@@ -161,6 +162,37 @@ START_TEST(a_deletion_between_two_pieces_loses_no_other_row)
 }
 END_TEST
 
+START_TEST(a_permission_needs_a_yes_and_lasts_30_seconds)
+{
+    static const struct script_step yes = {.status = 201,
+                                           .body = "{\"status\":{\"allowed\":true}}"};
+    static const struct script_step no = {.status = 201,
+                                          .body = "{\"status\":{\"allowed\":false}}"};
+    static const struct script_step failure = {.status = 500, .body = ""};
+    const struct {
+        int64_t at_ms;
+        const struct script_step *answer;
+        bool sees;
+    } looks[] = {
+        {0, &failure, false}, {30000, &yes, true}, {59999, &no, true}, {60000, &no, false}};
+    static struct script api;
+    struct ui_user user = {.limited = true};
+
+    script_init(&api, NULL, 0);
+    user.kube = kube_client_new(config, &api.client, &api.clock, NULL);
+    user.rights = access_new(user.kube);
+    for (int i = 0; i < COUNT(looks); i++) {
+        script_init(&api, looks[i].answer, 1); /* it answers for all namespaces together */
+        api.mono_ms += looks[i].at_ms;
+        user_look_around(&user, ui.canaries);
+        ck_assert_int_eq(user_sees(&user, "team-1"), looks[i].sees);
+    }
+    free(user.namespaces);
+    access_free(user.rights);
+    kube_client_free(user.kube);
+}
+END_TEST
+
 /* ---- over sockets ---- */
 
 static struct server *server;
@@ -252,6 +284,38 @@ START_TEST(all_streams_share_one_row_for_each_change)
 }
 END_TEST
 
+/* These changes are sent in one turn of the loop, so the page can take none of them meanwhile. */
+static void fall_behind(void *arg)
+{
+    const struct watch_sink *sink = kube_cache_sink(ui.canaries);
+    struct stream page = open_stream();
+    char name[254];
+    const char *list;
+
+    (void)arg;
+    read_until(&page, "]}\n\n");
+    strbuf_clear(&page.text);
+    for (int i = 0; i < 250; i++) {
+        cJSON *added = canary(i, 2, "Progressing");
+
+        snprintf(name, sizeof name, "%0253d", i);
+        json_set_str(json_get(added, "metadata"), "name", name);
+        sink->changed(sink->ctx, WATCH_ADDED, added);
+    }
+    read_until(&page, name);
+    list = strstr(strbuf_str(&page.text), "event: list");
+    ck_assert_msg(list, "no list after %zu bytes", page.text.len);
+    ck_assert_int_eq((list - strbuf_str(&page.text)) / 2048 * 2, 128); /* and at most one row */
+    close_stream(&page);
+    ui_stop(told);
+}
+
+START_TEST(a_page_that_is_128_kib_behind_gets_a_new_list)
+{
+    serve(fall_behind, 0);
+}
+END_TEST
+
 static void stay_and_leave(void *arg)
 {
     struct stream page = open_stream();
@@ -282,7 +346,9 @@ static const struct test tests[] = {
     TEST(a_change_costs_one_row),
     TEST(what_is_gone_leaves_no_row),
     TEST(a_deletion_between_two_pieces_loses_no_other_row),
+    TEST(a_permission_needs_a_yes_and_lasts_30_seconds),
     TEST(all_streams_share_one_row_for_each_change),
+    TEST(a_page_that_is_128_kib_behind_gets_a_new_list),
     TEST(a_page_on_demand_ends_after_its_last_visitor),
 };
 
