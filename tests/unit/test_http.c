@@ -228,9 +228,6 @@ static void echo(void *ctx, struct server_call *c)
     if (strcmp(path, "/teapot") == 0) {
         call_add_header(c, "X-Kind", "kettle");
         call_answer(c, 418, "text/plain", "short and stout", 15);
-    } else if (strcmp(path, "/to-metadata") == 0) {
-        call_add_header(c, "Location", "http://127.0.0.3/latest");
-        call_answer(c, 302, NULL, "", 0);
     } else if (strcmp(path, "/to-ftp") == 0) {
         call_add_header(c, "Location", "ftp://127.0.0.1:1/x");
         call_answer(c, 302, NULL, "", 0);
@@ -566,59 +563,128 @@ START_TEST(a_header_cannot_smuggle_another)
 }
 END_TEST
 
-/* The guard stands before an address of loopback: whatever it lets through ends on this machine. */
+/* A port of the test stands for a metadata service, so a broken guard reaches only that port. */
+static const struct server_options metadata = {.address = "127.0.0.3", .handler = echo};
 static const struct http_options guarded = {.reach = HTTP_REACH_NO_LINK_LOCAL,
                                             .refused = "127.0.0.3"};
 
-START_TEST(a_guarded_client_does_not_reach_what_is_refused)
+/* However the address is written, whoever leads there, and whoever would go in our stead. */
+static const struct guarded_case {
+    const char *host;
+    enum { DIRECTLY, BY_REDIRECT, BY_PROXY } way;
+} guarded_cases[] = {
+    {"127.0.0.3", DIRECTLY},       {"2130706435", DIRECTLY},         {"0x7f.0.0.0x3", DIRECTLY},
+    {"127.3", DIRECTLY},           {"[::ffff:127.0.0.3]", DIRECTLY}, {"[::ffff:7f00:3]", DIRECTLY},
+    {"127.0.0.3", BY_REDIRECT},    {"127.0.0.3", BY_PROXY},          {"2130706435", BY_PROXY},
+    {"[::ffff:7f00:3]", BY_PROXY},
+};
+
+/* Request this host and port. The test's server redirects there, or is the proxy. */
+static void expect_way(struct http_client *c, struct guarded_case g, uint16_t port,
+                       const char *refusal)
 {
-    struct http_client *c = http_client_curl_new_with(&guarded);
-    struct http_request req = {.url = "http://127.0.0.3/latest/meta-data", .timeout_ms = 2000};
+    char path[80];
+    struct http_request req;
     struct http_response r;
 
-    ck_assert_int_eq(c->perform(c->self, &req, &r), -EHOSTUNREACH);
-    ck_assert_str_eq(r.error, "Get \"http://127.0.0.3/latest/meta-data\": dial tcp 127.0.0.3:80: "
-                              "refused: a link-local or metadata address");
+    snprintf(path, sizeof path, "/to?x=http://%s:%u/", g.host, port);
+    req = request(NULL, g.way == BY_REDIRECT ? path : "");
+    req.proxy_url = g.way == BY_PROXY ? req.url : NULL;
+    if (g.way != BY_REDIRECT)
+        req.url = strstr(path, "http://");
+    req.follow_redirects = true;
+    req.timeout_ms = 30000;
+    ck_assert_int_eq(c->perform(c->self, &req, &r), refusal ? -EHOSTUNREACH : 0);
+    ck_assert_msg(!refusal || strstr(r.error, refusal), "%s: %s", g.host, r.error);
     http_response_release(&r);
-    req = request(NULL, "/teapot");
-    ck_assert_int_eq(c->perform(c->self, &req, &r), 0);
-    http_response_release(&r);
+}
+
+START_TEST(no_way_leads_to_a_metadata_service)
+{
+    struct http_client *c = http_client_curl_new_with(&guarded);
+    uint16_t port;
+    const int fd = server_listen(&metadata, &port);
+    char refusal[80];
+
+    ck_assert_int_ge(fd, 0);
+    snprintf(refusal, sizeof refusal, ":%u: refused: a link-local or metadata address", port);
+    expect_way(c, guarded_cases[_i], port, refusal);
+    ck_assert_msg(accept(fd, NULL, NULL) < 0, "the client has connected");
+    expect_way(c, (struct guarded_case){"127.0.0.1", DIRECTLY}, server_port(server), NULL);
+    close(fd);
     http_client_curl_free(c);
 }
 END_TEST
 
-/* However the address is written, whoever leads there, and whoever would go in our stead. */
-static const struct guarded_case {
-    const char *url, *proxy;
-} guarded_cases[] = {
-    {"http://127.0.0.3/", NULL},
-    {"http://2130706435/", NULL},
-    {"http://0x7f.0.0.0x3/", NULL},
-    {"http://127.3/", NULL},
-    {"http://[::ffff:127.0.0.3]/", NULL},
-    {"http://[::ffff:7f00:3]/", NULL},
-    {"/to-metadata", NULL},
-    {"http://127.0.0.3/", "http://127.0.0.1:9"},
-    {"http://2130706435/", "http://127.0.0.1:9"},
-    {"http://[::ffff:7f00:3]/", "http://127.0.0.1:9"},
-};
-
-START_TEST(no_way_leads_to_a_metadata_service)
+START_TEST(the_own_port_gets_no_connection)
 {
-    const struct guarded_case *g = &guarded_cases[_i];
-    struct http_options options = guarded;
+    struct http_options options = {0};
+    const int fd = server_listen(&metadata, &options.own_port);
     struct http_client *c = http_client_curl_new_with(&options);
-    struct http_request req = request(NULL, g->url[0] == '/' ? g->url : "/");
+
+    ck_assert_int_ge(fd, 0);
+    expect_way(c, guarded_cases[0], options.own_port, "refused: the operator's own page");
+    ck_assert_msg(accept(fd, NULL, NULL) < 0, "the client has connected");
+    close(fd);
+    http_client_curl_free(c);
+}
+END_TEST
+
+/* The clients of one loop share their connections, and some of them have no guard. */
+START_TEST(an_open_connection_is_refused_too)
+{
+    const struct guarded_case way = {"127.0.0.3", BY_REDIRECT};
+    struct http_options options = {0};
+    struct http_client *c = http_client_curl_new_with(&options);
+    struct server *refused;
+
+    ck_assert_int_eq(server_start_thread(&metadata, &refused), 0);
+    expect_way(c, way, server_port(refused), NULL);
+    options = _i ? guarded : (struct http_options){.own_port = server_port(refused)};
+    expect_way(c, way, server_port(refused), "refused: ");
+    http_client_curl_free(c);
+    server_stop(refused);
+}
+END_TEST
+
+START_TEST(a_redirect_keeps_headers_from_http_to_https_but_not_back)
+{
+    static const struct http_header key = {"DD-API-KEY", "hush"};
+    struct certificates certs = certificates_make("IP:127.0.0.1", false);
+    const struct server_options o = {.address = "127.0.0.1",
+                                     .handler = echo,
+                                     .cert_pem = certs.server_cert,
+                                     .key_pem = certs.server_key};
+    const struct http_options options = {.authorities = certs.ca};
+    const struct http_request req = {
+        .url = url, .follow_redirects = true, .headers = &key, .header_count = 1};
+    struct http_client *c = http_client_curl_new_with(&options);
+    struct http_response r;
+    struct server *secure;
+    char ends[2][32];
+
+    ck_assert_int_eq(server_start_thread(&o, &secure), 0);
+    snprintf(ends[0], sizeof ends[0], "http://127.0.0.1:%u", server_port(server));
+    snprintf(ends[1], sizeof ends[1], "https://127.0.0.1:%u", server_port(secure));
+    snprintf(url, sizeof url, "%.31s/to?x=%.31s/key", ends[_i], ends[!_i]);
+    ck_assert_int_eq(c->perform(c->self, &req, &r), 0);
+    ck_assert_str_eq(r.body, _i ? "absent" : "hush");
+    http_response_release(&r);
+    http_client_curl_free(c);
+    server_stop(secure);
+    certificates_release(&certs);
+}
+END_TEST
+
+/* The test's server is the proxy, and no name server is asked for this name. */
+START_TEST(a_request_can_refuse_the_proxy)
+{
+    const struct http_options options = {.http_proxy = request(NULL, "").url};
+    const struct http_request req = {.url = "http://no..name/", .no_proxy = _i};
+    struct http_client *c = http_client_curl_new_with(&options);
     struct http_response r;
 
-    options.http_proxy = g->proxy;
-    if (g->url[0] != '/')
-        req.url = g->url;
-    req.follow_redirects = true;
-    req.timeout_ms = 5000;
-    ck_assert_int_eq(c->perform(c->self, &req, &r), -EHOSTUNREACH);
-    ck_assert_msg(strstr(r.error, "refused: a link-local or metadata address") != NULL, "%s: %s",
-                  g->url, r.error);
+    ck_assert_int_eq(c->perform(c->self, &req, &r), _i ? -EHOSTUNREACH : 0);
     http_response_release(&r);
     http_client_curl_free(c);
 }
@@ -911,6 +977,9 @@ static const struct test tests[] = {
     TEST(a_redirect_to_another_protocol_is_refused),
     TEST(the_own_port_is_refused_and_its_neighbour_is_not),
     TEST_EACH(no_way_leads_to_a_metadata_service, guarded_cases),
+    TEST(the_own_port_gets_no_connection),
+    TEST_TIMES(an_open_connection_is_refused_too, 2),
+    TEST_TIMES(a_redirect_keeps_headers_from_http_to_https_but_not_back, 2),
     TEST(an_argument_is_decoded_and_absent_differs_from_empty),
     TEST(a_body_over_the_limit_is_cut_and_marked),
     TEST(a_request_too_large_for_the_server_is_refused),
@@ -919,7 +988,7 @@ static const struct test tests[] = {
     TEST(an_unknown_name_has_no_such_host),
     TEST(only_http_is_spoken),
     TEST(a_header_cannot_smuggle_another),
-    TEST(a_guarded_client_does_not_reach_what_is_refused),
+    TEST_TIMES(a_request_can_refuse_the_proxy, 2),
     TEST(an_answer_in_pieces_arrives_whole_and_ends_once),
     TEST(a_stream_arrives_whole_and_other_answers_are_collected),
     TEST(a_closed_connection_is_eof),

@@ -590,6 +590,32 @@ START_TEST(a_pod_uses_its_service_account_and_rereads_its_token)
 }
 END_TEST
 
+static int expect_direct_request(void *self, const struct http_request *req,
+                                 struct http_response *ret)
+{
+    (void)self;
+    ck_assert(req->no_proxy && !req->tls->insecure);
+    ck_assert_ptr_nonnull(strstr(req->tls->ca_file, "/ca.crt"));
+    ck_assert_int_eq(req->timeout_ms, 30000);
+    return http_response_fill(ret, 200, NULL, 0, "{\"kind\":\"Pod\"}", 14);
+}
+
+START_TEST(a_pod_verifies_its_api_server_and_uses_no_proxy)
+{
+    struct kube_config_source source = {
+        .service_host = "api", .service_port = "443", .service_account = folder};
+
+    put_file("token", "one\n");
+    put_file("ca.crt", "CA\n");
+    ck_assert_int_eq(load(&source), 0);
+    s.client.perform = expect_direct_request;
+    client = kube_client_new(config, &s.client, &s.clock, NULL);
+    ck_assert_int_eq(kube_get(client, &RESOURCE_POD, "t", "x", NULL, &error), 0);
+    kube_client_free(client);
+    unload();
+}
+END_TEST
+
 /* The plugin runs in real time, so the script's clock goes along with it. */
 static void real_sleep(void *self, int64_t ms)
 {
@@ -750,6 +776,7 @@ static const struct test tests[] = {
     TEST(files_merge_and_the_first_to_name_a_thing_wins),
     TEST_EACH(what_is_wrong_in_a_kubeconfig_is_named, bad_cases),
     TEST(a_pod_uses_its_service_account_and_rereads_its_token),
+    TEST(a_pod_verifies_its_api_server_and_uses_no_proxy),
     TEST(an_exec_plugin_runs_until_its_credential_expires),
     TEST(what_a_plugin_says_is_heard),
     TEST(a_plugin_that_fails_is_named),

@@ -159,6 +159,46 @@ START_TEST(an_answer_of_somebody_else_is_no_answer)
 }
 END_TEST
 
+static const char *ask_range(const struct metric_provider_spec *spec)
+{
+    const struct metric_range range = {0, 60000, 60000};
+    struct metric_values values;
+    const char *why;
+
+    metric_provider_range(metric_provider_new(arena, spec, &why), http, &still, "q", &range, arena,
+                          &values);
+    return values.error;
+}
+
+START_TEST(a_range_query_reports_an_error_that_comes_with_status_200)
+{
+    const struct metric_provider_spec spec = with_secrets("prometheus");
+
+    will_say(200, "{\"status\":\"error\",\"error\":\"query timed out\"}");
+    ck_assert_pstr_eq(ask_range(&spec), "the source answers with an error: query timed out");
+}
+END_TEST
+
+/* The operator and the CLI redact these texts again, so only this test sees the first line. */
+START_TEST(a_provider_hides_its_own_key_in_each_kind_of_error)
+{
+    static const struct metric_secret token = {"token", "made-up-key"};
+    const struct metric_provider_spec spec = {.type = "prometheus",
+                                              .address = address,
+                                              .has_secret = true,
+                                              .secret = &token,
+                                              .secret_count = 1};
+    const char *why;
+    const struct metric_provider *provider = metric_provider_new(arena, &spec, &why);
+
+    will_say(400, "made-up-key is wrong");
+    ck_assert_ptr_nonnull(strstr(ask(&spec, "q"), "(secret) is wrong"));
+    ck_assert_ptr_nonnull(strstr(ask_range(&spec), "(secret) is wrong"));
+    why = metric_provider_online(provider, http, &still, arena);
+    ck_assert_ptr_nonnull(strstr(why, "(secret) is wrong"));
+}
+END_TEST
+
 START_TEST(a_server_that_is_asked_too_often_is_asked_later)
 {
     struct metric_provider_spec spec = {.type = "prometheus", .address = address};
@@ -543,6 +583,8 @@ static const struct test tests[] = {
     TEST_EACH(no_value_is_no_value, gaps),
     TEST_EACH(a_count_of_nothing_is_zero, counted),
     TEST_EACH(an_answer_of_somebody_else_is_no_answer, strangers),
+    TEST(a_range_query_reports_an_error_that_comes_with_status_200),
+    TEST(a_provider_hides_its_own_key_in_each_kind_of_error),
     TEST(a_server_that_is_asked_too_often_is_asked_later),
     TEST_TIMES(a_refusal_is_told_with_its_status, 3),
     TEST(new_relic_is_asked_through_nerdgraph),

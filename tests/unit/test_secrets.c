@@ -449,6 +449,22 @@ static void expect_clean(const char *where, const struct strbuf *text)
     }
 }
 
+/*
+ * Log each secret without its address or header. Shortened addresses and a provider's own redaction
+ * cannot hide it then, so the operator must have learnt it. It never reads the routes' headers.
+ */
+static void log_bare_secrets(struct opworld *world)
+{
+    for (int i = 0; i < COUNT(places); i++) {
+        char text[32];
+
+        snprintf(text, sizeof text, MARK "%02d%s", i,
+                 strstr(places[i], "cannot be read") ? "%zz" : "");
+        if (strcmp(places[i], "spec.service.headers") != 0)
+            operator_warn(world->op, text);
+    }
+}
+
 static void live(void)
 {
     static const char *const moods[] = {"hook", "prom", "first", "second", "event", "chat", "@"};
@@ -474,12 +490,15 @@ static void live(void)
         char image[32];
 
         angry = moods[i];
+        w.later = strcmp(angry, "chat") == 0 ? log_bare_secrets : NULL; /* all metrics are read */
+        w.later_ms = 140000;
         snprintf(image, sizeof image, "podinfo:%d", i + 2);
         opworld_set_image(&w, "podinfo", image);
         opworld_set_image(&w, "other", image);
         /* Each release must end, and its first step may wait for the metrics' window of 1m. */
         opworld_run_for(&w, 150000);
     }
+    ck_assert(opworld_said(&w, "\"msg\":\"(secret)\""));
 }
 
 START_TEST(no_secret_leaves_by_a_text)
