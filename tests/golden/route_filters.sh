@@ -221,6 +221,12 @@ test_a_near_miss_among_the_filters_is_a_warning() {
         exits 0 "$coalmine" check app.yaml canary.yaml
         says "did you mean 'traefik.io/Middleware/login'?"
     done
+    canary 'coalmine.dev/route-filters: traefik/Middleware/logn' # two mistakes
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    says "did you mean 'traefik.io/Middleware/login'?"
+    canary 'coalmine.dev/route-filters: example.com/Middleware/logn'
+    exits 0 "$coalmine" check app.yaml canary.yaml
+    does_not_say CM738
     for name in login login2 limit from-a-chart; do
         canary "coalmine.dev/route-filters: traefik.io/Middleware/$name"
         exits 0 "$coalmine" check app.yaml canary.yaml

@@ -103,6 +103,23 @@ START_TEST(a_group_that_is_too_large_starts_nothing)
 }
 END_TEST
 
+static const enum phase under_way[] = {PHASE_PROGRESSING, PHASE_PROMOTING, PHASE_FINALISING};
+
+START_TEST(after_a_restart_a_release_under_way_holds_its_turn_before_its_first_tick)
+{
+    fleet = (struct fleet){.limit = 1};
+    rollouts[1].stored.phase = under_way[_i];
+    for (int i = 0; i < 2; i++) {
+        members[i] = (struct fleet_member){.rollout = &rollouts[i], .space = &spaces[0]};
+        fleet_add(&fleet, &members[i]);
+    }
+    for (int i = 0; i < 2; i++)
+        fleet_update(&fleet, &members[i]);
+    ck_assert_int_eq(members[1].turn, TURN_HELD);
+    ck_assert_int_ne(ask_fleet(0, QUESTION_TURN, false), OUTCOME_OK);
+}
+END_TEST
+
 static const struct {
     const char *text;
     int64_t of_shop; /* -1 = malformed */
@@ -134,6 +151,7 @@ static const struct test tests[] = {
     GROUP("many", .setup = setup),
     TEST(turns_go_to_reverts_then_to_the_oldest_within_all_limits),
     TEST(a_group_that_is_too_large_starts_nothing),
+    TEST_EACH(after_a_restart_a_release_under_way_holds_its_turn_before_its_first_tick, under_way),
 };
 
 int main(void)

@@ -6,6 +6,8 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
+#include "engine/evidence.h"
+#include "engine/pace.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -179,6 +181,40 @@ START_TEST(a_slow_version_is_asked_for_its_best_case)
 }
 END_TEST
 
+/* The metric wants 100 requests at a weight of 10%, and the deadline allows five windows. */
+START_TEST(requests_add_up_only_in_a_step_with_several_checks)
+{
+    const struct step_length step = {.weight = 10, .length_ms = _i ? 120000 : 60000};
+    const struct spec s = {.progress_deadline_s = 300,
+                           .analysis = {.interval_ms = 60000, .step_weight = 10, .max_weight = 50},
+                           .step_lengths = &step,
+                           .step_length_count = 1};
+    const struct metric_spec m = {.interval = "1m", .judge = {.min_samples = 100}};
+    const uint64_t enough = _i ? 200 : 1000;
+
+    ck_assert(pace_has_traffic(&s, &m, enough));
+    ck_assert(!pace_has_traffic(&s, &m, enough - 1));
+}
+END_TEST
+
+static const struct {
+    double latency_ms;
+    uint32_t requests;
+    bool may_be_certain;
+} latencies[] = {{501, 99, true}, {500, 99, false}, {501, 100, false}};
+
+START_TEST(only_a_latency_above_its_bound_with_too_few_requests_may_be_certain)
+{
+    const struct metric_spec m = {
+        .judge = {.max_wait_ms = 60000, .has_bound = true, .bound = 500, .min_samples = 100}};
+    const struct answer a = {.outcome = OUTCOME_OK,
+                             .value = latencies[_i].latency_ms,
+                             .canary_requests = latencies[_i].requests};
+
+    ck_assert_int_eq(evidence_may_be_certain(&m, &a), latencies[_i].may_be_certain);
+}
+END_TEST
+
 /* Those 132 requests may come in several windows. */
 START_TEST(an_empty_answer_fails_once_chance_cannot_explain_it)
 {
@@ -222,6 +258,8 @@ static const struct test tests[] = {
     TEST_TIMES(a_version_that_stops_answering_during_the_wait_fails_the_check, 3),
     TEST_TIMES(a_certain_failure_does_not_wait, 3),
     TEST_TIMES(a_slow_version_is_asked_for_its_best_case, 2),
+    TEST_TIMES(requests_add_up_only_in_a_step_with_several_checks, 2),
+    TEST_EACH(only_a_latency_above_its_bound_with_too_few_requests_may_be_certain, latencies),
     TEST_TIMES(an_empty_answer_fails_once_chance_cannot_explain_it, 3),
     TEST_TIMES(late_samples_fail_no_check_and_are_no_missing_series, 2),
 };

@@ -145,6 +145,24 @@ START_TEST(another_selector_label_takes_no_pods_away)
 }
 END_TEST
 
+START_TEST(a_label_that_both_sides_share_is_not_taken_for_the_selector_label)
+{
+    const cJSON *primary;
+
+    opworld_apply(&w, DEPLOYMENT("mail", "{address: eu, app: mail}")
+                          CANARY("mail", "kubernetes", ", targetPort: 8080", ""));
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "mail", "i:2");
+    opworld_run_for(&w, 240000);
+    ck_assert_str_eq(opworld_status(&w, "mail", "phase"), "Succeeded");
+    primary = simkube_get(w.k, "apps", "deployments", "test", "mail-primary");
+    ck_assert_str_eq(json_text(json_at(primary, "metadata", "labels", NULL), "app"),
+                     "mail-primary");
+    ck_assert_uint_eq(pods_of("mail", "address", "eu"), 2);
+    ck_assert_uint_eq(pods_of("mail", "app", "mail-primary"), 2);
+}
+END_TEST
+
 /* ---- an autoscaler at work ---- */
 
 #define PEAK "/apis/apps/v1/namespaces/test/deployments/peak"
@@ -565,6 +583,7 @@ static const struct test tests[] = {
     GROUP("found", .setup = setup, .teardown = teardown),
     TEST(two_releases_of_one_chart_keep_their_users),
     TEST(another_selector_label_takes_no_pods_away),
+    TEST(a_label_that_both_sides_share_is_not_taken_for_the_selector_label),
     TEST_TIMES(targets_that_no_selector_tells_apart_are_refused, 2),
     TEST(another_target_serves_once_its_primary_does),
     TEST_TIMES(pods_that_an_autoscaler_adds_do_not_end_a_rollout, 2),
