@@ -19,6 +19,12 @@ for name in "${servers[@]}" live-primary; do # each series grows by its value ev
         for (n = 1; n <= 150; n++) printf "%s %.9g %d\n", series, n * value, now - 3900 + n * 30
     }' "tests/golden/init-servers/${name/live-primary/flask}.prom"
 done >"$dir/history"
+# One request a minute for six hours. They took 100ms, and 106ms in the last hour.
+awk -v now="$(date +%s)" 'BEGIN {
+    labels = "{namespace=\"shop\",pod=\"quiet-5d4f8b7c9-x2k4p\",status=\"200\"}"
+    for (n = 0; n <= 380; n++) printf "http_request_duration_seconds_count%s %d %d\n", labels, n, now + (n - 360) * 60
+    for (n = 0; n <= 380; n++) printf "http_request_duration_seconds_sum%s %.3f %d\n", labels, n / 10 + (n > 300) * (n - 300) * 0.006, now + (n - 360) * 60
+}' >>"$dir/history"
 echo '# EOF' >>"$dir/history"
 promtool tsdb create-blocks-from openmetrics "$dir/history" "$dir/data" >"$dir/server.log" 2>&1 || fail "promtool: $(cat "$dir/server.log")"
 echo 'global: {}' >"$dir/prometheus.yaml"
@@ -47,6 +53,10 @@ for name in "${servers[@]}"; do
     # A mean has no quantile and no buckets to lose.
     [ "$applied" = "$(grep -q histogram_quantile "$dir/$name.yaml" && echo 10 || echo 8)" ] || fail "$name: $applied edits apply"
 done
+
+write_app quiet
+init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
+grep -q '^  latency: {p50: 101ms,' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
 
 # Users made 100 requests in 30 seconds.
 write_app flask
