@@ -17,6 +17,7 @@ while kill -0 $cluster && [ ! -s "$work/url" ]; do sleep 0.1; done
 # Each command on one line. One that names no Prometheus gets the option, as the guides advise.
 commands() {
     sed -e ':join' -e '/^[^|].*\(&&\||\|\\\)$/{N; s/\\\?\n//; b join' -e '}' "$root/README.md" "$guides"/*.md | grep '^[^`]*coalmine init[^`]* >' |
+        grep -v '^[^>]*>/dev/null$' | # a refresh of the series saves no Canary
         sed "s/^\\$ //; s| --prometheus http://localhost:9090||; s|coalmine init|& --prometheus $stopped|"
 }
 manifests() { find . -name '*.yaml' -exec cksum {} + | sort; }
