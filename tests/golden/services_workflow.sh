@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2016 # the backticks are Markdown
+# The steps of docs/ci/github-services.yml, as GitHub runs them in the merge of a pull request, on the folders of docs/guides/many-services.md.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/page.sh
+. "$root/tests/support/page.sh"
+# shellcheck source=tests/support/workflow.sh
+. "$root/tests/support/workflow.sh"
+tools=$("$root/tests/cluster/tools") || skip "$tools"
+export PATH=${coalmine%/*}:$tools:$root/tests/support:$PATH GIT_CONFIG_GLOBAL=/dev/null KUBECONFIG=/dev/null HELM_CACHE_HOME=$work/helm HELM_CONFIG_HOME=$work/helm
+command -v helm >/dev/null || skip 'no helm'
+workflow=$root/docs/ci/github-services.yml guide=$root/docs/guides/many-services.md comment=$work/comment.md
+
+add_service() { # FOLDER
+    mkdir -p "$1"
+    echo 'replicaCount: 4' >"$1/values.yaml"
+    ./helm.sh template "$1" | coalmine init -n shop - >canary.new 2>/dev/null
+    mv canary.new "$1/canary.yaml"
+    sed -i '/^  annotations:/a\    coalmine.dev/series: http_requests_total duration=http_request_duration_seconds
+        /^    metrics:/c\    metrics: [{name: request-success-rate, thresholdRange: {min: 99}}, {name: request-duration, thresholdRange: {max: 500}}]' "$1/canary.yaml"
+    cat >"$1/series.yaml" <<END
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: ${1##*/}, namespace: shop}
+spec:
+  requests: 50
+  errors: 0.01%
+  latency: {p50: 80ms, p99: 240ms}
+  series:
+    - {name: http_requests_total, labels: {namespace: [shop], pod: [], status: []}}
+    - {name: http_request_duration_seconds_bucket, labels: {namespace: [shop], pod: [], le: []}}
+END
+}
+commit() { git add -A && git -c user.name=test -c user.email=test@example.com commit -qm change; }
+# Two clusters have a service of the same name and namespace. The chart has a dependency that is not committed.
+repository() {
+    local service
+    export GH_STORE=$PWD/comments.json GITHUB_REPOSITORY=me/shop NUMBER=7
+    echo '[]' >"$GH_STORE"
+    git init -q shop
+    cd shop
+    ln -s "$root/docs" docs
+    eval "$(page_commands "$guide" 'Prepare the chart')"
+    for service in prod/shop/{web,cart} staging/shop/web; do add_service "$service"; done
+    mkdir common
+    echo '{apiVersion: v2, name: common, version: 1.0.0, type: library}' >common/Chart.yaml
+    echo 'dependencies: [{name: common, version: 1.0.0, repository: "file://../common"}]' >>chart/Chart.yaml
+    commit
+}
+new_runner() {
+    commit
+    RUNNER_TEMP=$(mktemp -d -p "$work")
+    export RUNNER_TEMP GITHUB_STEP_SUMMARY=$RUNNER_TEMP/summary.md
+    step 0 'Find the changed services'
+    changed=$(paste -sd' ' "$out")
+}
+run_workflow() { # CODE
+    new_runner
+    step 0 'Check, test and compare'
+    cat "$out" "$err"
+    step 0 Describe
+    step 0 Comment
+    step "$1" 'Fail if a service has failed'
+    jq -r '.[].body' "$GH_STORE" >"$comment"
+    git clean -qfd
+}
+
+test_a_shared_file_affects_every_service_that_has_a_canary() {
+    local file
+    repository
+    mkdir prod/shop/plain
+    touch prod/shop/plain/values.yaml
+    for file in helm.sh chart/values.yaml; do
+        echo '# edited' >>$file
+        new_runner
+        equals "$changed" 'prod/shop/cart prod/shop/web staging/shop/web'
+    done
+    touch README.md
+    run_workflow 0
+    equals "$changed$(cat "$comment")" ''
+}
+test_one_comment_has_a_row_for_each_edited_canary_and_the_next_push_updates_it() {
+    repository
+    sed -i 's/min: 99/min: 90/' prod/shop/web/canary.yaml
+    cp -R prod/shop/cart staging/shop/cart
+    rm -r staging/shop/cart/series.yaml staging/shop/web
+    echo 'image: {tag: "2"}' >>prod/shop/cart/values.yaml
+    run_workflow 0
+    equals "$(services_in "$comment")" 'prod/shop/web staging/shop/web staging/shop/cart'
+    row_has "$comment" prod/shop/web "$(grep '^| `prod/shop/web`' "$guide" || echo 'the row of the guide')"
+    row_has "$comment" staging/shop/web 'is removed | ✗'
+    row_has "$comment" staging/shop/cart '50% errors'
+
+    echo 'image: {tag: "2"}' >>prod/shop/web/values.yaml
+    run_workflow 0
+    equals "$changed" prod/shop/web
+    equals "$(sed 1d "$comment")" 'The release policies are unchanged.'
+}
+test_the_saved_series_fail_a_misspelt_series_and_a_bound_that_no_release_meets() {
+    repository
+    sed -i 's/max: 500/max: 100/' prod/shop/web/canary.yaml
+    sed -i 's/http_requests_total/http_request_total/' prod/shop/cart/canary.yaml
+    run_workflow 1
+    row_has "$comment" prod/shop/web '`test` fails'
+    row_has "$comment" prod/shop/web Worse
+    row_has "$comment" prod/shop/cart '`test` fails'
+    row_has "$comment" prod/shop/cart http_request_total
+}
+test_a_broken_service_does_not_hide_the_others_and_its_repair_passes() {
+    repository
+    echo '{{ broken' >>prod/shop/cart/canary.yaml
+    sed -i 's/threshold:/treshold:/' prod/shop/web/canary.yaml
+    sed -i '/^  annotations:/a\    example.com/days: Mon|Tue' staging/shop/web/canary.yaml
+    run_workflow 1
+    row_has "$comment" prod/shop/cart '`helm` fails'
+    row_has "$comment" prod/shop/web '`check` fails'
+    row_has "$comment" staging/shop/web 'Mon\|Tue'
+
+    git checkout HEAD^ -- prod
+    run_workflow 0
+    row_has "$comment" prod/shop/web 'is new'
+}
+run_cases
