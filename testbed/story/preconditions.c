@@ -21,8 +21,8 @@ static bool is_single_command(const cJSON *patch)
         if (strcmp(a->string, cJSON_IsNull(a) ? PAUSED_WITH_ALL : COMMAND_ANNOTATION) != 0)
             return false;
     }
-    return json_str(annotations, COMMAND_ANNOTATION) && patch->child->next == NULL &&
-           metadata->child->next == NULL;
+    return json_str(annotations, COMMAND_ANNOTATION) && json_count(patch) == 1 &&
+           json_count(metadata) == 1;
 }
 
 /* May this write go without a precondition? Each exception stands below its reason. */

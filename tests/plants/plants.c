@@ -42,7 +42,7 @@ static const struct known {
     const char *life;       /* a file of tests/swarm, if few seeds or none find it */
 } known[PLANT_COUNT] = {
     [PLANT_STATUS_BEFORE_ROUTES] = {.seed = 4},
-    [PLANT_NO_FENCE] = {.seed = 120},
+    [PLANT_NO_FENCE] = {.seed = 130},
     [PLANT_NO_OWNER] = {.seed = 1},
     [PLANT_CONFLICT_IS_SUCCESS] = {.seed = 113},
     [PLANT_NO_VERSION] = {.seed = 1},
