@@ -10,7 +10,7 @@ service() { # NAME
 }
 hand_over() { # VERB_OF_THE_GUIDE OPTION_OF_APPLY...
     local apply=(kubectl -n shop apply --validate=false -f deploy --prune "${@:2}") uid selector
-    trap 'jobs -p | xargs kill; wait' EXIT
+    trap 'kill $(jobs -p); wait' EXIT
     "$coalmine" cluster --address 127.0.0.1 --port 0 --write-kubeconfig config --apply "$root/crds" >url &
     until [ -s url ] && [ -s config ]; do kill -0 $! || fail 'no cluster'; sleep 0.1; done
     echo '{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}}' | kubectl create --validate=false -f -
