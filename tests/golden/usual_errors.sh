@@ -223,6 +223,79 @@ test_a_misspelt_series_is_named() {
     verdict_is '✗ *100% of good releases*asks for a name that its series lack.'
 }
 
+test_a_canary_that_already_loses_good_releases_gets_no_check_mark() {
+    service 200 3%
+    edit 's/min: 98/min: 99.5/'
+    compare 0 series.yaml
+    verdict_is '? Many good releases are lost, with or without this edit. *'
+    says '100% of good releases are rolled back (before: 100%)'
+}
+
+test_a_neighbour_in_the_group_is_not_judged_by_these_errors() {
+    service 200 0.8%
+    edit 's/min: 98/min: 99.5/'
+    sed -i 's|^  annotations:|&\n    coalmine.dev/group: shop|' old.yaml new.yaml
+    sed '1s/^/---\n/; s/cart/pay/; s/min: 98/min: 99.9/; s/max: 40/max: 9/' old.yaml >pay.txt
+    tee -a old.yaml <pay.txt >>new.yaml
+    compare 1 series.yaml
+    verdict_is '✗ * good releases are rolled back (before: 0%) *'
+}
+
+pods='namespace="shop",pod=~"cart-[0-9a-z]+-[0-9a-z]+"'
+rate_of() { echo "sum(rate(http_requests_total{$pods$1}[1m]))"; }
+add_query() { # QUERY OLD-BOUND NEW-BOUND
+    echo "      - {name: own, query: '$1', thresholdRange: {$2}}" >>old.yaml
+    echo "      - {name: own, query: '$1', thresholdRange: {$3}}" >>new.yaml
+}
+
+test_the_saved_errors_are_the_5xx_of_all_routes() {
+    local errors code mark bound status route
+    while read -r errors code mark bound status route; do
+        service 200 "$errors"
+        edit '' && sed -i '/name: request-/d' old.yaml new.yaml
+        add_query "($(rate_of ",$status$route") or vector(0)) / $(rate_of "$route")" "${bound%=*}: 0.5" "${bound/=/: }"
+        compare "$code" series.yaml
+        verdict_is "$mark *"
+    done <<'END'
+0.1% 0 ✓ min=0.995 code!~"5.."
+0.1% 0 ✓ max=0.005 code=~"5.." ,path!="/healthz"
+0.1% 0 ? min=0.995 code=~"2.."
+0.8% 1 ✗ min=0.995 code=~"2.."
+0.1% 0 ? max=0.005 code=~"[45].."
+0.1% 0 ? max=0.005 code=~"5.." ,path="/"
+0.8% 1 ? max=0.005 code="503"
+END
+}
+
+test_a_figure_names_a_metric_whose_values_are_assumed() {
+    service 200 0.1%
+    edit 's/threshold: 3/threshold: 2/'
+    add_query 'sum(queue)' 'max: 9' 'max: 9'
+    compare 0 series.yaml
+    says 'the usual 0.1% errors; the values of metric own are assumed.'
+    sed -i 's/latency: .*/latency: {mean: 19ms}/' series.yaml
+    edit 's/max: 100/max: 25/'
+    compare 1 series.yaml
+    verdict_is '? *May be worse*; the values of metric request-duration are assumed.'
+}
+
+test_the_odds_name_a_metric_that_they_leave_out() {
+    service 200 0.8%
+    edit 's/min: 98/min: 90/'
+    add_query "sum(increase(http_requests_total{$pods,code=~\"5..\"}[1m])) or vector(0)" 'max: 1' 'max: 1'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    does_not_say 'chance decides'
+    says 'with 5% errors are promoted unless metric own stops them'
+    says 'metric own was not tested with the usual errors'
+}
+
+test_the_verdict_names_a_file_of_series_with_an_error() {
+    service 8 4
+    edit 's/min: 98/min: 99/'
+    compare 0 series.yaml
+    verdict_is "$doubt the MetricSeries in ?series.yaml? has an error. *"
+}
+
 test_errors_must_be_a_share() {
     edit ''
     service 8 4

@@ -1,6 +1,7 @@
 #include "tools/whatif/usual.h"
 
 #include "adapters/base/json_build.h"
+#include "adapters/metrics/statuses.h"
 #include "sim/verdict.h"
 
 unsigned usual_assumptions(const struct whatif_setup *s)
@@ -43,7 +44,50 @@ static bool knows_quantile(const struct healthy_service *h, double quantile)
     return false;
 }
 
-bool usual_is_known(const struct whatif_setup *s, uint32_t metric)
+/* ---- queries that measure something else than the MetricSeries ---- */
+
+typedef bool matcher_test(const struct promql_matcher *m);
+
+static bool selects_route(const struct promql_matcher *m)
+{
+    return *m->op == '=' && (m->value[strspn(m->value, "^(")] == '/' || strstr(m->label, "method"));
+}
+
+static bool counts_4xx_as_error(const struct promql_matcher *m)
+{
+    return status_excludes_trouble(m) ||
+           (status_needs_trouble(m) &&
+            ((promql_lets_through(m, "404") && !promql_lets_through(m, "200")) ||
+             (promql_lets_through(m, "4xx") && !promql_lets_through(m, "2xx"))));
+}
+
+static bool selector_has(const struct promql_tree *selector, matcher_test *test)
+{
+    for (const struct promql_matcher *m = selector ? selector->matchers : NULL; m; m = m->next)
+        if (test(m))
+            return true;
+    return false;
+}
+
+/* Check whether the user's own query of a metric has a matcher that passes `test`. */
+static bool query_has(const struct whatif_setup *s, uint32_t metric, matcher_test *test)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    const struct metric_spec *m = &spec->analysis.metrics[metric];
+    const struct whatif_metric *model = whatif_find_metric(&s->metrics, spec, m->name);
+    struct query_meaning q;
+
+    if (m->series || !model || !model->query)
+        return false;
+    q = query_meaning(promql_tree(s->arena, model->query, strlen(model->query)));
+    return selector_has(q.succeeded, test) || selector_has(q.failed, test) ||
+           selector_has(q.all, test);
+}
+
+/* ---- the values of a metric ---- */
+
+/* Check whether the values of a metric are known, for a service that never answers with a 4xx. */
+static bool is_known_without_4xx(const struct whatif_setup *s, uint32_t metric)
 {
     const struct spec *spec = &s->source.canary.spec;
     struct policy_options o;
@@ -53,11 +97,50 @@ bool usual_is_known(const struct whatif_setup *s, uint32_t metric)
         return false;
     if (s->plan.model.history)
         return usual_assumptions(s) == 0;
-    if (healthy_find_doubted(&s->healthy, spec, spec->analysis.metrics[metric].name))
+    if (healthy_find_doubted(&s->healthy, spec, spec->analysis.metrics[metric].name) ||
+        query_has(s, metric, selects_route))
         return false;
     if (policy_sees_latency(o.kinds[metric]))
         return knows_quantile(&s->healthy, o.quantiles[metric]);
     return s->healthy.errors_from != NULL;
+}
+
+static enum policy_metric_kind kind_of(const struct whatif_setup *s, uint32_t metric)
+{
+    struct policy_options o;
+
+    whatif_choose_metrics(&s->source.canary.spec, &s->metrics, &o);
+    return metric < POLICY_METRICS_MAX ? o.kinds[metric] : POLICY_PASSES;
+}
+
+bool usual_is_known(const struct whatif_setup *s, uint32_t metric)
+{
+    return is_known_without_4xx(s, metric) &&
+           (s->plan.model.history || !policy_sees_errors(kind_of(s, metric)) ||
+            !query_has(s, metric, counts_4xx_as_error));
+}
+
+bool usual_may_fail_wrongly(const struct whatif_setup *s, uint32_t metric)
+{
+    const enum policy_metric_kind kind = kind_of(s, metric);
+
+    return (policy_sees_errors(kind) || (policy_sees_latency(kind) && s->healthy.latency_from)) &&
+           !is_known_without_4xx(s, metric);
+}
+
+const char *usual_assumed_metric(const struct whatif_setup *s)
+{
+    const struct analysis_spec *a = &s->source.canary.spec.analysis;
+
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+
+        if (!m->observe_only && !m->is_refusal_rate && !usual_is_known(s, i) &&
+            (s->healthy.latency_from || !policy_sees_latency(kind_of(s, i))))
+            return or_abort(
+                arena_printf(s->arena, "; the values of metric %s are assumed", m->name));
+    }
+    return "";
 }
 
 /* Compute the usual value of a metric in its own unit. Returns false if no file states it. */
@@ -67,7 +150,7 @@ static bool usual_value(const struct whatif_setup *s, uint32_t metric, double *r
     struct policy_options o;
     double ms;
 
-    if (s->plan.model.history || !usual_is_known(s, metric))
+    if (s->plan.model.history || !is_known_without_4xx(s, metric))
         return false;
     whatif_choose_metrics(&s->source.canary.spec, &s->metrics, &o);
     if (policy_sees_errors(o.kinds[metric])) {

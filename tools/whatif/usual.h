@@ -12,6 +12,13 @@ unsigned usual_assumptions(const struct whatif_setup *s);
 void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
 /* Check whether a history, a MetricSeries or an option gives the values of this metric. */
 bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
+/* Check whether this metric gets made-up values that can fail a healthy release. */
+bool usual_may_fail_wrongly(const struct whatif_setup *s, uint32_t metric);
+/*
+ * Name a metric whose values are not known, as in "; the values of metric M are assumed", or return
+ * "". It skips what usual_assumptions() covers, and the 4xx rate, which no MetricSeries has.
+ */
+const char *usual_assumed_metric(const struct whatif_setup *s);
 /*
  * Explain why healthy releases fail, as in ", because metric M is usually 19, and its max is 15".
  * Returns "" unless a metric has a mistake, or a usual value beyond its bound.
