@@ -51,6 +51,10 @@ test_a_smoke_test_of_the_old_version_is_named() {
 1 curl -f http://web.shop/
 1 curl -f http://web-primary.shop.svc.cluster.local/web-canary
 1 curl -f web.shop/healthz
+1 curl -f web.shop
+1 wget -q web-primary.shop.svc.cluster.local/healthz
+0 curl -f web.shop.example.com web.shopping
+0 echo web.shop
 1 test -n "$(curl -f http://web)"
 1 grpc_health_probe -addr=web.shop:80
 0 curl -f http://web-canary.shop/

@@ -248,8 +248,16 @@ static bool tests_new_version(struct check *c, const struct canary_view *v)
 static bool calls_service(struct check *c, const struct canary_view *v, const char *text,
                           const char *suffix)
 {
-    return host_is_called(callee_of(v), text, suffix) ||
-           strstr(text, check_text(c, " %s%s.%s/", v->apex, suffix, v->ns)) != NULL;
+    const char *host = check_text(c, " %s%s.%s", v->apex, suffix, v->ns);
+    const bool fetches = strstr(text, "curl ") || strstr(text, "wget ");
+
+    for (const char *at = text; *at && (at = strstr(at, host)) != NULL; at++) {
+        const char *end = at + strlen(host);
+
+        if (*end == '/' || (fetches && (strchr(" \n;|", *end) || strncmp(end, ".svc", 4) == 0)))
+            return true;
+    }
+    return host_is_called(callee_of(v), text, suffix);
 }
 
 static void old_version_tested(struct check *c, const struct canary_view *v,
