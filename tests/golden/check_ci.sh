@@ -148,5 +148,9 @@ END
 git add deploy tests
 each_example_fails request-duration
 expect 1 "the Action's pattern" coalmine test -- deploy/ "$(sed -n "s/.*&& '\([^']*\)'.*/\1/p" "$here/github-action.yml")"
+cp -R overlays/prod overlays/staging
+PATH="$PWD/bin:$PATH" expect 0 "an overlay without series of its own" make -s -f "$here/example.mk" overlays/staging.checked
+mv tests tests-prod
+PATH="$PWD/bin:$PATH" expect 2 "an overlay with series of its own" make -s -f "$here/example.mk" overlays/prod.checked
 [ $failed = 0 ] && echo "docs/ci: every example does what it says"
 exit $failed
