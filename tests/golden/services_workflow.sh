@@ -84,18 +84,39 @@ test_one_comment_has_a_row_for_each_edited_canary_and_the_next_push_updates_it()
     repository
     sed -i 's/min: 99/min: 90/' prod/shop/web/canary.yaml
     cp -R prod/shop/cart staging/shop/cart
-    rm -r staging/shop/cart/series.yaml staging/shop/web
+    rm staging/shop/cart/series.yaml staging/shop/web/{canary,values}.yaml
     echo 'image: {tag: "2"}' >>prod/shop/cart/values.yaml
     run_workflow 0
     equals "$(services_in "$comment")" 'prod/shop/web staging/shop/web staging/shop/cart'
     row_has "$comment" prod/shop/web "$(grep '^| `prod/shop/web`' "$guide" || echo 'the row of the guide')"
     row_has "$comment" staging/shop/web 'is removed | ✗'
     row_has "$comment" staging/shop/cart '50% errors'
+    exits 1 grep 'Not compared' "$comment" # the series that the removed service has left
 
     echo 'image: {tag: "2"}' >>prod/shop/web/values.yaml
     run_workflow 0
     equals "$changed" prod/shop/web
     equals "$(sed 1d "$comment")" 'The release policies are unchanged.'
+}
+test_a_renamed_folder_is_a_removed_service_and_a_new_one_that_needs_the_new_name() {
+    repository
+    git mv prod/shop/cart prod/shop/basket
+    run_workflow 1
+    row_has "$comment" prod/shop/cart 'is removed'
+    row_has "$comment" prod/shop/basket '`check` fails'
+}
+test_a_scenario_stands_in_for_a_canary_with_only_a_smoke_test() {
+    local service=prod/shop/cart
+    repository
+    ./helm.sh template $service --dependency-update | coalmine init -n shop --load-tester http://tester.test - >canary.new
+    mv canary.new $service/canary.yaml
+    rm -r $service/series.yaml chart/{charts,Chart.lock}
+    run_workflow 1
+    row_has "$comment" $service '`test` fails'
+    mkdir $service/tests
+    echo '{canary: {from: "-", name: cart}, hooks: {smoke-test: 500}, expect: {phase: Failed}}' >$service/tests/smoke.yaml
+    run_workflow 0
+    equals "$changed" $service
 }
 test_the_saved_series_fail_a_misspelt_series_and_a_bound_that_no_release_meets() {
     repository
