@@ -137,6 +137,44 @@ test_a_file_with_the_deployment_is_printed_whole_with_a_warning() {
     exits 0 coalmine init <(cat deploy/app.yaml)
     diff wanted.yaml "$out"
 }
+test_a_document_that_cannot_be_edited_is_written_anew_beside_its_neighbours() {
+    local before=$'{apiVersion: v1, kind: ConfigMap, metadata: {name: a}} # first\r---'
+    local after=$'---\r{apiVersion: v1, kind: ConfigMap, metadata: {name: b}} # last'
+    first
+    printf '%s\n' "$before" '# Ask payments.' "$(cat deploy/canary.yaml)" "$after" | tr '\r' '\n' >all && mv all deploy/canary.yaml
+    refit 0 worse
+    cp "$out" wanted.yaml
+    tr '\n' '\r' <deploy/canary.yaml >all && mv all deploy/canary.yaml
+    refit 1 worse
+    says 'deploy/canary.yaml:4: warning: init cannot edit this document'
+    says 'removed     the comment # Ask payments.'
+    says "$before"
+    says "$after"
+    tr '\r' '\n' <"$out" >got.yaml
+    sed -i '1i # YAML, not JSON' wanted.yaml got.yaml
+    as_json wanted.yaml >wanted.json
+    as_json got.yaml | diff wanted.json -
+}
+test_new_templates_get_a_window_and_the_line_ends_of_the_file() {
+    first
+    refit 0 worse --queries --metrics-server http://prometheus:9090
+    says 'added       success-rate interval: 1m'
+    cp "$out" wanted.yaml
+    sed -i 's/$/\r/' deploy/canary.yaml wanted.yaml
+    refit 0 worse --queries --metrics-server http://prometheus:9090
+    diff wanted.yaml "$out"
+}
+test_the_findings_of_another_canary_in_the_file_do_not_count() {
+    first
+    sed '1s/^/---\n/; s/name: web/name: cart/; s/threshold: 3/threshold: 500/; /^    metrics:/,$d' deploy/canary.yaml >cart.yaml
+    cat cart.yaml >>deploy/canary.yaml
+    refit 0 same
+    does_not_say '(the new Canary)'
+    does_not_say 'has no metric'
+    sed -i 's/port: 8080/port: 80800/' deploy/canary.yaml
+    refit 1 same
+    equals "$(grep -c 'error: .spec.service.port' "$err")" 1
+}
 test_a_pipe_and_a_list_keep_the_comments_of_the_canary() {
     first
     sed -i '1i # Owned by the checkout team.' deploy/canary.yaml

@@ -16,7 +16,7 @@ static void place_together(struct init *in, const char *ns)
 }
 
 /* Is the finding about the new Canary, and has no advice covered it? */
-static bool is_ours(const struct finding *f, const struct app *app)
+static bool is_ours(const struct finding *f, const struct app *app, bool is_in_result)
 {
     const struct finding_subject about = f->subject ? *f->subject : (struct finding_subject){0};
     const bool is_cause =
@@ -42,17 +42,32 @@ static bool is_ours(const struct finding *f, const struct app *app)
     /* The route that the Canary replaces must stay until the new one serves. */
     if (f->rule == CM723 && app_replaces_route(app) && text_is(about.route_name, route->name))
         return false;
-    return text_is(f->file, RESULT) || is_cause;
+    return is_in_result || is_cause;
 }
 
-/* Behind `helm template`, the template says more than a line of the pipe. */
-static void name_template(const struct init *in, struct finding *f)
+/* Find the object at this line of a file; or return NULL. */
+static const struct object *object_at(const struct objects *all, const char *file, uint32_t line)
 {
     const struct object *holder = NULL;
 
-    for (const struct object *o = NULL; (o = object_after(&in->all, NULL, o));)
-        if (text_is(o->file, f->file) && o->root->line <= f->line)
-            holder = o;
+    for (size_t i = 0; i < all->count; i++)
+        if (text_is(all->items[i].file, file) && all->items[i].root->line <= line)
+            holder = &all->items[i];
+    return holder;
+}
+
+/* Is this a Canary that only shares the file of the refitted one? `o` may be NULL. */
+static bool is_other_canary(const struct app *app, const struct object *o)
+{
+    return o && app->former && text_is(o->kind, "Canary") &&
+           !(text_is(o->name, app->former->name) && namespaces_fit(o->ns, app->former->ns));
+}
+
+/* Name the chart's template in a finding, which says more than a line of the pipe. */
+static void name_template(const struct init *in, struct finding *f)
+{
+    const struct object *holder = object_at(&in->all, f->file, f->line);
+
     if (holder && holder->template_file) {
         f->file = holder->template_file;
         f->line = f->col = 0;
@@ -81,13 +96,11 @@ static bool is_replaced(const struct app *app, const struct objects *written, co
 }
 
 /* `check` reads the user's objects, but not those that the new ones replace. */
-static void check_sources(struct init *in, const struct app *app, const char *canary)
+static void check_sources(struct init *in, const struct app *app, const struct objects *written)
 {
-    const struct objects written = objects_of_text(in->all.arena, canary);
-
     for (const struct source *s = in->sources; s; s = s->next) {
         for (const struct object *o = NULL; app->former && (o = object_after(&in->all, NULL, o));)
-            if (text_is(o->file, s->file) && is_replaced(app, &written, o))
+            if (text_is(o->file, s->file) && is_replaced(app, written, o))
                 blank_document(s->text, o->root->line);
         place_together(in, s->ns);
         (void)check_add(in->check, s->file, s->text, s->len);
@@ -152,19 +165,22 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
     const struct strbuf *canary = &result->canary;
     struct strbuf *notes = &result->notes, *warnings = &result->warnings;
     struct check *old = app->former ? check_alone(node_to_json(app->former->root)) : NULL;
+    const struct objects written = objects_of_text(in->all.arena, strbuf_str(canary));
     const struct findings *found;
     bool loses = false, suggests_in_place;
 
-    check_sources(in, app, strbuf_str(canary));
+    check_sources(in, app, &written);
     place_together(in, app->ns);
     (void)check_add(in->check, RESULT, strbuf_str(canary), canary->len);
     check_finish(in->check);
     found = check_findings(in->check);
     for (size_t i = 0; i < found->count; i++) {
         struct finding f = found->items[i];
+        const bool is_in_result =
+            text_is(f.file, RESULT) && !is_other_canary(app, object_at(&written, "-", f.line));
 
-        result->is_blind |= f.rule == CM317 && text_is(f.file, RESULT);
-        if (!is_ours(&f, app))
+        result->is_blind |= f.rule == CM317 && is_in_result;
+        if (!is_ours(&f, app, is_in_result))
             continue;
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;

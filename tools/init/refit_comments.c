@@ -49,7 +49,7 @@ void refit_add_lost_comments(struct arena *arena, const char *removed, struct st
     for (const char *at = removed; (at = strchr(at, '#')) != NULL; at++) {
         const size_t len = strcspn(at, "\r\n");
 
-        if (at > removed && !strchr(" \t\n", at[-1]))
+        if (at > removed && !strchr(" \t\r\n", at[-1]))
             continue;
         if (!app_writes_comment(at, len)) {
             strbuf_adds(out, "  removed     the comment ");
