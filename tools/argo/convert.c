@@ -183,8 +183,7 @@ static void write_result(struct arena *arena, const struct result *r, struct arg
 {
     if (r->object) {
         strbuf_adds(out, out->len > 0 ? "---\n" : "");
-        argo_write_like(arena, r->doc ? argo_document_text(arena, r->doc, mark) : NULL, r->object,
-                        out);
+        argo_write_like(r->doc ? argo_document_text(arena, r->doc, mark) : NULL, r->object, out);
     }
     for (const cJSON *made = r->made ? r->made->child : NULL; made; made = made->next) {
         strbuf_adds(out, out->len > 0 ? "---\n" : "");

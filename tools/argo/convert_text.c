@@ -1,5 +1,6 @@
 #include "tools/argo/convert_text.h"
 
+#include "adapters/yaml/lines.h"
 #include "adapters/yaml/yaml_edit.h"
 #include "adapters/yaml/yaml_out.h"
 
@@ -11,9 +12,7 @@ static bool is_marker(const char *line, const char *end)
 
 static const char *next_line(const char *line, const char *end)
 {
-    const char *newline = memchr(line, '\n', (size_t)(end - line));
-
-    return newline ? newline + 1 : end;
+    return line + yaml_next_line(line, (size_t)(end - line), 0);
 }
 
 /* Behind the last marker above the document's first value, and up to the next marker. */
@@ -47,51 +46,12 @@ const char *argo_document_text(struct arena *arena, const struct document *doc,
     return text;
 }
 
-static bool says(const struct node *n, const cJSON *wanted)
+void argo_write_like(const char *text, const cJSON *wanted, struct strbuf *out)
 {
-    cJSON *has = n ? node_to_json(n) : NULL;
-    const bool same = has && json_equal(has, wanted);
-
-    json_free(has);
-    return same;
-}
-
-static void edit_map(struct yaml_edits *e, const struct node *map, const cJSON *wanted)
-{
-    for (size_t i = 0; i < map->u.map.count; i++) {
-        const struct member *m = &map->u.map.members[i];
-        const cJSON *value = json_get(wanted, m->key);
-
-        if (value == NULL)
-            yaml_remove(e, map, m->key);
-        else if (says(m->value, value))
-            continue;
-        else if (m->value->kind == NODE_STRING && cJSON_IsString(value))
-            yaml_replace(e, m->value, value->valuestring);
-        else if (m->value->kind == NODE_MAP && cJSON_IsObject(value) && value->child)
-            edit_map(e, m->value, value);
-        else
-            yaml_replace_member(e, map, m->key, m->key, value);
-    }
-    for (const cJSON *value = wanted->child; value; value = value->next)
-        if (!node_get(map, value->string))
-            yaml_insert(e, map, value->string, value);
-}
-
-/* Anchors, merge keys and other encodings defeat edits, so the result is read again. */
-void argo_write_like(struct arena *arena, const char *text, const cJSON *wanted, struct strbuf *out)
-{
-    const struct node *root = text ? yaml_read_map(arena, text, NULL) : NULL;
     struct strbuf edited = STRBUF_INIT;
-    struct yaml_edits e;
 
-    if (root) {
-        yaml_edits_init(&e, text, strlen(text));
-        edit_map(&e, root, wanted);
-        yaml_edits_apply(&e, &edited);
-        yaml_edits_release(&e);
-    }
-    if (edited.len > 0 && says(yaml_read_map(arena, strbuf_str(&edited), NULL), wanted))
+    strbuf_adds(&edited, text ? text : "");
+    if (yaml_become(&edited, NULL, wanted, NULL))
         strbuf_add(out, edited.data, edited.len);
     else
         yaml_write(out, wanted);

@@ -19,7 +19,6 @@ const char *argo_document_text(struct arena *arena, const struct document *doc,
  * Append `wanted` as YAML. Where edits of `text` give that value, its comments and its order stay.
  * `text` may be NULL.
  */
-void argo_write_like(struct arena *arena, const char *text, const cJSON *wanted,
-                     struct strbuf *out);
+void argo_write_like(const char *text, const cJSON *wanted, struct strbuf *out);
 
 #endif

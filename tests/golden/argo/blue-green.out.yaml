@@ -1,24 +1,12 @@
+# Blue/green with analyses on both sides of the switch, a person who decides, and an autoscaler.
 apiVersion: apps/v1
 kind: Deployment
-metadata:
-  name: cart
-  namespace: prod
+metadata: {name: cart, namespace: prod}
 spec:
-  selector:
-    matchLabels:
-      app: cart
-      component: cart
+  selector: {matchLabels: &labels {component: cart, app: cart}}
   template:
-    metadata:
-      labels:
-        app: cart
-        component: cart
-    spec:
-      containers:
-      - image: example.com/cart:1
-        name: app
-        ports:
-        - containerPort: 8080
+    metadata: {labels: *labels}
+    spec: {containers: [{name: app, image: "example.com/cart:1", ports: [{containerPort: 8080}]}]}
 ---
 # Converted from Argo Rollout cart.
 apiVersion: flagger.app/v1beta1

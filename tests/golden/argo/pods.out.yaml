@@ -8,7 +8,8 @@ spec:
     metadata: {labels: {app: web}}
     spec: {containers: [{name: app, image: "example.com/web:1"}]}
   strategy:
-    rollingUpdate: {maxSurge: 1}
+    rollingUpdate:
+      maxSurge: 1
 ---
 # Converted from Argo Rollout web.
 apiVersion: flagger.app/v1beta1
