@@ -20,7 +20,7 @@
 #define WITH_PUSH_MS 300000 /* an edit belongs to a push that follows within this time */
 #define NOTICE_MS 1000      /* a reloader may start a pod before the operator has seen the edit */
 
-/* The caller frees it. */
+/* Parse the MADE_OF_ANNOTATION of the PodTemplate `note`. The caller frees the result. */
 static cJSON *content_of(const cJSON *note)
 {
     const char *text =
@@ -58,7 +58,10 @@ static bool has_checksum(const cJSON *entry, const char *checksum)
     return json_str(entry, "checksum") && strcmp(json_text(entry, "checksum"), checksum) == 0;
 }
 
-/* The operator may have been away since the push, and then its ReplicaSet tells the time. */
+/*
+ * Has WITH_PUSH_MS passed since a config edit without a deploy? The operator may have been down
+ * since a deploy, so the creation of the newest ReplicaSet gives the deploy's time.
+ */
 static bool has_rested(const struct noting *n, const cJSON *edit)
 {
     const int64_t seen_ms = json_time(edit, "seen");
@@ -81,7 +84,10 @@ static void accept_edit(const struct noting *n, const char *key, const cJSON *ed
     json_remove(n->edits, key);
 }
 
-/* An older operator has blamed configs without noting their edits. */
+/*
+ * Does the condition RejectedConfig name this config? Older operators blamed configs without noting
+ * their edits.
+ */
 static bool is_blamed(const struct noting *n, const char *key, const char *checksum)
 {
     struct strbuf name = STRBUF_INIT;

@@ -21,7 +21,7 @@ static bool differ_only_in_stamps(const cJSON *a, const cJSON *b)
     return same;
 }
 
-/* The caller frees the array. */
+/* List the images of all init containers and containers. The caller frees the array. */
 static cJSON *all_images(const cJSON *workload)
 {
     static const char *const lists[] = {"initContainers", "containers"};
@@ -47,7 +47,10 @@ bool sets_change_an_image(const struct replica_sets *s)
     return differ;
 }
 
-/* Without a new image, a stamp may be the whole change, such as the checksum of a config. */
+/*
+ * Does `set` have the version that the Deployment names? Stamps are ignored only if an image is
+ * new. Otherwise a stamp, such as the checksum of a config, may be the whole change.
+ */
 static bool is_named_version(const struct replica_sets *s, const cJSON *set)
 {
     return set == s->newest ||

@@ -12,7 +12,10 @@ static int64_t within_range(int64_t n)
     return n > INT32_MAX ? INT32_MAX : n;
 }
 
-/* Anybody can edit a note, so its text may be anything. */
+/*
+ * Parse the numbers of the note `key`, where `map` is "labels" or "annotations". Anybody can edit a
+ * note, so its text may be anything.
+ */
 static struct numbers numbers_of(const cJSON *primary, const char *map, const char *key)
 {
     const char *text = json_text(json_at(primary, "metadata", map, NULL), key);

@@ -40,7 +40,8 @@ static bool selector_matches(const cJSON *selector, const cJSON *labels)
     return matches;
 }
 
-/* The name is the only label of the namespace that is known here. */
+/* Can the rule select pods in the namespace `ns`? A namespaceSelector is checked only for the name,
+ * because the namespace's other labels are not known here. */
 static bool covers_namespace(const cJSON *rule, const char *ns)
 {
     const cJSON *names = json_get(rule, "namespaces");
@@ -64,8 +65,8 @@ bool placement_is_revision_label(const char *key)
     return strcmp(key, "pod-template-hash") == 0 || strcmp(key, "controller-revision-hash") == 0;
 }
 
-/* Is each label in `keys` equal on both sides, or each different? A label that the pod lacks is
- * ignored. */
+/* Is each label in `keys` the same on both sides (if `equal`), or is each one different (if not)? A
+ * label that the target's pods lack is ignored. */
 static bool keys_compare(const cJSON *keys, const struct placement_sides *sides, bool equal)
 {
     const cJSON *item;
@@ -122,7 +123,8 @@ static void follow_expression(cJSON *expression, const struct placement_sides *s
     build_set(expression, "values", values);
 }
 
-/* A rule that selects both sides, or neither, already means the same on the primary. */
+/* Rewrite the label selector of one rule for the primary's pods. A rule that selects both sides, or
+ * neither, already means the same on the primary. */
 static void follow_rule(cJSON *rule, const struct placement_sides *sides)
 {
     const cJSON *selector = json_get(rule, "labelSelector");

@@ -10,12 +10,13 @@ struct placement_sides {
     const cJSON *target, *primary;
 };
 
-/* Rewrite a copy of the target's pod spec: a rule that meant the target's pods means the primary's.
- */
+/* Rewrite the placement rules in a copy of the target's pod spec, so that a rule that selected the
+ * target's pods selects the primary's. */
 void placement_follow_labels(cJSON *pod_spec, const struct placement_sides *sides);
 /* Does Kubernetes give this label to pods, with another value for each template? */
 bool placement_is_revision_label(const char *key);
-/* The topologyKey of a required anti-affinity that keeps this pod from the primary's; or NULL. */
+/* Find a required anti-affinity that keeps this pod away from the primary's pods. Returns its
+ * topologyKey, or NULL. */
 const char *placement_avoids_primary(const cJSON *pod_spec, const struct placement_sides *sides);
 
 #endif

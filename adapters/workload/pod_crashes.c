@@ -40,7 +40,10 @@ static const char *newest_template(const cJSON *pods)
     return pod_template_hash(newest);
 }
 
-/* `template_hash` NULL means any template. */
+/*
+ * Does the survey include this pod? The pod must not be disrupted, and must have `template_hash`
+ * unless that is NULL.
+ */
 static bool is_surveyed(const cJSON *pod, const char *template_hash)
 {
     return !is_disrupted(pod) &&
@@ -63,7 +66,10 @@ static bool was_seen_ready(const struct pod_history *history, const cJSON *pod)
                                                 sizeof hash, compare_uint32) != NULL);
 }
 
-/* Pods that are gone are dropped. Without memory, all present pods count as seen ready. */
+/*
+ * Update the list of pods that were seen ready, and drop the pods that are gone. If the allocation
+ * fails, all present pods count as seen ready.
+ */
 static void note_ready_pods(struct pod_history *history, const struct pod_question *q)
 {
     uint32_t *ready = calloc(json_count(q->pods) + 1, sizeof *ready);
@@ -91,7 +97,10 @@ void pod_history_release(struct pod_history *history)
     *history = (struct pod_history){0};
 }
 
-/* A pod that has never been ready has had its condition since it started. */
+/*
+ * Has the pod's Ready condition changed since the pod started? It has not if the pod was never
+ * ready.
+ */
 static bool has_lost_readiness(const cJSON *pod)
 {
     const cJSON *status = json_get(pod, "status");
@@ -125,7 +134,7 @@ static int64_t ended_ms(const struct container *c)
     return json_time(last_end(c), "finishedAt");
 }
 
-/* Has it ended, and neither with its node nor as an init container should? */
+/* Has the container exited? The loss of its node and an init container's success do not count. */
 static bool has_exited(const struct container *c)
 {
     const char *reason = json_text(last_end(c), "reason");
@@ -167,7 +176,10 @@ struct rate {
     double restarts, pod_hours;
 };
 
-/* The kubelet counts a restart when the container starts again. */
+/*
+ * Count a container's crashes, or return 0 if its last exit was not a crash. A container that is
+ * down gets one more, because the kubelet counts a restart only when it starts again.
+ */
 static int64_t crash_count(const struct container *c)
 {
     bool is_down = json_at(c->status, "state", "terminated", NULL) != NULL;
@@ -178,7 +190,10 @@ static int64_t crash_count(const struct container *c)
     return count > 1 ? count : 1;
 }
 
-/* A young pod counts as one hour, or its first restart would be a rate without limit. */
+/*
+ * Add up the crashes of the containers with the name of `like`, and the hours of the surveyed pods.
+ * A young pod counts as one hour, or its first restart would give a rate without limit.
+ */
 static struct rate rate_of(const cJSON *pods, const char *template_hash,
                            const struct container *like, int64_t now_ms)
 {
@@ -213,7 +228,10 @@ struct surveying {
     cJSON *usual; /* by the name of a container: restarts_as_usual(), once it is known */
 };
 
-/* Does it restart no more often than the primary's container? Restarts are whole, so round. */
+/*
+ * Does the container restart no more often than the same container of the primary? The expected
+ * number of restarts is rounded.
+ */
 static bool restarts_as_usual(struct surveying *s, const struct container *c)
 {
     const char *name = json_text(c->status, "name");
@@ -228,14 +246,20 @@ static bool restarts_as_usual(struct surveying *s, const struct container *c)
     return json_bool(s->usual, name, false);
 }
 
-/* A pod that has never served is still starting, and the progress deadline is its judge. */
+/*
+ * Has the container's pod ever served? If not, it is still starting, and only the progress deadline
+ * applies to it.
+ */
 static bool has_served(const struct surveying *s, const struct container *c)
 {
     return s->q->is_worker || was_seen_ready(s->history, c->pod) ||
            (loops(c) && s->q->has_users && has_lost_readiness(c->pod));
 }
 
-/* It served until a moment ago, and still runs. On a lost node its status would say ready. */
+/*
+ * Is the container running but unready, in a pod from before the workload lost all ready pods? On a
+ * lost node, its status would still say ready.
+ */
 static bool hangs(const struct surveying *s, const struct container *c)
 {
     return !c->is_init && created_ms(c->pod) < s->q->lost_all_ms &&
@@ -296,8 +320,9 @@ static void add_pod(struct surveying *s, const cJSON *pod)
 }
 
 /*
- * The kubelet also evicts a pod that exceeds its own limit of storage. It gives DisruptionTarget
- * only to the pods that it evicts for the node's sake, and before Kubernetes 1.26 it names the node.
+ * Was the pod evicted through its own fault, such as exceeding its storage limit? If the kubelet
+ * evicts a pod for the node's sake, it sets DisruptionTarget, and before Kubernetes 1.26 it names
+ * the node in the message.
  */
 static bool is_evicted_by_own_fault(const cJSON *pod)
 {

@@ -46,8 +46,9 @@ const char *pod_selector_of_both(struct arena *arena, const cJSON *a, const cJSO
 /* ---- whose pod it is ---- */
 
 /*
- * Kubernetes names a ReplicaSet "DEPLOYMENT-HASH", and labels its pods with the hash. So the name
- * tells the Deployment, and the operator needs no right to read ReplicaSets.
+ * Is `set` the name of a ReplicaSet of `deployment`? Kubernetes names a ReplicaSet
+ * "DEPLOYMENT-HASH", and labels its pods with the hash. So the operator needs no permission to read
+ * ReplicaSets.
  */
 static bool is_replica_set_of(const char *set, const char *deployment, const char *hash)
 {
@@ -102,7 +103,10 @@ const char *pod_template_hash(const cJSON *pod)
 
 /* ---- why a pod is not ready ---- */
 
-/* "REASON: message", either of which may be missing. */
+/*
+ * Format a state or condition as "REASON: message". Either part may be missing. Returns NULL if
+ * both are.
+ */
 static const char *reason_of(struct arena *arena, const cJSON *state)
 {
     const char *reason = json_text(state, "reason"), *message = json_text(state, "message");
@@ -112,7 +116,7 @@ static const char *reason_of(struct arena *arena, const cJSON *state)
     return arena_printf(arena, "%s%s%s", reason, *reason && *message ? ": " : "", message);
 }
 
-/* What holds one of the pod's containers: it waits, or it has ended. */
+/* Describe the first container in `statuses` that is waiting or has failed, or return NULL. */
 static const char *container_trouble(struct arena *arena, const cJSON *statuses)
 {
     const char *why = NULL;

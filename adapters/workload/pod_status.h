@@ -15,11 +15,11 @@ const char *pod_selector_of_both(struct arena *arena, const cJSON *a, const cJSO
  */
 bool pod_belongs_to(const cJSON *pod, const cJSON *workload);
 bool pod_is_ready(const cJSON *pod);
-/* The wall time at which it became ready; 0 = it is not ready. */
+/* Return the wall time at which the pod became ready, or 0 if it is not ready. */
 int64_t pod_ready_since_ms(const cJSON *pod);
-/* Is it being deleted, or has it stopped for good? */
+/* Is the pod being deleted, or has it stopped for good? */
 bool pod_ends(const cJSON *pod);
-/* The same for all pods of one version of a workload. */
+/* Return the pod's hash label, which is the same for all pods of one version of a workload. */
 const char *pod_template_hash(const cJSON *pod);
 /* Why a pod is not ready: "ImagePullBackOff: Back-off pulling image …"; NULL = it is ready. */
 const char *pod_trouble(struct arena *arena, const cJSON *pod);

@@ -16,7 +16,10 @@ static int64_t deadline_s(const cJSON *deployment)
     return json_int(json_get(deployment, "spec"), "progressDeadlineSeconds", 600);
 }
 
-/* In the other cases Kubernetes would undo the write at once. */
+/*
+ * Can the operator write the Deployment's condition Progressing? Kubernetes would undo the write at
+ * once if the Deployment is paused, or has no replicas or no progress deadline.
+ */
 static bool can_be_written(const cJSON *deployment)
 {
     return replicas_of(deployment) > 0 &&
@@ -37,7 +40,10 @@ bool progress_is_running(const cJSON *deployment)
            strcmp(json_text(c, "reason"), "NewReplicaSetAvailable") != 0;
 }
 
-/* Takes over `message`. */
+/*
+ * Plan a patch that sets the condition Progressing to running, or to failed if `fails`. Takes
+ * ownership of `message`.
+ */
 static void plan_condition(const cJSON *deployment, int64_t now_ms, bool fails, cJSON *message,
                            struct object_plan *plan)
 {

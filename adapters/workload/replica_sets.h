@@ -38,24 +38,33 @@ void sets_sort(const struct workload_request *q, const struct status *status,
 void sets_release(struct replica_sets *s);
 
 const char *set_hash(const cJSON *set);
-/* Was it started for a trial, and neither promoted nor stopped since? */
+/* Was the ReplicaSet started as a canary, and neither promoted nor stopped since? */
 bool set_is_on_trial(const cJSON *set);
 /* Has Kubernetes acted on the Deployment as it is now? */
 bool sets_are_observed(const struct replica_sets *s);
 /* Does the Deployment name another version than the stable one? */
 bool sets_hold_a_push(const struct replica_sets *s);
-/* Is that version the one that has failed? The phase stays Failed until the next release begins. */
+/*
+ * Does the Deployment name the version that has failed? The phase alone does not tell, because it
+ * stays Failed until the next release begins.
+ */
 bool sets_hold_rejected(const struct replica_sets *s, const struct status *status);
-/* Is it a version whose verdict is still to come? */
+/* Does the Deployment name a new version that has no verdict yet? */
 bool sets_await_verdict(const struct replica_sets *s, const struct status *status);
-/* Has the Deployment's template all of its pods, of which some are ready? */
+/* Does the newest ReplicaSet have all of the Deployment's pods, and are some of them ready? */
 bool sets_are_rolled_out(const struct replica_sets *s);
 /* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */
 const cJSON *sets_find_restored(const struct replica_sets *s);
-/* Does the Deployment still name the version that its backup held off, for an unknown reason? */
+/*
+ * Does the Deployment still name the version that was kept from rolling out when its backup was
+ * made? The reason why it was kept off is unknown.
+ */
 bool sets_hold_restored(const struct replica_sets *s);
 
-/* Make that ReplicaSet the stable one again, and keep the newest one off. */
+/*
+ * Make the result of sets_find_restored() the stable ReplicaSet again, and keep the newest one from
+ * rolling out.
+ */
 void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
 /* Give each ReplicaSet its next size, and the marks of its role. */
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
@@ -79,22 +88,31 @@ bool sets_change_an_image(const struct replica_sets *s);
 
 /* ---- stable_template.c: the PodTemplates that outlive the stable ReplicaSet ---- */
 
-/* Store the stable template and the checksums of its configs. An ordinary plan, which is opened. */
+/*
+ * Open `ret_plan`, and plan to store the stable template and the checksums of its configs in a
+ * PodTemplate. This is an ordinary plan, not one for IN_PLACE_MANAGER.
+ */
 int stable_note(const struct workload_request *q, const struct replica_sets *s,
                 struct object_plan *ret_plan);
-/* The same for the newest template, before sets_plan_stable() replaces a stable version by it. */
+/*
+ * Like stable_note(), but store the newest template, without checksums, in a second PodTemplate.
+ * Call this before sets_plan_stable() replaces the stable version.
+ */
 int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
                      struct object_plan *ret_plan);
 /* Create the stable ReplicaSet again. */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan);
-/* `key` is "configmap/NAME". The checksum of a missing config is "". */
+/*
+ * Read the facts of one config, such as its checksum. `key` has the form "configmap/NAME". The
+ * checksum of a missing config is "".
+ */
 int stable_config_facts(const struct workload_request *q, const char *key,
                         struct config_facts *ret_facts, struct strbuf *reterr_text);
 
 /* ---- config_edits.c: which edits of the stable version's configs have come with a push ---- */
 
-/* Times are wall times. */
+/* What the operator knows at the moment when it notes config edits. Times are wall times. */
 struct config_moment {
     int64_t now_ms;
     bool was_watching;   /* so an edit that is not noted yet has been made just now */
@@ -102,23 +120,35 @@ struct config_moment {
     const char *blamed;  /* the message of the condition RejectedConfig, or "" */
     int64_t started_ms;  /* the last start of a stable pod that is ready; 0 = unknown */
 };
-/* Bring the PodTemplate's list of edits up to date. An ordinary plan, which is opened. */
+/*
+ * Open `ret_plan`, and plan to update the PodTemplate's list of config edits. This is an ordinary
+ * plan, not one for IN_PLACE_MANAGER.
+ */
 int stable_note_edits(const struct workload_request *q, const struct replica_sets *s,
                       const struct config_moment *m, struct object_plan *ret_plan);
-/* Name a config with which stable pods might not start. 0, or -Exxx if that cannot be told. */
+/*
+ * Name in `out` a changed config with which stable pods might not start, if there is one. Returns
+ * 0, or -Exxx if a read fails.
+ */
 int stable_changed_config(const struct workload_request *q, struct strbuf *out);
-/* The same for a config that has changed with a push, and when. 0 ms = it may have been earlier. */
+/*
+ * Name in `out` a config that changed with a deploy, if there is one. `*ret_at_ms` is the time of
+ * the edit, or 0 if it may have been made before it was seen. Returns 0 or -Exxx.
+ */
 int stable_pushed_config(const struct workload_request *q, struct strbuf *out, int64_t *ret_at_ms);
 
 /* ---- progress.c: the Deployment's condition Progressing, which deploy tools wait for ---- */
 
-/* Has it neither failed nor completed? */
+/* Has the Deployment's rollout neither failed nor completed? */
 bool progress_is_running(const cJSON *deployment);
 /* Keep Kubernetes' deadline from passing. Returns in how many ms to call it again; 0 = never. */
 int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct object_plan *plan);
 void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *why,
                            struct object_plan *plan);
-/* Say why a deleted Canary has left it paused. The status and the reason stay as they are. */
+/*
+ * Explain in the condition's message why a deleted Canary has left the Deployment paused. The
+ * condition's status and reason stay as they are.
+ */
 void progress_plan_left(const cJSON *deployment, struct object_plan *plan);
 
 #endif

@@ -104,7 +104,10 @@ static cJSON *rolling_update_with(struct pod_budget budget)
                         build_int(budget.unavailable), NULL);
 }
 
-/* The primary may have a budget of its own until its update is over. NULL = no change. */
+/*
+ * Return the rollingUpdate that the primary should get, or NULL for no change. The primary may have
+ * a budget of its own until its update is over, and then gets the target's.
+ */
 static cJSON *next_rolling_update(const struct sides *s)
 {
     const bool is_over = s->notes.promotion == PROMOTION_UPDATED ||
@@ -122,7 +125,9 @@ static cJSON *next_rolling_update(const struct sides *s)
     return NULL;
 }
 
-/* Writes the notes with the replicas, or nothing if all of that is so already. */
+/*
+ * Plan one patch of the primary's replicas, notes and rollingUpdate, unless none of them changes.
+ */
 static void patch_primary(struct workload *p, const struct sides *s, int64_t replicas)
 {
     cJSON *patch =
@@ -227,8 +232,8 @@ static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
 }
 
 /*
- * May the canary's extra pods go? A sync would bring its own back again and again. They get no
- * users, so they stay until the release starts over, or needs their room.
+ * May the canary's extra pods be stopped? A sync would bring its pods back again and again. They
+ * get no traffic, so they stay until the release starts over, or needs their room.
  */
 static bool may_trim(const struct workload *p, const struct sides *s,
                      const struct split_moment *moment, const struct split_now *now)
@@ -263,7 +268,10 @@ bool split_primary_lacks_room(const cJSON *primary)
            status_count(primary, "updatedReplicas") < replicas_of(primary);
 }
 
-/* This stays true while the target is scaled to zero, until its old pods are gone. */
+/*
+ * Is the target's rolling update stuck, as if it lacked room for new pods? This stays true while
+ * the target is scaled to zero, until its old pods are gone.
+ */
 static bool update_is_stuck(const cJSON *target)
 {
     const int64_t updated = status_count(target, "updatedReplicas");
@@ -278,8 +286,9 @@ static bool update_is_stuck(const cJSON *target)
 }
 
 /*
- * A revert may find the primary with all its replicas, of which only some are ready. Then the
- * canary's pods are worth more than their room, unless a quota refuses the primary's.
+ * Must the canary keep its pods during a revert? The primary may have all its replicas, of which
+ * only some are ready. Then the canary's pods are worth more than their room, unless a quota
+ * refuses the primary's pods.
  */
 static bool canary_is_still_needed(const struct sides *s, const struct split_moment *moment,
                                    const struct split_now *now)
@@ -397,7 +406,10 @@ static void set_budget_of_update(const struct workload *p, const struct split *s
                   rolling_update_with(lent));
 }
 
-/* Kubernetes scales before it rolls, so the primary gets no more pods in this write. */
+/*
+ * Set the replicas, update budget and notes of the `promoted` primary. Returns false if no split is
+ * noted. Kubernetes scales before it rolls, so the primary gets no more pods in this write.
+ */
 bool split_promote(const struct workload *p, const cJSON *target, const cJSON *live,
                    cJSON *promoted)
 {

@@ -19,7 +19,10 @@
 int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary);
 /* Does the primary need new pods although none is starting? A full quota looks like that. */
 bool split_primary_lacks_room(const cJSON *primary);
-/* 0, or -Exxx with a text. */
+/*
+ * Read the current split from the primary's notes and from the target. Returns 0, or -Exxx with the
+ * reason in `reterr`.
+ */
 int split_read(const struct workload_request *q, struct split *ret_split, struct strbuf *reterr);
 
 /* Each clears `ret_plan` and returns its code, as the builders of workload.h do. */
@@ -43,11 +46,14 @@ struct split_moment {
 /* Take both sides one move towards the stored weights. */
 int split_scale(const struct workload_request *q, const struct split_moment *moment,
                 struct object_plan *ret_plan);
-/* The target has no pods any more: give the primary all of its own, and remove the notes. */
+/*
+ * End the split once the target has no pods. Give the primary its full replicas, and remove the
+ * notes.
+ */
 int split_end(const struct workload_request *q, struct object_plan *ret_plan);
 /*
- * Between releases: remove the notes that belong to none. Every pod of a worker works, so also stop
- * those that a sync has started.
+ * Remove leftover notes between releases. For a worker, also stop the target's pods that a sync has
+ * started, because every pod of a worker takes work.
  */
 int split_rest(const struct workload_request *q, struct object_plan *ret_plan);
 

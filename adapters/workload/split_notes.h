@@ -30,7 +30,8 @@ struct split_notes {
 };
 
 struct split_notes split_notes_read(const cJSON *canary, const cJSON *primary);
-/* Replicas that the operator has not written come from the manifest. */
+/* Store the target's replicas in `n->next` if the operator did not write them, because they then
+ * come from the manifest. */
 void split_notes_see_target(struct split_notes *n, const cJSON *target);
 void split_notes_ask(struct split_notes *n, const cJSON *target, int64_t pods);
 /* Is the target unchanged since the last split_notes_ask()? */
@@ -39,7 +40,7 @@ bool split_notes_know(const struct split_notes *n, const cJSON *target);
 /* Write the notes of a running split into an object or patch that gives the primary `given` pods.
  */
 void split_notes_put(const struct split_notes *n, int64_t given, cJSON *object);
-/* The same for a merge patch, which also removes the notes that `n` does not have. */
+/* Write the notes into a merge patch, which also removes the notes that `n` does not have. */
 void split_notes_patch(const struct split_notes *n, int64_t given, cJSON *patch);
 
 #endif

@@ -55,7 +55,10 @@ int stable_config_facts(const struct workload_request *q, const char *key,
     return code == -ENOENT ? 0 : code;
 }
 
-/* The caller frees the text. If a config cannot be read, the plan fails. */
+/*
+ * Print a ReplicaSet's revision and config checksums as the value of MADE_OF_ANNOTATION. The caller
+ * frees the text. If a config cannot be read, the plan fails.
+ */
 static char *made_of(const struct workload_request *q, const struct note_of_set *n,
                      struct object_plan *plan)
 {
@@ -162,7 +165,10 @@ static cJSON *find_note(const struct workload_request *q, const char *hash,
     return NULL;
 }
 
-/* As Kubernetes would make it, but without pods: the next plan sizes it. */
+/*
+ * Build the stable ReplicaSet from `template`, as Kubernetes would. It has no pods until the next
+ * plan sizes it.
+ */
 static cJSON *set_of(const struct replica_sets *s, const cJSON *template, const char *ns)
 {
     const cJSON *spec = json_get(s->deployment, "spec");
@@ -186,7 +192,10 @@ static cJSON *set_of(const struct replica_sets *s, const cJSON *template, const 
                         NULL);
 }
 
-/* At zero replicas, revisionHistoryLimit might delete it again. */
+/*
+ * Plan to recreate a missing stable ReplicaSet. Do nothing while the Deployment has zero replicas,
+ * because revisionHistoryLimit might delete the ReplicaSet again.
+ */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan)
 {

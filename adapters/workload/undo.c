@@ -76,7 +76,10 @@ static cJSON *hash_of(const cJSON *configs)
     return hash;
 }
 
-/* The caller's. NULL if the primary does not say what it was made of. */
+/*
+ * Parse the primary's MADE_OF_ANNOTATION, or return NULL if it has none. The caller frees the
+ * result.
+ */
 static cJSON *made_of_primary(const cJSON *primary)
 {
     const char *text = json_text(json_at(primary, "metadata", "annotations", NULL),

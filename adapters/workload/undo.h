@@ -21,10 +21,10 @@ bool workload_had_configs(const struct workload_request *q, const cJSON *configs
 
 /* ---- private to adapters/workload ---- */
 
-/* NULL if there is none; the caller's. */
+/* Read the primary. Returns NULL if there is none. The caller frees it. */
 cJSON *primary_of(const struct workload_request *q);
 bool copies_differ(const struct workload_request *q, const cJSON *primary, const cJSON *configs);
-/* A promotion gives the `live` primary these `annotations`. Note in them which configs it had. */
+/* Note which configs the `live` primary had, in the `annotations` that a promotion gives it. */
 void note_configs_before(const struct workload_request *q, const cJSON *live, const cJSON *configs,
                          cJSON *annotations);
 
