@@ -53,7 +53,7 @@ static bool is_map(const char *member)
            strcmp(member, "sourceLabels") == 0 || strcmp(member, "withoutHeaders") == 0;
 }
 
-/* The names of headers are the same in capitals. */
+/* Copy the member `one` into `map`, replacing any of that name. Names of `headers` ignore case. */
 static void take_over(cJSON *map, const cJSON *one, bool headers)
 {
     cJSON *next;

@@ -10,12 +10,12 @@
 
 #include "adapters/router/build.h"
 
-/* Does every entry say something that the provider can match? One that does not would send
- * everybody to the canary. 0, or the code of the call's error. */
+/* Check that no entry of analysis.match is empty, and that the provider can match at least one.
+ * Otherwise all traffic would go to the canary. Returns 0, or the code of the call's error. */
 int ab_match_check(struct call *c);
 
-/* A condition of the A/B test together with an entry of the service's own match, both as Istio
- * spells them. Where both name the same header, the condition counts. The caller's. */
+/* Merge a condition of the A/B test into a copy of an entry of spec.service.match. Both are in
+ * Istio's form. If both name the same header, the condition wins. The caller frees the result. */
 cJSON *ab_match_join(const cJSON *condition, const cJSON *service);
 
 #endif

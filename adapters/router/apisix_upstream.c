@@ -28,7 +28,10 @@ static void create_copy(struct call *c, const char *name, const cJSON *source)
                "ApisixUpstream %s.%s create error: ", name, c->ns);
 }
 
-/* Takes over `live`. */
+/*
+ * Plan to update the copy `live` from `source`, or to delete it if `source` is NULL. An object
+ * without COPY_ANNOTATION is left alone. Takes ownership of `live`.
+ */
 static void update_copy(struct call *c, const char *name, const cJSON *source, cJSON *live)
 {
     const cJSON *annotations = json_at(live, "metadata", "annotations", NULL);

@@ -8,7 +8,7 @@
 
 #include "adapters/router/build.h"
 
-/* Plan what gives the primary's and the canary's Service the settings of the apex Service. */
+/* Plan to copy the apex Service's ApisixUpstream for the primary's and the canary's Service. */
 int apisix_upstreams_reconcile(struct call *c);
 
 #endif

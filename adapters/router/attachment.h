@@ -14,7 +14,10 @@ struct attachment {
     const char *section; /* the name of a rule or a port; "" = all of it */
 };
 
-/* The next one of the object with this spec. `*cursor` begins at 0. False after the last one. */
+/*
+ * Get the next attachment of the object with this spec. `*cursor` begins at 0. Returns false after
+ * the last attachment.
+ */
 bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
 /* Does the object with this spec select a route of this kind that has these labels? */
 bool attachment_selects(const struct node *spec, const char *kind, const struct node *labels);

@@ -21,7 +21,7 @@ extern const struct auth_key auth_keys[];
 bool kong_is_backend_setting(const char *name);
 /* Append the names in a value of KONG_PLUGINS to the list, unless it has them. */
 void kong_plugins_add(cJSON *list, const char *value);
-/* Append the names of a list, as such a value. */
+/* Append the plugin names in `list` to `out`, in the format of KONG_PLUGINS. */
 void kong_plugins_print(const cJSON *list, struct strbuf *out);
 
 /* The metadata of Service NAME-primary or NAME-canary. Each member may be NULL. */
@@ -37,7 +37,10 @@ struct auth_comparison {
     struct backend_metadata primary, canary;
 };
 
-/* Do requests lose any of these keys? Then `what` names them, and `instead` what to change. */
+/*
+ * Do requests lose any of the `auth_keys` when they go to the primary's and the canary's Service?
+ * If so, `what` names the keys, and `instead` says what to change.
+ */
 bool auth_metadata_is_lost(const struct auth_comparison *c, struct strbuf *what,
                            struct strbuf *instead);
 

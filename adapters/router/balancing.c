@@ -16,7 +16,7 @@ struct balancing_rule {
     struct balancing_rule *next;
 };
 
-/* One that a route uses. */
+/* A subset of the Service that a route uses. */
 struct balancing_subset {
     const char *name;
     struct balancing_subset *next;
@@ -41,7 +41,10 @@ static bool is_service(const struct balancing *b, const char *name, const char *
     return strcmp(name, b->name) == 0 && (!*ns || !*b->ns || strcmp(ns, b->ns) == 0);
 }
 
-/* 0 = the host does not cover the Service. A short name is in the rule's namespace `ns`. */
+/*
+ * Rank how precisely a rule's `host` names the Service; higher is more precise. Returns 0 if the
+ * host does not cover the Service. A short name is in the rule's namespace `ns`.
+ */
 static size_t precision_of(const struct balancing *b, const char *host, const char *ns)
 {
     struct route_backend named;
@@ -110,7 +113,10 @@ const struct member *balancing_namespace_setting(const struct node *root)
     return NULL;
 }
 
-/* The Service's own annotation wins. */
+/*
+ * Add a skew if `root` is the Service's Namespace and prefers nearby pods. The Service's own
+ * annotation overrides the Namespace's. Returns whether the setting applies.
+ */
 static bool add_namespace(struct balancing *b, const struct node *root, const void *origin)
 {
     const struct member *setting = balancing_namespace_setting(root);
@@ -171,7 +177,7 @@ const struct node *balancing_next_probe(const struct node *deployment, size_t *c
 
 /* ---- subsets ---- */
 
-/* Does the key have one of the words as a whole, as git-sha has sha, and shard has not? */
+/* Does `key` contain one of `words` as a whole word? "git-sha" has "sha", but "shard" does not. */
 static bool has_word(const char *key, const char *words)
 {
     for (size_t len; *key; key += len + (key[len] != '\0')) {
@@ -182,7 +188,10 @@ static bool has_word(const char *key, const char *words)
     return false;
 }
 
-/* The files show one version, so only the label's name and value can tell. */
+/*
+ * Guess whether a label changes with each release. The files show only one version, so the guess
+ * uses the label's name and value.
+ */
 static bool names_a_release(const struct member *label)
 {
     const char *slash = strrchr(label->key, '/'), *key = slash ? slash + 1 : label->key;
@@ -195,7 +204,10 @@ static bool names_a_release(const struct member *label)
                           "cluster region zone locality shard arch");
 }
 
-/* A selector cannot change, so every version has its labels, even one called `version`. */
+/*
+ * Does this label of a subset differ between the old and the new pods? A selector cannot change, so
+ * every version has the selector's labels, even one called `version`.
+ */
 static bool tells_versions_apart(const struct balancing *b, const struct member *label)
 {
     const struct node *spec = node_get(b->deployment, "spec");
@@ -208,7 +220,10 @@ static bool tells_versions_apart(const struct balancing *b, const struct member 
     return names_a_release(label);
 }
 
-/* A subset that contradicts the Deployment's selector is that of another workload. */
+/*
+ * Do a subset's `labels` contradict the Deployment's selector? Then the subset belongs to another
+ * workload.
+ */
 static bool is_of_others(const struct balancing *b, const struct node *labels)
 {
     const struct node *selector = node_at(b->deployment, "spec", "selector", "matchLabels", NULL);
@@ -243,7 +258,9 @@ static const struct member *map_in(struct policy p, const char *key)
     return m && m->value->kind == NODE_MAP ? m : NULL;
 }
 
-/* `own` inherits each field that it lacks. */
+/*
+ * Add the skews that the traffic policy `own` causes. Fields that it lacks come from `inherited`.
+ */
 static void read_settings(struct balancing *b, const void *origin, struct policy own,
                           struct policy inherited)
 {
@@ -277,7 +294,10 @@ static void read_settings(struct balancing *b, const void *origin, struct policy
         add_skew(b, (struct skew){SKEW_EJECTION, outliers, ejects.path, .origin = origin});
 }
 
-/* The item of portLevelSettings for this port. It replaces the whole policy. */
+/*
+ * Point `p` at its item of portLevelSettings for `port`, which replaces the whole policy. Returns
+ * false if there is no such item.
+ */
 static bool find_port(const struct balancing *b, struct policy *p, const char *port)
 {
     const struct node *list = node_get(p->node, "portLevelSettings");
@@ -303,7 +323,10 @@ static void read_port(struct balancing *b, const void *origin, struct policy own
         read_settings(b, origin, own, inherited);
 }
 
-/* Without the Service, any port may be one of its ports. */
+/*
+ * Add the skews of a traffic policy for each port of the Service. If the Service is not given, any
+ * port may be one of its ports.
+ */
 static void read_policy(struct balancing *b, const void *origin, struct policy own,
                         struct policy inherited)
 {

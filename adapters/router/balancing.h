@@ -35,7 +35,10 @@ struct skew {
     struct skew *next;
 };
 
-/* Fill in the public fields, add the objects around the Service, and then ask for the skews. */
+/*
+ * A search for settings that skew the load balancing of one Service. Fill in the public fields, add
+ * the objects around the Service, and then ask for the skews.
+ */
 struct balancing {
     struct arena *arena;
     const char *ns, *name;                   /* of the Service; an unknown namespace is "" */
@@ -55,13 +58,22 @@ bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
                    const void *origin);
 /* The annotation with which a Namespace prefers nearby pods; NULL for any other object. */
 const struct member *balancing_namespace_setting(const struct node *root);
-/* Adds those of `all` that are nearest to `from`, which may be NULL. */
+/*
+ * Call balancing_add() for the objects in `all`. Of several objects with one kind and name, take
+ * the one nearest to `from`, which may be NULL.
+ */
 void balancing_add_all(struct balancing *b, const struct objects *all, const struct object *from);
-/* Each setting comes once for each of its kinds. Call only one of these two, and only once. */
+/*
+ * Return the skews as a list, or their kinds as bits. The list has each setting once for each of
+ * its kinds. Call only one of these two functions, and only once.
+ */
 const struct skew *balancing_skews(struct balancing *b);
 unsigned balancing_skew_bits(struct balancing *b);
 
-/* The HTTP and gRPC probes of a Deployment's running pods. `*cursor` begins at 0. */
+/*
+ * Return the Deployment's next readiness or liveness probe that uses HTTP or gRPC, or NULL after
+ * the last one. Mesh sidecars are skipped. `*cursor` begins at 0.
+ */
 const struct node *balancing_next_probe(const struct node *deployment, size_t *cursor);
 
 #endif

@@ -24,7 +24,7 @@ static bool leads_to_app(const struct call *c, const cJSON *rule)
     return false;
 }
 
-/* The filters of the first rule that has any. */
+/* Copy into c->filters the ExtensionRefs of the first live rule for the app that has any. */
 static void keep_live_filters(struct call *c, const cJSON *live)
 {
     const cJSON *rule;

@@ -12,7 +12,7 @@
  * ones of the `live` route, which may be NULL. 0, or the code of the call's error.
  */
 int gateway_look_at_filters(struct call *c, const cJSON *live);
-/* Put those of c->filters that it lacks at the front of each rule that leads to the app. */
+/* Put the missing filters of c->filters at the front of each rule that leads to the app. */
 void gateway_add_filters(const struct call *c, cJSON *rules);
 bool gateway_is_extension(const cJSON *filter);
 

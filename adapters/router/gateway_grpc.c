@@ -27,7 +27,7 @@ static int refuse(struct call *c, const char *what)
     return plan_fail(c->plan, -EINVAL, "GRPCRoute %s.%s: %s", c->names.apex, c->ns, what);
 }
 
-/* A name of Protocol Buffers; with `dots`, several of them as in shop.v1.Cart. */
+/* Is `text` a Protocol Buffers identifier? With `dots`, a name such as shop.v1.Cart counts too. */
 static bool is_name(const char *text, size_t len, bool dots)
 {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_";
@@ -43,7 +43,10 @@ static bool is_name(const char *text, size_t len, bool dots)
     return !begins;
 }
 
-/* A call has the path /SERVICE/METHOD. NULL where the path is something else. */
+/*
+ * Convert a path match for /SERVICE/METHOD, or for the prefix /SERVICE, to a gRPC method match.
+ * Returns NULL for any other path.
+ */
 static cJSON *method_of(const cJSON *path)
 {
     const char *type = json_text(path, "type"), *service = json_text(path, "value") + 1;

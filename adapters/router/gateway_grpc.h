@@ -10,11 +10,11 @@
 /* The annotation of a Canary whose value GRPCRoute asks for it. */
 #define ROUTE_KIND_ANNOTATION "coalmine.dev/route-kind"
 
-/* The kind of route for this provider and this Canary, whose annotations count. */
+/* Choose the kind of route, HTTPRoute or GRPCRoute, by the provider and the Canary's annotation. */
 const struct resource *gateway_route_kind(const char *provider, const cJSON *canary);
 bool gateway_is_grpc(const struct call *c);
-/* The rules of an HTTPRoute as those of a GRPCRoute, in place. 0, or the code of the call's error
- * when they say something that a GRPCRoute cannot. */
+/* Convert the rules of an HTTPRoute to those of a GRPCRoute, in place. Returns 0, or the code of
+ * the call's error if a GRPCRoute cannot express them. */
 int gateway_grpc_rules(struct call *c, cJSON *rules);
 
 #endif

@@ -8,7 +8,10 @@
 
 /* ---- durations ---- */
 
-/* One try may not take longer than all of them together; 0 stands for no end. */
+/*
+ * Check that backendTimeout, which limits one try, is not longer than timeout, which limits all
+ * tries together. 0 means no limit.
+ */
 static int check_order(struct call *c)
 {
     int64_t all = 0, one = 0;
@@ -111,7 +114,10 @@ static cJSON *prefix_replacement(const cJSON *rule)
     return NULL;
 }
 
-/* An exact path is its own prefix, so that replacing it replaces the whole path. */
+/*
+ * Change a rule's rewrite from ReplacePrefixMatch to ReplaceFullPath. The two mean the same for an
+ * exact path, which is its own prefix.
+ */
 static void replace_whole_path(cJSON *rule)
 {
     cJSON *path = prefix_replacement(rule);
@@ -167,7 +173,7 @@ static int too_many(struct call *c, size_t count, const char *what, size_t most)
                      c->names.apex, c->ns, count, what, most);
 }
 
-/* What the server has against an exact path or a prefix, or NULL. */
+/* Return why the API server would refuse an exact path or a prefix, or NULL if it is valid. */
 static const char *path_problem(const char *path)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"

@@ -7,17 +7,18 @@
 
 #include "adapters/router/build.h"
 
-/* Can the Canary's timeouts be written at all? 0, or the code of the call's error. */
+/* Check that the API server accepts the Canary's timeouts. Returns 0, or the code of the call's
+ * error. */
 int gateway_check_timeouts(struct call *c);
-/* A Go duration as the Gateway API spells it: whole numbers, milliseconds at the finest. The
- * caller's; "" gives NULL. */
+/* Convert a Go duration to the Gateway API's form, which has whole numbers and no unit below
+ * milliseconds. Returns NULL for "". The caller frees the result. */
 cJSON *gateway_duration(const struct call *c, const char *text);
-/* The hostnames of the route, the caller's; NULL for every host. */
+/* Return the route's hostnames, or NULL if it serves every host. The caller frees the list. */
 cJSON *gateway_hostnames(const struct call *c);
-/* A prefix can only be replaced where a rule has one match: each gets a rule of its own. Takes over
- * `rules`. */
+/* Split each rule that replaces a path prefix into one rule per match, because such a rule may have
+ * only one match. Takes ownership of `rules`, and returns the resulting list. */
 cJSON *gateway_spread_rules(const struct call *c, cJSON *rules);
-/* Does the server take these rules? 0, or the code of the call's error. */
+/* Check that the API server accepts these rules. Returns 0, or the code of the call's error. */
 int gateway_check_rules(struct call *c, const cJSON *rules);
 
 #endif

@@ -86,8 +86,8 @@ int istio_look_at_ports(struct call *c)
     return 0;
 }
 
-/* One entry of a match, or NULL for none, narrowed to calls to this port in the mesh. NULL if it
- * takes no such calls. */
+/* Copy a match entry, and narrow it to calls to `port` in the mesh. `entry` is NULL for a route
+ * without a match. Returns NULL if the entry takes no such calls. */
 static cJSON *entry_for(const cJSON *entry, const cJSON *port)
 {
     const cJSON *gateways = json_get(entry, "gateways"), *own_port = json_get(entry, "port");

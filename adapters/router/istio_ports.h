@@ -11,20 +11,21 @@
 
 #include "adapters/router/build.h"
 
-/* Do sidecars pass the bytes of such a port on, without reading requests? Then only TCP routes
- * count. */
+/* Do sidecars pass this port's bytes on without reading requests? Then only TCP routes apply. */
 bool istio_is_opaque(const char *app_protocol, const char *port_name);
-/* On such a port they follow only TLS routes. None is written, because it would cut off callers
- * that use a server name which it does not list. */
+/* Do sidecars treat this port as TLS? Then they follow only TLS routes. The operator writes none,
+ * because a TLS route would cut off callers that use a server name which it does not list. */
 bool istio_is_tls(const char *app_protocol, const char *port_name);
-/* Is the route for the mesh, or else for some gateway? `gateways` is spec.service.gateways. */
+/* Does the route serve the mesh (if `mesh`), or some gateway (if not)? `gateways` is
+ * spec.service.gateways. */
 bool istio_serves(const cJSON *gateways, bool mesh);
-/* service_look_at_ports(), and the ports that need routes of their own. Once for each call. */
+/* Run service_look_at_ports(), and list the ports that need routes of their own in c->other_ports.
+ * Use it only once for each `struct call`. */
 int istio_look_at_ports(struct call *c);
 /* Do destinations name the Canary's port? istio_look_at_ports() has been called. */
 bool istio_names_port(const struct call *c);
-/* A route that names the Canary's port would take the mesh's calls to all ports. So put a copy for
- * each other port before it. Takes over `routes`. */
+/* Put before each route a copy for each other port of the Service. Otherwise a route that names the
+ * Canary's port would take the mesh's calls to all ports. Takes ownership of `routes`. */
 cJSON *istio_part_routes(const struct call *c, cJSON *routes);
 
 #endif

@@ -4,7 +4,10 @@
 
 #include "adapters/base/json_build.h"
 
-/* The entry of `list` that stands for the `index`-th of another list with `count` entries. */
+/*
+ * Find the entry of `list` that corresponds to `entry`, which is at `index` in another list of
+ * `count` entries. Match by name, or by position if it has no name. Returns NULL if there is none.
+ */
 static const cJSON *same_entry(const cJSON *list, const cJSON *entry, size_t index, size_t count)
 {
     const char *name = json_str(entry, "name");

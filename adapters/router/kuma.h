@@ -11,18 +11,19 @@
 
 /* The mesh that the Canary's annotation names. */
 const char *kuma_mesh_of(const struct call *c);
-/* `podinfo_test_svc_80`: what Kuma calls a port of a Service in the Canary's namespace; the
- * caller's. */
+/* Build Kuma's name for the Canary's port of a Service in its namespace, such as
+ * `podinfo_test_svc_80`. The caller frees it. */
 cJSON *kuma_service(const struct call *c, const char *service);
-/* What says to which mesh a route belongs goes with the write that was planned since there were
- * `planned`, or with one of its own. */
+/* Set the route's mesh to the one that the Canary names. If the plan has a write at the index
+ * `planned`, change that write. Otherwise plan a separate write if the live mesh differs. */
 void kuma_follow_mesh(struct call *c, const struct simple_route *route, size_t planned);
 
-/* The TrafficRoute of this Canary, as Flagger and earlier versions made it; kuma.c. */
-/* 0 and the object, or -ENOENT when there is none or it leads elsewhere. */
+/* Read the TrafficRoute that Flagger or an earlier version made for this Canary, and its weights
+ * (kuma.c). Returns 0 or -Exxx, which is -ENOENT if there is none or it leads elsewhere. */
 int kuma_find_traffic_route(struct call *c, cJSON **ret_live, struct routing *ret_routing);
 
-/* Routes of the Canary's namespace; kuma_mesh.c. */
+/* The router's operations for the MeshHTTPRoute and MeshTCPRoute in the Canary's namespace
+ * (kuma_mesh.c). */
 int kuma_mesh_reconcile(struct call *c);
 int kuma_mesh_get(struct call *c, struct routing *ret_routing);
 int kuma_mesh_set(struct call *c, const struct routing *routing);

@@ -132,7 +132,10 @@ static int reconcile_one(struct call *c, bool http, const struct routing *initia
     return code;
 }
 
-/* What stood there before the Canary came is given back, all else is deleted. Takes over `old`. */
+/*
+ * Plan to restore the TrafficRoute `old` if it existed before the Canary, or else to delete it.
+ * Takes ownership of `old`.
+ */
 static void drop_traffic_route(struct call *c, cJSON *old)
 {
     cJSON *found = found_spec(old);
@@ -149,9 +152,9 @@ static void drop_traffic_route(struct call *c, cJSON *old)
 }
 
 /*
- * A TrafficRoute that leads to this Canary is what Flagger or an earlier version left. The new
- * routes begin with its weights. Then it goes: as long as a mesh has any TrafficRoute, Kuma gives
- * no route to Services that no route names.
+ * Plan the MeshHTTPRoute and the MeshTCPRoute. If Flagger or an earlier version left a TrafficRoute
+ * for this Canary, the new routes begin with its weights. It is then dropped, because while a mesh
+ * has any TrafficRoute, Kuma gives no route to Services that no route names.
  */
 int kuma_mesh_reconcile(struct call *c)
 {

@@ -29,7 +29,7 @@ static bool is_split(const cJSON *list)
     return d != NULL;
 }
 
-/* TrafficSplits of v1alpha1 have their weights as text. */
+/* Set a destination's weight. Keep it a string if it is one, as in TrafficSplits of v1alpha1. */
 static void set_weight(cJSON *destination, int64_t weight)
 {
     bool text = cJSON_IsString(json_get(destination, "weight"));
@@ -45,7 +45,10 @@ struct turn {
     const struct spec *spec;
 };
 
-/* True when the list leads nowhere but to the canary: no weight helps. */
+/*
+ * Set the canary's and the primary's weights in one list of destinations. Returns true if the
+ * canary must get no traffic, but the list has the canary without the primary, so no weight helps.
+ */
 static bool turn_split(struct turn *t, cJSON *list)
 {
     bool primary = false, canary = false;
@@ -67,8 +70,9 @@ static bool turn_split(struct turn *t, cJSON *list)
 }
 
 /*
- * Turn every split below `v`. A rule for the canary alone, as session cookies have one, is taken
- * out, and its users fall to the next rule. True when `v` itself has to go for that.
+ * Set the weights of every split below `v`. At weight 0, remove a rule for the canary alone, such
+ * as that for session cookies, so that its traffic falls to the next rule. Returns true if `v`
+ * itself must be removed.
  */
 static bool turn(struct turn *t, cJSON *v)
 {
@@ -93,8 +97,11 @@ static bool turn(struct turn *t, cJSON *v)
     return goes;
 }
 
-/* Where weights are no part of the spec, as in an Ingress, the write as planned changes nothing
- * else. */
+/*
+ * Replace the object of the planned write `w` with the live one, with only its weights changed. If
+ * the weights are not in the spec, as in an Ingress, keep the planned write, which changes nothing
+ * else.
+ */
 static int keep_the_rest(struct object_plan *plan, struct object_write *w, struct turn *t)
 {
     cJSON *live = NULL;
@@ -115,7 +122,10 @@ static int keep_the_rest(struct object_plan *plan, struct object_write *w, struc
     return 0;
 }
 
-/* Reads for a router, and plans to write back the first object with a split, turned. */
+/*
+ * An object reader for a router. It plans to write back the first object that has a split, with the
+ * new weights.
+ */
 struct turning_reader {
     struct object_plan *plan;
     struct turn *turn;
@@ -139,7 +149,9 @@ static int get_and_turn(void *self, const struct resource *r, const char *ns, co
     return code;
 }
 
-/* The router cannot even plan its route from this spec. It still knows where to read the weights.
+/*
+ * Replace the `failed` plan with one that sets the weights in the live route, if there is one. A
+ * router that cannot plan its route from the spec still knows where to read the weights.
  */
 static void turn_what_is_read(const struct router_request *q, struct turn *t,
                               struct object_plan *failed)

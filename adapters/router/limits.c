@@ -125,7 +125,7 @@ static bool is_cookie(const char *name)
     return (name[0] == 'c' || name[0] == 'C') && strcmp(name + 1, "ookie") == 0;
 }
 
-/* The forms that the provider does not understand, each with those that it does. */
+/* Report each form of the matcher `m` that the provider lacks, and suggest the `allowed` forms. */
 static void matcher(const struct search *s, const cJSON *m, unsigned allowed, size_t i,
                     const char *kind)
 {
@@ -149,7 +149,7 @@ static void matcher(const struct search *s, const cJSON *m, unsigned allowed, si
     strbuf_release(&instead);
 }
 
-/* nginx takes the matcher of the header `cookie` for the name of a cookie. */
+/* Report a matcher of the header `cookie` that is not a bare cookie name, as nginx requires. */
 static void cookie_name(const struct search *s, const cJSON *m, size_t i)
 {
     const char *exact = json_text(m, "exact");
@@ -244,7 +244,10 @@ static void matches(const struct search *s)
 
 /* ---- regular expressions ---- */
 
-/* Envoy rejects all routes of a listener for one of these, and Contour drops the HTTPProxy. */
+/*
+ * Report the matcher's regex if RE2 cannot compile it. Envoy would reject all routes of the
+ * listener, and Contour would drop the HTTPProxy.
+ */
 static void pattern(const struct search *s, const cJSON *m, const char *list, size_t i,
                     const char *kind, const char *name)
 {
@@ -280,7 +283,10 @@ static void patterns_in(const struct search *s, const cJSON *entries, const char
     }
 }
 
-/* A session's route finds its cookie by a pattern that holds the name as it stands. */
+/*
+ * Report a cookie name that makes an invalid regex. A session's route finds its cookie by a pattern
+ * that contains the name unescaped.
+ */
 static void cookie_pattern(const struct search *s, const char *name, const char *path)
 {
     struct strbuf regex = STRBUF_INIT;

@@ -32,15 +32,20 @@ struct limit {
 };
 
 typedef void limit_found(void *ctx, const struct limit *limit);
-/* Each limit of the provider that this Canary meets, in the order of the Canary; texts live during
- * the call. Nothing for an unknown provider. */
+/*
+ * Call `found` for each limit of the provider that this Canary runs into, in the order of the
+ * Canary. The texts are valid only during the call. An unknown provider has no limits.
+ */
 void provider_limits(const struct canary *canary, limit_found *found, void *ctx);
 /*
- * Only those for which no route is written: LIMIT_PATTERN, LIMIT_AB and LIMIT_TCP. `opaque` says
- * that the Service makes the port one without requests, whatever the Canary calls it.
+ * Report only the limits for which no route is written: LIMIT_PATTERN, LIMIT_AB and LIMIT_TCP.
+ * `opaque` says that the Service declares the port as plain TCP, whatever the Canary calls it.
  */
 void provider_faults(const struct canary *canary, bool opaque, limit_found *found, void *ctx);
-/* Only LIMIT_BYPASSED. `tls` and `headless` say what the Service is, whatever the Canary says. */
+/*
+ * Report only LIMIT_BYPASSED, for callers that do not follow the route. `tls` and `headless`
+ * describe the actual Service, whatever the Canary says.
+ */
 void provider_bypasses(const struct canary *canary, bool tls, bool headless, limit_found *found,
                        void *ctx);
 

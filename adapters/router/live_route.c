@@ -24,7 +24,10 @@ static bool is_generated(const struct call *c, const char *service)
     return strcmp(service, c->names.primary) == 0 || strcmp(service, c->names.canary) == 0;
 }
 
-/* Contour's backends repeat their name in a header for Linkerd. */
+/*
+ * Point a backend at the apex Service. Also change the header for Linkerd in which Contour's
+ * backends repeat their name.
+ */
 static void rename_backend(const struct call *c, cJSON *backend)
 {
     cJSON *destination = json_get(backend, "destination");
@@ -41,7 +44,10 @@ static void rename_backend(const struct call *c, cJSON *backend)
               build_str(c->names.apex));
 }
 
-/* The first backend of the application stays. Between two stages, the Service is listed too. */
+/*
+ * Merge the application's backends into the first one, and point it at the apex Service. Between
+ * two stages (stages.c), the apex Service is among them.
+ */
 static void join_backends(const struct call *c, cJSON *backends)
 {
     cJSON *kept = NULL;

@@ -7,9 +7,15 @@
 
 #include "adapters/router/build.h"
 
-/* True for Istio, the Gateway API, Contour and Traefik. The functions below know only these. */
+/*
+ * Can this provider's route stay when its Canary is deleted? True for Istio, the Gateway API,
+ * Contour and Traefik. The functions below support only these.
+ */
 bool live_route_can_stay(const struct call *c);
-/* Give the Service all requests of the primary and the canary, at any step of a release. */
+/*
+ * Edit a route's `spec` so that the apex Service gets all requests of the primary and the canary.
+ * This works at any step of a release.
+ */
 void live_route_lead_to_service(const struct call *c, cJSON *spec);
 /* Do two routes differ in a gateway, a host, a path or a setting? */
 bool live_route_differs(const struct call *c, const struct resource *r, const cJSON *a,

@@ -17,7 +17,7 @@ static bool is_port(const cJSON *entry, struct pod_port port)
            (!port.protocol || strcmp(json_str_or(entry, "protocol", "TCP"), port.protocol) == 0);
 }
 
-/* The first entry with this name, or without a name the first for this port. */
+/* Find the first port entry called `name`, or the first entry for `port` if `name` is NULL. */
 static struct entry find(const cJSON *pod_spec, const char *name, struct pod_port port)
 {
     for (int init = 0; init < 2; init++) {

@@ -20,9 +20,12 @@ struct pod_port {
 
 /* Does the port have this name? */
 bool pod_port_has_name(const cJSON *pod_spec, struct pod_port port, const char *name);
-/* Has it, or can pod_port_add_name() give it? */
+/* Does the port have this name, or can pod_port_add_name() add it? */
 bool pod_port_takes_name(const cJSON *pod_spec, struct pod_port port, const char *name);
-/* A port that has another name, or is not listed, gets a new entry. Probes may use the old name. */
+/*
+ * Give the port this name in `pod_spec`. A port that is not listed gets a new entry. So does one
+ * that has another name, because probes may use the old name.
+ */
 void pod_port_add_name(cJSON *pod_spec, struct pod_port port, const char *name);
 
 #endif

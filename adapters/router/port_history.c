@@ -8,7 +8,7 @@
 
 #define ENTRIES_MAX 12 /* a Deployment keeps ten revisions by default */
 
-/* The list of one port, or NULL; the caller's. */
+/* Return the earlier targetPorts of one port of the Service, or NULL. The caller frees the list. */
 static cJSON *entries_of(const cJSON *service, int64_t port)
 {
     const char *text =
@@ -38,7 +38,10 @@ static const cJSON *target_in(const cJSON *ports, int64_t port)
     return NULL;
 }
 
-/* Takes over `entries`, which may be NULL. */
+/*
+ * Return a list of `target` and then the other `entries`, at most ENTRIES_MAX in all. Takes
+ * ownership of `entries`, which may be NULL.
+ */
 static cJSON *put_first(cJSON *entries, const cJSON *target)
 {
     cJSON *list = build_list(build_copy(target), NULL);

@@ -15,12 +15,16 @@
  */
 #define PORT_HISTORY_ANNOTATION "coalmine.dev/earlier-ports"
 
-/* The history of `service` once it has `ports`, or NULL if there is none; the caller's. */
+/*
+ * Build the port history that `service` should have once it gets `ports`. Returns NULL if there is
+ * none. The caller frees the result.
+ */
 cJSON *port_history_next(const cJSON *service, const cJSON *ports, const cJSON *pod_spec);
 
 /*
- * The earlier targetPort that pods of `pod_spec` need for this port of the Service; the caller's.
- * NULL if the present one fits, or none does. `ret_fits_both`: it also leads to the present pods.
+ * Find the earlier targetPort that pods of `pod_spec` need for this port of the Service. Returns
+ * NULL if the present one fits, or none does. The caller frees the result. `*ret_fits_both` says
+ * whether it also leads to the present pods.
  */
 cJSON *port_history_find(const cJSON *service, int64_t port, const cJSON *pod_spec,
                          bool *ret_fits_both);

@@ -29,7 +29,8 @@ bool host_covers(const char *wide, const char *host)
                         : strcmp(wide, host) == 0;
 }
 
-/* A parent without a listener stands for all of them. */
+/* Does the parent `wide` include `parent`? A parent without a listener includes all its
+ * listeners. */
 bool parent_covers(const char *wide, const char *parent)
 {
     const size_t len = strlen(wide);
@@ -60,7 +61,8 @@ bool path_covers(const cJSON *wide, const cJSON *rule)
            starts_with(json_text(rule, "path"), json_text(wide, "path"));
 }
 
-/* The Gateway API ignores a slash at the end of a prefix. */
+/* Does the path of `wide` cover that of `rule`? The Gateway API ignores a prefix's trailing
+ * slash. */
 bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio)
 {
     const char *prefix = json_text(wide, "path");
@@ -111,7 +113,8 @@ static bool have_same(const cJSON *a, const char *list, const cJSON *b)
     return has_all(a, list, is_same_text, b) && has_all(b, list, is_same_text, a);
 }
 
-/* A reach does not say which conditions a rule has, so two rules with conditions count as equal. */
+/* Does the rule `wide` take all requests of `rule`? A reach does not say which conditions a rule
+ * has, so the conditions of any two rules count as equal. */
 static bool rule_covers(const cJSON *reach, const cJSON *wide, const cJSON *rule)
 {
     return prefix_covers(wide, rule, is(reach, "kind", "VirtualService")) &&
@@ -129,7 +132,8 @@ static bool has_path(const cJSON *reach, const cJSON *rule)
 
 /* ---- whole routes ---- */
 
-/* The parent and the host are NULL in a kind of route that has none. */
+/* One parent, host and rule of a route. The parent and the host are NULL in a kind of route that
+ * has none. */
 struct combination {
     const cJSON *parent, *host, *rule;
 };
@@ -144,7 +148,7 @@ static bool is_served(const cJSON *reaches, struct combination c)
     return false;
 }
 
-/* The operator appends the Service's own name to the hosts of a VirtualService. */
+/* Is `host` the Service's own name, which the operator appends to a VirtualService's hosts? */
 static bool is_added_name(const cJSON *reach, const cJSON *host)
 {
     return host != NULL && host != first_of(reach, "hosts") && host->next == NULL &&
@@ -160,7 +164,7 @@ static cJSON *describe(struct combination c)
                       c.parent ? c.parent->valuestring : "");
 }
 
-/* The rule is NULL after the last combination. */
+/* Return the reach's combination after `c`. After the last one, the result's rule is NULL. */
 static struct combination next_combination(const cJSON *reach, struct combination c)
 {
     if (c.rule->next != NULL)
@@ -173,7 +177,8 @@ static struct combination next_combination(const cJSON *reach, struct combinatio
     return (struct combination){0};
 }
 
-/* Takes over the list `found`. False if it is empty. */
+/* Print the first SHOWN_MAX texts of the list `found` to `out`, which may be NULL. Frees the list,
+ * and returns false if it was empty. */
 static bool print_found(cJSON *found, struct strbuf *out)
 {
     size_t count = 0;
@@ -234,7 +239,8 @@ bool reach_adds_gateway(const cJSON *own, const cJSON *other)
     return parent != NULL;
 }
 
-/* Only the rules that lead to the Canary's Service count. A condition may guard a path. */
+/* Does `other` lead the same paths to the Canary's Service as `own` serves? A rule of `other` with
+ * a condition never counts as the same, because the condition may guard its path. */
 static bool have_same_paths(const cJSON *own, const cJSON *other)
 {
     const cJSON *rule;
@@ -253,7 +259,8 @@ static bool have_same_paths(const cJSON *own, const cJSON *other)
     return true;
 }
 
-/* A Canary without a gateway and hosts has nothing that the other route's gateway could publish. */
+/* Compare the gateways, hosts and paths of both routes. For a Canary without a gateway and hosts,
+ * compare only the paths, because it has nothing that the other route's gateway could publish. */
 bool reach_may_merge(const cJSON *own, const cJSON *other)
 {
     if (!reach_adds_gateway(own, NULL) && !json_at(own, "says", "hosts", NULL))
@@ -264,7 +271,8 @@ bool reach_may_merge(const cJSON *own, const cJSON *other)
 
 /* ---- what a Canary widens ---- */
 
-/* A route without hosts has no list of Services, and says only where else it leads. */
+/* Does this rule of `reach` lead to the Canary's Service? A route without hosts has no list of
+ * Services, and says only where else it leads. */
 static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
 {
     const char *to = json_str(rule, "to");
@@ -276,7 +284,8 @@ static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
     return part_is(to, strcspn(to, "."), json_text(own, "name"));
 }
 
-/* The rule for the Canary's Service after `rule`, or the first of all after NULL. */
+/* Return the next rule after `rule` that leads to the Canary's Service. Pass NULL to get the
+ * first. */
 static const cJSON *next_for_app(const cJSON *reach, const cJSON *own, const cJSON *rule)
 {
     rule = rule ? rule->next : first_of(reach, "rules");
@@ -290,7 +299,8 @@ static bool applies_at(const cJSON *reach, const cJSON *rule, const cJSON *paren
     return has_one(json_get(rule, "parents") ? rule : reach, "parents", parent_covers, parent);
 }
 
-/* Without a parent in `c`, any will do. */
+/* Does `reach` lead the path of `c` to the Canary's Service, at the parent of `c`? If `c` has no
+ * parent, any parent counts. */
 static bool leads_to_app(const cJSON *reach, const cJSON *own, struct combination c)
 {
     const cJSON *rule = next_for_app(reach, own, NULL);
@@ -301,7 +311,7 @@ static bool leads_to_app(const cJSON *reach, const cJSON *own, struct combinatio
     return rule != NULL;
 }
 
-/* 0 if the rule lacks the setting. */
+/* Return the hash of a rule's setting, or 0 if the rule lacks the setting. */
 static int64_t value_of(const cJSON *rule, const char *setting)
 {
     return json_int(json_get(rule, "does"), setting, 0);
@@ -348,7 +358,8 @@ static const cJSON *source_of(const struct spread *s, const cJSON *rule, const c
     return NULL;
 }
 
-/* `rule` itself, or a narrower rule of the Canary that takes some of its requests; or NULL. */
+/* Find the part of `rule` that the Canary takes. Returns `rule` itself, a narrower rule of the
+ * Canary that takes some of its requests, or NULL. */
 static const cJSON *taken_part(const struct spread *s, const cJSON *rule)
 {
     const cJSON *mine = first_of(s->own, "rules");
@@ -391,7 +402,8 @@ static bool is_served_at(const cJSON *routes, const cJSON *own, struct combinati
     return reach != NULL;
 }
 
-/* Callers in the mesh reach every path of the Service without a route. */
+/* Add to `found` the paths of `rule` that `own` serves at a gateway where `routes` do not. The mesh
+ * does not count, because its callers reach every path of the Service without a route. */
 static void add_published(cJSON *found, const cJSON *own, const cJSON *routes, const cJSON *rule)
 {
     for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {

@@ -11,23 +11,29 @@ bool parent_covers(const char *wide, const char *parent);
 bool parent_is_mesh(const char *parent);
 bool rule_has_all_paths(const cJSON *rule);
 bool rules_have_same_path(const cJSON *a, const cJSON *b);
-/* A prefix counts as text, so /api covers /apiv2. */
+/*
+ * Does the path of the rule `wide` cover that of `rule`? A prefix counts as text, so /api covers
+ * /apiv2.
+ */
 bool path_covers(const cJSON *wide, const cJSON *rule);
-/* The same for Istio. The Gateway API compares whole parts of a path. */
+/*
+ * Like path_covers() if `istio` is set. Otherwise compare whole path segments, as the Gateway API
+ * does.
+ */
 bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio);
 bool rule_leads_to_app(const cJSON *rule, const cJSON *own);
 
 /* ---- whole routes; `own` is the reach of the Canary's route ---- */
 
 /*
- * The combinations of gateway, host and path that `reach` serves and no reach in the list `others`
- * does, as in "shop.test/admin at Gateway infra/public". `out` gets the first few, and may be NULL.
- * False if there are none.
+ * Does `reach` serve a combination of gateway, host and path that no reach in the list `others`
+ * serves? `out` gets the first few, as in "shop.test/admin at Gateway infra/public", and may be
+ * NULL.
  */
 bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out);
 /* Does `own` have a host and a path that `other` leads to the Canary's Service? */
 bool reach_repeats_part(const cJSON *own, const cJSON *other);
-/* Does `other` lead only to that Service, and only requests that `own` serves too? */
+/* Does `other` lead only to the Canary's Service, and only requests that `own` serves too? */
 bool reach_repeats_all(const cJSON *own, const cJSON *other);
 /* Is `own` attached to a gateway that `other` is not attached to? */
 bool reach_adds_gateway(const cJSON *own, const cJSON *other);
@@ -37,16 +43,20 @@ bool reach_may_merge(const cJSON *own, const cJSON *other);
 /* ---- what a Canary widens; `routes` is a list of the user's reaches ---- */
 
 /*
- * A Canary has one value of each setting for all its paths. Would this setting of `other` reach
- * more requests if the Canary repeated it? With NULL, any setting counts.
+ * Would this setting of `other` reach more requests if the Canary repeated it? A Canary has one
+ * value of each setting for all its paths. If `setting` is NULL, any setting counts.
  */
 bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting);
 /*
- * The paths of `other` that get a setting from `own`, which only other rules of `routes` had, as in
- * "/message gets the rewrite of /web". `own` is the reach of the rendered route. False for none.
+ * List in `out` the paths of `other` to which `own` gives a setting that only other rules of
+ * `routes` had, as in "/message gets the rewrite of /web". `own` is the reach of the rendered
+ * route. Returns false if there are none.
  */
 bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out);
-/* The paths of `routes` that `own` serves at a gateway where they do not. False for none. */
+/*
+ * List in `out` the paths of `routes` that `own` serves at a gateway where `routes` do not. Returns
+ * false if there are none.
+ */
 bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "adapters/router/build.h"
 
-/* What one kind of condition says when it has this status. */
+/* One type of route condition, and the status with which it refuses the route. */
 struct route_verdict {
     const char *type, *no; /* "Accepted", "False" */
     bool wait; /* the route counts only after this condition has seen the newest version */
@@ -28,8 +28,8 @@ int route_status_read(struct call *c, const cJSON *route, const struct route_ver
                       const cJSON *conditions, const char *label, const char *gateway);
 
 /*
- * The same for all parents of an HTTPRoute or GRPCRoute, and for an HTTPProxy. With `must_answer`,
- * silence gives ROUTER_UNANSWERED.
+ * Run route_status_read() for all parents of an HTTPRoute or GRPCRoute, or for an HTTPProxy. With
+ * `must_answer`, a missing status gives ROUTER_UNANSWERED.
  */
 int route_status_of_parents(struct call *c, const cJSON *route, const char *kind, bool must_answer);
 int route_status_of_proxy(struct call *c, const cJSON *proxy, bool must_answer);

@@ -22,7 +22,7 @@ static const char *text_at(const struct node *map, const char *key)
     return n && n->kind != NODE_NULL && n->text ? n->text : "";
 }
 
-/* `keys` ends with NULL. An empty list or map says nothing. */
+/* Does `map` have a value under any of `keys`, which end with NULL? Empty values do not count. */
 static bool says_any(const struct node *map, const char *const *keys)
 {
     for (; *keys != NULL; keys++) {
@@ -68,7 +68,10 @@ static void add_backend(struct reader *r, struct route_backend backend)
     r->next_backend = &kept->next;
 }
 
-/* A rule without matches takes every request. */
+/*
+ * Append a rule to the view, and fill it in with `read`. A rule without matches gets one that takes
+ * every request.
+ */
 static void add_rule(struct reader *r, const char *field, const struct node *node, read_part *read)
 {
     struct route_rule *rule = arena_alloc(r->arena, sizeof *rule);
@@ -99,7 +102,7 @@ const char *path_form_key(enum path_form form)
     return form == PATH_EXACT ? "exact" : form == PATH_REGEX ? "regex" : "prefix";
 }
 
-/* Istio, Contour and Gloo write a path as {FORM: PATH}. */
+/* Read a path of the form {FORM: PATH}, as Istio, Contour and Gloo write it. */
 static struct route_match match_of_path(const struct node *matcher)
 {
     enum path_form form = PATH_TEXT_PREFIX;
@@ -111,7 +114,10 @@ static struct route_match match_of_path(const struct node *matcher)
     return (struct route_match){.form = form, .path = text_at(matcher, path_form_key(form))};
 }
 
-/* The Gateway API, Contour and Traefik write a backend as {kind, name, namespace, port}. */
+/*
+ * Add a backend of the form {kind, name, namespace, port}, as the Gateway API, Contour and Traefik
+ * write it.
+ */
 static void read_reference(struct reader *r, const struct node *ref)
 {
     const char *kind = text_at(ref, "kind");
@@ -226,7 +232,7 @@ struct route_match *route_view_matches(struct arena *arena, const struct node *l
 
 /* ---- Contour ---- */
 
-/* All conditions must hold, and one of them may be a path. */
+/* Add one match for all conditions of a Contour rule. All must be true, and one may be a path. */
 static void contour_conditions(struct reader *r, const struct node *rule)
 {
     struct route_match match = match_of_path(NULL);
@@ -351,7 +357,7 @@ static void apisix_backend(struct reader *r, const struct node *to)
                                           text_at(to, "servicePort"), .node = to});
 }
 
-/* A star at the end makes a path a prefix. */
+/* Read the hosts, paths and backends of an APISIX rule. A star at the end makes a path a prefix. */
 static void apisix_rule(struct reader *r, const struct node *rule)
 {
     const struct node *match = node_get(rule, "match"), *item;
@@ -377,7 +383,10 @@ static void read_apisix(struct reader *r, const struct node *spec)
 
 /* ---- OpenShift ---- */
 
-/* A number in targetPort is a port of the pods, so only a name says which port of the Service. */
+/*
+ * Read an OpenShift Route as one rule. A number in targetPort is a port of the pods, so only a name
+ * identifies a port of the Service.
+ */
 static void openshift_rule(struct reader *r, const struct node *spec)
 {
     const char *port = node_text(node_at(spec, "port", "targetPort", NULL));
@@ -429,7 +438,10 @@ static void ingress_path(struct reader *r, const struct node *item)
     ingress_backend(r, node_get(item, "backend"));
 }
 
-/* The default backend gets what the paths of each host leave, or all if there are no rules. */
+/*
+ * Read an Ingress's default backend as a rule. It gets each host's requests that no path takes, or
+ * all requests if there are no rules.
+ */
 static void ingress_default(struct reader *r, const struct node *spec)
 {
     const struct node *rules = node_get(spec, "rules");

@@ -78,14 +78,20 @@ struct route_view {
 };
 
 enum route_kind route_kind_of(const char *api_version, const char *kind);
-/* "HTTPRoute" */
+/* Return the name of the Kubernetes kind, such as "HTTPRoute". */
 const char *route_kind_name(enum route_kind kind);
-/* `root` is the whole object. Parts are missing from the view if the arena has failed. */
+/*
+ * Read a route into a view. `root` is the whole object. Parts are missing from the view if the
+ * arena has failed.
+ */
 struct route_view route_view_read(struct arena *arena, enum route_kind kind,
                                   const struct node *root);
-/* spec.service.match of a Canary, which has the form of Istio's. `list` may be NULL. */
+/* Read a Canary's spec.service.match, which has the form of Istio's matches. `list` may be NULL. */
 struct route_match *route_view_matches(struct arena *arena, const struct node *list);
-/* An Istio host: NAME, NAME.NAMESPACE, or more of a DNS name. Texts are NULL if memory is out. */
+/*
+ * Parse an Istio host into a backend. The host is NAME, NAME.NAMESPACE, or a longer DNS name. Texts
+ * are NULL if memory runs out.
+ */
 struct route_backend route_view_host(struct arena *arena, const char *host);
 /* "exact", "regex" or "prefix": the key in spec.service.match. */
 const char *path_form_key(enum path_form form);

@@ -4,7 +4,10 @@
 
 #include "adapters/router/features.h"
 
-/* False for a field that every provider uses, and for an unknown one. */
+/*
+ * Does the provider ignore the field `name` of spec.service? Returns false for a field that every
+ * provider uses, and for an unknown one.
+ */
 bool provider_ignores_service_field(const struct provider_features *f, const char *name);
 
 #endif

@@ -8,18 +8,23 @@
 
 #include "adapters/router/build.h"
 
-/* The apex Service where it is not the Canary's own, the caller's; else NULL. 0, or the code of the
- * call's error. */
+/*
+ * Read the user's Service that has the apex name. Sets `*ret_service` to NULL if there is none, if
+ * a Canary owns it, or if its ports are not to be shared. The caller frees it. Returns 0, or the
+ * code of the call's error.
+ */
 int service_found(struct call *c, cJSON **ret_service);
-/* The ports of primary and canary: those that the Canary needs, joined with those that were `found`
- * (or NULL). The caller's. */
+/*
+ * Build the ports of the primary's and the canary's Service: those that the Canary needs, joined
+ * with those of the user's Service `found`, which may be NULL. The caller frees the list.
+ */
 cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const cJSON *found);
-/* Add those of its annotations that tell a mesh or a gateway how to speak to the Service. */
+/* Copy the annotations of `found` that tell a mesh or a gateway how to call the Service. */
 void service_found_annotations(const cJSON *found, cJSON *annotations);
 
 /*
- * Look up the ports that the primary has: sets the members of the call that build.h lists. 0, or
- * the code of the call's error.
+ * Look up the primary's ports, and set the members of the call that describe them (see build.h).
+ * Returns 0, or the code of the call's error.
  */
 int service_look_at_ports(struct call *c);
 

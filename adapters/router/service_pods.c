@@ -53,7 +53,10 @@ static bool is_main(const struct call *c, const cJSON *port)
     return json_int(port, "port", 0) == c->port;
 }
 
-/* The same port in another list. The Canary's own port may have got another number. */
+/*
+ * Find the entry of `ports` that corresponds to `port`, or return NULL. The Canary's own port is
+ * also looked up by name, because its number may have changed.
+ */
 static cJSON *counterpart(const struct call *c, const cJSON *ports, const cJSON *port)
 {
     cJSON *same = port_with(ports, "port", port);
@@ -107,8 +110,9 @@ cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 /* ---- the canary ---- */
 
 /*
- * A push replaces the target's pods, which may have users if the primary has no pods. The template
- * is the user's, so only a name that it has itself can lead to both the old and the new pods.
+ * Keep the target's pods reachable while a deploy replaces them. They may have traffic if the
+ * primary has no pods. The template is the user's, so only a port name that it already has can lead
+ * to both the old and the new pods.
  */
 void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live)
 {
@@ -225,7 +229,10 @@ static int64_t number_in(const cJSON *pods, const cJSON *target)
     return number;
 }
 
-/* A wanted port that the target does not list counts only if it does not list the old one. */
+/*
+ * Find the container ports that a Service port leads to before and after the promotion. A wanted
+ * port that the target does not list counts only if the target does not list the old one either.
+ */
 static struct move move_of(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
     const cJSON *target = f->pods->target, *wanted = target_of(port);
@@ -241,7 +248,10 @@ static struct move move_of(const struct fitting *f, const cJSON *port, const cJS
     return m;
 }
 
-/* A name that both templates have or can get, or NULL. Their own names come first. The caller's. */
+/*
+ * Choose a port name that both templates have or can get, and prefer their own names. Returns NULL
+ * if there is none. The caller frees the name.
+ */
 static char *name_for(const struct fitting *f, const cJSON *port, const cJSON *had, struct move m)
 {
     char *own = build_text("port-%lld%s", (long long)json_int(port, "port", 0),
@@ -261,8 +271,9 @@ static char *name_for(const struct fitting *f, const cJSON *port, const cJSON *h
 }
 
 /*
- * Old and new pods will serve side by side, and only a name leads each to its own port. So both
- * templates of the primary get one. Returns the targetPort for that time; the caller's.
+ * Choose the targetPort for the time when old and new pods serve side by side. If the port moves,
+ * only a name leads each pod to its own port, so both templates of the primary get one. The caller
+ * frees the result.
  */
 static cJSON *bridge(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
@@ -294,7 +305,10 @@ static cJSON *bridge(const struct fitting *f, const cJSON *port, const cJSON *ha
 
 /* ---- all ports of the primary ---- */
 
-/* With weight by pods, the apex Service leads to the target's pods too, or only to them. */
+/*
+ * Choose a targetPort in place of `kept` that reaches the target's pods, if possible. With
+ * replica-based steps, the apex Service leads to those pods too, or only to them.
+ */
 static const cJSON *reach_target(const struct fitting *f, const cJSON *port, const cJSON *kept)
 {
     const cJSON *wanted = target_of(port), *of_canary = counterpart(f->c, f->canary, port);
@@ -325,7 +339,10 @@ static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting
     build_set(port, "targetPort", build_copy(now));
 }
 
-/* The port has moved again, or back, while the primary's pods move to the one that waited. */
+/*
+ * Handle a port that has changed again, or back, while the primary's pods move to the targetPort
+ * that waited. Returns true if it has set the port.
+ */
 static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *had)
 {
     const cJSON *promoted;
@@ -342,7 +359,10 @@ static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *h
     return true;
 }
 
-/* Somebody has given the primary an earlier template, as `kubectl rollout undo` does. */
+/*
+ * Lead the port back to an earlier targetPort if somebody has given the primary an earlier
+ * template, as `kubectl rollout undo` does. Returns true if it has set the port.
+ */
 static bool follow_undone(const struct fitting *f, cJSON *port, const cJSON *had)
 {
     bool fits_both = false;
@@ -383,7 +403,7 @@ static void fit_port(struct fitting *f, cJSON *port)
     json_free(now);
 }
 
-/* A discovered port that the next version has under another number. */
+/* Target a discovered port by its name if the next version has it under another number. */
 static void bridge_discovered(const struct fitting *f, cJSON *port)
 {
     const cJSON *old = pod_port_find(f->serving, target_of(port)), *name = json_get(old, "name");
@@ -393,7 +413,10 @@ static void bridge_discovered(const struct fitting *f, cJSON *port)
         build_set(port, "targetPort", build_copy(name));
 }
 
-/* Keep the other ports that the Service has. A new port whose name is taken gets its number too. */
+/*
+ * Add to `ports` the other ports that the Service already has. If a new port has the name of one of
+ * them, append the new port's number to its name.
+ */
 static void keep_others(const struct fitting *f, cJSON *ports, const cJSON *main_before)
 {
     for (const cJSON *had = f->before->child; had != NULL; had = had->next) {
@@ -409,7 +432,10 @@ static void keep_others(const struct fitting *f, cJSON *ports, const cJSON *main
     }
 }
 
-/* Discovery takes the port that the Canary used to name for one more. */
+/*
+ * Remove a newly discovered port that leads to the same container port as `main`. Discovery
+ * mistakes the port that the Canary used to name for an additional one.
+ */
 static void drop_twin(const struct fitting *f, cJSON *ports, const cJSON *main)
 {
     const cJSON *old = pod_port_find(f->serving, target_of(main));
@@ -455,7 +481,10 @@ static cJSON *ports_of_named(const struct call *c, const char *name)
     return ports;
 }
 
-/* The primary's Service is planned first. If it keeps a port, the apex Service must do so too. */
+/*
+ * Does the Service `live` already have `ports`, with nothing left to adjust? The primary's Service
+ * is planned first. If it keeps a port, the apex Service must do so too.
+ */
 static bool is_settled(const struct service_pods *pods, const cJSON *ports, const cJSON *live)
 {
     cJSON *before = live ? ports_of(live) : NULL;

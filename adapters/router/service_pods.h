@@ -38,20 +38,28 @@ struct service_pods {
 
 /* ---- private to adapters/router ---- */
 
-/* Make the ports that are wanted for the canary's Service `live`, or NULL, fit the target's pods.
+/*
+ * Adjust the `ports` wanted for the canary's Service so that they fit the target's pods. `live` is
+ * that Service, or NULL.
  */
 void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live);
-/* Then keep them fitting while a push replaces those pods. */
+/*
+ * Adjust the canary's `ports` while a deploy replaces the target's pods. Call it after
+ * service_fit_canary().
+ */
 void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live);
 /*
- * The same for the primary's Service or the apex Service. Returns the value of
- * WAITING_ANNOTATION, or NULL; the caller's.
+ * Adjust the `ports` wanted for the primary's Service or the apex Service so that they fit the
+ * primary's pods. Returns the value of WAITING_ANNOTATION, or NULL. The caller frees it.
  */
 cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted);
 
 /* {"80": [9090, 8080]}: the targetPort that waits, and the one that is kept. */
 #define WAITING_ANNOTATION "coalmine.dev/waiting-ports"
-/* The ports of a Service as its owner wants them, in normal form; the caller's. */
+/*
+ * Return a Service's ports as its owner wants them, in normal form and with the targetPorts that
+ * still wait. The caller frees the list.
+ */
 cJSON *service_ports_meant(const struct call *c, const cJSON *service);
 
 #endif

@@ -10,19 +10,19 @@
 extern const struct shape SHAPE_OF_SERVICE_PORTS;
 
 bool service_names_target_port(const struct call *c);
-/* As service_discover_ports(). */
+/* List the ports that portDiscovery finds in a pod spec. See service_discover_ports(). */
 cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec);
-/* The port that the Canary names, and the discovered ones (or NULL). */
+/* Build a list of the port that the Canary names and the `discovered` ports, which may be NULL. */
 cJSON *service_ports_make(const struct call *c, const cJSON *discovered);
 /*
- * The ports of a Service that others made: all of theirs, with those that the Canary needs. Only a
- * port that the operator has added gives way to another number under its name. One without a name
- * gets one where there are several. Takes over `wanted`.
+ * Join the `wanted` ports with all ports of a Service that somebody else made. A wanted port
+ * replaces one with the same name and another number only if the operator added that one. If there
+ * are several ports, unnamed ones get a name. Takes ownership of `wanted`.
  */
 cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *service);
-/* Equal whatever the order. */
+/* Are two lists of ports equal, in any order? */
 bool service_ports_equal(const cJSON *a, const cJSON *b);
-/* Each port keeps the nodePort that the server gave it. */
+/* Copy to `ports` the nodePorts that the server gave the live ports of the same names. */
 void service_ports_keep_nodes(cJSON *ports, const cJSON *live_ports);
 
 #endif

@@ -11,8 +11,9 @@
 #define PROTECTED_ANNOTATION "coalmine.dev/protected"
 
 /*
- * Add what is missing to the annotations of a Service, and return whether anything was. A list of
- * options that the user has set is extended only with `extends`, because their tool may undo that.
+ * Add the missing annotations that keep deploy tools from pruning a Service, and return whether any
+ * was missing. A list of options that the user has set is extended only with `extends`, because
+ * their tool may undo that.
  */
 bool service_protect(cJSON *annotations, bool extends);
 /* Remove what service_protect() has added. */

@@ -176,7 +176,10 @@ static bool is_foreign_rule(const struct walk *w, const struct node *n)
     return rule != NULL;
 }
 
-/* Messages leave out the values of a route, because a header may hold a token. */
+/*
+ * Add a field as a setting, unless it is empty or a default. For a route, the setting's text leaves
+ * out the value, because a header may hold a token.
+ */
 static void add_field(const struct walk *w, const char *path, const char *value)
 {
     const char *text = arena_printf(w->out->arena, "%s=%.80s", path, value);
@@ -214,7 +217,10 @@ static void add_fields(const struct walk *w, const char *path, const struct node
     }
 }
 
-/* An address or a node port is the user's choice only in a manifest. */
+/*
+ * Return the fields to skip because the API server has assigned them. An address or a node port is
+ * the user's choice only in a manifest.
+ */
 static const char *const *assigned_fields(const struct node *root)
 {
     return node_at(root, "metadata", "uid", NULL) || node_at(root, "spec", "clusterIPs", NULL)

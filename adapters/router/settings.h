@@ -26,7 +26,8 @@ struct setting {
     struct setting *next;
 };
 
-/* {.arena = ...} is an empty list. Settings are missing from it if the arena has failed. */
+/* A list of settings; {.arena = ...} is an empty one. Settings are missing from it if the arena has
+ * failed. */
 struct settings {
     struct arena *arena;
     struct setting *first, *last;
@@ -35,20 +36,21 @@ struct settings {
 
 /* Each of these appends to the list. `root` is the whole object, or NULL. */
 void settings_of_metadata(struct settings *s, const struct node *root);
-/* The spec of a Service without its ports and selector, or of a DestinationRule without its host.
- */
+/* Add the spec of a Service without its ports and selector, or of a DestinationRule without its
+ * host. */
 void settings_of_spec(struct settings *s, const struct node *root);
-/* `pod_spec` gives the numbers of named ports. If it is NULL, no targetPort is listed. */
+/* Add the ports of a Service. `pod_spec` gives the numbers of named ports. If it is NULL, no
+ * targetPort is listed. */
 void settings_of_ports(struct settings *s, const struct node *root, const struct node *pod_spec);
-/* The metadata and the spec, without the rules that lead neither to `service` nor to its primary.
- */
+/* Add a route's metadata and spec, without the rules that lead neither to `service` nor to its
+ * primary. */
 void settings_of_route(struct settings *s, const struct node *root, const char *service);
 void settings_add(struct settings *s, const struct setting *setting);
 
 bool settings_have(const struct settings *s, const struct setting *setting);
 /* The settings of `had` that `has` lacks. A missing port stands for its fields. */
 struct settings settings_lost(const struct settings *had, const struct settings *has);
-/* The texts with commas, in the list's arena; "" for an empty list. */
+/* Join the settings' texts with commas, in the list's arena. Returns "" for an empty list. */
 const char *settings_text(const struct settings *s);
 
 #endif

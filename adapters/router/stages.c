@@ -35,7 +35,7 @@ static bool is_mirror(const cJSON *backend)
     return cJSON_IsTrue(json_get(backend, "mirror"));
 }
 
-/* Contour shares the requests equally when no Service has a weight. */
+/* Do the backends share the requests equally? In Contour they do when no Service has a weight. */
 static bool shares_equally(const struct layout *l, const cJSON *backends)
 {
     const cJSON *b;
@@ -85,8 +85,8 @@ static void add_idle(const struct layout *l, cJSON *backends, const cJSON *backe
     build_append(backends, idle);
 }
 
-/* The spec of `route`, with weight 0 for the Services that only `other` has and uses. NULL if there
- * are none. */
+/* Copy the spec of `route`, and add at weight 0 the Services that it lacks and that `other` sends
+ * requests to. Returns NULL if there are none. */
 static cJSON *with_idle(const struct call *c, const struct layout *l, const cJSON *route,
                         const cJSON *other)
 {

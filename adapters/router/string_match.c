@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Every character that means something to RE2 stands for itself behind a backslash. */
+/* Append `text`, with a backslash before each character that is special to RE2. */
 static void quote(struct strbuf *b, const char *text)
 {
     for (; *text; text++) {

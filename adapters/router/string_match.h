@@ -7,7 +7,7 @@
 
 #include "adapters/base/json_build.h"
 
-/* The same as a regular expression (RE2) for a whole value; the caller's. */
+/* Convert a string match to a regular expression (RE2) for the whole value. The caller frees it. */
 cJSON *string_match_regex(const cJSON *match);
 /* Suffixes within a list of Istio's HTTPMatchRequest become regular expressions. In place. */
 void string_match_spell_suffixes(cJSON *requests);

@@ -18,7 +18,10 @@ cJSON *testers_match(const struct spec *spec)
                       NULL);
 }
 
-/* Istio has a map of headers, and the Gateway API a list. */
+/*
+ * Look for the testers' header in the rule's first match. Istio has a map of headers, and the
+ * Gateway API a list.
+ */
 bool testers_own_rule(const struct spec *spec, const cJSON *rule)
 {
     const cJSON *matches = json_get(rule, json_get(rule, "matches") ? "matches" : "match");

@@ -7,13 +7,16 @@
 
 #include "adapters/router/build.h"
 
-/* The canary's weight in that rule, while it has `weight` for everybody else. */
+/* Return the canary's weight in the testers' rule, while it has `weight` for all other traffic. */
 int64_t testers_weight(int64_t weight);
-/* The condition, as a list like analysis.match; the caller's. NULL without the annotation. */
+/*
+ * Build the testers' header condition, as a list like analysis.match. Returns NULL if the Canary
+ * lacks the annotation. The caller frees the list.
+ */
 cJSON *testers_match(const struct spec *spec);
-/* Is this a rule of an HTTPRoute, a GRPCRoute or a VirtualService that asks for the header? */
+/* Does this rule of an HTTPRoute, a GRPCRoute or a VirtualService match the testers' header? */
 bool testers_own_rule(const struct spec *spec, const cJSON *rule);
-/* Does one of their rules in this list lead elsewhere than the canary's `weight` says? */
+/* Does a testers' rule in `rules` have other weights than the canary's `weight` calls for? */
 bool testers_are_astray(const struct call *c, const cJSON *rules, int64_t weight);
 
 #endif

@@ -70,7 +70,7 @@ static struct route_match term_of(const char *name, size_t len, const char *valu
     return condition;
 }
 
-/* Several values of one matcher are alternatives. */
+/* Parse one matcher, such as Host(`a`, `b`), and add each of its values as an alternative. */
 static void read_matcher(struct reader *r, struct traefik_terms *terms)
 {
     const char *name = r->at;
@@ -89,7 +89,7 @@ static bool has_all_paths(const struct route_match *term)
     return term->form >= PATH_PREFIX && strcmp(term->path, "/") == 0;
 }
 
-/* A second host or path is one more condition. */
+/* Combine two terms that must both match. A second host or path counts as one more condition. */
 static struct route_match both(const struct route_match *a, const struct route_match *b)
 {
     struct route_match term = has_all_paths(a) ? *b : *a;
@@ -102,7 +102,10 @@ static struct route_match both(const struct route_match *a, const struct route_m
 
 static void read_any(struct reader *r, struct traefik_terms *terms);
 
-/* DEPTH_MAX limits the recursion. */
+/*
+ * Parse a matcher or an expression in parentheses, which may be negated. DEPTH_MAX limits the
+ * recursion.
+ */
 static void read_factor(struct reader *r, struct traefik_terms *terms)
 {
     bool negated = take(r, "!");
