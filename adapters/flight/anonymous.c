@@ -72,7 +72,10 @@ const char *anonymous_hook(struct arena *arena, uint32_t index)
     return arena_printf(arena, "hook-%u", index + 1);
 }
 
-/* What the annotations say of one metric's judge, under the metric's new name. */
+/*
+ * Copy the annotations of one metric's statistical test under its new name, with a dummy for each
+ * query.
+ */
 static void keep_judge(cJSON *to, const cJSON *annotations, const char *name, const char *new_name)
 {
     for (const cJSON *a = annotations ? annotations->child : NULL; a; a = a->next) {
@@ -141,7 +144,7 @@ static cJSON *webhooks(const cJSON *list)
     return out;
 }
 
-/* As many conditions as there were: what they match is somebody's. */
+/* Build a dummy condition for each entry of analysis.match, because the real ones are private. */
 static cJSON *match(const cJSON *list)
 {
     cJSON *out = build_list(NULL);

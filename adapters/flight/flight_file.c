@@ -63,8 +63,10 @@ int flight_complete(sqlite3 *db, const char *path, char *reterr, size_t reterr_s
                : flight_fail(db, -EIO, path, NULL, reterr, reterr_size);
 }
 
-/* What rollouts were told is nobody else's. SQLite takes the rights of its other files from this
- * one; why it cannot be made, SQLite says. */
+/*
+ * Create the file for its owner only, because the recorded answers are private. SQLite gives its
+ * other files the same permissions. Errors other than lack of space are left for SQLite to report.
+ */
 bool flight_make_private(const char *path)
 {
     int fd = open(path, O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0600);

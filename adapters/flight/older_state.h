@@ -12,9 +12,15 @@
 
 /* Did a release up to 0.4.1 write this state? */
 bool older_state_is(const char *text);
-/* Up to 0.5.1, no status said whether its release had taken the last step. */
+/*
+ * Does this state lack `steps`? Up to 0.5.1, no status said whether its release had taken the last
+ * step.
+ */
 bool older_state_lacks_steps(const char *text);
-/* 0.7 measured a silence in requests that were due, and had no judge_state.surprise. */
+/*
+ * Does this state have the `due` of version 0.7? That version measured a silence in requests that
+ * were due, and had no judge_state.surprise.
+ */
 bool older_state_counts_due(const char *text);
 /* Take the members that no longer exist out of `state`, and put what they meant into `r`. */
 void older_state_upgrade(cJSON *state, struct rollout *r);

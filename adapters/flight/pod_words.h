@@ -7,16 +7,22 @@
 #include "adapters/base/json.h"
 #include "engine/pod_split.h"
 
-/* "one of five pods (20%)". NULL unless spec_knows_pods() and both versions have users. */
+/*
+ * Describe a weight as a share of pods, such as "one of five pods (20%)". Returns NULL unless
+ * spec_knows_pods() is true and both versions have traffic.
+ */
 const char *pod_words(struct arena *arena, const struct spec *spec, int32_t weight);
-/* The same for pods that have been counted. */
+/* Describe counted pods as a share, such as "one of five pods (20%)". */
 const char *pod_split_words(struct arena *arena, struct pod_split split);
 /*
- * The weight whose pods have users. A worker and a release in place have the first step's pods at
- * weight 0, and a promotion in place gives all pods to the new version.
+ * Return the weight that the new version's serving pods amount to. A worker and an in-place release
+ * have the first step's pods at weight 0, and an in-place promotion gives all pods to the new
+ * version.
  */
 int32_t working_weight(const struct spec *spec, unsigned phase, int32_t weight);
-/* The pods that the shares of a release are taken of, from its record. All zero = unknown. */
+/*
+ * Read from a release's record the total of pods that its shares refer to. All zero means unknown.
+ */
 struct pod_total pod_total_of_record(const cJSON *record);
 
 #endif

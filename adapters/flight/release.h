@@ -68,32 +68,39 @@ struct release {
     uint64_t place;                 /* a hash of the status before the last tick */
 };
 
-/* Its answers and their texts take at most `bytes` each (0 = 64 MiB). NULL when memory is out. */
+/*
+ * Create an empty release. Its answers and their texts take at most `bytes` each (0 = 64 MiB).
+ * Returns NULL if memory runs out.
+ */
 struct release *release_new(size_t bytes);
 void release_free(struct release *r); /* NULL is fine */
-/* Forget what there is; a release may begin with the next tick. `thrifty` stays. */
+/*
+ * Clear `r` for a release that may begin with the next tick, in the state `start`. `thrifty` stays.
+ */
 void release_begin(struct release *r, const struct rollout *start);
 void release_add_tick(struct release *r, const struct spec *spec, enum tick_kind kind, ms_t at_ms,
                       enum command command);
 /*
- * The same for a tick that begins at `now`. The tick before it is dropped and only counted if it
+ * Add a tick that begins in the state `now`. The tick before it is dropped and only counted if it
  * has changed nothing, and many like it are stored (release_waits.c).
  */
 void release_add_tick_merging(struct release *r, const struct spec *spec, enum tick_kind kind,
                               ms_t at_ms, const struct rollout *now);
 void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const struct answer *a);
-/* The last tick began at `before`, which does not follow from the stored ticks. */
+/*
+ * Note that the last tick began in the state `before`, which does not follow from the stored ticks.
+ */
 void release_note_gap(struct release *r, const struct rollout *before);
-/* The spec was decoded anew, and is the same. */
+/* Point all ticks at `spec`, which is the same spec decoded again. */
 void release_respec(struct release *r, const struct spec *spec);
-/* An answer in the last tick. Nothing of it is kept but what is copied here. */
+/* Add an answer to the last tick. Everything that is kept of it is copied. */
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,
                   bool is_extra);
 
 /* Does this ask change something, and answer only whether that was done? */
 bool ask_is_effect(enum ask_kind kind);
 
-/* Does a rollout stand where it stood? Times and revisions aside. */
+/* Do two statuses have the same phase, weight and counters? Times and revisions are ignored. */
 static inline bool same_place(const struct status *a, const struct status *b)
 {
     return a->phase == b->phase && a->failed_checks == b->failed_checks &&
@@ -113,8 +120,8 @@ enum ending {
 };
 const char *ending_name(enum ending e); /* "promoted", "rolled back", ... */
 /*
- * What a tick has made of a rollout: its status before and after, and whether it was one of those
- * that say a revision was taken back (EVENT_REVERTED).
+ * Tell from the status before and after a tick how it ended the release, if it did. `reverted` says
+ * whether the engine has reported a revert (EVENT_REVERTED).
  */
 enum ending ending_of(const struct status *before, const struct status *after, bool reverted);
 
@@ -155,7 +162,10 @@ struct play {
     bool go_on;       /* after the last tick of the release, until it has an ending */
 };
 uint64_t release_key(const struct spec *spec, const struct ask *ask); /* struct heard.about */
-/* Returns 0 or -ENOMEM. */
+/*
+ * Replay a release through the engine as `how` says, with the outcome in `ret`. Returns 0 or
+ * -ENOMEM.
+ */
 int release_play(const struct release *r, const struct play *how, struct played *ret);
 
 #endif

@@ -54,7 +54,9 @@ static void put_answered(const struct reader *r, struct row row, const struct an
 
 /* ---- the beginning and the end ---- */
 
-/* "app:2" of "app:1 → app:2". NULL unless exactly one image has changed. */
+/*
+ * Extract "app:2" from the change "app:1 → app:2". Returns NULL unless exactly one image changed.
+ */
 static const char *new_image(struct arena *arena, const char *change)
 {
     static const char arrow[] = " → ";
@@ -99,7 +101,10 @@ static void follow_phase(struct reader *r, const struct status *status)
     r->phase = status->phase;
 }
 
-/* In place and for a worker, the first step's pods have users before any weight is written. */
+/*
+ * Return the weight to show for the new version. In in-place mode and for a worker, the first
+ * step's pods have traffic before any weight is written.
+ */
 static int16_t weight_with_users(const struct reader *r, const struct rollout *now)
 {
     const unsigned wait = now->release.waiting.what, phase = now->stored.phase;
@@ -154,7 +159,10 @@ static bool asks_metric(const struct reader *r, const struct ask *ask)
     return ask->kind == ASK_METRIC && ask->index < r->spec.analysis.metric_count;
 }
 
-/* `after` holds what the engine said to the answer. */
+/*
+ * Emit the row for a webhook's or a metric's answer, or track the routes. `after` is the engine's
+ * reply to the answer.
+ */
 static void hear_answer(struct reader *r, const struct ask *ask, const struct answer *answer,
                         const struct step *after)
 {
@@ -186,7 +194,10 @@ static void put_notes(const struct reader *r, const struct step *step)
     }
 }
 
-/* The notes of a step are the engine's reply to the answer of the step before. */
+/*
+ * Decode the tick's steps and emit their rows. Returns NULL, or why decoding failed. The notes of a
+ * step are the engine's reply to the answer of the step before.
+ */
 static const char *read_steps(struct reader *r)
 {
     struct arena *arena = r->record.arena;
@@ -230,7 +241,10 @@ static void read_pods(struct reader *r)
     r->spec.pods = r->pods;
 }
 
-/* A check ends at its first failure. The operator asks the other metrics for information. */
+/*
+ * Emit rows for the tick's extra metrics. A check ends at its first failure, and the operator
+ * queries the other metrics only for information.
+ */
 static void put_extra_checks(struct reader *r)
 {
     const struct step no_notes = {0};

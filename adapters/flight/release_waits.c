@@ -32,7 +32,10 @@ static uint64_t place_of(const struct status *s)
     return mix(1, fields, sizeof fields / sizeof *fields);
 }
 
-/* 1 for a metric below its bounds, 2 for one above them, and 0 for any other answer. */
+/*
+ * Compare a metric's value with its bounds. Returns 1 if below, 2 if above, and 0 for any other
+ * answer.
+ */
 static uint64_t side_of_bounds(const struct spec *spec, const struct ask *ask, double value)
 {
     struct threshold_range b;
@@ -66,7 +69,10 @@ static uint32_t alike_ticks_max(const struct waiting *w)
     return is_endless ? WAITING_TICKS_MAX : OTHER_TICKS_MAX;
 }
 
-/* The stored tick that counts the last one. NULL if the last one must be stored too. */
+/*
+ * Find the stored tick into which the last tick can be merged. Returns NULL if the last tick must
+ * be stored too.
+ */
 static struct release_tick *find_stand_in(const struct release *r, const struct rollout *now)
 {
     const struct release_tick *last = &r->ticks[r->tick_count - 1];
@@ -109,7 +115,7 @@ static void free_arena(void *arena)
     arena_free(arena);
 }
 
-/* A tick that may be merged needs an arena of its own, so that its texts can be dropped. */
+/* Give the next tick an arena of its own, so that its texts can be dropped if it is merged. */
 static void begin_tick_arena(struct release *r)
 {
     struct arena *own;

@@ -11,7 +11,7 @@
 /* The aside that names the versions of a release. Its answer is a part of the release record. */
 #define CHANGE_ASK "{\"kind\":\"change\"}"
 
-/* Borrowed for the call. */
+/* One release that was read from a flight record. It is valid only during the callback. */
 struct recorded_release {
     const char *ns, *name;
     const struct release *ticks;
@@ -26,25 +26,30 @@ struct recorded_release {
     bool is_whole;         /* its beginning is in the record */
     bool is_release;       /* else an installation, a removal, or something said at rest */
 };
-/* How the process read the Canary that `decoded`, the spec of a tick, was made of. */
+/*
+ * Find the recorded Canary and options from which a tick's spec `decoded` was made, or return NULL.
+ */
 const struct recorded_spec *release_spec(const struct recorded_release *release,
                                          const struct spec *decoded);
-/* Return false to end. */
+/* The callback that gets each release. Return false to stop reading. */
 typedef bool releases_on_release(void *ctx, const struct recorded_release *release);
 
 /*
- * Tell of the releases in the chosen ticks, Canary after Canary, each in the order of time. Returns
- * as replay_verify.
+ * Call `on_release` for each release in the chosen ticks, Canary by Canary and in order of time.
+ * Returns the same codes as replay_verify().
  */
 int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
                   releases_on_release *on_release, void *ctx, char *reterr, size_t reterr_size);
 /*
- * A place near the end of a long record, for replay_choice.first_tick: where this Canary was at
- * rest for the `times`-th time from the end; 0 = it was so less often. The first release that is
- * read from there may lack its beginning, those after it are whole.
+ * Find a tick near the end of a long record, for replay_choice.first_tick. It is the `times`-th
+ * tick from the end in which this Canary was at rest, or 0 if there are fewer. The first release
+ * that is read from there may lack its beginning; later ones are whole.
  */
 int64_t releases_near_end(struct sqlite3 *db, const char *ns, const char *name, int64_t times);
-/* Let the choice of one Canary begin shortly before its last release, or the last up to `at_ms`. */
+/*
+ * Set `choice->first_tick` to shortly before the chosen Canary's last release, or before its last
+ * release up to `at_ms` if that is not 0.
+ */
 void releases_skip_old(struct sqlite3 *db, struct replay_choice *choice, int64_t at_ms);
 
 #endif

@@ -8,24 +8,27 @@
 #include "adapters/flight/releases.h"
 
 /*
- * The scenario, as YAML, into `out`. `anonymous`: with no name, label, address or text of the
- * recorded Canary in it, only numbers and what Flagger itself names. NULL, or why this release
- * cannot be one.
+ * Write a recorded release to `out` as a scenario in YAML. With `anonymous`, it has no name, label,
+ * address or text of the recorded Canary, only numbers and Flagger's own words. Returns NULL, or
+ * why this release cannot become a scenario.
  */
 const char *scenario_of(const struct recorded_release *r, bool anonymous, struct arena *arena,
                         struct strbuf *out);
 
 /* ---- its parts, for other sources ---- */
 
-/* Values of a metric, one for each interval: NaN is none. The last one stays for as long again. */
+/*
+ * Build a scenario's series from a metric's values, one for each interval. NaN means no value. The
+ * last value is repeated for 500 more intervals.
+ */
 cJSON *scenario_series(const double *values, size_t count, ms_t interval_ms);
 /* A duration as scenarios have it: "90s". */
 cJSON *scenario_time(ms_t ms);
-/* Sections in the order in which people read them; takes over `file`. */
+/* Print a scenario as YAML, with its sections in reading order. Takes ownership of `file`. */
 void scenario_print(cJSON *file, struct strbuf *out);
-/* A Canary of the API with its names taken away; the caller's. */
+/* Copy a Canary object with its names replaced or removed. The caller frees the copy. */
 cJSON *anonymous_canary(const cJSON *canary, const struct spec *decoded);
-/* What a metric or webhook of that Canary is called there. */
+/* Return the name that a metric or a webhook has in the anonymous Canary. */
 const char *anonymous_metric(struct arena *arena, const struct metric_spec *m, uint32_t index);
 const char *anonymous_hook(struct arena *arena, uint32_t index);
 

@@ -43,7 +43,10 @@ struct sealer {
 
 /* ---- one row ---- */
 
-/* Type and length go first, so that no two lists of fields are one text. */
+/*
+ * Add a column to the digest. Its type and length go first, so that no two lists of fields give the
+ * same bytes.
+ */
 static bool add_column(EVP_MD_CTX *sum, sqlite3_stmt *s, int column)
 {
     const unsigned char *text = sqlite3_column_text(s, column);
@@ -55,7 +58,9 @@ static bool add_column(EVP_MD_CTX *sum, sqlite3_stmt *s, int column)
            (text == NULL || EVP_DigestUpdate(sum, text, (size_t)len) == 1);
 }
 
-/* All rows of a part. Returns how many, or -EIO. */
+/*
+ * Add to the digest all rows that the statement `s` selects for `row`. Returns how many, or -EIO.
+ */
 static int add_part(EVP_MD_CTX *sum, sqlite3_stmt *s, int64_t row)
 {
     int count = 0, rc;

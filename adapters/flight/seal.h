@@ -18,12 +18,15 @@ struct sqlite3;
 struct sealer;
 enum chain { CHAIN_TICKS, CHAIN_ASIDES, CHAIN_PROCESSES, CHAIN_COUNT };
 
-/* NULL when memory is out, or the file has no such tables. */
+/*
+ * Create a sealer for the flight record `db`. Returns NULL if memory runs out, or if the file lacks
+ * the tables.
+ */
 struct sealer *sealer_new(struct sqlite3 *db);
 void sealer_free(struct sealer *s); /* NULL is fine */
 /*
- * The seal of a row as it stands in the file, upon `before` ("" for the first). 1, 0 when there is
- * no such row, or -EIO.
+ * Compute the seal of a row as it is in the file. `before` is the previous seal, or "" for the
+ * first row. Returns 1, 0 if there is no such row, or -EIO.
  */
 int seal_row(struct sealer *s, enum chain chain, int64_t row, const char *before,
              char out[SEAL_SIZE]);
@@ -32,11 +35,14 @@ int seal_row(struct sealer *s, enum chain chain, int64_t row, const char *before
 
 /* Seal the next row of a chain, in the transaction that wrote it. */
 bool sealer_add(struct sealer *s, enum chain chain, int64_t row);
-/* All of the transaction has been sealed: write where the chains end. */
+/* Write the ends of the chains. Call it once all rows of the transaction are sealed. */
 bool sealer_commit(struct sealer *s);
-/* A transaction has begun: go on from what stands in the file. False when that cannot be read. */
+/*
+ * Reload the ends of the chains from the file when a transaction has begun. Returns false if they
+ * cannot be read.
+ */
 bool sealer_restore(struct sealer *s);
-/* The rows up to this one go. */
+/* Delete a chain's seals up to and including `row`, and make the last of them the chain's base. */
 bool sealer_trim(struct sealer *s, enum chain chain, int64_t row);
 
 /* ---- verifying ---- */
@@ -48,9 +54,12 @@ struct seal_report {
     int64_t last;      /* the last sealed tick, and its seal */
     char seal[SEAL_SIZE];
 };
-/* One broken place, in words: "tick 14 is missing". */
+/* The callback that gets a description of each broken place, such as "tick 14 is missing". */
 typedef void seal_on_broken(void *ctx, const char *what);
-/* Look at the whole file. 0, or -EIO with the reason. */
+/*
+ * Verify the whole file, and call `on_broken` for each broken place. Returns 0, or -EIO with the
+ * reason in `reterr`.
+ */
 int seals_verify(struct sqlite3 *db, seal_on_broken *on_broken, void *ctx,
                  struct seal_report *ret_report, char *reterr, size_t reterr_size);
 

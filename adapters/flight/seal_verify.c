@@ -67,7 +67,7 @@ static void copy_seal(char out[SEAL_SIZE], sqlite3_stmt *s, int column)
     snprintf(out, SEAL_SIZE, "%s", text ? (const char *)text : "");
 }
 
-/* Where the chain should begin and end. False when it has none. */
+/* Read where the chain should begin and end. Returns false if the file has no such chain. */
 static bool read_ends(struct verifying *v, enum chain c, struct link *ret_base,
                       struct link *ret_end)
 {
@@ -144,7 +144,7 @@ static int follow(struct verifying *v, enum chain c)
 
 /* ---- what no chain holds ---- */
 
-/* Each row of `sql` is a broken place: `words` with its number. */
+/* Report each row that `sql` selects as a broken place, in the form "WHAT NUMBER HOW". */
 static int none_of(struct verifying *v, const char *sql, const char *what, const char *how)
 {
     sqlite3_stmt *s = NULL;
@@ -158,7 +158,10 @@ static int none_of(struct verifying *v, const char *sql, const char *what, const
     return rc == SQLITE_DONE ? 0 : -EIO;
 }
 
-/* A process seals all of its ticks, or it is of a release that made no seals. */
+/*
+ * Report ticks and asides that lack a seal. A process seals all of its ticks, unless its version
+ * made no seals; such ticks are only counted.
+ */
 static int look_for_strangers(struct verifying *v)
 {
     static const char unsealed[] = "SELECT count(*) FROM ticks WHERE process NOT IN "
@@ -178,7 +181,7 @@ static int look_for_strangers(struct verifying *v)
     return rc;
 }
 
-/* Seals name specs by their hashes. */
+/* Report specs that do not match their hashes. Seals cover only the hash of a spec. */
 static int look_at_specs(struct verifying *v)
 {
     sqlite3_stmt *s = NULL;
@@ -198,7 +201,7 @@ static int look_at_specs(struct verifying *v)
     return rc == SQLITE_DONE ? 0 : -EIO;
 }
 
-/* What SQLite itself can tell of its pages and indexes. */
+/* Run SQLite's own integrity check of its pages and indexes, and report what it finds. */
 static int look_at_pages(struct verifying *v)
 {
     sqlite3_stmt *s = NULL;
@@ -215,7 +218,7 @@ static int look_at_pages(struct verifying *v)
     return rc == SQLITE_DONE ? 0 : -EIO;
 }
 
-/* Is it the text by which `name` is made? */
+/* Is `text` the SQL that defines the schema object `name`? */
 static bool is_made_by(sqlite3 *db, const char *name, const char *text)
 {
     sqlite3_stmt *s = NULL;
@@ -232,8 +235,8 @@ static bool is_made_by(sqlite3 *db, const char *name, const char *text)
 }
 
 /*
- * People read the record by its views, which no chain holds: they are compared with those of a new
- * file. Another release may have others.
+ * Compare the file's schema with that of a new file, because people read the record through its
+ * views, which no seal covers. Skip this if another version wrote last, since its views may differ.
  */
 static int look_at_schema(struct verifying *v)
 {

@@ -9,7 +9,10 @@
 #include "adapters/router/objectmap.h"
 #include "adapters/workload/workload.h"
 
-/* Members below which every text may be one; a hash of ours is made of what stands in its place. */
+/*
+ * May the strings below the member `name` be secret? They are replaced with a placeholder before
+ * the target is hashed and recorded.
+ */
 static bool may_be_secret(const char *name)
 {
     static const char *const names[] = {"value", "args",       "command",

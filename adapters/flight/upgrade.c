@@ -62,7 +62,10 @@ static int take(struct looking *l, const struct recorded_tick *t)
     return hear(l, t);
 }
 
-/* Compare the hash of the target as it was recorded last. False when the record has none. */
+/*
+ * Hash the last recorded target again, and set `l->rehashed` if that differs from the recorded
+ * hash. Returns false if the record has no target.
+ */
 static bool look_at_target(struct looking *l)
 {
     static const char sql[] =
@@ -143,7 +146,7 @@ static int look_at_canary(struct looking *l, const struct replay_choice *choice,
     return rc;
 }
 
-/* The time of the n-th tick from the end, or of the first. */
+/* Return the time of the earliest of the Canary's last TICKS_LOOKED_AT ticks. */
 static int64_t since(struct looking *l, const struct replay_choice *choice)
 {
     static const char sql[] =

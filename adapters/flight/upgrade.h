@@ -15,8 +15,9 @@
 
 /* The asides that hold a target; their answer is target_note's. */
 #define TARGET_ASK "{\"kind\":\"target\"}"
-/* {"hash":…,"object":…} of the target of a Canary, which is as in the API. The caller's; NULL when
- * it has no hash. The hash goes to `ret_hash`, too. */
+/* Print a Canary's target, as the API returns it, as {"hash":…,"object":…} without its secrets. The
+ * hash also goes to `ret_hash`. Returns NULL if the target cannot be hashed. The caller frees the
+ * text. */
 char *target_note(const struct canary *canary, const cJSON *target,
                   char ret_hash[WORKLOAD_HASH_SIZE]);
 
@@ -26,9 +27,10 @@ struct upgrade_report {
     uint64_t unhashed;  /* Canaries whose target is not in the record */
     uint64_t undecided; /* Canaries whose first tick asks what nobody had asked */
 };
-/* A rollout that would begin, and why. */
+/* The callback that gets each rollout that an upgrade would start, and the reason. */
 typedef void upgrade_on_start(void *ctx, const char *ns, const char *name, const char *why);
-/* The first tick of this program for the Canaries of the choice. Returns as replay_verify. */
+/* Simulate this version's first tick for each chosen Canary at rest, and call `on_start` if a
+ * rollout would begin. Returns the same codes as replay_verify(). */
 int upgrade_check(struct sqlite3 *db, const struct replay_choice *choice,
                   upgrade_on_start *on_start, void *ctx, struct upgrade_report *ret_report,
                   char *reterr, size_t reterr_size);

@@ -5,7 +5,9 @@
 #include "adapters/base/json.h"
 #include "adapters/workload/workload.h"
 
-/* Of `object`, the target of that Canary. False when this program makes none of it. */
+/*
+ * Compute the revision hash of `object`, the Canary's target. Returns false if it cannot be hashed.
+ */
 bool target_hash(const struct canary *canary, const cJSON *object,
                  char ret_hash[WORKLOAD_HASH_SIZE]);
 

@@ -25,7 +25,9 @@ enum why_cause {
     WHY_NOTHING,   /* nothing went wrong, or nothing is known */
 };
 
-/* A check that failed, with all of its failures. Texts are plain, and a user's: print them quoted.
+/*
+ * A check that failed, with all of its failures. Its texts are unescaped and come from users, so
+ * quote them when printing.
  */
 struct why_check {
     const char *name; /* of the metric or webhook */
@@ -71,7 +73,7 @@ struct why_change {
     const char *group;  /* the Canary's group, whose other members were not replayed; or NULL */
     int32_t fewer_than; /* the threshold, where some values break the new bound, too; or 0 */
 };
-/* "would have let it go on to 30%, where nobody has measured it", or "would have promoted it" */
+/* Append what the change would have done to the release, such as "would have promoted it". */
 void why_outcome(const struct why_change *c, struct strbuf *out);
 
 struct why {
@@ -120,11 +122,14 @@ struct why_about {
     const struct step *step; /* the engine's newest step, if the release is live; or NULL */
     bool cause_only; /* the sentence names no looser bound, which in an alert reads like advice */
 };
-/* Explain; all texts live in `arena`. NULL when memory is out. */
+/*
+ * Explain why a release ended as it did. All texts live in `arena`. Returns NULL if the release has
+ * no ticks, or if memory runs out.
+ */
 struct why *why_explain(const struct release *release, const struct why_about *about,
                         struct arena *arena);
 
-/* The checks that failed in these ticks, in `arena`. */
+/* List the checks that failed in the release's ticks, in `arena`. Returns how many there are. */
 size_t why_failures(const struct release *release, struct arena *arena,
                     const struct why_failed **ret_failed);
 
@@ -132,9 +137,9 @@ size_t why_failures(const struct release *release, struct arena *arena,
 const char *why_query(struct arena *arena, const struct spec *spec, const struct metric_spec *m);
 
 /*
- * Where the cause begins in an error of `len` bytes, which lies in a longer text or ends with it:
- * of a webhook what came of its last attempt, of a query what went wrong with it. What stands
- * before is Flagger's, and says nothing new.
+ * Skip Flagger's preamble in an error text, which says nothing new, and return where the cause
+ * begins: the result of a webhook's last attempt, or what went wrong with a query. The error has
+ * `len` bytes, and may be part of a longer string.
  */
 const char *why_root(const char *text, size_t len);
 
@@ -145,8 +150,9 @@ double why_round(double value, bool down);
 
 enum why_form { WHY_TEXT, WHY_MARKDOWN, WHY_JSON, WHY_HTML };
 /*
- * The page, with its end of line. `next` = a command that makes a test of it, or NULL. HTML is one
- * <article> without head or style, to be put into a page; JSON is one object.
+ * Print the explanation to `out`, with a final newline. `next` is a command that makes a test of
+ * the release, or NULL. HTML is one <article> without head or style, to be put into a page; JSON is
+ * one object.
  */
 void why_print(const struct why *w, enum why_form form, const char *next, struct strbuf *out);
 

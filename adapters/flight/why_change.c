@@ -12,7 +12,7 @@
 
 #define BROKEN_FACTOR 3 /* a version with so many times what a bound allows is clearly broken */
 
-/* A changed policy. */
+/* A change of the Canary's policy, to be tried in a replay. */
 struct trial {
     struct explaining *e;
     int32_t threshold;             /* 0 = as it is */
@@ -63,7 +63,7 @@ static void change_metrics(struct trial *t)
     an->metrics = metrics;
 }
 
-/* A webhook that only hears of events decides nothing. */
+/* Disable the trial's webhook by turning it into an event webhook, which decides nothing. */
 static void leave_out_hook(struct trial *t)
 {
     struct analysis_spec *an = &t->spec.analysis;
@@ -93,7 +93,10 @@ static const struct spec *changed(void *ctx, const struct spec *recorded)
     return &t->spec;
 }
 
-/* What comes of it. `ret_unknown`: the name of what it asks and nobody had asked; or NULL. */
+/*
+ * Replay the release with the trial's policy, and return its ending. For ENDING_UNKNOWN,
+ * `*ret_unknown` names the ask that has no recorded answer. `ret_unknown` may be NULL.
+ */
 static enum ending try(struct trial t, const char **ret_unknown)
 {
     struct play how = {.spec = changed, .ctx = &t, .assume_last = true, .go_on = true};
@@ -112,7 +115,9 @@ static bool promotes(struct trial t)
     return try(t, NULL) == ENDING_PROMOTED;
 }
 
-/* Of a trial that promotes: did it rest on measured values alone? Else how far it goes with them.
+/*
+ * Store in `change` the outcome of a trial that promotes. If the promotion needed values that were
+ * not measured, store instead how far the measured ones take the release.
  */
 static void tell_outcome(struct trial t, struct why_change *change)
 {
@@ -198,7 +203,7 @@ static bool is_far_beyond(const struct why_check *c, double value)
     return value < c->bound / BROKEN_FACTOR;
 }
 
-/* One bad check may be a spike, so half of them must be far beyond the bound. */
+/* Are at least half of the check's failed values far beyond its bound? One alone may be a spike. */
 static bool is_clearly_broken(const struct explaining *e, size_t check)
 {
     size_t count = 0, far = 0;
@@ -211,7 +216,7 @@ static bool is_clearly_broken(const struct explaining *e, size_t check)
     return 2 * far >= count;
 }
 
-/* "a minimum of 97.4%" */
+/* Describe a new bound, such as "a minimum of 97.4%". */
 static const char *bound_words(const struct explaining *e, const struct why_check *c,
                                const struct metric_spec *m, double value)
 {
@@ -219,7 +224,10 @@ static const char *bound_words(const struct explaining *e, const struct why_chec
                         why_amount(e->arena, m, value));
 }
 
-/* The bound nearest to the one that stands which would have promoted the release. */
+/*
+ * Find the smallest change of a check's bound that would have promoted the release, and add it to
+ * the explanation. Returns whether one was found.
+ */
 static bool try_bound(struct explaining *e, size_t check)
 {
     const struct why_check *c = &e->why->checks[check];
@@ -265,7 +273,9 @@ static bool try_bound(struct explaining *e, size_t check)
     return true;
 }
 
-/* No bound alone: all of them together. */
+/*
+ * Try to loosen all broken bounds together, for a release that no single bound would have promoted.
+ */
 static void try_all_bounds(struct explaining *e)
 {
     struct trial t = {.e = e, .all_bounds = true, .left_out = -1};

@@ -41,16 +41,22 @@ struct explaining {
 void why_find_changes(struct explaining *e);
 /* why_observed.c: fill in why_check.if_trusted. */
 void why_try_observed(struct explaining *e);
-/* why_sentence.c: with `cause_only`, it leaves out what would have had to be different. */
+/*
+ * why_sentence.c: build the sentence that says how the release ended, and why. With `cause_only`,
+ * leave out what would have had to be different.
+ */
 const char *why_sentence(struct explaining *e, bool cause_only);
 /* Did this check count towards the threshold? */
 bool why_counts(const struct why_check *c);
 bool why_any_check_counted(const struct why *w);
 /* Which metric had no values in this tick? */
 struct empty_metric why_empty_metric(const struct release *r, const struct release_tick *tick);
-/* NULL unless the weight stands for a share of pods. */
+/* Describe a weight as a share of pods. Returns NULL unless the weight stands for such a share. */
 const char *why_share_of_pods(const struct explaining *e, int32_t weight);
-/* NULL unless a release in place was rolled back, and its pods were counted. */
+/*
+ * Describe the share of pods that the new version had last. Returns NULL unless an in-place release
+ * was rolled back, and its pods were counted.
+ */
 const char *why_counted_share(const struct explaining *e);
 /* A weight as a sentence says it: "30%", or "one of five pods (20%)". */
 const char *why_share(const struct explaining *e, int32_t weight);

@@ -43,7 +43,10 @@ static void note_weight(void *ctx, const struct release_tick *tick, ms_t at_ms,
         ((struct trust *)ctx)->weight = r->canary;
 }
 
-/* The play ends where the answers of the record do. */
+/*
+ * Say what an observed metric would have done to the release if it had counted. The replay ends
+ * where the recorded answers do.
+ */
 static const char *if_trusted(const struct explaining *e, const struct why_check *c)
 {
     struct trust t = {.arena = e->arena, .name = c->name};

@@ -45,7 +45,6 @@ static void add_code(struct page *p, const char *text)
     }
 }
 
-/* Words of a paragraph, broken where the line is full. */
 static void end_list(struct page *p)
 {
     if (p->in_list && p->form == WHY_HTML)
@@ -75,7 +74,7 @@ static void heading(struct page *p, const char *text)
         strbuf_addf(p->out, p->form == WHY_MARKDOWN ? "\n### %s\n\n" : "\n%s\n", text);
 }
 
-/* An entry of a list: a name and what is said of it. */
+/* Print a list entry with a name and its description. */
 static void item(struct page *p, const char *name, const char *text)
 {
     if (!p->in_list && p->form == WHY_HTML)
@@ -88,7 +87,7 @@ static void item(struct page *p, const char *name, const char *text)
     strbuf_addc(p->out, '\n');
 }
 
-/* More on the entry above. */
+/* Print a labelled line of code below the last list entry. Does nothing if `code` is NULL. */
 static void more(struct page *p, const char *label, const char *code)
 {
     if (code == NULL)
@@ -203,7 +202,7 @@ static void print_checks(struct page *p, const struct why *w, enum part part, co
     }
 }
 
-/* "a minimum of 97.4% in place of 99% would have promoted it" */
+/* Describe a change, such as "a minimum of 97.4% in place of 99% would have promoted it". */
 static void add_change(const struct why_change *c, struct strbuf *line)
 {
     if (c->would == ENDING_UNKNOWN) {

@@ -21,7 +21,10 @@ static void say_check(const struct why_check *c, struct strbuf *out)
         strbuf_addf(out, " (the old version failed too, with %s)", c->primary_was);
 }
 
-/* Once for each metric, however many ways it has failed in. */
+/*
+ * Append what each observed metric would have done, once per metric, however many ways it failed
+ * in.
+ */
 static void say_observed(const struct why *w, struct strbuf *out)
 {
     for (size_t i = 0; i < w->check_count; i++) {
@@ -108,7 +111,10 @@ static void say_unread(const struct why *w, struct strbuf *out)
     }
 }
 
-/* The rollback is right, because the new version may have caused the trouble of both. */
+/*
+ * Suggest a retry if the old version failed too. The rollback is still right, because the new
+ * version may have caused the trouble of both.
+ */
 static void say_retry(const struct why *w, struct strbuf *out)
 {
     if (w->is_shared && w->ending == ENDING_ROLLED_BACK)
@@ -118,7 +124,9 @@ static void say_retry(const struct why *w, struct strbuf *out)
                     shell_word(w->ns).text, shell_word(w->name).text);
 }
 
-/* The version recovered at each step, as pods do that begin cold. */
+/*
+ * Suggest a warm-up if the version was slow only in the first check of its steps, as cold pods are.
+ */
 static void say_warm_up(const struct explaining *e, struct strbuf *out)
 {
     if (e->slow_starts >= 2 && e->other_failures == 0 && e->crashes == 0 && !e->why->is_shared &&
@@ -127,7 +135,7 @@ static void say_warm_up(const struct explaining *e, struct strbuf *out)
                          "first, add the annotation coalmine.dev/warm-up: 1m");
 }
 
-/* The release has ended without a verdict, but some of its checks had one. */
+/* Append the checks that had failed before the release ended without a verdict. */
 static void say_earlier_failures(struct explaining *e, struct strbuf *out)
 {
     size_t said = 0;
@@ -145,7 +153,9 @@ static void say_earlier_failures(struct explaining *e, struct strbuf *out)
                     e->failed_checks == 1 ? "" : "s");
 }
 
-/* The engine's own words blame the traffic, and name no metric. */
+/*
+ * Name the metric that had no values. The engine's own message blames the traffic, and names none.
+ */
 static void say_empty_metric(const struct release *r, struct strbuf *out)
 {
     struct empty_metric empty = {0};
@@ -179,7 +189,10 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
         strbuf_addf(out, "; the other members of group %s were not replayed", c->group);
 }
 
-/* One that is known to promote the release comes before one that only goes further. */
+/*
+ * Choose the change to mention, or return NULL. Prefer one that is known to promote the release to
+ * one that only takes it further.
+ */
 static const struct why_change *change_to_tell(const struct why *w)
 {
     const struct why_change *found = NULL;
@@ -288,7 +301,10 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
     }
 }
 
-/* The sentence is an Event too, so it keeps its blank in "one of five pods (20 %)". */
+/*
+ * Append " at " and a share of pods. The sentence is an Event too, so it keeps the space before the
+ * percent sign, as in "one of five pods (20 %)".
+ */
 static void say_pods(const char *pods, struct strbuf *out)
 {
     const size_t len = strcspn(pods, "%");
