@@ -118,7 +118,10 @@ static const char *restored_tree(struct git *g, const struct git_release *r)
     return git_text(g, git_call(g, body, "/git/trees"), "sha");
 }
 
-/* This API cannot revert. A child of the last commit with the earlier tree is the same. */
+/*
+ * Create the revert commit, and return its hash or NULL. This API cannot revert, but a child of the
+ * release's last commit with the earlier tree has the same effect.
+ */
 static const char *make_commit(struct git *g, const struct git_revert *revert)
 {
     const char *tree = restored_tree(g, revert->release);

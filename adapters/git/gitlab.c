@@ -44,7 +44,10 @@ static void add_file(struct git *g, struct git_release *r, const char *file)
         r->files[r->file_count++] = arena_strdup(g->arena, file);
 }
 
-/* The diff of a merge is the one to its first parent. */
+/*
+ * Add a commit and the files that it changes to the release. A merge is compared with its first
+ * parent.
+ */
 static bool add_commit(struct git *g, struct git_release *r, const char *commit)
 {
     size_t count = DIFF_PAGE_SIZE;
@@ -70,7 +73,7 @@ static bool add_commit(struct git *g, struct git_release *r, const char *commit)
     return !arena_failed(g->arena) || git_fail(g, NULL);
 }
 
-/* A file at a commit; JSON's null if it does not exist there. */
+/* Fetch a file at a commit. Returns JSON's null if it does not exist there, or NULL on failure. */
 static cJSON *file_at(struct git *g, const char *file, const char *commit)
 {
     struct strbuf name = STRBUF_INIT;
@@ -107,7 +110,10 @@ static bool add_action(struct git *g, const struct git_release *r, const char *f
     return ok;
 }
 
-/* The actions that restore the path; with `first_only`, just enough to know that there are any. */
+/*
+ * List the commit actions that restore the path. With `first_only`, stop at the first file that
+ * needs one. Returns NULL on failure.
+ */
 static cJSON *actions_of(struct git *g, const struct git_release *r, bool first_only)
 {
     cJSON *actions = build_list(NULL);
@@ -152,7 +158,7 @@ static cJSON *list_requests(struct git *g, const char *branch)
                     git_escaped(g, branch), git_escaped(g, g->branch));
 }
 
-/* One commit that restores the files of the path. The same call makes the branch. */
+/* Create `branch` with one commit that restores the files of the path, in a single write. */
 static bool restore_files(struct git *g, const struct git_revert *revert, const char *branch)
 {
     cJSON *actions = actions_of(g, revert->release, false), *body;
@@ -164,7 +170,10 @@ static bool restore_files(struct git *g, const struct git_revert *revert, const 
     return git_text(g, git_call(g, body, "/repository/commits"), "id") != NULL;
 }
 
-/* Each revert is a call of its own, so go on after those that the branch has already. */
+/*
+ * Revert the release's commits on `branch`. Each revert is a call of its own, so skip the reverts
+ * that the branch already has.
+ */
 static bool revert_commits(struct git *g, const struct git_release *r, const char *branch)
 {
     char *range = build_text("%s..%s", r->after, branch);
@@ -183,7 +192,10 @@ static bool revert_commits(struct git *g, const struct git_release *r, const cha
     return ok;
 }
 
-/* GitLab's own revert keeps links and submodules, but it undoes whole commits. */
+/*
+ * Make sure that `branch` exists and has the revert. GitLab's own revert keeps links and
+ * submodules, but it undoes whole commits, so restore single files if other paths changed too.
+ */
 static bool make_branch(struct git *g, const struct git_revert *revert, const char *branch)
 {
     const struct git_release *r = revert->release;

@@ -6,7 +6,10 @@
 #include "adapters/base/url.h"
 #include "adapters/git/revert.h"
 
-/* Functions that return JSON return NULL after a failure. The caller frees it. */
+/*
+ * The API of one Git host. Functions that return JSON return NULL after a failure. The caller frees
+ * the JSON.
+ */
 struct git_host {
     const char *name, *public_host;
     struct http_header version; /* names the version of the API, unless its addresses do */
@@ -28,11 +31,16 @@ extern const struct git_host git_github, git_gitlab;
 /* GET a path below g->api, or POST `body`, which is taken over. NULL unless the answer is 2xx. */
 cJSON *git_call(struct git *g, cJSON *body, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* A text by a path such as "tree.sha", or NULL. A list stands for its first item. */
+/*
+ * Return the string in `v` at a path such as "tree.sha", or NULL. A list stands for its first item.
+ */
 const char *git_member(const cJSON *v, const char *path);
-/* The same as a copy. Frees the answer. NULL, with g->error, if the text or answer is missing. */
+/*
+ * Copy the string at `path` of `answer` into the arena, and free the answer. Returns NULL, with the
+ * reason in g->error, if the string or the answer is missing.
+ */
 const char *git_text(struct git *g, cJSON *answer, const char *path);
-/* As one part of a path or a query. */
+/* Escape `text` for use as one part of a URL's path or query. */
 const char *git_escaped(struct git *g, const char *text);
 /* Set g->error, and return false. NULL stands for "out of memory". */
 bool git_fail(struct git *g, const char *error);

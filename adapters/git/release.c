@@ -60,7 +60,10 @@ static bool read_next(struct git *g, struct history *h, int64_t *ret_at_ms)
     return !arena_failed(g->arena) || git_fail(g, NULL);
 }
 
-/* A commit is older than its merge if the request was fast-forwarded, or stood in a merge queue. */
+/*
+ * Set `*at_ms` to the time when a pull request merged `commit` into the branch, if one did. A
+ * commit is older than its merge if the request was fast-forwarded, or waited in a merge queue.
+ */
 static bool take_merge_time(struct git *g, const char *commit, int64_t *at_ms)
 {
     cJSON *requests = g->host->requests_of_commit(g, commit);
@@ -80,8 +83,8 @@ static bool take_merge_time(struct git *g, const char *commit, int64_t *at_ms)
 }
 
 /*
- * Read back to the commit that was the head at this time; it is then the last of the history.
- * `at_ms` is the time of the last one so far. It stays too large if the history ends before.
+ * Extend the history back to the commit that was the head at `time_ms`. `*at_ms` is the time of the
+ * last commit read. It stays above `time_ms` if the history ends too soon.
  */
 static bool read_back_to(struct git *g, struct history *h, int64_t time_ms, int64_t *at_ms)
 {
@@ -93,7 +96,10 @@ static bool read_back_to(struct git *g, struct history *h, int64_t time_ms, int6
     return true;
 }
 
-/* The last commit that changed the path, as seen from this one; "" = none has, NULL = a failure. */
+/*
+ * Find the last commit up to `from` that changed `path`. Returns its hash, "" if there is none, or
+ * NULL on failure.
+ */
 static const char *last_change(struct git *g, const char *from, const char *path)
 {
     cJSON *list = g->host->list_commits(g, from, path, 1);
@@ -105,8 +111,9 @@ static const char *last_change(struct git *g, const char *from, const char *path
 }
 
 /*
- * Commit `*same` has this last change of the path, and commit `other` has not. Move `*same` as near
- * to `other` as it goes, to leave out the commits of other teams.
+ * Move the history index `*same` as near to `other` as possible while `change` stays the last
+ * change of `path`. At `other`, the last change is a different one. This leaves out the commits of
+ * other teams.
  */
 static bool narrow(struct git *g, const struct history *h, const char *path, const char *change,
                    size_t *same, size_t other)
@@ -128,7 +135,10 @@ static bool refuse(struct git *g, struct git_release *r, const char *what)
     return r->refusal || git_fail(g, NULL);
 }
 
-/* `after` and `before` were the heads when the two releases began. */
+/*
+ * Find the release's commits, or set `r->refusal`. `after` and `before` are the history indexes of
+ * the heads when the failed release and the primary's release began.
+ */
 static bool find_between(struct git *g, const struct history *h, size_t after, size_t before,
                          struct git_release *r)
 {

@@ -21,7 +21,10 @@ bool git_fail(struct git *g, const char *error)
 
 /* ---- calls ---- */
 
-/* GitHub has details beside its message. GitLab's may be a list, an object, or of OAuth. */
+/*
+ * Extract the reason from the answer to a failed call. GitHub has details beside its message.
+ * GitLab's message may be a list, an object, or an OAuth error.
+ */
 static const char *reason_of(struct git *g, const cJSON *answer, const char *body)
 {
     const cJSON *message = json_get(answer, "message"), *errors = json_get(answer, "errors");
@@ -44,7 +47,7 @@ static const char *reason_of(struct git *g, const cJSON *answer, const char *bod
     return body ? body : "";
 }
 
-/* Seconds in a header, as milliseconds. */
+/* Read a header that holds seconds, with `otherwise_s` as the default. Returns milliseconds. */
 static int64_t header_ms(const struct http_response *r, const char *name, int64_t otherwise_s)
 {
     const char *text = http_response_header(r, name);
@@ -84,7 +87,10 @@ static cJSON *read_answer(struct git *g, const struct http_request *req,
     return NULL;
 }
 
-/* Redirects are not followed, so the token goes to no other host. */
+/*
+ * GET `url`, or POST `body` to it, and return the parsed answer or NULL. Redirects are not
+ * followed, so the token goes to no other host.
+ */
 static cJSON *send_request(struct git *g, const char *url, const char *body)
 {
     char *bearer = build_join("Bearer ", g->token);
@@ -192,7 +198,10 @@ static const struct git_host *host_of(const char *provider, const struct url *ur
     return NULL;
 }
 
-/* "acme/deploy" of an address as browsers or `git clone` have it; NULL = it is no such address. */
+/*
+ * Extract the project, such as "acme/deploy", from a repository's URL for browsers or `git clone`.
+ * Returns NULL for any other URL.
+ */
 static const char *project_of(struct arena *arena, const struct url *url)
 {
     const char *path;

@@ -20,7 +20,10 @@ struct git_settings {
     const char *branch;   /* the one that is deployed; otherwise the default branch */
 };
 
-/* Texts live in the arena. After a function has returned false, `error` says why. */
+/*
+ * A client for one repository. Texts live in the arena. After a function has returned false,
+ * `error` says why.
+ */
 struct git {
     struct arena *arena;
     const struct http_client *http;
@@ -61,7 +64,7 @@ bool git_open(struct git *g, struct arena *arena, const struct http_client *http
               const struct git_settings *settings);
 /* Find the release in the history of the branch, or the reason to leave the branch alone. */
 bool git_find_release(struct git *g, struct git_release *release);
-/* Open the request, or find the one that exists, even if it is closed. */
+/* Open a pull request for the revert, or find the existing one, even if it is closed. */
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url);
 
 #endif
