@@ -25,7 +25,7 @@ static void add_escaped(struct strbuf *b, const char *before, const char *text)
     strbuf_release(&html);
 }
 
-/* "workload.namespace" */
+/* Append `before`, and then "workload.namespace" as a JSON string. */
 static void add_subject(struct strbuf *b, const char *before, const struct notify_message *m)
 {
     struct strbuf subject = STRBUF_INIT;
@@ -37,7 +37,7 @@ static void add_subject(struct strbuf *b, const char *before, const struct notif
 
 typedef void text_writer(struct strbuf *b, const char *before, const char *text);
 
-/* A phone's notification cannot show a card, so it shows "workload.namespace: text". */
+/* Append "workload.namespace: text" for a phone's notification, which cannot show a card. */
 static void add_preview(struct strbuf *b, const char *before, const struct notify_message *m,
                         text_writer *add_text)
 {
@@ -60,7 +60,7 @@ static bool is_error(const struct notify_message *m)
 
 /* ---- Slack, and the chats that take its format ---- */
 
-/* One line with all links: <URL|TITLE>, or [TITLE](URL) as in Markdown. */
+/* Append a field with all links on one line: <URL|TITLE> if `angled`, or else [TITLE](URL). */
 static void add_links(struct strbuf *b, const struct notify_message *m, bool angled)
 {
     struct strbuf line = STRBUF_INIT;
@@ -87,7 +87,10 @@ struct colors {
 };
 static const struct colors slack_colors = {"good", "warning", "danger"};
 
-/* Flagger gives a warning the color of good news, although it may announce a rollback. */
+/*
+ * Choose the color for the message's severity. Flagger gives a warning the color of good news,
+ * although it may announce a rollback. `t->outdated` keeps that behaviour.
+ */
 static const char *color_of(const struct notify_target *t, const struct notify_message *m,
                             const struct colors *colors)
 {
@@ -97,6 +100,7 @@ static const char *color_of(const struct notify_target *t, const struct notify_m
 }
 
 /*
+ * Write a message in Slack's format:
  * {"channel":"ops","username":"flagger",…,"attachments":[{"color":"good",
  *  "author_name":"podinfo.test","text":"…","fields":[{"title":"Target","value":"…"}]}]}
  */
@@ -153,6 +157,7 @@ static void add_facts(struct strbuf *b, const struct notify_message *m, const ch
 }
 
 /*
+ * Write a message as the card of the old Teams connectors:
  * {"@type":"MessageCard",…,"summary":"podinfo.test",
  *  "sections":[{"activityTitle":"…","facts":[{"name":"Target","value":"…"}]}]}
  */
@@ -176,6 +181,7 @@ static void connector_card(const struct notify_message *m, struct strbuf *b)
 }
 
 /*
+ * Write a message as an Adaptive Card:
  * {"type":"message","attachments":[{…,"content":{"type":"AdaptiveCard",…,
  *  "body":[{"type":"TextBlock","text":"…"},…]}}]}
  */
@@ -207,7 +213,10 @@ static void adaptive_card(const struct notify_message *m, struct strbuf *b)
     strbuf_adds(b, m->link_count ? "]}}]}" : "}}]}");
 }
 
-/* https://HOST/…/workflows/ID/triggers/…: what Power Automate calls its addresses, on any host. */
+/*
+ * Choose the card by the address. Power Automate's addresses have the form
+ * https://HOST/…/workflows/ID/triggers/…, on any host.
+ */
 void card_msteams(const struct notify_target *t, const struct notify_message *m, struct strbuf *out)
 {
     if (!t->outdated && strstr(t->address, "/workflows/"))

@@ -8,7 +8,9 @@
 typedef void card_writer(const struct notify_target *t, const struct notify_message *m,
                          struct strbuf *out);
 card_writer card_slack, card_discord, card_rocket;
-/* An Adaptive Card for an address of Workflows, the card of old connectors for any other. */
+/*
+ * Write an Adaptive Card if the address belongs to Workflows, and an old connector card otherwise.
+ */
 card_writer card_msteams;
 card_writer card_gchat;
 

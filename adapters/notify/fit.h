@@ -5,9 +5,9 @@
 #include "adapters/notify/notify.h"
 
 /*
- * The same message with its texts cut where they are too long, in the arena. Discord takes 4,096
- * characters of text, 1,024 of a field and 6,000 of all together, Teams 28 KB of JSON, where a
- * character may be six. -ENOMEM, or 0.
+ * Copy a message into `ret_fit`, and cut the texts that are too long. Allocates from the arena.
+ * Discord takes 4,096 characters of text, 1,024 of a field and 6,000 in all. Teams takes 28 KB of
+ * JSON, where a character may need six bytes. Returns 0 or -ENOMEM.
  */
 int notify_fit(const struct notify_message *m, struct arena *arena, struct notify_message *ret_fit);
 

@@ -16,7 +16,10 @@ static bool joins_markup(const char *at, bool after_word)
     return *at == '@' && !after_word && is_letter_or_digit(at[1]);
 }
 
-/* Not every chat lets a backslash escape a bracket, so a space takes links and mentions apart. */
+/*
+ * Copy `text` with its Markdown escaped. Not every chat service lets a backslash escape a bracket,
+ * so a space breaks up links and mentions.
+ */
 static const char *plain(const char *text, struct arena *arena)
 {
     struct strbuf out = STRBUF_INIT;

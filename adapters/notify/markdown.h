@@ -5,8 +5,8 @@
 #include "adapters/notify/notify.h"
 
 /*
- * The same message, in the arena, with texts that make no link, picture, mention or emphasis.
- * Alerts quote servers, so their texts may come from anybody. -ENOMEM, or 0.
+ * Copy a message into the arena, and escape its texts so that they make no link, picture, mention
+ * or emphasis. Alerts quote servers, so their texts may come from anybody. Returns 0 or -ENOMEM.
  */
 int notify_without_markdown(const struct notify_message *m, struct arena *arena,
                             struct notify_message *ret_plain);
