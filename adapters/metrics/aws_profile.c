@@ -22,7 +22,10 @@ static bool is(struct part p, const char *text)
     return p.len == strlen(text) && memcmp(p.at, text, p.len) == 0;
 }
 
-/* "[default]", "[profile NAME]" or, in the file of credentials, "[NAME]". */
+/*
+ * Does this line open the section of profile `name`? The config file has "[default]" and
+ * "[profile NAME]", and the credentials file has "[NAME]".
+ */
 static bool opens(struct part line, const char *name, bool is_config)
 {
     static const char word[] = "profile";
@@ -68,7 +71,10 @@ static void take(struct arena *arena, struct part key, struct part value,
     }
 }
 
-/* Lines that begin with a space belong to the setting above them, and none of ours has such. */
+/*
+ * Parse the INI text. Indented lines are skipped, because they belong to the setting above them,
+ * and none of our settings has such lines.
+ */
 bool aws_profile_read(struct arena *arena, const char *text, const char *name, bool is_config,
                       struct aws_profile *profile)
 {

@@ -9,7 +9,7 @@
 
 #include "adapters/base/arena.h"
 
-/* What a profile says; NULL = nothing. */
+/* The settings of one AWS profile. A setting that is absent is NULL. */
 struct aws_profile {
     const char *id, *secret, *token;
     const char *role, *session; /* to be taken on ... */
@@ -19,8 +19,9 @@ struct aws_profile {
 };
 
 /*
- * Add what the text of such a file says of profile `name`, and change nothing that is set. In the
- * config file all but the default one are called [profile NAME]. Returns whether it is there.
+ * Fill the unset fields of `profile` from the section `name` of a credentials or config file. In
+ * the config file, all but the default are called [profile NAME]. Returns whether the section
+ * exists.
  */
 bool aws_profile_read(struct arena *arena, const char *text, const char *name, bool is_config,
                       struct aws_profile *profile);

@@ -7,7 +7,7 @@
 
 #define TOKEN_BYTES_MAX 65536
 
-/* The domain of a cloud's workspaces is also the audience of its tokens. */
+/* Azure's clouds. The domain of a cloud's workspaces is also the audience of its tokens. */
 static const struct azure_cloud {
     const char *domain, *login;
 } clouds[] = {
@@ -36,7 +36,7 @@ static const char *secret_of(const struct metric_provider *p, const char *key)
     return value && *value ? value : NULL;
 }
 
-/* A tenant becomes a part of the address that gets the operator's identity. */
+/* Is the tenant ID safe as a part of the URL that receives the operator's identity? */
 static bool is_tenant(const char *text)
 {
     for (const char *c = text; *c; c++)
@@ -60,7 +60,10 @@ const char *azure_check_secret(const struct metric_provider *p, struct arena *ar
     return NULL;
 }
 
-/* The kubelet renews the file, so it is read for each login. */
+/*
+ * Read the workload identity's token, or return NULL. The kubelet renews the file, so it is read
+ * for each token request.
+ */
 static const char *read_assertion(const struct oauth *o, const char *file)
 {
     const char *text;

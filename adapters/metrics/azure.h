@@ -10,11 +10,14 @@
 
 #include "adapters/metrics/oauth.h"
 
-/* Is this host, in small letters and without a port, that of a workspace? */
+/* Is `host` an Azure Monitor workspace? It must be in lower case and without a port. */
 bool azure_is_workspace(const char *host);
-/* NULL, or what is wrong with the keys of the provider's Secret. */
+/* Check the Azure keys of the provider's Secret. Returns NULL, or what is wrong with them. */
 const char *azure_check_secret(const struct metric_provider *p, struct arena *arena);
-/* `host` selects the cloud; any other than a workspace's means the public one. As oauth_ask(). */
+/*
+ * Set o->token to a cached or new Entra token. A workspace's `host` selects its cloud, and any
+ * other host the public cloud. Returns NULL, or why there is no token.
+ */
 const char *azure_find_token(struct oauth *o, const char *host);
 
 #endif

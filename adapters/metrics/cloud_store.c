@@ -14,7 +14,7 @@
 #define AMAZON_HOST                                                                                \
     "(vpce-[a-z0-9-]+\\.)?" AMAZON_STORE "(-fips)?\\.[a-z]{2,4}(-[a-z]+)+-[0-9]+\\..*"
 
-/* The host of an HTTPS address in small letters; "" for any other, or for one with an odd port. */
+/* Return the lower-case host of an HTTPS URL on port 443, or "" for any other URL. */
 static const char *secure_host(const struct url *u, struct arena *arena)
 {
     const size_t len = strcspn(u->host, ":");
@@ -98,8 +98,8 @@ const char *cloud_store_log_in(const struct metric_provider *p, const struct htt
 }
 
 /*
- * Amazon checks the signature against the sorted parameters, with %20 for a blank. Before 8.3,
- * libcurl signs them as they stand, so they must stand like that.
+ * Sort the URL's parameters and write spaces as %20, then sign. Amazon checks the signature against
+ * that form, and libcurl before 8.3 signs the parameters as they are written.
  */
 void cloud_store_sign(const struct metric_provider *p, struct arena *arena,
                       struct http_request *req)

@@ -10,13 +10,16 @@
 
 #include "adapters/metrics/provider_int.h"
 
-/* Whose store is at p->url? For Amazon's, it also sets p->spec.region. */
+/* Find out which cloud's managed Prometheus is at p->url. For Amazon, also set p->spec.region. */
 enum cloud cloud_store_find(struct metric_provider *p, struct arena *arena);
-/* The `authorize` of a provider whose p->cloud may be set. */
+/*
+ * Get the credentials for p->cloud, if it is set, and put them into `ret_known`. This implements a
+ * provider's `authorize`. Returns NULL, or why it failed.
+ */
 const char *cloud_store_log_in(const struct metric_provider *p, const struct http_client *http,
                                const struct clock *clock, struct arena *arena,
                                struct metric_provider *ret_known);
-/* Have a GET signed for Amazon's store, with the credentials that the login has put into `p`. */
+/* Set up a GET to be signed for Amazon, with the credentials from cloud_store_log_in() in `p`. */
 void cloud_store_sign(const struct metric_provider *p, struct arena *arena,
                       struct http_request *req);
 

@@ -8,12 +8,17 @@
 #include "adapters/metrics/provider_int.h"
 
 bool influxql_is(const char *query);
-/* Does it select one count or sum, and nothing else? */
+/* Does the query select one count or sum, and nothing else? */
 bool influxql_counts(const char *query);
-/* As provider_ops.request; the database is that of the Secret, or named in the query. */
+/*
+ * Build the HTTP request for an InfluxQL query, as provider_ops.request does. The Secret or the
+ * query names the database.
+ */
 int influxql_request(const struct metric_provider *p, const char *query, struct arena *arena,
                      struct http_request *ret_request, const char **reterr);
-/* As provider_ops.read; false when this is no answer to InfluxQL. */
+/*
+ * Read an InfluxQL response into `e`, as provider_ops.read does. Returns false for other formats.
+ */
 bool influxql_read(const struct metric_provider *p, const struct http_response *r,
                    struct evidence *e);
 

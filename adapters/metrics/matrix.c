@@ -29,7 +29,7 @@ static bool opens(struct reader *r, enum json_token_kind kind)
     return json_scan_value(&r->s, &t) && t.kind == kind;
 }
 
-/* Read any value; of an array or an object, `ret` is only the opening. */
+/* Skip one JSON value, and set `ret` to its first token. */
 static bool skip(struct reader *r, int depth, struct json_token *ret)
 {
     struct json_token part;
@@ -53,7 +53,10 @@ static const char *add_digits(const char *at, const char *end, uint64_t *number)
     return at;
 }
 
-/* Counts need no correct rounding, and plain decimals are nearly all that comes. */
+/*
+ * Parse a token as a finite number. Plain decimals, which are nearly all of the input, take a fast
+ * path that may round inexactly. That does not matter for counts.
+ */
 static bool number_of(const struct json_token *t, double *ret_value)
 {
     static const double tens[PLACES_MAX + 1] = {1e0, 1e1, 1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
@@ -109,7 +112,7 @@ static bool read_samples(struct reader *r, double le)
     return !r->s.failed;
 }
 
-/* The labels may stand behind the samples, so those are read last. */
+/* Read one series and report its samples. If they precede the labels, read the labels first. */
 static bool read_series(struct reader *r)
 {
     struct json_scanner samples = {0}, end;
@@ -157,7 +160,9 @@ static bool read_data(struct reader *r)
     return ok && !r->s.failed;
 }
 
-/* Thanos warns of stores that did not answer. Warnings that begin with PromQL are about the query.
+/*
+ * Read the warnings, and mark the answer as partial: Thanos warns of stores that did not answer.
+ * Warnings that begin with "PromQL" are about the query, and are ignored.
  */
 static bool read_warnings(struct reader *r)
 {
@@ -175,7 +180,7 @@ static bool read_warnings(struct reader *r)
     return !r->s.failed;
 }
 
-/* A reader without `on_sample` skips the data. */
+/* Read the whole response. Its data is skipped if the reader has no `on_sample`. */
 static bool read_answer(struct reader *r)
 {
     struct json_token name, value;

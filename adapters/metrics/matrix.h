@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* `le` is the label of that name, with +Inf as it is; NaN = the series has none. */
+/* The callback for each sample. `le` is the bucket's bound, which may be +Inf, or NaN if none. */
 typedef void matrix_on_sample(void *ctx, double le, int64_t at_ms, double value);
 /* Report every finite sample. Returns NULL, or why the answer cannot be used. */
 const char *matrix_read(const char *text, size_t len, matrix_on_sample *on_sample, void *ctx);

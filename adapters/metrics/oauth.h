@@ -4,7 +4,7 @@
 
 #include "adapters/metrics/provider_int.h"
 
-/* One search for a token. */
+/* The state of one attempt to get a bearer token, from the cache or from a server. */
 struct oauth {
     const struct metric_provider *p;
     const struct http_client *http;
@@ -15,13 +15,16 @@ struct oauth {
 };
 
 /*
- * Look among the kept tokens. `source` holds all that decides which token is given, secrets too.
- * Call this before the other two.
+ * Look for a cached token, and set o->token if there is one. `source` is all that determines the
+ * token, including secrets. Call this before oauth_ask() or oauth_post(), because it sets o->name.
  */
 bool oauth_recall(struct oauth *o, const char *source);
-/* Send a request for a token, and follow no redirect. NULL, or why there is none. */
+/*
+ * Send a token request without following redirects, set o->token, and cache the token. Returns
+ * NULL, or why there is no token.
+ */
 const char *oauth_ask(struct oauth *o, struct http_request *req);
-/* The same with a form. No error quotes its member `secret`. */
+/* Like oauth_ask(), but POST `form` to `url`. The value `secret` is hidden in any error. */
 const char *oauth_post(struct oauth *o, const char *url, struct url_query *form,
                        const char *secret);
 

@@ -10,7 +10,7 @@
 
 #define REFUSAL_BYTES_MAX 65536 /* no more of one is ever shown */
 
-/* The values that the operator takes for secrets too. */
+/* Hide the provider's credentials in `text`: the same values that the operator treats as secret. */
 static void hide(const struct metric_provider *p, struct strbuf *text)
 {
     const struct metric_provider_spec *spec = &p->spec;

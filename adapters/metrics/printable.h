@@ -7,12 +7,12 @@
 
 #include "adapters/metrics/provider.h"
 
-/* One line without the provider's credentials and without control characters. NULL gives NULL. */
+/* Return `text` as one line without credentials or control characters. NULL gives NULL. */
 const char *metric_printable(const struct metric_provider *p, const char *text,
                              struct arena *arena);
 /*
- * Take the credentials out of an answer of Prometheus, unless it is a success: a password may be
- * the same word as the value of a label.
+ * Hide the credentials in an error response of Prometheus. A successful response stays unchanged,
+ * because a password may be the same word as the value of a label.
  */
 void metric_hide_in_refusal(const struct metric_provider *p, struct http_response *response);
 

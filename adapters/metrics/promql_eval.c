@@ -160,7 +160,7 @@ static int compare_bounds(const void *left, const void *right)
     return (a->bound > b->bound) - (a->bound < b->bound);
 }
 
-/* The rank is looked for in the buckets, and placed on a straight line within its bucket. */
+/* Compute a histogram's quantile `q`: find the bucket of its rank, and interpolate linearly. */
 static double quantile_of(double q, struct bucket *b, size_t count)
 {
     double rank, from = 0, before = 0;
@@ -187,7 +187,7 @@ static double quantile_of(double q, struct bucket *b, size_t count)
     return from + (b[at].bound - from) * ((rank - before) / (b[at].count - before));
 }
 
-/* False for a series that is no bucket. */
+/* Read a sample as a histogram's bucket. Returns false if it has no valid upper bound. */
 static bool read_bucket(struct evaluation *e, const struct promql_sample *s, struct bucket *out)
 {
     const char *label = *promql_label_value(s->labels, "le") ? "le" : PROMQL_NATIVE_PART;
@@ -308,7 +308,10 @@ static double compute(const struct promql_tree *t, double a, double b)
     }
 }
 
-/* A comparison without `bool` keeps or drops the value `own`. */
+/*
+ * Apply the operator to `a` and `b`, and add the result to `out` with the labels of `own`. A
+ * comparison without `bool` is a filter, which adds `own` itself or nothing.
+ */
 static void add_result(struct evaluation *e, const struct promql_tree *t, struct promql_vector *out,
                        const struct promql_sample *own, double a, double b)
 {
@@ -318,7 +321,7 @@ static void add_result(struct evaluation *e, const struct promql_tree *t, struct
         promql_vector_add(e->arena, out, own->labels, own->value);
 }
 
-/* A copy with the labels by which the operator pairs its series. */
+/* Copy `v`, keeping only the labels by which the operator matches series. */
 static struct promql_vector keys_of(struct evaluation *e, const struct promql_tree *t,
                                     struct promql_vector v)
 {

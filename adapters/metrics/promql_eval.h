@@ -15,10 +15,10 @@ struct promql_labels {
     const char *name, *value;
     const struct promql_labels *next;
 };
-/* `rest` with one more label. */
+/* Return the set `rest` with one more label. An empty value adds nothing. */
 const struct promql_labels *promql_labels_add(struct arena *arena, const struct promql_labels *rest,
                                               const char *name, const char *value);
-/* "" if the set lacks it. */
+/* Return the value of the label `name`, or "" if the set lacks it. */
 const char *promql_label_value(const struct promql_labels *labels, const char *name);
 
 /*
@@ -32,7 +32,7 @@ struct promql_sample {
     double value;
     struct promql_sample *next;
 };
-/* A scalar is one sample without labels. */
+/* An instant vector, as a list of samples. A scalar is one sample without labels. */
 struct promql_vector {
     struct promql_sample *first, *last;
 };
@@ -46,7 +46,7 @@ struct promql_data {
     const void *ctx;
 };
 
-/* The first part of a query that promql_evaluate() does not know, as words; NULL = none. */
+/* Describe the first part of a query that promql_evaluate() does not support, or return NULL. */
 const char *promql_beyond_evaluator(struct arena *arena, const struct promql_tree *t);
 /*
  * Evaluate a query that promql_lint() and promql_beyond_evaluator() accept. Returns NULL, or the

@@ -5,15 +5,16 @@
 #include "adapters/metrics/promql_tree.h"
 
 /*
- * `args` has a letter for each argument: s scalar, v vector, m range vector, t string. A capital
- * marks an optional one, and a final `*` repeats the last.
+ * The argument and result types of a function or aggregation. `args` has a letter for each
+ * argument: s scalar, v vector, m range vector, t string. A capital marks an optional argument, and
+ * a final `*` repeats the last.
  */
 struct promql_signature {
     const char *name, *args;
     enum promql_type gives;
 };
 
-/* NULL for an unknown name. Only aggregations may be written in any case. */
+/* Look up a function or an aggregation, or return NULL. Only aggregations ignore case. */
 const struct promql_signature *promql_function(const char *name, size_t len);
 const struct promql_signature *promql_aggregation(const char *name, size_t len);
 /* The function or aggregation that a misspelt name may mean, or NULL. */

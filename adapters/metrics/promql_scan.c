@@ -186,7 +186,7 @@ size_t scan_duration_len(const struct promql_scan *l)
     return is_name_start(scan_at(l, n)) ? 0 : n;
 }
 
-/* Digits from the n-th character on; an underscore may stand between two: 1_000. */
+/* Return the offset after the digits that start at offset `n`. They may have underscores: 1_000. */
 static size_t digits_end(const struct promql_scan *l, size_t n, bool hex)
 {
     size_t from = n;

@@ -58,12 +58,12 @@ const char *scan_string(struct promql_scan *l);
 /* Move past a duration or a number of seconds. False after an error. */
 bool scan_duration(struct promql_scan *l);
 
-/* These measure what stands at the position, without moving. 0 means that there is none. */
-/* A name; that of a metric may have colons. */
+/* The next three measure the token at the position without moving, and return 0 if it is absent. */
+/* Measure a name. Set `colons` for the name of a metric, which may contain them. */
 size_t scan_name_len(const struct promql_scan *l, bool colons);
-/* A number: decimal, with an exponent, 0x, Inf or NaN. */
+/* Measure a number: decimal, with an exponent, 0x, Inf or NaN. */
 size_t scan_number_len(const struct promql_scan *l);
-/* A duration such as 1h30m: each unit once, from large to small. */
+/* Measure a duration such as 1h30m, which has each unit once, from large to small. */
 size_t scan_duration_len(const struct promql_scan *l);
 
 /* Are these `len` bytes the lower-case `word`, in any case? */

@@ -9,11 +9,11 @@
 /* The end of the string, comment or other character that begins at `s`, which is not empty. */
 const char *promql_piece_end(const char *s);
 /*
- * The query in one line, as a server gets it. Flagger keeps the comments, so the first one hides
- * the rest of the query.
+ * Fold a query into the one line that is sent to the server. Comments are removed, unless
+ * `keeps_comments` imitates Flagger. Then the first comment hides the rest of the query.
  */
 const char *promql_as_sent(struct arena *arena, const char *query, bool keeps_comments);
-/* The comment that would hide a part of the query in that way, or NULL. */
+/* Find a comment that would hide part of the query if its lines were joined, or return NULL. */
 const char *promql_hiding_comment(const char *query);
 
 #endif

@@ -71,8 +71,8 @@ struct promql_tree {
 #define PROMQL_OPERATORS_MAX 256
 #define PROMQL_LIST_MAX 32
 /*
- * NULL when the syntax is wrong, the query is beyond these limits, or memory is out. A count in
- * the form below becomes increase().
+ * Parse a query into a tree. Returns NULL if the syntax is wrong, the query exceeds the limits
+ * above, or memory runs out. An expression in the form of promql_count() becomes increase().
  */
 struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t len);
 /*
@@ -83,20 +83,26 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
  */
 const char *promql_count(struct arena *arena, const char *selector, const char *window);
 /*
- * The same for a counter that is older than the release. If the server has no earlier scrape of its
- * target, as after a loss of its data, the series counts from its first sample.
+ * Like promql_count(), for a counter that is older than the release. If the server has no earlier
+ * scrape of its target, as after a loss of data, the series counts from its first sample.
  */
 const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window);
-/* For the parser: if `t` is such a count, it becomes increase(SELECTOR[WINDOW]). */
+/*
+ * Rewrite `t` as increase(SELECTOR[WINDOW]) if it has the form that promql_count() or
+ * promql_count_of_old() writes. The parser calls this.
+ */
 void promql_fold_count(struct promql_tree *t);
-/* Is it this function, aggregation or operator? */
+/* Is `t` the function, aggregation or operator called `name`? */
 static inline bool promql_is(const struct promql_tree *t, const char *name)
 {
     return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
 }
 /* Does the matcher compare with one text, even if it is written as an expression? */
 bool promql_is_literal(const struct promql_matcher *m);
-/* False for an expression that pattern_compile() refuses. The next two then let all through. */
+/*
+ * Can Coalmine evaluate the matcher? It cannot if pattern_compile() refuses the expression.
+ * promql_passing() and promql_lets_through() then accept every value.
+ */
 bool promql_can_apply(const struct promql_matcher *m);
 /* A bit for each of the first 32 values that the matcher lets through. The list ends with NULL. */
 uint32_t promql_passing(const struct promql_matcher *m, const char *const *values);

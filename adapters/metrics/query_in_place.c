@@ -14,7 +14,10 @@
 
 enum { NAME_SIZE = 320, DEPTH_MAX = 64 };
 
-/* What one matcher tells. A series must pass them all, so the earliest of these decides. */
+/*
+ * What one matcher shows about the versions that it selects. A series must pass all matchers, so
+ * the sign that comes first in this list decides.
+ */
 enum sign {
     SIGN_OLD,       /* it leaves the new pods out */
     SIGN_NEW,       /* it leaves the old pods out */
@@ -24,7 +27,10 @@ enum sign {
     SIGN_NONE,
 };
 
-/* "prod/web" and "prod-web-80" have the name web. "webhook" and "web-db" do not. */
+/*
+ * Does `text` contain `name` as a whole? "prod/web" and "prod-web-80" contain web, but "webhook"
+ * and "web-db" do not.
+ */
 static bool has_name(const char *text, const char *name)
 {
     for (const char *at = text; name && *name && (at = strstr(at, name)) != NULL; at++) {
@@ -61,7 +67,10 @@ static bool passes(const struct promql_matcher *m, const char *name, const char 
     return promql_lets_through(m, whole);
 }
 
-/* Prometheus writes `_` for the dots, slashes and dashes of a label's name. */
+/*
+ * Does a Prometheus label end with the Kubernetes label `key`? Prometheus writes `_` for the key's
+ * dots, slashes and dashes.
+ */
 static bool ends_with_key(const char *label, const char *key, size_t len)
 {
     if (strlen(label) < len)
@@ -73,7 +82,10 @@ static bool ends_with_key(const char *label, const char *key, size_t len)
     return true;
 }
 
-/* A selector cannot change, so every version has its labels, even one called `version`. */
+/*
+ * Does the matcher accept a label of the Deployment's selector? A selector cannot change, so every
+ * version has its labels, even one called `version`.
+ */
 static bool is_of_selector(const struct promql_matcher *m, const struct node *selector)
 {
     for (size_t i = 0; i < node_member_count(selector); i++) {
@@ -86,7 +98,10 @@ static bool is_of_selector(const struct promql_matcher *m, const struct node *se
     return false;
 }
 
-/* A pattern that is compared as a text fits neither version. */
+/*
+ * Classify a matcher whose value contains the new version's hash. A pattern that is compared as
+ * plain text matches neither version.
+ */
 static enum sign sign_of_hash(const struct in_place_query *q, const struct promql_matcher *m)
 {
     if (m->op[1] != '~' && strchr(m->value, '['))
@@ -134,7 +149,10 @@ static enum sign sign_of(const struct in_place_query *q, const struct promql_mat
     return contains_one_of(m->label, of_workloads) ? SIGN_ELSEWHERE : SIGN_NONE;
 }
 
-/* Without any name, a series of requests or of containers has those of every pod. */
+/*
+ * Decide which versions one selector selects. If no matcher names a workload, a series of requests
+ * or containers covers every pod.
+ */
 static enum query_versions of_series(const struct in_place_query *q, const struct promql_tree *t)
 {
     static const char *const of_every_pod[] = {"request",    "response",   "http_",
@@ -176,7 +194,10 @@ static unsigned versions_in(const struct in_place_query *q, const struct promql_
     return is_join(t) && (seen & BIT(QUERY_OF_CANARY)) ? BIT(QUERY_OF_CANARY) : seen;
 }
 
-/* The new version beside both may be a comparison, or a ratio with a forgotten matcher. */
+/*
+ * Decide which versions a PromQL query selects. If one series has the new version and another has
+ * both, the result is unknown: it may be a comparison, or a ratio with a forgotten matcher.
+ */
 static enum query_versions of_tree(const struct in_place_query *q, const struct promql_tree *t)
 {
     const unsigned seen = versions_in(q, t, 0);
@@ -190,7 +211,10 @@ static enum query_versions of_tree(const struct in_place_query *q, const struct 
 
 /* ---- any language ---- */
 
-/* A Deployment often has the name of its namespace, so that one is left out here. */
+/*
+ * Guess which versions a query in any language selects, from the names in its text. The namespace
+ * is left out, because a Deployment often has the same name.
+ */
 static enum query_versions of_words(struct arena *arena, const struct in_place_query *q,
                                     struct metric_model model)
 {
@@ -224,7 +248,10 @@ static enum query_versions of_query(struct arena *arena, const struct in_place_q
     return tree ? of_tree(q, tree) : of_words(arena, q, model);
 }
 
-/* The tree of a long query has megabytes, and the operator asks this for every metric of a tick. */
+/*
+ * Analyse the query in a scratch arena. The tree of a long query takes megabytes, and the operator
+ * calls this for every metric of a tick.
+ */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q)
 {
     struct arena *scratch = arena_new(QUERY_SCRATCH_BYTES);

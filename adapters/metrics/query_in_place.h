@@ -21,16 +21,17 @@ struct in_place_query {
 };
 
 /*
- * QUERY_OF_BOTH is certain. A query that may be about something else, such as a database, is
- * QUERY_OF_UNKNOWN. So is one that cannot be rendered.
+ * Decide which versions a query selects in in-place mode. Returns QUERY_OF_BOTH only if that is
+ * certain. Returns QUERY_OF_UNKNOWN if the query cannot be rendered, or may be about something
+ * else, such as a database.
  */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q);
 /* Check whether a part of the query selects only NAME-primary, which does not exist in place. */
 bool query_in_place_needs_primary(struct arena *arena, const struct in_place_query *q);
 
-/* Must such a query not decide a release? */
+/* Is a query that selects these versions barred from deciding a release? */
 bool query_in_place_is_refused(enum query_versions versions);
-/* What follows "the query" in a message, and the way out. */
+/* Describe the problem, in words that follow "the query" in a message, and how to fix it. */
 const char *query_in_place_fault(enum query_versions versions);
 const char *query_in_place_hint(const struct in_place_query *q);
 
@@ -40,7 +41,7 @@ struct judge_query {
     const char *text;
 };
 enum { JUDGE_QUERIES_MAX = 3 };
-/* Returns how many the metric has. */
+/* List the queries that annotations give to the metric's judge, and return their count. */
 size_t metric_judge_queries(const struct metric_spec *m,
                             struct judge_query ret_queries[JUDGE_QUERIES_MAX]);
 

@@ -13,14 +13,16 @@ enum label_presence {
     PRESENCE_NEVER,
     PRESENCE_MIXED, /* only one side of an `or` has it */
 };
-/* A label that by(…) or a matcher names is taken to exist. */
+/*
+ * Does the result of `t` have `label`? A label that by(…) or a matcher names is assumed to exist.
+ */
 enum label_presence query_label_presence(const struct promql_tree *t, const char *label);
-/* The labels that the matchers, by(…) and on(…) name, each once. One of them is for the pod. */
+/* List the labels that matchers, by(…) and on(…) name, each once. Add "pod" if none names a pod. */
 struct promql_label *query_named_labels(struct arena *arena, const struct promql_tree *t);
 /* Append a name, unless the list has it. */
 void query_labels_add(struct arena *arena, struct promql_label **list, const char *name);
 
-/* A label by which the result falls into several series, or NULL. */
+/* Find a label that may split the query's result into several series, or return NULL. */
 const char *query_splitting_label(struct arena *arena, const struct promql_tree *t);
 #define QUERY_SPLIT_TEXT                                                                           \
     "the result keeps the label '%.40s', so it can have several series, and then the metric "      \

@@ -4,7 +4,7 @@
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/query_meaning.h"
 
-/* Probes go past a mesh's sidecar, and pass no gateway. */
+/* Words in the series of proxies. Probes bypass a mesh's sidecar, and pass no gateway. */
 static const char *const of_proxies[] = {"istio", "envoy", NULL};
 static const char *const of_requests[] = {"request", "response", "http", "rpc", "latenc", NULL};
 
@@ -34,7 +34,10 @@ static bool is_about_paths(const struct promql_matcher *m)
     return contains_one_of(m->label, words) || *m->value == '/';
 }
 
-/* Libraries write the path, its name without the slash, or the parts of a gRPC call. */
+/*
+ * Does the matcher exclude the probe at `path`? Libraries label a request with its path, with the
+ * path minus its first slash, or with the parts of a gRPC call.
+ */
 static bool leaves_out(const struct promql_matcher *m, const char *path)
 {
     const char *const of_http[] = {path, path ? path + (*path == '/') : NULL, NULL};
@@ -68,7 +71,10 @@ static bool tree_counts(const struct promql_tree *t, bool is_of_rate, const char
     return false;
 }
 
-/* In another language, a query that names the probe is taken to leave it out. */
+/*
+ * Guess from its text whether a non-PromQL query counts the probe. A query that names the probe is
+ * assumed to exclude it.
+ */
 static bool text_counts(const char *query, const char *path)
 {
     static const char *const usual[] = {"health", "ready", "live", NULL};

@@ -10,8 +10,8 @@
 #define GRPC_PROBE_PATH "/grpc.health.v1.Health/Check"
 
 /*
- * `query` is rendered, and may be of any language. `path` is that of the probe; NULL = it is not
- * known, so any filter of paths is taken to leave the probe out.
+ * May the rendered `query`, in any language, count the probe at `path` as a request? If the path is
+ * unknown (NULL), any filter on paths is assumed to exclude the probe.
  */
 bool query_may_count_probe(struct arena *arena, const char *query, bool is_promql,
                            const char *path);

@@ -10,19 +10,23 @@
 #include "adapters/metrics/model.h"
 
 /*
- * Render the template `text` for a side; NULL with *reterr if it cannot be. For the primary, each
- * matcher that selects the new version is turned to the old one, and labels that both versions
- * share stay as they are. In place, the caller sets the hash of the side.
+ * Render the template `text` for the primary or the canary. For the primary, matchers that select
+ * the new version are rewritten to select the old one, and shared labels stay. In in-place mode,
+ * the caller sets the side's hash. On failure, returns NULL with the reason in *reterr.
  */
 const char *query_of_side(struct arena *arena, const char *text, const struct metric_model *model,
                           bool primary, const char **reterr);
-/* The template of a metric's value for the primary, if `text` is that for the canary. */
+/*
+ * Return the metric's query template for the primary: judge-primary, or else the canary's `text`.
+ */
 static inline const char *query_primary_template(const struct metric_spec *m, const char *text)
 {
     return m->judge_primary ? m->judge_primary : text;
 }
 
-/* The first of `ends` from `s` on that is neither in a string nor in a comment, or the end. */
+/*
+ * Find the first character of `ends` in `s` outside strings and comments, or else the end of `s`.
+ */
 const char *query_find_unquoted(const char *s, const char *ends);
 
 #endif

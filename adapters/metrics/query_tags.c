@@ -12,7 +12,7 @@ struct tag {
     size_t key_len, value_len;
 };
 
-/* The primary has the same values for these as the target. */
+/* Is this a tag that has the same value for the primary and the target? */
 static bool is_shared_key(const struct tag *t)
 {
     static const char *const keys[] = {"service",           "env",
@@ -26,7 +26,7 @@ static bool is_shared_key(const struct tag *t)
     return part_is_one_of(t->key, t->key_len, keys);
 }
 
-/* "web*" and "web-*" take web-primary too. */
+/* Is the tag's value a pattern such as "web*" or "web-*", which matches web-primary too? */
 static bool is_wide_pattern(const struct tag *t, const char *target)
 {
     static const char *const ends[] = {"*", "-*", NULL};
@@ -41,7 +41,7 @@ static bool may_select_one(const struct tag *t, const char *target)
     return !is_shared_key(t) && !is_wide_pattern(t, target);
 }
 
-/* A series is written AGGREGATOR:NAME{TAGS}. */
+/* Does the query have a series in Datadog's form AGGREGATOR:NAME{TAGS}? */
 static bool is_datadog(const char *query)
 {
     static const char *const aggregators[] = {"sum:", "avg:", "max:", "min:", "count:", "p50:",

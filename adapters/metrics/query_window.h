@@ -8,9 +8,9 @@
 
 #include <stdint.h>
 
-/* "1h30m", at the beginning of a text; 0 = there is none. */
+/* Parse a duration such as "1h30m" at the start of `text`. Returns 0 if there is none. */
 int64_t query_span_ms(const char *text);
-/* That which stands behind a word, in whatever case the word is written. */
+/* Parse the duration after the first `word` in the query, ignoring case. Returns ms, or 0. */
 int64_t query_span_behind(const char *query, const char *word);
 /*
  * How far back the longest `[…]` of a query in PromQL looks; 0 = it has none. In a count as

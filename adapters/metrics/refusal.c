@@ -7,7 +7,9 @@
 
 #define KEYS_MAX 16
 
-/* A Secret with every key, as if it were there: what stands in it is read when a source is asked.
+/*
+ * Fill `secret` with a dummy value for every key of this provider type, and return the count. The
+ * real Secret is read only when the source is queried.
  */
 static size_t fill_secret(const char *type, struct metric_secret *secret)
 {

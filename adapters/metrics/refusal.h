@@ -9,8 +9,9 @@
 #include "adapters/metrics/provider.h"
 
 /*
- * Of `spec` the type, address and region count. `query` is rendered; NULL = it is not known yet.
- * NULL, or the provider's words.
+ * Check whether a provider would refuse the type, address or region in `spec`, or the rendered
+ * `query`, without sending anything. `query` is NULL if it is not known yet. Returns NULL, or the
+ * provider's error.
  */
 const char *metric_refusal(const struct metric_provider_spec *spec, const char *query,
                            struct arena *arena);

@@ -9,7 +9,10 @@
 #define RETRY_MS 1000
 #define RETRY_AFTER_MAX_S 60
 
-/* Prometheus answers 503 both while it starts and when a query has taken too long. */
+/*
+ * Retry on 429, 502 and 503, except for a timeout. Prometheus answers 503 both while it starts and
+ * when a query has taken too long.
+ */
 bool retry_is_asked_for(const struct http_response *response)
 {
     return response->status == 429 || response->status == 502 ||

@@ -8,7 +8,7 @@
 #define TOKEN_BYTES_MAX 65536
 #define BLANKS " \t\r\n"
 
-/* No text quotes the file's content. */
+/* Read a one-word token from a file. Returns NULL, or an error that never quotes the content. */
 static const char *read_token(const char *path, struct arena *arena, const char **ret_token)
 {
     const char *text, *token;

@@ -22,7 +22,7 @@ struct server_login {
 const char *server_login_add(const struct server_login *login, struct arena *arena,
                              struct metric_provider_spec *spec, const char **ret_token);
 
-/* What the process brings. Each may be NULL. */
+/* The process's credentials and settings for opening a metric server. Each member may be NULL. */
 struct server_access {
     const struct server_login *login; /* must be NULL for an address that a manifest names */
     char *const *environment;         /* has the identities of clouds */

@@ -18,22 +18,28 @@ struct status_reading {
     bool takes_refusals; /* a 404 passes */
     bool lists_class;    /* `listed` has 5xx, which proxies export from the start */
 };
-/* `listed` are values that the label is known to have, up to a NULL; or NULL. */
+/*
+ * Work out which requests a selector's matchers on `label` let through. `listed` is NULL, or a
+ * NULL-terminated list of values that the label is known to have.
+ */
 struct status_reading status_of_selector(const struct promql_tree *selector, const char *label,
                                          const char *const *listed);
-/* The label with the status, if `label` is meant as that and the series of a proxy lacks it. */
+/* Return a proxy's real status label if `label` is a wrong name for it; otherwise NULL. */
 const char *status_label_instead(const struct promql_tree *selector, const char *label);
-/* Does it leave only series that a good release may never have, as code="404" does too? */
+/* Does the matcher select only errors, such as code="404", which a good release may never have? */
 bool status_needs_trouble(const struct promql_matcher *m);
-/* Does it keep the successes and leave out such trouble, as code!="404" does? */
+/*
+ * Does the matcher keep successes but exclude errors other than server failures, as code!="404"
+ * does?
+ */
 bool status_excludes_trouble(const struct promql_matcher *m);
 /* May a label of this name tell how a request has ended? */
 bool status_may_be_in(const char *label);
-/* Does it tell a 500 from a 200? */
+/* Does the matcher distinguish the HTTP status 500 from 200? */
 bool status_tells_http_failures(const struct promql_matcher *m);
-/* Does the selector have such a matcher, and none on a gRPC status? */
+/* Does the selector distinguish a 500 from a 200, and have no matcher on a gRPC status? */
 bool status_is_only_http(const struct promql_tree *selector);
-/* Is this an HTTP status or the name of a gRPC status, and a failure of the server? */
+/* Is `value` a server failure: an HTTP 5xx, or the name of a corresponding gRPC status? */
 bool status_is_failure(const char *value);
 
 /* One way to write a status. The matchers lack their label. */
@@ -42,7 +48,7 @@ struct status_form {
     const char *word; /* how coalmine.dev/series says it; "" for HTTP's codes, the default */
     const char *good, *refused; /* `refused` is NULL without HTTP's codes */
 };
-/* The form of a label of `series` that has this value; NULL = the label is no status. */
+/* Infer from one value how a label of `series` writes statuses. Returns NULL if it is no status. */
 const struct status_form *status_form_of(const char *series, const char *label, const char *value);
 
 #endif

@@ -74,7 +74,7 @@ void tokens_drop(struct token_store *s, const char *name)
     }
 }
 
-/* In the place of the one that ends first: free ones end at 0. */
+/* Cache the token in the entry that expires first. Free entries expire at 0, so they go first. */
 void tokens_keep(struct token_store *s, const char *name, const struct cloud_token *token)
 {
     struct entry *place;

@@ -18,11 +18,14 @@ struct cloud_token {
 struct token_store;
 struct token_store *tokens_new(void);    /* NULL when memory is out */
 void tokens_free(struct token_store *s); /* NULL is fine, here and below: nothing is kept */
-/* `name` says who gave it to whom. Copies into the arena; false when there is none that lasts. */
+/*
+ * Copy the cached token `name` into the arena. The name identifies its issuer and its recipient.
+ * Returns false if there is no such token, or it expires within a minute.
+ */
 bool tokens_find(const struct token_store *s, const char *name, int64_t now_ms, struct arena *arena,
                  struct cloud_token *ret_token);
 void tokens_keep(struct token_store *s, const char *name, const struct cloud_token *token);
-/* It was refused, whatever its time says. */
+/* Remove a token that a server has refused from the cache, even if it has not expired. */
 void tokens_drop(struct token_store *s, const char *name);
 
 #endif
