@@ -11,7 +11,7 @@
 
 #define EMPTY_METRIC_ADVICE "run its query with coalmine metric"
 
-/* What the answers of one check show. It begins as all zero. */
+/* What the answers of one check show about metrics without values. Initialise it to zero. */
 struct empty_metric {
     const char *name; /* of the first such metric, in the spec's memory; or NULL */
     bool has_answers;
@@ -19,7 +19,10 @@ struct empty_metric {
 };
 
 void empty_metric_add(struct empty_metric *e, const struct metric_spec *m, const struct answer *a);
-/* The metric's name if another metric shows that there is traffic; otherwise NULL. */
+/*
+ * Return the name of the first metric that had no values, if another metric shows that there is
+ * traffic. Otherwise return NULL.
+ */
 const char *empty_metric_without_series(const struct empty_metric *e);
 
 #endif

@@ -14,7 +14,10 @@ struct reading {
 
 static bool matches(const struct reading *r, const char *template, const char *text);
 
-/* `podinfo.test`, `podinfo-primary.test` */
+/*
+ * Is `text` the NAME.NAMESPACE of the Canary (placeholder N), of its target (T) or of its primary
+ * (P), such as `podinfo-primary.test`?
+ */
 static bool is_named(const struct reading *r, char place, const char *text, size_t len)
 {
     const char *name = place == 'N' ? r->spec->name : r->spec->target_name;
@@ -65,7 +68,7 @@ static bool read_number(const struct reading *r, char place, const char *text, s
     return true;
 }
 
-/* Can `len` bytes of text stand at this place of a template? */
+/* Match `len` bytes of text against the placeholder `place`, and store the value in r->heard. */
 static bool fits(const struct reading *r, char place, const char *text, size_t len)
 {
     switch (place) {
@@ -96,8 +99,11 @@ static bool fits(const struct reading *r, char place, const char *text, size_t l
     }
 }
 
-/* The shortest piece of text for which the rest fits as well; of names the longest, as one may
- * begin with another. */
+/*
+ * Match `text` against a template that starts at a placeholder's letter. The placeholder takes the
+ * shortest piece that lets the rest match. The name of a metric or webhook takes the longest,
+ * because one name may begin with another.
+ */
 static bool place_matches(const struct reading *r, const char *template, const char *text)
 {
     size_t max = strlen(text);
@@ -126,7 +132,7 @@ static bool matches(const struct reading *r, const char *template, const char *t
     return *template ? place_matches(r, template + 1, text) : *text == '\0';
 }
 
-/* Checks that the engine names by what they are. */
+/* Set h->index for an Event about the success rate or duration, whose text names no metric. */
 static void name_metric(const struct spec *spec, struct event_text *h)
 {
     bool rate = h->id == EVENT_M_RATE_LOW || h->id == EVENT_M_RATE_HIGH;

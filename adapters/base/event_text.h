@@ -24,32 +24,40 @@ struct event_text {
 
 /* The message without the "(combined from similar events): " that frequent Events get. */
 const char *event_text_without_prefix(const char *message);
-/* What `message` tells of a Canary with this spec. */
+/* Parse an Event's message for a Canary with this spec. An unknown message gets EVENT_RAW. */
 struct event_text event_text_read(const struct spec *spec, const char *message);
-/* Another release has begun, or this one anew. */
+/* Does the Event say that a release has begun or restarted? */
 bool event_text_is_start(const struct event_text *r);
-/* Percent of the traffic that the new version gets from then on, in an A/B test of the requests
- * that match; -1 = as before. */
+/*
+ * Return the percentage of traffic that the new version gets after the Event, or -1 if it does not
+ * change. In an A/B test, it is a percentage of the matching requests.
+ */
 int32_t event_text_weight(const struct spec *spec, const struct event_text *r);
 
 /* ---- Events about a person's command, and others that need no spec to be read ---- */
 
-/* "ann: lunch" of "pause asked for by ann: lunch", or NULL. A NULL `command` means any. */
+/*
+ * Return who asked for a command, and why: "ann: lunch" in "pause asked for by ann: lunch". Returns
+ * NULL for other messages. A NULL `command` matches any command.
+ */
 const char *event_text_asker(const char *message, const char *command);
-/* "Too late to abort ...", and other answers that refuse the command. */
+/* Does the message refuse the command, as "Too late to abort ..." does? */
 bool event_text_is_refusal(const char *message, const char *command);
-/* "cannot abort: ...": a Canary that gets no tick refuses a command without taking it. */
+/*
+ * Does the message have the form "cannot abort: ..."? That is how a Canary that gets no tick
+ * refuses a command without taking it.
+ */
 bool event_text_is_refusal_untaken(const char *message, const char *command);
-/* The command waits for a release that has not begun. */
+/* Does the message say that a command waits for its release to begin? */
 bool event_text_is_deferral(const char *message);
 bool event_text_is_rollback(const char *message);
 bool event_text_is_promotion_by_person(const char *message);
-/* Of the Event Why: was the release aborted, and does the Event also say who did it? */
+/* Does the message of a Why Event report an abort? Does it also name who aborted? */
 bool event_text_is_abort(const char *message);
 bool event_text_names_aborter(const char *message);
 /* What follows NAME.NAMESPACE at the start of the message; NULL if it starts differently. */
 const char *event_text_after_name(const char *message, const char *name, const char *ns);
-/* Is this a wait for pods, which may end by itself, and no refusal by the cluster? */
+/* Is the Event about a wait for pods, which may end by itself, unlike a refusal by the cluster? */
 bool event_text_awaits_pods(const struct event_text *r);
 bool event_text_is_about_primary(const struct spec *spec, const struct event_text *r);
 

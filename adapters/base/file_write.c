@@ -23,7 +23,7 @@ static bool write_all(int fd, const struct strbuf *text)
     return true;
 }
 
-/* Returns `ok`, unless closing fails. The first errno stays. */
+/* Close `fd` and return `ok`, or false if closing fails. An earlier failure keeps its errno. */
 static bool close_after(int fd, bool ok)
 {
     const int error = errno;
@@ -34,7 +34,10 @@ static bool close_after(int fd, bool ok)
     return ok && closed;
 }
 
-/* Only root may give a file away, but the group may still be one of ours. */
+/*
+ * Give `fd` the owner, group and mode of the old file, as far as permitted. Only root may change
+ * the owner, but we may still be allowed to set the group.
+ */
 static bool keep_attributes(int fd, const struct stat *old)
 {
     mode_t mode = old->st_mode & 07777;
@@ -47,7 +50,10 @@ static bool keep_attributes(int fd, const struct stat *old)
     return fchmod(fd, mode) == 0 || errno == EPERM || errno == ENOTSUP; /* as on FAT */
 }
 
-/* `old` is NULL for a new file. The copy of a private file is private from its first byte. */
+/*
+ * Write and sync `text` to a temporary file with the attributes of `old`, which is NULL for a new
+ * file. The copy of a private file is private from its first byte.
+ */
 static bool write_copy(const char *path, const struct stat *old, const struct strbuf *text)
 {
     int fd;
@@ -75,7 +81,7 @@ static bool is_as_seen(const char *path, const struct file_seen *seen)
     return same && at == seen->len;
 }
 
-/* -1 if it cannot be opened. */
+/* Open the folder that contains `path`. Returns its descriptor, or -1. */
 static int open_folder_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
@@ -88,7 +94,10 @@ static int open_folder_of(const char *path)
     return fd;
 }
 
-/* The lock keeps another command from renaming between our comparison and our rename. */
+/*
+ * Rename `copy` to `path`. If `seen` is given, first check that the file is unchanged. A lock on
+ * the folder keeps another command from renaming between our check and our rename.
+ */
 static bool put_in_place(const char *copy, const char *path, const struct file_seen *seen)
 {
     const int folder = open_folder_of(path);

@@ -5,9 +5,9 @@
 #include "adapters/base/strbuf.h"
 
 /*
- * Writes beside `path`, syncs and renames, so that no reader and no crash sees a half of it. A file
- * that is replaced keeps its mode, and its owner where the process may give it away. False, with
- * errno.
+ * Write a file atomically: write a copy beside `path`, sync it and rename it, so that neither a
+ * reader nor a crash finds half a file. A replaced file keeps its mode, and its owner if the
+ * process may set that. Returns false and sets errno on failure.
  */
 bool file_write(const char *path, const struct strbuf *text);
 
@@ -16,9 +16,9 @@ struct file_seen {
     const char *bytes; /* NULL = there was no such file */
     size_t len;
 };
-/* The same, unless the file is no longer as it was `seen`: then errno is ESTALE. */
+/* Like file_write(), but fail with ESTALE if the file's content differs from `seen`. */
 bool file_rewrite(const char *path, struct file_seen seen, const struct strbuf *text);
-/* Why one of them has failed, for people. */
+/* Return a message for the errno of a failed file_write() or file_rewrite(). */
 const char *file_write_problem(int error);
 
 #endif

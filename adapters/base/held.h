@@ -17,7 +17,7 @@
 #define HELD_TYPE "Held"
 #define CAUSE_BYTES_MAX 1000
 
-/* Each wait of a release is a reason, with its own number. These come on top. */
+/* The reasons of the condition Held in addition to those of enum release_wait. */
 enum {
     HELD_GATE_DOWN = FOR_COUNT, /* a gate says neither yes nor no */
     HELD_UNCHECKABLE,           /* a faulty template or a missing mesh lets no release begin */
@@ -31,16 +31,16 @@ struct held_by {
 };
 
 struct held_by held_read(const cJSON *status);
-/* The message for a reason that nobody has given words for. */
+/* Append the default message for `reason`, which is used when there is no specific one. */
 void held_add_plain_words(unsigned reason, struct strbuf *out);
-/* Does the message say more than that? */
+/* Does the condition have a message other than the default for its reason? */
 bool held_has_words(const struct held_by *held);
 const char *held_reason_name(unsigned reason);
-/* Does it end in time without anybody's help, as a window does or a check that gathers requests? */
+/* Does this wait end without anybody's help, like one for a window or for enough requests? */
 bool held_is_planned(unsigned reason);
 /*
- * Make one line of at most CAUSE_BYTES_MAX bytes. The caller must hide secrets before, because a
- * secret that is cut in two no longer matches.
+ * Reduce `cause` to one line of at most CAUSE_BYTES_MAX bytes. The caller must hide secrets first,
+ * because a secret that is cut in two no longer matches.
  */
 void cause_shorten(struct strbuf *cause);
 

@@ -39,16 +39,18 @@ struct json_token {
     bool plain; /* a string without escapes, or a number without fraction and exponent */
 };
 
-/* A single value, or the opening of an array or object. */
+/* Scan a scalar value, or the opening bracket of an array or object. */
 bool json_scan_value(struct json_scanner *s, struct json_token *ret_token);
-/* Does a value follow in this array? False behind its end, and after a failure. */
+/* Move to the next item of an array. Returns false at the array's end, or on an error. */
 bool json_scan_item(struct json_scanner *s, bool first);
-/* The same in an object; it also reads the member's name. */
+/* Move to an object's next member and read its name. Returns false at the end, or on an error. */
 bool json_scan_member(struct json_scanner *s, bool first, struct json_token *ret_name);
-/* Nothing but blanks may be left. */
+/* Check that only whitespace is left. */
 bool json_scan_end(struct json_scanner *s);
 
-/* Write what a string means, and a NUL, into `len + 1` bytes. Returns its length. */
+/*
+ * Decode a string token into `out`, which needs `len + 1` bytes with the NUL. Returns the length.
+ */
 size_t json_token_decode(const struct json_token *string, char *out);
 
 #endif

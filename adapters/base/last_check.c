@@ -27,7 +27,10 @@ void tick_news_add(struct tick_news *n, const struct spec *spec, const char *mes
 
 /* ---- writing ---- */
 
-/* The course is the last line: an error before it may have several. */
+/*
+ * Return the last line of the message, which holds the course, or "" if it has only one line. An
+ * error before the course may have several lines.
+ */
 static const char *last_line(const char *message)
 {
     const char *end = strrchr(message, '\n');
@@ -35,7 +38,7 @@ static const char *last_line(const char *message)
     return end ? end + 1 : message + strlen(message);
 }
 
-/* A list of whole numbers from 0 to `most`. */
+/* Is `list` a non-empty list of whole numbers from 0 to `most`? */
 static bool holds_numbers(const cJSON *list, int64_t most)
 {
     for (const cJSON *v = list ? list->child : NULL; v; v = v->next) {
@@ -47,7 +50,10 @@ static bool holds_numbers(const cJSON *list, int64_t most)
     return json_count(list) > 0;
 }
 
-/* NULL when there is none, or somebody else has written it. */
+/*
+ * Parse the course (the release's weights and values over time) from the condition's message. The
+ * caller frees it. Returns NULL if it is missing or not in our format.
+ */
 static cJSON *course_of(const cJSON *condition)
 {
     const char *line = last_line(json_text(condition, "message"));
@@ -62,7 +68,7 @@ static cJSON *course_of(const cJSON *condition)
     return NULL;
 }
 
-/* Five digits that count: what a picture can show. */
+/* Round off the decimals beyond five significant digits, which is all that a chart can show. */
 static double rounded(double value)
 {
     double size = value < 0 ? -value : value, scale = 1;
@@ -87,7 +93,10 @@ static cJSON *list_of(cJSON *object, const char *name)
     return json_get(object, name);
 }
 
-/* Each list of values has an item for each point, null where the metric was not asked. */
+/*
+ * Append one point's `values` to the metrics' lists in `all`. Each list has an item for every
+ * point, which is null where the metric was not queried.
+ */
 static void add_values(cJSON *all, const cJSON *values, size_t points)
 {
     for (const cJSON *v = build_members(values); v; v = v->next) {
@@ -115,7 +124,10 @@ static void drop_values(const cJSON *all, int place)
         cJSON_DeleteItemFromArray(list, place);
 }
 
-/* A long wait drops its own oldest point, so that it does not push out the steps before it. */
+/*
+ * Remove the oldest point of a full course. If the weight is constant in the newer half, remove
+ * that half's oldest point instead, so that a long wait does not push out the steps before it.
+ */
 static void drop_point(cJSON *course)
 {
     cJSON *weights = json_get(course, "weight");
@@ -155,7 +167,10 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
     return course;
 }
 
-/* The message and its times stay, because the tick has said nothing. */
+/*
+ * Copy the condition `before`, and add the values of a tick without Events to its course. The
+ * Event's text and the timestamps stay.
+ */
 static cJSON *with_values(const cJSON *before, const struct tick_news *news, const cJSON *values,
                           int64_t now_ms)
 {

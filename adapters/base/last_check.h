@@ -23,7 +23,7 @@
 #define LAST_CHECK_TYPE "LastCheck"
 #define COURSE_POINTS_MAX 120 /* of longer releases the oldest are dropped */
 
-/* What a tick has told so far. */
+/* A summary of the Events that a tick has emitted so far. */
 struct tick_news {
     const char *message; /* of its last Event; NULL = none */
     bool warning;
@@ -35,13 +35,13 @@ struct tick_news {
 void tick_news_add(struct tick_news *n, const struct spec *spec, const char *message, bool warning);
 
 /*
- * The condition after a tick. A tick without a message only adds its values to the course.
- *   canary   as it was before the tick
- *   values   what the tick measured: a JSON object of numbers by metric, or NULL
+ * Build the LastCheck condition after a tick. A tick without a message only adds its values to the
+ * course. `canary` is the object from before the tick. `values` is what the tick measured: a JSON
+ * object of numbers by metric, or NULL.
  */
 cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const cJSON *values,
                         int64_t now_ms);
-/* Does the Canary say this already, apart from numbers within the text? */
+/* Does the Canary's LastCheck condition already have this message, ignoring numbers? */
 bool last_check_says(const cJSON *canary, const char *message);
 
 struct last_check {
@@ -57,13 +57,16 @@ struct last_check {
     const cJSON *values; /* by metric: a list with a number or null for each point */
     cJSON *course;       /* what `values` is part of */
 };
-/* Texts and points live in `arena`; to be released in any case. */
+/*
+ * Read the Canary's LastCheck condition into `c`. Texts and points are allocated in `arena`. Always
+ * call last_check_release() afterwards.
+ */
 void last_check_read(struct last_check *c, struct arena *arena, const cJSON *canary);
 void last_check_release(struct last_check *c);
 /* The value that the metric had at this point. False when it was not asked then. */
 bool last_check_value(const struct last_check *c, const char *metric, uint32_t point,
                       double *ret_value);
-/* The same of the old version. */
+/* Like last_check_value(), but for the old version. */
 bool last_check_old_value(const struct last_check *c, const char *metric, uint32_t point,
                           double *ret_value);
 

@@ -47,16 +47,17 @@ struct pattern {
 /* Decode one character of UTF-8, and move past it. */
 int pattern_next_rune(const char **at);
 
-/* Where the next part will begin. */
+/* Return the index of the next step to be written, where the next part will begin. */
 int32_t pattern_here(const struct pattern *p);
 void pattern_refuse(struct pattern *p, const char *problem);
 void pattern_add_range(struct pattern *p, int low, int high);
-/* A STEP_RUNE gets the ranges that were added since the last one. */
+/* Append a step. A STEP_RUNE gets the ranges that were added since the last STEP_RUNE. */
 void pattern_add_step(struct pattern *p, struct pattern_step step);
 void pattern_repeat(struct pattern *p, int32_t part, int least, int most);
 /*
- * At a bar: the part is one of several choices. `exits` is NO_STEP for the first choice, and then
- * what the last call returned. Behind the last choice, pass it to pattern_end_choices().
+ * Make `part` one alternative, when the parser reaches a `|`. `exits` is NO_STEP for the first
+ * alternative, and then the result of the previous call. After the last alternative, pass that
+ * result to pattern_end_choices().
  */
 int32_t pattern_add_choice(struct pattern *p, int32_t part, int32_t exits);
 void pattern_end_choices(struct pattern *p, int32_t exits);

@@ -38,7 +38,7 @@ static bool take(struct reader *r, const char *text)
     return true;
 }
 
-/* `words` has a blank before and after each word. */
+/* Is `word` listed in `words`? The list has a space before and after each word. */
 static bool is_word_of(const char *words, const char *word, size_t len)
 {
     for (const char *w = words; (w = strchr(w, ' ')) != NULL && len > 0; w++) {
@@ -50,7 +50,7 @@ static bool is_word_of(const char *words, const char *word, size_t len)
 
 /* ---- single characters ---- */
 
-/* Up to `most` digits; NO_RUNE when there are fewer than `least`, or the number is too large. */
+/* Read a number of `least` to `most` digits. Returns NO_RUNE if it is too short or too large. */
 static int read_number(struct reader *r, int base, size_t least, size_t most)
 {
     static const char digits[] = DIGITS "abcdef";
@@ -102,7 +102,10 @@ static int read_escape(struct reader *r)
 
 /* ---- classes ---- */
 
-/* The ends of their ranges, in pairs and in order. No text has a NUL, so the first is \1. */
+/*
+ * The named character classes. `ends` lists the first and last character of each range, in order.
+ * Ranges start at \1, because no text contains a NUL.
+ */
 static const struct named_class {
     const char *name, *ends;
 } escaped_classes[] = {{"d", "09"}, {"s", "\t\n\f\r  "}, {"w", "09AZ__az"}, {NULL, NULL}},
@@ -114,7 +117,7 @@ static const struct named_class {
       {"word", "09AZ__az"},  {"xdigit", "09AFaf"},        {NULL, NULL},
 };
 
-/* False when the table has no such class. */
+/* Add the ranges of the class `name` in table `c`. Returns false if there is no such class. */
 static bool add_class(struct reader *r, const struct named_class *c, const char *name, size_t len,
                       bool is_negated)
 {
@@ -133,7 +136,10 @@ static bool add_class(struct reader *r, const struct named_class *c, const char 
     return true;
 }
 
-/* Scripts such as Greek are not listed. The names that Java and PCRE have besides are. */
+/*
+ * Can `name` be a Unicode class of RE2? Scripts such as Greek are not listed, so any longer
+ * capitalised name passes, except those that only Java and PCRE know.
+ */
 static bool is_unicode_class(const char *name, size_t len)
 {
     static const char categories[] =
@@ -195,7 +201,7 @@ static int read_class_rune(struct reader *r)
     return take(r, "\\") ? read_escape(r) : pattern_next_rune(&r->at);
 }
 
-/* A step that takes a character of the ranges that were just added. */
+/* Add a step that matches one character against the ranges that were just added. */
 static void add_rune_step(struct reader *r, bool is_negated)
 {
     pattern_add_step(r->out, (struct pattern_step){.kind = STEP_RUNE,
@@ -246,7 +252,7 @@ struct repetition {
     int least, most; /* or UNBOUNDED */
 };
 
-/* False when none stands here. Other braces are text. */
+/* Read `*`, `+`, `?` or `{n,m}`. Returns false if there is none; other braces are literal text. */
 static bool read_repetition(struct reader *r, struct repetition *ret)
 {
     struct reader ahead = *r;
@@ -273,7 +279,7 @@ static bool read_repetition(struct reader *r, struct repetition *ret)
     return true;
 }
 
-/* The copies within a part, after it is repeated so. */
+/* Multiply the `copies` that a part's inner repetitions make by the repetition `times`. */
 static int copies_after(int copies, struct repetition times)
 {
     if (times.most == UNBOUNDED)

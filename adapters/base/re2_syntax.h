@@ -3,7 +3,10 @@
 #ifndef COALMINE_BASE_RE2_SYNTAX_H
 #define COALMINE_BASE_RE2_SYNTAX_H
 
-/* NULL when RE2 and Go's regexp both take it; else why not, as in "RE2 has no look-ahead". */
+/*
+ * Check a pattern's syntax. Returns NULL if RE2 and Go's regexp both accept it, or else the reason,
+ * such as "RE2 has no look-ahead".
+ */
 const char *re2_problem(const char *pattern);
 
 #endif

@@ -53,7 +53,10 @@ cJSON *release_record_state(const cJSON *status)
     return NULL;
 }
 
-/* 0.5 keeps this member while it takes steps. But a record that it has written has no state. */
+/*
+ * Read "lastStep", but only from a record with a state line. Version 0.5 keeps the member unchanged
+ * while it takes steps, and the records that it writes have no state line.
+ */
 enum release_steps release_record_steps(const cJSON *status)
 {
     const char *message = json_text(current_condition(status), "message");

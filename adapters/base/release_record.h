@@ -25,8 +25,9 @@ enum release_steps release_record_steps(const cJSON *status);
 /* The JSON in the record's message, which the caller frees. NULL unless the record is current. */
 cJSON *release_record_parse(const cJSON *status);
 /*
- * The operator's state, which the caller frees. NULL unless the record is current and has one. It
- * is a line of its own, because 0.5 keeps unknown members of the record, but drops unknown lines.
+ * Parse the operator's state from the record; the caller frees it. Returns NULL unless the record
+ * is current and has a state. The state is a separate line, because version 0.5 keeps unknown
+ * members of the record, but drops unknown lines.
  */
 cJSON *release_record_state(const cJSON *status);
 
@@ -35,9 +36,12 @@ cJSON *release_record_state(const cJSON *status);
 /* Add what changes: "app:1 → app:2", "configmap/settings changed", or "the pod template changed".
  */
 void release_record_add_change(struct strbuf *out, const cJSON *record);
-/* The same in an arena. NULL if the record names no release. */
+/* Return the text of release_record_add_change() in `arena`; NULL if the record has no release. */
 const char *release_record_change(struct arena *arena, const cJSON *record);
-/* Add "waits for an approval (approve): open the gate, or …". False if it waits for nothing. */
+/*
+ * Append what the release waits for: "waits for an approval (approve): open the gate, or …".
+ * Returns false if it waits for nothing.
+ */
 bool release_record_add_wait(struct strbuf *out, const cJSON *record);
 
 #endif

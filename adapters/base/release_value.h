@@ -10,13 +10,19 @@
 #include "engine/spec.h"
 
 /*
- * All of a release but its wait, which people read too and so stands in the record. The counts of
- * judges are stored under the names of the metrics in `analysis`.
+ * Encode a release's state as JSON. Its wait is left out, because people read that in the record.
+ * The judges' counters are stored under the names of the metrics in `analysis`.
  */
 cJSON *release_state_json(const struct release_state *r, const struct analysis_spec *analysis);
-/* The member "waits" of the record; NULL = none. `name` says which gate, limit or member. */
+/*
+ * Encode a wait as the record's member "waits", or return NULL if there is no wait. `name` is the
+ * gate, limit or group member that the release waits for.
+ */
 cJSON *release_wait_json(const struct waiting *w, const char *name);
-/* The reverse of both. `state` and `record` may be NULL, and what cannot be read is zero. */
+/*
+ * Decode what release_state_json() and release_wait_json() wrote. `state` and `record` may be NULL.
+ * Fields that cannot be read are zero.
+ */
 void release_state_read(const cJSON *state, const cJSON *record, enum phase phase,
                         const struct analysis_spec *analysis, struct release_state *ret);
 
@@ -24,23 +30,26 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
 
 /* What the release waits for. `hook` stays 0, because the record has the gate's name. */
 struct waiting release_record_waiting(const cJSON *record);
-/* The VERSIONS_MAX versions for quick reverts, as member "versions"; NULL = none. */
+/* Encode up to VERSIONS_MAX versions for quick reverts, as member "versions"; NULL if none. */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
 /* Set the members "production" and "previous" in the record of a release that begins. */
 void version_hashes_put(cJSON *record, const struct rollout *r);
-/* Complete `versions` from those members. Without quick reverts, 0.10 has stored nothing else. */
+/*
+ * Complete `versions` from the record's members "production" and "previous". Without quick reverts,
+ * version 0.10 stored only those hashes.
+ */
 void version_hashes_read(const cJSON *record, const struct status *status,
                          struct promoted_version *versions);
 
-/* The number "memory" of the annotation, the record, flight records and databases. */
+/* Pack `m` into the number "memory" of the annotation, the record, flight records and databases. */
 uint32_t release_memory_bits(const struct release_memory *m);
-/* Three members share a bit, and the phase tells which is meant. */
+/* Unpack the number "memory". Three members share a bit, and the phase tells which is meant. */
 struct release_memory release_memory_of_bits(uint32_t bits, enum phase phase);
 
 /* Set the number "memory" of `object`, and the members that have keys of their own. */
 void release_memory_put(cJSON *object, const struct release_memory *m);
-/* A member that is missing, or out of its range, is zero. */
+/* Read what release_memory_put() wrote. A member that is missing or out of range is zero. */
 struct release_memory release_memory_get(const cJSON *object, enum phase phase);
 
 #endif

@@ -7,8 +7,9 @@ struct shell_word {
 };
 
 /*
- * As quote_shell(), for the arguments of a format: printf("cat %s", shell_word(path).text). A word
- * that would be taken for an option gets "./" before it. One that does not fit becomes '...'.
+ * Quote `text` like quote_shell(), but return it by value, for use as a format's argument:
+ * printf("cat %s", shell_word(path).text). A word that looks like an option gets "./" before it. A
+ * word that is too long becomes '...'.
  */
 struct shell_word shell_word(const char *text);
 

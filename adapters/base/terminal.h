@@ -10,7 +10,7 @@
 size_t terminal_columns(void);
 size_t terminal_rows(void);
 size_t terminal_columns_of(int fd);
-/* As fileno, also for a stdout or stderr that the CLI has replaced. */
+/* Return the descriptor of `out`, even if the CLI has replaced stdout or stderr. */
 int terminal_fd(FILE *out);
 /* The width for lines that are written to `out`: `usual`, or less in a narrower terminal. */
 size_t terminal_width(FILE *out, size_t usual);

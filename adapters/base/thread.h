@@ -4,7 +4,10 @@
 
 #include <pthread.h>
 
-/* As pthread_create, with glibc's 8 MiB. A thread of macOS has 512 KiB, and one of musl 128 KiB. */
+/*
+ * Start a thread like pthread_create, with glibc's stack size of 8 MiB. The default is only 512 KiB
+ * on macOS, and 128 KiB with musl.
+ */
 int thread_start(pthread_t *ret_thread, void *(*run)(void *arg), void *arg);
 
 #endif

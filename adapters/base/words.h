@@ -18,29 +18,29 @@ static inline bool part_is(const char *text, size_t len, const char *word)
     return strlen(word) == len && memcmp(text, word, len) == 0;
 }
 
-/* Two NULLs are the same, too. */
+/* Are the two texts equal? NULL equals only NULL. */
 static inline bool is_same_text(const char *a, const char *b)
 {
     return a && b ? strcmp(a, b) == 0 : a == b;
 }
 
-/* NULL and "" give `otherwise`. */
+/* Return `text`, or `otherwise` if it is NULL or "". */
 static inline const char *or_default(const char *text, const char *otherwise)
 {
     return text && *text ? text : otherwise;
 }
 
-/* For a message that could not be allocated. */
+/* Return `text`, or "out of memory" if it is NULL because its allocation failed. */
 static inline const char *or_no_memory(const char *text)
 {
     return text ? text : "out of memory";
 }
 
-/* The last entry of `words` is NULL. */
+/* Does the text equal, or contain, one of `words`? The array ends with NULL. */
 bool is_one_of(const char *text, const char *const *words);
 bool part_is_one_of(const char *text, size_t len, const char *const *words);
 bool contains_one_of(const char *text, const char *const *words);
-/* Here spaces separate the words: "get list watch". */
+/* Are the `len` bytes at `text` in a space-separated list such as "get list watch"? */
 bool part_is_listed(const char *text, size_t len, const char *words);
 
 /* For qsort and bsearch on an array of texts, or of their hashes. */

@@ -8,13 +8,15 @@
 
 #define WORKERS_MAX 64
 
-/* How many threads are worth starting for `pieces`: one for each core, `wanted` when that is above
- * 0. */
+/*
+ * Choose the number of threads for `pieces`: `wanted`, or one for each core if that is 0. The
+ * result is at most `pieces` and WORKERS_MAX.
+ */
 size_t workers_count(size_t pieces, size_t wanted);
 /*
- * Call work(ctx, worker, piece) for each piece, once, in any order; `worker` counts from 0 to
- * `count` and is never at work twice at a time. The caller's thread is one of them. Returns when
- * all is done.
+ * Call work(ctx, worker, piece) once for each piece, in any order, on up to `count` threads,
+ * including the caller's. `worker` is the thread's index, so concurrent calls never share it.
+ * Returns when all pieces are done.
  */
 void workers_run(size_t count, size_t pieces, void (*work)(void *ctx, size_t worker, size_t piece),
                  void *ctx);
