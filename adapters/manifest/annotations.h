@@ -61,16 +61,22 @@ POLICY_ANNOTATIONS(ANNOTATION_FUNCTION)
 /* Add an error at the annotation's value. `hint` may be NULL. Returns false. */
 bool annotation_wrong(const struct annotation *a, const char *hint, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* In place, add the error that such a release cannot have `what`, and return true. */
+/* If the Canary uses in-place mode, report that it cannot have `what`, and return true. */
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what);
 /* The next piece of `*rest`, without blanks around it, in the arena; NULL after the last one. */
 char *annotation_next(const struct annotation *a, const char **rest, const char *separators);
-/* The same for NAME=VALUE. It may have blanks around `=`, after a comma, and within a time. */
+/*
+ * Like annotation_next(), but return a whole NAME=VALUE setting. The setting may have blanks around
+ * `=`, after a comma, and within a duration.
+ */
 char *annotation_next_setting(const struct annotation *a, const char **rest,
                               const char *separators);
-/* Set a->text, with plain blanks and none around it. Returns false after an error. */
+/*
+ * Set a->text to `text`, trimmed and with plain blanks. If it is too long, report an error and
+ * return false.
+ */
 bool annotation_take_text(struct annotation *a, const char *text);
-/* A metric of the analysis, for an annotation that changes it. */
+/* Return a writable pointer to a metric of the analysis, for an annotation that changes it. */
 struct metric_spec *annotation_metric(struct spec *s, uint32_t index);
 /* Add the error that the analysis has no metric of this name. */
 void annotation_unknown_metric(const struct annotation *a, const struct analysis_spec *analysis,
@@ -83,7 +89,7 @@ void annotation_limit_warm_up(const struct annotation *a, struct spec *s);
 
 /* The full keys of the table, then NULL. */
 extern const char *const annotation_keys[];
-/* Is this annotation a part of the release policy, as the spec is? Those of judges are, too. */
+/* Is this annotation part of the release policy, like the spec? Judge annotations count too. */
 bool is_policy_annotation(const char *key);
 /* Read metadata.annotations of a Canary whose spec has been read. */
 void annotations_read(struct reader *r, const struct node *root, struct spec *spec);

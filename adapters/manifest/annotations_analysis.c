@@ -24,7 +24,10 @@ static bool read_length(const struct annotation *a, const char *text, ms_t *ret_
            annotation_wrong(a, "write 90s, 10m or 24h", "'%.60s' is not a length of time", text);
 }
 
-/* Checks in a row, or a time: of that as many as begin in it, and one more. */
+/*
+ * Read metric-error-budget, which is a number of consecutive checks or a duration. A duration
+ * stands for the checks that begin within it, plus one.
+ */
 void annotation_read_error_budget(const struct annotation *a, struct spec *s)
 {
     const char *text = plain_text(a);
@@ -115,7 +118,10 @@ static void make_manual(const struct annotation *a, struct spec *s, int32_t weig
                          "a manual step needs the deviation release-record");
 }
 
-/* "promotion=manual" means the last step, whatever the strategy is. */
+/*
+ * Read "promotion=manual", which makes the last step manual in any strategy. Returns false if the
+ * entry does not start with "promotion".
+ */
 static bool read_manual_promotion(const struct annotation *a, struct spec *s, const char *entry)
 {
     const char *equals = entry + strlen("promotion");
@@ -141,7 +147,7 @@ static bool has_steps(const struct annotation *a, const struct spec *s)
                             "this analysis has no weights");
 }
 
-/* "10=5m", "10%=5m" or "10=manual". True if the entry has given the step a length. */
+/* Read an entry such as "10=5m", "10%=5m" or "10=manual". Returns true if it gives a length. */
 static bool read_step(const struct annotation *a, struct spec *s, const char *entry,
                       struct step_length *ret_step)
 {

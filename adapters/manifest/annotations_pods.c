@@ -8,7 +8,7 @@
 #include "engine/num.h"
 #include "engine/pace.h"
 
-/* A value that the API server would refuse counts as the default. */
+/* Parse maxSurge or maxUnavailable. A value that the API server would refuse gives the default. */
 static struct pod_amount amount_of(const cJSON *value)
 {
     const char *text = cJSON_IsString(value) ? value->valuestring : "";
@@ -91,7 +91,10 @@ static bool can_split_pods(const struct annotation *a, const struct spec *s)
                                       "a Service cannot do analysis.%s", field);
 }
 
-/* No Service can keep work from a pod, so neither side of a worker can stand by. */
+/*
+ * Reject blue/green and a step of 100 for a worker. It has no Service that could keep work from a
+ * pod, so neither version can stand by.
+ */
 static void check_worker(const struct annotation *a, const struct spec *s)
 {
     if (s->analysis.iterations > 0)

@@ -17,7 +17,7 @@ static bool is_made_of(const char *text, const char *letters)
     return text[strspn(text, letters)] == '\0' && strlen(text) <= NAME_LEN_MAX;
 }
 
-/* The group of Kubernetes' own kinds is empty. */
+/* Parse a route filter written as GROUP/KIND/NAME. GROUP is empty for Kubernetes' core kinds. */
 static bool read_filter(const struct annotation *a, const char *entry, struct route_filter *ret)
 {
     char *group = arena_strdup(a->reader->arena, entry);
@@ -98,7 +98,10 @@ static bool can_have_testers(const struct annotation *a, const struct spec *s)
                                       field);
 }
 
-/* The rule for testers would replace that condition, and so take requests that are not ours. */
+/*
+ * Does spec.service.match have a condition on this header? The rule for testers would replace that
+ * condition, and so take requests that are not ours.
+ */
 static bool service_asks_for(const struct annotation *a, const char *header)
 {
     const struct node *match = node_at(a->canary, "spec", "service", "match", NULL);

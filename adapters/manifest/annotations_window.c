@@ -18,7 +18,7 @@ struct window_reader {
     struct weekly_window *windows;
 };
 
-/* "Mon", "Sun-Thu" or "Friday:" as one bit for each day; 0 = it is none of these. */
+/* Parse "Mon", "Sun-Thu" or "Friday:" into one bit for each day. Returns 0 for other words. */
 static unsigned parse_days(const char *word)
 {
     const size_t len = strlen(word) - (word[strlen(word) - 1] == ':'), dash = strcspn(word, "-");
@@ -33,7 +33,7 @@ static unsigned parse_days(const char *word)
     return days | 1u << last;
 }
 
-/* Hours such as 22-6 end on the day after the one that is named. */
+/* Add a window with the hours in `word` to each of `days`. Hours like 22-6 end on the next day. */
 static bool add_hours(struct window_reader *r, unsigned days, const char *word)
 {
     ms_t from_ms, to_ms;
@@ -54,7 +54,7 @@ static bool add_hours(struct window_reader *r, unsigned days, const char *word)
     return true;
 }
 
-/* "Europe/Berlin" of "europe/berlin", or with `all` "UTC" of "utc". */
+/* Capitalise a zone's name: "europe/berlin" to "Europe/Berlin", or with `all`, "utc" to "UTC". */
 static const char *with_capitals(struct arena *arena, const char *word, bool all)
 {
     char *name = arena_strdup(arena, word);
@@ -95,7 +95,10 @@ static bool read_zone(struct window_reader *r, const char *word)
                             "%.200s has no time zone '%.60s'", zone_folder(), word);
 }
 
-/* Days, then their hours. Days without hours are open all day, hours without days every day. */
+/*
+ * Read one clause: days, then their hours, and perhaps a time zone. Days without hours are open all
+ * day, and hours without days apply to every day.
+ */
 static bool read_clause(struct window_reader *r, const char *rest)
 {
     unsigned days = 0;

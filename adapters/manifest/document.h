@@ -6,7 +6,7 @@
 
 #include "adapters/yaml/node.h"
 
-/* apiVersion and kind of a document; "" where they are absent or no strings. */
+/* Return a document's kind or apiVersion, or "" if the field is absent or not a string. */
 const char *document_kind(const struct document *doc);
 const char *document_api_version(const struct document *doc);
 /* Is it a flagger.app/v1beta1 object of this kind? */
@@ -17,11 +17,15 @@ const char *document_namespace(const struct document *doc);
 /* Does the user mean this object by NAME, NAMESPACE/NAME or NAME.NAMESPACE? */
 bool document_is_named(const struct document *doc, const char *typed);
 
-/* An API object, which is borrowed for the call, as a document: findings in it have a path and no
- * line. NULL when the arena is full. */
+/*
+ * Convert an API object to a document, whose diagnostics have a path but no line. `object` is
+ * needed only during the call. Returns NULL if the arena is full.
+ */
 const struct document *document_of_json(struct arena *arena, const char *file, const cJSON *object);
-/* The same for somebody who reads it once, as canary_read does, and keeps no more than its texts:
- * these are in an arena of their own. */
+/*
+ * Like document_of_json(), but put the strings in the separate arena `texts`. This suits a caller
+ * that reads the document once and keeps only its strings, as canary_read does.
+ */
 const struct document *document_to_read(struct arena *arena, struct arena *texts,
                                         const cJSON *object);
 

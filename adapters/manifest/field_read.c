@@ -20,7 +20,7 @@ const char *canary_field_string(struct reader *r, const struct node *n, const st
     return text;
 }
 
-/* It stays text, and is checked as a duration of Go. */
+/* Check that the field is a Go duration, and return it as text. */
 const char *canary_field_duration(struct reader *r, const struct node *n, const struct place *at)
 {
     const char *text = canary_field_string(r, n, at);

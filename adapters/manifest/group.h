@@ -9,13 +9,13 @@
 #define GROUP_NAMESPACES_ANNOTATION "coalmine.dev/group-namespaces"
 
 /*
- * What spec.group_key says, without reading the spec, which may be broken. NULL = it is in no
- * group, or memory is out.
+ * Compute spec.group_key from the Canary's metadata alone, because its spec may be broken. Returns
+ * NULL if the Canary is in no group, or memory runs out.
  */
 const char *group_key_of(struct arena *arena, const cJSON *canary);
-/* What spec.group says, in the same way. */
+/* Like group_key_of(), but return the group's name (spec.group). */
 const char *group_name_of(struct arena *arena, const cJSON *canary);
-/* Is this one of the namespaces of the key? */
+/* Is `ns` one of the namespaces in this group key? */
 bool group_key_spans(const char *key, const char *ns);
 
 #endif

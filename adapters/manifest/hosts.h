@@ -4,7 +4,9 @@
 
 #include "adapters/yaml/node.h"
 
-/* `key` is a hash of gateway, host and match. Of two Canaries with one key, one gets no requests.
+/*
+ * The callback for each host that a Canary claims. `key` is a hash of gateway, host and match. If
+ * two Canaries have the same key, one of them gets no requests.
  */
 typedef void hosts_on_claim(void *ctx, uint64_t key, const char *host, const struct node *where);
 /* Call `on_claim` for each host of spec.service at each gateway. */

@@ -26,7 +26,7 @@
 /* The admission policies let writes of this field manager pass. */
 #define IN_PLACE_MANAGER "coalmine-in-place"
 
-/* The hash in a Deployment's STABLE_ANNOTATION. NULL if nothing holds it. */
+/* Return the hash in a Deployment's STABLE_ANNOTATION, or NULL if that is absent or "off". */
 const char *marked_hash(const cJSON *deployment);
 bool deployment_is_paused(const cJSON *deployment);
 /* The value of HELD_LABEL, if a deleted Canary has left this Deployment paused; else NULL. */
@@ -37,7 +37,7 @@ const char *deployment_left_paused(const cJSON *deployment);
  */
 cJSON *pod_spec_without_stamps(const cJSON *workload);
 
-/* Does the annotation of this Canary say "true"? */
+/* Is this Canary's annotation coalmine.dev/in-place set to "true"? */
 bool canary_asks_in_place(const cJSON *canary);
 /* Set spec.in_place, and all that follows from it. */
 void spec_make_in_place(struct spec *s);

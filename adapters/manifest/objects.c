@@ -122,7 +122,10 @@ static int compare_namespaces(const void *left, const void *right)
     return strcmp(key_of(a, KEY_NAMESPACE), key_of(b, KEY_NAMESPACE));
 }
 
-/* The objects have one kind and name. Thousands of namespaces may each have such an object. */
+/*
+ * Set has_namesake on the objects of `run` that may share a namespace. All have the same kind and
+ * name. Sort them first, because thousands of namespaces may each have such an object.
+ */
 static void mark_namesakes(struct object **run, size_t count)
 {
     qsort(run, count, sizeof(void *), compare_namespaces);
@@ -154,7 +157,10 @@ bool objects_index(struct objects *all)
     return true;
 }
 
-/* The first object whose key, cut to `len` bytes, is above `text`; with `or_equal`, not below. */
+/*
+ * Find the first object whose key, cut to `len` bytes, sorts after `text`. With `or_equal`, an
+ * equal key counts too.
+ */
 static struct object **first_above(struct object_range r, enum key key, const char *text,
                                    size_t len, bool or_equal)
 {
@@ -170,7 +176,10 @@ static struct object **first_above(struct object_range r, enum key key, const ch
     return r.at;
 }
 
-/* The objects whose key begins with `len` bytes of `text`. All of `r` agree in the keys before. */
+/*
+ * Narrow `r` to the objects whose key begins with `len` bytes of `text`. All objects in `r` must be
+ * equal in the earlier sort keys.
+ */
 static struct object_range beginning_with(struct object_range r, enum key key, const char *text,
                                           size_t len)
 {
@@ -290,7 +299,10 @@ static void consider_folder(struct search *s, struct object_range folder)
         consider_range(s, folder);
 }
 
-/* Thousands of environments may have one name. Read them from near to far, and stop early. */
+/*
+ * Search `namesakes` from the nearest folder outward, and stop early. Thousands of environments may
+ * each have an object of that name.
+ */
 static void consider_outward(struct search *s, struct object_range namesakes)
 {
     const char *place = s->query->from->place;

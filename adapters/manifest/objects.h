@@ -17,7 +17,7 @@
 #include "adapters/manifest/place.h"
 #include "adapters/yaml/node.h"
 
-/* All texts are borrowed. */
+/* One of the user's Kubernetes objects, and where it came from. All texts are borrowed. */
 struct object {
     const char *kind, *name;
     const char *ns;                 /* NULL = whoever applies it chooses, so it fits every one */
@@ -30,15 +30,17 @@ struct object {
     bool has_namesake;              /* in a namespace that fits; set by objects_index */
 };
 
-/* `like`, completed from a tree. An absent kind or name is "". A namespace in `like` counts first.
+/*
+ * Return `like` with the kind, name, namespace and spec of the tree `root`. An absent kind or name
+ * is "". A namespace in `like` takes precedence.
  */
 struct object object_of(const struct node *root, struct object like);
-/* Is it of this API group? `group` may have a version behind it; the core group is "". */
+/* Is the object in this API group? `group` may end in "/VERSION"; the core group is "". */
 bool object_in_group(const struct object *o, const char *group);
-/* Two namespaces may be the same unless both are known and differ. */
+/* Can the two namespaces be the same? An unknown namespace (NULL or "") matches any. */
 bool namespaces_fit(const char *a, const char *b);
 
-/* {.arena = ...} is an empty set. It needs no release. */
+/* A set of objects. {.arena = ...} is an empty set. It needs no release. */
 struct objects {
     struct arena *arena;
     struct object *items; /* in the order in which they came; they move when the set grows */
@@ -47,12 +49,14 @@ struct objects {
     bool from_cluster;                  /* then lines mean nothing to the user */
 };
 
-/* These four return false when the arena is full. */
+/*
+ * Make room for `room` objects in all. This and the next three return false if the arena is full.
+ */
 bool objects_reserve(struct objects *all, size_t room);
 bool objects_add(struct objects *all, struct object o);
-/* The items of a List; or else the document's one object, with the document as its summary. */
+/* Add the items of a List, or else the document's one object with the document as its summary. */
 bool objects_add_document(struct objects *all, struct document *doc, struct object like);
-/* Call it after the last addition. Without it objects_find reads the whole set. */
+/* Build the index, after the last addition. Without an index, objects_find reads the whole set. */
 bool objects_index(struct objects *all);
 
 struct object_query {
@@ -69,10 +73,13 @@ struct object_match {
 };
 struct object_match objects_find(const struct objects *all, struct object_query q);
 
-/* Does the name of `o` mean a nearer object to `from`? The set must have its index. */
+/* Is `o` hidden by an object of its kind and name that is nearer to `from`? Needs the index. */
 bool objects_hide(const struct objects *all, const struct object *from, const struct object *o);
 
-/* Is one of this name in or below the folder that `len` bytes of `place` name? Needs the index. */
+/*
+ * Is there an object of this kind and name in or below the folder that the first `len` bytes of
+ * `place` name? Needs the index.
+ */
 bool objects_any_within(const struct objects *all, const char *kind, const char *name,
                         const char *place, size_t len);
 
@@ -84,11 +91,11 @@ struct object_walk {
     } rest;
 };
 /*
- * All objects that fit the query and are not hidden. The set must have its index. A name of NULL is
- * any name, and then the objects come in the order of the files.
+ * Start iterating over the objects that match the query and are not hidden. Needs the index. A NULL
+ * name matches any name, and then the objects come in the order of the files.
  */
 struct object_walk objects_walk(const struct objects *all, struct object_query q);
-/* NULL after the last one. */
+/* Return the next object of the walk, or NULL after the last one. */
 const struct object *objects_next(struct object_walk *w);
 
 #endif

@@ -20,16 +20,18 @@ struct file_home {
     bool open;      /* with objects that are in no file */
 };
 
-/* How much of a path is the folder of the file. */
+/* Return the length of the folder part of a file's path. */
 size_t place_of_file(const char *path);
-/* The folder above the place of the first `len` bytes, as a length again; PLACE_NONE above the top.
+/*
+ * Return the length of the parent of the folder in the first `len` bytes of `place`. Returns
+ * PLACE_NONE for the top folder.
  */
 size_t place_above(const char *place, size_t len);
 /* How many folders `place` lies above `from`; 0 = it is the same, PLACE_NONE = not above. */
 size_t place_distance(const char *from, const char *place);
 /* The length of the deepest folder that holds both places. */
 size_t place_shared(const char *a, const char *b);
-/* Do their names say that they are two environments, as dev/ and prod/ do? */
+/* Do the names of the two folders suggest different environments, as dev/ and prod/ do? */
 bool place_is_other_environment(const char *a, const char *b);
 
 #endif

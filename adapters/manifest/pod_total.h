@@ -6,18 +6,21 @@
 #include "adapters/yaml/node.h"
 #include "engine/spec.h"
 
-/* `deployment` may be NULL. Its replicas are 0 if it does not say any. */
+/*
+ * Read the replicas and rollout settings of a Deployment, which may be NULL. The replicas are 0 if
+ * it sets none.
+ */
 struct pod_total pod_total_of(const cJSON *deployment);
 /* Does a Service with this spec and these annotations prefer pods near the client? */
 bool service_prefers_nearby(const struct node *spec, const struct node *annotations);
 
-/* A field or an annotation that makes it do so. */
+/* A field or an annotation that makes a Service prefer pods near the client. */
 struct nearby_setting {
     const struct member *member;
     bool is_annotation;
 };
 enum { NEARBY_SETTINGS_MAX = 5 };
-/* Returns how many the Service has. */
+/* List the settings that make a Service prefer pods near the client, and return their count. */
 size_t service_nearby_settings(const struct node *spec, const struct node *annotations,
                                struct nearby_setting ret_all[NEARBY_SETTINGS_MAX]);
 

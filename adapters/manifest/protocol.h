@@ -4,7 +4,10 @@
 
 #include "adapters/yaml/node.h"
 
-/* By its appProtocol, or else its portName, or because it asks for a GRPCRoute. */
+/*
+ * Does the Canary serve gRPC? It does if its appProtocol (or else its portName) starts with "grpc",
+ * or if it asks for a GRPCRoute.
+ */
 bool canary_serves_grpc(const struct node *canary);
 
 #endif

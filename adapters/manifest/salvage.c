@@ -145,7 +145,9 @@ static size_t size_of(const cJSON *v)
     return size;
 }
 
-/* Annotations do not count, because the API server limits them and kubectl copies the spec there.
+/*
+ * Do the Canary's spec, labels and owners exceed BYTES_MAX? Annotations do not count, because the
+ * API server limits them and kubectl copies the spec there.
  */
 static bool is_too_large(const cJSON *object)
 {

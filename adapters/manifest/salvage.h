@@ -9,9 +9,12 @@
 
 #define INVALID_SPEC "invalid canary spec: "
 
-/* The first mistake that canary_read() has found, after INVALID_SPEC. */
+/* Describe the first mistake that canary_read() found. The text starts with INVALID_SPEC. */
 const char *canary_first_mistake(struct arena *arena, const struct diags *diags);
-/* Why a Canary that was read without a mistake cannot be run, in the same form; or NULL. */
+/*
+ * Look for settings that contradict each other in a Canary that was read without a mistake. Returns
+ * a message that starts with INVALID_SPEC, or NULL.
+ */
 const char *canary_contradiction(struct arena *arena, const struct canary *canary);
 
 /*
@@ -30,7 +33,7 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
 void canary_cut_down(cJSON *object);
 /* Would canary_cut_down() shrink the Canary in this document? */
 bool canary_document_is_too_large(const struct node *root);
-/* Why a Canary that was cut down cannot be run, in the form above; NULL for all others. */
+/* Return an INVALID_SPEC message if canary_cut_down() has shrunk this Canary; otherwise NULL. */
 const char *canary_too_large(const cJSON *object);
 
 #endif

@@ -21,7 +21,10 @@ struct series_filters {
     const char *usual_status;      /* a well-known label with the same values as `status` */
 };
 
-/* The simulator takes the annotation at its word, so these mistakes must be errors. */
+/*
+ * Report filters that repeat an only.LABEL, filter the namespace label, or hide requests that a
+ * metric needs. These must be errors, because the simulator trusts the annotation.
+ */
 void series_filters_check(const struct annotation *a, const struct series_filters *all,
                           const struct spec *s);
 

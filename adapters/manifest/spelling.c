@@ -187,7 +187,7 @@ static bool has_am_or_pm(const char *s, size_t len)
     return len > 2 && is_one_of("am pm", s + len - 2, 2);
 }
 
-/* "9", "09:30" or "5pm", up to "24:00" */
+/* Parse a time of day such as "9", "09:30" or "5pm", up to "24:00". */
 static bool parse_clock(const char *s, size_t len, ms_t *ret_ms)
 {
     const bool twelve = has_am_or_pm(s, len);

@@ -9,24 +9,27 @@
 #include "engine/units.h"
 
 /*
- * A copy of the text without blanks around it, with "-" for every dash and " " for every other
- * blank than a line break. NULL when the arena is full.
+ * Copy and trim the text. Every dash becomes "-", and every blank except a line break becomes a
+ * space. Returns NULL if the arena is full.
  */
 char *spelling_plain(struct arena *arena, const char *text);
-/* The same, but dashes stay, as the names of users need them. */
+/* Like spelling_plain(), but keep the dashes, because names that users chose may contain them. */
 char *spelling_blanks(struct arena *arena, const char *text);
 /* Close the gaps in a plain text: "Mon - Fri" and "9 am to 5 pm" become "Mon-Fri" and "9am-5pm". */
 void spelling_join_ranges(char *text);
 
 /* Is the text this word, in any case, and with " " or "_" for "-"? */
 bool spelling_is(const char *text, const char *word);
-/* The same for one word in a text that may have any blanks around it. */
+/* Like spelling_is(), for a single word that may have any blanks around it. */
 bool spelling_says(const char *text, const char *word);
-/* A Go duration that is not negative, "1d", "10 min" or "1 hour 30 minutes", rounded up. */
+/*
+ * Parse a length of time: a Go duration that is not negative, "1d", "10 min" or
+ * "1 hour 30 minutes". The result is rounded up to milliseconds.
+ */
 bool spelling_length(const char *text, ms_t *ret_ms);
-/* 0 for "Mon" or "monday", up to 6; or -1. */
+/* Parse a weekday. Returns 0 for "Mon" or "monday", up to 6 for Sunday, or -1 for other words. */
 int spelling_day(const char *s, size_t len);
-/* "9-17", "22:30-06:00" or "9am-5:30pm", as times since midnight, up to 24:00. */
+/* Parse "9-17", "22:30-06:00" or "9am-5:30pm" into two times since midnight, up to 24:00. */
 bool spelling_hours(const char *word, ms_t *ret_from_ms, ms_t *ret_to_ms);
 
 #endif

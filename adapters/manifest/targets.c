@@ -67,7 +67,7 @@ static bool is_api_version(const struct resource *r, const char *api_version)
            strcmp(api_version + len + 1, r->version) == 0;
 }
 
-/* The apiVersion counts only where two rows have one name. */
+/* Find the row for `kind`. The apiVersion matters only if two rows have the same kind. */
 enum target_kind canary_target_kind(const char *kind, const char *api_version)
 {
     enum target_kind found = TARGET_DEPLOYMENT;

@@ -29,10 +29,10 @@ struct target_traits {
 };
 
 const struct target_traits *target_traits(enum target_kind kind);
-/* Give a spec its kind, and what the engine and the simulator must know of the row. */
+/* Set the spec's target kind, and the traits that the engine and the simulator need. */
 void target_describe(enum target_kind kind, struct spec *spec);
 
-/* A kind that is none of ours counts as a Deployment, as in Flagger. */
+/* Identify the kind of a targetRef. An unknown kind counts as a Deployment, as in Flagger. */
 enum target_kind canary_target_kind(const char *kind, const char *api_version);
 /* What spec.targetRef.kind may say, in alphabetical order and with a NULL at the end. */
 void target_kind_names(const char *ret_names[TARGET_KIND_COUNT + 1]);

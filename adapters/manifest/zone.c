@@ -52,7 +52,7 @@ static bool read_number(const char **s, int64_t min, int64_t max, int64_t *ret_v
     return *s > first && *ret_value >= min && *ret_value <= max;
 }
 
-/* [+-]hours[:minutes[:seconds]] */
+/* Read [+-]hours[:minutes[:seconds]] as a number of seconds. */
 static bool read_time(const char **s, int64_t hours_max, int64_t *ret_s)
 {
     bool negative = !skip(s, '+') && skip(s, '-');
@@ -66,7 +66,7 @@ static bool read_time(const char **s, int64_t hours_max, int64_t *ret_s)
     return true;
 }
 
-/* CET, or <+0545> */
+/* Skip a zone's abbreviation, such as CET or <+0545>. */
 static void skip_abbreviation(const char **s)
 {
     *s += **s == '<' ? strcspn(*s, ">") : strspn(*s, LETTERS);
@@ -78,7 +78,10 @@ struct yearly_change {
     int64_t time_s;               /* by the clock before the change */
 };
 
-/* The format also allows days of the year. No zone of the database uses them. */
+/*
+ * Read a yearly clock change such as ",M10.5.0/3". The format also allows days of the year, but no
+ * zone of the database uses them.
+ */
 static bool read_yearly(const char **s, struct yearly_change *y)
 {
     y->time_s = (int64_t)2 * HOUR_S;
@@ -97,7 +100,10 @@ static int64_t local_time_in(const struct yearly_change *y, int64_t year)
     return day * DAY_S + y->time_s;
 }
 
-/* In this line offsets count westwards. */
+/*
+ * Add the clock changes up to ZONE_LAST_YEAR from the rule `s`, the file's last line. Its offsets
+ * are positive west of Greenwich. Returns false if the rule is malformed.
+ */
 static bool add_later_years(struct zone_builder *b, const char *s)
 {
     struct yearly_change begin, end;
@@ -214,7 +220,10 @@ const char *zone_folder(void)
     return folder && *folder ? folder : "/usr/share/zoneinfo";
 }
 
-/* No dot, so it names no file outside the folder. A capital first, so it is not "localtime". */
+/*
+ * Can `name` be a time zone? It must have no dot, so that it names no file outside the folder. It
+ * must start with a capital, which excludes "localtime".
+ */
 static bool is_zone_name(const char *name)
 {
     return *name >= 'A' && *name <= 'Z' && name[strspn(name, LETTERS "0123456789/_+-")] == '\0';

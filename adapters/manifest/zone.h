@@ -12,11 +12,14 @@
 
 #define ZONE_LAST_YEAR 2099
 
-/* $TZDIR, or /usr/share/zoneinfo. */
+/* Return the folder of the time-zone database: $TZDIR, or /usr/share/zoneinfo. */
 const char *zone_folder(void);
-/* "Europe/Berlin"; "UTC" needs no file. `name` is borrowed. 0, -ENOENT, -EINVAL or -ENOMEM. */
+/*
+ * Load a time zone such as "Europe/Berlin". "UTC" needs no file. The zone borrows `name`. Returns
+ * 0, -ENOENT, -EINVAL or -ENOMEM.
+ */
 int zone_load(struct arena *arena, const char *name, struct zone *ret_zone);
-/* The same from the bytes of a file; the zone has no name. */
+/* Parse the bytes of a TZif file into a zone without a name. Returns 0, -EINVAL or -ENOMEM. */
 int zone_parse(struct arena *arena, const unsigned char *bytes, size_t len, struct zone *ret_zone);
 
 #endif
