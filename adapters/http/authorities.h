@@ -7,8 +7,9 @@
 #define COALMINE_HTTP_AUTHORITIES_H
 
 /*
- * All of them in PEM, each once; the caller's to free. NULL when neither is given (NULL or "") and
- * the bundle lies where Debian has it, or nothing can be read: then libcurl knows the system's.
+ * Read the CA certificates of `file` and `folders` into one PEM text without duplicates, which the
+ * caller frees. Returns NULL if nothing can be read, or if both arguments are NULL or "" and the
+ * system's bundle is at Debian's path. libcurl then uses the system's CAs.
  */
 char *authorities_read(const char *file, const char *folders);
 

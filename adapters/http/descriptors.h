@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* Would opening so many more, eight at most, fail for want of descriptors? */
+/* Would the process run out of descriptors if it opened `more` of them (at most eight)? */
 bool descriptors_lack(unsigned more);
 
 #endif

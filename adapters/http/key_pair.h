@@ -4,7 +4,10 @@
 
 #include <stdbool.h>
 
-/* Is this the key of the first certificate? Both are PEM. Their files are renewed one by one. */
+/*
+ * Does the private key match the first certificate? Both are PEM. They can disagree, because their
+ * files are renewed one after the other.
+ */
 bool key_pair_fits(const char *cert_pem, const char *key_pem);
 
 #endif

@@ -8,14 +8,17 @@
 #include "adapters/http/loop.h"
 
 struct offload;
-/* At most `threads` at one time; further callers wait. NULL when memory or descriptors are out. */
+/*
+ * Create a runner for at most `threads` jobs at a time; further callers wait. Returns NULL if
+ * memory or descriptors run out.
+ */
 struct offload *offload_new(struct loop *l, unsigned threads);
-/* Nobody may be waiting. NULL is fine. */
+/* Free the runner, which may be NULL. No task may still be waiting in offload_run(). */
 void offload_free(struct offload *o);
 /*
- * Run work(arg) on a thread; returns when it has ended. Only from within a task. 0, or -ECANCELED
- * and -EAGAIN when it was not begun. JSON trees stay with the thread that made them: hand over
- * text.
+ * Run work(arg) on a thread, and wait for it. Call this only from a task. Returns 0, or -ECANCELED
+ * or -EAGAIN if the work did not start. A JSON tree belongs to the thread that made it, so pass
+ * text between threads.
  */
 int offload_run(struct offload *o, void (*work)(void *arg), void *arg);
 

@@ -21,7 +21,7 @@ struct poller {
     struct sigaction before[SIGNAL_COUNT];
 };
 
-/* A handler has no context. */
+/* The write end of the signal pipe. It is global, because a signal handler has no context. */
 static volatile sig_atomic_t signal_writer = -1;
 
 struct poller *poller_new(void)
@@ -98,7 +98,7 @@ int poller_change(struct poller *p, enum poller_change change, int fd, uint32_t 
     return 0;
 }
 
-/* epoll forgets a descriptor that is closed; poll would report it at once, for ever. */
+/* Stop watching closed descriptors, as epoll does. poll would report them at once, for ever. */
 static void forget_closed(struct poller *p)
 {
     for (size_t i = p->count; i > 0; i--) {

@@ -20,9 +20,9 @@ struct server_watch {
     size_t socket_count;
 };
 
-/* From now on the loop calls on_ready when the daemon has work. 0 or -errno. */
+/* Make the loop call on_ready whenever the daemon has work. Returns 0 or -errno. */
 int server_watch_begin(struct server_watch *w);
-/* A watch that has not begun is fine. */
+/* Stop watching the daemon's sockets. This is safe even if the watch has not begun. */
 void server_watch_end(struct server_watch *w);
 /* Let the daemon work. False when the watch has ended, or has not begun. */
 bool server_watch_run(struct server_watch *w);
