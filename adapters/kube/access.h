@@ -10,7 +10,10 @@ struct access {
     const char *ns, *name;                             /* "" = all */
 };
 
-/* 0, or -Exxx when the API server does not say. Then *ret_allowed is false. */
+/*
+ * Ask the API server whether the client has the permission `what`. Returns 0, or -Exxx if the
+ * request fails; then *ret_allowed is false.
+ */
 int kube_may(struct kube_client *c, const struct access *what, bool *ret_allowed);
 
 #endif

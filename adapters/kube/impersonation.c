@@ -20,7 +20,7 @@ static void refuse(struct reading *r, const struct node *at, const char *error)
     r->error_at = at;
 }
 
-/* False if the field is absent, null, or refused with `error`. */
+/* Is the node of this kind? If it is of another kind, and not absent or null, record `error`. */
 static bool has_kind(struct reading *r, const struct node *n, enum node_kind kind,
                      const char *error)
 {
@@ -49,7 +49,10 @@ static void add_headers(struct reading *r, const char *name, const struct node *
         add_header(r, name, node_item(list, i));
 }
 
-/* The key is percent-encoded, because a header's name cannot have a slash. */
+/*
+ * Build the header name Impersonate-Extra-KEY. The key is percent-encoded, because a header's name
+ * cannot have a slash.
+ */
 static const char *extra_header_name(struct arena *arena, const char *key)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";

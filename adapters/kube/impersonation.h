@@ -14,8 +14,8 @@ struct impersonation {
 
 struct node;
 /*
- * Read a kubeconfig's `user`. The headers borrow from it and from `arena`. Returns NULL, or what is
- * wrong with the node `*reterr_at`.
+ * Build the impersonation headers for a kubeconfig's `user`. They borrow from `user` and `arena`.
+ * Returns NULL, or what is wrong with the node `*reterr_at`.
  */
 const char *impersonation_read(struct impersonation *as, struct arena *arena,
                                const struct node *user, const struct node **reterr_at);
