@@ -154,7 +154,7 @@ static void unsupported(struct compiler *c, const char *what)
         c->unsupported = what;
 }
 
-/* Room for each element of `list` and one more; NULL if it has none. */
+/* Allocate an array for the elements of `list` and one more. Returns NULL if the list is empty. */
 static void *room_for(struct compiler *c, const cJSON *list, size_t size)
 {
     size_t count = (size_t)cJSON_GetArraySize(list);
@@ -181,7 +181,10 @@ static void compile_properties(struct compiler *c, struct schema *s, const cJSON
     schema_sort_properties(s);
 }
 
-/* Below oneOf and its kin a schema only narrows: it need not list all members. */
+/*
+ * Compile a schema under oneOf, anyOf, allOf or not. Such a schema only adds constraints, so it
+ * need not list all members.
+ */
 static struct schema *compile_part(struct compiler *c, const cJSON *source)
 {
     struct schema *s;

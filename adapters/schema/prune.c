@@ -39,7 +39,7 @@ static inline bool holds_null(const struct node *value)
     return found;
 }
 
-/* Most documents have none, and need no look at their schema for that. */
+/* Look for a null first. Most documents have none, and then need no schema lookups. */
 void schema_drop_nulls(const struct schema *s, struct node *value)
 {
     if (holds_null(value))

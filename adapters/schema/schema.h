@@ -80,17 +80,17 @@ struct schema {
     const char *unsupported; /* the first keyword, type or rule that is not checked; or NULL */
 };
 
-/* Everything lives in `arena`, and `source` must live as long. NULL when memory is out. */
+/* Compile a schema into `arena`; `source` must live as long. Returns NULL if memory runs out. */
 struct schema *schema_compile(struct arena *arena, const cJSON *source);
-/* For schemas built by hand: one without bounds. Sort its properties once they are all there. */
+/* Create a schema without bounds, to fill in by hand. Sort its properties after adding them all. */
 struct schema *schema_new(struct arena *arena, enum schema_type type);
 void schema_sort_properties(struct schema *s);
 
 /* The schema of a listed member, or NULL. */
 const struct schema *schema_property(const struct schema *s, const char *name);
-/* The same, or else that of additional members. `s` may be NULL. */
+/* Like schema_property(), but fall back to additionalProperties. `s` may be NULL. */
 const struct schema *schema_member(const struct schema *s, const char *name);
-/* True also without a pattern, or with one that POSIX cannot express. */
+/* Does the text match the schema's pattern? True if it has none, or it cannot be compiled. */
 bool schema_pattern_accepts(const struct schema *s, const char *text, size_t len);
 
 /* ---- validation ---- */
@@ -133,7 +133,10 @@ struct schema_visit {
     const struct schema_path *path;
 };
 
-/* `count` is the size that breaks a bound, the alternatives that fit, or the index of a rule. */
+/*
+ * The callback for each violation of a schema. `count` is the size that breaks a bound, the number
+ * of alternatives that match, or the index of a rule.
+ */
 typedef void schema_on_breach(void *ctx, const struct schema_visit *at, enum schema_keyword keyword,
                               size_t count);
 /* Report all that is wrong at and below `at`. `on_breach` may be NULL. True if nothing is. */
@@ -144,7 +147,7 @@ bool schema_validate(const struct schema_visit *at, schema_on_breach *on_breach,
  * before it validates. In a list a null stays, and is an error.
  */
 void schema_drop_nulls(const struct schema *s, struct node *value);
-/* Also remove the members that the schema does not know. */
+/* Like schema_drop_nulls(), but also remove the members that the schema does not know. */
 void schema_prune(const struct schema *s, struct node *value);
 
 #endif

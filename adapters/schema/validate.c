@@ -115,7 +115,7 @@ static void validate_list(struct walk *w, const struct schema_visit *at)
 
 /* ---- single values ---- */
 
-/* The API server counts characters, not bytes. */
+/* Count a string's UTF-8 characters. The API server measures length in characters, not bytes. */
 static size_t characters(const struct node *n)
 {
     size_t count = 0;
@@ -160,7 +160,7 @@ static bool is_a_choice(const cJSON *choices, const struct node *n)
     return false;
 }
 
-/* 10.0 is an integer for the API server too. */
+/* Return the node's kind. A whole float such as 10.0 is an integer, as it is for the API server. */
 static enum node_kind kind_of(const struct node *n)
 {
     bool whole = n->kind == NODE_FLOAT && n->u.number >= -0x1p53 && n->u.number <= 0x1p53 &&
