@@ -20,7 +20,7 @@ static bool take(struct reader *r, char c)
     return true;
 }
 
-/* A whole number of `min` to `max` digits. */
+/* Read a whole number of `min` to `max` digits. */
 static bool take_int(struct reader *r, int min, int max, int *ret_value)
 {
     int digits = 0, value = 0;
@@ -48,14 +48,14 @@ static bool take_word(struct reader *r, const char *word)
     return true;
 }
 
-/* A space, also one that does not break. */
+/* Skip one space, which may be a no-break space. */
 static void take_blank(struct reader *r)
 {
     if (!take_word(r, " ") && !take_word(r, "\xc2\xa0"))
         take_word(r, "\xe2\x80\xaf");
 }
 
-/* .250 or ,250 of a second */
+/* Read a fraction of a second, such as .250 or ,250. Returns 0 if there is none. */
 static double take_fraction(struct reader *r)
 {
     double fraction = 0, scale = 0.1;
@@ -67,7 +67,7 @@ static double take_fraction(struct reader *r)
     return fraction;
 }
 
-/* " PM", "pm", "p.m." and "p. m."; *ret_half is 'a' or 'p' */
+/* Read AM or PM, written like " PM", "pm", "p.m." or "p. m.". Sets *ret_half to 'a' or 'p'. */
 static bool take_half(struct reader *r, char *ret_half)
 {
     struct reader at = *r;
@@ -85,7 +85,10 @@ static bool take_half(struct reader *r, char *ret_half)
     return true;
 }
 
-/* 10:00:00.250, 10:00, 1:00:00 PM, 59:30.0 without its hours; `sign` is ':', or '.' in Finland */
+/*
+ * Read a clock time: 10:00:00.250, 10:00, 1:00:00 PM, or 59:30.0 without hours. `sign` is the
+ * separator: ':', or '.' in Finland.
+ */
 static bool take_clock(struct reader *r, char sign, double *ret_seconds, bool *ret_full,
                        bool *ret_hourless)
 {
@@ -118,7 +121,10 @@ static bool take_clock(struct reader *r, char sign, double *ret_seconds, bool *r
     return true;
 }
 
-/* What JavaScript and Java add: "(Central European Standard Time)", "[Europe/Berlin]" */
+/*
+ * Skip the zone name that JavaScript or Java appends: "(Central European Standard Time)" or
+ * "[Europe/Berlin]".
+ */
 static void take_zone_name(struct reader *r)
 {
     const char *s = r->s;
@@ -129,7 +135,10 @@ static void take_zone_name(struct reader *r)
         r->s = r->end;
 }
 
-/* CET, PST, EDT: fine for times that are relative, as long as it stays the same. */
+/*
+ * Is the rest of the text a zone's abbreviation, such as CET? Packs its letters into *ret_named.
+ * Relative times need no offset, as long as the zone stays the same.
+ */
 static bool is_named_zone(const struct reader *r, uint32_t *ret_named)
 {
     uint32_t letters = 0;
@@ -145,7 +154,7 @@ static bool is_named_zone(const struct reader *r, uint32_t *ret_named)
     return true;
 }
 
-/* Go prints the zone's name behind its offset. */
+/* Skip the zone's abbreviation that Go prints after the offset. */
 static void take_abbreviation(struct reader *r)
 {
     struct reader at = *r;
@@ -155,7 +164,7 @@ static void take_abbreviation(struct reader *r)
         r->s = r->end;
 }
 
-/* Z, UTC, +01:00, +0100, +01, GMT+0100, UTC+1, +0100 CET, or nothing */
+/* Read the final UTC offset: Z, UTC, +01:00, +0100, +01, GMT+0100, UTC+1, +0100 CET, or nothing. */
 static bool take_zone(struct reader *r, double *ret_seconds, bool *ret_zoned)
 {
     int hours, minutes = 0;
@@ -192,7 +201,7 @@ static bool take_zone(struct reader *r, double *ret_seconds, bool *ret_zoned)
     return r->s == r->end && hours < 24 && minutes < 60;
 }
 
-/* 2026, or 26 where spreadsheets show dates in short */
+/* Read a year: 2026, or 26 as in a spreadsheet's short dates. */
 static bool take_year(struct reader *r, int *ret_year)
 {
     const char *start = r->s;
@@ -203,7 +212,7 @@ static bool take_year(struct reader *r, int *ret_year)
     return true;
 }
 
-/* Wed Mar 04, Wednesday, 4 March */
+/* Skip a weekday, as in "Wed Mar 04" or "Wednesday, 4 March". */
 static void take_weekday(struct reader *r)
 {
     static const char *const names[] = {"mon", "tue", "wed", "thu", "fri", "sat", "sun"};
@@ -236,7 +245,10 @@ static bool clock_comes_first(const struct reader *r, int *ret_year)
     return true;
 }
 
-/* 4 Mar 2026, 4-Mar-26, 04/Mar/2026, Mar 4, 2026, Wed Mar 04 2026, and Mar 4 before a clock time */
+/*
+ * Read a date with a month's name: "4 Mar 2026", "4-Mar-26", "04/Mar/2026", "Mar 4, 2026",
+ * "Wed Mar 04 2026", or "Mar 4" before a clock time.
+ */
 static bool take_named_date(struct reader *r, int *ret_year, int *ret_month, int *ret_day)
 {
     static const char *const names[] = {"jan", "feb", "mar", "apr", "may", "jun",
@@ -280,7 +292,10 @@ static bool to_days(int year, int month, int day, int64_t *ret_days)
     return *ret_days < days_from_date(month < 12 ? year : year + 1, month % 12 + 1, 1);
 }
 
-/* Czech, Slovak and Hungarian dates have blanks behind their points: 4. 3. 2026 */
+/*
+ * Read the separator `sign` and the next number of a date, of up to `max` digits. Czech, Slovak and
+ * Hungarian dates have a space after each point: 4. 3. 2026.
+ */
 static bool take_part(struct reader *r, char sign, int max, int *ret_part)
 {
     if (!take(r, sign))
@@ -291,8 +306,9 @@ static bool take_part(struct reader *r, char sign, int max, int *ret_part)
 }
 
 /*
- * 2026-03-04, 2026/03/04, 4.3.2026, and 03/04/2026 in the order that the caller knows. Of a year
- * only two digits may be left, as in 3/4/26 or 26/03/04: nobody has samples from before 2015.
+ * take_date() reads 2026-03-04, 2026/03/04, 4.3.2026, and 03/04/2026 in the given order. A
+ * two-digit year, as in 3/4/26 or 26/03/04, must be at least YEAR_MIN, because nobody has samples
+ * from before 2015.
  */
 #define YEAR_MIN 15
 
@@ -343,7 +359,9 @@ static bool take_date(struct reader *r, enum date_order order, struct cell_time 
     return to_days(part[2] + (brief ? 2000 : 0), month, day, ret_days);
 }
 
-/* 20260304, 202603041000, 20260304100000 and 20260304T100000: no count since 1970 is one of these
+/*
+ * Read a date without separators: 20260304, 202603041000, 20260304100000 or 20260304T100000. No
+ * realistic Unix timestamp has one of these forms.
  */
 static bool compact(struct reader *r, struct cell_time *out)
 {

@@ -23,7 +23,7 @@ struct survey {
     uint32_t rows;
 };
 
-/* 2014 to 2049 */
+/* Is this a Unix time between 2014 and 2049? */
 static bool is_epoch(double seconds)
 {
     return seconds > 1.4e9 && seconds < 2.5e9;
@@ -31,7 +31,10 @@ static bool is_epoch(double seconds)
 
 #define SHARE_MAX 1.01 /* rounding may leave a share a little above 1 */
 
-/* The decimal sign is not known yet, and 0,999 also reads as 999. */
+/*
+ * Is the cell at most SHARE_MAX when read with a decimal comma? The decimal sign is not known yet,
+ * and 0,999 also reads as 999.
+ */
 static bool is_share_with_comma(const struct cell *c)
 {
     double number;
@@ -95,7 +98,7 @@ static bool all_times(const struct column_kind *k)
     return k->filled > 0 && k->numbers == 0 && k->dates + k->moments + k->clocks == k->filled;
 }
 
-/* The only column of clock times beside one of mere dates. */
+/* Set columns->clock if the key column has only dates, and exactly one column has clock times. */
 static void find_clock(struct columns *columns, const struct survey *s)
 {
     const struct column_kind *key = &s->columns[columns->key];
@@ -134,7 +137,7 @@ static int two_columns(struct reading *r, const char *what, uint32_t a, uint32_t
                                    what, name_of(r, a), name_of(r, b), name));
 }
 
-/* "End time" beside "Begin time" */
+/* Does the column's name start with "end" or "stop", like "End time" beside "Begin time"? */
 static bool is_end(struct reading *r, uint32_t column)
 {
     struct cell name = cell_at(&r->header, column);
@@ -145,8 +148,9 @@ static bool is_end(struct reading *r, uint32_t column)
 }
 
 /*
- * Times that are written as such are known at sight. Numbers are times when they alone grow from
- * row to row; two columns in their natural order, times and values, need no header.
+ * Choose the time column, unless the header names it. Dates and clock times are recognised by their
+ * form. A column of numbers is chosen if it alone rises from row to row. Two columns in their
+ * natural order, times and then values, need no header.
  */
 static int find_times(struct reading *r, const struct survey *s)
 {
@@ -245,7 +249,7 @@ static void guess_values(struct reading *r, const struct survey *s, uint32_t col
                                  : name_of(r, i);
 }
 
-/* Unless a name says it, the values are in the only other column of numbers. */
+/* Choose the value column. Unless the header names it, it is the only other column of numbers. */
 static int find_values(struct reading *r, const struct survey *s)
 {
     const struct candidates all = find_candidates(r, s, true), plain = find_candidates(r, s, false);

@@ -7,7 +7,7 @@
 
 #define COLUMN_NONE UINT32_MAX
 
-/* Where the two columns stand. */
+/* The positions and units of a table's key and value columns. */
 struct columns {
     uint32_t key, value; /* value COLUMN_NONE = not known by its name */
     uint32_t clock;      /* of times in two columns, date and time; else COLUMN_NONE */
@@ -18,7 +18,7 @@ struct columns {
     struct table_choice choice;
 };
 
-/* One way to read a table: with one separator. */
+/* The state of one attempt to read a table, with one separator. */
 struct reading {
     struct arena *arena;
     const struct table_form *form;
@@ -40,12 +40,12 @@ struct reading {
     char moment[128]; /* date and time of day of two columns, in one */
 };
 
-/* Notes the mistake; always -EINVAL. */
+/* Record an error in r->error. All three functions return -EINVAL. */
 int table_fail(struct reading *r, uint32_t line, uint32_t col, const char *what);
 int table_fail_key(struct reading *r, uint32_t line, const struct cell *c);
 int table_fail_number(struct reading *r, uint32_t line, const struct cell *c);
 
-/* As precision of %.*s. */
+/* Return how many bytes of a cell a message shows, as the precision for %.*s. */
 int cell_shown(const struct cell *c);
 bool cell_is_gap(const struct cell *c);
 bool cell_is_number(const struct cell *c, double *ret_value);
@@ -53,19 +53,24 @@ struct cell cell_at(const struct row_cells *row, uint32_t index);
 
 /* table_header.c: reads titles and names, and stops before the first row of data. */
 int table_find_header(struct reading *r);
-/* Seconds in one of what the name of a column ends with; 0 = it does not say. */
+/* Return the length in seconds of the time unit that ends a column's name, or 0 if it has none. */
 double table_unit_of(const struct cell *name);
-/* table_columns.c: settles by the contents what no name says. */
+/* table_columns.c: use the cells' contents to choose the columns that the header does not name. */
 int table_find_columns(struct reading *r);
 
-/* table_units.c: what follows the last digit of a cell, without blanks; and what stands before. */
+/*
+ * table_units.c: split a cell after its last digit. Returns the unit without leading blanks, and
+ * sets `ret_number` to the part before it.
+ */
 struct cell cell_unit(const struct cell *c, struct cell *ret_number);
-/* The cell without a unit that the form accepts. `ret_factor` is 0 if it has none, and may be NULL.
+/*
+ * Return the cell without its unit, if the table's form accepts that unit. Sets `*ret_factor` to
+ * the unit's conversion factor, or to 0 without such a unit. `ret_factor` may be NULL.
  */
 struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor);
-/* Is it a number, with or without such a unit? */
+/* Is the cell a number, either alone or with a unit that the table's form accepts? */
 bool table_is_value(const struct reading *r, const struct cell *c);
-/* How many of `unit` the name of a column says that its numbers mean; 0 = it does not say. */
+/* Return the factor from the unit in a column's name to `unit`, or 0 if the name has no unit. */
 double table_factor_of(enum table_unit unit, const struct cell *name);
 /* The seconds of "per minute", "/5min" or "rpm" in the name of a column; 0 = it has none. */
 double table_period_of(const struct cell *name);

@@ -91,7 +91,7 @@ static struct cell next_word(const struct cell *name, size_t *at)
     return (struct cell){s + start, end - start, 0};
 }
 
-/* "minute" or "5 min", from `at` on; 0 = something else. */
+/* Parse a period such as "minute" or "5 min" at offset `at`. Returns its seconds, or 0. */
 static double period_at(const struct cell *name, size_t at)
 {
     struct cell word = next_word(name, &at);
@@ -142,8 +142,8 @@ static bool is_word_byte(char c)
 }
 
 /*
- * A unit ends the name or a bracket. The first unit may stand anywhere if it is spelled out.
- * "5 s" is a window, "req/s" a rate, "web-us" a region.
+ * Is `word` used as a unit in the column's name? A unit ends the name or a bracket, but the first
+ * unit may be anywhere if it is spelled out. "5 s" is a window, "req/s" a rate, "web-us" a region.
  */
 static bool stands_as_unit(const struct cell *name, const struct cell *word,
                            const struct cell *previous, bool is_first)
