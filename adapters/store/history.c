@@ -19,7 +19,10 @@ static size_t value_count(const struct history *h)
     return (size_t)h->count * history_column_count(h);
 }
 
-/* The lowest bytes of all values come first: that is the same on every machine, and packs well. */
+/*
+ * Compress a history's values. Returns a buffer that the caller frees, or NULL. The lowest bytes of
+ * all values come first, which is the same on every machine and compresses well.
+ */
 static void *pack(const struct history *h, size_t *ret_len)
 {
     size_t count = value_count(h), room = ZSTD_compressBound(4 * count);
@@ -37,7 +40,7 @@ static void *pack(const struct history *h, size_t *ret_len)
     return NULL;
 }
 
-/* No slot has more failures than requests, or more slow requests above a higher bound. */
+/* Check that no slot has more failures than requests, or more slow requests at a higher bound. */
 static bool is_consistent(const struct history *h)
 {
     for (uint32_t column = HISTORY_FAILED; column < HISTORY_SLOWER + h->bound_count; column++) {
@@ -50,7 +53,10 @@ static bool is_consistent(const struct history *h)
     return true;
 }
 
-/* Only its length tells whether a history has the column of means. */
+/*
+ * Decompress and check a history's values. Only their length tells whether there is a column of
+ * means. Returns 0, -EINVAL or -ENOMEM.
+ */
 static int unpack(struct history *h, const void *packed, size_t len)
 {
     unsigned char *bytes;
@@ -191,7 +197,10 @@ static sqlite3_stmt *select_periods(sqlite3 *db, const char *sql, const struct h
     return st;
 }
 
-/* Among equals, an incident's own history wins, so that a later audit does not change its answer. */
+/*
+ * Break ties in favour of an incident's own history, so that a later audit does not change the
+ * incident's result.
+ */
 const char *history_name_around(sqlite3 *db, struct arena *arena, const struct history_label *label,
                                 ms_t at_ms, ms_t from_ms, ms_t until_ms)
 {
@@ -211,7 +220,10 @@ const char *history_name_around(sqlite3 *db, struct arena *arena, const struct h
     return name;
 }
 
-/* The key of a service's note begins with its queries. Of the hour after `at_ms`, more is better. */
+/*
+ * Join each incident's history to its notes, whose keys begin with the history's queries. Prefer a
+ * history that covers more of the hour after `at_ms`.
+ */
 bool history_find_incident(sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
                            struct history_label *label, const char **note_key)
 {
