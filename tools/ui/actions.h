@@ -22,25 +22,33 @@ enum action {
 const char *action_name(enum action a); /* "promote" */
 bool action_find(const char *name, enum action *ret_action);
 
-/* Does it make sense now? `gate` = index of the webhook, for ACTION_OPEN and ACTION_CLOSE. */
+/*
+ * Check whether the action makes sense in the Canary's current state. `gate` is the index of the
+ * webhook, for ACTION_OPEN and ACTION_CLOSE.
+ */
 bool action_fits(const struct outlook *o, enum action a, uint32_t gate);
-/* The state in which an action does not fit: "the release is Failed, and paused". */
+/* Describe the Canary's state, to explain a refused action: "the release is Failed, and paused". */
 const char *action_why_not(const struct outlook *o);
 /* What works instead of a command that does not fit: a sentence without its full stop. */
 const char *action_instead(const struct outlook *o, enum action a);
-/* What it would do: "skips 3 checks: 30% → 100%". In the outlook's arena. */
+/*
+ * Describe what the action would do, such as "skips 3 checks: 30% → 100%". The text lives as long
+ * as the outlook.
+ */
 const char *action_effect(const struct outlook *o, enum action a, uint32_t gate);
-/* The right that it takes. */
+/* Return the RBAC permission that the action needs. */
 struct access action_access(const struct outlook *o, enum action a, uint32_t gate);
 
 /* Which release a gate lets through if it is opened once now: "this", "next", or NULL for none. */
 const char *gate_once_for(const struct outlook *o, uint32_t gate);
-/* What is known of a gate: Flagger's load tester does not tell. */
+/* The state of a gate. It is unknown with Flagger's load tester, which does not report it. */
 enum gate_state { GATE_UNKNOWN, GATE_CLOSED, GATE_OPEN_ONCE, GATE_OPEN };
-/* Asks the load tester, and waits. */
+/* Ask the load tester for the state of a gate, and wait for the answer. */
 enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);
-/* Open or close it, as `curl -d '{"name": …, "namespace": …}' http://loadtester/gate/open` would
- * from inside. `once`: for the release at hand alone. 0 or -Exxx. */
+/*
+ * Open or close a gate, as a POST to the load tester's /gate/open or /gate/close would inside the
+ * cluster. With `once`, the gate opens for one release only. Returns 0 or -Exxx.
+ */
 int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, enum action a,
               bool once, struct kube_error *reterr);
 
@@ -48,7 +56,10 @@ int gate_turn(const struct outlook *o, struct kube_client *kube, uint32_t gate, 
 struct gate_place {
     const char *ns, *service; /* "http:flagger-loadtester:80" */
 };
-/* False when its URL leads elsewhere: such a gate is opened by whoever keeps it. */
+/*
+ * Find the load tester's Service from the URL of a gate. Returns false if the webhook is no gate,
+ * or if its URL leads elsewhere; such a gate must be opened in its own service.
+ */
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place);
 /* The path of /gate/VERB in the API server's proxy; NULL where gate_find fails. */
 const char *gate_path(struct arena *arena, const struct hook_spec *hook, const char *verb);

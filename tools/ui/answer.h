@@ -4,7 +4,7 @@
 
 #include "adapters/base/strbuf.h"
 
-/* `{"error":"…"}` in `out`, and nothing else. Returns `status`. */
+/* Replace the contents of `out` with `{"error":"…"}`. Returns `status`. */
 int answer_problem(struct strbuf *out, int status, const char *what);
 
 #endif

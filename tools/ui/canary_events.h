@@ -19,17 +19,26 @@ struct canary_events {
     size_t count;
 };
 
-/* Does it say nothing of how the rollout does: a person's command, or an alert that was lost? */
+/*
+ * Check whether the Event is about something other than the release's progress, such as a person's
+ * command or a lost alert.
+ */
 bool canary_event_is_aside(const struct canary_event *event);
-/* Texts are copied into the arena. `uid` leaves out those of an earlier Canary of this name. */
+/*
+ * Read one Canary's Events from the cache, oldest first. Texts are copied into the arena. `uid`
+ * excludes the Events of an earlier Canary with the same name.
+ */
 struct canary_events canary_events_read(struct kube_cache *events, struct arena *arena,
                                         const char *ns, const char *name, const char *uid);
-/* Put one more into its place. */
+/* Insert an Event into the list, in time order. */
 void canary_events_add(struct canary_events *events, struct arena *arena,
                        const struct canary_event *one);
-/* kube_cache_options.keep: what this file reads, and nothing else. */
+/* Remove unused fields from an Event before it is cached. This is a kube_cache_options.keep. */
 bool canary_events_keep(void *ctx, cJSON *event);
-/* The Canary that an entry of that cache is about: its name is the Event's up to the last dot. */
+/*
+ * Return the length of the Canary's name within an Event's name, which is the part before the last
+ * dot.
+ */
 size_t canary_events_name_length(const char *event_name);
 
 #endif

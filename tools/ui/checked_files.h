@@ -10,15 +10,17 @@
 
 struct checked_files;
 
-/* NULL if the files are too large to be checked at each edit, or memory is out. It prints nothing.
+/*
+ * Read the files that `words` name, and .coalmine.yaml. Returns NULL if a file is unreadable, if
+ * they are too large to check at each edit, or if memory is out. Prints nothing.
  */
 struct checked_files *checked_files_read(const struct args *args, const char *const *words,
                                          size_t count);
-/* NULL is fine. */
+/* Free the files. `all` may be NULL. */
 void checked_files_free(struct checked_files *all);
 /*
- * Give a check the configuration and all files, with `text` in place of the file `name`. Any thread
- * may. Returns 0 or -ENOMEM.
+ * Add the configuration and all files to the check `c`, with `text` in place of the file `name`.
+ * Any thread may call this. Returns 0 or -ENOMEM.
  */
 int checked_files_add(const struct checked_files *all, struct check *c, const char *name,
                       const char *text, size_t len);

@@ -10,7 +10,10 @@
 
 /* ---- which values belong to the newest release ---- */
 
-/* A version that rolled out without a verdict continues the course of the release before it. */
+/*
+ * Return the index of the newest release's first point in the course. Older points may precede it,
+ * because a version that rolled out without a verdict continues the previous release's course.
+ */
 static uint32_t first_point(const struct outlook *o)
 {
     uint32_t point = 0;
@@ -32,7 +35,10 @@ static size_t first_event(const struct outlook *o, const struct event_text *text
     return i;
 }
 
-/* What the tick at this time has measured; NULL = nothing. */
+/*
+ * Build an object with the metric values of the tick at `at_ms`. Returns NULL if it measured
+ * nothing.
+ */
 static cJSON *values_in_course(const struct outlook *o, int64_t at_ms)
 {
     const struct analysis_spec *a = &o->canary.spec.analysis;
@@ -56,9 +62,9 @@ static cJSON *values_in_course(const struct outlook *o, int64_t at_ms)
 }
 
 /*
- * When an Event came again without values, operators before 0.12 left the old ones on it. So if it
- * is older than the release, the course says what was measured. Without a course, only a step is
- * known to bring its own values.
+ * Return the metric values measured with Event `index`, or NULL. Operators before 0.12 left old
+ * values on an Event that came again without any. So if a repeated Event is older than the release,
+ * take the values from the course. Without a course, only a step is known to have its own values.
  */
 static cJSON *values_of(const struct telling *tell, size_t index)
 {
@@ -79,8 +85,8 @@ static cJSON *values_of(const struct telling *tell, size_t index)
 }
 
 /*
- * The Event of a failed built-in query does not name its metric. Assume the first built-in metric
- * without a value.
+ * Guess the metric of a failed built-in query, whose Event does not name it. Set r->index to the
+ * first built-in metric without a value.
  */
 static void name_unread(const struct outlook *o, struct event_text *r, const cJSON *values)
 {
@@ -129,7 +135,7 @@ bool checks_never_ran(const struct outlook *o)
 
 /* ---- the last check of each metric ---- */
 
-/* What is known of the last look at one metric. */
+/* The result of one metric's last check. */
 struct metric_check {
     int64_t at_ms; /* 0 = nothing is known */
     double value;
@@ -137,7 +143,7 @@ struct metric_check {
     const char *verdict, *error;
 };
 
-/* An Event that says how this metric failed. */
+/* Fill in `c` from an Event that says why the metric did not pass. Always returns true. */
 static bool failed_in(struct metric_check *c, const struct canary_event *t,
                       const struct event_text *r)
 {
@@ -154,7 +160,10 @@ static bool failed_in(struct metric_check *c, const struct canary_event *t,
     return true;
 }
 
-/* Is this value beyond its bounds? Judges look at more than one. */
+/*
+ * Check whether the value is outside the metric's bounds. Returns false for a metric with a
+ * statistical test, which considers more than one value.
+ */
 static bool is_beyond(const struct metric_spec *m, double value)
 {
     struct threshold_range bounds;
@@ -164,7 +173,10 @@ static bool is_beyond(const struct metric_spec *m, double value)
            ((bounds.has_min && value < bounds.min) || (bounds.has_max && value > bounds.max));
 }
 
-/* Where a check before it failed, a metric was not asked in the last tick. */
+/*
+ * Find the newest value of metric `index` in the release's course. The last tick may lack it,
+ * because a check stops at the first metric that fails.
+ */
 static struct metric_check check_in_course(const struct outlook *o, uint32_t index)
 {
     const struct metric_spec *m = &o->canary.spec.analysis.metrics[index];
@@ -179,7 +191,9 @@ static struct metric_check check_in_course(const struct outlook *o, uint32_t ind
     return (struct metric_check){0};
 }
 
-/* The newest Event of this release that says something of metric `index`. */
+/*
+ * Find the newest check of metric `index` in this release, from the Events or else from the course.
+ */
 static struct metric_check newest_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
@@ -212,7 +226,10 @@ static cJSON *number_or_null(bool known, double value)
     return known && isfinite(value) ? cJSON_CreateNumber(value) : cJSON_CreateNull();
 }
 
-/* As it is sent. That of a template stands in the cluster. */
+/*
+ * Render the metric's query as it is sent. A MetricTemplate is read from the cluster. Returns NULL
+ * if the query is not known.
+ */
 static const char *query_of(const struct outlook *o, const struct metric_spec *m,
                             struct kube_client *kube)
 {
@@ -233,7 +250,10 @@ static const char *query_of(const struct outlook *o, const struct metric_spec *m
     return query;
 }
 
-/* A check that has failed in spite of the warm-up leaves no wait behind. */
+/*
+ * Check whether the warm-up excuses a bad value of this metric. The release must be waiting,
+ * because a check that fails in spite of the warm-up records no wait.
+ */
 static bool is_excused(const struct outlook *o, const struct metric_spec *m)
 {
     return m->warms_up && o->memory.warm_up > 0 && phase_moves(o->status.phase) &&
@@ -271,7 +291,10 @@ cJSON *build_checks(const struct telling *tell)
 
 /* ---- the course ---- */
 
-/* Weight 0 stands for the first pods while the analysis goes on, and for none after its end. */
+/*
+ * Return the effective weight at a point of the course. Where pods work as soon as they start, a
+ * stored 0 stands for the first pods during the analysis, and for none after it.
+ */
 static int32_t weight_at(const struct outlook *o, uint32_t point)
 {
     const struct last_check *c = &o->last_check;

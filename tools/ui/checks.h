@@ -4,7 +4,7 @@
 
 #include "tools/ui/internal.h"
 
-/* A rollout that is told whole. */
+/* A Canary's outlook with its parsed Events, from which the checks and the timeline are built. */
 struct telling {
     const struct outlook *o;
     const struct event_text *texts; /* what each of its Events means */

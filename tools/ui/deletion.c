@@ -12,7 +12,10 @@ struct search {
     cJSON *losses;
 };
 
-/* Users call what has the name of the Service. The other objects only lead to one version. */
+/*
+ * Get an object, and note it as a loss if a Canary owns it and it has the apex Service's name.
+ * Clients call the objects with that name; the others only lead to one version.
+ */
 static int get_and_note(void *self, const struct resource *resource, const char *ns,
                         const char *name, cJSON **ret_object, struct strbuf *reterr_text)
 {
@@ -39,7 +42,10 @@ static bool read_service(struct search *s, const char *ns)
     return code == 0 || code == -ENOENT;
 }
 
-/* Only the router knows its objects, and it reads them to find the weights. */
+/*
+ * Note the route objects that would be lost. Only the router knows them, so ask it for the weights,
+ * which makes it read them. Returns false if they cannot be read.
+ */
 static bool read_routes(struct search *s, const struct outlook *o)
 {
     const struct router_options options = {.deviations = o->canary.spec.deviations};

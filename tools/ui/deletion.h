@@ -5,8 +5,8 @@
 #include "tools/ui/outlook.h"
 
 /*
- * The Service and the routes that users call and that the Canary owns, so that the garbage
- * collector deletes them with it: ["Service web", "HTTPRoute web"]. NULL if one cannot be read.
+ * List the Service and the routes that clients call and that would be garbage-collected with the
+ * Canary, such as ["Service web", "HTTPRoute web"]. Returns NULL if one cannot be read.
  */
 cJSON *deletion_losses(const struct outlook *o, struct kube_client *kube);
 

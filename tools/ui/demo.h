@@ -14,21 +14,21 @@
 #define DEMO_WRITTEN "written"
 
 struct demo;
-/* NULL when memory is out. */
+/* Create an empty demo. Returns NULL when memory is out. */
 struct demo *demo_new(struct loop *l);
-/* Its task must have ended. NULL is fine. */
+/* Free the demo, whose task must have ended. `t` may be NULL. */
 void demo_free(struct demo *t);
 /*
- * Play the first way of a scenario. A single Canary is named after the file. Several keep their
- * names, in a namespace that is named after the file. 0 or -ENOMEM.
+ * Simulate the first run of a scenario, and add it to the demo. A single Canary is named after the
+ * file. Several keep their names, in a namespace named after the file. Returns 0 or -ENOMEM.
  */
 int demo_add(struct demo *t, const struct scenario *s);
-/* Spawn the task that tells it; `on_change` hears of each Canary that has moved. */
+/* Spawn the task that replays the demo. It calls `on_change` for each Canary that changes. */
 void demo_start(struct demo *t, void (*on_change)(void *ctx, const char *ns, const char *name),
                 void *ctx);
 void demo_stop(struct demo *t);
 
-/* What a watch would hold. */
+/* Return the demo's caches of Canaries and of Events, which stand in for a cluster's watches. */
 struct kube_cache *demo_canaries(const struct demo *t);
 struct kube_cache *demo_events(const struct demo *t);
 

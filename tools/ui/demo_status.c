@@ -30,7 +30,10 @@ static void add_manual_steps(struct strbuf *steps, const char *written)
     }
 }
 
-/* Long steps and the watch keep their number of checks. */
+/*
+ * Rewrite the step lengths and the bake time for the shorter interval, so that they keep their
+ * number of checks.
+ */
 static void shorten_lengths(cJSON *annotations, const struct spec *spec, int64_t interval_ms)
 {
     struct strbuf steps = STRBUF_INIT;

@@ -8,14 +8,14 @@
 #include "adapters/base/last_check.h"
 #include "engine/engine.h"
 
-/* Simulated time becomes the time since the demo began. */
+/* The mapping from simulated time to the time since the demo began. */
 struct demo_clock {
     int64_t epoch_ms;
     int64_t slower; /* how many times slower than the demo the rollout was */
 };
 int64_t demo_time_ms(const struct demo_clock *clock, int64_t at_ms);
 
-/* What a tick has left. Its texts must live as long as the demo. */
+/* A simulated Canary's state after a tick. Its texts must live as long as the demo. */
 struct demo_state {
     struct demo_clock clock;
     struct status status;

@@ -7,14 +7,19 @@
 
 #define STEPS_MAX 200 /* how many steps are shown; those of a longer ladder are like the first */
 
-/* All but the pods, and what a flight record adds. Without `kube` the queries of templates stay
- * unknown, without `rights` nothing is allowed. Waits. */
+/*
+ * Build the JSON details of a Canary, except its pods and the flight record's part. Without `kube`,
+ * the queries of templates stay unknown. Without `rights`, no action is allowed. Waits for the API
+ * server.
+ */
 cJSON *detail_build(const struct outlook *o, struct kube_client *kube,
                     struct access_memory *rights);
 /* Add what pods_build() has returned, and which version serves. `pods` may be NULL. */
 void detail_add_pods(cJSON *detail, const struct outlook *o, const cJSON *pods);
-/* Another text for each release, and the same one while it moves on: somebody who writes why they
- * abort it takes longer than a step. */
+/*
+ * Return a text that identifies the release. It stays the same from step to step, because writing
+ * the reason for an abort can take longer than a step.
+ */
 const char *detail_version(const struct outlook *o);
 
 #endif

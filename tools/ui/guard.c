@@ -31,7 +31,9 @@ bool guard_knows_host(const struct guard *g, const char *host)
     return false;
 }
 
-/* Every byte is compared, whatever the first difference: time tells nothing. */
+/*
+ * Compare `given` with the key in constant time, so that timing does not reveal where they differ.
+ */
 static bool is_key(const char *key, const char *given)
 {
     size_t len = strlen(key);
@@ -44,7 +46,10 @@ static bool is_key(const char *key, const char *given)
     return differs == 0;
 }
 
-/* A browser says where a POST comes from; programs have no origin. */
+/*
+ * Check that the request does not come from another site. A browser sends the origin of a POST;
+ * other programs send none, and pass.
+ */
 static bool is_own_origin(const struct server_call *call)
 {
     const char *origin = call_header(call, "Origin"), *site = call_header(call, "Sec-Fetch-Site");

@@ -12,7 +12,10 @@ struct guard {
     const char *const *hosts; /* besides loopback's names; NULL-terminated, or NULL */
 };
 
-/* The HTTP status to refuse with and *reterr_why, or 0: the call may pass. */
+/*
+ * Check a request's host, method, key, origin and content type. Returns 0 if it may pass, or else
+ * the HTTP status to refuse it with, and the reason in *reterr_why.
+ */
 int guard_check(const struct guard *g, const struct server_call *call, const char **reterr_why);
 /* Is it `localhost`, a loopback address, or one of `hosts`, with any port or none? */
 bool guard_knows_host(const struct guard *g, const char *host);

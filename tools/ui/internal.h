@@ -45,16 +45,16 @@ void ui_refuse(struct server_call *call, int status, const char *why);
 
 /* ---- watches.c ---- */
 
-/* Make the caches that the options do not bring. False when memory is out. */
+/* Create the caches that the options do not provide. Returns false when memory is out. */
 bool watches_open(struct ui *ui);
-/* Start them, unless they run. */
+/* Start the dashboard's own watches, unless they are running. */
 void watches_start(struct ui *ui);
-/* Have they brought their first lists, or failed to? */
+/* Have the watches delivered their first lists, or failed to? */
 bool watches_have_settled(const struct ui *ui);
 
 /* ---- page.c ---- */
 
-/* The page, with what must come with it. */
+/* Send the dashboard's HTML, with its security headers. */
 void page_answer(struct ui *ui, struct server_call *call);
 
 /* ---- rollouts.c ---- */
@@ -64,11 +64,13 @@ int64_t ui_now_ms(const struct ui *ui);
 struct outlook_options ui_outlook_options(const struct ui *ui);
 cJSON *build_time(int64_t ms); /* null for 0 */
 cJSON *build_text_or_null(const char *text);
-/* The n-th tick that is foreseen. */
+/* Build the JSON for the n-th tick of the forecast. */
 cJSON *build_step(const struct outlook *o, size_t n);
-/* A row of the table. */
+/* Build the JSON for a Canary's row in the table. */
 cJSON *build_row(const struct outlook *o);
-/* The same as text, computed only where it has changed; until the next call. NULL = out of memory.
+/*
+ * Return a Canary's row as JSON text, from the cache if it is current. The text is valid until the
+ * next call. Returns NULL when memory is out.
  */
 const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry);
 
@@ -81,7 +83,10 @@ struct list_cursor {
     bool begun, has_rows;
     char ns[64], name[254]; /* the next Canary: others may come and go between two pieces */
 };
-/* The next piece of the answer of GET /api/v1/rollouts, which is one line. False with the last. */
+/*
+ * Append the next piece of the answer to GET /api/v1/rollouts, which is one line. Returns false
+ * after the last piece.
+ */
 bool rollouts_add_piece(struct strbuf *out, struct ui *ui, const struct ui_user *user,
                         struct list_cursor *at);
 
@@ -99,9 +104,9 @@ void rollout_act(struct ui *ui, struct server_call *call);
 void stream_answer(struct ui *ui, struct ui_user *user, struct server_call *call);
 /* Something about this Canary has changed: tell the listeners soon. */
 void stream_note(struct ui *ui, const char *ns, const char *name, size_t name_len);
-/* The whole list is to be told again. */
+/* Send the whole list to all listeners again soon. */
 void stream_renew(struct ui *ui);
-/* The body of the task that tells them. */
+/* Send changes to the listeners until the dashboard stops. This is the body of a task. */
 void stream_run(struct ui *ui);
 
 #endif

@@ -28,7 +28,10 @@ static bool is_taken(const struct outlook *o, const char *text, const char *comm
     return false;
 }
 
-/* The operator removes the annotation once it has obeyed or refused the command. */
+/*
+ * Make an open command the holder, once the operator has had time to answer; an abort shows at
+ * once. The operator removes the annotation when it has obeyed or refused the command.
+ */
 static void find_command(struct outlook *o, int64_t now_ms)
 {
     const char *text =
@@ -64,7 +67,10 @@ static void find_command(struct outlook *o, int64_t now_ms)
                   : arena_printf(o->arena, "%s is waiting: no operator has answered", command)};
 }
 
-/* The engine knows only that its ask has failed. The condition has the operator's reason. */
+/*
+ * Make a refusal in the condition InSync the holder. The engine knows only that its ask has failed,
+ * but the condition has the operator's reason.
+ */
 static void find_refusal(struct outlook *o)
 {
     const cJSON *in_sync = condition_find(json_get(o->object, "status"), "InSync");
@@ -91,7 +97,10 @@ static void find_uncheckable(struct outlook *o)
                                      o->held.message)};
 }
 
-/* A push at rest has no record yet, so nothing else says that there is something to hold. */
+/*
+ * Add to the holder's sentence that a new version waits, if the Canary is paused or suspended. That
+ * deploy has no release record yet, so nothing else mentions it.
+ */
 static void find_waiting_push(struct outlook *o)
 {
     if (o->is_pending && (o->memory.paused || o->canary.spec.suspend) && o->holder.sentence)
@@ -100,7 +109,10 @@ static void find_waiting_push(struct outlook *o)
                          o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume");
 }
 
-/* It holds nothing up, so it only follows what does. */
+/*
+ * Append the message about a changed primary to the holder's sentence. The change blocks nothing,
+ * so it does not replace the holder.
+ */
 static void find_changed_primary(struct outlook *o)
 {
     const char *change =

@@ -12,7 +12,10 @@
 #define GRACE_MS 2000 /* for the server to finish its answers */
 #define PAUSE_MS 1000 /* after a server failed: its client may still be waiting at the port */
 
-/* Like fork. Each side gets its end of the line, and `pid` is 0 in the new process. */
+/*
+ * Fork, with a socket pair between the processes. Each gets its end in ret->line, and ret->pid is 0
+ * in the child. Returns 0 or -errno.
+ */
 static int child_fork(struct child *ret)
 {
     int ends[2], error;
@@ -35,7 +38,10 @@ static int child_fork(struct child *ret)
     return 0;
 }
 
-/* Returns whether it ended by itself and with success. */
+/*
+ * Ask the child to end, and kill it after `grace_ms`. Returns whether it ended by itself and with
+ * success.
+ */
 static bool child_end(struct child *c, int grace_ms)
 {
     struct pollfd gone = {.fd = c->line}; /* no events: only the hang-up is reported */
@@ -61,7 +67,10 @@ static bool wait_for(int parent, int fd, int ms)
     return fds[0].revents == 0;
 }
 
-/* One life of the server. Returns whether it went well. */
+/*
+ * Fork the server, and wait until it ends or the parent is gone. Returns whether the server exited
+ * with success.
+ */
 static bool run_server(int parent, int port_fd, on_demand_serve *serve, void *ctx)
 {
     struct child server = {0};

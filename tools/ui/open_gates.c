@@ -155,7 +155,10 @@ static void tell_difference(struct open_gates *g, const struct tester *a, const 
     }
 }
 
-/* `names` is NULL if there was no answer: then no gate is known to be open. */
+/*
+ * Replace the load tester's list of open gates with `names`, and report the changes. `names` is
+ * NULL if there was no answer; then no gate is known to be open.
+ */
 static void learn(struct open_gates *g, struct tester *t, const cJSON *names)
 {
     struct tester before = *t;
@@ -174,7 +177,10 @@ static void learn(struct open_gates *g, struct tester *t, const cJSON *names)
 
 /* ---- asking ---- */
 
-/* Both ways return the HTTP status, or -Exxx. */
+/*
+ * Ask a load tester at its own URL for its open gates. Like ask_by_proxy, this returns the HTTP
+ * status, or -Exxx.
+ */
 static int ask_directly(struct http_client *web, const char *url, cJSON **ret_answer)
 {
     static const struct http_header type = {"Content-Type", "application/json"};
@@ -223,7 +229,7 @@ static void ask_one(struct open_gates *g, struct tester *t)
     json_free(answer);
 }
 
-/* The one that has been due for the longest time, or NULL. */
+/* Return the load tester whose request is most overdue, or NULL if none may be asked now. */
 static struct tester *next_due(const struct open_gates *g)
 {
     int64_t now = now_ms(g);

@@ -15,7 +15,7 @@
 #define OPEN_GATES_ASKS_MAX 200
 #define OPEN_GATES_WAIT_MS 2000 /* how long an answer for a person may wait for load testers */
 
-/* All borrowed. */
+/* How to reach the load testers, and whom to tell of changes. All members are borrowed. */
 struct open_gates_options {
     struct tasks *tasks;
     struct kube_client *kube; /* load testers are asked through the API server's proxy ... */
@@ -27,17 +27,20 @@ struct open_gates_options {
 
 struct arena;
 struct open_gates;
-/* NULL when memory is out. */
+/* Create a tracker of open gates. Returns NULL when memory is out. */
 struct open_gates *open_gates_new(const struct open_gates_options *options);
 /* Cancel the requests under way, and make no more. NULL is fine, here and below. */
 void open_gates_stop(struct open_gates *g);
-/* Its tasks must have ended. */
+/* Free the tracker, whose tasks must have ended. */
 void open_gates_free(struct open_gates *g);
 
 /* Is this webhook of a Canary an open gate? Its load tester is asked from now on. Never waits. */
 bool open_gates_has(struct open_gates *g, struct arena *arena, const struct hook_spec *hook,
                     const char *ns, const char *name);
-/* Somebody has just opened or closed this gate: its load tester is due at once. */
+/*
+ * Make this gate's load tester the next to be asked, because somebody has just opened or closed the
+ * gate.
+ */
 void open_gates_doubt(struct open_gates *g, struct arena *arena, const struct hook_spec *hook);
 /* Ask the load testers that are due, and wait at most `wait_ms` for their answers. */
 void open_gates_ask(struct open_gates *g, int64_t wait_ms);

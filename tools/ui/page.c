@@ -25,7 +25,7 @@ static void add_policy(struct server_call *call, const char *nonce)
     strbuf_release(&policy);
 }
 
-/* The page with its marks replaced. */
+/* Append the dashboard's HTML, with the nonce and the key in place of their placeholders. */
 static void fill_in(struct strbuf *out, const char *page, const char *nonce, const char *key)
 {
     const char *mark;

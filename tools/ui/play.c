@@ -22,7 +22,10 @@
 
 /* ---- the question ---- */
 
-/* A number within its limits; `otherwise` when it is absent. */
+/*
+ * Read the number `name` from the body, or take `otherwise` if it is absent. Returns false if it is
+ * not a number from 0 to `most`.
+ */
 static bool number_of(const cJSON *body, const char *name, double most, double otherwise,
                       double *ret)
 {
@@ -32,7 +35,7 @@ static bool number_of(const cJSON *body, const char *name, double most, double o
     return !v || cJSON_IsNull(v) || (cJSON_IsNumber(v) && *ret >= 0 && *ret <= most);
 }
 
-/* NULL, or what is wrong with the question. */
+/* Read the request's body into `p`. Returns NULL, or what is wrong with the request. */
 static const char *read_question(struct playing *p, const cJSON *body)
 {
     const char *profile = json_str_or(body, "profile", "default");
@@ -80,7 +83,9 @@ static const char *namespace_of(const struct playing *p)
     return is_same_text(ns, "default") ? NULL : ns;
 }
 
-/* Once the objects of other files are edited, the text differs from those files, and stands alone.
+/*
+ * Find the command line's file that the editor's text came from, or return NULL. Once the objects
+ * appended from other files are edited, the text matches no file and is checked alone.
  */
 static const struct ui_file *file_of(const struct playing *p)
 {
@@ -93,7 +98,10 @@ static const struct ui_file *file_of(const struct playing *p)
     return NULL;
 }
 
-/* `check` knows the traffic only if it is told, so a file gets the rules about it only then. */
+/*
+ * Run `check` on the text, and append its JSON without the closing brace. As on the command line, a
+ * file gets the rules about traffic only if the request rate is given.
+ */
 static void add_findings(struct strbuf *out, const struct playing *p)
 {
     const struct ui_file *file = file_of(p);
@@ -152,7 +160,10 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
     return rc;
 }
 
-/* As `coalmine sweep` reads its files. */
+/*
+ * Build the simulation's model from the objects of the text, as `coalmine sweep` does from its
+ * files.
+ */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {
     const struct whatif_files files = {p->arena, all, &p->metrics, &p->model, &p->notes,

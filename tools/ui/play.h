@@ -19,7 +19,10 @@ struct ui_options;
 int play_answer(struct strbuf *out, const struct ui_options *options, const char *body, size_t len);
 
 struct scenario;
-/* The first way to play a scenario, as one JSON object. 0 or -ENOMEM. */
+/*
+ * Simulate the first run of a scenario, and append the result as one JSON object. Returns 0 or
+ * -ENOMEM.
+ */
 int play_scenario(struct strbuf *out, const struct scenario *s, enum phase *ret_verdict);
 
 #endif

@@ -21,7 +21,7 @@ static uint32_t runs_of(const struct playing *p)
     return runs > RUNS_MAX ? RUNS_MAX : runs < RUNS_MIN ? RUNS_MIN : runs;
 }
 
-/* One release, many times. 0 or -Exxx. */
+/* Simulate one release many times, and put the statistics into `ret`. Returns 0 or -Exxx. */
 static int play_many(const struct playing *p, const struct release *release,
                      struct whatif_result *ret)
 {

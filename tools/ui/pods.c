@@ -169,7 +169,7 @@ static bool on_pod(void *ctx, cJSON *pod)
 
 /* ---- one version ---- */
 
-/* Of a pod or a template. */
+/* Build {"CONTAINER": "IMAGE"} for a pod or a pod template. */
 static cJSON *build_images(const cJSON *pod)
 {
     cJSON *images = build_object(NULL);
@@ -182,7 +182,7 @@ static cJSON *build_images(const cJSON *pod)
     return images;
 }
 
-/* Those in trouble come first. */
+/* Set the side's counts and its list of pods. Pods in trouble come first. */
 static void set_listed(cJSON *side, const struct side *s)
 {
     cJSON *list = build_copy(s->troubled);
@@ -198,7 +198,7 @@ static void set_listed(cJSON *side, const struct side *s)
     build_set(side, "pods", list);
 }
 
-/* Without the right to list pods, the workload's own status still counts them. */
+/* Set the side's counts from the workload's status, for when the pods cannot be listed. */
 static void set_counted(cJSON *side, const struct side *s)
 {
     const struct target_traits *kind = target_traits(s->o->canary.spec.target_kind);
@@ -222,7 +222,10 @@ static const char *role_in_place(const struct side *s)
     return s->is_primary ? "stable" : "new";
 }
 
-/* The pods tell their ReplicaSet and its images, so nobody needs the right to read ReplicaSets. */
+/*
+ * Set the role, ReplicaSet and images of a side in in-place mode. They come from the pods, so no
+ * permission to read ReplicaSets is needed.
+ */
 static void set_version_in_place(cJSON *side, const struct side *s)
 {
     const char *role = role_in_place(s);
@@ -265,7 +268,10 @@ static cJSON *build_side(struct side *s, struct kube_client *kube, const char **
     return side;
 }
 
-/* NULL if it cannot be read. The caller frees it. */
+/*
+ * Get the workload with the target's name plus `suffix`. Returns NULL if it cannot be read, and
+ * sets *problem unless it does not exist. The caller frees it.
+ */
 static cJSON *read_workload(const struct outlook *o, struct kube_client *kube, const char *suffix,
                             const char **problem)
 {
@@ -307,7 +313,10 @@ static cJSON *read_deciding_service(const struct outlook *o, struct kube_client 
     return service;
 }
 
-/* Kubernetes counts this by itself, so it is true also while no operator runs. */
+/*
+ * Check whether the Deployment has pods, but none of its current template. Kubernetes counts these
+ * itself, so this works also while no operator runs.
+ */
 static bool names_version_without_pods(const cJSON *deployment)
 {
     const cJSON *status = json_get(deployment, "status");

@@ -3,7 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* As strcmp, by namespace and then by name. A watch lists in that order, so most rows are appended. */
+/*
+ * Compare a row with a namespace and then a name, like strcmp. A watch lists in that order, so most
+ * rows are appended.
+ */
 static int compare(const struct row_text *t, const char *ns, const char *name, size_t len)
 {
     int order = strcmp(t->ns, ns);
@@ -13,7 +16,7 @@ static int compare(const struct row_text *t, const char *ns, const char *name, s
     return order != 0 ? order : t->name[len] != '\0';
 }
 
-/* The first place that is not before this one. */
+/* Return the index of this Canary's row, or the index at which to insert it. */
 static size_t place_of(const struct rows *r, const char *ns, const char *name, size_t len)
 {
     size_t low = 0, high = r->count;

@@ -21,13 +21,13 @@ struct rows {
     uint64_t computed; /* since the start */
 };
 
-/* The row, if it is still true; or NULL. */
+/* Return a Canary's cached row, or NULL if there is none or it has expired. */
 const struct strbuf *rows_find(const struct rows *r, const char *ns, const char *name,
                                int64_t now_ms);
 /* Keep a row, whose text is taken over. Returns it, or NULL when memory is out. */
 const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
                                struct strbuf *json, int64_t until_ms);
-/* Its Canary has changed, or is gone. */
+/* Drop the cached row of a Canary that has changed or is gone. */
 void rows_forget(struct rows *r, const char *ns, const char *name, size_t name_len);
 void rows_release(struct rows *r);
 

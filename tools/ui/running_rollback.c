@@ -12,13 +12,18 @@ struct rollback {
     int64_t since_ms;
 };
 
-/* No route or selector keeps requests and jobs from these pods. */
+/*
+ * Check whether the new pods get requests or jobs until they stop, because no route or selector can
+ * keep work from them.
+ */
 static bool serves_until_stopped(const struct spec *spec)
 {
     return spec->in_place || spec->is_worker;
 }
 
-/* Reads back from the newest Event, until one shows that the release went on. */
+/*
+ * Look for a rollback in the Events, from the newest back to one that shows the release going on.
+ */
 static void read_events(const struct outlook *o, struct rollback *r)
 {
     for (size_t i = o->events.count; i > 0; i--) {

@@ -6,9 +6,9 @@
 #include "tools/ui/outlook.h"
 
 /*
- * A list of sentences without full stops; during a release it is empty, unless pods in place differ
- * from their step. `pods` is what pods_build() has returned. Without it, the record of the release
- * names the versions.
+ * Build a list of sentences, without full stops, that say which version serves and what to do.
+ * During a release it has only notes, such as that pods in place differ from their step. `pods` is
+ * the result of pods_build(); if it is NULL, the release record names the versions.
  */
 cJSON *serving_build(const struct outlook *o, const cJSON *pods);
 

@@ -14,7 +14,10 @@ static bool is_bookkeeping(const char *key)
            strstr(key, "toolkit.fluxcd.io") != NULL;
 }
 
-/* The primary has its own labels and configs: NAME-primary, or NAME.TARGET-primary. */
+/*
+ * Check whether `serving` is the primary's form of the name `target`. The primary's labels and
+ * configs are called NAME-primary or NAME.TARGET-primary.
+ */
 static bool is_primary_name(const cJSON *target, const cJSON *serving)
 {
     const char *rest;
@@ -28,7 +31,10 @@ static bool is_primary_name(const cJSON *target, const cJSON *serving)
 
 static bool find_in_value(struct strbuf *path, const cJSON *target, const cJSON *serving);
 
-/* `path` stays at the difference if there is one, and as it was otherwise. */
+/*
+ * Look for a difference within the member or item `name`. If there is one, extend `path` to it and
+ * return true. Otherwise leave `path` unchanged.
+ */
 static bool find_below(struct strbuf *path, const char *name, bool is_item, const cJSON *target,
                        const cJSON *serving)
 {
@@ -67,7 +73,10 @@ static bool has_item_named(const cJSON *list, const char *name)
     return false;
 }
 
-/* An item is called by its name, or else by its place. */
+/*
+ * Look for a difference between two lists. In `path`, an item appears by its name, or else by its
+ * index.
+ */
 static bool find_in_items(struct strbuf *path, const cJSON *target, const cJSON *serving)
 {
     const cJSON *a = target ? target->child : NULL, *b = serving ? serving->child : NULL;

@@ -8,7 +8,10 @@
 
 #define AHEAD_NAMES_MAX 5
 
-/* A release that waits for a person has given its turn up. */
+/*
+ * Check whether the release occupies a slot of the queue. It gives its slot up while it waits for a
+ * person.
+ */
 bool turns_has_turn(const cJSON *record)
 {
     struct waiting w = release_record_waiting(record);
@@ -23,7 +26,10 @@ static void add_release(cJSON *list, const char *ns, const char *name)
     build_append(list, build_object("namespace", build_str(ns), "name", build_str(name), NULL));
 }
 
-/* `waits` with the names of `ahead` in it. The text is valid until `out` changes. */
+/*
+ * Insert the names of the releases in `ahead` into the sentence `waits`. The result is valid until
+ * `out` changes.
+ */
 static const char *with_names(struct strbuf *out, const char *waits, const cJSON *ahead,
                               const char *queue, const char *ns)
 {

@@ -13,8 +13,11 @@ bool turns_has_turn(const cJSON *record);
 #define TURNS_WAIT "it waits for its turn"
 /* If the release is queued, let o->holder name the visible releases that have a turn. */
 void turns_name_ahead(struct outlook *o, const struct members_source *source);
-/* The same for `waits` in a list of rows. The page does this itself (ui/src/turns.ts), because
- * the server's rows are shared by people who may see different namespaces. */
+/*
+ * Add the names of the releases ahead to `waits` in each queued row. The dashboard does this itself
+ * (ui/src/turns.ts), because the server's rows are shared by people who may see different
+ * namespaces.
+ */
 void turns_name_ahead_in_rows(cJSON *rows);
 
 #endif

@@ -8,9 +8,9 @@
 #include "tools/ui/ui.h"
 
 /*
- * Files and folders, into the files of `ret_options`. A manifest is taken as it is, mistakes
- * and all: the page shows them. A scenario must be sound; it is played, and recorded for the demo.
- * Returns an exit code; what is wrong is on stderr. Free `checked` of the options in any case.
+ * Read the files and folders that `words` name into `ret_options`. A manifest may have mistakes,
+ * which the dashboard shows. A scenario must be valid; it is simulated and added to the demo.
+ * Prints errors to stderr, and returns an exit code. Free ret_options->checked in any case.
  */
 int ui_files_read(const struct args *args, const char *const *words, size_t count,
                   struct arena *arena, struct demo *demo, struct ui_options *ret_options);

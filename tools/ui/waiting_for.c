@@ -20,8 +20,8 @@ const char *holder_kind_name(enum holder_kind kind)
 /* ---- sentences ---- */
 
 /*
- * What an Event means for who looks at the rollout, with these places: %m metric, %h webhook, %x
- * value, %v bound, %e error.
+ * The holder and the sentence that an Event stands for. The placeholders are %m metric, %h webhook,
+ * %x value, %v bound and %e error.
  */
 struct meaning {
     enum holder_kind kind;
@@ -76,7 +76,10 @@ static const char *name_of(const struct spec *spec, const struct event_text *h, 
     return hook ? a->hooks[h->index].name : a->metrics[h->index].name;
 }
 
-/* `96.50 %`, `1.2s`, `17.00`; bounds as they were written. */
+/*
+ * Append a metric's value, such as `96.50%`, `1.2s` or `17.00`. With `exact`, as for bounds, it is
+ * not rounded to two decimals.
+ */
 static void add_value(struct strbuf *out, const struct event_text *h, double value, bool exact)
 {
     bool duration = h->id == EVENT_M_DUR_HIGH || h->id == EVENT_M_DUR_LOW;
@@ -95,7 +98,7 @@ static void add_value(struct strbuf *out, const struct event_text *h, double val
     strbuf_adds(out, percent ? "%" : "");
 }
 
-/* Where these words are in a text that goes on behind its end; `end` = they are not. */
+/* Find `words` between `text` and `end`, or return `end`. The string may go on after `end`. */
 static const char *find(const char *text, const char *end, const char *words)
 {
     const char *at = text < end ? strstr(text, words) : NULL;
@@ -103,7 +106,10 @@ static const char *find(const char *text, const char *end, const char *words)
     return at && at + strlen(words) <= end ? at : end;
 }
 
-/* `next` is within the second complaint, behind its field; or it is `end`. */
+/*
+ * Find the comma that ends the API server's first complaint, or return `end`. `next` points after
+ * the field name of the second complaint, or is `end`.
+ */
 static const char *first_complaint_end(const char *text, const char *next, const char *end)
 {
     while (next < end && next > text && *next != ',')
@@ -112,9 +118,9 @@ static const char *first_complaint_end(const char *text, const char *next, const
 }
 
 /*
- * What the API server says of an object that it refuses, as far as it helps:
+ * Append the first complaint of the API server about an invalid object, shortened:
  * `Service "x" is invalid: [metadata.name: Invalid value: "x": must be ... (e.g. ...), ...]`
- * becomes `metadata.name: must be ...`. Only the first complaint is kept.
+ * becomes `metadata.name: must be ...`. Returns false if the text is no such refusal.
  */
 static bool add_refusal(struct strbuf *out, const char *text, const char *end)
 {
@@ -142,7 +148,9 @@ static bool add_refusal(struct strbuf *out, const char *text, const char *end)
     return true;
 }
 
-/* A server's answer goes on with a body, which is for programs. */
+/*
+ * Return where an error ends without the server's JSON or HTML body, which is meant for programs.
+ */
 static const char *without_body(const char *text, const char *end)
 {
     static const char *const begins[] = {": {", ": <"};
@@ -152,7 +160,10 @@ static const char *without_body(const char *text, const char *end)
     return end;
 }
 
-/* A load tester answers "command COMMAND failed: OUTPUT: exit status 1". The output says why. */
+/*
+ * Skip to OUTPUT in a load tester's "command COMMAND failed: OUTPUT: exit status 1", because the
+ * output says why. Returns `text` for other errors.
+ */
 static const char *without_command(const char *text, const char *end)
 {
     static const char failed[] = " failed: ";
@@ -164,7 +175,10 @@ static const char *without_command(const char *text, const char *end)
     return find(at, end, ": ") == at && at < end ? at + strlen(": ") : at;
 }
 
-/* An error without the words that only its program needs. It lies within a whole message. */
+/*
+ * Append an error without the parts that do not help a person. `text` is `len` bytes within a
+ * NUL-terminated message.
+ */
 static void add_error(struct strbuf *out, const char *text, size_t len)
 {
     static const char reading[] = " get query error: ",
@@ -253,7 +267,10 @@ const struct canary_event *outlook_last_told(const struct outlook *o)
     return NULL;
 }
 
-/* "paused by ann: lunch", as the person's wish was told. */
+/*
+ * Build the holder of a paused release, with who paused it and why if known:
+ * "paused by ann: lunch".
+ */
 static struct holder by_person(const struct outlook *o)
 {
     struct holder h = {.kind = HOLDER_PERSON,
@@ -279,7 +296,9 @@ static struct holder by_person(const struct outlook *o)
     return h;
 }
 
-/* `sentence` with who asked for the end of this release, and why, where somebody did. */
+/*
+ * Return `sentence` with who aborted the release and why, if it is about an abort and lacks that.
+ */
 static const char *with_who_aborted(const struct outlook *o, const char *sentence)
 {
     if (!event_text_is_abort(sentence) || event_text_names_aborter(sentence))
@@ -293,8 +312,10 @@ static const char *with_who_aborted(const struct outlook *o, const char *sentenc
     return sentence;
 }
 
-/* Why it was rolled back, in the operator's own sentence; where it has none, as Flagger, by the
- * last check that failed before. */
+/*
+ * Build a holder that says why the release was rolled back. Use the operator's own sentence, or, if
+ * it wrote none, as with Flagger, the last failed check.
+ */
 static struct holder of_failure(const struct outlook *o)
 {
     const char *sentence = NULL;
@@ -324,7 +345,9 @@ static struct holder of_failure(const struct outlook *o)
         .sentence = sentence ? arena_printf(o->arena, "rolled back: %s", sentence) : "rolled back"};
 }
 
-/* Said at the beginning of a tick, before it is known whether the rollout goes on. */
+/*
+ * Check whether this Event comes early in a tick, before it is known whether the release goes on.
+ */
 static bool is_preliminary(const struct event_text *r)
 {
     return r->id == EVENT_START || r->id == EVENT_PRE_OK || r->id == EVENT_RBH_NO ||
@@ -332,8 +355,9 @@ static bool is_preliminary(const struct event_text *r)
 }
 
 /*
- * The last Event that says who holds the rollout, or NULL. While a tick still asks its webhooks and
- * metrics, what held the one before it counts; pods do not, as they were ready for it to begin.
+ * Find the last Event that says what blocks the release, or return NULL. While a tick still asks
+ * its webhooks and metrics, the previous tick's holder counts. Pods do not, because they were ready
+ * when the tick began.
  */
 static const struct canary_event *telling_event(const struct outlook *o,
                                                 struct event_text *ret_heard)
@@ -360,7 +384,9 @@ static const struct canary_event *telling_event(const struct outlook *o,
     return NULL;
 }
 
-/* Since when the same is said: values and errors within it may differ. */
+/*
+ * Return since when the Events up to `last` have said the same, apart from their values and errors.
+ */
 static int64_t said_since(const struct outlook *o, const struct canary_event *last,
                           struct event_text heard)
 {
@@ -376,7 +402,7 @@ static int64_t said_since(const struct outlook *o, const struct canary_event *la
     return since_ms;
 }
 
-/* Checks have failed, and the API server has no Event of the last one. */
+/* Build the holder for failed checks when the API server has no Event about the last one. */
 static struct holder not_told(const struct outlook *o)
 {
     int32_t failed = o->status.failed_checks;
@@ -396,8 +422,9 @@ static uint32_t next_hook(const struct analysis_spec *a, enum hook_type type, ui
 }
 
 /*
- * The gate that a waiting phase waits for. Only the first no has an Event, which later Events hide
- * and the cluster forgets. So it is that gate, or the one after the last that has said yes since.
+ * Find the gate that blocks a release in phase Waiting or WaitingPromotion. Only the first refusal
+ * has an Event, which later Events hide and the cluster forgets. So take that gate, or the one
+ * after the last gate that has approved since.
  */
 static struct holder by_gate(const struct outlook *o)
 {
@@ -426,7 +453,10 @@ static struct holder by_gate(const struct outlook *o)
     return h;
 }
 
-/* The first problem in the condition Routed. A port that is kept harms nobody. */
+/*
+ * Build a holder from the first problem in the condition Routed. Ignore PortKept, which is
+ * harmless.
+ */
 static struct holder by_route(const struct outlook *o)
 {
     const cJSON *routed = condition_find(json_get(o->object, "status"), ROUTED_TYPE);
@@ -457,7 +487,10 @@ static struct holder by_waiting_edits(const struct outlook *o)
     return h;
 }
 
-/* `h`, unless the operator should have said something after `due_ms`, and has not. */
+/*
+ * Return `h`, or a holder that says the operator is silent if it has written nothing for too long
+ * after `due_ms`.
+ */
 static struct holder unless_silent(const struct outlook *o, struct holder h, int64_t due_ms,
                                    int64_t now_ms)
 {
@@ -471,7 +504,10 @@ static struct holder unless_silent(const struct outlook *o, struct holder h, int
                            .sentence = "its operator has gone silent"};
 }
 
-/* For Canaries without a record: those of Flagger and its profile, and a first installation. */
+/*
+ * Find the holder from the Events, for a Canary without a release record: under Flagger or its
+ * profile, and during the first installation.
+ */
 static struct holder by_events(const struct outlook *o, int64_t now_ms)
 {
     const struct canary_event *last = outlook_last_told(o), *telling;
