@@ -57,7 +57,10 @@ struct argo_analysis {
     struct argo_analysis *next;
 };
 
-/* NULL when the arena is full. */
+/*
+ * Read the analysis at `at`, with its templates, arguments and metrics. Returns NULL when the arena
+ * is full.
+ */
 struct argo_analysis *argo_analysis_read(struct arena *arena, const struct argo_objects *all,
                                          struct argo_at at, enum argo_when when);
 
@@ -73,7 +76,10 @@ const char *argo_fill(struct arena *arena, const struct argo_analysis *a,
 
 /* How often a metric is measured if all goes well; 0 = without end. */
 int64_t argo_measurements(const struct argo_metric *m);
-/* When its last measurement begins; MS_NEVER if there is none. */
+/*
+ * Return the time from the start of the analysis to the metric's last measurement, or MS_NEVER if
+ * the measurements do not end.
+ */
 ms_t argo_metric_ms(const struct argo_metric *m);
 
 #endif

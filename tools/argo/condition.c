@@ -11,7 +11,10 @@
 
 enum { DEPTH_MAX = 32, NUMBERS_MAX = 16 };
 
-/* Argo checks types before it evaluates, so a value that cannot be computed still has its type. */
+/*
+ * The value of an expression. Argo checks types before it evaluates, so a value that cannot be
+ * computed still has its type.
+ */
 struct value {
     enum { TYPE_NUMBER, TYPE_BOOL, TYPE_LIST, TYPE_NIL } type;
     bool is_error;
@@ -25,7 +28,7 @@ struct numbers {
     size_t count;
 };
 
-/* A condition is evaluated while it is read. */
+/* The state of the parser, which evaluates a condition while reading it. */
 struct reading {
     const char *at;
     struct argo_answer answer;
@@ -137,7 +140,10 @@ static struct value length(struct reading *r)
         .type = TYPE_NUMBER, .is_error = v.type != TYPE_LIST, .number = !r->answer.is_empty};
 }
 
-/* Argo's default() looks at the answer, whatever its first argument is. */
+/*
+ * Read and evaluate a call of default(). Argo's default() tests the whole answer, whatever its
+ * first argument is.
+ */
 static struct value with_default(struct reading *r)
 {
     struct value v, otherwise;
@@ -237,7 +243,10 @@ static struct value comparison(struct reading *r)
     return a;
 }
 
-/* The right side counts only if the left one does not decide. */
+/*
+ * Evaluate `a || b` if `deciding` is true, or else `a && b`. The right side counts only if the left
+ * side does not decide.
+ */
 static struct value joined(struct reading *r, struct value a, struct value b, bool deciding)
 {
     if (a.type != TYPE_BOOL || b.type != TYPE_BOOL)
@@ -337,7 +346,10 @@ static void sort_without_repeats(struct numbers *n)
     n->count = kept;
 }
 
-/* Probe 2i + 1 is number i. The even ones lie between the numbers, and beyond them. */
+/*
+ * Return a value at which to test a condition. Index 2i + 1 gives number i. Even indexes give
+ * values between the numbers, and beyond both ends.
+ */
 static double probe(const struct numbers *n, size_t index)
 {
     if (index % 2 == 1)

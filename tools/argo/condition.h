@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-/* With their arguments filled in; "" = absent. */
+/* A metric's successCondition and failureCondition, with the arguments filled in; "" = absent. */
 struct argo_conditions {
     const char *success, *failure;
 };
@@ -49,7 +49,10 @@ struct argo_bounds {
     struct argo_bound min, max;
     bool has_inconclusive; /* some values neither succeed nor fail */
 };
-/* The values that succeed. False if that is not known, or if they are not one range. */
+/*
+ * Find the range of values for which the conditions succeed. Returns false if those values are not
+ * known, or are not one range.
+ */
 bool argo_bounds_of(const struct argo_conditions *c, bool is_list, struct argo_bounds *ret_bounds);
 
 #endif

@@ -22,7 +22,10 @@ struct argo_slip {
     const char *word; /* where it is, in the condition */
     size_t len;
 };
-/* `is_numeric`: the answer is a number or a list of numbers. */
+/*
+ * Find the first mistake in a condition; the kind is SLIP_NONE if no mistake is certain.
+ * `is_numeric` says that the metric's answer is a number or a list of numbers.
+ */
 struct argo_slip argo_slip_of(const char *condition, bool is_numeric);
 
 #endif

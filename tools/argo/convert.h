@@ -18,7 +18,7 @@ struct argo_doubts {
     bool has_inconclusive;    /* some values wait for a person */
 };
 
-/* What one Rollout becomes. Only `doubts` outlasts the call. */
+/* The result of converting one Rollout. Only `doubts` stays valid after `on_made` returns. */
 struct argo_made {
     const struct argo_rollout *rollout;
     const cJSON *objects; /* the Canary, then its MetricTemplates; NULL if it cannot be converted */
@@ -42,8 +42,8 @@ struct argo_conversion {
 
 bool argo_has_rollout(const struct objects *all);
 /*
- * `all` was filled by objects_add_document. Returns 0, -EINVAL if a Rollout has no name or no pods
- * (`talk` says so), or -ENOMEM.
+ * Convert every Rollout in `all`, which objects_add_document has filled, and put the results into
+ * `c`. Returns 0, -EINVAL if a Rollout has no name or no pods (`talk` says so), or -ENOMEM.
  */
 int argo_convert(const struct objects *all, struct argo_conversion *c);
 

@@ -11,7 +11,7 @@ static cJSON *to_json(const struct node *n)
     return n ? node_to_json(n) : NULL;
 }
 
-/* What the API server and Argo add to an object, as a dump of a cluster has it. */
+/* Remove the fields that the API server and Argo add to an object, which a cluster dump has. */
 void convert_remove_live_parts(cJSON *object)
 {
     static const char *const fields[] = {"uid", "resourceVersion", "creationTimestamp",
@@ -29,7 +29,10 @@ void convert_remove_live_parts(cJSON *object)
         json_remove(metadata, "annotations");
 }
 
-/* A selector cannot be changed, but that of a new Deployment is ours to write. */
+/*
+ * Add the label `app` to the selector and the pods, unless the selector has a version label. An
+ * existing selector cannot be changed, but this Deployment is new.
+ */
 static void add_selector_label(struct converting *v, cJSON *spec)
 {
     cJSON *labels = build_child(build_child(spec, "selector"), "matchLabels"), *own;
@@ -73,7 +76,10 @@ static void carry_settings(struct converting *v, cJSON *spec)
         build_set(spec, "strategy", build_object("rollingUpdate", update, NULL));
 }
 
-/* Only the cluster knows the number, and a number in the file would replace it at each apply. */
+/*
+ * Remove `replicas`, and tell the user to scale the Deployment. Only the cluster knows the number,
+ * and a number in the file would replace it at each apply.
+ */
 static void leave_replicas_to_autoscaler(struct converting *v, cJSON *spec)
 {
     json_remove(spec, "replicas");
@@ -115,7 +121,10 @@ static void ask_for_settings(struct converting *v, const struct node *from,
                          "Deployment %.80s needs this setting", v->target);
 }
 
-/* Argo reads only the pod template and the selector of the Deployment. */
+/*
+ * Report the settings of the workloadRef's Deployment that begin to matter with a Canary. Argo
+ * reads only its pod template and its selector.
+ */
 static void name_woken_settings(struct converting *v, const struct object *deployment)
 {
     const struct node *spec = node_get(deployment->root, "spec");
@@ -147,7 +156,10 @@ static void name_lost_metadata(struct converting *v)
                      "the labels and annotations of the Rollout are left out");
 }
 
-/* People keep this Deployment at zero pods, and the primary would copy that. */
+/*
+ * Give the Deployment the Rollout's replicas and settings. Under Argo, people keep it at zero pods,
+ * and the primary would copy that number.
+ */
 void convert_adopt_deployment(struct converting *v, const struct object *deployment, cJSON *object)
 {
     const struct argo_at reference = argo_member(convert_at(v, v->r.spec), "workloadRef");

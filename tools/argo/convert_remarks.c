@@ -69,7 +69,10 @@ static const char *hint_for_lost(const char *field)
                                      : NULL;
 }
 
-/* Settings whose loss changes no decision, or is part of another remark. */
+/*
+ * Check whether the loss of this field needs only a note, because it changes no decision or is part
+ * of another remark.
+ */
 static bool is_small(const char *field)
 {
     return argo_find_word("analysis analysisRunMetadata measurementRetention restartAt "
@@ -115,7 +118,10 @@ static int compare_remarks(const void *left, const void *right)
     return order != 0 ? order : (a->number > b->number) - (a->number < b->number);
 }
 
-/* Rollouts that share a template say the same about it. */
+/*
+ * Check whether an earlier remark has the same place and text as `r`. That happens when Rollouts
+ * share a template.
+ */
 static bool is_repeat(const struct remark *first, const struct remark *r)
 {
     for (const struct remark *o = r; o > first && compare_places(o - 1, r) == 0; o--)

@@ -62,7 +62,10 @@ static const char *apex_of(const struct converting *v)
     return *v->r.stable_service ? v->r.stable_service : v->target;
 }
 
-/* Between releases the target has no pods, and neither has a Service that still selects it. */
+/*
+ * Report the Service `o` if it would still select only the target, which has no pods between
+ * releases. `o` may be NULL.
+ */
 static void name_if_emptied(struct converting *v, const struct object *o)
 {
     if (o && strcmp(o->name, v->apex) != 0 &&
@@ -113,7 +116,10 @@ static int64_t container_port(const struct converting *v)
     return port;
 }
 
-/* Nothing says that it gets requests: it names no Service or router, and its pods have no port. */
+/*
+ * Check whether the Rollout seems to get no requests: it has no Service or router, and its pods
+ * have no port.
+ */
 static bool is_worker(const struct converting *v)
 {
     if (!v->r.canary || !v->pods || v->r.routing || convert_has_router(v) || *v->r.stable_service ||
@@ -340,7 +346,10 @@ static void gateway_api(struct converting *v, cJSON *service)
     }
 }
 
-/* The Canary names an object of the user, and writes a second one beside it. */
+/*
+ * Set `field` of the Canary's spec to refer to the user's route object, and guess the name if it is
+ * empty. The Canary writes a second object beside the user's.
+ */
 static void refer_to(struct converting *v, const char *field, const char *version, const char *kind,
                      const char *name)
 {

@@ -22,7 +22,10 @@ struct rung {
     const struct node *waiting; /* where it waits for a person, or NULL */
 };
 
-/* Rung 0 is what happens before the new version has users, and is all of blue/green. */
+/*
+ * The Rollout's steps, grouped by weight. Rung 0 is what happens before the new version gets
+ * traffic, and is the only entry of `rungs` for blue/green.
+ */
 struct ladder {
     struct rung rungs[101];
     size_t count;
@@ -154,8 +157,10 @@ static int64_t total_checks(const struct ladder *l, size_t from)
     return checks;
 }
 
-/* How long the new version has had users, or load, when Argo first measures; MS_NEVER = a person
- * decides. */
+/*
+ * Return how long the new version has had traffic or load when Argo first measures `c`, or MS_NEVER
+ * if a person decides that.
+ */
 static ms_t wait_before(const struct converting *v, const struct carried *c)
 {
     ms_t ms = c->source->delay_ms;
@@ -171,8 +176,8 @@ static ms_t wait_before(const struct converting *v, const struct carried *c)
 }
 
 /*
- * A Canary checks one interval after its first step, and an empty window fails. Where Argo gives
- * the data time to come, this is the shortest interval that does so too; otherwise 0.
+ * Return the shortest interval that gives the metric's data time to arrive, or 0 if Argo does not
+ * wait for the data. A Canary checks one interval after its first step, and an empty window fails.
  */
 static ms_t first_data_ms(const struct converting *v, const struct carried *c)
 {
@@ -203,7 +208,10 @@ static void stretch_interval(struct converting *v, struct ladder *l)
                      slowest->passes_without_data ? "lets an empty answer pass" : "waits for it");
 }
 
-/* The longest that divides every step, and is no longer than the interval of any metric. */
+/*
+ * Choose and write the Canary's interval. Begin with the longest one that divides every step and
+ * the shortest interval of a metric. Lengthen it if data would be missing or checks too many.
+ */
 static void choose_interval(struct converting *v, struct ladder *l)
 {
     ms_t ms = 0;
@@ -355,7 +363,10 @@ static void write_weights(struct converting *v, const struct ladder *l)
     strbuf_release(&lengths);
 }
 
-/* Without a router, steps and the switch are made of pods. */
+/*
+ * Write the Canary's step weights or iterations. Without a router, the steps and the blue/green
+ * switch are replica-based.
+ */
 static void write_strategy(struct converting *v, const struct ladder *l)
 {
     const bool has_weights = l->count > 1;
@@ -388,8 +399,10 @@ static void write_watch(struct converting *v, const struct ladder *l)
                      "failed check rolls back");
 }
 
-/* Argo never reads restarts. Without a metric, the one failed check that ends a release would be a
- * restart. */
+/*
+ * Make the Canary ignore pod restarts if no metric decides. Argo never reads restarts, and here a
+ * single restart would end the release.
+ */
 static void write_restarts(struct converting *v)
 {
     for (const struct carried *c = v->metrics; c; c = c->next)
@@ -398,7 +411,10 @@ static void write_restarts(struct converting *v)
     build_set(v->annotations, ANNOTATION_PREFIX "restarts", build_str("ignore"));
 }
 
-/* Before the switch, the new version of a Canary has no users. */
+/*
+ * Note that the Canary needs a load test if it has deciding metrics but no weights. The new version
+ * gets no traffic before the switch.
+ */
 static void ask_for_load(struct converting *v, const struct ladder *l)
 {
     const struct carried *c = v->metrics;

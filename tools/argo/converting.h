@@ -47,11 +47,14 @@ struct converting {
 #define NOTE "note"
 void convert_tell(struct converting *v, const char *kind, struct argo_at at, const char *hint,
                   const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* Name each member of a map as lost that is not among `handled`, a list like " a b ". */
+/* Report each member of `map` as lost, unless it is in `handled`, a list like " a b ". */
 void convert_lose_members(struct converting *v, struct argo_at map, const char *handled);
-/* A line for each thing that is lost, of the remarks from number `first` on. */
+/* Return a text with one line for each LOST remark, from remark number `first` on. */
 const char *convert_losses_text(struct converting *v, size_t first);
-/* Into c->talk and c->losses. */
+/*
+ * Append the remarks to c->talk in file order, without repeats. Count all but the notes in
+ * c->losses.
+ */
 void convert_write_remarks(struct arena *arena, const struct remarks *said,
                            struct argo_conversion *c);
 static inline struct argo_at convert_at(const struct converting *v, const struct node *n)
@@ -64,18 +67,24 @@ static inline void convert_lose_others(struct converting *v, const struct node *
 {
     convert_lose_members(v, convert_at(v, map), handled);
 }
-/* Metadata in the namespace of the Rollout. */
+/* Build the metadata of an object called `name` in the Rollout's namespace. */
 cJSON *convert_metadata(const struct converting *v, const char *name);
 
-/* convert_deployment.c: `object` is the Rollout, and becomes a Deployment. */
+/* convert_deployment.c: turn the Rollout `object` into a Deployment. */
 void convert_make_deployment(struct converting *v, cJSON *object);
-/* `object` is the Deployment of the workloadRef. Both are NULL if it is not among the files. */
+/*
+ * Prepare the workloadRef's Deployment to take over the Rollout's pods, by editing its JSON
+ * `object`. `deployment` and `object` are NULL if it is not among the files.
+ */
 void convert_adopt_deployment(struct converting *v, const struct object *deployment, cJSON *object);
-/* Say how many pods a release by pods has at most. `last_weight` is 100 for a switch. */
+/*
+ * Report the peak number of pods in a replica-based release. `last_weight` is 100 for a blue/green
+ * switch.
+ */
 void convert_name_peak(struct converting *v, int32_t last_weight);
 void convert_remove_live_parts(cJSON *object);
 
-/* In this order: each needs what those before it have found. */
+/* Fill in the parts of the Canary. Call these in order, because each needs the earlier results. */
 void convert_routing(struct converting *v); /* apex, provider, spec.service */
 void convert_metrics(struct converting *v); /* metrics, templates */
 void convert_steps(struct converting *v);   /* the rest of the analysis */
@@ -83,7 +92,7 @@ void convert_steps(struct converting *v);   /* the rest of the analysis */
 /* Does the Rollout have steps, and all of them below 100 %? Only those can release a worker. */
 bool convert_stays_partial(const struct converting *v);
 
-/* "90s", "5m" */
+/* Format a duration such as "90s" or "5m" in the arena, rounded up to seconds. */
 const char *convert_time_text(struct converting *v, ms_t ms);
 static inline bool convert_has_router(const struct converting *v)
 {

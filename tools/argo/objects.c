@@ -92,7 +92,10 @@ static void file_under(struct objects *set, const char *kind, const char *name, 
     (void)objects_add(set, entry); /* the arena remembers a failure */
 }
 
-/* Many Services share a label such as the release's name, so each is filed under its rarest. */
+/*
+ * Index each Service under the rarest label of its selector, because many Services share a label
+ * such as the release's name. Returns false when the arena is full.
+ */
 static bool index_services(struct argo_objects *all)
 {
     struct objects uses = {.arena = all->set.arena};
@@ -211,7 +214,7 @@ struct argo_at argo_member(struct argo_at at, const char *name)
     return (struct argo_at){at.object, member ? member : at.node};
 }
 
-/* NULL if `wanted` is not below `n`. */
+/* Return the path from `n` down to `wanted`, or NULL if `wanted` is not below `n`. */
 static const char *path_below(struct arena *arena, const struct node *n, const struct node *wanted)
 {
     const char *rest;

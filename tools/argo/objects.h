@@ -13,13 +13,15 @@
 enum argo_kind { ARGO_NONE, ARGO_ROLLOUT, ARGO_TEMPLATE, ARGO_CLUSTER_TEMPLATE };
 enum argo_kind argo_kind_of(const struct node *root);
 
-/* The user's objects. The other sets file some of them again, with the original as the summary. */
+/*
+ * The user's objects (`set`) and their indexes. An index entry's `summary` is the original object.
+ */
 struct argo_objects {
     struct objects set;
     struct objects scalers, vertical_scalers; /* under the kind and name of what they scale */
     struct objects services;                  /* under the key and value of one label they select */
 };
-/* Objects are found only after this. False when the arena of `set` is full. */
+/* Build the indexes that the look-ups below need. Returns false when the arena of `set` is full. */
 bool argo_objects_index(struct argo_objects *all);
 
 /*
@@ -48,14 +50,14 @@ const struct object *argo_scaler_of(const struct argo_objects *all, const struct
 /* The HorizontalPodAutoscaler or ScaledObject of a Rollout, or NULL. */
 const struct object *argo_autoscaler(const struct argo_objects *all, const struct object *rollout);
 
-/* A value of an object. */
+/* A YAML node, with the object that contains it. */
 struct argo_at {
     const struct object *object;
     const struct node *node;
 };
-/* Its member of this name, or the value itself if it has none. */
+/* Return the member `name` of `at`, or `at` itself if there is no such member. */
 struct argo_at argo_member(struct argo_at at, const char *name);
-/* ".spec.strategy.canary.steps[2]" */
+/* Return the node's path in its object, such as ".spec.strategy.canary.steps[2]". */
 const char *argo_path(struct arena *arena, struct argo_at at);
 
 /* As node_get, but a null is absent, as it is for the API server. */
