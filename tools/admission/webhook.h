@@ -20,10 +20,13 @@ struct webhook {
     bool stopping;
 };
 
-/* Returns what server_start_thread() does. `options` is borrowed. Stop it in any case. */
+/*
+ * Start the webhook's server in a thread. Returns the result of server_start_thread(). `options` is
+ * borrowed. Call webhook_stop() even after a failure.
+ */
 int webhook_start(struct webhook *w, const struct admission_options *options,
                   struct server_options listen);
-/* Waits for the reviews under way. */
+/* Wait for the running reviews, and then stop the server. */
 void webhook_stop(struct webhook *w);
 
 #endif
