@@ -14,18 +14,21 @@ struct flight_args {
     struct replay_choice choice; /* ns NULL: none was named */
 };
 /*
- * Read the values and open the record: without a file flight.db, or /flight/flight.db, where the
- * chart puts it. A Canary that the record does not know is refused with the names that it has.
- * Returns an exit code; what is wrong has been printed.
+ * Open the flight record and choose the Canary that the arguments name. The default file is
+ * flight.db, or /flight/flight.db, where the chart puts it. An unknown Canary is refused with a
+ * hint at the record's names. Prints any error, and returns an exit code.
  */
 int flight_args_open(const struct args *args, struct arena *arena, struct flight_args *ret);
 /* Is no record named, and none in its usual places? */
 bool flight_args_lacks_file(const struct args *args);
 void flight_args_close(struct flight_args *f);
-/* NAMESPACE/NAME into a choice. False after a usage error. */
+/* Parse NAMESPACE/NAME into `ret`. Returns false after a usage error. */
 bool flight_args_name(const struct args *args, struct arena *arena, const char *text,
                       struct replay_choice *ret);
-/* An option that is a time, RFC 3339, into ms since 1970. False after a usage error. */
+/*
+ * Parse an option's RFC 3339 time into ms since 1970, if the option is given. Returns false after a
+ * usage error.
+ */
 bool flight_args_time(const struct args *args, const char *option, int64_t *ret_ms);
 
 #endif

@@ -11,7 +11,10 @@
     {.name = "metrics-token-file", .value = "FILE", .group = (heading)}
 /* clang-format on */
 
-/* Returns 0, or an exit code after telling what is wrong. The token's file is tried once. */
+/*
+ * Read the metrics server's credentials from the options, and try the token file once. Returns 0,
+ * or an exit code after printing what is wrong.
+ */
 int login_of(const struct args *args, struct arena *arena, struct server_login *ret_login);
 
 #endif

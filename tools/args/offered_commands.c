@@ -28,7 +28,10 @@ void cluster_options_add(struct strbuf *out, struct cluster_options options)
     add_option(out, "context", options.context);
 }
 
-/* The length of the one of `words` that `text` begins with, or 0. "status:" begins a message. */
+/*
+ * Return the length of the entry of `words` that `text` begins with, or 0. A word before a colon
+ * does not count, because "status:" begins a message.
+ */
 static size_t first_word_length(const char *text, const char *const *words)
 {
     for (; *words; words++) {
@@ -58,7 +61,10 @@ static size_t options_offset(const char *text)
     return len > 0 ? strlen("coalmine ") + len : 0;
 }
 
-/* A command after `kubectl exec … --` runs in a pod, which lacks the user's kubeconfig. */
+/*
+ * Check whether a command that needs the options may begin at text[at]. A command after
+ * `kubectl exec … --` runs in a pod, which lacks the user's kubeconfig.
+ */
 static bool may_begin_command(const char *text, size_t at)
 {
     const bool runs_in_pod = at >= 3 && starts_with(text + at - 3, "-- ");

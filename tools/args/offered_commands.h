@@ -24,10 +24,10 @@ void cluster_options_add(struct strbuf *out, struct cluster_options options);
 
 /* Append `text`, with the options in each of its commands that talks to a cluster. */
 void offered_add(struct strbuf *out, struct cluster_options options, const char *text);
-/* The same as fprintf, with the options of `args`. */
+/* Print like fprintf, and add the cluster options of `args` to each command in the text. */
 void offered_printf(FILE *out, const struct args *args, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Add the options to the sentences of an answer, in place. */
+/* Add the cluster options to the commands in the strings of `answer`, in place. */
 void offered_edit_json(cJSON *answer, struct cluster_options options);
 
 #endif

@@ -12,7 +12,7 @@
     {.name = "done-within", .value = "DURATION", .group = "Budget"}
 /* clang-format on */
 
-/* Both return false after a usage error. */
+/* Read one duration option, or the three budget options. Both return false after a usage error. */
 bool duration_option(const struct args *a, const char *name, const char *otherwise, ms_t *ret_ms);
 bool budget_of(const struct args *a, struct prove_budget *ret_budget);
 

@@ -9,7 +9,7 @@
 #define COLD_MAX_MS 86400000
 #define SLOWDOWN_MAX 1e6
 
-/* "80" or "80ms"; 0 if it is neither. */
+/* Parse a latency such as "80" or "80ms" into milliseconds. Returns 0 if it is invalid. */
 static double milliseconds_in(const char *s, size_t len)
 {
     int64_t ns;

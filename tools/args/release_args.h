@@ -11,15 +11,18 @@ struct latency_option {
     double median_ms, p99_ms; /* MEDIAN,P99: of the healthy service */
     ms_t each_ms;             /* DURATION: of each request to the new version */
 };
-/* Returns false after a usage error. */
+/* Read every --latency option. Returns false after a usage error. */
 bool latency_option_read(const struct args *a, struct latency_option *ret_latency);
 
-/* --cold-pods TIME,SLOWDOWN[,ERRORS]; all zero without it. Returns false after a usage error. */
+/*
+ * Read --cold-pods TIME,SLOWDOWN[,ERRORS]. The result is all zero without the option. Returns false
+ * after a usage error.
+ */
 bool cold_pods_option_read(const struct args *a, struct cold_pods *ret_cold);
 
-/* "1%" or "0.01" */
+/* Parse a share such as "1%" or "0.01". Returns false unless it is from 0 to 1. */
 bool share_read(const char *s, size_t len, double *ret_share);
-/* A bare 1 is a share like any other number, but is often meant as 1%. Say so on stderr. */
+/* Warn on stderr about `--errors 1`, which means all requests but is often meant as 1%. */
 void errors_option_tell_one(const struct args *a);
 
 #endif

@@ -11,10 +11,12 @@ struct rollout_name {
     const char *ns; /* NULL = the context says */
     const char *name;
 };
-/* False when it names none: why is on stderr, with the usage. */
+/* Parse NAMESPACE/NAME, or NAME with --namespace. Returns false after printing a usage error. */
 bool rollout_args_read(const struct args *args, struct arena *arena, const char *text,
                        struct rollout_name *ret_name);
-/* The namespace, once the cluster is known. */
+/*
+ * Return the rollout's namespace, or the namespace of the kubeconfig's context if none was given.
+ */
 const char *rollout_namespace(const struct rollout_name *r, const struct kube_config *config);
 
 #endif
