@@ -15,7 +15,10 @@ struct advice {
     struct strbuf commands; /* empty if something could not be read */
 };
 
-/* The caller's, or NULL. */
+/*
+ * Get the object called `name` plus `suffix` from the Canary's namespace. Returns NULL on failure.
+ * The caller frees the object.
+ */
 static cJSON *read_object(const struct advice *a, const struct resource *r, const char *name,
                           const char *suffix)
 {
@@ -68,7 +71,10 @@ static void add_set_selector(struct advice *a, const char *suffix, const cJSON *
 
 /* ---- the modes ---- */
 
-/* The admission policies let Kubernetes roll back to the stable version by itself. */
+/*
+ * Add the `kubectl rollout undo` command for an in-place release. The admission policies let
+ * Kubernetes roll back to the stable version by itself.
+ */
 static void advise_in_place(struct advice *a, const char *name)
 {
     cJSON *deployment = read_object(a, &RESOURCE_DEPLOYMENT, name, "");
@@ -88,7 +94,10 @@ static void advise_in_place(struct advice *a, const char *name)
     json_free(deployment);
 }
 
-/* The primary was shrunk for the steps, so it gets its pods back before it gets all traffic. */
+/*
+ * Add the rollback commands for replica-based steps. The primary was shrunk for the steps, so it
+ * gets its pods back before it gets all traffic.
+ */
 static void advise_by_pods(struct advice *a, const cJSON *primary, const cJSON *selector)
 {
     const struct spec *spec = &a->outlook->canary.spec;
@@ -106,7 +115,10 @@ static void advise_by_pods(struct advice *a, const cJSON *primary, const cJSON *
     add_scale(a, "", 0);
 }
 
-/* Every router sends the canary's share to the Service NAME-canary, so no route needs an edit. */
+/*
+ * Add the rollback commands for copy mode. Every router sends the canary's share to the Service
+ * NAME-canary, so only that Service's selector changes, and no route needs an edit.
+ */
 static void advise_copy(struct advice *a, const struct target_traits *kind)
 {
     const struct canary *c = &a->outlook->canary;

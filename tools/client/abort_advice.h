@@ -6,8 +6,8 @@
 #include "tools/client/command_answer.h"
 
 /*
- * Add the commands for the Canary's mode as whole lines, or else the page that has them. It adds
- * nothing if the new version has no traffic.
+ * Append the kubectl commands that roll the release back, as whole lines, or else the manual page
+ * that has them. Appends nothing unless the Canary is Progressing or WaitingPromotion.
  */
 void abort_advice_add(const struct command_sent *sent, struct strbuf *out);
 

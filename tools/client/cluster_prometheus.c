@@ -34,8 +34,10 @@ static const char *label_of(const cJSON *selector, const char *key, const char *
     return json_str_or(selector, key, json_str_or(selector, old_key, ""));
 }
 
-/* As the Prometheus Operator, the community's chart, the add-ons of meshes and VictoriaMetrics name
- * it. */
+/*
+ * Recognise a Prometheus Service by the names and labels that the Prometheus Operator, the
+ * community chart, mesh add-ons and VictoriaMetrics use.
+ */
 static bool is_prometheus(const char *name, const cJSON *selector)
 {
     const char *app = label_of(selector, "app.kubernetes.io/name", "app");
@@ -51,7 +53,10 @@ static bool is_prometheus(const char *name, const cJSON *selector)
             (strstr(app, "prometheus") || strcmp(component, "prometheus") == 0));
 }
 
-/* The sidecar of Thanos stands in the same pods, and has a port `http` too. */
+/*
+ * Find the Service's port for the Prometheus API, or return NULL. Skip the port of the Thanos
+ * sidecar, which runs in the same pods and is called `http` too.
+ */
 static const cJSON *web_port_of(const cJSON *spec)
 {
     const cJSON *port, *named = NULL;
@@ -71,7 +76,10 @@ static const cJSON *web_port_of(const cJSON *spec)
     return named;
 }
 
-/* The Prometheus Operator adds prometheus-operated to the Service that a chart has made. */
+/*
+ * Check whether two Services lead to the same Prometheus. The Prometheus Operator creates
+ * prometheus-operated beside the Service that a chart has made.
+ */
 static bool is_same_server(const struct server *a, const struct server *b)
 {
     return strcmp(a->ns, b->ns) == 0 &&
@@ -92,7 +100,7 @@ static void add_server(struct servers *all, const struct server *s)
         all->items[all->count++] = *s;
 }
 
-/* A name becomes part of a path at the API server. */
+/* Check whether a name is safe to put into a path at the API server. */
 static bool is_name(const char *text)
 {
     return *text && text[strspn(text, NAME_CHARACTERS)] == '\0';
@@ -135,7 +143,10 @@ static int refuse(struct http_response *ret_response, int code, const char *why)
     return code;
 }
 
-/* The API server takes the user's credential out of the request before it passes that on. */
+/*
+ * Send a request to Prometheus through the API server's proxy, with the kubeconfig's credentials.
+ * The API server removes the credentials before it forwards the request.
+ */
 static int perform(void *self, const struct http_request *request,
                    struct http_response *ret_response)
 {
@@ -174,7 +185,9 @@ static int perform(void *self, const struct http_request *request,
     return rc;
 }
 
-/* The API server refuses with a Status. A mesh such as Linkerd does not, and no right cures that.
+/*
+ * Explain why a request through the proxy failed. The API server refuses with a Status object. A
+ * 403 without one comes from the server or a mesh such as Linkerd, and no RBAC permission helps.
  */
 static const char *why_failed(const struct kube_error *error, const struct server *s,
                               struct arena *arena)
@@ -190,7 +203,7 @@ static const char *why_failed(const struct kube_error *error, const struct serve
                         is_forbidden ? " (it takes the right to get services/proxy)" : "");
 }
 
-/* Returns NULL, or why it cannot be asked. */
+/* Point `p` at the server `s`, and send a test query. Returns NULL, or why the query failed. */
 static const char *try_server(struct cluster_prometheus *p, const struct server *s,
                               struct arena *arena)
 {

@@ -5,7 +5,7 @@
 
 #include "tools/client/cluster_reader.h"
 
-/* It must not move while it is open. */
+/* A connection to the cluster's Prometheus. The struct must not move while it is open. */
 struct cluster_prometheus {
     struct cluster_reader cluster;
     const char *url;     /* at the API server, for `http` */
@@ -16,8 +16,9 @@ struct cluster_prometheus {
 };
 
 /*
- * True if the cluster of --kubeconfig and --context has exactly one, and it answers. Either way,
- * stderr says what was found. Texts are in the arena. Close it in any case; all zeros is closed.
+ * Find the Prometheus in the cluster of --kubeconfig and --context, and say on stderr what was
+ * found. Returns true if there is exactly one, and it answers. Texts are in the arena. Close `p` in
+ * any case; all zeros counts as closed.
  */
 bool cluster_prometheus_open(struct cluster_prometheus *p, const struct args *args,
                              struct arena *arena);

@@ -19,7 +19,9 @@ struct cluster_reader {
  * reader in any case. */
 bool cluster_reader_open(struct cluster_reader *r, const struct args *args);
 void cluster_reader_close(struct cluster_reader *r);
-/* Hand over the objects of one kind; `ns` NULL means all namespaces. Returns 0 or -Exxx. */
+/*
+ * Pass each object of one kind to r->on_object; `ns` NULL means all namespaces. Returns 0 or -Exxx.
+ */
 int cluster_reader_list(struct cluster_reader *r, const struct resource *resource, const char *ns,
                         const struct kube_list_options *options, struct kube_error *reterr);
 

@@ -116,7 +116,10 @@ static int print_tally(const struct args *args, const struct tally *o)
     return sent > 0 ? EXIT_YES : EXIT_NO;
 }
 
-/* Without an event loop, as on macOS, the requests go one after the other. */
+/*
+ * Send the command to all Canaries, and wait for the answers. Without an event loop, as on macOS,
+ * the requests go one after the other.
+ */
 static void send_requests(struct tally *o, struct kube_config *config,
                           const struct http_options *proxies)
 {

@@ -6,7 +6,10 @@
 #include "adapters/base/arena.h"
 #include "adapters/operator/operator.h"
 
-/* Returns the exit code. */
+/*
+ * Pause or resume all Canaries, or those of --namespace, and print a summary. Returns the exit
+ * code.
+ */
 int command_all(const struct args *args, struct arena *arena, const struct command_order *order);
 
 #endif

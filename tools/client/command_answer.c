@@ -52,7 +52,10 @@ static bool is_newer(const cJSON *event, const cJSON *than)
                                 json_text(json_get(than, "metadata"), "resourceVersion")) > 0;
 }
 
-/* NULL if they may not be listed. The caller frees them. */
+/*
+ * List the Canary's Events with the reason Command. Returns NULL if they cannot be listed. The
+ * caller frees the list.
+ */
 static cJSON *list_answers(struct kube_client *kube, struct arena *arena, const char *ns,
                            const char *name)
 {
@@ -118,7 +121,7 @@ static const cJSON *find_next(const cJSON *events, const cJSON *after)
     return next;
 }
 
-/* The answer is the last Event before somebody asks for something else. */
+/* Find the answer to the Event `asked`: the last Event before the next request, or NULL. */
 static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
 {
     const cJSON *answer = NULL;
@@ -129,7 +132,10 @@ static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
     return answer;
 }
 
-/* Without the right to list Events, `a` keeps what the annotation has shown. */
+/*
+ * Fill in `a` from the Events that answer the command. Without permission to list Events, `a` keeps
+ * what the annotation has shown.
+ */
 static void read_events(const struct command_sent *sent, struct command_answer *a)
 {
     const char *command = sent->order->command;
@@ -159,7 +165,10 @@ static bool has_command(const cJSON *canary)
     return json_at(canary, "metadata", "annotations", COMMAND_ANNOTATION, NULL) != NULL;
 }
 
-/* The images "before" or "after" the release that the record names; NULL = it names none. */
+/*
+ * List the images from "before" or "after" the recorded release, separated by commas. Returns NULL
+ * if the record names none.
+ */
 static const char *recorded_images(struct arena *arena, const cJSON *canary, const char *when)
 {
     cJSON *record = release_record_parse(json_get(canary, "status"));

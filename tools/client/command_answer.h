@@ -22,7 +22,9 @@ struct command_answer {
     bool is_unreadable; /* the user may not read the Canary */
 };
 
-/* How long the verb waits, by --wait and --timeout. False after a usage error. */
+/*
+ * Read from --wait and --timeout how long to wait for an answer. Returns false after a usage error.
+ */
 bool command_patience(const struct args *args, int64_t *ret_ms);
 /* Does this Canary's annotation still hold the order? */
 bool command_is_open(const cJSON *canary, const struct command_order *order);

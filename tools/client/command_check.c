@@ -17,7 +17,10 @@ static const char *in_sync_reason(const cJSON *canary)
     return json_text(condition_find(json_get(canary, "status"), "InSync"), "reason");
 }
 
-/* Edited configs show only in the condition InSync, so wait a moment for it. */
+/*
+ * Check whether the operator reports a new deploy, and wait a moment for it to do so. Edited
+ * configs show only in the condition InSync.
+ */
 static bool operator_notices_push(struct kube_client *kube, const struct outlook *o)
 {
     const struct clock *clock = kube_client_clock(kube);

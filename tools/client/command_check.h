@@ -11,7 +11,10 @@ enum command_outlook {
     COMMAND_MAY_FIT,  /* only if the operator finds a push that the sender cannot see */
     COMMAND_POINTLESS /* stderr has said why, and what works instead */
 };
-/* Whatever cannot be read is left to the operator. For promote and abort, this reads the target. */
+/*
+ * Check whether the command can do anything to the Canary now. What cannot be read is left for the
+ * operator to decide. For promote and abort, this also reads the target into `ret_target`.
+ */
 enum command_outlook command_check(const struct args *args, struct kube_client *kube,
                                    const char *ns, const char *name,
                                    const struct command_order *order,

@@ -12,7 +12,10 @@ static const char *namespace_of(const cJSON *object)
     return json_text(json_get(object, "metadata"), "namespace");
 }
 
-/* The status still knows the mode if somebody has removed the annotation. */
+/*
+ * Note the Canary's in-place target. Ask the status first, because it still knows the mode if
+ * somebody has removed the annotation.
+ */
 bool held_note_canary(struct held_search *search, const cJSON *canary)
 {
     const char *target = in_place_target(canary);

@@ -16,9 +16,15 @@ struct held_search {
     bool needs_policies; /* the result: only the admission policies hold one of them */
 };
 
-/* Leave out the Deployment that this Canary releases in place. False if there is none. */
+/*
+ * Exclude from the search the Deployment that this Canary releases in place. Returns false if there
+ * is none.
+ */
 bool held_note_canary(struct held_search *search, const cJSON *canary);
-/* Print each with the command that frees it, and end the search. Returns 0 or -Exxx. */
+/*
+ * Print each blocked Deployment with the command that frees it, and free search->targets. Returns 0
+ * or -Exxx.
+ */
 int held_print(struct held_search *search, struct kube_client *kube, struct kube_error *reterr);
 
 #endif

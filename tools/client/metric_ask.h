@@ -10,7 +10,7 @@
 #include "adapters/kube/client.h"
 #include "adapters/metrics/server_login.h"
 
-/* What all questions of a command share. Borrowed. */
+/* The settings and clients that all metric queries of a command share. The inputs are borrowed. */
 struct asking {
     const struct args *args;
     struct arena *arena;
@@ -30,14 +30,16 @@ struct asking {
     struct kube_client *kube;
 };
 void asking_release(struct asking *a);
-/* The address that an option gives, or `otherwise`. NULL when nobody can be asked there, which is
- * said as wrong usage. */
+/*
+ * Return the address that an option gives, or `otherwise`. Returns NULL after a usage error if the
+ * address is not a usable URL.
+ */
 const char *asking_address(const struct args *args, const char *option, const char *otherwise,
                            struct arena *arena);
 
-/* ASKED_NOBODY: the files lack what is needed to ask. */
+/* The result of querying a metric. ASKED_NOBODY means that the files lack what the query needs. */
 enum asked_verdict { ASKED_PASSES, ASKED_FAILS, ASKED_NO_VALUE, ASKED_FAILED, ASKED_NOBODY };
-/* "pass", "fail", "none", "error", "error" */
+/* Return the verdict's name: "pass", "fail", "none" or "error". */
 const char *asked_verdict_name(enum asked_verdict v);
 
 struct asked {
@@ -54,11 +56,20 @@ struct asked {
     const char *text;       /* why there is no value */
 };
 
-/* A check of this metric. The way to the cluster is looked for when its provider needs one. */
+/*
+ * Query the metric, and compare its value with its bounds. The kubeconfig is loaded only if the
+ * metric's provider needs the cluster.
+ */
 void metric_ask(struct asking *a, const struct metric_spec *m, struct asked *ret);
-/* The server of metrics without a template, in the arena; NULL with `*reterr`. */
+/*
+ * Open the server for metrics without a template, in the arena. Returns NULL with the reason in
+ * `*reterr`.
+ */
 struct metric_provider *asking_server(const struct asking *a, const char **reterr);
-/* The source of a metric with its credentials, in the arena; NULL with `*reterr`. */
+/*
+ * Open a metric's source with its credentials, in the arena. Returns NULL with the reason in
+ * `*reterr`.
+ */
 struct metric_provider *metric_source_of(struct asking *a, const struct metric_spec *m,
                                          const char **reterr);
 /* The MetricTemplate that a metric names, among the files; NULL = it is not there. */

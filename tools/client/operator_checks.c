@@ -11,7 +11,7 @@
 #define MINOR_VERSION_MIN 26 /* as kubeVersion in the chart */
 #define CRD_HINT "install it with: kubectl apply --server-side -f crds/"
 
-/* Frees `text`. */
+/* Log `text`, and free it. */
 static void say(const struct controller *op, enum log_level level, char *text)
 {
     operator_log(op, level, text);

@@ -6,7 +6,10 @@
 #include "adapters/operator/operator.h"
 #include "tools/args/args.h"
 
-/* Kubernetes' version and the three CRDs. False if the operator cannot work at all. */
+/*
+ * Check the Kubernetes version and the three CRDs. Returns false if the operator cannot work at
+ * all.
+ */
 bool operator_check_cluster(const struct controller *op, struct kube_client *kube,
                             const struct args *args);
 /* Warns if the metrics server does not answer. */

@@ -5,7 +5,9 @@
 #include "adapters/base/arena.h"
 #include "adapters/kube/client.h"
 
-/* One sentence in `arena`, or NULL if no operator of our chart keeps a record. It asks the cluster.
+/*
+ * Find the operator in the cluster, and return a sentence in `arena` that says how to read its
+ * flight record. Returns NULL if no operator of our chart keeps a record.
  */
 const char *record_advice(struct arena *arena, struct kube_client *kube, const char *ns,
                           const char *name);

@@ -9,7 +9,10 @@
 #include "adapters/base/words.h"
 #include "tools/client/cluster_reader.h"
 
-/* kubectl takes KIND/NAME where Coalmine takes NAMESPACE/NAME. */
+/*
+ * Check whether `text` begins with a kind, as in "canary/". kubectl takes KIND/NAME where Coalmine
+ * takes NAMESPACE/NAME.
+ */
 static bool begins_with_kind(const char *text)
 {
     static const char *const kinds[] = {"canary/", "canaries/", "canary.flagger.app/"};
@@ -58,7 +61,10 @@ struct name_search {
     struct rollout_name nearest;
 };
 
-/* Among equal names, the one in the typed namespace wins. */
+/*
+ * Remember this Canary if its name is the nearest so far to the typed name. Among equal names, the
+ * one in the typed namespace wins.
+ */
 static bool note_name(void *ctx, cJSON *canary)
 {
     struct name_search *s = ctx;

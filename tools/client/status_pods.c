@@ -43,7 +43,10 @@ static void add_pod(struct strbuf *out, const cJSON *pod, const struct status_fo
     add_line(out, &line, form);
 }
 
-/* A pod gets a line if the line of its version does not say all about it. */
+/*
+ * Check whether a pod needs its own line, because the line of its version does not describe it
+ * fully.
+ */
 static bool stands_out(const cJSON *pod, const cJSON *side)
 {
     int64_t with_users = json_int(side, "withUsers", 0);

@@ -24,7 +24,10 @@ static const char red[] = "\033[31m", green[] = "\033[32m", yellow[] = "\033[33m
 
 /* ---- words ---- */
 
-/* Rounded down to what a glance needs, and in days from two days on, as kubectl shows an age. */
+/*
+ * Append a duration, rounded down to one unit. Use days from two days on, as kubectl does for an
+ * age.
+ */
 static void add_duration(struct strbuf *out, int64_t ms)
 {
     const int64_t s = (ms < 0 ? -ms : ms) / 1000;
@@ -44,13 +47,16 @@ void status_add_sentence(struct strbuf *out, const char *sentence, const char *n
     quote_line(out, rest ? rest : sentence);
 }
 
-/* An A/B test gives the new version a share of the requests that match, not of all. */
+/*
+ * Return " of matches" for an A/B test, or else "". Such a test gives the new version a share of
+ * the matching requests only.
+ */
 static const char *of_matches(const cJSON *row)
 {
     return json_bool(row, "matched", false) ? " of matches" : "";
 }
 
-/* "gates a, b are open for every release"; nothing if none is. */
+/* Append `before` and a text like "gates a, b are open for every release", if any gate is open. */
 static void add_open_gates(struct strbuf *out, const cJSON *row, const char *before)
 {
     const cJSON *gates = json_get(row, "openGates");
@@ -66,7 +72,9 @@ static void add_open_gates(struct strbuf *out, const cJSON *row, const char *bef
     strbuf_addf(out, " %s open for every release", one ? "is" : "are");
 }
 
-/* Without the images' registries, so that their tags fit into a row. */
+/*
+ * Append the description of a change without the images' registries, so that the tags fit in a row.
+ */
 static void add_short_change(struct strbuf *out, const char *change)
 {
     struct strbuf text = STRBUF_INIT;
@@ -86,7 +94,10 @@ static void add_short_change(struct strbuf *out, const char *change)
     strbuf_release(&text);
 }
 
-/* "25%", or "one of four pods (25%)", of a row or of one of its steps. */
+/*
+ * Append the new version's share, such as "25%" or "one of four pods (25%)". `step` is the row
+ * itself or one of its steps.
+ */
 static void add_share(struct strbuf *out, const cJSON *row, const cJSON *step)
 {
     if (json_str(step, "podShare"))
@@ -113,7 +124,7 @@ static bool is_rollback(const cJSON *step)
     return strcmp(json_text(step, "phase"), "Failed") == 0;
 }
 
-/* "next check in 7s; next: 50%, in 29m" */
+/* Append what happens next, such as "next check in 7s; next: 50%, in 29m". */
 static void add_next(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
     const cJSON *step = json_get(row, "next");
@@ -138,7 +149,7 @@ static void add_next(struct strbuf *out, const cJSON *row, int64_t now_ms)
     add_when(out, step, now_ms);
 }
 
-/* What holds it, or what comes next. */
+/* Append what blocks the release or what comes next, and then its open gates and its change. */
 static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
     const char *waits = json_str(row, "waits");
@@ -224,7 +235,10 @@ static void add_line(struct strbuf *out, const struct strbuf *line, const char *
     add_wrapped(out, line, color, form, MARGIN);
 }
 
-/* `state_column` is 0 if there is no room for one. */
+/*
+ * Append one Canary's row of the table. If `state_column` is 0, the state has no room for a column
+ * and gets its own line.
+ */
 static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size_t state_column,
                     const struct status_form *form)
 {
@@ -284,7 +298,10 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
 
 /* ---- one rollout ---- */
 
-/* "at least 99%"; nothing for NaN, which stands for a number that the check lacks. */
+/*
+ * Append `before`, the number and the check's unit, as in "at least 99%". Append nothing for NaN,
+ * which stands for a number that the check lacks.
+ */
 static void add_number(struct strbuf *out, const char *before, double number, const cJSON *check)
 {
     if (isnan(number))
@@ -308,7 +325,10 @@ void status_add_check(struct strbuf *out, const cJSON *check, bool is_past)
     add_number(out, isnan(min) ? ", must be at most " : " and at most ", max, check);
 }
 
-/* A check ends at the first metric that fails, so an earlier pass of a later metric is old. */
+/*
+ * Check whether this metric passed before a newer result that was no pass. A check ends at the
+ * first metric that fails, so the passes of the metrics after it are out of date.
+ */
 static bool is_old_pass(const cJSON *check, const cJSON *checks)
 {
     for (const cJSON *c = checks->child; c; c = c->next)
@@ -376,7 +396,10 @@ static bool does_the_same(const cJSON *a, const cJSON *b)
            json_bool(a, "onlyChecks", false) == json_bool(b, "onlyChecks", false);
 }
 
-/* One line for `first` and the ticks after it that do the same. Returns the tick after those. */
+/*
+ * Append one line for `first` and the following ticks that do the same. Returns the next different
+ * tick, or NULL.
+ */
 static const cJSON *add_step(struct strbuf *out, const cJSON *first, const struct status_form *form)
 {
     struct strbuf line = STRBUF_INIT, when = STRBUF_INIT;
@@ -413,7 +436,10 @@ static void add_steps(struct strbuf *out, const cJSON *steps, const struct statu
         strbuf_adds(out, "  …\n");
 }
 
-/* "for 3m, deadline in 7m; find out why they are not ready" */
+/*
+ * Append the length, deadline and advice of a wait, such as "for 3m, deadline in 7m; find out why
+ * they are not ready".
+ */
 static void add_wait(struct strbuf *line, const cJSON *holder, int64_t now_ms)
 {
     bool window = strcmp(json_text(holder, "kind"), "window") == 0;
@@ -433,7 +459,7 @@ static void add_wait(struct strbuf *line, const cJSON *holder, int64_t now_ms)
         strbuf_addf(line, "%s%s", line->len ? "; " : "", json_text(holder, "advice"));
 }
 
-/* What holds it. That nothing does is said only while its steps come on time. */
+/* Append what blocks the release. Say "nothing blocks it" only while its steps come on time. */
 static void add_holder(struct strbuf *out, const cJSON *detail, const struct status_form *form)
 {
     const cJSON *stay = json_get(detail, "stay");
@@ -464,7 +490,10 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
     strbuf_release(&line);
 }
 
-/* The sentences about other holders quote their answers. */
+/*
+ * Append the answer of the gate that blocks the release. For other holders, the sentence about the
+ * wait already quotes the answer.
+ */
 static void add_answer_of_gate(struct strbuf *out, const cJSON *holder,
                                const struct status_form *form)
 {

@@ -5,19 +5,25 @@
 
 #include "adapters/base/json.h"
 
-/* How the terminal is. */
+/* The settings for printing a status to a terminal. */
 struct status_form {
     size_t columns; /* longer lines are wrapped; 0 = they are not */
     bool color;
     int64_t now_ms;
 };
-/* The table. `rows` is a list of rows as docs/reference/ui.md has them; trouble comes first. */
+/*
+ * Append the table of all Canaries, with those in trouble first. `rows` is a list of rows as in
+ * docs/reference/ui.md.
+ */
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form);
-/* One rollout, with its checks and what comes next. */
+/* Append the status of one Canary, with its checks and what comes next. */
 void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form);
-/* The part of that which shows the pods; `pods` is the detail's member. */
+/* Append the Pods section of one Canary's status. `pods` is the member of that name in `detail`. */
 void status_print_pods(struct strbuf *out, const cJSON *pods, const struct status_form *form);
-/* "request-duration is 900ms, must be at most 500ms"; with `is_past`, it says "was". */
+/*
+ * Append a check's value and bounds, as in "request-duration is 900ms, must be at most 500ms". With
+ * `is_past`, the text says "was".
+ */
 void status_add_check(struct strbuf *out, const cJSON *check, bool is_past);
 /* Quotes a sentence about a Canary that is named already. A leading NAME.NAMESPACE becomes "it". */
 void status_add_sentence(struct strbuf *out, const char *sentence, const char *ns,

@@ -4,7 +4,10 @@
 
 #include "tools/args/args.h"
 
-/* Returns the exit code. Progress goes to stderr, and the verdict to stdout. */
+/*
+ * Wait for the verdict on a version. Progress goes to stderr, and the verdict to stdout. Returns
+ * the exit code.
+ */
 int status_wait(const struct args *args);
 
 #endif

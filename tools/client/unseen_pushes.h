@@ -6,8 +6,9 @@
 #include "adapters/kube/client.h"
 
 /*
- * {"NAMESPACE": {"CANARY": "IMAGES"}}; the caller's. It takes one list of the Deployments in `ns`
- * (NULL = all), and so finds nothing for other targets, or without the right to list them.
+ * Find the deploys that no operator has seen, as {"NAMESPACE": {"CANARY": "IMAGES"}}. The caller
+ * frees the result. This lists the Deployments in `ns` (NULL = all) once, so it finds nothing for
+ * other targets, or without permission to list Deployments.
  */
 cJSON *unseen_pushes_find(struct kube_client *kube, struct kube_cache *canaries, const char *ns);
 

@@ -56,7 +56,10 @@ static bool label_is_seen(const struct look *l)
     return has_label(l) && strcmp(json_text(seen, "message"), l->a->label) == 0;
 }
 
-/* Without tracked configs in the status, the operator may be tracking none. */
+/*
+ * Check whether our version's configs can be compared with those in the status. If the status has
+ * none, the operator may not be tracking configs.
+ */
 static bool compares_configs(const struct look *l)
 {
     return l->a->version.knows_configs && (l->o->status.configs != 0 || !l->a->version.configs);
@@ -79,7 +82,7 @@ static bool has_waited(const struct look *l, int64_t ms)
     return l->now_ms - l->a->known_ms >= ms;
 }
 
-/* Has the operator worked InSync out after our deploy? */
+/* Has the operator computed the condition InSync after our deploy? */
 static bool in_sync_is_fresh(const struct look *l)
 {
     if (l->a->label)
@@ -92,7 +95,10 @@ static bool in_sync_is_fresh(const struct look *l)
            !status_names(l, "lastAppliedSpec", l->a->version.revision);
 }
 
-/* Our deploy may have removed the obstacle, and only the next tick sees that. */
+/*
+ * Check whether the refusal in InSync is newer than our deploy, or has lasted a whole interval. The
+ * deploy may have removed the obstacle, and only the next tick sees that.
+ */
 static bool refusal_is_fresh(const struct look *l)
 {
     return json_time(l->in_sync, "lastUpdateTime") != l->a->in_sync_ms ||
@@ -106,7 +112,10 @@ static enum verdict rejected(struct look *l)
     return say(l, VERDICT_REJECTED, l->o->failure ? l->o->failure : "its release has failed");
 }
 
-/* A rotated Secret restarts the release of a new template, but does not replace that template. */
+/*
+ * Check whether another version has replaced ours in the target. A rotated Secret restarts the
+ * release of a new template, but does not replace that template.
+ */
 static bool target_has_moved_on(const struct look *l)
 {
     const struct target_version *ours = &l->a->version, *now = l->target;
@@ -125,7 +134,10 @@ static bool has_succeeded(const cJSON *release)
     return strcmp(json_text(release, "result"), phase_name(PHASE_SUCCEEDED)) == 0;
 }
 
-/* A promotion can be turned back or replaced, except in the profile that writes no record. */
+/*
+ * Check whether the last successful release in the record is ours. A promotion that has begun can
+ * still be reversed or replaced, except in the profile that writes no record.
+ */
 static bool our_release_succeeded_last(const struct look *l)
 {
     const cJSON *release = l->o->record, *earlier = json_get(release, "earlier");
@@ -137,7 +149,10 @@ static bool our_release_succeeded_last(const struct look *l)
     return release && json_time(release, "began") == l->a->began_ms;
 }
 
-/* lastPromotedSpec names no configs, and lags behind the primary until a promotion has ended. */
+/*
+ * Check whether the primary runs our version. lastPromotedSpec alone does not tell, because it
+ * names no configs, and lags behind the primary until a promotion has ended.
+ */
 static bool production_runs_ours(const struct look *l)
 {
     if (!status_names(l, "lastPromotedSpec", l->a->version.revision))
@@ -163,7 +178,10 @@ static enum verdict judge_after_push(struct look *l)
     return say(l, VERDICT_REPLACED, "the target has changed before the verdict");
 }
 
-/* The profile flagger-1.44 writes no InSync. After a failure, its status follows the target. */
+/*
+ * Derive the verdict from the phase, for the profile flagger-1.44, which writes no InSync. After a
+ * failure, that profile's status follows the target.
+ */
 static enum verdict judge_by_phase(struct look *l)
 {
     if (!phase_is_at_rest(l->o->status.phase) || !release_is_ours(l) || !in_sync_is_fresh(l))

@@ -19,7 +19,7 @@ enum verdict {
 };
 const char *verdict_name(enum verdict verdict);
 
-/* The caller sets `label`, and zeroes the rest. */
+/* The version whose verdict is awaited. The caller sets `label`, and zeroes the rest. */
 struct awaited {
     const char *label; /* the value of coalmine.dev/version; NULL = the target of the first look */
     bool is_known;     /* the members below are set */
@@ -31,7 +31,10 @@ struct awaited {
     int64_t began_ms; /* when its release began, by the record; 0 = not seen */
 };
 
-/* Judge one look. `ret_sentence` gets the reason, or the progress; it lives as long as `o`. */
+/*
+ * Update `a` from the Canary's current state, and return the verdict so far. `ret_sentence` gets
+ * the reason or the progress, and lives as long as `o`.
+ */
 enum verdict verdict_look(struct awaited *a, const struct outlook *o,
                           const struct target_version *target, int64_t now_ms,
                           const char **ret_sentence);

@@ -9,7 +9,9 @@
 #define WHY_HINT                                                                                   \
     "hint: name a flight record, or a Canary in the cluster: coalmine why NAMESPACE/NAME\n"
 
-/* Print it for this Canary, or for all that are Failed if `rollout` is NULL. Returns an exit code.
+/*
+ * Print why the Canary's newest release ended or halted. If `rollout` is NULL, do so for all Failed
+ * Canaries. Returns an exit code.
  */
 int why_of_cluster(const struct args *args, struct arena *arena, const char *rollout);
 
