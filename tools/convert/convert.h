@@ -25,7 +25,10 @@ struct conversion {
  */
 int convert_canary(struct conversion *c, struct object like, uint32_t line, const char *text,
                    size_t len, struct strbuf *out);
-/* The same for the documents of a file, also in Lists. Returns how many Canaries, or -Exxx. */
+/*
+ * Append a whole file to `out` with its Canaries rewritten, also those in Lists. Returns the number
+ * of Canaries, or -Exxx.
+ */
 int convert_file(struct conversion *c, struct object like, const struct documents *docs,
                  struct strbuf *out);
 bool convert_is_canary(const struct node *root);

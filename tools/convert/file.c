@@ -26,7 +26,10 @@ static const char *line_after(const struct copying *x, const char *at)
     return newline ? newline + 1 : x->end;
 }
 
-/* It only goes forward. Columns count characters. */
+/*
+ * Return the position of `line` and `col` in the source. The search only moves forward, and columns
+ * count characters.
+ */
 static const char *seek(struct copying *x, uint32_t line, uint32_t col)
 {
     const char *at;
@@ -40,7 +43,10 @@ static const char *seek(struct copying *x, uint32_t line, uint32_t col)
     return at;
 }
 
-/* An item in block style ends before the first line that is indented less than its keys. */
+/*
+ * Find the end of a list item's text. In block style, the item ends before the first line that is
+ * indented less than its keys.
+ */
 static const char *end_of_item(struct copying *x, const struct node *item, const char *start)
 {
     const char *line = line_after(x, start);
@@ -56,7 +62,10 @@ static const char *end_of_item(struct copying *x, const struct node *item, const
     return line;
 }
 
-/* An item of a List is converted as a document, with blanks in place of what stands before it. */
+/*
+ * Convert a Canary in a List as if it were a document. Spaces replace the text before it on its
+ * first line.
+ */
 static int convert_item(struct copying *x, const struct node *item)
 {
     const char *from = seek(x, item->line, item->col), *to = end_of_item(x, item, from);

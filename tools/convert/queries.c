@@ -54,7 +54,7 @@ static const char *family_of(struct spec of_provider)
     return builtin_name(builtin_of(&of_provider));
 }
 
-/* The word by which this query reads series of the old provider, or NULL. */
+/* Return the name in `query` that refers to a series of the old provider, or NULL. */
 static const char *old_word_in(const struct rewriting *r, const char *query)
 {
     const char *old = family_of(r->before.spec);

@@ -7,7 +7,7 @@
 #include "adapters/router/features.h"
 #include "adapters/yaml/yaml_edit.h"
 
-/* One Canary on its way. */
+/* The state of one Canary's conversion to another provider. */
 struct rewriting {
     struct conversion *c;
     struct arena *arena;
@@ -27,12 +27,14 @@ struct rewriting {
 
 void convert_say(struct conversion *c, const char *kind, const char *file, uint32_t line,
                  uint32_t col, const char *path, const char *what, const char *hint);
-/* The same about a node of the Canary; NULL = its spec. */
+/* Report a difference at the node `n` of the Canary, or at its spec if `n` is NULL. */
 void convert_say_at(const struct rewriting *r, const char *kind, const struct node *n,
                     const char *path, const char *what, const char *hint);
 /* The text of a scalar; "" for everything else. */
 const char *convert_text(const struct node *n);
-/* The objects of a kind, as objects_walk gives them to the Canary. "" is any namespace. */
+/*
+ * Begin a walk over the objects of a kind that the Canary may refer to. `ns` "" is any namespace.
+ */
 struct object_walk convert_objects(const struct rewriting *r, const char *kind, const char *ns,
                                    const char *name);
 /* The object that a reference of the Canary means, or NULL. */
@@ -41,15 +43,17 @@ const struct object *convert_find(const struct rewriting *r, const char *kind, c
 /* The Canary's namespace as written; "" = none. */
 const char *convert_namespace(const struct rewriting *r);
 
-/* ways.c: give the Canary the hosts and paths of its Ingress, as far as one route can hold them.
- * NULL = those in the objects of its gateway. */
+/*
+ * ways.c: give the Canary the hosts and paths of its Ingress, as far as one route can hold them. If
+ * `ingress` is NULL, take them from the objects of the old gateway.
+ */
 void ways_take_from(struct rewriting *r, const struct object *ingress);
 /* Does this Canary split the calls to its Service inside a mesh? */
 bool ways_has_mesh(const struct canary *canary, const struct provider_features *f);
 /* ways_compare.c: report each host and path that leads somewhere else afterwards. */
 void ways_compare(const struct rewriting *r);
 
-/* queries.c: report each metric that asks something else afterwards, or the old provider still. */
+/* queries.c: report each metric whose query changes, or still reads the old provider's series. */
 void queries_compare(const struct rewriting *r);
 
 #endif

@@ -37,22 +37,30 @@ struct ways {
 
 /* Add one way. The name of the Canary's own port becomes its number. */
 void ways_add(const struct rewriting *r, struct ways *w, struct way way);
-/* `way` with the place of this rule in `d`, and with what its match says. */
+/*
+ * Return `way` with the host, path and conditions of `match`, and with `rule` in `d` as its source.
+ */
 struct way way_of_match(struct way way, const struct object *d, const struct route_rule *rule,
                         const struct route_match *match);
-/* The ways from `first` on come from one object: note whether it concerns the Canary. */
+/*
+ * Set `concerns_canary` in the ways from `first` on, which come from one object. It is true if any
+ * of them leads to the Canary's Service.
+ */
 void ways_end_source(const struct rewriting *r, struct ways *w, size_t first);
 /* ways_gateways.c: add the ways in the objects of Contour, Traefik, Gloo or APISIX. */
 void ways_add_gateway(const struct rewriting *r, const struct canary *canary,
                       const struct provider_features *f, struct ways *w);
-/* The kind of those objects that has the hosts; NULL for other providers. */
+/*
+ * Return the kind that has the hosts for Contour, Traefik, Gloo or APISIX; NULL for other
+ * providers.
+ */
 const char *ways_gateway_kind(const struct provider_features *f);
-/* ways_compare.c: does this way take the request for which `request` stands? */
+/* ways_compare.c: does `way` match a request with the host, path and conditions of `request`? */
 bool way_takes(const struct way *way, const struct way *request);
 /* The ways of a Canary under a provider, in the arena; NULL when memory is out. */
 struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
                      const struct provider_features *f);
-/* Does it lead to the Canary's Service and port? */
+/* Does `way` lead to the Canary's Service and port? */
 bool way_is_own(const struct rewriting *r, const struct way *way);
 
 #endif

@@ -18,7 +18,10 @@ static bool takes_host(const char *pattern, const char *host)
     return host_len >= len && strcasecmp(host + host_len - len + 1, pattern + 1) == 0;
 }
 
-/* Expressions are not evaluated: one takes only the requests that stand for one like it. */
+/*
+ * Check whether the way's path matches the request's. A regular expression is not evaluated: it
+ * matches only a request whose own expression it begins with.
+ */
 static bool takes_path(const struct way *way, const struct way *request)
 {
     size_t len = strlen(way->path);
@@ -43,7 +46,10 @@ bool way_takes(const struct way *way, const struct way *request)
            (!way->when || request->when);
 }
 
-/* The most specific host wins, then an exact path, then the longest one. */
+/*
+ * Rank a way among those that match a request. The most specific host ranks highest, then an exact
+ * path, then the longest path.
+ */
 static size_t rank_of(const struct way *way)
 {
     size_t host = *way->host == '*' || !*way->host ? strlen(way->host) : 1000;
@@ -172,7 +178,7 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
         (void)compare_request(r, before, after, &longer);
 }
 
-/* Those that concern the Canary, and then NULL. */
+/* Fill `ret_own` with the ways that concern the Canary, followed by NULL. */
 static void find_own(const struct ways *w, const struct way *ret_own[WAYS_MAX + 1])
 {
     for (const struct way *way = w->items; way < w->items + w->count; way++)
@@ -181,7 +187,10 @@ static void find_own(const struct ways *w, const struct way *ret_own[WAYS_MAX + 
     *ret_own = NULL;
 }
 
-/* Most ways of a large namespace belong to other services, before and after. */
+/*
+ * Check whether the conversion may change where the way's requests go. Most ways of a large
+ * namespace belong to other services, and need no comparison.
+ */
 static bool may_change(const struct way **own, const struct ways *after, const struct way *way)
 {
     if (way->concerns_canary || look_up(after, way))
@@ -192,7 +201,7 @@ static bool may_change(const struct way **own, const struct ways *after, const s
     return false;
 }
 
-/* There is nothing to compare with. */
+/* Report that the old hosts and paths are not known, and so cannot be compared. */
 static void say_unknown(const struct rewriting *r, const struct ways *after)
 {
     const struct node *ref = node_get(r->spec, "ingressRef");

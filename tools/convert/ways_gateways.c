@@ -73,7 +73,10 @@ static const char *namespace_of(const struct object *d, const struct route_backe
     return to && *to->ns ? to->ns : namespace_in(d, NULL);
 }
 
-/* `to` may be NULL. The Canary's TraefikService stands for its port. */
+/*
+ * Add a way to the backend `to`, which may be NULL. The Canary's TraefikService counts as the
+ * Canary's Service and port.
+ */
 static void lead_to(struct walk *k, struct way way, const struct route_backend *to)
 {
     const char *ns = namespace_of(way.source, to);
@@ -86,7 +89,9 @@ static void lead_to(struct walk *k, struct way way, const struct route_backend *
 
 static const struct way everything = {.host = "", .form = PATH_TEXT_PREFIX, .path = "/"};
 
-/* One way for each match on each host, for the kinds that never lead to another object. */
+/*
+ * Add a way for each match and host of a rule, for the kinds that never delegate to another object.
+ */
 static void lead_rule(struct walk *k, const struct route_rule *rule)
 {
     struct way way = everything;
@@ -125,8 +130,10 @@ static void add_setting(struct walk *k, struct setting setting)
         w->settings[w->setting_count++] = setting;
 }
 
-/* Note the members of `map` if a way from `from` on leads to the Canary. `known` has the others,
- * each between blanks. */
+/*
+ * Note the members of `map` as settings that will be lost, if a way from index `from` on leads to
+ * the Canary. `known` lists the members to skip, each between spaces.
+ */
 static void note_settings(struct walk *k, size_t from, const struct object *d,
                           const struct node *map, const char *known)
 {
@@ -160,7 +167,10 @@ static struct way contour_narrow(const struct walk *k, struct way way, const str
     return below;
 }
 
-/* `d` is NULL for a proxy that is not among the files. The Canary writes the routes of its own. */
+/*
+ * Add the ways of an HTTPProxy and of those that it includes. `d` is NULL if the proxy is not among
+ * the files. With `is_own`, the Canary writes the proxy's routes.
+ */
 static void contour_proxy(struct walk *k, const struct object *d, bool is_own, struct way way)
 {
     const struct route_view view = route_view_read(k->r->arena, ROUTE_CONTOUR, d ? d->root : NULL);
@@ -232,7 +242,10 @@ static void traefik_root(struct walk *k, const struct node *spec, const struct r
 static void gloo_routes(struct walk *k, const struct object *d, const struct route_rule *rules,
                         struct way way);
 
-/* Gloo takes the first route that matches. */
+/*
+ * Check whether an earlier route takes the requests of `way`. Gloo uses the first route that
+ * matches.
+ */
 static bool is_hidden(const struct walk *k, const struct way *way)
 {
     for (const struct way *e = k->w->items + k->first; e < k->w->items + k->w->count; e++) {
@@ -260,7 +273,10 @@ static const struct node *delegated_reference(const struct node *action)
     return node_get(action, "ref") ? node_get(action, "ref") : action;
 }
 
-/* NULL if labels choose the tables. */
+/*
+ * Return the name of the RouteTable that `action` delegates to, or NULL if a selector chooses the
+ * tables.
+ */
 static const char *delegated_name(const struct node *action)
 {
     return node_get(action, "selector") ? NULL : text_at(delegated_reference(action), "name");
@@ -319,7 +335,10 @@ static void gloo_action(struct walk *k, const struct object *d, const struct rou
         lead(k, way, "", to->name, "");
 }
 
-/* The path of a table's route is the whole path. A route without one has that of its parent. */
+/*
+ * Add the ways of a list of Gloo routes. A route in a table names the whole path, and a route
+ * without a path inherits its parent's.
+ */
 static void gloo_routes(struct walk *k, const struct object *d, const struct route_rule *rules,
                         struct way way)
 {
