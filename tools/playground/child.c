@@ -38,7 +38,9 @@ static void *end_with_parent(void *lifeline)
     return NULL;
 }
 
-/* The child begins with all signals blocked. Its thread keeps them so, and leaves them to the verb.
+/*
+ * Set up the forked child, run its command, and return the exit code. All signals are blocked at
+ * first. The thread that watches the parent keeps them blocked, so the command receives them.
  */
 static int run_child(const struct child *c, const char *const *argv, int output, int *lifeline)
 {

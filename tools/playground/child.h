@@ -21,12 +21,18 @@ struct child {
     int lifeline;    /* the child ends when this is closed */
 };
 
-/* `argv` are the words behind the verb, and end with NULL. Returns 0 or -errno. */
+/*
+ * Fork a child that runs c->verb. `argv` has the words after the command's name, and ends with
+ * NULL. Returns 0 or -errno.
+ */
 int child_start(struct child *c, const char *const *argv);
-/* Wait for the first line that it prints. NULL when it has ended without one. */
+/*
+ * Wait for the child's first line of output. Returns NULL if the child ends without one, or if the
+ * line is too long.
+ */
 const char *child_first_line(const struct child *c, struct arena *arena);
 bool child_runs(struct child *c);
-/* Ask it to end, and wait until it has. A child that does not run is fine. */
+/* Send SIGTERM to the child, and wait until it ends. Does nothing if the child is not running. */
 void child_stop(struct child *c);
 
 #endif

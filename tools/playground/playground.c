@@ -21,7 +21,7 @@
 /* The Events of the setup read like trouble ("not ready"), so they show only if it takes longer. */
 #define SETUP_MS_MAX 60000
 
-/* In the order in which they start. */
+/* The playground's processes, in the order in which they start. */
 enum part { CLUSTER, OPERATOR, PAGE, PART_COUNT };
 
 struct playground {
@@ -137,7 +137,7 @@ static bool start(const struct playground *p, struct child *part, const char *co
     return rc == 0;
 }
 
-/* Returns the address that the server prints, or NULL. */
+/* Start a server as a child process. Returns the address that it prints, or NULL. */
 static const char *start_server(const struct playground *p, struct child *part,
                                 const char *const *argv)
 {
@@ -234,7 +234,10 @@ static void linger(void)
         clock->sleep_ms(clock->self, LOOK_MS);
 }
 
-/* Tell an outcome, and begin what follows it. */
+/*
+ * Print the outcome of a release, and deploy the tour's next version. Returns false if that deploy
+ * fails.
+ */
 static bool go_on(struct playground *p, enum shop_outcome outcome)
 {
     const size_t step = p->outcome_count++;

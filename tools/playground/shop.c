@@ -15,7 +15,10 @@
 /* Only the simulated cluster has this path. */
 #define PROMETHEUS "/prometheus/api/v1/query?query=vector(1)"
 
-/* GET, or PATCH where `patch` is given. The caller frees the answer; NULL when it was refused. */
+/*
+ * Send a GET to the simulated cluster, or a PATCH if `patch` is given. Returns the parsed answer,
+ * which the caller frees, or NULL on failure.
+ */
 static cJSON *ask(const struct shop *s, const char *path, const char *patch)
 {
     const struct http_header type = {"Content-Type", strcmp(path, DEPLOYMENT) == 0
@@ -78,7 +81,10 @@ static int64_t version_of(const cJSON *event)
     return strtoll(json_str_or(json_get(event, "metadata"), "resourceVersion", "0"), NULL, 10);
 }
 
-/* A repeated Event is an old one that was changed, so the order of the list does not count. */
+/*
+ * Find the Event with the next resourceVersion after `version`, or return NULL. The list's order is
+ * of no use, because a repeated Event is an update of an old one.
+ */
 static const cJSON *event_after(const cJSON *events, int64_t version)
 {
     const cJSON *next = NULL;

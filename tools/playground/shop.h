@@ -29,7 +29,10 @@ bool shop_push(const struct shop *s, const struct shop_version *version);
 bool shop_slow_rollbacks(const struct shop *s);
 /* Print the Canary's Events that are new. With `out` NULL, skip them. */
 void shop_print_events(struct shop *s, FILE *out);
-/* How the Canary has come to rest. Each outcome is returned once. */
+/*
+ * Read how the Canary's setup or release has ended. Each outcome is returned once; at other times
+ * the result is SHOP_NO_NEWS.
+ */
 enum shop_outcome shop_next_outcome(struct shop *s);
 
 #endif
