@@ -9,7 +9,7 @@
  * the command runs in its foreground.
  */
 bool keys_open(void);
-/* The next key, or EOF. It waits unless stdin is readable. */
+/* Read the next key, or return EOF. Blocks until stdin is readable. */
 int keys_read(void);
 /* Restore the terminal. It does nothing if keys_open has not changed it. */
 void keys_close(void);

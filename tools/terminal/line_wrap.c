@@ -74,7 +74,10 @@ static bool is_command(const char *text)
            (text[strlen(text) - 1] != '.' || text[strlen(text) - 2] == ' ');
 }
 
-/* The command that ends the line: all of it, or what follows a colon. NULL = none. */
+/*
+ * Find the command that ends the line: the whole line, or the part after a colon. Returns NULL if
+ * there is none.
+ */
 static const char *find_command(const char *line)
 {
     const char *at = line + strspn(line, " $");
@@ -88,7 +91,10 @@ static const char *find_command(const char *line)
     return at;
 }
 
-/* A shell would keep a line break inside quotes, and a comment ends with its line. */
+/*
+ * Return the length of the shell word that `text` begins with. Quoted text and comments stay whole,
+ * because a shell would keep a line break inside quotes, and a comment ends with its line.
+ */
 static size_t shell_word_length(const char *text)
 {
     size_t len = 0;
@@ -138,7 +144,10 @@ static size_t cell_length(const char *text)
     return gap ? (size_t)(gap - text) : strlen(text);
 }
 
-/* The last cell goes on below itself if it has room there. Other cells move down whole. */
+/*
+ * Add the cells of a table row. The last cell wraps within its column if there is room. Other cells
+ * move to the next line whole, if they fit there.
+ */
 static void add_cells(struct writer *w, const char *text)
 {
     for (bool is_first = true; *text; is_first = false) {
@@ -169,13 +178,19 @@ static size_t marker_width(const char *text)
 
 /* ---- excerpts of source files ---- */
 
-/* "  14 | weight: 120", or the line with the caret below it. */
+/*
+ * Check whether the line is a source excerpt, such as "14 | weight: 120", or the caret line below
+ * one.
+ */
 static bool is_excerpt(const char *line)
 {
     return starts_with(line + strspn(line, " 0123456789"), "| ");
 }
 
-/* A second line would part the source from its caret. */
+/*
+ * Add the line, cut to `columns` with an ellipsis. Wrapping would separate a source line from its
+ * caret.
+ */
 static void add_cut(struct strbuf *out, const char *line, size_t columns)
 {
     size_t len = 0;

@@ -61,7 +61,10 @@ static void erase_progress(void)
 
 /* ---- streams ---- */
 
-/* The size is asked each time: windows change, and a forked child may write into a file. */
+/*
+ * Write the complete lines in `bytes` wrapped, and buffer the rest; data passes unchanged. The
+ * width is read each time, because windows change, and a forked child may write into a file.
+ */
 static bool write_lines(struct stream *s, const char *bytes, size_t len)
 {
     const size_t columns = terminal_columns_of(s->fd);
@@ -101,7 +104,10 @@ static int on_write(void *stream, const char *bytes, int len)
 #endif
 
 #ifdef OPEN_STREAM
-/* False if it stays as it is. */
+/*
+ * Replace *file with a stream that wraps lines, if it is a terminal. Returns whether it was
+ * replaced.
+ */
 static bool replace(FILE **file, struct stream *s)
 {
     FILE *wrapping = isatty(s->fd) ? OPEN_STREAM(s) : NULL;
@@ -149,7 +155,7 @@ void screen_close(void)
 
 /* ---- progress ---- */
 
-/* `count` is 0 if it is not known. */
+/* Draw the progress line, unless it is too early to redraw. `count` is 0 if it is not known. */
 static void draw_progress(const char *doing, size_t done, size_t count)
 {
     struct strbuf line = STRBUF_INIT;

@@ -24,9 +24,15 @@ void screen_close(void);
  * Any thread may call these. They do nothing unless screen_open has found a terminal.
  */
 bool screen_shows_progress(void);
-/* "fetching 3 of 12". It hides the count of releases until `done` reaches `count`. */
+/*
+ * Show progress such as "fetching 3 of 12". This hides the count of releases until `done` reaches
+ * `count`.
+ */
 void screen_show_step(const char *doing, size_t done, size_t count);
-/* So many more releases are going to be simulated, or have been. */
+/*
+ * Add `count` to the releases that will be simulated, or to those that have been, for the progress
+ * line.
+ */
 void screen_expect_releases(size_t count);
 void screen_count_releases(size_t count);
 
