@@ -56,7 +56,11 @@ static bool make_variant(const struct search *s, const struct advice *a, struct 
     return ok && v->source.object;
 }
 
-/* One half of the budget is never met at the cost of the other. */
+/*
+ * Check that false rollbacks and caught faults are each within the budget or no worse than today,
+ * so that neither is improved at the cost of the other. Today's caught faults do not count if the
+ * Canary stops most good releases.
+ */
 static bool is_no_worse(const struct search *s, const struct figures *f)
 {
     const struct figures *today = &s->today->figures;
@@ -67,8 +71,9 @@ static bool is_no_worse(const struct search *s, const struct figures *f)
             today->false_rollbacks > STOPS_MOST);
 }
 
-/* A change that cannot be played, takes too long or is worse than today is as far from the budget
- * as can be. */
+/* Simulate the Canary with the advised changes, and set a->figures. The advice gets the worst
+ * possible figures if it cannot be simulated, takes too long, is worse than today, or exceeds the
+ * budget of false rollbacks by more than `worth`. */
 static int measure(const struct search *s, struct advice *a, uint32_t runs, double worth)
 {
     double limit_s = s->today->figures.duration_s > s->budget->duration_s
@@ -106,7 +111,8 @@ static int find_missed(const struct search *s, const struct advice *a, unsigned 
     return rc;
 }
 
-/* Bounds that fit a slower service cannot catch the slowdowns of its faster days. */
+/* Return the bits of all slowdown faults if the service has become too slow for its bounds, or else
+ * 0. Bounds that fit a slower service cannot catch the slowdowns of its faster days. */
 static unsigned outdated_faults(const struct search *s)
 {
     const bool is_slower = latency_bounds_cause(s->setup, s->today) != NULL;
@@ -118,7 +124,8 @@ static unsigned outdated_faults(const struct search *s)
     return outdated;
 }
 
-/* A policy that stops most good releases stops subtle faults too, but not because it sees them. */
+/* Set a->loses to the faults that are caught today but missed with the advice. If today's policy
+ * stops most good releases, only plain faults count, because it stops subtle ones by chance. */
 static int find_lost(struct search *s, struct advice *a, bool first_only)
 {
     unsigned among =
@@ -154,7 +161,8 @@ static void note_rejection(struct search *s, const struct advice *a, const char 
     strbuf_release(&text);
 }
 
-/* Does it lose a kept incident, or fail a test? */
+/* Check whether the advice lets a kept incident through or fails a test. The first such rejection
+ * is described in s->rejected. */
 static bool is_forbidden(struct search *s, const struct advice *a)
 {
     const struct incident_time *lost = NULL;
@@ -248,8 +256,8 @@ static int rank_changes(const struct search *s, const struct advice *a, double w
     return rc;
 }
 
-/* Add the best change that loses nothing to `safe`. If there is none, `bold` gets the best other.
- */
+/* Add to `safe` the best change that lets no more faults through. If there is none, set `bold` to
+ * `safe` plus the best change that does. */
 static int add_best(struct search *s, struct advice *safe, struct advice *bold)
 {
     double excess = budget_excess(s->budget, &safe->figures);
@@ -283,7 +291,7 @@ static int add_best(struct search *s, struct advice *safe, struct advice *bold)
     return rc;
 }
 
-/* A load test is advised only if it meets the budget. */
+/* Look for a load test that meets the budget, and if there is one, make it the advice `a`. */
 static int find_load(const struct whatif_setup *s, const struct budget *budget, struct advice *a)
 {
     static const double rates[] = {5, 20};
@@ -310,7 +318,8 @@ static int find_load(const struct whatif_setup *s, const struct budget *budget, 
     return rc;
 }
 
-/* A quiet service may need more time than the budget has. `a` stays unless that meets the rest. */
+/* Look for a change that gathers requests for longer than the budget allows, as a quiet service may
+ * need. It replaces `a` only if it meets the rest of the budget. */
 static int find_longer(const struct search *s, struct advice *a)
 {
     static const double hours[] = {1, 2, 4, 8};
@@ -391,7 +400,8 @@ static int search_briefly(struct search s, struct advice *safe, struct advice *b
 
 /* ---- without the rare periods ---- */
 
-/* Give advice that was found in another history the figures of this one. */
+/* Recompute the figures and price of advice that was found with another history than that of
+ * `s`. */
 static int measure_again(const struct search *s, struct advice *a)
 {
     struct whatif_setup changed = *s->setup;

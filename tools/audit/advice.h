@@ -32,15 +32,18 @@ struct advice {
     const char *rejected; /* a sentence on a change that a test or an incident forbids; or NULL */
 };
 
-/* The changes that are worth trying on a Canary, the mildest first (changes.c). */
+/* List the changes that are worth trying on a Canary, the mildest first (changes.c). */
 #define CHANGES_MAX 64
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct change *ret_changes);
-/* Those of them that let checks wait for requests, with steps that fit (gathering.c). */
+/*
+ * List up to `room` changes that let checks wait for requests, with steps that fit (gathering.c).
+ * Returns their number.
+ */
 size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
                            const struct budget *budget, size_t room, struct change *ret_changes);
-/* Apply it to a Canary as JSON. False when that is not possible. */
+/* Apply a change to a Canary's JSON. Returns false if that is not possible. */
 bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
 
 /*
@@ -58,20 +61,22 @@ static inline bool advice_is_given(const struct advice *a)
 {
     return a->count > 0 || a->load_rps > 0;
 }
-/* A sentence: what the advice changes in the figures, and what it costs. */
+/* Append sentences that compare today's figures and costs with those of the advice. */
 void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a);
-/* A sentence on the faults that it lets through or the time that it needs, after a blank; or
- * nothing. */
+/*
+ * Append a blank and a sentence on the faults that the advice lets through, or on the extra time
+ * that it needs. Appends nothing if neither applies.
+ */
 void advice_add_losses(struct strbuf *out, const struct budget *budget, const struct advice *a);
-/* A sentence that names the periods which were left out; they must exist. */
+/* Append a sentence that names the periods that the advice left out. There must be some. */
 void advice_add_left_out(struct strbuf *out, const struct advice *safe);
-/* `,"leftOutPeriods":[…]` */
+/* Append the JSON member `leftOutPeriods`, after a comma. */
 void advice_add_left_out_json(struct strbuf *out, const struct advice *safe);
-/* `,"rolledBackSeconds":…`, and the other members of a price */
+/* Append a price as JSON members, such as `rolledBackSeconds`, each after a comma. */
 void advice_add_price_json(struct strbuf *out, const struct price *p);
-/* "min: 99 → 98.5, threshold: 2 → 3" */
+/* Append the advised changes, as in "min: 99 → 98.5, threshold: 2 → 3". */
 void advice_add_changes(struct strbuf *out, const struct advice *a);
-/* `{"changes":[…],"falseRollbacks":…}`, or null without changes */
+/* Append the advice as `{"set":{…},"falseRollbacks":…}`, or null if it has no changes. */
 void advice_add_json(struct strbuf *out, const struct advice *a);
 
 #endif

@@ -17,7 +17,10 @@ struct reading {
 
 static void get(void *ctx, const struct reference *to);
 
-/* It takes `object`. */
+/*
+ * Add a cluster object to the spool, and free `object`. With --prometheus, also fetch the Secret of
+ * a MetricTemplate.
+ */
 static void add(struct reading *r, const struct resource *resource, cJSON *object)
 {
     struct manifests_sink sink = spool_sink(r->audit->spool);
@@ -50,8 +53,9 @@ static bool on_canary(void *ctx, cJSON *item)
 }
 
 /*
- * What is missing or forbidden is left out: the Canaries that need it will say so. Between releases
- * a target has no pods, so its primary stands in for it, unless it is released in place.
+ * Fetch and spool a referenced object if the audit needs it. A missing or forbidden object is
+ * skipped, and the Canaries that need it report that. Between releases a target has no pods, so its
+ * primary is fetched instead, except in in-place mode.
  */
 static void get(void *ctx, const struct reference *to)
 {
@@ -95,7 +99,7 @@ static void get_references(struct reading *r, size_t number)
     manifests_release(&files);
 }
 
-/* A cluster without the CRD has no Canaries. */
+/* Spool the cluster's Canaries and what they refer to. A missing CRD means no Canaries. */
 static int read_canaries(struct reading *r)
 {
     struct kube_error error;
@@ -112,7 +116,7 @@ static int read_canaries(struct reading *r)
     return 0;
 }
 
-/* The items of a list do not name their kind. */
+/* Spool a listed object unless the spool has it. Add kind and apiVersion, which list items lack. */
 static bool on_listed(void *ctx, cJSON *item)
 {
     struct reading *r = ctx;
@@ -131,7 +135,10 @@ static bool on_listed(void *ctx, cJSON *item)
     return true;
 }
 
-/* A cluster may lack the other kinds, and the user may lack the right to list them. */
+/*
+ * Spool all objects of the kinds that a first Canary depends on. Only Deployments and Services are
+ * required, because the cluster may lack the other kinds, or the user may not list them.
+ */
 static int read_applications(struct reading *r)
 {
     struct kube_error error;

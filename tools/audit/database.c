@@ -17,13 +17,16 @@ bool audit_db_clear(sqlite3 *db)
                NULL, NULL, NULL) == SQLITE_OK;
 }
 
-/* Hours count from the start of the history. */
+/* Return the hour of a slot, counted from the start of the history. */
 static uint32_t hour_of(const struct history *h, uint32_t slot)
 {
     return (uint32_t)(slot * h->step_ms / HOUR_MS);
 }
 
-/* As histogram_quantile gives it for the slots [first, end); 0 if they have timed no request. */
+/*
+ * Compute the 99th percentile of latency in the slots [first, end), as histogram_quantile does.
+ * Returns 0 if they have no timed request.
+ */
 static double p99_ms(const struct history *h, uint32_t first, uint32_t end)
 {
     uint64_t slower[HISTORY_BOUNDS_MAX + 2] = {0}, buckets[HISTORY_BOUNDS_MAX + 1];

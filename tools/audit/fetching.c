@@ -51,7 +51,10 @@ static float *row_of(struct fetching *f, double le)
     return row->values;
 }
 
-/* Prometheus 3 writes le="1.0" where older versions wrote "1", so a row may come as two series. */
+/*
+ * Add a sample to the row of its bucket. Prometheus 3 writes le="1.0" where older versions wrote
+ * "1", so a row may come as two series.
+ */
 static void on_sample(void *ctx, double le, int64_t at_ms, double value)
 {
     struct fetching *f = ctx;
@@ -92,7 +95,7 @@ static const char *refusal_of(struct arena *arena, const struct http_response *r
     return text;
 }
 
-/* The client quotes the whole address, in which the encoded query hides the cause. */
+/* Remove the query string from the URL in an HTTP client's error, where it hides the cause. */
 static const char *without_query(struct arena *arena, const char *error)
 {
     const char *query = strstr(error, "?query="), *end = query ? strchr(query, '"') : NULL;
@@ -114,8 +117,8 @@ static enum piece_end end_of_refusal(const struct http_response *r)
 }
 
 /*
- * After each request the server is left alone for half of the time that it took. With PIECE_LATER,
- * the wait for the next attempt is over too.
+ * Query the moments [f->from, f->to), and then pause for half the time that the request took. If
+ * the result is PIECE_LATER, it has also waited for the next attempt.
  */
 static enum piece_end ask_piece(struct fetching *f, const char *query, int retries)
 {
@@ -159,8 +162,8 @@ static enum piece_end ask_piece(struct fetching *f, const char *query, int retri
 }
 
 /*
- * Pieces shrink until the server accepts them. The
- * next query of the kind begins with twice that size, since it may have fewer series.
+ * Run the query in pieces, which shrink until the server accepts them. The next query of this kind
+ * begins with twice that size, since it may have fewer series.
  */
 int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query kind, uint32_t from,
                       uint32_t to)

@@ -30,24 +30,27 @@ struct fetching {
 
 void fetching_drop_rows(struct fetching *f);
 /*
- * Add the answer at the moments [from, to) to the rows. Returns 0; -ENODATA or -EIO with f->error;
- * -ENOMEM, also if the query is NULL.
+ * Run a range query for the moments [from, to), and add its values to f->rows. Returns 0; -ENODATA
+ * or -EIO with f->error; or -ENOMEM, also if `query` is NULL.
  */
 int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query kind, uint32_t from,
                       uint32_t to);
-/* The same for all moments, in place of the rows that there are. */
+/* Run a range query for all moments, and replace f->rows. Returns as fetching_ask_part does. */
 int fetching_ask(struct fetching *f, const char *query, enum fetch_query kind);
 
-/* A coarse look at the whole past. */
+/* Counts of a selector's samples at moments that are spread over the whole period. */
 struct probes {
     ms_t first_ms, step_ms;
     uint32_t count;
     uint32_t first_seen;   /* `count` = the selector never matched */
     float samples[PROBES]; /* of the busiest series before each moment; 0 = none */
 };
-/* Set the moments to those of probes. */
+/* Drop the rows, and spread up to PROBES query moments over the whole period. */
 void fetching_use_probes(struct fetching *f);
-/* Count samples over ten minutes; with `whole_steps`, over so long a time that none is missed. */
+/*
+ * Count the selector's samples in the ten minutes before each probe. With `whole_steps`, the range
+ * reaches at least to the previous probe, so that no sample is missed.
+ */
 int fetching_probe(struct fetching *f, const char *selector, bool whole_steps,
                    struct probes *ret_probes);
 /* Seconds of a range that reaches from one probe to the one before it. */
@@ -58,7 +61,10 @@ struct origin {
     struct probes primary;
     ms_t target_until_ms; /* until then the target served; 0 = never, MS_NEVER = it still does */
 };
-/* Ask what the queries, as they are written, would have seen (survey.c). As fetching_ask. */
+/*
+ * Ask what the Canary's queries, as they are written, would have seen, and record it in
+ * request->survey (survey.c). Returns as fetching_ask does.
+ */
 int survey_ask(struct fetching *f, const struct fetch_request *request, const struct origin *origin,
                const struct history *h);
 
@@ -69,8 +75,8 @@ struct replica_sets {
     } items[REPLICA_SETS_MAX];
 };
 /*
- * Those among the selector's series that began near the incident (replica_sets.c). A target has
- * pods only during releases, so with `of_target` it is enough that they ran near it.
+ * Find the ReplicaSets in the selector's series that began near the incident (replica_sets.c). A
+ * target has pods only during releases, so with `of_target` it is enough that they ran near it.
  */
 int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
                      bool of_target, struct replica_sets *ret_sets);

@@ -103,7 +103,10 @@ static void add_line(struct strbuf *out, char mark, const struct lines *l, size_
         strbuf_adds(out, "\n\\ No newline at end of file\n");
 }
 
-/* Does line i of `a` come later in `b`, behind no more lines than `b` still has in excess? */
+/*
+ * Check whether line `i` of `a` appears in `b` after line `k`. The search skips at most as many
+ * lines as the rest of `b` is longer than the rest of `a`.
+ */
 static bool comes_later(const struct lines *a, size_t i, const struct lines *b, size_t k)
 {
     for (size_t later = k + 1; later < b->count && b->count - later >= a->count - i; later++)

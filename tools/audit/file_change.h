@@ -11,7 +11,7 @@
  */
 bool file_change_apply(struct strbuf *out, struct arena *arena, const struct document *canary,
                        const struct advice *advice);
-/* The unified diff to a text in which lines were replaced or added. */
+/* Append the unified diff from the Canary's file to `after`, which has replaced or added lines. */
 void file_change_diff(struct strbuf *out, struct arena *arena, const struct document *canary,
                       const char *after);
 

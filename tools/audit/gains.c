@@ -7,7 +7,10 @@ enum { NAMES_SHOWN = 3 };
 
 /* ---- one service ---- */
 
-/* A rolling update gives a version that starts and becomes ready to all users. */
+/*
+ * Estimate how many requests a broken release fails without a Canary, until a person reverts it. A
+ * rolling update gives all traffic to a version that starts and becomes ready.
+ */
 static uint64_t failed_today(const struct history *h)
 {
     const struct history_sum sum = history_sum(h, 0, h->count);

@@ -9,15 +9,18 @@
 
 /* Add a service to the totals of the headline. */
 void gains_count(struct gain_totals *t, const struct history *h, const struct backtest *b);
-/* Fill its columns, from RESULT_FAILED to RESULT_FALSE_ALARMS. */
+/* Fill a service's columns in `texts`, from RESULT_FAILED to RESULT_FALSE_ALARMS. */
 void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b);
 
-/* One sentence. */
+/* Append one sentence that sums up what the services would gain from a Canary. */
 void gains_add_headline(struct strbuf *out, const struct audit *a);
-/* What the columns mean, and what they rest on. */
+/* Append the legend, which explains the columns and their assumptions. */
 void gains_add_legend(struct strbuf *out, const struct audit *a);
 
-/* The commonest reason comes first. `names` has the first few Deployments. */
+/*
+ * Call `visit` for each reason why Deployments could not be analysed, the commonest first. `names`
+ * lists the first few of these Deployments.
+ */
 typedef void gains_on_lack(void *ctx, size_t count, const char *reason, const char *names);
 void gains_each_lack(const struct audit *a, gains_on_lack *visit, void *ctx);
 

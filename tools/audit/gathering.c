@@ -41,7 +41,7 @@ static int by_size(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* This share of the hours has fewer requests a second. */
+/* Return the quantile `share` of the history's hourly averages of requests a second. */
 static double hourly_rps(const struct history *h, double share)
 {
     const uint32_t slots = (uint32_t)((HOUR_MS + h->step_ms - 1) / h->step_ms);
@@ -69,7 +69,10 @@ static double canary_rps(const struct fitting *f, int32_t weight)
     return (f->rps + m->routed_load_rps) * spec_share(f->spec, weight) / 100 + m->load_rps;
 }
 
-/* As many as the budget's time brings. A tenth of it is left for chance and for failed checks. */
+/*
+ * Return how many requests each check can gather within the budget's time, up to GATHER_MOST. A
+ * tenth of the time is reserved for chance and for failed checks.
+ */
 static int most_requests(const struct fitting *f, const struct spec *steps)
 {
     const double interval_s = (double)steps->analysis.interval_ms / 1000;
@@ -85,7 +88,10 @@ static int most_requests(const struct fitting *f, const struct spec *steps)
     return requests < (double)GATHER_MOST ? (int)requests : GATHER_MOST;
 }
 
-/* Whole hours, and enough for a quarter of a quiet hour's traffic. */
+/*
+ * Choose a max-wait in whole hours, up to 24. It is long enough to gather `requests` in the first
+ * step with a quarter of a quiet hour's traffic.
+ */
 static ms_t max_wait_ms(const struct fitting *f, const struct spec *steps, int requests)
 {
     const double hours = 4 * requests / canary_rps(f, pace_next_weight(steps, 0)) / 3600;
@@ -95,7 +101,10 @@ static ms_t max_wait_ms(const struct fitting *f, const struct spec *steps, int r
 
 /* ---- the change ---- */
 
-/* The judge as JSON: the words that it has today, with these in place of those that count. */
+/*
+ * Return the judge annotation `path` as a JSON string, with `words` in place of its gather,
+ * max-wait and min-samples settings.
+ */
 static const char *judge_with(const struct whatif_setup *s, const char *path, const char *words)
 {
     const cJSON *annotations = json_at(s->source.object, "metadata", "annotations", NULL);
@@ -165,8 +174,9 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
 }
 
 /*
- * `c` changes the Canary's steps to those of `steps`; its text is empty, or begins with a comma.
- * More requests are not always better: 90 forgive no more errors than 60, and have more of them.
+ * Offer the change `c` with two different numbers of requests to gather. `c` changes the Canary's
+ * steps to those of `steps`; its text is empty, or begins with a comma. More requests are not
+ * always better: 90 forgive no more errors than 60, and have more of them.
  */
 static void offer_with(struct fitting *f, const struct spec *steps, struct change c)
 {
@@ -176,7 +186,10 @@ static void offer_with(struct fitting *f, const struct spec *steps, struct chang
     offer_requests(f, steps, units * GATHER_UNIT, c);
 }
 
-/* Small steps take the longest. The highest weight stays. */
+/*
+ * Offer to gather requests in only two steps, because small steps take the longest. The highest
+ * weight stays.
+ */
 static void offer_with_two_steps(struct fitting *f)
 {
     struct arena *arena = f->setup->arena;
@@ -203,7 +216,11 @@ static void offer_with_two_steps(struct fitting *f)
     offer_with(f, &steps, c);
 }
 
-/* A metric of requests that cannot gather would judge its short window throughout each wait. */
+/*
+ * Mark the metrics that can gather requests, and return whether one of them has too few. Returns
+ * false if a modelled metric cannot gather, because it would evaluate its short window throughout
+ * each wait.
+ */
 static bool choose_metrics(struct fitting *f)
 {
     struct policy_options options;

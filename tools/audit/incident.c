@@ -52,7 +52,10 @@ struct incident_figures incident_measure(const struct incident *x, const struct 
     return f;
 }
 
-/* The latency is reported as the Canary's first metric of latency measures it, and as a mean. */
+/*
+ * Store in `x` the errors and latency that the Canary allows. The latency is reported as the
+ * Canary's first latency metric measures it, and as a mean.
+ */
 static void read_bounds(const struct whatif_setup *s, const struct primary_series *series,
                         struct incident *x)
 {
@@ -122,8 +125,8 @@ static bool allocate(struct arena *arena, struct history *h, uint32_t count)
 }
 
 /*
- * The slots with data of the hour before, over and over. That goes on for more than a week, so that
- * a release fits into any release window.
+ * Build the old version's history by repeating the hour before the incident, without its gaps. It
+ * lasts more than a week, so that a release fits into any release window.
  */
 static bool make_old_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
 {
@@ -184,7 +187,10 @@ static void copy_slots(const struct incident *x, struct slots part, struct slots
     }
 }
 
-/* Empty slots before the fault began are filled with healthy requests. */
+/*
+ * Build the new version's history from the incident's slots. Empty slots before the fault began are
+ * filled with healthy requests.
+ */
 static bool make_new_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
 {
     const struct incident_period *p = &x->period;
@@ -212,7 +218,10 @@ static struct history *copy_history(struct arena *arena, const struct history *h
     return copy;
 }
 
-/* Turn from the whole service to the new version, if it has series. False: memory is out. */
+/*
+ * Switch x->history and x->period from the whole service to the suspected version, if that version
+ * has its own series. Returns false if memory runs out.
+ */
 static bool use_own_series(struct whatif_setup *s, struct incident *x)
 {
     struct history *own;
@@ -240,7 +249,7 @@ static bool begins_too_late(const struct spec *spec, const struct incident *x)
            healthy_ms + SPARE_INTERVALS * spec->analysis.interval_ms >= pace_release_ms(spec);
 }
 
-/* False: memory is out. */
+/* Compute the figures of the incident and of the hour before. Returns false if memory runs out. */
 static bool measure_periods(struct whatif_setup *s, struct incident *x)
 {
     struct history *usual = copy_history(s->arena, x->history);
@@ -274,7 +283,7 @@ static int by_weight(const void *left, const void *right)
     return ((const struct whatif_end *)left)->weight - ((const struct whatif_end *)right)->weight;
 }
 
-/* It reorders the ends. */
+/* Summarise the replays that ended in a rollback. This reorders and overwrites `ends`. */
 static struct incident_rollback sum_up_rollbacks(const struct spec *spec, struct whatif_end *ends,
                                                  const struct whatif_result *r)
 {
@@ -348,7 +357,7 @@ static bool is_plain_no(const struct incident *x)
     return x->is_caught ? !x->spares_healthy : x->rollback.share < INCIDENT_RARE;
 }
 
-/* `before` and `after` stand around the time. */
+/* Join `before`, the formatted time and `after` into one text in the arena. */
 static const char *text_with_time(struct arena *arena, const struct incident *x, const char *before,
                                   ms_t at_ms, const char *after)
 {
@@ -413,7 +422,10 @@ static struct why_not too_recent(struct arena *arena, const struct incident *x,
                                            incident_slot_ms(h, h->count), advice)};
 }
 
-/* Why the result of a replay is no answer. */
+/*
+ * Return why a replay's result cannot be trusted: the history ends too early, or the hour before
+ * was worse than the incident. The text is NULL if there is no such doubt.
+ */
 static struct why_not doubt_replay(const struct whatif_setup *s, const struct incident *x)
 {
     const ms_t needed_ms = needed_until_ms(&s->source.canary.spec, x);

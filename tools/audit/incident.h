@@ -8,7 +8,9 @@
 #define INCIDENT_RARE 0.05 /* so few replays do not decide the answer */
 #define INCIDENT_OFF_MS (3 * CALENDAR_MINUTE_MS) /* FROM may be off by less without a remark */
 
-/* What the service did in some time. NaN = the history does not tell. */
+/*
+ * A service's traffic, errors and latency in one period. NaN means that the history lacks a value.
+ */
 struct incident_figures {
     uint64_t requests, failed;
     ms_t data_ms;
@@ -51,14 +53,14 @@ struct incident {
 };
 
 /*
- * Replay the incident against the Canary of this setup, which has its history. The result says why
- * there is no answer. It is the same on any thread.
+ * Replay the incident against the setup's Canary, whose history must be loaded. If there is no
+ * answer, the return value says why. The result does not depend on the thread.
  */
 struct why_not incident_replay(const struct incident_time *time, const struct budget *budget,
                                struct whatif_setup *s, const struct primary_series *series,
                                struct incident *ret_incident);
 
-/* `h` is x->history or x->usual. */
+/* Measure the traffic, errors and latency in `slots` of `h`, such as x->history or x->usual. */
 struct incident_figures incident_measure(const struct incident *x, const struct history *h,
                                          struct slots slots);
 
@@ -70,7 +72,10 @@ static inline bool incident_is_seen(const struct incident *x)
 
 /* ---- what is said (incident_write.c) ---- */
 
-/* "the whole service did from 2026-03-03 14:30 to 14:50 UTC" */
+/*
+ * Append whose traffic is replayed and for which period, as in "the whole service did from
+ * 2026-03-03 14:30 to 14:50 UTC".
+ */
 void incident_add_source(struct strbuf *out, const struct incident *x);
 /* Spool the result of an entry. False: memory is out. */
 bool incident_describe(const struct audit *a, const struct audit_entry *e,

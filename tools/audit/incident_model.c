@@ -11,7 +11,7 @@
 #define POD_START_MS 10000 /* the default of world.startup */
 #define SLOWER 1.1         /* a latency that grows by less has not changed */
 
-/* Three significant digits or more, without an exponent. */
+/* Append a number without an exponent, with up to four decimals for three significant digits. */
 static void add_decimal(struct strbuf *out, double value)
 {
     int64_t unit = 1;
@@ -46,7 +46,10 @@ static int64_t share_within(const struct history *h, struct slots slots, uint32_
     return (int64_t)(ALL * (1 - slower / timed) + 0.5);
 }
 
-/* One for each end of a bucket with requests. A scenario's percentiles must all differ. */
+/*
+ * List a percentile for each bound of a bucket that has requests. Equal shares are raised a little,
+ * because a scenario's percentiles must all differ.
+ */
 static void list_percentiles(const struct history *h, struct slots slots, struct percentiles *p)
 {
     int64_t below = 0, written = 0;
@@ -125,7 +128,10 @@ void incident_add_healthy_model(struct strbuf *out, const struct saved_incident 
     add_latency(out, x->usual, x->period.before, 1);
 }
 
-/* These factors divide the usual bounds of buckets without a remainder. */
+/*
+ * Choose a round factor by which `latency_ms` exceeds `usual_ms`, or 1 if it is hardly slower and
+ * within `allowed_ms`. The factors divide the usual bucket bounds without a remainder.
+ */
 static int factor_between(double usual_ms, double latency_ms, double allowed_ms)
 {
     static const int factors[] = {2, 5, 10, 25, 50, 100, 250, 1000};
@@ -139,8 +145,8 @@ static int factor_between(double usual_ms, double latency_ms, double allowed_ms)
 }
 
 /*
- * An onset can only multiply the latency. So the incident's latency is written divided by a factor
- * that makes it healthy.
+ * Choose the slowdown factor of the scenario's onset. An onset can only multiply the latency. So
+ * the incident's latency is written divided by a factor that makes it healthy.
  */
 static int choose_slowdown(const struct incident *x, const struct incident_figures *f)
 {

@@ -31,23 +31,32 @@ struct incident_period {
     ms_t vanished_ms; /* when its requests vanished; 0 = they did not */
 };
 
-/* Returns false if the history lacks the time of FROM, or has hardly any data before it. */
+/*
+ * Find the slots of an incident, and of the hour before it. Returns false if the history lacks the
+ * time of FROM, or has hardly any data before it.
+ */
 bool incident_period_find(const struct history *h, const struct incident_time *time,
                           struct incident_period *ret_period);
 /*
- * The same for a version that has served since the slot `life.first`, which may be long before
- * FROM. What begins at `life.end` or later is another version's fault.
+ * Find the incident's period for a version that has served since the slot `life.first`, which may
+ * be long before FROM. A fault that begins at `life.end` or later belongs to another version.
+ * Returns false if there is hardly any data before `life.first`.
  */
 bool incident_period_find_in_life(const struct history *h, const struct incident_time *time,
                                   struct slots life, struct incident_period *ret_period);
 /* The slots of `during` that are worse than usual, or all of them if none is. */
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
-/* If the hour before is clearly worse than the incident, when its worst stretch began; or 0. */
+/*
+ * If the hour before is clearly worse than the incident, return when the worst stretch of that hour
+ * began. Otherwise return 0.
+ */
 ms_t incident_period_earlier(const struct history *h, const struct incident_period *p);
-/* Have these slots clearly more errors or latency than those of `other`? */
+/*
+ * Check whether `slots` of `h` have clearly more errors or latency than `other_slots` of `other`.
+ */
 bool incident_period_is_worse(const struct history *h, struct slots slots,
                               const struct history *other, struct slots other_slots);
-/* Turn those of these slots into gaps that are clearly worse than the rest. */
+/* Turn each slot in `slots` into a gap if it is clearly worse than the rest. */
 void incident_period_drop_bad(struct history *h, struct slots slots);
 /* The sum of a column over the slots that have data. */
 uint64_t incident_period_sum(const struct history *h, struct slots slots, uint32_t column);
@@ -57,7 +66,7 @@ static inline ms_t incident_slot_ms(const struct history *h, uint32_t slot)
     return h->start_ms + slot * h->step_ms;
 }
 
-/* Has it become worse within the period? */
+/* Check whether the service became worse before the end of the period. */
 static inline bool incident_period_is_seen(const struct history *h, const struct incident_period *p)
 {
     return p->worse_ms > 0 && p->worse_ms < incident_slot_ms(h, p->during.end);

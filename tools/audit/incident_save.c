@@ -81,7 +81,10 @@ __attribute__((format(printf, 2, 3))) static void say(struct strbuf *talk, const
 
 /* ---- running ---- */
 
-/* Write the text anew and read it. Returns 0 or an exit code. Close the file in any case. */
+/*
+ * Generate the scenario text of `t`, and parse it. Returns 0 or an exit code. The caller closes
+ * `ret_file`, even on failure.
+ */
 static int open_scenario(struct saving *v, struct test_file *t, bool assumes,
                          struct scenario_file *ret_file)
 {
@@ -107,7 +110,10 @@ static int open_scenario(struct saving *v, struct test_file *t, bool assumes,
     return rc;
 }
 
-/* `coalmine test` will be given the folder of the scenarios too, so a MetricSeries there counts. */
+/*
+ * Collect the command's input files and the manifests beside the scenarios. `coalmine test` will be
+ * given the folder of the scenarios too, so a MetricSeries there counts.
+ */
 static struct named_paths *find_files(const struct saved_incident *saved)
 {
     const struct args *args = saved->audit->past.args;
@@ -130,8 +136,8 @@ static struct named_paths *find_files(const struct saved_incident *saved)
 }
 
 /*
- * A first reading finds the MetricSeries, and the metrics that must pass: those that the replay has
- * left out, and those whose query a scenario cannot evaluate.
+ * Parse a draft of the control scenario, to find the MetricSeries and the metrics that must always
+ * pass: those that the replay has left out, and those whose query a scenario cannot evaluate.
  */
 static int read_draft(struct saving *v)
 {
@@ -156,7 +162,7 @@ static int read_draft(struct saving *v)
     return rc;
 }
 
-/* False: memory is out. */
+/* Simulate one run into v->record. Returns false if memory runs out. */
 static bool simulate(struct saving *v, const struct scenario_run *run,
                      struct canary_result *ret_result)
 {
@@ -168,7 +174,7 @@ static bool simulate(struct saving *v, const struct scenario_run *run,
            !v->record.failed;
 }
 
-/* The verdict is that of `coalmine test --require-expect`. */
+/* Run the scenario of `t`, and store whether it would pass `coalmine test --require-expect`. */
 static int run_scenario(struct saving *v, struct test_file *t)
 {
     const struct record *record = &v->record;
@@ -204,8 +210,9 @@ static void find_weights(struct saved_incident *saved, const struct record *reco
 }
 
 /*
- * A metric that fails the control would roll the incident back however loose the other bounds are.
- * It stays only if the replay's rollbacks are due to it.
+ * Mark the metrics that fail in the healthy control as always passing. They would roll the incident
+ * back however loose the other bounds are. A metric stays active if it caused the replay's
+ * rollbacks.
  */
 static void find_unrelated_metrics(struct saved_incident *saved, const struct record *of_control)
 {

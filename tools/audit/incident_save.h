@@ -4,7 +4,7 @@
 
 #include "tools/audit/incident.h"
 
-/* Can the command line's --save work? False after a usage error. */
+/* Check that --save can work with the other arguments. Returns false after a usage error. */
 bool incident_save_check(const struct args *args);
 /*
  * Write and run the scenario and its healthy control. What the user must know is added to `talk`.
@@ -28,9 +28,9 @@ struct saved_incident {
 
 void incident_add_scenario(struct strbuf *out, const struct saved_incident *saved);
 void incident_add_control(struct strbuf *out, const struct saved_incident *saved);
-/* The field `model`, with the hour before as every version. */
+/* Append the scenario's field `model`, in which all versions behave as in the hour before. */
 void incident_add_healthy_model(struct strbuf *out, const struct saved_incident *saved);
-/* The lines that follow it for the version v2. */
+/* Append the version v2, which behaves as in the incident. It must follow the healthy model. */
 void incident_add_bad_version(struct strbuf *out, const struct saved_incident *saved);
 
 #endif

@@ -32,7 +32,10 @@ static const char *word_of(const struct args *args, const char *file)
     return args->value_count == 1 ? args->values[0] : file;
 }
 
-/* A glob resolves to nothing, and stands for the one file then. */
+/*
+ * Return the command-line path that led to `file`, relative to the scenario's folder. A glob cannot
+ * be resolved, so the path of `file` itself is used instead.
+ */
 static const char *path_of(const struct saved_incident *saved, const char *file)
 {
     const char *word = word_of(saved->audit->past.args, file), *path;
@@ -43,7 +46,10 @@ static const char *path_of(const struct saved_incident *saved, const char *file)
     return path ? path : or_default(path_from(saved->setup->arena, saved->folder, file), file);
 }
 
-/* The setup has only the objects that the Canary refers to. */
+/*
+ * Append the field `manifests`, with the paths other than `from` of the MetricSeries and of the
+ * objects that the Canary refers to. The setup holds no other objects.
+ */
 static void add_manifests(struct strbuf *out, const struct saved_incident *saved, const char *from)
 {
     const struct manifests *m = &saved->setup->manifests;
@@ -101,7 +107,7 @@ static void add_options(struct strbuf *out, const struct audit *a)
 
 /* ---- what a history does not tell ---- */
 
-/* `*heading` is written before the first entry only. */
+/* Append a YAML entry with a comment. `*heading` is written before the first entry only. */
 static void add_entry(struct strbuf *out, const char **heading, const char *name, const char *value,
                       const char *comment)
 {
@@ -134,7 +140,7 @@ static void add_approvals(struct strbuf *out, const struct spec *spec)
 
 /* ---- both files ---- */
 
-/* `before` and `after` stand around the time in the title. */
+/* Append the fields that both scenarios share. The title is `before`, the time and `after`. */
 static void add_setting(struct strbuf *out, const struct saved_incident *saved, const char *before,
                         const char *after)
 {
@@ -151,7 +157,10 @@ static void add_setting(struct strbuf *out, const struct saved_incident *saved, 
     incident_add_healthy_model(out, saved);
 }
 
-/* A late fault allows a high weight, so only an Event can show that the first step stays small. */
+/*
+ * Append the expectation that the first step is at most `weight`. A late fault allows a high
+ * weight, so only an Event can show that the first step stays small.
+ */
 static void add_first_step(struct strbuf *out, int weight)
 {
     strbuf_addf(out, "  events: ['/^Advance .* canary weight ([1-%d]", (int)least(weight, 9));

@@ -17,7 +17,7 @@
 
 /* ---- times ---- */
 
-/* "3 hours" or "20 min"; else 0. */
+/* Parse a duration such as "3 hours" or "20 min". Returns 0 for any other text. */
 static ms_t read_span_in_words(const char *text, size_t len)
 {
     const size_t digits = strspn(text, "0123456789");
@@ -28,7 +28,7 @@ static ms_t read_span_in_words(const char *text, size_t len)
            (ms_t)table_unit_factor(TABLE_MILLISECONDS, text + digits + 1, len - digits - 1);
 }
 
-/* The first `len` bytes as 90m, 1h30m or 3 hours; else 0. */
+/* Parse `len` bytes as a duration, such as 90m, 1h30m or 3 hours. Returns 0 for any other text. */
 static ms_t read_span(const char *text, size_t len)
 {
     return len > 0 && is_letter(text[len - 1]) && strspn(text, "0123456789smhdw") == len
@@ -36,7 +36,7 @@ static ms_t read_span(const char *text, size_t len)
                : read_span_in_words(text, len);
 }
 
-/* now, now-3h as in Grafana, and 3h ago. */
+/* Parse "now", Grafana's "now-3h" or "3h ago" into the milliseconds before now. */
 static bool read_ago(const char *text, ms_t *ret_ms)
 {
     *ret_ms = 0;
@@ -59,7 +59,7 @@ static bool read_clock(const char *text, ms_t *ret_ms)
     return true;
 }
 
-/* 14:30, today 14:30, yesterday 14:30 or [last] Tuesday 14:30: the latest such time. */
+/* Parse 14:30, today 14:30, yesterday 14:30 or [last] Tuesday 14:30 as the latest such time. */
 static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
 {
     static const char *const days[] = {"thursday", "friday",  "saturday", "sunday",
@@ -87,7 +87,7 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
     return days_ago >= 0;
 }
 
-/* "Tuesday" or "yesterday" */
+/* Check whether the text names a day without a time, such as "Tuesday" or "yesterday". */
 static bool is_only_a_day(struct arena *arena, const char *text, ms_t local_now_ms)
 {
     const char *midnight = arena_printf(arena, "%s 00:00", text);
@@ -114,7 +114,10 @@ static const char *read_moment(struct arena *arena, const struct typed_date *sid
     return NULL;
 }
 
-/* TO may also be a length, or the next time after FROM that the clock shows. */
+/*
+ * Parse TO into t->to_ms. It may also be a duration, or a time of day, which means the next such
+ * time after FROM. Returns NULL or an error message.
+ */
 static const char *read_end(struct arena *arena, const struct typed_date *side, ms_t now_ms,
                             struct incident_time *t)
 {
@@ -153,8 +156,8 @@ static bool may_lack_am_or_pm(const char *text)
     return hour >= 1 && hour <= 12 && !has_am_or_pm(text);
 }
 
-/* 2:02..2:15 PM may last 13 minutes, or twelve hours more. 11:50..12:10 PM has no shorter reading.
- */
+/* Check whether a missing AM or PM may have made the period twelve hours too long. 2:02..2:15 PM
+ * may last 13 minutes, or twelve hours more. 11:50..12:10 PM has no shorter reading. */
 static bool has_shorter_reading(const char *from, const char *to, const struct incident_time *t)
 {
     return t->to_ms - t->from_ms > CALENDAR_DAY_MS / 2 &&
@@ -162,7 +165,8 @@ static bool has_shorter_reading(const char *from, const char *to, const struct i
             (has_am_or_pm(to) && may_lack_am_or_pm(from)));
 }
 
-/* An end without a date may lie in the next day, unless the swapped period would be shorter. */
+/* Check whether FROM and TO may be swapped. An end without a date may lie in the next day, unless
+ * the swapped period would be shorter. */
 static bool may_be_swapped(const struct typed_date *to, const struct incident_time *t)
 {
     const ms_t local_ms = t->from_ms + zone_offset_ms(&to->zone, t->from_ms);

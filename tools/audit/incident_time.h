@@ -14,12 +14,15 @@ struct incident_time {
     ms_t offset_ms; /* of the zone that was typed; answers use it too */
 };
 
-/* A time without a zone is in UTC. Returns NULL, or what is wrong, which may live in the arena. */
+/*
+ * Parse FROM[..TO]. A time without a zone is in UTC. Returns NULL, or an error message, which may
+ * live in the arena.
+ */
 const char *incident_time_read(struct arena *arena, const char *text, ms_t now_ms,
                                struct incident_time *ret_time);
-/* "2026-03-03 14:30 UTC", or "2026-03-03 15:30 +01:00". --incident accepts both. */
+/* Append a time as "2026-03-03 14:30 UTC" or "2026-03-03 15:30 +01:00". --incident accepts both. */
 void incident_time_add(struct strbuf *out, const struct incident_time *zone, ms_t at_ms);
-/* "2026-03-03 14:30 to 14:50 UTC" */
+/* Append a period, such as "2026-03-03 14:30 to 14:50 UTC". */
 void incident_time_add_period(struct strbuf *out, const struct incident_time *zone, ms_t from_ms,
                               ms_t to_ms);
 

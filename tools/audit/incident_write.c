@@ -271,7 +271,7 @@ static void add_doubt(struct strbuf *out, const char *text)
     strbuf_addc(out, '\n');
 }
 
-/* `before` and `after` stand around the time. */
+/* Append a paragraph that consists of `before`, the formatted time and `after`. */
 static void add_doubt_at(struct strbuf *out, const struct incident *x, const char *before,
                          ms_t at_ms, const char *after)
 {
@@ -303,7 +303,10 @@ static void add_late_fault(struct strbuf *out, const struct incident *x)
     add_lines(out, "", &text);
 }
 
-/* A FROM that is off, or in another zone, gives a right answer to the wrong question. */
+/*
+ * Append a hint if the whole service's history suggests another FROM. A FROM that is off, or in
+ * another zone, gives a right answer to the wrong question.
+ */
 static void add_service_doubts(struct strbuf *out, const struct incident *x)
 {
     const ms_t worse_ms = x->period.worse_ms;
@@ -389,7 +392,10 @@ static void add_vanishing_hint(struct strbuf *out, const struct incident *x)
 
 /* ---- the text ---- */
 
-/* If the history shows no incident, the incident may be in what no history has. */
+/*
+ * Check whether the short output may omit a note. It may not if the incident was neither caught nor
+ * seen, because the incident may then lie in what the history does not record.
+ */
 static bool is_minor(const struct subject *of, const struct whatif_note *n)
 {
     return n->is_minor && (of->x->is_caught || incident_is_seen(of->x));

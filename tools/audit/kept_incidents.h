@@ -14,7 +14,7 @@ struct kept_incident;
  */
 int kept_incidents_load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                         const struct budget *budget, const struct kept_incident **ret_list);
-/* The first of them that the changed Canary does not stop; or NULL. */
+/* Return the first listed incident that the changed Canary stops too rarely, or NULL. */
 const struct incident_time *kept_incidents_find_lost(const struct kept_incident *list,
                                                      const struct whatif_source *changed);
 

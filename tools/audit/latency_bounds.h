@@ -18,16 +18,22 @@ struct latency_bounds {
     bool has_other_test; /* a latency metric can fail without exceeding a fixed bound */
 };
 
-/* `spec` is the setup's Canary, perhaps with changes. A made-up latency gives no bounds. */
+/*
+ * List the latency bounds of `spec`, each with the usual latency in `h`. `spec` is the setup's
+ * Canary, perhaps with changes. A made-up latency gives no bounds.
+ */
 struct latency_bounds latency_bounds_of(const struct whatif_setup *s, const struct spec *spec,
                                         const struct history *h);
 /* Does every bound admit LOOSE_SLOWDOWN times the usual latency? */
 bool latency_bounds_are_loose(const struct latency_bounds *all);
 /* Does the usual latency exceed any bound? */
 bool latency_bounds_are_broken(const struct latency_bounds *all);
-/* "request-duration was 410 ms (max 250 ms), and request-mean-duration was …" */
+/* Append each usual latency with its bound: "request-duration was 410 ms (max 250 ms), and …". */
 void latency_bounds_add_text(struct strbuf *out, const struct latency_bounds *all);
-/* If good releases fail because the service is too slow now, a sentence on that; or NULL. */
+/*
+ * Return a sentence that blames latency if good releases fail because the service is now too slow.
+ * Otherwise return NULL.
+ */
 const char *latency_bounds_cause(const struct whatif_setup *s, const struct backtest *b);
 
 #endif

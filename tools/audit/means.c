@@ -14,7 +14,7 @@ struct groups {
 
 /* ---- how the times spread ---- */
 
-/* The shares of the latency that a sweep assumes. */
+/* Return the latency distribution that a sweep assumes, as shares of the requests. */
 static struct groups usual_spread(void)
 {
     static const double bounds_ms[] = {15, 25, 35, 50, 70, 100, 140, 200, 300};
@@ -63,7 +63,10 @@ static void fit(struct groups *g, uint32_t n, double mean_ms)
 
 /* ---- the new histogram ---- */
 
-/* Round numbers, because advice offers them as bounds. They begin well below the usual mean. */
+/*
+ * Choose the bucket bounds of `h`, beginning well below the usual mean. They are round numbers,
+ * because advice offers them as latency bounds.
+ */
 static void choose_bounds(struct history *h, double usual_ms)
 {
     static const double steps[] = {1, 1.5, 2.5, 4, 6};
@@ -81,8 +84,9 @@ static void choose_bounds(struct history *h, double usual_ms)
 }
 
 /*
- * A request counts with the middle of its bucket. So each group is split between the two buckets
- * around its time, and what the rounding loses is added to the next group.
+ * Add the groups' requests to the histogram of a slot. A request counts with the middle of its
+ * bucket. So each group is split between the two buckets around its time, and what the rounding
+ * loses is added to the next group.
  */
 static void place(struct history *h, uint32_t slot, const struct groups *g)
 {

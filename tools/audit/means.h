@@ -10,9 +10,9 @@
 #include "sim/models/history.h"
 
 /*
- * `counts` and `sums` have a value for each slot of `h`; NaN = none. The histogram of `h` tells how
- * the times spread, and a usual spread is taken where it has none. It is replaced with one that has
- * those means. Returns 0 or -ENOMEM.
+ * Replace the histogram of `h` with one that has the mean `sums` / `counts` in each slot. Both
+ * arrays have a value or NaN for each slot. The old histogram gives the spread of the times, and a
+ * usual spread is assumed where it is empty. Returns 0 or -ENOMEM.
  */
 int means_spread(struct history *h, const float *counts, const float *sums, double unit_ms);
 

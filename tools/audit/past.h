@@ -57,36 +57,47 @@ static inline bool past_has_incident(const struct past *p)
 }
 
 /*
- * Read the options. `otherwise` is the file to use without --history, or NULL. All that return an
- * exit code have told stderr what is wrong. Release in any case.
+ * Choose and open the source of the histories from the options. `otherwise` is the file to use
+ * without --history, or NULL. Call past_release even on failure. Like the functions below that
+ * return an exit code and have no `reterr`, it prints its error to stderr.
  */
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise);
-/* The same; but if no option names a past, it is that of the cluster's only Prometheus. */
+/* Like past_open, but use the cluster's only Prometheus if no option names a source. */
 int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
                          const char *otherwise);
 /*
- * See that the file has the history of this Canary. Returns 0; EXIT_NO if there is none to be had,
- * or EXIT_WORLD, both with `*reterr` in the setup's arena.
+ * Fetch or generate the Canary's history and store it, unless the file has a recent fetch. Returns
+ * 0, EXIT_NO if no history is available, or EXIT_WORLD. Both errors set `*reterr`, in the setup's
+ * arena.
  */
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
              struct why_not *reterr);
 int past_end_adding(struct past *p);
-/* `shared` is an open database that may be the same file, or NULL. */
+/*
+ * Open the history file for reading. The open database `shared`, which may be NULL, is reused if it
+ * is the same file.
+ */
 int past_begin_reading(struct past *p, struct sqlite3 *shared);
 void past_end_reading(struct past *p);
-/* Give the setup's model its history; any thread may. The result says why there is none. */
+/* Load the Canary's history into the setup's model, or return why there is none. Thread-safe. */
 struct why_not past_load(struct past *p, struct whatif_setup *s,
                          const struct primary_series *series);
-/* The survey of the Canary's last fetch (survey.c), to be freed; or NULL. Any thread may ask. */
+/*
+ * Load the survey of the Canary's last fetch (survey.c), or return NULL. The caller frees it.
+ * Thread-safe.
+ */
 cJSON *past_survey(struct past *p, struct whatif_setup *s, const struct primary_series *series);
 
 struct past_incident {
     const struct past_incident *next;
     struct incident_time time;
 };
-/* The Canary's incidents in the file, in the setup's arena. One with a TO also comes without it. */
+/*
+ * List the Canary's incidents in the file, in the setup's arena. An incident with a TO is listed
+ * twice, with and without that end.
+ */
 const struct past_incident *past_list_incidents(struct past *p, struct whatif_setup *s);
-/* Give the setup the history of one of them. It adds no notes. Returns as history_get. */
+/* Load a listed incident's history into the setup, without notes. Returns as history_get does. */
 int past_load_incident(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                        const struct incident_time *time);
 void past_release(struct past *p);

@@ -27,7 +27,9 @@ static void add_json(struct objects *all, const struct whatif_source *beside, co
     free(text);
 }
 
-/* Among namesakes, the Deployment that is nearest to the Canary's file; or NULL. */
+/*
+ * Find the Canary's target Deployment, or NULL. Of several, take the nearest to the Canary's file.
+ */
 static const struct object *find_target(struct objects *all, const struct whatif_source *source)
 {
     const struct object *from = NULL;
@@ -43,7 +45,10 @@ static const struct object *find_target(struct objects *all, const struct whatif
     return NULL;
 }
 
-/* Without the Deployment, its name is enough to find the series of its pods. */
+/*
+ * Read the objects around the Canary into `all`, and return its target. A missing Deployment is
+ * replaced by a stub, because its name is enough to find the series of its pods.
+ */
 static const struct object *read_target(struct objects *all, struct spool *spool,
                                         const struct whatif_source *source)
 {

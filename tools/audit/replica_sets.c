@@ -22,7 +22,10 @@ static const char *label_of_pods(struct arena *arena, const char *selector, cons
     return NULL;
 }
 
-/* A gateway's series name the gateway's pods, so the pattern asks for the target's name. */
+/*
+ * Build a query that groups the selector's series by pod name without its random suffix. A
+ * gateway's series name the gateway's pods, so the pattern asks for the target's name.
+ */
 static const char *prefixes_query(const struct fetching *f, const char *selector, const char *label,
                                   const char *target)
 {
@@ -33,7 +36,7 @@ static const char *prefixes_query(const struct fetching *f, const char *selector
                         selector, fetching_whole_step_s(f), label, target);
 }
 
-/* NULL if the series has none that can stand in a query. */
+/* Return the series' pod name prefix, or NULL if it has none that is safe to put in a query. */
 static const char *prefix_of(const cJSON *series)
 {
     const char *prefix = json_text(json_get(series, "metric"), PREFIX_LABEL);
@@ -42,7 +45,10 @@ static const char *prefix_of(const cJSON *series)
                                                                                         : NULL;
 }
 
-/* Each prefix with its moment that is nearest to `near_s`, in seconds. 0 gives the first. */
+/*
+ * Map each pod name prefix in `all` to the time of its sample nearest to `near_s`, in seconds. With
+ * 0, that is its first sample.
+ */
 static void add_moments(cJSON *moments, const cJSON *all, double near_s)
 {
     for (const cJSON *series = all->child; series; series = series->next) {
@@ -59,7 +65,10 @@ static void add_moments(cJSON *moments, const cJSON *all, double near_s)
     }
 }
 
-/* A ReplicaSet that was there from the start is old, however many pods it gains. */
+/*
+ * Return the entry of the new ReplicaSet that began nearest to the incident, or NULL. A ReplicaSet
+ * that was there from the start is old, however many pods it gains.
+ */
 static cJSON *nearest_new(const struct fetching *f, const cJSON *beginnings, ms_t incident_ms)
 {
     double least_ms = INCIDENT_AGE_MS + INCIDENT_BEFORE_MS;

@@ -8,7 +8,10 @@
 
 #define OUTCOME_MATCHERS_MAX 4
 
-/* Selectors such as `http_requests_total{job="shop-primary"}`; NULL = there is none. */
+/*
+ * The series from which a history is fetched, as selectors such as
+ * `http_requests_total{job="shop-primary"}`. A missing selector is NULL.
+ */
 struct primary_series {
     const char *all, *succeeded, *failed; /* two of them, or none */
     const char *buckets;                  /* of a quantile; NAME_count of a mean */
@@ -31,11 +34,15 @@ struct primary_series {
     const char *own_key; /* all that as one text */
 };
 
-/* Metrics whose past cannot be asked for are left out of the setup's model, with the reason. */
+/*
+ * Derive the primary's series from the Canary's metrics. A metric whose history cannot be fetched
+ * is left out of the setup's model, with the reason.
+ */
 struct primary_series series_of_primary(struct whatif_setup *s);
 /*
- * Other series whose history will do. The other profile's built-in queries differ a little, and
- * older versions fetched neither means nor requests without a status. The setup stays.
+ * Flags for series_variant, which returns other series whose history will do. The other profile's
+ * built-in queries differ a little, and older versions fetched neither means nor requests without a
+ * status. The setup is not changed.
  */
 enum {
     SERIES_WITHOUT_MEANS = 1,
@@ -44,13 +51,13 @@ enum {
     SERIES_VARIANTS = 8
 };
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
-/* The same series of the new version. The key is "" unless each differs from the primary's. */
+/* Return the new version's series. The key is "" unless each differs from the primary's. */
 struct primary_series series_of_canary(const struct whatif_setup *s,
                                        const struct primary_series *primary);
-/* The same with one more matcher in each selector. */
+/* Return a copy of `series` with `matcher` added to the selectors of its history. */
 struct primary_series series_narrowed(struct arena *arena, const struct primary_series *series,
                                       const char *matcher);
-/* A selector of the primary, turned to the workload that served before it; NULL stays NULL. */
+/* Rewrite a selector of the primary to select the target, which served before. NULL stays NULL. */
 const char *series_of_target(struct arena *arena, const struct primary_series *series,
                              const char *selector);
 

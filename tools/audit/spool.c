@@ -152,7 +152,7 @@ static bool is_needed(const struct spool *s, const struct document *doc)
            strcmp(kind, KNOWN_SERIES_KIND) == 0;
 }
 
-/* `id` 0 is the next free one. */
+/* Insert a document into the spool. If `id` is 0, it gets the next free id. */
 static void insert(struct spool *s, size_t id, const struct document *doc, const char *place,
                    enum origin_of_canary origin)
 {
@@ -186,7 +186,10 @@ static void add_target(struct spool *s, const struct document *canary)
     run(s, st);
 }
 
-/* Most files have no such comment, and are searched only once. */
+/*
+ * Check whether a comment in the Canary's file marks it as converted from an Argo Rollout. Most
+ * files have no such comment, and are searched only once.
+ */
 static bool is_converted(struct spool *s, const struct document *canary)
 {
     char mark[sizeof ARGO_CONVERTED + 256];
@@ -317,7 +320,7 @@ static bool make_room(struct loading *l)
     return true;
 }
 
-/* The row begins with file, place and json. */
+/* Add the object in the current row to l->files. The row begins with file, place and json. */
 static void load_row(struct loading *l, sqlite3_stmt *st)
 {
     struct manifests *m = l->files;
@@ -338,7 +341,7 @@ static void load_row(struct loading *l, sqlite3_stmt *st)
     m->items[m->count++] = doc;
 }
 
-/* All objects of that name: manifests_find chooses the nearest. */
+/* Load all objects that match a reference, so that manifests_find can choose the nearest. */
 static void load_named(void *ctx, const struct reference *to)
 {
     struct loading *l = ctx;
@@ -352,7 +355,7 @@ static void load_named(void *ctx, const struct reference *to)
     end(l->spool, st);
 }
 
-/* A MetricSeries without a namespace fits a target in any. */
+/* Load the MetricSeries of the Canary's target. One without a namespace fits any namespace. */
 static void load_series(struct loading *l, struct document canary)
 {
     const char *target = node_text(node_at(canary.root, "spec", "targetRef", "name", NULL));

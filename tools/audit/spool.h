@@ -13,7 +13,10 @@
 
 struct spool;
 
-/* With `name` or `ns`, other Canaries are not kept. NULL: memory is out. */
+/*
+ * Create a spool. With `name` or `ns`, it keeps only the Canaries that match. Returns NULL if
+ * memory runs out.
+ */
 struct spool *spool_new(const char *name, const char *ns);
 void spool_free(struct spool *s);
 /* The first thing that went wrong, or NULL. After it, nothing else can be trusted. */
@@ -21,9 +24,12 @@ const char *spool_error(struct spool *s);
 
 /* ---- objects ---- */
 
-/* The kinds that tell what a Deployment's first Canary would be; NULL past the last one. */
+/* Return one of the kinds that a first Canary is drafted from, or NULL past the last index. */
 const struct resource *spool_application_kind(size_t index);
-/* It keeps Canaries, the kinds that they refer to, and those kinds. */
+/*
+ * Return a sink that spools Canaries, the kinds that they refer to, and the kinds of
+ * spool_application_kind.
+ */
 struct manifests_sink spool_sink(struct spool *s);
 bool spool_has(struct spool *s, const char *kind, const char *ns, const char *name);
 
@@ -31,12 +37,15 @@ struct reference {
     const char *api_version, *kind, *ns, *name;
 };
 typedef void spool_on_reference(void *ctx, const struct reference *to);
-/* A Canary's target, autoscaler and MetricTemplates, or the Secret of a template for Prometheus. */
+/*
+ * Call `visit` for each object that `doc` refers to: a Canary's target, autoscaler and
+ * MetricTemplates, or the Secret of a MetricTemplate for Prometheus.
+ */
 void spool_each_reference(const struct document *doc, spool_on_reference *visit, void *ctx);
 
 /* ---- Canaries ---- */
 
-/* Number the new ones, from 1 and in the order in which they came. Returns how many there are. */
+/* Number the Canaries that have no number yet, from 1 and in input order. Returns the total. */
 size_t spool_number_canaries(struct spool *s);
 
 struct spooled_canary {
@@ -55,10 +64,13 @@ void spool_give_up(struct spool *s, size_t number, struct why_not why_not);
 
 /* The first namespace after `ns` that has a Deployment, in the arena; NULL = none. */
 const char *spool_next_namespace(struct spool *s, struct arena *arena, const char *ns);
-/* Its objects, with all Gateways and Namespaces. `visit` must not use the spool. */
+/*
+ * Call `visit` for each object in `ns`, and for all Gateways and Namespaces. `visit` must not use
+ * the spool.
+ */
 typedef void spool_on_object(void *ctx, const char *file, struct file_home home, const char *json);
 void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, void *ctx);
-/* Is it the target or the primary of any Canary that was read, kept or not? */
+/* Check whether a Deployment is the target or primary of any Canary that was read, kept or not. */
 bool spool_is_released(struct spool *s, const char *ns, const char *deployment);
 /* Add and number a Canary that `init` would write. */
 void spool_add_first(struct spool *s, const struct document *canary, const char *place,
@@ -66,7 +78,7 @@ void spool_add_first(struct spool *s, const struct document *canary, const char 
 
 /* ---- results ---- */
 
-/* From the last lines of the table to the first. */
+/* The audit's verdict on a Canary. Higher values come first in the table. */
 enum verdict { VERDICT_NOT_MODELLED, VERDICT_TOO_SHORT, VERDICT_FINE, VERDICT_STALE, VERDICT_OVER };
 
 enum result_text {
@@ -98,7 +110,7 @@ struct audit_result {
     const char *texts[RESULT_TEXTS];
 };
 void spool_add_result(struct spool *s, const struct audit_result *r);
-/* The worst first, from rank 1 on. The texts last until `visit` returns. */
+/* Call `visit` for each result, the worst first with rank 1. The texts last until it returns. */
 typedef void spool_on_result(void *ctx, size_t rank, const struct audit_result *r);
 void spool_each_result(struct spool *s, spool_on_result *visit, void *ctx);
 

@@ -13,7 +13,7 @@
 enum { COUNTER, DURATION, SUM };
 static const char *const roles[STALE_SERIES_MAX] = {"counter", "duration", "sum"};
 
-/* NULL if no metric reads it. */
+/* Return the selector of the series with this role, or NULL if no metric reads that series. */
 static const char *selector_of(const struct primary_series *series, int role)
 {
     if (role == COUNTER)
@@ -191,7 +191,10 @@ static void add_ended(struct staleness *stale, struct whatif_setup *s,
     stale->items[stale->count++] = f;
 }
 
-/* Where init has no bound of the same kind, its other one takes the place. 0 = it has none. */
+/*
+ * Return the bound that `init` would write for the mean or for the percentile. If it has none of
+ * that kind, return its other bound, or else 0.
+ */
 static double max_of_init(const cJSON *init, bool is_mean)
 {
     const double same_ms = cJSON_GetNumberValue(json_get(init, is_mean ? "mean" : "percentile"));

@@ -31,12 +31,15 @@ struct staleness {
 int stale_survey(const struct past *p, const struct whatif_setup *s,
                  const struct primary_series *series, const struct history *h, cJSON *survey,
                  const char **reterr);
-/* Read that again, after past_load(). A replaced series becomes a flaw of the setup. */
+/*
+ * Find ended series and loose latency bounds from the stored survey and the history. Call it after
+ * past_load(). A replaced series becomes a flaw of the setup.
+ */
 struct staleness stale_find(struct past *p, struct whatif_setup *s,
                             const struct primary_series *series);
-/* One line for each finding that is no flaw. */
+/* Append a line for each finding, except for replaced series, which are reported as flaws. */
 void stale_add_lines(struct strbuf *out, const struct staleness *stale);
-/* The members `stale` and `looseLatency`, each after a comma. */
+/* Append the JSON members `stale` and `looseLatency`, each after a comma. */
 void stale_add_json(struct strbuf *out, const struct staleness *stale);
 
 #endif

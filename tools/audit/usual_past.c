@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* One metric of the Canary. */
+/* The bound of one metric of the Canary. */
 struct limit {
     double ms;    /* 0 = it counts errors */
     double share; /* of the requests that may fail or take longer */
@@ -56,7 +56,7 @@ static int mark_rare(const struct history *h, struct limit limit, size_t count, 
     return 0;
 }
 
-/* Mark the periods for the Canary's bounds, widened by this factor. */
+/* Mark the rare periods that break the Canary's bounds, after widening the bounds by `factor`. */
 static int mark_for_all_metrics(const struct whatif_setup *s, double factor, size_t count,
                                 bool *is_rare)
 {
@@ -83,7 +83,10 @@ static int mark_for_all_metrics(const struct whatif_setup *s, double factor, siz
     return rc;
 }
 
-/* Daily peaks may break today's bound too. An incident then shows at a wider one. */
+/*
+ * Search with today's bounds and with wider ones. If daily peaks break today's bound too, an
+ * incident only stands out at a wider one.
+ */
 int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_periods)
 {
     static const double factors[] = {1, 1.5, 2, 3, 5};
@@ -103,7 +106,10 @@ int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_
 
 /* ---- leaving them out ---- */
 
-/* The column counts a part of the one before it. Rare slots get the usual share of that one. */
+/*
+ * Replace the counts of `column` in the rare slots with usual ones. The column counts a part of the
+ * column before it, so each rare slot gets the usual share of that column.
+ */
 static void make_usual(struct history *h, uint32_t column, const bool *is_rare)
 {
     const uint32_t *whole = history_column(h, column - 1);

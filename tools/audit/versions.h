@@ -21,7 +21,10 @@ struct recorded_versions {
     } items[RECORDED_VERSIONS_MAX];
 };
 
-/* The list and the values of its histories are freed with the arena. NULL: memory is out. */
+/*
+ * Allocate an empty list of versions. The list and the values of its histories are freed with the
+ * arena. Returns NULL if memory runs out.
+ */
 struct recorded_versions *versions_new(struct arena *arena);
 
 /* The time in which one version served. */
@@ -42,7 +45,10 @@ struct deploys {
     /* If FROM fits two versions, the times that choose each; or 0. No time may choose the later. */
     ms_t earlier_ms, later_ms;
 };
-/* `period` is that of the whole service. `versions` may be NULL. */
+/*
+ * Find the deploy that may have caused the incident at `from_ms`, and the deploys next to it.
+ * `period` is that of the whole service. `versions` may be NULL.
+ */
 struct deploys versions_find_deploys(const struct recorded_versions *versions,
                                      const struct history *service,
                                      const struct incident_period *period, ms_t from_ms);

@@ -37,7 +37,7 @@ void audit_add_title(struct strbuf *out, const struct audit *a)
     strbuf_addf(out, ", profile %s", profile_name(a->options.deviations));
 }
 
-/* "2 are over the budget, 1 is fine, and 1 could not be modelled." */
+/* Count the verdicts in words: "2 are over the budget, 1 is fine, and 1 could not be modelled." */
 static void add_counts(struct strbuf *out, const struct audit_totals *c)
 {
     const struct {
@@ -102,7 +102,7 @@ static size_t width_of(const char *text)
     return width;
 }
 
-/* The columns that have a heading are shown. */
+/* A table of results that is being printed. Only the columns with a heading are shown. */
 struct table {
     FILE *out;
     const char *head[RESULT_TEXTS];
@@ -143,7 +143,10 @@ static void add_sentences(struct strbuf *out, const char *sentences)
     }
 }
 
-/* The reason runs through all columns, or stands below if it is long. */
+/*
+ * Append the row of a Canary that was not modelled. The reason runs through all columns, or stands
+ * below if it is long.
+ */
 static void add_reason(struct table *t, const struct audit_result *r)
 {
     const char *label = r->texts[RESULT_LABEL], *reason = r->texts[RESULT_STOPS];
@@ -206,7 +209,7 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
     strbuf_clear(&t->text);
 }
 
-/* It ends with an empty line. False: memory is out. */
+/* Print the table and an empty line. Returns false if memory runs out. */
 static bool write_table(struct table *t, const struct audit *a)
 {
     const struct audit_totals *c = t->existing_only ? &a->existing : &a->totals;
@@ -323,7 +326,10 @@ static void write_next_step(FILE *out, const struct audit *a)
                    names_server ? " --prometheus URL" : "");
 }
 
-/* Canaries that do not exist yet are held to the budget only if the reader has asked for that. */
+/*
+ * Print the gains and the verdicts. Canaries that do not exist yet are compared with the budget
+ * only if the user has asked for that.
+ */
 bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 {
     const struct audit_totals *c = &a->totals;
