@@ -5,9 +5,12 @@
 #include "adapters/base/strbuf.h"
 #include "engine/spec.h"
 
-/* The start of a timeline that deploys v2, as a scenario without a timeline does. */
+/* Append the start of a timeline that deploys v2, as a scenario without a timeline does. */
 void approvals_begin_timeline(struct strbuf *out, const char *indent);
-/* An entry for each manual step from this weight on, when the release has surely reached it. */
+/*
+ * Append an `approve` entry for each manual step from `weight` on. Each comes so long after
+ * `after_ms` that the release has surely reached its step.
+ */
 void approvals_add(struct strbuf *out, const char *indent, const struct spec *spec, int32_t weight,
                    ms_t after_ms);
 

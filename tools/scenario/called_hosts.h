@@ -4,7 +4,7 @@
 
 #include "adapters/manifest/canary.h"
 
-/* The Canary whose Services are meant. */
+/* The Canary with whose Services a webhook's hosts are compared. */
 struct callee {
     const struct canary *canary;
     const char *ns; /* NULL = the files do not tell */
@@ -21,11 +21,11 @@ static inline int host_length(const struct host *h)
     return (int)(h->name_len + (h->ns_len > 0 ? 1 + h->ns_len : 0));
 }
 
-/* The next host of the cluster in a command, from `at` on; returns where to go on, or NULL. */
+/* Find the next in-cluster host in a command, from `at` on. Returns where to continue, or NULL. */
 const char *host_next(const char *at, struct host *ret);
-/* Is it the Service of this Canary that ends with `suffix`? That is "", "-canary" or "-primary". */
+/* Check whether `h` is the Canary's Service with this suffix: "", "-canary" or "-primary". */
 bool host_is_own(struct callee to, const struct host *h, const char *suffix);
-/* Check whether an address in `text` has that Service as its host. */
+/* Check whether an address in `text` names the Canary's Service with this suffix. */
 bool host_is_called(struct callee to, const char *text, const char *suffix);
 /* Check whether `name` is a word of `text` outside a path, as in a variable or a Host header. */
 bool host_may_be_named(const char *text, const char *name);
@@ -42,7 +42,10 @@ struct wrong_call {
     const char *suffix;
     int64_t port;
 };
-/* The first call in `text` that cannot arrive. `tester_url` is who runs it; "" = the operator. */
+/*
+ * Find the first call in `text` that cannot reach the Canary. `tester_url` is the load tester that
+ * makes the call, or "" for the operator. The kind is CALL_IS_RIGHT if there is none.
+ */
 struct wrong_call wrong_call_in(struct callee to, const char *text, const char *tester_url);
 
 #endif

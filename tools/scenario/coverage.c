@@ -31,7 +31,9 @@ static void add(struct listing *l, enum cover_kind kind, const struct node *at, 
                                                    .limit = limit};
 }
 
-/* The list item of that name; where they are not named, the one at that place. */
+/*
+ * Find the list item with this name, and prefer the one at `index`. Returns NULL if there is none.
+ */
 static const struct node *item_of(const struct node *list, uint32_t index, const char *name)
 {
     if (!list || list->kind != NODE_LIST)
@@ -65,7 +67,7 @@ static void add_metrics(struct listing *l, const struct analysis_spec *a)
     }
 }
 
-/* Phases that this Canary can be in and another might not. */
+/* List the phases to cover: Succeeded, Failed, and those that this Canary's settings add. */
 static void add_phases(struct listing *l, const struct analysis_spec *a)
 {
     static const struct {
@@ -149,7 +151,7 @@ void cover_words(struct strbuf *out, const struct cover_item *item)
 
 /* ---- the Canary without it ---- */
 
-/* A list without one item; *count is that of what is left. */
+/* Copy an array without the item at `index`, and decrement `*count`. */
 static const void *without(struct arena *arena, const void *items, uint32_t *count, uint32_t index,
                            size_t size)
 {
@@ -257,7 +259,9 @@ static bool change_plan(struct arena *arena, struct sim_plan *plan, uint16_t can
 
 /* ---- does anybody notice? ---- */
 
-/* Nobody can read in the record that the rollout was in this phase. */
+/*
+ * Erase a phase from the Canary's status rows and its result. Returns whether the phase occurred.
+ */
 static bool hide_phase(struct record *r, struct canary_result *result, uint16_t canary,
                        enum phase phase)
 {

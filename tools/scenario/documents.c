@@ -48,7 +48,10 @@ bool is_helm_preamble(const struct node *root)
            count_keys(root, scenario_keys) == 0;
 }
 
-/* Charts switch their parts on with `enabled: true`, and no block of a scenario has that. */
+/*
+ * Check whether a member of the map has a boolean `enabled`. Charts switch their parts on with
+ * `enabled: true`, and no block of a scenario has that.
+ */
 static bool has_chart_switch(const struct node *map)
 {
     for (size_t i = 0; i < map->u.map.count; i++) {
@@ -85,7 +88,7 @@ static bool has_key_like(const struct node *map, const char *key, size_t edits)
     return false;
 }
 
-/* A path, a whole object, or a list of Canaries. */
+/* Check whether the document gives its Canary as a path, as a whole object or in a list. */
 static bool refers_to_canary(const struct node *root)
 {
     const struct node *canary = node_get(root, "canary");
@@ -114,7 +117,10 @@ bool may_be_scenario(const struct node *root)
             node_at(root, "model", "versions", NULL));
 }
 
-/* Other programs have the keys `expect` and `timeline` too, so a second sign is needed. */
+/*
+ * Check for a second sign that the document is a scenario, because other programs have the keys
+ * `expect` and `timeline` too.
+ */
 static bool has_second_sign(const struct node *root)
 {
     static const char *const subjects[] = {"canary", "canaries", "manifests", NULL};
@@ -171,7 +177,10 @@ static bool lists_scenario(const struct node *list)
     return false;
 }
 
-/* Runs and steps have `expect` too. If their key is misspelt, "unknown field" says it better. */
+/*
+ * Check whether a member is a scenario's `runs` or `timeline`, perhaps misspelt. Their entries have
+ * `expect` too, but are not scenarios. For a misspelt key, "unknown field" is the better error.
+ */
 static bool is_part_of_scenario(const struct member *m)
 {
     static const char *const lists[] = {"runs", "timeline", NULL};

@@ -36,7 +36,10 @@ static const struct trigger *trigger_of(const struct row *row)
     return NULL;
 }
 
-/* A check that only waits can explain a timeout, but it does not count towards the threshold. */
+/*
+ * Check whether `row` can be the failure that caused `trigger`. A check that only waits can explain
+ * a timeout, but it does not count towards the threshold.
+ */
 static bool explains(const struct row *row, const struct row *trigger)
 {
     const bool is_timeout =
@@ -49,7 +52,7 @@ static bool explains(const struct row *row, const struct row *trigger)
     return !is_timeout || (row->kind == ROW_CHECK && !row->u.check.has_value);
 }
 
-/* The rows arrive newest first. */
+/* Record `row` in `r` if it helps to explain the rollback. The rows must come newest first. */
 static void note_row(struct rollback *r, const struct row *row)
 {
     const struct trigger *trigger = trigger_of(r->trigger);
@@ -152,7 +155,10 @@ struct phrases {
     size_t rollbacks, others, left_out;
 };
 
-/* Returns false if the line has no room for another phrase of the kind that `count` counts. */
+/*
+ * Begin a phrase with its separator, and the Canary's name if there are several. Returns false if
+ * the line has no room for another phrase of the kind that `count` counts.
+ */
 static bool begin_phrase(struct phrases *p, size_t *count, uint32_t canary)
 {
     if (*count == PHRASES_MAX) {

@@ -15,7 +15,10 @@ static void add_local_time(struct strbuf *out, const struct calendar *c, ms_t at
     strbuf_adds(out, bytes);
 }
 
-/* "Mon 09:00 to Mon 15:30, ...", in a week in which the clock is not changed. */
+/*
+ * Append the periods in which a release may start, as in "Mon 09:00 to Mon 15:30, ...". They are
+ * those of a week in which the clock is not changed.
+ */
 static void add_starts(struct strbuf *out, const struct spec *spec)
 {
     struct calendar week = *spec->calendar;

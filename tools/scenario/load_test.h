@@ -27,7 +27,10 @@ struct load_test {
 struct load_test load_test_of(struct callee to, const struct hook_spec *hook);
 /* Does this command start a load generator? */
 bool load_is_made_by(const char *cmd);
-/* In blue/green, users reach the new version only after its metrics have judged it. */
+/*
+ * Check whether the Canary's metrics need a load test. In blue/green, live traffic reaches the new
+ * version only after the analysis.
+ */
 bool load_is_needed(const struct spec *spec);
 
 /* All load tests of a Canary together. */
@@ -46,7 +49,7 @@ struct load {
     uint64_t starters;
 };
 struct load load_of(struct callee to);
-/* What a single release has to say about it, beginning with "; ". It may be empty. */
+/* Return a remark on the load tests for the output of one release. It is "" or begins with "; ". */
 const char *load_remark(const struct load *load);
 
 #endif

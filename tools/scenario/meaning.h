@@ -25,7 +25,10 @@ struct metric_meaning {
     ms_t own_window_ms; /* of a range that is written out; 0 = the metric's interval */
 };
 
-/* `template` is the metric's MetricTemplate; NULL if it has none, or if the files lack it. */
+/*
+ * Render and parse a metric's query, and find what it measures and of which version. `template` is
+ * the metric's MetricTemplate; NULL if it has none, or if the files lack it.
+ */
 struct metric_meaning metric_meaning_of(struct arena *arena, const struct spec *spec,
                                         const struct metric_spec *m,
                                         const struct document *template);

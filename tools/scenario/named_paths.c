@@ -80,8 +80,9 @@ static void file_object(void *ctx, const struct document *doc)
 }
 
 /*
- * A folder also holds other scenarios, and files of other programs, which need not be YAML. The
- * command reports the mistakes of its own files.
+ * Parse a file, and add its objects to `p`. Unless it was named itself, a scenario or another
+ * program's file is skipped; the latter need not be YAML. With `part`, no parse errors are kept,
+ * because the command reports those of its own files.
  */
 static void read_file(struct named_path *p, struct inputs *in, const char *path,
                       const enum given_part *part)

@@ -25,24 +25,33 @@ struct named_path {
 
 struct named_paths;
 
-/* It lives in `arena`, which nobody else may use while threads ask. NULL when that is full. */
+/*
+ * Create an empty cache of paths in `arena`, which nothing else may use while threads use the
+ * cache. Returns NULL if memory runs out.
+ */
 struct named_paths *named_paths_new(struct arena *arena);
-/* Returns NULL when memory is out. */
+/*
+ * Return the objects of a file, folder or glob, which is read on the first call. Returns NULL when
+ * memory is out.
+ */
 struct named_path *named_paths_read(struct named_paths *all, const char *word);
-/* Name one of the command's own files. Call it before the first scenario is read. */
+/* Register one of the command's own files. Call it before the first scenario is read. */
 void named_paths_give(struct named_paths *all, const char *file);
 bool named_paths_is_given(const struct named_paths *all, const char *file);
-/* The objects of those files, in two parts, so that a search for a MetricSeries parses little. */
+/* The command's files are read in two parts, so that a search for a MetricSeries parses little. */
 enum given_part { GIVEN_MANIFESTS, GIVEN_SERIES, GIVEN_PARTS };
-/* Returns NULL when memory is out. */
+/* Return one part of the objects in the command's own files, or NULL if memory runs out. */
 struct named_path *named_paths_read_given(struct named_paths *all, enum given_part part);
 bool named_path_has_file(const struct named_path *p, struct input_id file);
 /* Remember that a scenario takes the names of its series from this MetricSeries. */
 void named_paths_use_series(struct named_paths *all, const struct document *series);
 
-/* These two are for the time after the last scenario. */
+/* Check whether a scenario used the MetricSeries at this line. Call it after the last scenario. */
 bool named_paths_uses_series(const struct named_paths *all, const char *file, uint32_t line);
-/* In no certain order, and with repetitions. */
+/*
+ * List the inputs that were left out while reading paths, in any order and with repetitions. Call
+ * it after the last scenario.
+ */
 const struct left_out *named_paths_left_out(const struct named_paths *all);
 
 #endif

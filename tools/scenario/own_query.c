@@ -14,7 +14,10 @@
 
 /* ---- what it is meant for ---- */
 
-/* Does the value grow with the number of requests? A quotient of two counts does not. */
+/*
+ * Return the power with which an expression grows with the number of requests: 1 for a count, and 0
+ * for a quotient of two counts.
+ */
 static int degree_of(const struct promql_tree *t)
 {
     if (t->kind == PROMQL_SERIES)
@@ -45,7 +48,7 @@ static bool grows_with_traffic(const struct own_query *q)
     return counts_good && degree_of(q->meaning.tree) != 0;
 }
 
-/* Does the name of the metric, or of its template, fit? */
+/* Match a regular expression against "METRIC TEMPLATE", the metric's two names in lower case. */
 static bool is_named(const struct metric_spec *m, const char *pattern)
 {
     char name[2 * 128];
@@ -56,7 +59,7 @@ static bool is_named(const struct metric_spec *m, const char *pattern)
     return promql_lets_through(&(struct promql_matcher){"", "=~", pattern, NULL}, name);
 }
 
-/* As status=~"401|403" does. */
+/* Check whether the query lists 4xx status codes, as status=~"401|403" does. */
 static bool lists_client_errors(const struct promql_tree *t)
 {
     bool found = false;
@@ -69,7 +72,10 @@ static bool lists_client_errors(const struct promql_tree *t)
     return found;
 }
 
-/* A query with the wrong status looks like one for 404s, so only its names tell what it is for. */
+/*
+ * Check whether the name of the metric or its template suggests server errors. A query with the
+ * wrong status looks like one for 404s, so only its names tell what it is for.
+ */
 static bool is_named_for_errors(const struct own_query *q, const struct metric_spec *m)
 {
     if (is_named(m, ".*(4[0-9x]{2}|client|not.?found|throttl).*"))
@@ -200,7 +206,10 @@ static bool has_only_bounds(const struct metric_spec *m)
     return (judge_inputs(&m->judge) & (INPUT_COUNTS | INPUT_SAMPLES)) == 0;
 }
 
-/* If nobody has stated the latency, any real one lies between the fastest and the slowest. */
+/*
+ * Compare the answers for a very fast and a very slow version. If no latency is stated, any real
+ * one lies between the two.
+ */
 enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
                                         const struct metric_spec *m)
 {

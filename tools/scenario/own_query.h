@@ -23,15 +23,24 @@ struct own_query {
     bool sees_other_status;  /* it picks requests by their status, and treats 500 as it does 200 */
 };
 
-/* `canary` is the object of q->spec. Returns NULL, or why the query cannot be evaluated. */
+/*
+ * Find what the query selects and what it is meant to detect, and store both in `q`. `canary` is
+ * the object of q->spec. Returns NULL, or why the query cannot be evaluated.
+ */
 const char *own_query_select(struct own_query *q, struct arena *arena, const struct metric_spec *m,
                              const struct node *canary);
-/* Its answer while each version has half of much traffic, and the new one fails this share. */
+/*
+ * Evaluate the query for heavy traffic that is split evenly between the versions, while the new
+ * version fails the share `errors` of its requests.
+ */
 struct answer own_query_answer(const struct own_query *q, struct arena *arena, double errors);
-/* Of a query that reads a latency: how does it answer a slower version? */
+/* Find how the value of a latency query responds to a slower version. */
 enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
                                         const struct metric_spec *m);
-/* If its doubt is unfounded, may it pass a healthy version and stop a bad one? */
+/*
+ * Check whether a doubted query may pass a healthy version and stop a bad one, assuming that the
+ * doubt is unfounded.
+ */
 bool own_query_may_work(const struct own_query *q, struct arena *arena,
                         const struct metric_spec *m);
 

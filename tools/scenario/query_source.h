@@ -7,7 +7,10 @@
 
 #include "tools/scenario/selection.h"
 
-/* Borrows the tree, the selections' parts and the model. NULL when memory is out. */
+/*
+ * Create a source that evaluates `tree` on the traffic model. It borrows the tree, the selections'
+ * parts and the model. Returns NULL if memory runs out.
+ */
 const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
                                              const struct selections *selections,
                                              const struct traffic_model *traffic,

@@ -42,8 +42,9 @@ struct metric_reading {
 };
 
 /*
- * A healthy release has a value beyond the bounds. Is that certain, or may it come from the assumed
- * latency, or from a kind of request that the assumed traffic lacks?
+ * Check whether the metric is certainly at fault when a healthy release has `value` beyond its
+ * bounds. Otherwise the cause may be the assumed latency, or a kind of request that the assumed
+ * traffic lacks.
  */
 bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, double value,
                          bool is_too_high);

@@ -70,14 +70,14 @@ struct selection_context {
     bool is_generated;                /* coalmine.dev/series has written the query */
 };
 
-/* Returns NULL, or why the simulator cannot make the series of this query; then only
- * `is_elsewhere` is set. */
+/* Find what each selector of a query selects. Returns NULL, or why the simulator cannot make the
+ * query's series; then only `is_elsewhere` is set. */
 const char *selections_of(const struct selection_context *x, const struct metric_meaning *meaning,
                           struct selections *ret_all);
-/* Do some count both versions, and none the new one alone? */
+/* Check whether some selector counts both versions, and none counts the new version alone. */
 bool selections_mix_versions(const struct selections *all);
 
-/* series_names.c */
+/* Set one->form from its selector. This and the next two functions are in series_names.c. */
 void selection_read_form(struct selection *one, bool in_histogram);
 bool selection_is_about_requests(const struct selection *one, const struct metric_meaning *meaning,
                                  const struct known_series *known);

@@ -53,7 +53,7 @@ static bool resembles_known_name(const struct known_series *known, const char *n
            nearest_name(name, strlen(name), known->names);
 }
 
-/* Only the name can tell, so a doubt is a no. */
+/* Guess whether a series counts or times requests. Only its name can tell, so in doubt say no. */
 bool selection_is_about_requests(const struct selection *one, const struct metric_meaning *meaning,
                                  const struct known_series *known)
 {

@@ -40,7 +40,7 @@ void part_int(struct strbuf *out, int64_t value, size_t width)
     part_padded(out, bytes, width, true);
 }
 
-/* A latency, as the Events spell it. */
+/* Append a latency in the format of the Events. */
 static void add_latency(struct strbuf *out, double ms)
 {
     char bytes[64];

@@ -9,19 +9,19 @@
 
 #define MESSAGE_MAX 4096
 
-/* `s` and blanks up to `width`; blanks first when `right`. */
+/* Append `s`, padded with blanks to `width`. With `right`, it is aligned to the right. */
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);
-/* A value or bound in the unit of its metric. */
+/* Append a value or a bound, in the unit of the check's metric. */
 void part_value(struct strbuf *out, const struct row *check, double value, bool exact);
-/* `before`, and the row's own text as a piece of a line. */
+/* Append `before`, and then the row's text, escaped to stay on one line. */
 void part_text(struct strbuf *out, const char *before, const struct row *row);
-/* The row's message as a piece of a line. */
+/* Append the message of an Event or alert, escaped to stay on one line. */
 void part_message(struct strbuf *out, const struct row *row);
 
-/* Is it the check of a query of the user's own, for which the run has no source? */
+/* Check whether a check's result is only assumed, because its custom metric has no source. */
 bool part_is_assumed(const struct scenario_run *run, const struct row *check);
-/* Is it a check, or an Event about a webhook or a crash, that counts against the release? */
+/* Check whether a row counts against the release: a failed check, a failed webhook or a crash. */
 bool part_is_failure(const struct row *row);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
@@ -30,9 +30,9 @@ const char *part_severity(const struct row *row);
 
 /* Defined in show.c. These words are part of the trace format, and timelines only quote them. */
 
-/* What was written into the status, and whether that failed. */
+/* Append what the row wrote into the Canary's status, and whether the write failed. */
 void part_status(struct strbuf *out, const struct row *row);
-/* " failed: TEXT", for any other outcome than OUTCOME_OK. */
+/* Append " failed: TEXT", unless the outcome is OUTCOME_OK. */
 void part_failure(struct strbuf *out, const struct row *row, uint8_t outcome);
 const char *part_effect(const struct workload_row *w);
 

@@ -18,7 +18,7 @@
 
 enum ink { INK_NONE, INK_DIM, INK_GREEN, INK_RED, INK_YELLOW, INK_BOLD, INK_CYAN };
 
-/* Set the first two members, and leave the others zero. */
+/* A timeline that is being printed. Set the first two members, and leave the others zero. */
 struct timeline {
     struct strbuf *out;
     bool color;
@@ -34,7 +34,7 @@ struct timeline_title {
     uint64_t seed;
 };
 
-/* One tick, or one thing from outside. */
+/* The heading of a block of lines, which shows one tick or one outside event such as a deploy. */
 struct timeline_block {
     ms_t at_ms;
     size_t canary;
@@ -48,7 +48,7 @@ void timeline_begin(struct timeline *t, const struct timeline_title *title);
 /* Start a line of this block. Add its text, without a newline, to the buffer that is returned. */
 struct strbuf *timeline_line(struct timeline *t, const struct timeline_block *b);
 void timeline_block_end(struct timeline *t, const struct timeline_block *b);
-/* Print what was counted and an empty line, and release the buffers. */
+/* Print the pending count of repeated blocks and an empty line, and release the buffers. */
 void timeline_end(struct timeline *t);
 /* Begin a closing line from name, last phase and time: `✗ test/podinfo: Failed at 9m`. */
 void timeline_verdict(const struct timeline *t, const struct timeline_block *end, bool deleted);

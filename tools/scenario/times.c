@@ -30,7 +30,7 @@ static void too_late(struct times *t, const struct node *at, const char *text)
                       "the run ends at %s: what is written for %s never happens", t->end, text);
 }
 
-/* `from: 5m, to: 2m` */
+/* Warn about a span that does not end after it begins, such as `from: 5m, to: 2m`. */
 static void check_span(struct times *t, const struct node *map)
 {
     const struct node *from = node_get(map, "from"), *to = node_get(map, "to");
@@ -43,7 +43,7 @@ static void check_span(struct times *t, const struct node *map)
                       node_str(to));
 }
 
-/* `at: 5m`, and `at: {0s: closed, 5m: open}` */
+/* Warn about times after the end of the run, in `at: 5m` or `at: {0s: closed, 5m: open}`. */
 static void check_at(struct times *t, const struct node *at)
 {
     for (size_t i = 0; at->kind == NODE_MAP && i < at->u.map.count; i++) {

@@ -31,7 +31,7 @@ static char *trim(char *text)
 
 /* ---- zones ---- */
 
-/* CST, IST and BST are missing because each names several zones. */
+/* Look up a zone's abbreviation. CST, IST and BST are missing because each names several zones. */
 bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms)
 {
     static const struct {
@@ -49,7 +49,7 @@ bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms)
     return false;
 }
 
-/* Z, UTC, +01:00, GMT+0100, CET or Europe/Berlin. */
+/* Parse a time zone, such as Z, UTC, +01:00, GMT+0100, CET or Europe/Berlin. */
 static bool read_zone(struct arena *arena, const char *text, struct zone *ret_zone)
 {
     const char *midnight = arena_printf(arena, "1970-01-01 00:00 %s", text);
@@ -75,8 +75,8 @@ static bool is_western_offset(ms_t offset_ms)
     return minutes % 60 == 0 && hours <= 12;
 }
 
-/* 09:30-10:00 may be a period, or a time in Hawaii. With seconds or a T, a program has written it.
- */
+/* Check whether an apparent zone offset may be the end of a period. 09:30-10:00 may be a period, or
+ * a time in Hawaii. With seconds or a T, a program has written it, so it is an offset. */
 static bool looks_like_period(const char *text, const char *zone, ms_t offset_ms)
 {
     const char *hour = strchr(text, ':');
@@ -149,7 +149,7 @@ ms_t typed_date_to_utc(const struct typed_date *date, ms_t local_ms)
 
 /* ---- dates ---- */
 
-/* cell_time() puts a date without a year into 2000. It means the last such day. */
+/* Move a date without a year, which cell_time() puts into 2000, to the most recent such day. */
 static ms_t in_last_year(ms_t local_ms, ms_t local_now_ms)
 {
     char date[KUBE_TIME_MAX], now[KUBE_TIME_MAX];
