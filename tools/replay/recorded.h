@@ -21,11 +21,13 @@ struct recorded_want {
     int64_t at_ms;                    /* see recorded_find() */
     bool anonymous;
 };
-/* Write the scenario of that release. Returns an exit code; what is wrong has been printed. */
+/*
+ * Append the scenario of the release that `want` selects. Returns an exit code, and prints errors.
+ */
 int recorded_scenario(const struct recorded_want *want, struct arena *arena, struct strbuf *out);
 /*
- * Play a scenario from its text. False when it cannot be read or does not end as it expects, which
- * is told on stderr.
+ * Run a scenario from its text. Returns false, with the reason on stderr, if it cannot be read or
+ * does not end as it expects.
  */
 bool recorded_plays(const char *name, const struct strbuf *text, struct arena *arena);
 

@@ -212,7 +212,10 @@ static bool is_named(const struct document *doc, const char *name)
     return doc && name && strcmp(document_name(doc), name) == 0;
 }
 
-/* The Canary of this name, or else the first. Returns an exit code; what is wrong is on stderr. */
+/*
+ * Read the Canary `name`, or else the first Canary, from the file of --spec into j->spec. Returns
+ * an exit code, and prints errors.
+ */
 static int read_spec(struct job *j, const char *name)
 {
     const char *path = args_get(j->args, "spec", NULL);
@@ -247,7 +250,9 @@ bool replay_is_changed(const struct args *args)
     return args_has(args, "spec") || args_has(args, "set") || profile_is_given(args);
 }
 
-/* 0 and 1 as --fail-on says; without it a release that nobody knows the end of is a no. */
+/*
+ * Choose the exit code as --fail-on says. By default, a release with an unknown end gives EXIT_NO.
+ */
 static int verdict(const struct job *j)
 {
     const char *fail_on = args_get(j->args, "fail-on", "unknown");

@@ -9,7 +9,10 @@
 
 /* Does the command line ask for a change? */
 bool replay_is_changed(const struct args *args);
-/* Returns an exit code; what is wrong has been printed. */
+/*
+ * Replay the recorded releases with the changed spec or profile, and print how they would have
+ * ended. Returns an exit code, and prints errors.
+ */
 int replay_changed(const struct args *args, const struct flight_args *flight, struct arena *arena);
 
 #endif

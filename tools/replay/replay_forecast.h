@@ -5,7 +5,10 @@
 
 #include "tools/args/flight_args.h"
 
-/* `coalmine replay --forecast`. Returns an exit code; what is wrong has been printed. */
+/*
+ * Run `coalmine replay --forecast`, which compares forecasts with the recorded releases. Returns an
+ * exit code, and prints errors.
+ */
 int replay_forecast(const struct args *args, const struct flight_args *flight);
 
 #endif

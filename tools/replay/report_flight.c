@@ -26,7 +26,7 @@ bool report_is_flight(const char *path)
     return is;
 }
 
-/* The Canary that --canary names; without it the first of the record, which is said. */
+/* Choose the Canary that --canary names. If several fit, take the first and say so on stderr. */
 static int choose_canary(const struct args *args, struct arena *arena, struct flight_args *flight)
 {
     static const char sql[] =
@@ -96,7 +96,10 @@ static int fill(const struct flight_args *flight, int64_t at_ms, struct drawn *d
     return EXIT_WORLD;
 }
 
-/* SQLite holds the file until it is closed, whatever its name. */
+/*
+ * Store the release in a temporary database, and open that for reading. The file is unlinked at
+ * once, because SQLite keeps it open until the database is closed.
+ */
 static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct drawn *d,
                        struct sqlite3 **ret_db)
 {

@@ -9,8 +9,8 @@
 struct sqlite3;
 bool report_is_flight(const char *path);
 /*
- * The release that --canary and --at name, copied into a database of runs that goes when it is
- * closed. Returns an exit code; what is wrong has been printed.
+ * Copy the release that --canary and --at name into a temporary database of runs, which disappears
+ * when it is closed. Returns an exit code, and prints errors.
  */
 int report_open_flight(const struct args *args, const char *path, struct arena *arena,
                        struct sqlite3 **ret_db, struct page_origin *ret_origin);

@@ -8,7 +8,10 @@
 #include "tools/args/args.h"
 #include "adapters/base/strbuf.h"
 
-/* --prometheus, --canary, --from, --to. Returns an exit code; what is wrong has been printed. */
+/*
+ * Append a scenario with the metric values that --prometheus has for --canary between --from and
+ * --to. Returns an exit code, and prints errors.
+ */
 int scenario_of_past(const struct args *args, struct strbuf *out);
 
 #endif

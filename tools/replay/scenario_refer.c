@@ -23,7 +23,7 @@ static cJSON *parse(const struct strbuf *scenario, struct arena *arena)
     return rc == 0 && docs.count > 0 ? node_to_json(docs.items[0].root) : NULL;
 }
 
-/* An edit during that release would change the policy that is to be tested. */
+/* Copy a timeline without its edits, which would change the policy that is to be tested. */
 static cJSON *without_edits(const cJSON *timeline)
 {
     cJSON *kept = build_list(NULL);
