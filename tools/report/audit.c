@@ -24,7 +24,10 @@ bool report_has_audit(sqlite3 *db)
     return any;
 }
 
-/* Canaries with a past, the worst first: number, name, details. `name` may lack the namespace. */
+/*
+ * Query the number, name and details of the Canaries with a history, the worst first. `name` limits
+ * the result unless it is NULL, and may lack the namespace.
+ */
 static sqlite3_stmt *list_canaries(struct drawing *d, const char *name)
 {
     sqlite3_stmt *st = drawing_query(
@@ -45,7 +48,10 @@ static void fail_without(struct drawing *d, const char *name)
 
 /* ---- the picture ---- */
 
-/* An empty line breaks the curves where there was no data. The query gives a time and 3 numbers. */
+/*
+ * Write the rows of `sql`, each a time and three numbers, to a data file. An empty line breaks the
+ * curves where there was no data.
+ */
 static void add_hours(struct drawing *d, const char *file, const char *sql)
 {
     struct strbuf *data = drawing_file(d, file);
@@ -67,7 +73,7 @@ static void add_hours(struct drawing *d, const char *file, const char *sql)
     sqlite3_finalize(st);
 }
 
-/* Files of an older Coalmine lack the table. */
+/* Check whether the Canary has latency data. Files of an older Coalmine lack the table. */
 static bool has_latency(struct drawing *d)
 {
     return drawing_number(d, "SELECT count(*) FROM sqlite_schema WHERE name = 'audit_latency'", 0) >
@@ -75,7 +81,7 @@ static bool has_latency(struct drawing *d)
            drawing_number(d, "SELECT count(*) FROM audit_latency WHERE canary = ?1", 0) > 0;
 }
 
-/* A round number of which four reach the highest value. */
+/* Choose a round step for an axis, so that four steps reach `highest`. */
 static double quarter_of(double highest)
 {
     double step = 0.001;
@@ -109,7 +115,7 @@ static void add_axes(struct drawing *d)
             d, "SELECT max(0.1, 100 * max(error_rate)) FROM audit_hours WHERE canary = ?1", 1)));
 }
 
-/* Returns the height of its panel. */
+/* Add the data of the latency panel. Returns the panel's height, or 0 if there is no latency. */
 static int add_latency(struct drawing *d)
 {
     if (!has_latency(d)) {
@@ -178,7 +184,7 @@ static int draw_for_page(sqlite3 *db, const void *of, const struct picture_style
     return draw_month(&d);
 }
 
-/* Had the audit Deployments without a Canary? Files of an older Coalmine lack the tables. */
+/* Check whether the audit covered Deployments without a Canary. Older files lack the tables. */
 static bool has_gains(struct drawing *d)
 {
     return drawing_number(d, "SELECT count(*) FROM sqlite_schema WHERE name = 'audit_headlines'",
@@ -236,7 +242,7 @@ static void add_head(struct page *p)
     strbuf_adds(page_slot(p, "again"), "sqlite3 FILE 'SELECT json FROM audit_canaries'");
 }
 
-/* With `with_first`, also the Canaries that init would write. */
+/* Prepare a query that uses IS_LISTED. `with_first` includes the Canaries that init would write. */
 static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 {
     sqlite3_stmt *st = drawing_query(&p->d, sql);

@@ -5,10 +5,16 @@
 #include "tools/report/page.h"
 
 bool report_has_audit(struct sqlite3 *db);
-/* The hours of a Canary, with its false rollbacks marked. `name` NULL = the worst that has some. */
+/*
+ * Draw a Canary's history by the hour, with its false rollbacks marked. If `name` is NULL, draw the
+ * worst Canary that has a history.
+ */
 int picture_month(struct sqlite3 *db, const char *name, const struct picture_style *style,
                   struct picture *ret_picture, char *reterr, size_t reterr_size);
-/* All Canaries in a table; details and pictures of the worst, or of those with this name. */
+/*
+ * Append the audit's page: a table of all Canaries, and then details and pictures of the worst
+ * ones, or of those called `name`.
+ */
 int page_audit(struct strbuf *out, struct sqlite3 *db, const char *name,
                const struct page_artist *artist, char *reterr, size_t reterr_size);
 

@@ -4,11 +4,17 @@
 
 #include "tools/report/drawing.h"
 
-/* Does the Canary of `d` split its users by pods? A file of an older Coalmine does not say. */
+/* Check whether the Canary of `d` uses replica-based steps. False for an older Coalmine's file. */
 bool share_is_by_pods(struct drawing *d);
-/* In percent, as it last was up to that second of the run. The weight, if no pods are known. */
+/*
+ * Return the percentage of traffic that `weight` last stood for, up to second `until_s` of the run.
+ * Returns the weight itself if the pod counts are not known.
+ */
 int share_percent(struct drawing *d, int weight, double until_s);
-/* "30% of the traffic", "one of five pods (20%)", or "weight 10" if the pods are not known. */
+/*
+ * Append the share that a weight stood for: "30% of the traffic", "one of five pods (20%)", or
+ * "weight 10" if the pods are not known.
+ */
 void share_add_words(struct drawing *d, struct strbuf *out, int weight, double until_s);
 
 #endif
