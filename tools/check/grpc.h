@@ -7,9 +7,15 @@
 #define HTTP_STATUS_TEXT "counts a failed gRPC call as a success: its HTTP status is 200"
 #define HTTP_STATUS_HINT "read a counter with the gRPC status"
 
-/* Is it a success or error rate by HTTP's codes alone? `text` is from rules_filled(). */
+/*
+ * Check whether a query is a success or error rate that uses only HTTP status codes. `text` comes
+ * from rules_filled().
+ */
 bool query_has_only_http_status(struct check *c, const char *text);
-/* The metric of this index, unless it has a MetricTemplate. */
+/*
+ * Report if metric `i` counts failed gRPC calls as successes. MetricTemplates are checked
+ * elsewhere.
+ */
 void rules_grpc(struct check *c, const struct canary_view *v, size_t i);
 
 #endif

@@ -156,7 +156,10 @@ static bool has_flaw(struct check *c, const struct argo_metric *m, const char *f
 
 /* ---- metrics that cannot fail ---- */
 
-/* Returns whether a value can break them. */
+/*
+ * Report bounds that every value meets, or that do not fit the scale of the query. Returns false if
+ * it is known that no value can break the bounds.
+ */
 static bool bounds(struct check *c, const struct argo_metric *m, struct answers a)
 {
     const struct argo_at at =
@@ -232,7 +235,10 @@ static bool is_measured_too_seldom(struct check *c, const struct argo_metric *m)
     return true;
 }
 
-/* Returns false if they are known to let every answer succeed. */
+/*
+ * Report mistakes in the metric's conditions. Returns false if the conditions are known to let
+ * every answer succeed.
+ */
 static bool conditions(struct check *c, const struct argo_metric *m)
 {
     const struct answers a = answers_of(c, m);
@@ -251,7 +257,9 @@ static bool conditions(struct check *c, const struct argo_metric *m)
 
 /* ---- analyses that pass without data ---- */
 
-/* Series that exist and do not grow make a ratio or a quantile NaN, unless the query prevents it.
+/*
+ * Check whether the query may return NaN. Series that exist and do not grow make a ratio or a
+ * quantile NaN, unless the query prevents it.
  */
 static bool may_be_nan(const struct promql_tree *t)
 {
@@ -276,7 +284,10 @@ static bool passes_without_data(const struct argo_metric *m, struct answers a)
             (may_be_nan(a.tree) && verdict_of(m, a, (double)NAN) == ARGO_VERDICT_SUCCESSFUL));
 }
 
-/* One metric that insists on data is enough. Health checks and Jobs say nothing about requests. */
+/*
+ * Report an analysis that passes without data (CM906). One metric that needs data prevents the
+ * finding. Health checks and Jobs are ignored, because they say nothing about requests.
+ */
 static void no_data(struct check *c, const struct argo_analysis *analysis)
 {
     const struct argo_metric *first = NULL;

@@ -58,8 +58,9 @@ static void on_field(void *ctx, const struct argo_field_problem *p)
 }
 
 /*
- * Something of the same length in the place of each argument: letters between quotes, a duration
- * between square brackets. NULL if one stands elsewhere, where it may be any part of a query.
+ * Copy the query and replace each argument with a filler of the same length: letters between
+ * quotes, a duration between square brackets. Returns NULL if an argument stands elsewhere, where
+ * it may be any part of a query.
  */
 static const char *without_arguments(struct check *c, const char *query)
 {
@@ -101,7 +102,10 @@ static void check_queries(const struct current *d)
     }
 }
 
-/* A copy that outlives the document, with the lines of the whole file. NULL when memory is out. */
+/*
+ * Copy a tree so that it outlives the document, with line numbers that count from the start of the
+ * file. Returns NULL when memory is out.
+ */
 static struct node *kept(struct check *c, const struct node *n)
 {
     struct node *copy = arena_alloc(c->keep, sizeof *copy);
@@ -162,7 +166,10 @@ static bool is_near(const char *word, size_t len, const char *right)
            name_distance(word, len, right, strlen(right), 2) <= 2;
 }
 
-/* The cluster knows no such kind, and `check` would pass the object by as one of another tool. */
+/*
+ * Report a misspelt apiVersion or kind of an Argo object. The cluster knows no such kind, and
+ * `check` would otherwise skip the object as another tool's.
+ */
 static void misspelt(struct check *c, const struct node *root)
 {
     static const char *const kinds[] = {"Rollout", "AnalysisTemplate", "ClusterAnalysisTemplate"};

@@ -23,7 +23,7 @@ static struct argo_at in(const struct around *a, const struct node *n)
     return (struct argo_at){a->r->object, n};
 }
 
-/* For the summary. `o` may be NULL, and is returned. */
+/* Mark an object as used, for the summary of the check. Returns `o`, which may be NULL. */
 static const struct object *use(const struct around *a, const struct object *o)
 {
     if (o)
@@ -36,7 +36,7 @@ static const struct object *find(const struct around *a, const char *kind, const
     return use(a, argo_find(a->all, a->r->object, kind, argo_text(name), NULL));
 }
 
-/* False only if they surely differ: a variable may become anything. */
+/* Check whether two texts may be equal. A text with a variable may become anything. */
 static bool may_equal(const char *a, const char *b)
 {
     return strcmp(a, b) == 0 || argo_has_variable(a) || argo_has_variable(b);
@@ -80,7 +80,10 @@ static bool is_named(const struct around *a, const char *service)
            node_is(node_at(a->r->routing, "smi", "rootService", NULL), service);
 }
 
-/* Of the Services for these pods that the Rollout does not use, the one with the nearest name. */
+/*
+ * Find the Service whose name is nearest to `name`, among those that select the Rollout's pods and
+ * that the Rollout does not use. Returns NULL if there is none.
+ */
 static const struct object *spare_service(const struct around *a, const char *name)
 {
     const struct argo_list *s = argo_services(check_scratch(a->c), a->all, a->r->object, a->labels);
@@ -120,7 +123,7 @@ static void service(const struct around *a, const struct node *name)
 
 /* ---- routes ---- */
 
-/* Argo reads the rules only, and not the default backend. */
+/* Check whether a rule of the Ingress leads to `service`. Argo ignores the default backend. */
 static bool leads_to(const struct around *a, const struct object *ingress, const char *service)
 {
     const struct route_view view = route_view_read(check_scratch(a->c), ROUTE_INGRESS, ingress->root);
@@ -153,7 +156,10 @@ static void ingresses(const struct around *a, const char *router, const char *on
         ingress(a, name, service);
 }
 
-/* `field` is "subset" or "host". Of a host, only the part before the first dot counts. */
+/*
+ * Report a VirtualService route that has no destination whose `field` is `wanted`. `field` is
+ * "subset" or "host". In a host, only the part before the first dot counts.
+ */
 static void destination(const struct around *a, const struct object *o,
                         const struct route_rule *rule, const char *field, const char *wanted)
 {
@@ -186,7 +192,7 @@ static void destinations(const struct around *a, const struct object *o,
     }
 }
 
-/* The view has the HTTP rules before those for TCP. */
+/* Check whether `rule` exists and is an HTTP rule. A route view lists those before TCP rules. */
 static bool is_http(const struct route_rule *rule)
 {
     return rule != NULL && !rule->is_tcp;
@@ -239,7 +245,7 @@ static void routes(const struct around *a)
 
 /* ---- the autoscaler ---- */
 
-/* One that still scales the Deployment which the Rollout has replaced, or NULL. */
+/* Find an autoscaler that still scales the Deployment which the Rollout has replaced, or NULL. */
 static const struct object *left_behind(const struct around *a)
 {
     const struct object *rollout = a->r->object;

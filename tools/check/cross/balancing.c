@@ -140,7 +140,7 @@ const char *cross_suitable_hint(struct pass *p, const struct canary_record *cd, 
 
 /* ---- probes ---- */
 
-/* NULL if it cannot be rendered, which other rules report. */
+/* Render the query for this Canary. Returns NULL on failure, which other rules report. */
 static const char *rendered(const struct shared_service *s, const struct own_query *q)
 {
     struct arena *arena = s->balancing.arena;
@@ -174,7 +174,7 @@ static const char *probe_path(struct arena *arena, const struct node *probe)
     return arena_printf(arena, "%s%.*s", *path == '/' ? "" : "/", (int)strcspn(path, "?"), path);
 }
 
-/* The words for a probe that the query may count, or NULL. */
+/* Describe a probe whose requests the query may count, for a message. NULL if there is none. */
 static const char *counted_probe(const struct shared_service *s, const struct own_query *q,
                                  bool is_promql)
 {
@@ -257,7 +257,10 @@ static void report_zones(const struct shared_service *s, const struct skew *skew
                       cure));
 }
 
-/* The operator gives these settings of the Canary to the Service that both versions share. */
+/*
+ * List the settings in the Canary's spec.service that prefer nearby pods, and return their count.
+ * In copy mode, the operator gives them to the Service that both versions share.
+ */
 static size_t own_nearby_settings(const struct canary_record *cd, struct nearby_setting *ret_all)
 {
     return cd->in_place ? 0

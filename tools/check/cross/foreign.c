@@ -72,7 +72,10 @@ static void read_sizer(struct cross *x, struct selection s, const struct node *r
     cross_push(x, &x->selections, &s);
 }
 
-/* Workloads select their own pods, monitors of Services none, and charts' values who knows what. */
+/*
+ * Check whether the selectors of this object should be ignored. Workloads select their own pods,
+ * monitors of Services select no pods, and a chart's values may select anything.
+ */
 static bool selects_other_things(const char *kind, const struct node *spec)
 {
     static const char *const kinds[] = {

@@ -26,7 +26,10 @@ struct named {
     const struct gateway_record *elsewhere; /* with that name in another one */
 };
 
-/* `parent` is "NAMESPACE/NAME", perhaps with "#SECTION". */
+/*
+ * Find the Gateway that `parent` names, and one of that name in another namespace. `parent` is
+ * "NAMESPACE/NAME", perhaps with "#SECTION".
+ */
 static struct named find_named(struct pass *p, const struct canary_record *cd, const char *parent)
 {
     const struct cross *x = p->x;
@@ -50,7 +53,10 @@ static struct named find_named(struct pass *p, const struct canary_record *cd, c
     return found;
 }
 
-/* Without its GatewayClass, the name of the class has to tell. */
+/*
+ * Check whether Traefik runs the Gateway. If its GatewayClass is not in the files, guess from the
+ * name of the class.
+ */
 static bool is_traefik(const struct cross *x, const struct gateway_record *gateway)
 {
     const struct gateway_record *all = x->gateways.items;

@@ -13,7 +13,7 @@
 #define SLOT_MS (30 * CALENDAR_MINUTE_MS)
 #define SLOTS ((size_t)(CALENDAR_WEEK_MS / SLOT_MS))
 
-/* "weights 10, 20, 30" */
+/* Describe the Canary's steps, such as "weights 10, 20, 30", and return the interned text. */
 static uint32_t steps_of(struct cross *x, const struct spec *s)
 {
     struct strbuf text = STRBUF_INIT;
@@ -31,8 +31,9 @@ static uint32_t steps_of(struct cross *x, const struct spec *s)
 }
 
 /*
- * For each half hour of two weeks, "y" if the member may take its first step then. The first
- * week is in January and the second in July, because zones change their clocks differently.
+ * Encode when a group member may take its first step, as an interned text with "y" or "n" for each
+ * half hour of two weeks. One week is in January and one in July, because zones change their clocks
+ * differently. Returns 0 if the member has no calendar, or can never start.
  */
 static uint32_t starts_of(struct cross *x, const struct spec *s)
 {
@@ -105,7 +106,10 @@ static bool invites(const struct pass *p, const struct group_record *a,
            group_key_spans(cross_text(p->x, a->key), cross_text(p->x, canary_of(p, b)->ns));
 }
 
-/* Many namespaces may each have a group of this name, so only the nearest members are compared. */
+/*
+ * Report a member that disagrees with an earlier one about the group's namespaces (CM740). Many
+ * namespaces may each have a group of this name, so only the nearest members are compared.
+ */
 static void check_consent(struct pass *p, const struct group_record *all, size_t index)
 {
     const struct group_record *g = &all[index];
@@ -123,7 +127,10 @@ static void check_consent(struct pass *p, const struct group_record *all, size_t
     }
 }
 
-/* `common` has the slots in which all members before this one may start. */
+/*
+ * Narrow `common` to the slots in which this member may start, and report if none is left. `common`
+ * has the slots in which all earlier members may start.
+ */
 static void check_windows(struct pass *p, const struct group_record *g, char *common)
 {
     const char *own = cross_text(p->x, g->starts);

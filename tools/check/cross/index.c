@@ -141,7 +141,7 @@ static void add_around(struct cross *x, struct entries all, const struct canary_
         add_anchored_above(x, r, &target->seat);
 }
 
-/* What was found, in order and without repeats. */
+/* Copy the records of x->found into a sorted list without repeats, in scratch memory. */
 static const void **list_found(struct pass *p)
 {
     const void **found = p->x->found.items;

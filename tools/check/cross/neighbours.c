@@ -16,7 +16,10 @@ static bool selects_own_revision(const struct node *rule)
     return false;
 }
 
-/* The name is the only label of a namespace that is known here. */
+/*
+ * Record the selector of a placement rule for each namespace that the rule covers. The name is the
+ * only label of a namespace that is known here.
+ */
 static void read_rule(struct cross *x, struct selection s, const struct node *rule,
                       uint32_t line_base)
 {
@@ -68,7 +71,9 @@ static void read_placement(struct cross *x, struct selection s, const struct nod
 
 /* ---- pods behind the Canary's Service ---- */
 
-/* It differs from the key of a selector that asks for this label. */
+/*
+ * Make the index key for pods with this label. It differs from the key of a selector for the label.
+ */
 static uint64_t pod_key(const char *label, const struct node *value)
 {
     return ~cross_key(label, or_default(node_scalar(value), ""));

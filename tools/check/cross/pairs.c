@@ -69,8 +69,9 @@ static int compare_by_apex(const void *a, const void *b)
 }
 
 /*
- * Two files of one folder may be two ways to roll out one target, of which one is applied. A copy
- * for another target whose name was forgotten is a mistake wherever it lies.
+ * Report two Canaries with the same name (CM712). Two files of one folder may be alternatives for
+ * one target, of which only one is applied. A copy for another target that was not renamed is a
+ * mistake even in a separate file.
  */
 static void check_names(struct pass *p, const struct canary_record *a,
                         const struct canary_record *b)
@@ -212,7 +213,7 @@ static int compare_chosen(const void *a, const void *b)
     return order ? order : compare_by_name(x->canary, y->canary);
 }
 
-/* Do both rely on one value of one label? */
+/* Check whether two targets have the same version label and value, folder and namespace. */
 static bool same_label(const struct chosen *a, const struct chosen *b)
 {
     return a->canary->seat.home == b->canary->seat.home && a->canary->ns == b->canary->ns &&
@@ -269,7 +270,7 @@ static bool generates(const struct canary_record *cd, const char *suffix)
     return !cd->in_place || strcmp(suffix, "-canary") == 0;
 }
 
-/* A Service of the user's own under a name that the rollout takes. */
+/* Report a user's Service that has the name of a Service which the Canary generates (CM709). */
 static void check_own_service(struct pass *p, const struct canary_record *cd, const char *suffix)
 {
     const char *name = check_text(p->c, "%s%s", cross_text(p->x, cd->apex), suffix);
@@ -302,7 +303,10 @@ static const struct canary_record **sort_by_apex(const struct canary_record *all
     return sorted;
 }
 
-/* The Canary that generates `apex` as its own -primary or -canary. */
+/*
+ * Find the Canary whose -primary or -canary Service has the apex name of `cd`, or NULL. `all` is
+ * sorted by apex name.
+ */
 static const struct canary_record *maker_of(struct pass *p, const struct canary_record *const *all,
                                             const struct canary_record *cd, const char *suffix)
 {
@@ -326,7 +330,7 @@ static const struct canary_record *maker_of(struct pass *p, const struct canary_
                : NULL;
 }
 
-/* A Canary whose Service is called like one that another Canary generates. */
+/* Report Canaries and Services that take the name of a generated -primary or -canary Service. */
 static void check_suffixes(struct pass *p)
 {
     const struct canary_record *all = p->x->canaries.items;

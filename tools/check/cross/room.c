@@ -6,7 +6,10 @@
 #include "adapters/yaml/node.h"
 #include "tools/check/cross/cross.h"
 
-/* With hostNetwork, every port of a container is a port of the node. */
+/*
+ * Find a port of the node that the target's pods use, or NULL. With hostNetwork, every port of a
+ * container is a port of the node.
+ */
 static const char *host_port(const struct summary *target)
 {
     const char *network = node_scalar(node_get(cross_pod_spec(target), "hostNetwork"));

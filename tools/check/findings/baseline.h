@@ -6,7 +6,9 @@
 
 /* Would a comment, the configuration or the baseline cover `f` in the file with this index? */
 bool check_is_accepted(struct check *c, struct finding f, uint32_t file);
-/* Does the baseline have this finding? Each of its entries covers one. */
+/*
+ * Check whether the baseline has this finding, and use up that entry. An entry covers one finding.
+ */
 bool check_in_baseline(struct check *c, const struct finding *f);
 
 #endif

@@ -16,7 +16,10 @@ static const char *path_of(struct check *c, const struct member *m)
     return check_text(c, ".metadata.annotations.%s", m->key);
 }
 
-/* What the operator would say: the reader of Canaries itself was asked. */
+/*
+ * Report the errors that the operator's reader of Canaries found in this annotation (CM312).
+ * Returns whether there were any.
+ */
 static bool unreadable(struct check *c, const struct canary_view *v, const struct member *m)
 {
     bool found = false;
@@ -47,8 +50,10 @@ static void idle(struct check *c, const struct member *m, const char *hint, cons
     check_find(c, CM221, m->value, path_of(c, m), hint, "%.80s has no effect: %s", m->key, why);
 }
 
-/* judge-requests.NAME and its like feed a judge that NAME may not have. */
-/* A count of requests always has a use: it says whether an empty answer is chance. */
+/*
+ * Check whether the annotation value `text` is a query that its metric's statistical test does not
+ * use. judge-requests.NAME always has a use: it says whether an empty answer is chance.
+ */
 static bool feeds_no_judge(const struct analysis_spec *a, const char *text)
 {
     for (uint32_t i = 0; i < a->metric_count; i++) {
@@ -84,7 +89,7 @@ static void idle_command(struct check *c, const struct member *m)
     json_free(command);
 }
 
-/* `all`: the Canary's annotations. */
+/* Report the annotation `m` if it has no effect (CM221). `all` is the Canary's annotations. */
 static void without_effect(struct check *c, const struct canary_view *v, const struct node *all,
                            const struct member *m)
 {
@@ -111,7 +116,10 @@ static void without_effect(struct check *c, const struct canary_view *v, const s
 
 /* ---- windows ---- */
 
-/* Hours that begin by noon and pass midnight were most likely meant to end in the afternoon. */
+/*
+ * Report a window that begins before 13:00 and passes midnight (CM222). It was most likely meant to
+ * end in the afternoon.
+ */
 static void overnight_window(struct check *c, const struct calendar *calendar,
                              const struct member *m)
 {
@@ -131,7 +139,7 @@ static void overnight_window(struct check *c, const struct calendar *calendar,
     }
 }
 
-/* A line break ends a window, as a semicolon does. */
+/* Report a line break between the days and their hours. It ends a window, as a semicolon does. */
 static void broken_window(struct check *c, const struct member *m)
 {
     const char *line = node_text(m->value);

@@ -2,7 +2,10 @@
 #include "adapters/metrics/query_labels.h"
 #include "tools/check/internal.h"
 
-/* An operator pairs the series that have the same labels. */
+/*
+ * Check whether `t` is a binary operator whose sides differ in having `label`. An operator pairs
+ * only the series that have the same labels.
+ */
 static bool cannot_pair(const struct promql_tree *t, const char *label)
 {
     enum label_presence left, right;

@@ -260,7 +260,10 @@ static void retries(const struct istio *s, struct at policy)
     }
 }
 
-/* Envoy reads %NAME% as a variable, and %% as the sign itself. */
+/*
+ * Report a header value with a line break or an unpaired percent sign. Envoy reads %NAME% as a
+ * variable, and %% as the sign itself.
+ */
 static void header_value(const struct istio *s, struct at value)
 {
     size_t signs = 0;

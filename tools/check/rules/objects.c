@@ -21,7 +21,10 @@ static void no_port(struct check *c, const struct canary_view *v)
 
 /* ---- names ---- */
 
-/* What an API server wants of the name of a Service: a DNS label that starts with a letter. */
+/*
+ * Explain why `name` is not a valid Service name, or return NULL. The API server wants a DNS label
+ * that starts with a letter.
+ */
 static const char *label_problem(const char *name)
 {
     size_t len = strlen(name);
@@ -36,7 +39,10 @@ static const char *label_problem(const char *name)
     return len > LABEL_MAX ? "is longer than 63 characters" : NULL;
 }
 
-/* One finding for the three Services of a Canary, at the name they are made of. */
+/*
+ * Report an invalid Service name at the field that it is made from. Returns true if it is invalid,
+ * so that the caller reports only one of the Canary's three Services.
+ */
 static bool service_name(struct check *c, const struct canary_view *v, const char *name)
 {
     const struct node *given = node_get(v->service, "name");
@@ -55,7 +61,10 @@ static bool service_name(struct check *c, const struct canary_view *v, const cha
 
 /* ---- ports ---- */
 
-/* Any DNS label will do, such as the 80-8080 that `kubectl create service` writes. */
+/*
+ * Check whether `name` is valid for a Service's port. Any DNS label will do, such as the 80-8080
+ * that `kubectl create service` writes.
+ */
 static bool is_service_port_name(const char *name)
 {
     size_t len = strlen(name);
@@ -70,7 +79,9 @@ static bool is_container_port_name(const char *name)
            strpbrk(name, "abcdefghijklmnopqrstuvwxyz") != NULL && strstr(name, "--") == NULL;
 }
 
-/* A target port of 0, or "0", is none: Flagger writes it into Canaries that it gives a finalizer.
+/*
+ * Report an invalid portName or targetPort, and return whether there was one. A target port of 0 or
+ * "0" counts as unset, because Flagger writes it into Canaries that it gives a finalizer.
  */
 static bool wrong_port(struct check *c, const struct canary_view *v)
 {
@@ -104,7 +115,10 @@ static bool wrong_port(struct check *c, const struct canary_view *v)
 
 /* ---- durations ---- */
 
-/* Fields that are written into routes as they are. */
+/*
+ * Report timeouts that are not durations, and return whether there were any. These fields are
+ * written into routes unchanged.
+ */
 static bool no_duration(struct check *c, const struct canary_view *v)
 {
     const struct provider_features *f = v->features;
@@ -159,7 +173,9 @@ static void wildcard(struct check *c, const struct canary_view *v, const cJSON *
 
 /* ---- the rules ---- */
 
-/* Is it plain without rendering that nothing below has anything to say? */
+/*
+ * Check whether the Canary certainly passes the remaining rules, so that it need not be rendered.
+ */
 static bool is_fine(const struct canary_view *v)
 {
     const struct object_spec *said = &v->said.objects;

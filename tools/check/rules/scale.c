@@ -6,13 +6,16 @@
 #include "tools/check/internal.h"
 #include "adapters/metrics/statuses.h"
 
-/* The least and the greatest answer. */
+/* The least and the greatest value that a query can return. */
 struct span {
     bool known;
     double least, most;
 };
 
-/* Does `series` have this very matcher? Of one that takes every value, any on its label will do. */
+/*
+ * Check whether `series` has the matcher `wanted`. If `wanted` accepts every value, any matcher on
+ * its label will do.
+ */
 static bool is_held_to(const struct promql_tree *series, const struct promql_matcher *wanted)
 {
     bool any = strcmp(wanted->value, ".+") == 0 || strcmp(wanted->value, ".*") == 0;
@@ -25,7 +28,10 @@ static bool is_held_to(const struct promql_tree *series, const struct promql_mat
     return false;
 }
 
-/* Does one side do the same to its series as the other? `or vector(0)` changes nothing here. */
+/*
+ * Check whether two expressions apply the same functions to their series. `or vector(0)` is
+ * ignored.
+ */
 static bool same_steps(const struct promql_tree *a, const struct promql_tree *b)
 {
     while (a && promql_is(a, "or"))
@@ -39,7 +45,10 @@ static bool same_steps(const struct promql_tree *a, const struct promql_tree *b)
             !b->first->next && same_steps(a->first, b->first));
 }
 
-/* The other factor of `100 * x`; what is left of the product is in *ret_factor. */
+/*
+ * Strip the constant factors from a product such as `100 * x`. Returns x, and sets `*ret_factor` to
+ * the product of the constants.
+ */
 static const struct promql_tree *without_factor(const struct promql_tree *t, double *ret_factor)
 {
     const struct promql_tree *number, *rest;
@@ -56,7 +65,10 @@ static const struct promql_tree *without_factor(const struct promql_tree *t, dou
     return t;
 }
 
-/* sum(rate(x{code=~"5.."})) / sum(rate(x)): a part of the events by all of them. */
+/*
+ * Check whether `some` counts a part of the events of `whole`, like the two sides of
+ * sum(rate(x{code=~"5.."})) / sum(rate(x)).
+ */
 static bool is_share(const struct promql_tree *some, const struct promql_tree *whole)
 {
     const struct promql_tree *part = promql_source(some), *all = promql_source(whole);
@@ -127,7 +139,7 @@ static bool near(double a, double b)
     return a > b - 1e-9 && a < b + 1e-9;
 }
 
-/* Such work may well take minutes. */
+/* Check whether a series is named after work that may take minutes, such as a job or a backup. */
 static bool is_long_work(const char *series)
 {
     static const char *const words[] = {"job", "batch", "task", "build", "backup", "workflow"};
@@ -155,7 +167,10 @@ enum query_scale query_scale_of(struct check *c, const char *text)
     return near(s.most, 1) ? SCALE_SHARE : near(s.most, 100) ? SCALE_PERCENT : SCALE_UNKNOWN;
 }
 
-/* A minute is a bound that people mean; 50, 100 or 500 seconds for a request are not. */
+/*
+ * Check whether a latency maximum seems to be in the wrong unit. People do mean a bound of one
+ * minute, but not 50, 100 or 500 seconds for a request.
+ */
 static enum scale_problem latency_problem(enum query_scale scale, double max)
 {
     if (scale == SCALE_SECONDS)

@@ -19,7 +19,7 @@ static enum rule_id rule_of(const struct left_out *item)
     return item->reason == LEFT_IN_CHART ? CM019 : CM020;
 }
 
-/* The item is of the current file. */
+/* Report an object or a patch of the current file that was left out. */
 static void report(struct check *c, const struct left_out *item)
 {
     const enum rule_id rule = rule_of(item);
@@ -75,7 +75,10 @@ void check_flux_patches(struct check *c, const struct node *root)
     }
 }
 
-/* Nothing else of the file is checked, so only the comments about this rule count. */
+/*
+ * Report a left-out item at its own file. Nothing else in that file is checked, so only the
+ * suppression comments for this rule count.
+ */
 static void report_in_own_file(struct check *c, const struct left_out *item)
 {
     const char *text;
@@ -96,7 +99,10 @@ static void report_in_own_file(struct check *c, const struct left_out *item)
     arena_clear(c->doc);
 }
 
-/* The same file may be spelt in several ways. */
+/*
+ * A left-out item with the identities of its file and folder, whose paths may have several
+ * spellings.
+ */
 struct located {
     const struct left_out *item;
     struct input_id file, folder;

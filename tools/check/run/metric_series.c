@@ -13,7 +13,10 @@ struct series_summary {
     bool is_used;
 };
 
-/* The object under another name, with texts that outlast the document. */
+/*
+ * Make a MetricSeries index entry with `name` and the namespace of `root`. Its texts outlive the
+ * document.
+ */
 static struct object kept(struct check *c, const struct node *root, const struct node *name)
 {
     const char *ns =
@@ -106,7 +109,10 @@ static const char *hint_for(struct check *c, const struct object *series)
                       or_default(target->ns, ""), target->ns ? "/" : "", target->name);
 }
 
-/* Its Canary may be in a chart, or have a variable in its name. */
+/*
+ * Check whether a MetricSeries may have a Canary that we cannot match: one in a chart or a hidden
+ * folder, or one with a variable in its target's name.
+ */
 static bool may_have_unseen_user(const struct check *c)
 {
     for (const struct left_out *item = c->left_out.first; item; item = item->next)

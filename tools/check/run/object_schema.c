@@ -96,7 +96,10 @@ struct schema_context {
     const char *prefix; /* ".metadata" or "" */
 };
 
-/* Where Flagger's own CRD would let the value through, what happens then; else NULL. */
+/*
+ * Return a hint for a schema error that Flagger's own CRD would let through, or NULL. Most hints
+ * say what Flagger's operator then does.
+ */
 static const char *flagger_differs(const struct schema_finding *f, const char *path)
 {
     if (f->keyword == KEYWORD_TYPE && f->value->kind == NODE_FLOAT &&
@@ -173,7 +176,10 @@ out:
     strbuf_release(&path);
 }
 
-/* Our own schemas are tested; one that does not compile is reported, never skipped in silence. */
+/*
+ * Return the built-in schema at `index`, and compile it on first use. Our schemas are tested, but
+ * if one does not compile, that is reported and never skipped in silence.
+ */
 struct schema *check_crd_schema(struct check *c, size_t index)
 {
     struct check *owner = c->options.schemas ? c->options.schemas : c;
