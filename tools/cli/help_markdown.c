@@ -19,7 +19,10 @@ struct table {
     struct help_entry meaning;
 };
 
-/* The head of the page says that the first choice is the default, so that one goes unnamed. */
+/*
+ * Check whether the page should print the option's default. It leaves out a default that is the
+ * first choice, because the head of the page states that rule.
+ */
 static bool names_default(const struct option_spec *o)
 {
     size_t len = o->fallback ? strlen(o->fallback) : 0;
@@ -28,7 +31,7 @@ static bool names_default(const struct option_spec *o)
                         strncmp(o->choices, o->fallback, len) == 0);
 }
 
-/* `|` would end the cell. */
+/* Write the text of a table cell, and escape each `|`, which would end the cell. */
 static void cell(FILE *out, const char *text)
 {
     for (const char *p = text; *p; p++) {
@@ -56,7 +59,7 @@ static bool is_plain(const struct option_spec *o)
     return !o->repeats && !o->fallback;
 }
 
-/* Neighbours that mean the same share a row. */
+/* Add an option to the table. Neighbouring options with the same meaning share a row. */
 static void table_add(struct table *t, const struct option_spec *o, bool single_dash,
                       const struct help_entry *meaning)
 {
@@ -78,7 +81,7 @@ static void table_add(struct table *t, const struct option_spec *o, bool single_
     t->meaning = *meaning;
 }
 
-/* The exit codes that this file describes itself. */
+/* Write the exit codes that the help file describes itself, without those that it includes. */
 static void exit_codes(FILE *out, const char *file)
 {
     bool any = false;
@@ -106,7 +109,7 @@ static void shared_link(FILE *out, const char *file)
     putc(')', out);
 }
 
-/* Verbs differ in the choices and the default of a common option, so each verb names its own. */
+/* Write a common option with its choices and its default, which differ between commands. */
 static void common_option(FILE *out, const struct option_spec *o)
 {
     char signature[256];
@@ -160,7 +163,9 @@ static void verb_section(FILE *out, const struct verb *verb)
 
 /* ---- what verbs share ---- */
 
-/* The option that a shared entry describes, as the first verb that uses it has it. */
+/*
+ * Find the option that a shared help entry describes, in the first command that uses it, or NULL.
+ */
 static const struct option_spec *option_of(const struct help_entry *entry)
 {
     for (size_t i = 0; verbs[i]; i++)

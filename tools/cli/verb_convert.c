@@ -19,7 +19,10 @@ static struct object like_file(const struct written_file *f, uint32_t number)
     return (struct object){.file = f->path, .place = f->home.place, .file_number = number};
 }
 
-/* A folder also holds kustomizations and the files of other programs, which are not printed. */
+/*
+ * Check whether a document is an input of the conversion. A folder also holds kustomizations and
+ * the files of other programs, which are not printed.
+ */
 static bool is_wanted(const struct args *args, const struct document *doc)
 {
     if (input_is_named(args, doc->file))
@@ -77,7 +80,10 @@ static int convert_all(struct conversion *c, const struct args *args, const stru
     return c->losses > 0 ? EXIT_NO : EXIT_YES;
 }
 
-/* With --provider, files that have a Canary are converted for that provider, as ever. */
+/*
+ * Check whether to convert Argo Rollouts. If --provider is given and the files have a Canary, the
+ * Canaries are converted for that provider instead.
+ */
 static bool is_about_rollouts(const struct conversion *c)
 {
     for (size_t i = 0; c->provider && i < c->all->count; i++)

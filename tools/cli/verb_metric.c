@@ -40,7 +40,7 @@ static bool is_builtin(const char *word)
     return strcmp(word, "request-success-rate") == 0 || strcmp(word, "request-duration") == 0;
 }
 
-/* Everything else on the command line is a file. */
+/* Check whether an argument is the name of a metric. Every other argument is a file. */
 static bool is_name(const char *word)
 {
     return is_builtin(word) ||
@@ -88,7 +88,7 @@ static int read_canary(struct metric_job *j)
     return EXIT_YES;
 }
 
-/* A metric that the Canary does not have: no bounds, and a window of one minute. */
+/* Make up a metric that the Canary does not have, with no bounds and a window of one minute. */
 static const struct metric_spec *plain_metric(struct metric_job *j, const char *name,
                                               const struct document *template)
 {
@@ -141,7 +141,10 @@ static int choose_name(struct metric_job *j, const char *name)
                        j->canary.spec.name);
 }
 
-/* A template may stand in several files, or in one that is named twice. */
+/*
+ * Check whether a chosen metric already uses this template. A template may stand in several files,
+ * or in a file that is named twice.
+ */
 static bool is_chosen(const struct metric_job *j, const struct document *template)
 {
     for (size_t i = 0; i < j->count; i++) {
@@ -155,8 +158,9 @@ static bool is_chosen(const struct metric_job *j, const struct document *templat
 }
 
 /*
- * The Canary's metrics of this template, or the template by itself. One that only has the name of
- * theirs belongs to another cluster.
+ * Choose the Canary's metrics that use the template `d`, or the template itself if no metric names
+ * it. Skip `d` if the metrics resolve its name to another document, because `d` then belongs to
+ * another cluster.
  */
 static void choose_template(struct metric_job *j, const struct document *d)
 {
@@ -177,7 +181,10 @@ static void choose_template(struct metric_job *j, const struct document *d)
         choose(j, plain_metric(j, document_name(d), d));
 }
 
-/* Names as they stand; without any, the templates of the files; without these, the Canary's all. */
+/*
+ * Choose the metrics to query: those that the arguments name, or else the templates of the given
+ * files, or else all metrics of the Canary. Returns an exit code.
+ */
 static int choose_metrics(struct metric_job *j)
 {
     const struct analysis_spec *a = &j->canary.spec.analysis;
@@ -220,7 +227,7 @@ static const char *number(struct arena *arena, double value)
     return arena_strdup(arena, bytes);
 }
 
-/* "at least 99%", "at most 500ms", "between 1 and 2" */
+/* Describe the metric's bounds, such as "at least 99%", "at most 500ms" or "between 1 and 2". */
 static const char *bounds_text(struct arena *arena, const struct asked *q, const char *unit)
 {
     const struct threshold_range *b = &q->bounds;
@@ -253,7 +260,9 @@ static const char *verdict_text(const struct asked *q)
     return texts[q->verdict];
 }
 
-/* What a server says is not for the terminal to obey. */
+/*
+ * Print why there is no value. The text is escaped, so that a server cannot control the terminal.
+ */
 static void print_why(const char *text)
 {
     struct strbuf b = STRBUF_INIT;
@@ -263,7 +272,10 @@ static void print_why(const char *text)
     strbuf_release(&b);
 }
 
-/* Some sources answer in windows of their own, however long the metric wants them. */
+/*
+ * Check whether the answer covers less time than the metric's interval. Some sources use windows of
+ * their own.
+ */
 static bool is_shorter(const struct asked *q)
 {
     int64_t wanted_ns;
@@ -273,7 +285,7 @@ static bool is_shorter(const struct asked *q)
            (q->to_ms - q->from_ms) * NS_PER_MS < wanted_ns;
 }
 
-/* What was measured: the time that the value covers, and which of the source's values it is. */
+/* Print the time that the value covers, and how many data points the source returned. */
 static void print_window(const struct asked *q)
 {
     char from[KUBE_TIME_MAX], to[KUBE_TIME_MAX];
@@ -326,7 +338,7 @@ static void print_text(const struct metric_job *j, struct arena *arena, const st
                j->canary.spec.analysis.threshold);
 }
 
-/* One object to a line. */
+/* Print the result of one metric as a JSON object on one line. */
 static void print_json(const struct asked *q)
 {
     bool valued = q->verdict <= ASKED_FAILS;
@@ -355,7 +367,7 @@ static void print_json(const struct asked *q)
 
 /* ---- the checks ---- */
 
-/* All metrics once. The exit code is that of the worst answer. */
+/* Query and print each chosen metric once. Returns the exit code of the worst answer. */
 static int check_once(struct metric_job *j)
 {
     static const int codes[] = {[ASKED_PASSES] = EXIT_YES,
@@ -406,7 +418,10 @@ static int watch(struct metric_job *j, int64_t checks)
     return code;
 }
 
-/* The address for metrics without a template, or NULL (asking_address). */
+/*
+ * Return the server address for metrics without a template: the Canary's own, or that of
+ * --prometheus. Returns NULL after a usage error.
+ */
 static const char *find_server(const struct metric_job *j)
 {
     const char *server = j->canary.spec.metrics_server;

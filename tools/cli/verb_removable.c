@@ -26,7 +26,10 @@ static bool on_canary(void *ctx, cJSON *canary)
     return true;
 }
 
-/* A paused Deployment does not stop an uninstall, because its pause needs no policy. */
+/*
+ * Print the Canaries and Deployments that still depend on Coalmine, and return an exit code. A
+ * paused Deployment does not stop an uninstall, because its pause needs no policy.
+ */
 static int ask(struct kube_client *client, const struct args *args)
 {
     const char *ns = args_get(args, "namespace", NULL);

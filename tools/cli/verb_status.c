@@ -28,7 +28,7 @@
 #define PODS_MS 5000  /* a watch lists the pods again after so long, or after a change */
 #define DRAW_MS 1000  /* on a terminal times are counted down */
 
-/* What is watched, and what came of it. */
+/* The state of `coalmine status`: its connection, its caches and what it last read. */
 struct view {
     const struct args *args;
     struct arena *arena;
@@ -104,7 +104,10 @@ static void on_recovery(void *ctx)
     wake(v);
 }
 
-/* Without Events less is known of other operators; ours says in the status what holds a release. */
+/*
+ * Note that Events cannot be read, and go on without them. Less is then known about other
+ * operators' releases; our operator says in the status what blocks a release.
+ */
 static void on_events_failure(void *ctx, const struct kube_error *error, int64_t pause_ms)
 {
     struct view *v = ctx;
@@ -178,7 +181,7 @@ static int read_outlook(struct outlook *o, const struct view *v, const cJSON *ca
     return outlook_read(o, &options, canary, v->events);
 }
 
-/* NULL when memory is out. */
+/* Build the table row of one Canary. The caller frees it. Returns NULL when memory is out. */
 static cJSON *read_row(struct view *v, const struct kube_entry *entry, int64_t now_ms)
 {
     const cJSON *canary = kube_cache_look(v->canaries, entry);
@@ -195,7 +198,9 @@ static cJSON *read_row(struct view *v, const struct kube_entry *entry, int64_t n
     return row;
 }
 
-/* NULL if it is not there. The Canary is a copy, because the watch goes on while pods are listed.
+/*
+ * Build the details of the named rollout, or return NULL if it does not exist. The caller frees
+ * them. This works on a copy of the Canary, because the watch goes on while pods are listed.
  */
 static cJSON *read_detail(struct view *v, int64_t now_ms)
 {
@@ -220,7 +225,10 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
     return detail;
 }
 
-/* A watch keeps the top of a long table on the screen: the trouble is there. */
+/*
+ * Print the output. With --watch, cut it to the terminal's height and keep the top, where the
+ * rollouts in trouble are.
+ */
 static void print_screen(const struct view *v, const struct strbuf *out,
                          const struct status_form *form)
 {
@@ -249,7 +257,10 @@ static void print(const struct view *v, cJSON *answer, bool whole, const struct 
     strbuf_release(&out);
 }
 
-/* The rollout that was asked for, or the rows of all. NULL if it is not there. */
+/*
+ * Build the details of the named rollout, or the rows of all rollouts. Returns NULL if the named
+ * one does not exist.
+ */
 static cJSON *read_answer(struct view *v, int64_t now_ms)
 {
     const struct kube_entry *entry;
@@ -264,7 +275,10 @@ static cJSON *read_answer(struct view *v, int64_t now_ms)
     return rows;
 }
 
-/* The first reading finds the load testers. If they know of open gates, it is repeated. */
+/*
+ * Like read_answer(), but also ask the load testers for open gates. The first reading finds the
+ * load testers, and is repeated if their answers change a gate.
+ */
 static cJSON *read_with_gates(struct view *v, int64_t now_ms)
 {
     cJSON *answer = read_answer(v, now_ms);
@@ -283,7 +297,11 @@ static cJSON *read_with_gates(struct view *v, int64_t now_ms)
     return read_answer(v, now_ms);
 }
 
-/* A watch would list all Deployments at each change. A user may lack the right to read them. */
+/*
+ * Print the Deployments that are still blocked although no Canary releases them in place. Skip this
+ * with --watch, which would list all Deployments at each change. Ignore errors, because the user
+ * may lack permission to read them.
+ */
 static void name_held_deployments(struct view *v)
 {
     struct held_search held = {
@@ -360,7 +378,10 @@ static int show(struct view *v)
     return v->rollout.name ? show_one(v, &form) : show_all(v, &form);
 }
 
-/* If no operator runs, a push changes no Canary, and so wakes no watch. */
+/*
+ * Poll the target for a new revision. If no operator runs, a deploy changes no Canary, and so wakes
+ * no watch.
+ */
 static void look_for_push(struct view *v)
 {
     const int64_t now_ms = form_of(v).now_ms;

@@ -18,7 +18,7 @@
 #define PORT 4870
 #define HOSTS_MAX 32
 
-/* Everything the process is made of. */
+/* The state of the dashboard's process. */
 struct page {
     const struct args *args;
     struct arena *arena;
@@ -75,7 +75,9 @@ static bool read_options(struct page *p, struct server_options *listen)
     return true;
 }
 
-/* The part of a page's address that holds what is played, or NULL: `text` is no such link. */
+/*
+ * Extract the simulation's state, "s=...", from a dashboard link. NULL if `text` is no such link.
+ */
 static const char *played_of(struct arena *arena, const char *text)
 {
     static const char place[] = "#/play?", state[] = "s=";
@@ -121,8 +123,9 @@ static int read_files(struct page *p)
 }
 
 /*
- * Commands are pasted into another terminal, which has its own directory and environment. NULL for
- * the default file, and for a list of files, which --kubeconfig does not take.
+ * Return the absolute path of the kubeconfig, because suggested commands are pasted into a terminal
+ * with its own directory and environment. Returns NULL for the default file, and for a list of
+ * files, which --kubeconfig does not take.
  */
 static const char *absolute_kubeconfig(const struct page *p)
 {
