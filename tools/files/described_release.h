@@ -15,9 +15,9 @@ struct described_release {
     struct healthy_service healthy;
 };
 
-/* Returns false after a usage error. */
+/* Read the release that the options describe. Returns false after a usage error. */
 bool described_release_of(const struct args *a, struct described_release *ret_release);
-/* Write the scenario of that release. Play it with `healthy` in its options. */
+/* Write the release as a scenario. The caller must simulate it with r->healthy in the options. */
 void described_release_write(const struct described_release *r, struct strbuf *out);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "tools/files/manifests.h"
 
-/* All its values, decoded; false when it is not in the files. */
+/* Read all values of a Secret, decoded. Returns false if the Secret is not in the files. */
 bool file_secret_read(struct arena *arena, const struct manifests *files, const char *ns,
                       const char *name, const struct pair **ret_values, size_t *ret_count);
 

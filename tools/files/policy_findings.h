@@ -9,7 +9,10 @@
 #include "engine/spec.h"
 #include "tools/check/check.h"
 
-/* `provider` and `schemas` are as in struct check_options. NULL when memory is out. */
+/*
+ * Create a check and add the Canary to it. `provider` and `schemas` are as in struct check_options.
+ * Returns NULL when memory is out.
+ */
 struct check *policy_check_new(const cJSON *canary, const char *provider, struct check *schemas);
 /* Add the template of a metric, which may be NULL. Call check_finish() after the last one. */
 void policy_check_add(struct check *c, struct arena *arena, const struct analysis_spec *a,
@@ -18,7 +21,7 @@ void policy_check_add(struct check *c, struct arena *arena, const struct analysi
 /* Is the finding about this item of the Canary's `metrics` or `webhooks`? */
 bool finding_is_about_item(struct arena *arena, const struct finding *found, const char *list,
                            uint32_t index);
-/* Is it about this metric, or about its template? */
+/* Is the finding about the metric at `index`, or about that metric's template? */
 bool finding_is_about_metric(struct arena *arena, const struct finding *found,
                              const struct spec *spec, uint32_t index);
 
