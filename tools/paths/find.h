@@ -9,7 +9,10 @@
 #include "tools/args/args.h"
 #include "tools/paths/left_out.h"
 
-/* Files in the order they were named; those of a folder by name. */
+/*
+ * A search for input files. It lists them in the order of the arguments, and by name within a
+ * folder.
+ */
 struct inputs {
     const struct args *args;    /* whose verb speaks, and whose --exclude counts; or NULL */
     struct strbuf *talk;        /* without `args`, it gets what would go to stderr; or NULL */

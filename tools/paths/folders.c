@@ -70,7 +70,10 @@ static int by_name(const struct dirent **a, const struct dirent **b)
     return strcmp((*a)->d_name, (*b)->d_name);
 }
 
-/* Names such as ..data are Kubernetes' own copies of a mounted ConfigMap. */
+/*
+ * Filter out ".", ".git" and names that begin with "..". Names such as ..data are Kubernetes' own
+ * copies of a mounted ConfigMap.
+ */
 static int is_of_user(const struct dirent *entry)
 {
     return strcmp(entry->d_name, ".") != 0 && !starts_with(entry->d_name, "..") &&
@@ -85,7 +88,10 @@ static bool was_seen(const struct walking *w, struct input_id id)
     return false;
 }
 
-/* Returns the path of a folder to enter now, or NULL. */
+/*
+ * Pass one folder entry to the callbacks. Returns its path if it is a folder to enter now, or NULL.
+ * A link to a folder may be queued for later.
+ */
 static const char *meet(struct walking *w, const char *folder, const char *name)
 {
     struct folder_entry entry = {folder, name, path_join(w->arena, folder, name), false};
@@ -172,7 +178,7 @@ const char *path_folder(struct arena *arena, const char *file)
     return slash ? or_default(arena_strndup(arena, file, (size_t)(slash - file) + 1), "") : "./";
 }
 
-/* The absolute path with a slash at its end. NULL, with errno. */
+/* Resolve `path` to an absolute path that ends with a slash. Returns NULL with errno on failure. */
 static const char *resolve(struct arena *arena, const char *path)
 {
     char *real = realpath(path, NULL);

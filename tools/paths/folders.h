@@ -25,17 +25,20 @@ struct folder_walk {
     void (*on_hidden)(void *ctx, const struct folder_entry *entry);
 };
 void folders_walk(const struct folder_walk *how, const char *folder);
-/* As mkdir -p. False, with errno. */
+/* Create a folder and its parents, like mkdir -p. Returns false with errno on failure. */
 bool folders_make(struct arena *arena, const char *folder);
 
-/* These return "" when the arena is full. */
+/* Join a folder and a name. This and the next two functions return "" when the arena is full. */
 const char *path_join(struct arena *arena, const char *folder, const char *name);
-/* "tests/../deploy" as "deploy", unless `tests` is a link. */
+/* Shorten a path such as "tests/../deploy" to "deploy", unless `tests` is a link. */
 const char *path_shorten(struct arena *arena, const char *path);
 /* The folder of a file, with a slash at its end. */
 const char *path_folder(struct arena *arena, const char *file);
 
-/* The relative path that leads from `folder` to `path`. Both must exist. NULL, with errno. */
+/*
+ * Return the relative path from `folder` to `path`, which must both exist. Returns NULL with errno
+ * on failure.
+ */
 const char *path_from(struct arena *arena, const char *folder, const char *path);
 
 #endif

@@ -13,10 +13,10 @@
  */
 int input_read(struct arena *arena, const char *path, const char **ret_bytes, size_t *ret_len);
 
-/* False, too, if the file cannot be read. */
+/* Check whether the file contains `text`. Returns false if the file cannot be read. */
 bool input_contains(const char *path, const char *text);
 
-/* Is it a pipe, or standard input that is neither /dev/null nor a terminal? */
+/* Is `path` a pipe, or standard input that is neither /dev/null nor a terminal? */
 bool input_is_piped(const char *path);
 
 /* Which file a path leads to, however it is spelt. Standard input is all zeros. */

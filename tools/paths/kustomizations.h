@@ -15,22 +15,26 @@ struct kustomizations;
 
 struct kustomizations *kustomizations_new(void); /* NULL when memory is out */
 void kustomizations_free(struct kustomizations *k);
-/* Read those in the folder of a file and in those above it. All files first, then the questions. */
+/*
+ * Read the kustomizations in a file's folder and in up to three folders above it. Call this for all
+ * files before any of the functions below.
+ */
 void kustomizations_learn(struct kustomizations *k, const char *path);
 
 /* Does a kustomization list this file as a patch? */
 bool kustomizations_is_patch(struct kustomizations *k, const char *path);
-/* Does any of them patch an object of flagger.app? */
+/* Does any kustomization patch an object of flagger.app or of Argo Rollouts? */
 bool kustomizations_patch_ours(const struct kustomizations *k);
 /*
- * Such a patch concerns the user if they give its file, its kustomization, or an object of
- * flagger.app that the kustomization brings in. Give every file, and then list those patches.
+ * Note that the user has given this file. After all files, kustomizations_left_out() lists the
+ * patches of Flagger's and Argo's objects that concern the user. A patch does so if the user gives
+ * its file, its kustomization, or such an object that the kustomization brings in.
  */
 void kustomizations_give(struct kustomizations *k, const char *path, bool has_our_object);
 void kustomizations_left_out(struct kustomizations *k, struct left_outs *out);
 /*
- * The patches that stand in the kustomizations; NULL past the last one. Operations of JSON 6902 are
- * the member `operations` of a Canary with the name, or pattern, of their target.
+ * Return the text of the inline patch at `index`, or NULL past the last one. JSON 6902 operations
+ * appear as the member `operations` of a Canary with the name, or pattern, of their target.
  */
 const char *kustomizations_patch_text(const struct kustomizations *k, size_t index);
 

@@ -78,7 +78,10 @@ static bool states_kind(const char *at, const char *kind)
     return strncmp(at, kind, strlen(kind)) == 0 && strchr("\"' \t\r\n,}", at[strlen(kind)]);
 }
 
-/* Or 0. An indented kind only refers to an object, unless the text has that object's fields. */
+/*
+ * Find the line on which the text states this kind, or 0. An indented kind counts only if the text
+ * has that object's fields; otherwise it just refers to an object.
+ */
 static uint32_t line_of_kind(const char *text, const char *kind)
 {
     static const char *const of_rollouts[] = {"canary:", "blueGreen:", "\"strategy\":", NULL};

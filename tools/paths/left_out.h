@@ -20,24 +20,33 @@ struct left_out {
     struct left_out *next;
 };
 
-/* {.arena = ...} is an empty list. */
+/* A list of left-out objects. {.arena = ...} is an empty list. */
 struct left_outs {
     struct arena *arena;
     struct left_out *first, *last;
     size_t count;
 };
-/* Copies the file and the folder. The arena remembers a failure. */
+/* Append an item, with copies of its file and folder names. The arena remembers a failure. */
 void left_outs_add(struct left_outs *list, struct left_out item);
 
-/* Those of Argo Rollouts matter only to a run that was asked to read them. */
+/*
+ * Check whether the item is an object of Argo Rollouts. Those matter only to a run that was asked
+ * to read them.
+ */
 bool left_out_is_argos(const struct left_out *item);
 
-/* What was not read, and the command that gives it to `verb`. */
+/* Write a message that says what was left out, and which command passes it to `verb`. */
 const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb);
 
-/* Which of our kinds a text holds that need not be YAML, a Canary first; or NULL. */
+/*
+ * Find a kind of Flagger or Argo Rollouts in a text that need not be valid YAML. Prefers Canary.
+ * Returns the kind and sets `*ret_line`, or returns NULL.
+ */
 const char *left_out_kind_in(const char *text, uint32_t *ret_line);
-/* Which of them a patch is for, or NULL. `target` and `text` may be NULL. */
+/*
+ * Return the kind of Flagger or Argo Rollouts that a patch is for, or NULL. `target` and `text` may
+ * be NULL.
+ */
 const char *left_out_kind_patched(const struct node *target, const char *text);
 
 #endif
