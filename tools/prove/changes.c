@@ -61,7 +61,10 @@ static void add_annotations(cJSON *unseen, const cJSON *annotations)
             build_set(unseen, a->string, build_copy(a));
 }
 
-/* By the names that the message uses. The effective value counts where the spec has one. */
+/*
+ * Collect the Canary's fields that the prover cannot see, under the names that the message uses.
+ * The effective value counts where the spec has one. The caller frees the result.
+ */
 static cJSON *unseen_fields(const struct proved_canary *c)
 {
     const cJSON *spec = json_get(c->object, "spec"), *analysis = json_get(spec, "analysis");
@@ -88,7 +91,10 @@ static void add_differing(cJSON *names, const cJSON *a, const cJSON *b)
             build_append(names, build_str(m->string));
 }
 
-/* With another limit, the same slow or flaky server gives another answer. */
+/*
+ * Add the webhooks whose timeout, retries or disableTLS differ to `names`. With another limit, the
+ * same slow or flaky server gives another answer.
+ */
 static void add_hooks(cJSON *names, const struct analysis_spec *a, const struct analysis_spec *b)
 {
     for (const struct hook_spec *x = a->hooks; x && x < a->hooks + a->hook_count; x++)
@@ -104,7 +110,10 @@ static void add_hooks(cJSON *names, const struct analysis_spec *a, const struct 
         }
 }
 
-/* A template that only one of the Canaries names belongs to a metric that the prover sees. */
+/*
+ * Add the MetricTemplates that both Canaries use, and that differ, to `names`. A template that only
+ * one Canary names belongs to a change of metrics, which the prover sees.
+ */
 static void add_templates(cJSON *names, const cJSON *a, const cJSON *b)
 {
     for (const cJSON *t = build_members(a); t; t = t->next)

@@ -25,14 +25,20 @@ static void add_mark(struct strbuf *out, enum claim_verdict verdict, bool color)
                 color ? "\033[0m" : "");
 }
 
-/* The engine's rules that have no number share one line, unless they are broken. */
+/*
+ * Check whether a claim goes into the one summary line for the engine's rules. Rules without a
+ * number share that line, unless they are broken.
+ */
 static bool is_folded(const struct proof *proof, const struct claim *c, bool all_rules)
 {
     return !all_rules && c->is_rule && c->unit == UNIT_NONE &&
            c->verdict == (proof->incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS);
 }
 
-/* Counts the lines that follow, so that the reader can count them too. */
+/*
+ * Append the overall result, such as "all 5 guarantees hold". It counts the printed lines and not
+ * the claims, so that the reader can verify the number.
+ */
 static void add_answer(struct strbuf *out, const struct proof *proof, bool all_rules)
 {
     uint32_t lines = 0, broken = 0, undecided = 0;
@@ -95,7 +101,10 @@ static void add_exception_line(struct strbuf *out, const char *head, uint32_t ex
     strbuf_adds(out, ".\n");
 }
 
-/* Each stands once. Claims about weights and checks have far fewer than the others. */
+/*
+ * Append what the proof does not cover, naming each exception once. Claims about weights and checks
+ * have far fewer exceptions, so those of the other claims get a second line.
+ */
 static void add_exceptions(struct strbuf *out, const struct proof *proof)
 {
     uint32_t common = 0, all = 0;
@@ -112,7 +121,10 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
     add_exception_line(out, "Not covered by times and rules", all & ~common);
 }
 
-/* What every proof leaves out is in -o wide. What only this Canary's leaves out is always named. */
+/*
+ * Append the short form of the proof's assumptions. It names the exceptions that are special to
+ * this Canary; those of every proof are left to -o wide.
+ */
 static void add_assumptions(struct strbuf *out, const struct proof *proof)
 {
     const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER);
@@ -127,7 +139,11 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof)
                     "lists every assumption.\n");
 }
 
-/* The search has no windows. A first step comes an interval after the last version has left. */
+/*
+ * Append a note if a release may first wait for the previous version's errors to leave a metric's
+ * window. The search does not model windows. A first step comes one interval after the previous
+ * version has left.
+ */
 static void add_old_errors(struct strbuf *out, const struct spec *spec)
 {
     if (pace_sees_old_errors(spec, &(struct status){0}, spec->analysis.interval_ms))
@@ -142,7 +158,7 @@ static void add_in_place(struct strbuf *out, const struct spec *spec)
                          "for the rolling update.\n");
 }
 
-/* "Complete" holds up to a depth, so the report ends with what lies beyond it. */
+/* Append how many faults were not tried, because a proof is complete only up to that depth. */
 static void add_depth(struct strbuf *out, uint32_t mishaps, bool in_place)
 {
     if (mishaps == 0)
