@@ -4,7 +4,7 @@
 
 #include "engine/engine.h"
 
-/* Returns the advice as a sentence without a full stop. */
+/* Suggest what to do instead of a refused command, as a sentence without a full stop. */
 const char *command_advice(enum command command, enum refusal why, enum phase phase);
 
 #endif

@@ -25,7 +25,10 @@ struct pause_all {
     void *ctx;
 };
 
-/* 0, or -Exxx with reterr if the Canaries could not all be listed. */
+/*
+ * Send pause or resume to every Canary. Returns 0, or -Exxx with reterr if the Canaries could not
+ * all be listed.
+ */
 int pause_all_run(const struct pause_all *p, struct kube_error *reterr);
 
 /* The merge patch that gives a Canary this command. `release` may be "". `replaces` is the hash of

@@ -18,7 +18,7 @@ void status_read(const cJSON *canary, struct status *ret_status);
 void status_parse(const cJSON *status, struct status *ret_status);
 /* Like status_parse(), and also parse the release record for `steps`. Only the engine needs it. */
 void status_parse_all(const cJSON *status, struct status *ret_status);
-/* Read this one field of struct status, which is much faster than status_parse(). */
+/* Read only condition_transition_ms of a status, which is much faster than status_parse(). */
 ms_t status_condition_transition_ms(const cJSON *status);
 /* Is a rollout under way? */
 bool is_under_way(const struct status *s);

@@ -46,7 +46,10 @@ void by_nginx_read_selector(struct op_tick *t)
     choose_selector(t, canary_stands_in(t, routes.canary) ? t->ask->metadata.to_canary : NULL);
 }
 
-/* The weight comes first, because the next tick chooses the selector by it. */
+/*
+ * Write the routes, and then point the apex Service at the side that must serve. The weight comes
+ * first, because the next tick chooses the selector by it.
+ */
 void by_nginx_write(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
     by_routes_write(t, ask, answer);

@@ -4,7 +4,10 @@
  */
 #include "adapters/operator/ask/by_pods.h"
 
-/* A config that cannot be read counts as unchanged, and does not hold up the trade of pods. */
+/*
+ * Classify how the target's configs have changed since they were analysed. A config that cannot be
+ * read counts as unchanged, and does not hold up the trade of pods.
+ */
 static enum promotion_edit edit_of_configs(struct op_tick *t)
 {
     const cJSON *judged = json_at(newest(t), "status", "trackedConfigs", NULL);
@@ -49,7 +52,10 @@ enum promotion_edit by_pods_promotion_edit(struct op_tick *t)
     return edit != EDIT_FILES && by_pods_is_pushed(t) ? EDIT_TEMPLATE : edit;
 }
 
-/* A server's new pods get no label, but those of a worker begin to work. */
+/*
+ * Can the canary keep its traffic despite an edit during the promotion? A server's new pods get no
+ * label, but those of a worker begin to work.
+ */
 static bool edit_spares_users(struct op_tick *t)
 {
     const enum promotion_edit edit = by_pods_promotion_edit(t);

@@ -4,7 +4,7 @@
  */
 #include "adapters/operator/ask/by_pods.h"
 
-/* A worker that is rejected, or paused before its release, must have no pods. */
+/* Must this worker have no pods, because it was rejected or is paused before its release? */
 static bool worker_is_held(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
@@ -27,7 +27,10 @@ static bool target_wants_pods(struct op_tick *t)
     return wants;
 }
 
-/* If this fails, the next tick or the next change of the target does it. */
+/*
+ * Stop the pods of a rejected or paused worker. If this fails, the next tick or the next change of
+ * the target does it.
+ */
 void worker_hold(struct op_tick *t)
 {
     struct object_plan plan;
@@ -63,7 +66,10 @@ bool worker_watches_target(const struct op_tick *t, const struct status *status)
     return status->phase == PHASE_WAITING || worker_is_held(t);
 }
 
-/* Every pod that an autoscaler gives a worker works. */
+/*
+ * Have changes of the primary and of the target's autoscaler wake the Canary, because every pod
+ * that an autoscaler adds takes work.
+ */
 void worker_watch_more(struct op_tick *t)
 {
     const struct object_spec *objects = &t->decoded->objects;
@@ -75,7 +81,10 @@ void worker_watch_more(struct op_tick *t)
             objects->scaler.name);
 }
 
-/* The engine decides whether a worker's pods may run before its first step. */
+/*
+ * Adjust a worker's replicas between ticks, from its first step on. Before that step, the engine
+ * decides whether its pods may run.
+ */
 void worker_follow(struct op_tick *t)
 {
     const struct status *stored = &t->job->rollout->stored;

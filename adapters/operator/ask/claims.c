@@ -48,7 +48,7 @@ static const struct job *rival_for(const struct job *j, uint64_t key)
     return c ? c->job : NULL;
 }
 
-/* Note a claim, and return its rival. */
+/* Register a claim for this Canary. Returns another Canary that has the same claim, or NULL. */
 static const struct job *claim(struct job *j, uint64_t key)
 {
     struct claim **bucket = bucket_of(j, key), *own = malloc(sizeof(*own));
@@ -126,7 +126,10 @@ void claims_note(struct op_tick *t)
                       claim_host, &hosts);
 }
 
-/* The autoscaler names its target, so the order in which Canaries arrive does not matter. */
+/*
+ * Fail `plan` if a new Canary names an autoscaler that scales another Canary's target. The
+ * autoscaler names its target, so the order in which Canaries arrive does not matter.
+ */
 int refuse_shared_scaler(struct op_tick *t, struct object_plan *plan)
 {
     const struct object_spec *said = &t->decoded->objects;

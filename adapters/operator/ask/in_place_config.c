@@ -25,7 +25,10 @@ struct search {
     int count;
 };
 
-/* A container that restarts reads the config again. */
+/*
+ * Return when the pod or one of its containers last started. A container that restarts reads the
+ * config again.
+ */
 static int64_t last_start_ms(const cJSON *pod)
 {
     int64_t start_ms = json_time(json_get(pod, "metadata"), "creationTimestamp");
@@ -51,7 +54,10 @@ static void search_in(struct search *q, const cJSON *pods)
     }
 }
 
-/* False if the pods cannot be listed just now. A list that the tick has already has both sides. */
+/*
+ * Add the pods that match the search to `q`. Returns false if listing them must be retried. A list
+ * that the tick has made already is reused, because it has both sides.
+ */
 static bool find_pods(struct op_tick *t, struct search *q)
 {
     const struct pod_list *list = &t->ask->pod_list;
@@ -65,7 +71,10 @@ static bool find_pods(struct op_tick *t, struct search *q)
 
 /* ---- when the configs have changed ---- */
 
-/* 0 if no config has changed, or the pods cannot be listed. */
+/*
+ * Return the latest start of a ready pod of the stable version, or 0 if no config has changed or
+ * the pods cannot be listed.
+ */
 static int64_t last_good_start_ms(struct op_tick *t, const struct replica_sets *s)
 {
     struct strbuf changed = STRBUF_INIT;
@@ -119,7 +128,10 @@ bool in_place_note_edits(struct op_tick *t)
 
 /* ---- the condition ---- */
 
-/* `text` begins with the config, if that is not back. It stays empty if nothing is left to do. */
+/*
+ * Append advice to `text`: revert the config, and restart the pods in `q`. On entry, `text` names
+ * the config if it is not reverted yet. It stays empty if nothing is left to do.
+ */
 static void add_advice(const struct op_tick *t, const struct search *q, const char *config,
                        struct strbuf *text)
 {
@@ -140,7 +152,7 @@ static void add_advice(const struct op_tick *t, const struct search *q, const ch
         strbuf_addf(text, " (%d more are named after these)", q->count - NAMED_MAX);
 }
 
-/* A message begins with the kind and the name of the config. */
+/* Return the config's kind and name, which are the first two words of the condition's message. */
 static const char *config_in(struct arena *arena, const char *message)
 {
     const size_t kind = strcspn(message, " "), space = message[kind] != '\0';
@@ -203,7 +215,10 @@ static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const 
         t, &(struct problem){REJECTED_CONFIG_TYPE, "True", "Undated", strbuf_str(text), 0, 0}, old);
 }
 
-/* The fix may need this config. The condition stays, because it knows when the config changed. */
+/*
+ * Set the condition to OnTrial while a later version is analysed, because that fix may need the
+ * changed config. The condition stays, because it stores when the config changed.
+ */
 static bool note_trial(struct op_tick *t, const struct replica_sets *s, const cJSON *old,
                        struct strbuf *text)
 {

@@ -9,8 +9,8 @@
 /* ---- the admission policies ---- */
 
 /*
- * What would the API server store, if somebody else wrote this mark and this spec? Takes over both.
- * NULL with t->text; otherwise the caller frees it.
+ * Patch `mark` and `spec` into `live` as a dry run, as if somebody else wrote them, and free both.
+ * Returns what the API server would store, which the caller frees, or NULL with t->text.
  */
 static cJSON *try_patch(struct op_tick *t, const struct resource *r, const cJSON *live, cJSON *mark,
                         cJSON *spec)
@@ -28,7 +28,10 @@ static cJSON *try_patch(struct op_tick *t, const struct resource *r, const cJSON
     return answer;
 }
 
-/* A held ReplicaSet must not grow, and nobody else may choose the stable version. */
+/*
+ * Test the admission policies with dry runs, and store the result in the tick's `guard`. A blocked
+ * ReplicaSet must not grow, and nobody else may choose the stable version.
+ */
 static void test_guard(struct op_tick *t, const struct replica_sets *s)
 {
     const cJSON *live = s->newest ? s->newest : s->all->child;
@@ -129,7 +132,10 @@ void in_place_test_clock(struct op_tick *t, const struct replica_sets *s)
 
 /* ---- the Deployment ---- */
 
-/* Argo CD and Flux mark what they apply, and obey only annotations with their own prefix. */
+/*
+ * Return the annotation prefix of the tool that has applied `config`, or "". Argo CD and Flux mark
+ * what they apply, and obey only annotations with their own prefix.
+ */
 static const char *prefix_of_tool(const cJSON *config)
 {
     if (json_at(config, "metadata", "annotations", ARGO_TRACKING, NULL))
@@ -139,7 +145,10 @@ static const char *prefix_of_tool(const cJSON *config)
     return "";
 }
 
-/* Nothing is known of a config that cannot be read. */
+/*
+ * Does this config lack an annotation that keeps its deploy tool from pruning it? Returns false if
+ * the config cannot be read.
+ */
 static bool may_be_pruned(struct op_tick *t, const struct resource *r, const char *name)
 {
     struct strbuf unused = STRBUF_INIT;

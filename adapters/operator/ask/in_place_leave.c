@@ -9,7 +9,10 @@
 
 #define OBSERVE_LOOKS 10
 
-/* A Canary that had no finalizer is gone, and only its last status is known. */
+/*
+ * Decide which version must not roll out after the Canary's deletion. A Canary that had no
+ * finalizer is gone, and only its last status is known.
+ */
 enum kept_off in_place_objection(struct op_tick *t, const struct status *status)
 {
     struct release_state release = {0};
@@ -24,7 +27,7 @@ enum kept_off in_place_objection(struct op_tick *t, const struct status *status)
     return in_place_kept_off(t->spec, status, &release);
 }
 
-/* KEPT_NOTHING if the Deployment's version may roll out. */
+/* Return why the Deployment's version must not roll out, or KEPT_NOTHING if it may. */
 static enum kept_off why_kept(struct op_tick *t, const struct replica_sets *s)
 {
     struct status status;
@@ -97,7 +100,11 @@ static void plan_condition(struct op_tick *t, const struct replica_sets *s,
         progress_plan_left(s->deployment, plan);
 }
 
-/* Until Kubernetes has seen the Deployment without its mark, it would copy the mark again. */
+/*
+ * Hand the Deployment back to Kubernetes. Returns false if this must be retried. The ReplicaSets
+ * are unmarked only after Kubernetes has seen the Deployment without its mark, because it would
+ * copy the mark again.
+ */
 static bool leave(struct op_tick *t, const struct replica_sets *s)
 {
     const bool rolls_out = sets_hold_a_push(s) && !stays_off(t, s); /* with the pods that it has */
@@ -114,7 +121,10 @@ static bool leave(struct op_tick *t, const struct replica_sets *s)
     return s && in_place_settle(t) && in_place_change(t, plan_condition);
 }
 
-/* The PodTemplate is written before any mark, and outlasts them all. */
+/*
+ * Might the PodTemplate that backs up the stable version exist? It is written before any mark, and
+ * outlasts them all.
+ */
 static bool has_stable_note(struct op_tick *t)
 {
     char *name = build_join(t->spec->target_name, STABLE_SUFFIX);
@@ -127,7 +137,10 @@ static bool has_stable_note(struct op_tick *t)
     return code == 0 || (code != -ENOENT && error.reason != KUBE_FORBIDDEN);
 }
 
-/* An operator without the right to ReplicaSets has taken nothing over. */
+/*
+ * Does the operator lack permission to list ReplicaSets, with no sign of an earlier takeover?
+ * Without that permission it can take nothing over.
+ */
 static bool was_never_taken_over(struct op_tick *t)
 {
     cJSON *target = NULL;

@@ -22,7 +22,7 @@ static const struct node *selector_of(struct op_tick *t)
     return selector;
 }
 
-/* Once for each metric and version. */
+/* Send the Event UnclearQuery, once for each metric and version. */
 static void warn(struct op_tick *t, const struct metric_spec *m, const char *text)
 {
     struct in_place_job *j = in_place_job(t);

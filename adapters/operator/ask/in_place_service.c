@@ -34,7 +34,10 @@ static bool has_port_name(const cJSON *containers, const char *name)
     return false;
 }
 
-/* A name of a targetPort, if the pods have none of the Service's ports; else NULL. */
+/*
+ * If the pods have none of the Service's named target ports, return one of those names. Returns
+ * NULL otherwise, or if any target port is a number.
+ */
 static const char *missing_port(const cJSON *service, const cJSON *template)
 {
     const char *name = NULL;
@@ -50,7 +53,10 @@ static const char *missing_port(const cJSON *service, const cJSON *template)
     return name;
 }
 
-/* "" if the Service leads to the pods of this ReplicaSet. NULL if memory is out. */
+/*
+ * Describe why the Service does not reach the pods of the ReplicaSet `stable`. Returns "" if it
+ * does reach them, or NULL if memory is out.
+ */
 static const char *message_of(struct op_tick *t, const cJSON *service, const cJSON *stable)
 {
     const cJSON *template = json_at(stable, "spec", "template", NULL);

@@ -40,7 +40,9 @@ static bool canary_has_users(const struct op_tick *t)
     return r->canary > 0 || r->stored.canary_weight > 0;
 }
 
-/* Has one side users and no pods, while the other could take them? The tick must not know it yet.
+/*
+ * Does one side have traffic but no pods, while the other side could take that traffic? Returns
+ * false if the engine already knows.
  */
 static bool users_are_stranded(struct op_tick *t)
 {
@@ -73,8 +75,9 @@ static bool is_replaced(struct op_tick *t)
 }
 
 /*
- * The tick began before `kubectl rollout pause`, and would still take its step. The first step adds
- * no pod, so it is not worth a second call of a pre-rollout hook.
+ * Was `kubectl rollout pause` run after this tick began? The tick would still take its step. The
+ * first step does not count: it adds no pod, so it is not worth a second call of a pre-rollout
+ * hook.
  */
 static bool is_newly_paused(struct op_tick *t)
 {
@@ -105,7 +108,10 @@ static enum wait_news news_of(struct op_tick *t)
 
 /* ---- the task ---- */
 
-/* The tick's list of pods is too old for this. It keeps that list unless there is a newer one. */
+/*
+ * Resize both sides, without using the tick's list of pods, which is too old. The tick keeps its
+ * list unless this makes a newer one.
+ */
 static void size_sides(struct op_tick *t)
 {
     const struct pod_list old = t->ask->pod_list;
@@ -134,7 +140,10 @@ static void look_at_pods(struct op_tick *t)
     wait_give_up(t->job);
 }
 
-/* The ask that waits must find its texts and its status as it has left them. */
+/*
+ * Call look_at_pods() on the waiting tick, and then restore the tick's texts and status, which the
+ * waiting ask still needs.
+ */
 static void borrow_tick(struct op_tick *t)
 {
     const struct strbuf text = t->text, failed = t->reads.failed;
@@ -159,7 +168,10 @@ static int64_t pods_due_ms(const struct op_tick *t)
     return may_look ? t->meanwhile.pods_ms : INT64_MAX;
 }
 
-/* What fails here is done by the TICK_MEND or the TICK_REACT after the tick. */
+/*
+ * Run the tick's second task: restore the selector and check the pods, whichever is due. What fails
+ * here is done by the TICK_MEND or the TICK_REACT after the tick.
+ */
 static void run_meanwhile(void *arg)
 {
     struct op_tick *t = arg;

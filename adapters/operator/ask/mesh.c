@@ -15,7 +15,10 @@
 /* How long the version of Kuma is cached. Somebody may upgrade it. */
 #define KUMA_KNOWN_MS 300000
 
-/* A rollout under way does not wait, because somebody may have to abort it. */
+/*
+ * Delay the next attempt after the mesh has refused a write. A rollout under way does not wait,
+ * because somebody may have to abort it.
+ */
 void mesh_wait(struct op_tick *t)
 {
     if (deviates(&t->op->o, NAME_MESH) && !is_under_way(&t->status))
@@ -42,7 +45,7 @@ bool mesh_is_missing(struct op_tick *t)
     return j->reads.missing != NULL;
 }
 
-/* Does this list of kinds hold that one? */
+/* Does this list of API resources include the one named `plural`? */
 static bool holds_kind(const cJSON *kinds, const char *plural)
 {
     for (const cJSON *k = kinds->child; k != NULL; k = k->next) {
@@ -53,8 +56,8 @@ static bool holds_kind(const cJSON *kinds, const char *plural)
 }
 
 /*
- * Kuma before 2.9 refuses routes in a Canary's namespace. No field gives its version, but 2.9 added
- * the kind MeshMultiZoneService. Kuma 3 has no TrafficRoutes any more.
+ * Is the mesh a Kuma before 2.9, which refuses routes in a Canary's namespace? No field gives its
+ * version, but 2.9 added the kind MeshMultiZoneService. Kuma 3 has no TrafficRoutes any more.
  */
 bool mesh_is_old_kuma(const struct op_tick *t)
 {
@@ -102,13 +105,16 @@ static bool find_dropped(const cJSON *sent, const cJSON *kept, const struct plac
     return found;
 }
 
-/* Does this field choose which users are meant? Without it everybody would get the new version. */
+/* Does this field select the canary's requests? Without it, all would go to the new version. */
 static bool says_who(const char *path)
 {
     return strstr(path, ".match") != NULL || strstr(path, ".conditions") != NULL;
 }
 
-/* One tick may write several objects, and each write may lose another field. */
+/*
+ * Send a warning Event unless it is among the last few that were sent. One tick may write several
+ * objects, and each write may lose another field.
+ */
 static void warn_once(struct op_tick *t, const char *text)
 {
     struct ask_job *job = t->job->ask;

@@ -10,7 +10,7 @@ static const cJSON *stored_configs(const cJSON *canary)
     return json_at(canary, "status", "trackedConfigs", NULL);
 }
 
-/* "Secret db and ConfigMap flags", or NULL if none is missing. */
+/* List the missing configs, as in "Secret db and ConfigMap flags". NULL if none is missing. */
 static const char *missing_names(struct op_tick *t, const cJSON *configs)
 {
     const char *names = NULL;
@@ -25,7 +25,10 @@ static const char *missing_names(struct op_tick *t, const cJSON *configs)
     return names;
 }
 
-/* The caller's. A read that fails must not hold the deadline up, so it gives NULL. */
+/*
+ * Read the configs that `pod_spec` uses; the caller frees the result. A failed read only returns
+ * NULL, because it must not delay the deadline.
+ */
 static cJSON *read_configs(struct op_tick *t, const cJSON *pod_spec)
 {
     struct requests r;
@@ -55,7 +58,10 @@ void missing_configs_tell(struct op_tick *t)
         tell_event(t, LEVEL_WARNING, "", message);
 }
 
-/* Kubernetes has no deadline for pods that run. A new process counts anew. */
+/*
+ * Answer that running pods are not ready while configs are missing, and fail at the progress
+ * deadline. Kubernetes has no deadline for pods that run. A new process restarts the wait.
+ */
 static void hold_running_pods(struct op_tick *t, const char *names, struct answer *answer)
 {
     int64_t *due_ms = &t->job->ask->configs_due_ms;

@@ -11,7 +11,7 @@ struct old_count {
     int64_t ready, wanted;
 };
 
-/* A workload that does not exist wants no pods. */
+/* Count the old version's ready and wanted pods. A workload that does not exist wants none. */
 static struct old_count count_old_pods(struct op_tick *t)
 {
     struct old_count pods = {0};

@@ -70,7 +70,10 @@ static int list_scalers(struct scalers *s, const struct resource *kind, struct s
     return -EIO;
 }
 
-/* Most operators have no right to ScaledObjects, so ask only where there is a sign of them. */
+/*
+ * Is there a sign of KEDA? ScaledObjects are listed only then, because most operators have no
+ * permission for them.
+ */
 static bool may_have_keda(const struct scalers *s)
 {
     const struct feed *f = s->t->op->cluster.feeds;
@@ -80,7 +83,10 @@ static bool may_have_keda(const struct scalers *s)
     return f != NULL || s->has_keda;
 }
 
-/* A missing right must not stop a release. Two autoscalers are still worth a warning. */
+/*
+ * Delete the autoscalers in s->deletions. A missing permission must not stop a release, so it only
+ * causes a warning that the old autoscaler still runs.
+ */
 static int delete_old(struct scalers *s, struct strbuf *reterr)
 {
     struct object_plan one = s->deletions;

@@ -9,7 +9,10 @@
 #include "adapters/operator/ask/perform.h"
 #include "adapters/workload/pod_status.h"
 
-/* A quota or an admission webhook keeps the side's pods from being created. */
+/*
+ * If a quota or an admission webhook keeps the side's pods from being created, add its message to
+ * t->text and return true.
+ */
 static bool add_refusal(struct op_tick *t, bool canary)
 {
     cJSON *side = shifting_of(t)->side(t, canary);
@@ -23,7 +26,10 @@ static bool add_refusal(struct op_tick *t, bool canary)
     return is_refused;
 }
 
-/* Every promotion waits for the primary, and a list of pods costs a request. */
+/*
+ * Has the wait for the primary failed, or used half of its deadline? Only then are its pods worth a
+ * request, because every promotion waits for the primary.
+ */
 static bool primary_is_slow(const struct op_tick *t, const struct answer *answer)
 {
     const struct waiting *w = &t->job->rollout->release.waiting;

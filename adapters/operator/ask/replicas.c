@@ -16,7 +16,10 @@ bool write_planned(struct op_tick *t,
     return answer->outcome == OUTCOME_OK;
 }
 
-/* Steps by pods set the canary's replicas themselves, and a rollback takes them away. */
+/*
+ * Must the canary be kept at its full size now? Replica-based steps set its replicas themselves,
+ * and a rollback takes them away.
+ */
 static bool canary_needs_all_pods(const struct op_tick *t)
 {
     enum phase phase = t->job->rollout->stored.phase;

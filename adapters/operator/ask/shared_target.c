@@ -20,7 +20,7 @@ bool shares_target(const struct job *a, const struct job *b)
     return a != b && a->ask->targets == b->ask->targets && strcmp(a->ns, b->ns) == 0;
 }
 
-/* Two Canaries cannot share a Service either, because it can select the pods of only one. */
+/* Do two Canaries have the same target or Service? A Service can select the pods of only one. */
 static bool are_rivals(const struct job *a, const struct job *b)
 {
     return shares_target(a, b) ||
@@ -58,7 +58,9 @@ bool shared_target_has_heir(const struct job *j)
     return found;
 }
 
-/* If both are new, the older one keeps the target. */
+/*
+ * Is Canary `a` older than `b`? Names break a tie. Of two new Canaries, the older gets the target.
+ */
 static bool is_older(const cJSON *a, const cJSON *b)
 {
     const cJSON *ours = json_get(a, "metadata"), *theirs = json_get(b, "metadata");
@@ -68,8 +70,10 @@ static bool is_older(const cJSON *a, const cJSON *b)
     return order ? order < 0 : strcmp(json_text(ours, "name"), json_text(theirs, "name")) < 0;
 }
 
-/* Has it been suspended since it was created? Any change of its spec would have raised the
- * generation. */
+/*
+ * Has the Canary been suspended since it was created? Any change of its spec would have raised the
+ * generation.
+ */
 static bool never_ran(const cJSON *canary)
 {
     return json_int(json_get(canary, "metadata"), "generation", 0) == 1 &&

@@ -18,7 +18,10 @@ static bool wants_pods(const struct op_tick *t, const cJSON *target)
            NULL;
 }
 
-/* Its controller must have seen the zero. Otherwise it would keep the pods for the next number. */
+/*
+ * Is the target scaled to zero, with all pods gone? Its controller must have seen the zero, or it
+ * would keep the pods when the target is scaled up again.
+ */
 static bool has_no_pods(const struct op_tick *t, const cJSON *target)
 {
     const cJSON *status = json_get(target, "status");
@@ -75,7 +78,10 @@ static bool wait_until_gone(struct op_tick *t)
     }
 }
 
-/* Without an autoscaler the number stays the same, because the promotion may copy it. */
+/*
+ * Scale the target to zero, or up again. Without an autoscaler it gets its earlier `pods` back,
+ * because the promotion may copy that number.
+ */
 void by_routes_scale(struct op_tick *t, int64_t pods, struct answer *answer)
 {
     struct requests r;
@@ -93,7 +99,10 @@ void by_routes_scale(struct op_tick *t, int64_t pods, struct answer *answer)
     } while (change_write(t, &c, answer));
 }
 
-/* The operator leaves such a selector alone while the primary has no pods. */
+/*
+ * Does the apex Service select this workload's pods? The operator leaves a selector for the target
+ * alone while the primary has no pods.
+ */
 static bool service_selects(struct op_tick *t, const cJSON *workload)
 {
     const cJSON *labels = json_at(workload, "spec", "template", "metadata", "labels", NULL);
@@ -110,7 +119,10 @@ static bool service_selects(struct op_tick *t, const cJSON *workload)
     return selects;
 }
 
-/* The primary may have lost its pods while the canary's drained. The next tick moves its users. */
+/*
+ * Is the target the only side with pods that can serve? The primary may have lost its pods while
+ * the canary's drained. The next tick moves its traffic.
+ */
 static bool only_target_serves(struct op_tick *t, const cJSON *target)
 {
     cJSON *primary = side_get(t, false);
@@ -121,7 +133,10 @@ static bool only_target_serves(struct op_tick *t, const cJSON *target)
     return only;
 }
 
-/* With routes, the engine knows from their weights that the canary stands in for the primary. */
+/*
+ * Without routes: are stale pods the only ones that serve? With routes, the engine knows from their
+ * weights that the canary stands in for the primary.
+ */
 bool stale_pods_must_serve(struct op_tick *t)
 {
     cJSON *target;

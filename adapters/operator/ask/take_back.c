@@ -12,7 +12,10 @@
 static const struct resource *const kinds[] = {&RESOURCE_CONFIGMAP, &RESOURCE_SECRET};
 enum { KIND_COUNT = sizeof kinds / sizeof *kinds };
 
-/* The caller's, or NULL. A watch may be late, so ask the server. */
+/*
+ * Read an object from the API server, because a watch may be late. Returns NULL on error. The
+ * caller frees the object.
+ */
 static cJSON *read_now(struct op_tick *t, const struct resource *r, const char *name)
 {
     struct kube_error error;
@@ -72,7 +75,10 @@ static void restore(struct op_tick *t, const struct resource *r, const cJSON *ol
     json_free(now);
 }
 
-/* Without an answer of the server, the write of the primary may still land. */
+/*
+ * Does `code` mean that a write has certainly failed? Without an answer from the server, the write
+ * of the primary may still land.
+ */
 static bool was_answered(int code)
 {
     return code == -EACCES || code == -EINVAL || code == -EAGAIN || code == -EIO ||

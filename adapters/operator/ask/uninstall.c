@@ -19,7 +19,10 @@ struct pod_search {
     bool found; /* a pod of another workload */
 };
 
-/* A ReplicaSet is named after its Deployment and the hash of its template. */
+/*
+ * Does the pod with this metadata belong to the workload named `target` plus `suffix`? A ReplicaSet
+ * is named after its Deployment and the hash of its template.
+ */
 static bool belongs_to(const cJSON *metadata, const char *target, const char *suffix)
 {
     const char *hash = json_text(json_get(metadata, "labels"), "pod-template-hash");
@@ -44,7 +47,7 @@ static bool on_pod(void *ctx, cJSON *pod)
     return true;
 }
 
-/* True also if the pods cannot be listed. */
+/* Does `selector` match pods of another workload? Also true if the pods cannot be listed. */
 static bool may_have_other_pods(struct op_tick *t, const cJSON *selector)
 {
     struct pod_search search = {t->spec->target_name, false};
@@ -147,7 +150,10 @@ static int leave_routes(struct op_tick *t, bool service_goes)
     return code;
 }
 
-/* Another workload may take the target's place. Then the Service stays, as it was found. */
+/*
+ * Restore the Service as it was found, and set *ret_goes if it is to be deleted with the Canary. It
+ * stays if another workload may have taken the target's place.
+ */
 static int leave_service(struct op_tick *t, const cJSON *live, bool *ret_goes)
 {
     bool was_pointed_away = !selects_for_canary(live);

@@ -4,7 +4,9 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 
-/* The keys are "configmap/NAME" and "secret/NAME". */
+/*
+ * Have changes of these configs wake the Canary. The keys are "configmap/NAME" and "secret/NAME".
+ */
 static void follow_configs(struct op_tick *t, const cJSON *configs)
 {
     for (const cJSON *c = build_members(configs); c != NULL; c = c->next) {
@@ -16,7 +18,10 @@ static void follow_configs(struct op_tick *t, const cJSON *configs)
     }
 }
 
-/* In place, the time of an edit tells whether it belongs to a push. */
+/*
+ * Have changes of the stable version's configs wake the Canary. In in-place mode, the time of an
+ * edit tells whether it belongs to a deploy.
+ */
 static void follow_stable_configs(struct op_tick *t)
 {
     char unused[WORKLOAD_HASH_SIZE];

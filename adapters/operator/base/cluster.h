@@ -80,7 +80,7 @@ struct cluster {
 
 typedef void feed_on_change(void *ctx, enum watch_event type, const struct kube_entry *entry);
 
-/* False when memory is out. Call cluster_close in any case. */
+/* Set up o->cluster. Returns false if memory is out. Call cluster_close in any case. */
 bool cluster_open(struct controller *o);
 void cluster_close(struct controller *o);
 struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
@@ -103,7 +103,10 @@ bool is_mesh_resource(const struct resource *r);
 void feeds_trim(struct controller *o);
 void feeds_stop(struct controller *o);
 bool feeds_ended(const struct controller *o);
-/* Call this for every object that was added, changed or deleted. */
+/*
+ * Count a change of an object, so that Canaries that have read it wake up. Call this for every
+ * object that was added, changed or deleted.
+ */
 void cluster_changed(struct feed *f, const struct kube_entry *entry);
 /* Free cached data that was not used since the last call, or with `all` everything. */
 void cluster_rest(struct controller *o, bool all);

@@ -53,7 +53,7 @@ static size_t memo_place(const struct feed *f, const char *ns, const char *name)
     return low;
 }
 
-/* The result may move whenever the task waits. */
+/* Find a config's memo, or return NULL. The memo may move whenever the task waits. */
 static struct config_memo *memo_find(const struct feed *f, const char *ns, const char *name)
 {
     const struct cluster *c = &f->op->cluster;
@@ -182,7 +182,10 @@ void configs_list_item(void *feed, cJSON *object)
     json_free(object);
 }
 
-/* The memos of a sleeping Canary may have expired, so they cannot show what a watch has missed. */
+/*
+ * Wake every Canary that has read a config of this feed. The memos of a sleeping Canary may have
+ * expired, so they cannot show what a watch has missed.
+ */
 static void wake_all_readers(struct feed *f)
 {
     for (size_t i = 0; i < f->op->jobs.count; i++) {
@@ -223,7 +226,10 @@ void configs_read_again(struct feed *f)
 
 /* ---- what ticks read ---- */
 
-/* Ask the API server. The answer is not remembered if a watch has shown a change meanwhile. */
+/*
+ * Read a config's checksums from the API server. They are remembered unless a watch has shown a
+ * change meanwhile.
+ */
 static int read_config(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
                        struct config_facts *ret_facts, struct strbuf *reterr_text)
 {
@@ -249,7 +255,10 @@ static int read_config(struct op_tick *t, const struct feed *f, const char *ns, 
     return code;
 }
 
-/* No tick waits for the list of a whole cluster, which can take minutes. */
+/*
+ * Is this feed's list complete and its watch running? This waits for the list of a namespace, but
+ * not for that of a whole cluster, which can take minutes.
+ */
 static bool is_watched(struct feed *f)
 {
     return f->ns != NULL ? feed_is_usable(f) : f->listed && !f->ended;

@@ -51,9 +51,9 @@ void cluster_foresee(struct op_tick *t)
 }
 
 /*
- * Return -ENOENT only if the API server itself says that the object does not exist, because a
- * proxy's 404 proves nothing. For a Canary that is being deleted any 404 counts, because its mesh
- * may have been removed first.
+ * Classify the result of a read, and record a failure in t->reads. Return -ENOENT only if the API
+ * server itself says that the object does not exist, because a proxy's 404 proves nothing. For a
+ * Canary that is being deleted any 404 counts, because its mesh may have been removed first.
  */
 static int read_code(struct op_tick *t, int code, const struct kube_error *error)
 {
@@ -109,10 +109,10 @@ static void note_answered(struct op_tick *t, const struct feed *f, const char *n
 }
 
 /*
- * The first list may be old, and the watch after it silent. The cache may then show the routes of
- * the last rollout, or lack a primary that serves users. So ask the API server once for each object
- * that decides a rollout or seems to be missing. After that the cache is never older than this
- * answer.
+ * Must this object be read from the API server instead of the cache? The first list may be old, and
+ * the watch after it silent. The cache may then show the routes of the last rollout, or lack a
+ * primary that serves users. So ask the API server once for each object that decides a rollout or
+ * seems to be missing. After that the cache is never older than this answer.
  */
 static bool is_doubtful(const struct op_tick *t, const struct feed *f, const char *ns,
                         const char *name)
@@ -133,8 +133,9 @@ static void note_missing(struct op_tick *t, const struct resource *r, struct str
 }
 
 /*
- * Kuma 3 has no TrafficRoutes. The operator reads them only to take them over, so a missing kind
- * means that there are none. A 404 may come from a proxy, so ask for the list of Kuma's kinds.
+ * Is this the feed of TrafficRoutes, on a Kuma that no longer has them (Kuma 3)? The operator reads
+ * them only to take them over, so a missing kind means that there are none. A 404 may come from a
+ * proxy, so ask for the list of Kuma's kinds.
  */
 static bool has_outgrown(const struct op_tick *t, const struct feed *f)
 {

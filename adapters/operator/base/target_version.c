@@ -141,7 +141,10 @@ bool revision_is_held_restart(const char *revision, const cJSON *canary)
     return is_held;
 }
 
-/* A running operator answers a push within a second: at rest in InSync, and else by a new start. */
+/*
+ * Has no operator seen this version yet? A running operator reacts to a deploy within a second: it
+ * updates InSync at rest, and otherwise restarts the release.
+ */
 bool target_version_is_unseen(const struct target_version *version, const cJSON *canary)
 {
     const cJSON *status = json_get(canary, "status"), *in_sync = condition_find(status, "InSync");

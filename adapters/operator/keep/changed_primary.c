@@ -7,7 +7,10 @@
 #include "adapters/operator/keep/state.h"
 #include "adapters/workload/difference.h"
 
-/* Around a promotion the primary may have either version, so only another one is an undo. */
+/*
+ * Has an undo given the primary a revision that is neither the promoted nor the applied one? Around
+ * a promotion it may have either of those.
+ */
 static bool is_undone(struct op_tick *t, const struct workload_request *q)
 {
     const struct rollout *r = t->job->rollout;

@@ -45,7 +45,10 @@ bool steered_has_answered(const struct op_tick *t, const char *command)
     return strstr(json_text(condition, "message"), mark) != NULL;
 }
 
-/* A repeated command moves to the front, so that one that is kept in Git is never forgotten. */
+/*
+ * Write the list of answered commands: `hash`, and then those in `before`. A repeated command moves
+ * to the front, so that one that is kept in Git is never forgotten.
+ */
 static void add_answered(struct strbuf *message, const char *before, uint32_t hash)
 {
     const char *old = strchr(before, ':');
@@ -70,7 +73,7 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
     return true;
 }
 
-/* An existing condition is kept up to date in every profile. */
+/* Should the status have the condition Steered? An existing one is updated in every profile. */
 static bool is_wanted(const struct op_tick *t, const struct release_memory *memory, bool anyway)
 {
     return condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL ||

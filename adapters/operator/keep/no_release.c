@@ -6,7 +6,10 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
 
-/* After a conflict the next tick tries again. */
+/*
+ * Edit the status and write it. Returns 0, or -Exxx with t->text. After a conflict the next tick
+ * tries again.
+ */
 static int store(struct op_tick *t, bool (*edit)(struct op_tick *, cJSON *, const void *),
                  const void *ctx)
 {
@@ -22,7 +25,7 @@ static int store(struct op_tick *t, bool (*edit)(struct op_tick *, cJSON *, cons
 
 /* ---- config tracking ---- */
 
-/* `configs` NULL = configs are not tracked. */
+/* Set trackedConfigs in the status. NULL removes it, for configs that are not tracked. */
 static bool put_configs(struct op_tick *t, cJSON *status, const void *configs)
 {
     (void)t;

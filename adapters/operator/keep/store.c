@@ -95,7 +95,10 @@ int annotations_write(struct op_tick *t, const char *key, cJSON *value, struct k
     return code;
 }
 
-/* An older version can do without these notes, or finds them in the record. That saves a write. */
+/*
+ * Does the annotation differ from `state` only in members that an older version can do without, or
+ * finds in the record? Then its write can be skipped.
+ */
 static bool differs_only_in_hints(const struct op_tick *t, const char *annotation,
                                   const cJSON *state)
 {
@@ -134,7 +137,7 @@ static int annotation_follow(struct op_tick *t, const cJSON *state, struct kube_
     return code;
 }
 
-/* Takes over `status`. */
+/* Add Held, and for a save InSync, to `status`, and write it. Takes over `status`. */
 static int status_send(struct op_tick *t, const struct canary_change *c, cJSON *status,
                        struct kube_error *reterr)
 {

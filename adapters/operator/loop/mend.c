@@ -61,9 +61,9 @@ void react_run(struct job *j, bool before_tick)
 }
 
 /*
- * Changes are gathered for a moment, but are repaired before the next tick. The analysis would
- * mistake a foreign step in the routes for its own step whose save was lost. If a command holds
- * that tick up, users still have to follow the pods.
+ * Is a TICK_MEND due? Changes are gathered for a moment, but are repaired before the next tick. The
+ * analysis would mistake a foreign step in the routes for its own step whose save was lost. If a
+ * command holds that tick up, users still have to follow the pods.
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
@@ -72,15 +72,16 @@ bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
                             (command_stands(j) && deviates(&j->op->o, USERS_FOLLOW_PODS))));
 }
 
-/* Do its regular ticks end before they write Services? */
+/* Do the Canary's regular ticks end before they write Services? */
 static bool ticks_end_early(const struct job *j)
 {
     return j->rollout->release.memory.paused || j->loop->held;
 }
 
 /*
- * The first tick with a spec sets Services and routes up, and from then on their changes are
- * noticed. A Canary that is paused or held does not get that far, so a TICK_MEND has to.
+ * Schedule a TICK_MEND after an edit of a paused or blocked Canary. Normally the first tick with a
+ * spec sets Services and routes up, and from then on their changes are noticed. The ticks of such a
+ * Canary do not get that far.
  */
 void mend_after_tick(struct job *j)
 {
@@ -91,7 +92,10 @@ void mend_after_tick(struct job *j)
     m->edited = false;
 }
 
-/* The caller frees it. NULL = there is no such Service. */
+/*
+ * Read the Service with the apex name plus `suffix`; the caller frees it. Returns NULL if it is
+ * missing or unreadable.
+ */
 static cJSON *service_get(struct op_tick *t, const char *suffix)
 {
     const char *name = arena_printf(t->arena, "%s%s", t->decoded->objects.apex, suffix);
@@ -160,7 +164,10 @@ void mend_stores_refusal(struct job *j)
     m->due_ms = op_now_ms(j->op) + STORE_AGAIN_MS;
 }
 
-/* A port that fits only the old or only the new pods has to move when most of them are new. */
+/*
+ * Schedule another TICK_MEND while a Service's port is about to move. A port that fits only the old
+ * or only the new pods has to move when most of them are new.
+ */
 static void follow_moving_port(struct op_tick *t)
 {
     struct mending *m = &t->job->loop->mend;
@@ -170,8 +177,9 @@ static void follow_moving_port(struct op_tick *t)
 }
 
 /*
- * Users have left a silent canary, and its steps begin again. If the next tick stopped its spare
- * pods, it would find the Deployment unready because of its own write, and lose an interval.
+ * Schedule a TICK_MEND to stop the spare pods of a silent canary, once its traffic has drained and
+ * its steps begin again. If the next regular tick stopped them, it would find the Deployment
+ * unready because of its own write, and lose an interval.
  */
 static void stop_drained_pods(struct op_tick *t)
 {
@@ -198,8 +206,8 @@ void mend_what_was_skipped(struct op_tick *t, enum phase before)
 }
 
 /*
- * Nothing is built from a spec that cannot be run until somebody else changes an object. So this
- * tick only corrects weights.
+ * Make the first TICK_MEND of a Canary with an invalid spec correct only the weights. Nothing is
+ * built from such a spec until somebody else changes an object.
  */
 static void take_first_look(struct op_tick *t)
 {
@@ -232,7 +240,10 @@ static void count_correction(struct mending *m, int64_t now)
         m->pause_until_ms += (int64_t)PAUSE_MS_MIN << (m->corrections - FREE_CORRECTIONS);
 }
 
-/* After an undo, the primary's next pods may listen on an earlier port. */
+/*
+ * Schedule a TICK_MEND if the primary's Service needs a port from its history. After an undo, the
+ * primary's next pods may listen on an earlier port.
+ */
 static void look_at_ports(struct op_tick *t)
 {
     const char *name = arena_printf(t->arena, "%s-primary", t->spec->target_name);
@@ -251,7 +262,10 @@ static void look_at_ports(struct op_tick *t)
     json_free(primary);
 }
 
-/* Most changes of a target are pods that become ready, and need no tick. */
+/*
+ * Handle a change of the target, and run the engine only if it has news. Most changes are pods that
+ * become ready, and need no decision.
+ */
 static void react(struct op_tick *t)
 {
     if (!target_has_news(t)) {
@@ -270,7 +284,10 @@ static void react(struct op_tick *t)
     command_note_events(t);
 }
 
-/* During a pause the tick still runs, so that status, gauges and an Event tell the truth. */
+/*
+ * Run the body of a TICK_MEND or TICK_REACT. It also runs during the pause between corrections, so
+ * that status, gauges and an Event tell the truth.
+ */
 void mend_tick(struct op_tick *t)
 {
     struct mending *m = &t->job->loop->mend;

@@ -12,7 +12,10 @@ void survey_note(struct op_tick *t, const struct status *before)
         installed && !is_under_way(before) && is_under_way(after) ? LOOKED_STARTS : LOOKED_QUIET;
 }
 
-/* The first tick of a rollout under way comes an interval later. It starts nothing new. */
+/*
+ * Is a rollout of this Canary under way? Its first tick comes an interval later, and starts nothing
+ * new.
+ */
 static bool goes_on(const struct job *j)
 {
     cJSON *canary = kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name);
@@ -27,7 +30,10 @@ static bool goes_on(const struct job *j)
     return under_way;
 }
 
-/* Flagger's hash looks like another revision to us. Only for Knative do both hash alike. */
+/*
+ * Would this operator restart an analysis that Flagger has begun? Flagger's hash looks like another
+ * revision to us. Only for Knative do both hash alike.
+ */
 static bool begins_again(const struct job *j)
 {
     cJSON *canary = kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name);

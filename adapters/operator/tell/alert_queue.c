@@ -175,7 +175,10 @@ static void begin(struct line *l)
     l->task = task_spawn(l->op->o.tasks, run, l);
 }
 
-/* Begin a line that had to wait for its turn; while all places are taken, one of this namespace. */
+/*
+ * Start sending a line that had to wait. While CALLS_MAX hooks are being called, only a line of
+ * namespace `ns` may start.
+ */
 static void begin_next(struct controller *o, const char *ns)
 {
     const struct alert_queue *c = o->tell->alerts;
@@ -253,7 +256,10 @@ static void canary_of(const struct op_tick *t, struct arena *arena, struct event
                                      copy(arena, json_text(metadata, "resourceVersion"))};
 }
 
-/* NULL when there is nothing to send or memory is out. *reterr says why it cannot be sent. */
+/*
+ * Build an alert with its HTTP request, in an arena of its own. Returns NULL if there is nothing to
+ * send or memory is out. If the alert cannot be sent, *reterr says why.
+ */
 static struct alert *make(struct op_tick *tick, const struct notify_target *t,
                           const struct notify_message *m, const char *who, const char **reterr)
 {
@@ -306,7 +312,10 @@ static bool put(struct op_tick *t, struct alert *a, const char *address)
     return true;
 }
 
-/* Has the namespace used up its own room? It keeps that room however much the others queue. */
+/*
+ * Has the namespace filled its RESERVED_MAX places in the queue? It keeps those however much other
+ * namespaces queue.
+ */
 static bool has_used_reserve(const struct op_tick *t, bool for_hooks)
 {
     size_t count = 0;

@@ -100,7 +100,10 @@ const char *command_sender(const struct op_tick *t, enum command command)
     return sender;
 }
 
-/* The Event of the command expires, and the reason of the rollback is stored. */
+/*
+ * Append who aborted the release, and why. The command's Event expires, but the reason of the
+ * rollback is stored.
+ */
 static void add_who_aborted(const struct op_tick *t, struct strbuf *out)
 {
     const char *sender = command_sender(t, COMMAND_ABORT);

@@ -20,7 +20,7 @@ struct label {
     const char *name, *value;
 };
 
-/* `name="x",namespace="y"` */
+/* Append the labels to `b`, as in `name="x",namespace="y"`. */
 void labels_text(struct strbuf *b, const struct label *labels, size_t count);
 
 void registry_release(struct registry *r);
@@ -53,7 +53,7 @@ struct registry_reader {
     size_t at, overtook;
 };
 void registry_reader_init(struct registry_reader *reader, struct registry *r);
-/* Add text to `out` until it is `enough` long. False at the end. */
+/* Append the next series to `out` until it is `enough` long. Returns false at the end. */
 bool registry_read(struct registry_reader *reader, struct strbuf *out, size_t enough);
 void registry_reader_release(struct registry_reader *reader);
 

@@ -20,7 +20,9 @@ struct event_queue {
     bool slow;        /* a wait has timed out, and the queue has not been empty since */
     struct cond told; /* notified when an Event was sent or given up, and when a command comes */
 };
-/* False when memory is out. Call event_queue_close in any case. */
+/*
+ * Create the queues for Events. Returns false if memory is out. Call event_queue_close in any case.
+ */
 bool event_queue_open(struct controller *o);
 void event_queue_close(struct controller *o);
 /* The queue for the Events of this Canary. */
@@ -62,7 +64,10 @@ struct sync_reader {
     size_t family;
     struct strbuf ns, name; /* of the next Canary; empty at the start of a family */
 };
-/* Add text to `out` until it is `enough` long. False at the end. */
+/*
+ * Append the next series of InSync and Held to `out` until it is `enough` long. Returns false at
+ * the end.
+ */
 bool sync_series_read(const struct controller *o, struct sync_reader *r, struct strbuf *out,
                       size_t enough);
 void sync_reader_release(struct sync_reader *r);

@@ -70,7 +70,7 @@ struct tell_tick {
     struct strbuf flight_notes, flight_ask;
 };
 
-/* False when memory is out. Call tell_close in any case. */
+/* Set up this layer's state. Returns false if memory is out. Call tell_close in any case. */
 bool tell_open(struct controller *o);
 void tell_close(struct controller *o);
 void tell_job_release(struct job *j);
