@@ -26,7 +26,10 @@ bool report_is_flight(const char *path)
     return is;
 }
 
-/* Choose the Canary that --canary names. If several fit, take the first and say so on stderr. */
+/*
+ * Choose the Canary that --canary names, or the record's first Canary without that option. If
+ * several fit, take the first and say so on stderr.
+ */
 static int choose_canary(const struct args *args, struct arena *arena, struct flight_args *flight)
 {
     static const char sql[] =
