@@ -36,7 +36,7 @@ refuses() { # refuses CODE WORDS OPTION...
 }
 
 start
-WITHIN=50 eventually has_recorded_a_tick
+WITHIN=45 eventually has_recorded_a_tick
 curl -fsS -o page.html "$page"
 if grep -q 'built without its dashboard' page.html; then promise='without its dashboard'; else promise='in a browser'; fi
 says "$promise" || fail "it does not say: $promise"
