@@ -13,7 +13,10 @@ static const char *annotation(const struct object *o, const char *key)
     return text_of(node_at(o->root, "metadata", "annotations", NULL), key);
 }
 
-/* Without a type, EKS Auto Mode takes pods. So does any balancer if there are no node ports. */
+/*
+ * Return "AWS" if an AWS load balancer with this target type routes to pods, or else NULL. Without
+ * a type, EKS Auto Mode routes to pods, and so does any balancer if there are no node ports.
+ */
 static const char *aws_unless_nodes(const struct app *app, const char *target_type,
                                     bool is_auto_mode)
 {
@@ -40,7 +43,10 @@ static const char *cloud_of_service(const struct app *app)
     return NULL;
 }
 
-/* GKE annotates every Service for its Ingresses, and takes each Ingress that has no class. */
+/*
+ * Return the cloud whose load balancer routes this Ingress straight to pods, or NULL. GKE annotates
+ * every Service for its Ingresses, and takes each Ingress that has no class.
+ */
 static const char *cloud_of_ingress(const struct app *app, const struct object *o)
 {
     const char *class = text_of(o->spec, "ingressClassName");

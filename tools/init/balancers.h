@@ -12,7 +12,7 @@ struct balancer {
     const struct object *object; /* that shows it */
 };
 
-/* Do the objects show one in front of the application's Service? */
+/* Find a cloud load balancer that routes straight to the Service's pods. False if none does. */
 bool balancer_find(const struct app *app, struct balancer *ret_balancer);
 
 #endif

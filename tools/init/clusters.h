@@ -5,7 +5,7 @@
 #include "tools/args/args.h"
 #include "tools/init/counters.h"
 
-/* False after a usage error about --metrics-label. */
+/* Validate --metrics-label. Returns false after printing a usage error. */
 bool clusters_option_read(const struct args *args);
 /*
  * The matcher that selects the application's cluster, or NULL if none is needed. If the application

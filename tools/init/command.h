@@ -58,10 +58,13 @@ bool init_refit(const struct init *in, const struct app *app, struct result *res
 int init_write_canary(struct init *in, const struct object *deployment,
                       const struct app_wishes *wishes);
 
-/* server.c: the same, with the metrics of the server that --prometheus names. */
+/* server.c: run init_write_canary with the metrics of the server that --prometheus names. */
 int init_write_with_prometheus(struct init *in, const struct object *deployment,
                                struct app_wishes wishes);
-/* With the cluster's own server. If that fails for good, the Canary is written without it. */
+/*
+ * Run init_write_canary with the cluster's own Prometheus. If that server fails permanently, the
+ * Canary is written without it.
+ */
 int init_write_in_cluster(struct init *in, const struct object *deployment,
                           const struct app_wishes *wishes);
 

@@ -25,25 +25,33 @@ struct search {
 };
 
 /*
- * The series for a template of a query, with `window` as its interval. NULL after a failure, or if
- * the server refuses this query. The search survives a refusal, and keeps its reason in `gaps`.
+ * Run a query template with `window` as its interval, and return its series. Returns NULL after a
+ * failure, or if the server refuses this query. The search survives a refusal, and keeps its reason
+ * in `gaps`.
  */
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
-/* The value of the first of those series; false if there is none. */
+/* Run a query as search_ask does, and read its first series' value. False if there is none. */
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
-/* A range, with its step as the interval; NULL if it is refused. The large answer is in `arena`. */
+/*
+ * Run a range query, with its step as the interval. The large answer is allocated in `arena`.
+ * Returns NULL if the query fails or is refused.
+ */
 const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
 /*
- * The same for up to a week. After a refusal or a timeout it asks for ever shorter ends of the
- * range, down to an hour. Later queries keep to the length that has worked, which `gaps` records.
+ * Run a range query over up to a week. After a refusal or a timeout it asks for ever shorter ends
+ * of the range, down to an hour. Later queries keep to the length that has worked, which `gaps`
+ * records.
  */
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
-/* Ask in that way for one value at each moment, or -1. Returns whether the server has answered. */
+/*
+ * Run search_try_range, and store one value for each moment, or -1 where there is none. Returns
+ * whether the server has answered.
+ */
 bool search_week(struct search *s, const char *query, const struct metric_range *week,
                  double *ret_values);
-/* The same series, with the matchers of the pods that serve today. */
+/* Return a copy of `r` with the matchers of the pods that serve today. */
 struct requests search_trial_of(const struct requests *r);
 /* Note for the summary which of the newest `count` slots a bound leaves out. */
 void search_note_rare(struct search *s, const bool *is_rare, size_t count);
@@ -56,7 +64,10 @@ struct counters {
     struct requests without_status; /* the first that has no label for the status, if any */
 };
 void counters_find(struct search *s, struct counters *ret_counters);
-/* The selector of a counter of its requests whose series name its Service and no pod; or NULL. */
+/*
+ * Return the selector of a request counter whose series name the application's Service and no pod;
+ * or NULL.
+ */
 const char *counters_without_pod(struct search *s);
 /* The name of a job that fails to scrape every pod of the application; or NULL. */
 const char *counters_failing_job(struct search *s);

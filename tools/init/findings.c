@@ -8,7 +8,7 @@
 /* The name under which `check` sees the result. */
 #define RESULT "(the new Canary)"
 
-/* All files count as applied together, so that `check` relates them to the new Canary. */
+/* Tell `check` that all files are applied together, so that it relates them to the new Canary. */
 static void place_together(struct init *in, const char *ns)
 {
     check_at_home(in->check,
@@ -95,7 +95,7 @@ static bool is_replaced(const struct app *app, const struct objects *written, co
     return o == app->former;
 }
 
-/* `check` reads the user's objects, but not those that the new ones replace. */
+/* Give `check` the user's objects, except those that the `written` ones replace. */
 static void check_sources(struct init *in, const struct app *app, const struct objects *written)
 {
     for (const struct source *s = in->sources; s; s = s->next) {
@@ -107,7 +107,7 @@ static void check_sources(struct init *in, const struct app *app, const struct o
     }
 }
 
-/* Does it name something that only copy mode loses or changes? */
+/* Does the finding name something that only copy mode loses or changes? */
 static bool is_loss_of_copy_mode(const struct finding *f)
 {
     static const enum rule_id rules[] = {CM716, CM717, CM720, CM721, CM722, CM724,

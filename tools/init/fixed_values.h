@@ -4,7 +4,10 @@
 
 #include "tools/init/app.h"
 
-/* One line that begins with `before` and names them; nothing unless the objects are a chart's. */
+/*
+ * Append a line that begins with `before` and names the Canary's fields that should come from the
+ * chart's values. Appends nothing unless the objects come from a chart.
+ */
 void app_list_fixed_values(const struct app *app, const char *before, struct strbuf *out);
 
 #endif

@@ -8,7 +8,10 @@
 void former_read(struct app *app);
 /* Add the Canary's filters to the matchers of `found`. */
 struct requests former_filtered(const struct app *app, const struct requests *found);
-/* Do those filters count a request with this value? No value, "", fails only `only.LABEL`. */
+/*
+ * Do the former Canary's filters count a request whose `label` has this value? An empty value fails
+ * only `only.LABEL`.
+ */
 bool former_counts(const struct app *app, const char *label, const char *value);
 
 #endif

@@ -14,7 +14,10 @@ struct means {
     size_t count; /* 0 = the mean is not judged */
 };
 
-/* `today_ms` is the mean that has been measured already. */
+/*
+ * Ask Prometheus for the mean latency in each slot of the last week. `today_ms` is the mean that
+ * has been measured already.
+ */
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means);
 /* Describe the route with most of the duration and under a tenth of the requests; or NULL. */

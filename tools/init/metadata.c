@@ -41,8 +41,9 @@ static bool has_other_route(const struct app *app)
 }
 
 /*
- * spec.service.apex is for both the Service and the route, so it gets the plugins of both. If
+ * Copy the Kong plugins of the Service and the route to spec.service.apex, which is for both. If
  * another route leads to the Service, they go to the backends, which only the Canary's route uses.
+ * Returns whether there are any.
  */
 static bool repeat_plugins(const struct app *app, const struct auth_key *key, cJSON *service)
 {

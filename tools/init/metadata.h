@@ -6,7 +6,7 @@
 
 /* Add Kong's plugins and Istio's waypoint labels to this spec.service. False if there are none. */
 bool metadata_add_auth(const struct app *app, cJSON *service);
-/* The same for the annotations that tell Kong how to call the Service. */
+/* Add the annotations that tell Kong how to call the Service. False if there are none. */
 bool metadata_add_kong_settings(const struct app *app, cJSON *service);
 
 #endif

@@ -18,7 +18,10 @@ static bool asks_for_label(const struct object *monitor, const char *key)
     return false;
 }
 
-/* Another Service of the pods, such as NAME-metrics, keeps leading to the new version. */
+/*
+ * Does the monitor scrape another Service of the pods, such as NAME-metrics? That Service keeps
+ * leading to the new version.
+ */
 static bool scrapes_another_service(const struct app *app, const struct object *monitor)
 {
     for (const struct object *o = NULL; (o = app_next(app, o));)
@@ -30,7 +33,10 @@ static bool scrapes_another_service(const struct app *app, const struct object *
     return false;
 }
 
-/* The operator sets the label that tells the versions apart, whatever the Canary says. */
+/*
+ * Add the Service's labels that the monitor selects by to `labels`. Skip the label that tells the
+ * versions apart, because the operator sets it whatever the Canary says.
+ */
 static void add_selected(const struct app *app, const struct object *monitor, cJSON *labels)
 {
     const struct node *own = node_at(app->service->root, "metadata", "labels", NULL);

@@ -4,7 +4,9 @@
 
 #include "tools/init/app.h"
 
-/* `apex` and `canary` of spec.service, where they are needed, in an object that the caller frees.
+/*
+ * Build `apex` and `canary` of spec.service, with the labels and annotations that keep the pods
+ * scraped. Each is left out if it is not needed. The caller frees the object.
  */
 cJSON *monitors_service_marks(const struct app *app);
 

@@ -19,7 +19,7 @@ bool text_starts(const char *text, const char *prefix)
     return text && strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* Reads a text downward, and knows the comment that `helm template` has put above this line. */
+/* A cursor in the output of `helm template`, with the file of the last `# Source:` comment. */
 struct helm_source {
     const char *at, *file;
     uint32_t line;

@@ -13,7 +13,7 @@ int objects_read(struct objects *all, struct diags *diags, const char *file, str
                  const char *text, size_t len);
 /* The objects of a text that `init` has written, without an index. */
 struct objects objects_of_text(struct arena *arena, const char *text);
-/* As objects_read, for a file that has been read, and outlasts the set. False when memory is out. */
+/* Add the objects of a parsed file, which must outlive `all`. False when memory is out. */
 bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home);
 /*
  * The object after `o`, or the first one after NULL. It skips objects without a name, and those

@@ -1,6 +1,9 @@
 #include "tools/init/overlays.h"
 
-/* An object with the application's name may join the application only through the patch. */
+/*
+ * Does `o` belong to the application? A route, Service or autoscaler with the application's name
+ * counts too, because a patch may connect it to the application.
+ */
 static bool is_part_of_app(const struct app *app, const struct object *o)
 {
     const char *version = text_of(o->root, "apiVersion");

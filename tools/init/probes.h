@@ -13,9 +13,12 @@ struct probe_filter {
     bool lacks_path;
 };
 
-/* `series` are those of the metric `name`, as prometheus_ask() returns them. */
+/*
+ * Build the filter that leaves probes and scrapes out of the metric `name`. `series` are that
+ * metric's series, as prometheus_ask() returns them.
+ */
 struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series);
-/* Find the label that names the route in such series. Returns NULL if there is none. */
+/* Find the label that names the route in `series`. Returns NULL if there is none. */
 const char *probes_path_label(const cJSON *series);
 
 #endif

@@ -40,9 +40,12 @@ struct rare_periods {
 };
 
 bool rare_periods_exist(const struct rare_periods *p);
-/* The three longest, as "2026-03-03 14:30 UTC for 40m", and the number of the others. */
+/*
+ * Append the three longest periods, as "2026-03-03 14:30 UTC for 40m", and the number of the
+ * others.
+ */
 void rare_periods_add_text(struct strbuf *out, const struct rare_periods *p, const char *separator);
-/* All of them: `[{"from":…,"to":…}]` */
+/* Append all periods as JSON: `[{"from":…,"to":…}]` */
 void rare_periods_add_json(struct strbuf *out, const struct rare_periods *p);
 
 #endif

@@ -21,7 +21,10 @@ static bool leads_to(const struct route *r, const struct route_backend *to,
            namespaces_fit(*to->ns ? to->ns : r->object->ns, service->ns);
 }
 
-/* A Canary takes one port, and either its requests or its connections. */
+/*
+ * Can this rule join those already in `r`? A Canary takes one port, and either its requests or its
+ * connections.
+ */
 static bool fits(const struct route *r, const struct route_rule *rule, const char *port)
 {
     return r->rule_count == 0 || (r->rule_count < ROUTE_RULES_MAX && rule->is_tcp == r->is_tcp &&
@@ -131,7 +134,9 @@ static bool matches_everything(const cJSON *entry)
     return cJSON_GetArraySize(entry) == text_is(json_str(json_get(entry, "uri"), "prefix"), "/");
 }
 
-/* The matches of all rules together, unless one of them takes every request. */
+/*
+ * Set `match` of spec.service to the matches of all rules, unless one of them takes every request.
+ */
 static void add_matches(cJSON *service, const struct route *r, const struct route_rule *rule)
 {
     cJSON *entries = cJSON_CreateArray();
@@ -235,7 +240,10 @@ static void add_setting(cJSON *service, const struct route *r, const struct memb
     }
 }
 
-/* A Canary has one set of settings for all its matches, so it takes only those of every rule. */
+/*
+ * Copy the settings that all rules share to spec.service, and name the others in `lost`. A Canary
+ * has one set of settings for all its matches.
+ */
 static void add_settings(cJSON *service, const struct route *r, struct route_losses *lost)
 {
     /* `check` names the filters and the names that would be lost. */
@@ -252,7 +260,10 @@ static void add_settings(cJSON *service, const struct route *r, struct route_los
     }
 }
 
-/* The new route stands in the Canary's namespace, which may not be the old route's. */
+/*
+ * Drop the defaults from the gatewayRefs, and add the old route's namespace where it is needed. The
+ * new route stands in the Canary's namespace, which may not be the old route's.
+ */
 static void complete_parents(cJSON *service, const struct object *route, const char *canary_ns)
 {
     cJSON *parent;

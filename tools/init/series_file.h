@@ -9,12 +9,12 @@
 #include "tools/init/app.h"
 
 /*
- * Append the document for an app that app_find() has found with a Prometheus.
- * Returns 0; or, with *reterr, -ENOENT if no series counts its requests, and
- * -EIO if Prometheus fails. With 0, *reterr is the reason for a refused query, or NULL.
+ * Append the MetricSeries document for an app that app_find() has found with a Prometheus. Returns
+ * 0; or, with *reterr, -ENOENT if no series counts its requests, and -EIO if Prometheus fails. With
+ * 0, *reterr is the reason for a refused query, or NULL.
  */
 int series_file_write(const struct app *app, struct strbuf *out, const char **reterr);
-/* May that document replace this file? Not a regular one that has anything but MetricSeries. */
+/* May a MetricSeries document replace this file? Not if it is a regular file with other content. */
 bool series_file_may_replace(const char *path);
 
 #endif

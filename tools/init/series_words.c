@@ -86,7 +86,10 @@ static const char *percentile_word(struct arena *arena, const struct judging *j)
     return percentile == 99 ? "" : arena_printf(arena, "percentile=%d", percentile);
 }
 
-/* The matcher is LABEL="VALUE". A word cannot hold a blank. */
+/*
+ * Convert the matcher LABEL="VALUE" to the word only.LABEL=VALUE. Returns "" without a matcher, and
+ * NULL if it has a blank, which a word cannot hold.
+ */
 static const char *cluster_word(struct arena *arena, const char *matcher)
 {
     char *word;

@@ -13,7 +13,10 @@ const char *series_words_join(struct arena *arena, const char *words, const char
 const char *series_label_word(struct arena *arena, const char *name, const char *value);
 /* Join the filters of the former Canary into one text. */
 const char *series_filter_words(const struct app *app);
-/* The annotation's text. NULL if the Canary has no such series, or has its queries written out. */
+/*
+ * Build the text of coalmine.dev/series. NULL if the Canary has no such series, or has its queries
+ * written out.
+ */
 const char *series_words(const struct app *app);
 
 #endif

@@ -8,7 +8,10 @@
 #include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
 
-/* The operator cannot use a forwarded port, and a password does not belong into a manifest. */
+/*
+ * Can this address go into the Canary? The operator cannot use a forwarded port, and a password
+ * does not belong in a manifest.
+ */
 static bool suits_operator(struct arena *arena, const char *address)
 {
     static const char *const local[] = {"localhost", "127.", "[::1]", "0.0.0.0"};

@@ -5,7 +5,7 @@
 
 #define INDENT "              "
 
-/* In the words of docs/start/choose.md. */
+/* Name the Canary's mode in the words of docs/start/choose.md. */
 static const char *mode_name(const struct app *app)
 {
     if (app->wishes->in_place)

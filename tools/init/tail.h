@@ -15,7 +15,7 @@ struct search;
 
 enum { TAIL_PERCENTILES = 3 };
 
-/* Those that a Canary may judge, the highest first. */
+/* The percentiles that a Canary may evaluate, the highest first. */
 extern const int tail_percentiles[TAIL_PERCENTILES];
 
 struct tail {
@@ -30,13 +30,19 @@ struct tail {
     size_t count;
 };
 
-/* `trial` has a histogram. False if no percentile has a bound that tail_has_room() accepts. */
+/*
+ * Measure the last week's slow requests from the histogram that `trial` must have. Returns false if
+ * no percentile has a bound that tail_has_room() accepts.
+ */
 bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail);
 /* Is this bound well above that percentile, and can a slower version exceed it? */
 bool tail_has_room(const struct tail *t, size_t bound, int percentile);
 /* A low estimate of the share of requests that take longer than this. */
 double tail_slower_than(const struct tail *t, double ms);
-/* A high one, by the last bound up to this. It is 0 if no such request was seen. */
+/*
+ * A high estimate of the share of requests that take longer than `ms`, from the last bound up to
+ * `ms`. It is 0 if no request exceeded that bound.
+ */
 double tail_seen_slower(const struct tail *t, double ms);
 
 #endif
