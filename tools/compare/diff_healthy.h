@@ -15,7 +15,7 @@ void diff_share_service(struct diff_pair *p, const struct args *args);
 bool diff_doubts_healthy(const struct diff_pair *p);
 /* Check whether the measured service loses many good releases, and the edit is not the cause. */
 bool diff_both_lose_healthy(const struct diff_pair *p);
-/* Append the sentences that say why that is open, without a mark. */
+/* Append the sentences that say why good releases may no longer pass, without a verdict mark. */
 void diff_say_doubt(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* Write the verdict on a Canary that has no valid predecessor: what `coalmine test` says of it. */
 void diff_write_test(struct strbuf *out, const struct diff_pair *p, bool markdown);

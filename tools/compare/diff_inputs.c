@@ -22,7 +22,10 @@ static void append(struct diff_inputs *in, struct diff_file **list, const char *
     **list = (struct diff_file){or_abort(arena_strdup(in->arena, path)), is_argument, NULL};
 }
 
-/* A folder of scenarios may hold Canaries for them, which belong to neither side. */
+/*
+ * Add the scenarios and shared objects of one argument. Canaries are a usage error unless they are
+ * in a folder of scenarios, where they belong to neither side. Returns 0 or an exit code.
+ */
 static int add_argument(struct diff_inputs *in, const char *word)
 {
     struct inputs files = {.args = in->args, .may_be_empty = true};
@@ -49,7 +52,10 @@ static int add_argument(struct diff_inputs *in, const char *word)
     return failed ? EXIT_INPUT : 0;
 }
 
-/* Whoever simulates the scenarios reports what cannot be found. */
+/*
+ * Add a value of --scenarios, and share the MetricSeries files below it. Missing files are reported
+ * later, when the scenarios are simulated.
+ */
 static void add_option(struct diff_inputs *in, const char *word)
 {
     struct strbuf told_later = STRBUF_INIT;
@@ -82,7 +88,10 @@ struct side_reading {
     struct manifests_want wanted;
 };
 
-/* A shared MetricSeries may be for a new Canary, or for the scenarios of another service. */
+/*
+ * Report an object that was left out. A shared MetricSeries is not reported for BEFORE, or if it
+ * comes from --scenarios, because it may be for a new Canary, or for another service's scenarios.
+ */
 static void tell_left_out(void *ctx, const struct finding *f)
 {
     const struct side_reading *r = ctx;

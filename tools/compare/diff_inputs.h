@@ -15,7 +15,7 @@ struct diff_file {
     struct diff_file *next;
 };
 
-/* Begin with {.args, .arena}. It needs no release. */
+/* The input files of `diff`. Initialize it with {.args, .arena}. It needs no release. */
 struct diff_inputs {
     const struct args *args;
     struct arena *arena;
@@ -24,9 +24,15 @@ struct diff_inputs {
     struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
 };
 
-/* Sort --scenarios and the arguments after the two sides. Returns 0 or an exit code. */
+/*
+ * Sort the files of --scenarios, and of the arguments after the two sides, into in->scenarios and
+ * in->shared. Returns 0 or an exit code.
+ */
 int diff_inputs_find(struct diff_inputs *in);
-/* As manifests_read(), for one side and the shared files. `want` has no `ctx` but on_left_out's. */
+/*
+ * Read one side and the shared files with manifests_read(). Of the callbacks in `want`, only
+ * on_left_out may use `ctx`.
+ */
 void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manifests_want want,
                       struct manifests *ret);
 

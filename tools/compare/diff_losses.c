@@ -90,7 +90,10 @@ static int find_lost(const struct whatif_plan *before, const struct whatif_plan 
     return rc;
 }
 
-/* The worst fault that was caught, and now mostly gets through. The rows show smaller changes. */
+/*
+ * Add a loss for the worst fault, other than a slowdown, that was caught and now mostly gets
+ * through. The table's rows show smaller changes.
+ */
 static int find_failing(struct losses *l, const struct whatif_setup *before,
                         const struct whatif_setup *after, size_t rate)
 {

@@ -6,7 +6,7 @@
 
 #define LOSSES_MAX 32
 
-/* The worst comes first. */
+/* What a change makes worse. Demonstrated losses come before doubts. */
 struct losses {
     struct loss {
         const char *sentence;
@@ -17,7 +17,7 @@ struct losses {
     size_t count;
 };
 
-/* What is shown goes before all doubts. `sentence` must last, and may be NULL. */
+/* Add a loss, before all doubts if `is_shown`. `sentence` is not copied; NULL adds nothing. */
 void losses_add(struct losses *l, bool is_shown, const char *sentence);
 void losses_insert(struct losses *l, struct loss loss);
 /*
@@ -26,11 +26,11 @@ void losses_insert(struct losses *l, struct loss loss);
  */
 int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
                            const struct whatif_setup *after, bool tries_healthy);
-/* The metrics that went blind, and the new mistakes. */
+/* Add a loss for each metric that can no longer be evaluated, and for each new mistake. */
 void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
                           const struct whatif_setup *after);
 void loss_write(struct strbuf *out, const struct loss *loss, bool markdown);
-/* `,"losses":[…]` */
+/* Append the JSON member `,"losses":[…]`. */
 void losses_write_json(struct strbuf *out, const struct losses *l);
 
 #endif

@@ -13,11 +13,16 @@ struct exposure_side {
     const struct manifests *files;
     const struct document *doc;
 };
-/* The claim has no story: `coalmine prove --against` writes that. */
+/*
+ * Try to prove that `after` exposes no more traffic to a bad version than `before`. The claim has
+ * no counterexample; `coalmine prove --against` writes that.
+ */
 void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim);
 void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown);
-void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown); /* of a ✓ */
-void exposure_write_json(struct strbuf *out, const struct claim *c); /* a member, and a comma */
+/* Append the line that says what a proved claim does not cover. */
+void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown);
+/* Append the JSON member "proof", followed by a comma. */
+void exposure_write_json(struct strbuf *out, const struct claim *c);
 
 #endif

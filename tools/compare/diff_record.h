@@ -7,7 +7,7 @@
 #include "adapters/base/json.h"
 #include "adapters/base/strbuf.h"
 
-/* What the recorded releases of one Canary come to under a new policy. */
+/* How the recorded releases of one Canary would have ended under a new policy. */
 struct recorded_change {
     bool asked; /* a record was given */
     uint64_t releases, flipped, unknown;

@@ -13,7 +13,7 @@ struct objective {
     double capacity;       /* least of the primary's over its load, in every rollout; 0 = any */
 };
 
-/* Then the harm of the bad release is all its requests, which are slow. */
+/* Is the bad release only slow, without errors? Then all its requests count as harm. */
 static inline bool tune_is_for_latency(const struct objective *o)
 {
     return o->catch_slowdown > 0 && o->catch_errors <= 0;
@@ -76,18 +76,24 @@ struct tuning {
 
 /* Make the grid that is searched without --set, once `errors` is set. 0 or -ENOMEM. */
 int tune_make_grid(struct tuning *t);
-/* Play the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
+/* Simulate the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
 int tune_search(struct tuning *t);
-/* Play what `caught` and `scraped` hold, and make room for `harms`. As tune_search. */
+/*
+ * Simulate the unchanged Canary to fill t->caught and t->scraped, and allocate t->harms. Returns 0
+ * or an error of whatif_run.
+ */
 int tune_learn_present(struct tuning *t, size_t settings);
-/* Fill in t->harms[setting]; unless `whole`, only up to the first harm. As tune_search. */
+/*
+ * Fill in t->harms[setting]; unless `whole`, only up to the first harm. Returns 0 or an error of
+ * whatif_run.
+ */
 int tune_find_harm(struct tuning *t, size_t setting, bool whole);
-/* "misses late-errors, which is caught today" */
+/* Append a description of the harm, such as the faults that a setting misses. */
 void tune_say_harm(struct strbuf *out, const struct harm *h);
 void tune_release(struct tuning *t);
 /* Does the Canary itself keep every setting from the objective? Then append why (tune_reason.c). */
 bool tune_say_reason(struct strbuf *out, const struct tuning *t);
-/* Append the answer. 0 or -ENOMEM. */
+/* Append the result of the search as text or JSON. Returns 0 or -ENOMEM. */
 int tune_write_text(struct strbuf *out, const struct tuning *t);
 int tune_write_json(struct strbuf *out, const struct tuning *t);
 

@@ -19,7 +19,7 @@ static struct whatif_plan plan_of(const struct tuning *t, const struct whatif_gr
     return plan;
 }
 
-/* The healthy and the bad release at each rate. */
+/* Simulate one cell of the grid with a scrape interval of TUNE_SCRAPE_MS. */
 static int play_scraped(const struct tuning *t, const struct whatif_grid *grid, size_t cell,
                         struct whatif_result *ret_result)
 {

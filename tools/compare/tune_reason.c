@@ -15,7 +15,7 @@ static bool sees(const struct policy_options *o, const struct spec *spec, bool l
     return false;
 }
 
-/* Of metrics that have bounds; a judge that compares has none. */
+/* Does a metric hold the errors to a fixed bound? A test that compares the versions has none. */
 static bool has_error_bound(const struct spec *spec, const struct policy_options *o)
 {
     for (uint32_t i = 0; i < spec->analysis.metric_count && i < POLICY_METRICS_MAX; i++)
@@ -25,7 +25,10 @@ static bool has_error_bound(const struct spec *spec, const struct policy_options
     return false;
 }
 
-/* Half way between the healthy and the bad release, on one digit: 0.005 for 0.1 % and 0.8 %. */
+/*
+ * Return the error rate halfway between the healthy and the bad release, rounded to one digit if it
+ * then still lies between them: 0.005 for 0.1 % and 0.8 %.
+ */
 static double bound_between(double healthy, double bad)
 {
     double half = (healthy + bad) / 2, digit = 1;
@@ -58,7 +61,7 @@ static bool say_allowed(struct strbuf *out, const struct tuning *t, double allow
 
 /* ---- latency ---- */
 
-/* Does the slow release keep every bound on latency? */
+/* If the slow release meets every bound on latency, append that reason and return true. */
 static bool say_fast_enough(struct strbuf *out, const struct tuning *t)
 {
     if (t->present[1].bad)

@@ -36,7 +36,9 @@ static bool add_values(struct tuning *t, const char *path, const char *own, cons
                     false);
 }
 
-/* The Canary's own value first, then those of `others` below `limit`. */
+/*
+ * Add an axis of variants for `path`: the Canary's own value, then those of `others` below `limit`.
+ */
 static bool add_variants(struct tuning *t, const char *path, double own, const double *others,
                          size_t count, double limit)
 {
@@ -56,8 +58,9 @@ static bool add_variants(struct tuning *t, const char *path, double own, const d
 }
 
 /*
- * What can be tuned depends on how the Canary shifts traffic: no strategy becomes another one.
- * A threshold of 1 is left out. It wins in a model without error bursts, which real services have.
+ * Add the default axes to the grid. They depend on how the Canary shifts traffic, because its
+ * strategy is never changed. A threshold of 1 is left out. It wins in a model without error bursts,
+ * which real services have.
  */
 static int make_grid(struct tuning *t)
 {
@@ -98,7 +101,7 @@ static double worse(double a, double b)
     return a > b ? a : b;
 }
 
-/* What the objective asks must be true at every rate of traffic. */
+/* Merge the results at one rate into `c`, which must meet the objective at every rate. */
 static void judge_rate(const struct objective *o, const struct whatif_result *healthy,
                        const struct whatif_result *bad, struct candidate *c)
 {
@@ -122,8 +125,10 @@ static void judge_rate(const struct objective *o, const struct whatif_result *he
     c->capacity = c->capacity < least ? c->capacity : least;
 }
 
-/* a is nowhere worse than b and somewhere better: false rollbacks, misses, failed requests,
- * time. */
+/*
+ * Is `a` nowhere worse than `b`, and somewhere better, in false rollbacks, misses, failed requests
+ * and time?
+ */
 static bool dominates(const struct candidate *a, const struct candidate *b)
 {
     const double x[] = {a->false_rollback, a->missed, a->bad_requests, a->took_s};
@@ -214,7 +219,10 @@ static int play(const struct tuning *t, const struct whatif_grid *grid, const bo
     return whatif_run(&plan, ret_results, &count);
 }
 
-/* A Canary that cannot be simulated counts as hopeless here. The search then says why. */
+/*
+ * Evaluate the unchanged Canary against the objective. A Canary that cannot be simulated counts as
+ * hopeless here. The search then says why.
+ */
 static struct candidate judge_present(const struct tuning *t, uint32_t runs)
 {
     struct candidate c = {.meets = true, .may = true};
@@ -231,7 +239,10 @@ static struct candidate judge_present(const struct tuning *t, uint32_t runs)
     return c;
 }
 
-/* The service is made up, so a few failed requests less are no reason to change a good Canary. */
+/*
+ * Make the grid, with only the Canary's own setting if that is good enough. The service is
+ * simulated, so saving a few failed requests is no reason to change a good Canary.
+ */
 int tune_make_grid(struct tuning *t)
 {
     struct whatif_setup *s = t->setup;
@@ -248,7 +259,7 @@ int tune_make_grid(struct tuning *t)
     return make_grid(t);
 }
 
-/* List all settings that were played in full: those that meet the objective first, by cost. */
+/* List all settings that were simulated in full: those that meet the objective first, by cost. */
 static void rank(struct tuning *t)
 {
     t->count = t->undecided = 0;
@@ -265,7 +276,10 @@ static void rank(struct tuning *t)
     t->found = t->count > 0 && t->items[0].meets;
 }
 
-/* Put the best setting that does no harm first. A user's own grid may have to do with another. */
+/*
+ * Rank the settings, with the best one that does no harm first. If there is none, a harmful one is
+ * advised only from the user's own grid, and only if it passes `test`.
+ */
 static int rank_harmless(struct tuning *t)
 {
     bool changed = true;
@@ -291,7 +305,7 @@ static int rank_harmless(struct tuning *t)
     return rc;
 }
 
-/* All settings but the variants, at no rate below `least_rps`. */
+/* Simulate and rank all settings except the variants, with each rate at least `least_rps`. */
 static int search(struct tuning *t, double least_rps)
 {
     const struct whatif_grid *given = &t->setup->grid;
@@ -351,7 +365,10 @@ static int thin_out(struct tuning *t, const struct whatif_result *rough, double 
     return 0;
 }
 
-/* There are thousands of variants. Each round plays fewer of them more often, the last in full. */
+/*
+ * Search the thousands of variants in rounds. Each round simulates fewer of them with more runs,
+ * and the last one with the full number.
+ */
 static int race_variants(struct tuning *t)
 {
     bool *left_out = arena_alloc(t->setup->arena, setting_count(t) + 1);
@@ -382,7 +399,10 @@ static int race_variants(struct tuning *t)
     return rank_harmless(t);
 }
 
-/* Play the best setting again with the same seeds. Verdicts stay, and only the harm changes. */
+/*
+ * Set t->at_once_saves by simulating the best setting with `rollback: at-once`. The seeds are the
+ * same, so the verdicts stay, and only the harm changes.
+ */
 static int try_at_once(struct tuning *t)
 {
     size_t axes[WHATIF_AXES_MAX], rps, error;
@@ -444,7 +464,10 @@ static int least_traffic(const struct tuning *found, double *ret_rps)
     return rc;
 }
 
-/* The grid only names the setting here. Applied to a group, it would make all members alike. */
+/*
+ * Simulate the unchanged Canary as the only candidate. The grid only names its setting and is not
+ * applied, because it would make all members of a group alike.
+ */
 static int keep_present(struct tuning *t)
 {
     const size_t axis_count = t->setup->grid.axis_count;
