@@ -29,7 +29,10 @@ void suite_add_cause(struct test_case *c, const char *file, const struct node *p
     strbuf_release(&line);
 }
 
-/* Of a Canary that was converted from a Rollout, only the queries have lines. */
+/*
+ * Add a cause that points to metric `index` or to its template's query. In a Canary that was
+ * converted from a Rollout, only the queries have line numbers.
+ */
 static void add_line(struct test_case *c, const struct scenario_canary *canary, uint32_t index,
                      bool is_about_query, const char *what)
 {

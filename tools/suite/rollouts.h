@@ -15,7 +15,7 @@ struct rollout_finding {
     struct rollout_finding *next;
 };
 
-/* {0} is an empty list. */
+/* A list of findings about Argo objects. {0} is an empty list. */
 struct rollout_findings {
     struct rollout_finding *first, *last;
 };

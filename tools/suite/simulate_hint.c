@@ -4,7 +4,10 @@
 #include "adapters/base/words.h"
 #include "tools/suite/search.h"
 
-/* x->others has the order of all inputs, and lacks only the scenarios. */
+/*
+ * Does the path of a scenario begin with the first `len` bytes of `path`? The scenarios are the
+ * inputs that x->others lacks, and both lists have the same order.
+ */
 static bool has_scenario_below(const struct search *x, const char *path, size_t len)
 {
     for (size_t i = 0, other = 0; i < x->in.count; i++) {
@@ -16,7 +19,10 @@ static bool has_scenario_below(const struct search *x, const char *path, size_t 
     return false;
 }
 
-/* The length of the file's widest folder that was given and has no scenario, or of its path. */
+/*
+ * Return the length of the outermost folder in `file` that lies within an argument and holds no
+ * scenario. If there is none, return the length of `file`.
+ */
 static size_t widest_folder(const struct search *x, const char *file)
 {
     const struct args *a = x->suite->args;

@@ -9,14 +9,17 @@ struct coverage;
 
 struct coverage *coverage_new(const struct scenario_options *options); /* NULL when memory is out */
 void coverage_free(struct coverage *c);
-/* A scenario that passes. */
+/* Add the scenario at `path`, which must have passed. */
 void coverage_add(struct coverage *c, const char *path);
-/* Take everything away in turn, on so many threads; 0 = one for each core. 0 or -ENOMEM. */
+/*
+ * Remove each metric, limit, webhook and phase in turn, and see whether a scenario notices.
+ * `threads` is 0 for one thread per core. Returns 0 or -ENOMEM.
+ */
 int coverage_play(struct coverage *c, size_t threads);
 
-/* The same bytes, however many threads there were. */
+/* Append the coverage report, which is the same for any number of threads. */
 void coverage_write_text(struct strbuf *out, const struct coverage *c);
-/* `,"coverage":{…}`, for the inside of an object. */
+/* Append the JSON member `,"coverage":{…}`. */
 void coverage_write_json(struct strbuf *out, const struct coverage *c);
 
 #endif
