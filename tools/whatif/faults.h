@@ -18,20 +18,28 @@ struct fault {
 };
 extern const struct fault faults[FAULTS];
 
-/* The index of a fault, or -1 with the nearest name or NULL. */
+/*
+ * Return the index of the fault with this name; or -1, with the nearest name or NULL in *ret_near.
+ */
 int fault_find(const char *name, const char **ret_near);
-/* Play it under one setting of the plan's grid, at one of its rates. As whatif_run_cell. */
+/*
+ * Simulate fault `f` under one setting of the plan's grid, at one of its rates. Returns the result
+ * of whatif_run_cell.
+ */
 int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, const struct fault *f,
                struct whatif_result *ret_result);
-/* A release that never ends keeps its users, which is the worst end of all. */
+/*
+ * Did at most the share `miss` of the releases get through? A release that never ends counts too,
+ * because it keeps its traffic, which is the worst outcome.
+ */
 static inline bool fault_is_caught(const struct whatif_result *r, double miss)
 {
     return (double)(r->promoted + r->unfinished) <= miss * (double)r->runs;
 }
 
 /*
- * The control: a release without a fault. A policy that stops it catches every fault for the wrong
- * reason. As whatif_run_cell.
+ * Simulate the control, a release without a fault. A policy that stops it catches every fault for
+ * the wrong reason. Returns the result of whatif_run_cell.
  */
 int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result);
 static inline bool control_is_promoted(const struct whatif_result *r)
@@ -45,7 +53,7 @@ static inline bool control_is_promoted(const struct whatif_result *r)
  */
 int faults_missed(const struct whatif_plan *plan, size_t setting, size_t rate, unsigned among,
                   bool first_only, unsigned *ret_missed);
-/* "late-errors and slow-3x" */
+/* Append the names of the faults in `set`, such as "late-errors and slow-3x". */
 void faults_add_names(struct strbuf *out, unsigned set);
 /*
  * Would the fault get through without the metrics that count both versions? Then nobody knows

@@ -11,7 +11,10 @@
 #include "tools/scenario/own_query.h"
 #include "tools/whatif/whatif.h"
 
-/* Where the findings go. All of them live in the arena, which remembers a failure. */
+/*
+ * The files to read, and where their findings go. All findings live in the arena, which remembers a
+ * failed allocation.
+ */
 struct whatif_files {
     struct arena *arena;
     const struct manifests *manifests;
@@ -30,23 +33,29 @@ static inline struct callee whatif_callee(const struct whatif_source *s)
     return (struct callee){&s->canary, has_ns ? s->canary.spec.ns : NULL};
 }
 
-/* Of the Canary and the other members of its group. */
+/* Read the metrics of the Canary, and of the other members of its group, into f->metrics. */
 void whatif_files_metrics(const struct whatif_files *f, const struct whatif_source *source);
 /* Ask `check` what keeps this Canary's metrics and load tests from working (flaws.c). */
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *source);
-/* Then hold what the model takes a metric for to what its query answers (answers.c). */
+/*
+ * Check the model's reading of a metric against what its query answers. Call it after
+ * whatif_files_flaws (answers.c).
+ */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
                           const struct own_query *q, const char *why_not_evaluated);
 /* Complete the healthy service. Call it after the metrics. */
 void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source);
 /* Give the model its latency and its scrapes. Set the slowdown and the cold pods first. */
 void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h);
-/* Returns false if there is a load test whose rate is not known. */
+/*
+ * Add the Canary's load tests to the model. Returns false if the rate of one is neither known nor
+ * assumed.
+ */
 bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);
-/* Only notes: the shares of weight by pods come with the spec. */
+/* Add notes on how replica-based steps are modelled. The shares themselves come with the spec. */
 void whatif_files_pods(const struct whatif_files *f, const struct spec *spec);
-/* The part of that which concerns a release in place. */
+/* In in-place mode, add a note that the pods' start time is not modelled. */
 void whatif_files_in_place(const struct whatif_files *f, const struct spec *spec);
 
 #endif

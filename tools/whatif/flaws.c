@@ -33,7 +33,10 @@ static const struct effect {
     {CM760, QUIRK_FINDS_NOTHING, true, "is refused in place"},
 };
 
-/* A stand-in value that breaks the bound does no harm: the check fails, as it would without it. */
+/*
+ * Does the query answer with a passing value when it has no data? A stand-in value that breaks the
+ * bound does no harm: the check fails, as it would without it.
+ */
 static bool passes_without_data(struct arena *arena, const struct metric_spec *m,
                                 const struct whatif_metric *known)
 {

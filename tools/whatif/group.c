@@ -88,7 +88,7 @@ static bool is_about_steps(const char *path)
     return false;
 }
 
-/* Its index, or -1. */
+/* Return the index of the metric with this name, or -1. */
 static int find_metric(const struct spec *spec, const char *name)
 {
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)

@@ -42,7 +42,10 @@ static int add(struct check *c, const char *name, const cJSON *object)
     return rc;
 }
 
-/* Rules between documents would compare the settings with each other. */
+/*
+ * Does this finding count against a setting? Notes do not, and neither do rules between documents,
+ * which would compare the settings with each other.
+ */
 static bool counts(const struct finding *f)
 {
     return f->severity != SEVERITY_INFO && (f->rule < CM701 || f->rule >= CM801);
@@ -111,7 +114,9 @@ static void blame(struct judging *j, const struct finding *f, size_t setting, bo
     }
 }
 
-/* Settings [first, first + count). */
+/*
+ * Run `check` on the settings [first, first + count), and mark those with new errors in `refused`.
+ */
 static int judge(struct judging *j, size_t first, size_t count, bool *refused)
 {
     const struct whatif_grid *g = &j->s->grid;

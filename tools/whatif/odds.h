@@ -11,14 +11,14 @@ struct odds {
     uint64_t runs, promoted, rolled_back; /* runs 0 = not known */
 };
 
-/* Play the release that the options of `simulate` describe many times. */
+/* Run the release that the options of `simulate` describe many times. */
 struct odds odds_of_options(const struct args *args, const struct manifests *files,
                             const struct document *canary, const char *provider);
 /* Does more than one run in a hundred end differently than the single release did? */
 bool odds_matter(const struct odds *o, enum phase verdict);
-/* "luck decides: …", without the end of the line. */
+/* Append the sentence "chance decides: …", without a newline. */
 void odds_say(struct strbuf *out, const struct odds *o);
-/* An object. */
+/* Append the odds as a JSON object. */
 void odds_write_json(struct strbuf *out, const struct odds *o);
 
 #endif

@@ -12,8 +12,8 @@ struct test_case whatif_test(const struct whatif_setup *s, const struct args *ar
 void whatif_find_scenarios(struct whatif_setup *s, const struct args *args);
 /*
  * Test `object` in place of a member of the setup, at the rate that `test` would take and at each
- * one of --rps, and in those scenarios. Returns NULL if it passes, or else the line of `test`, in
- * the setup's arena.
+ * one of --rps, and in the scenarios of whatif_find_scenarios(). Returns NULL if it passes, or else
+ * the line of `test`, in the setup's arena.
  */
 const char *whatif_test_failure(const struct whatif_setup *s, const struct args *args,
                                 size_t member, const cJSON *object);
