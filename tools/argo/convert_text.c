@@ -15,7 +15,7 @@ static const char *next_line(const char *line, const char *end)
     return line + yaml_next_line(line, (size_t)(end - line), 0);
 }
 
-/* Behind the last marker above the document's first value, and up to the next marker. */
+/* Copy a document's text, from after the last `---` above its first value up to the next `---`. */
 const char *argo_document_text(struct arena *arena, const struct document *doc,
                                struct argo_bookmark *mark)
 {
