@@ -88,6 +88,19 @@ test_a_patch_concerns_only_what_it_may_change() {
     exits 0 "$coalmine" check --fail-on warning deploy/map.yaml deploy/unlisted.yaml
 }
 
+test_a_patch_above_a_file_is_found_from_any_folder() {
+    patched app
+    canary app/base/canary.yaml
+    put app/kustomization.yaml "$(sed 's|canary.yaml|base/&|' app/kustomization.yaml)"
+    mkdir other app/base/tests
+    cd other || return
+    exits 1 "$coalmine" check --fail-on warning ../app/base/canary.yaml
+    says 'kustomize build ../app |'
+    cd ../app/base/tests || return
+    exits 1 "$coalmine" check --fail-on warning ./../canary.yaml
+    says 'this Canary patch is left out'
+}
+
 test_a_patch_behind_scenarios_is_named_once() {
     patched deploy
     scenario tests/a.yaml 'canary: ../deploy'
