@@ -354,6 +354,20 @@ START_TEST(the_api_server_refuses_an_action_whose_permission_was_just_revoked)
 }
 END_TEST
 
+START_TEST(a_gate_may_share_its_name_with_another_webhook)
+{
+    live_patch(CANARY, TEXT("{\"spec\":{\"analysis\":{\"webhooks\":["
+                            "{\"name\":\"gate\",\"type\":\"pre-rollout\",\"url\":\"%s\"},"
+                            "{\"name\":\"gate\",\"type\":\"confirm-promotion\","
+                            "\"url\":\"http://gates.localhost%s/gate/check\"}]}}}",
+                            live.mock, strrchr(live.mock, ':')));
+    start_operator(LOGIN);
+    ck_assert_int_eq(ask("POST", HIDDEN "/open", AS("bob"), GATE), 403);
+    ck_assert_int_eq(ask("POST", HIDDEN "/open", AS("ann"), GATE), 202);
+    ck_assert_int_eq(mock_heard("/gate/open"), 1);
+}
+END_TEST
+
 /* ---- limits ---- */
 
 START_TEST(each_limit_allows_its_value_and_no_more)
@@ -389,6 +403,7 @@ static const struct test tests[] = {
     TEST(the_local_dashboard_is_on_loopback_and_can_be_read_only),
     TEST(a_viewer_may_take_no_action),
     TEST(the_api_server_refuses_an_action_whose_permission_was_just_revoked),
+    TEST(a_gate_may_share_its_name_with_another_webhook),
     TEST(each_limit_allows_its_value_and_no_more),
 };
 
