@@ -121,7 +121,9 @@ static void ask_extra(const struct world *w, struct release *r, int check, unsig
         struct ask ask = {.kind = ASK_METRIC,
                           .metric = metric_is_duration(m) ? METRIC_DURATION : METRIC_RATE,
                           .index = (uint16_t)i};
-        struct answer a = {.value = metric(w, i, check)};
+        struct answer a = {.value = metric(w, i, check),
+                           .measured_from_ms = (ms_t)check * 60000,
+                           .measured_to_ms = (ms_t)(check + 1) * 60000};
 
         if (!(asked >> i & 1))
             release_hear(r, &ask, &a, true);
@@ -576,6 +578,18 @@ START_TEST(what_was_bad_as_well_is_told_apart)
 }
 END_TEST
 
+START_TEST(an_extra_metric_has_the_window_in_which_it_failed)
+{
+    static const struct world w = {
+        .canary = CANARY(""), .rate = {99.9, 97.4}, .duration = {120, 640, 120}, .extras = true};
+    struct why *why = explain(&w, 0, 0, 0);
+
+    ck_assert_uint_eq(why->check_count, 2);
+    ck_assert_int_eq(why->checks[1].measured_from_ms, 60000);
+    ck_assert_int_eq(why->checks[1].measured_to_ms, 120000);
+}
+END_TEST
+
 /* ---- the page ---- */
 
 START_TEST(texts_of_users_stay_text_on_every_page)
@@ -659,6 +673,7 @@ static const struct test tests[] = {
     TEST(what_nobody_had_asked_is_not_claimed),
     TEST(metrics_of_one_name_are_told_apart),
     TEST(what_was_bad_as_well_is_told_apart),
+    TEST(an_extra_metric_has_the_window_in_which_it_failed),
     TEST_EACH(what_an_observed_metric_would_have_done_is_told, observed),
     TEST(a_member_of_a_group_is_replayed_alone_and_says_so),
     TEST(texts_of_users_stay_text_on_every_page),
