@@ -50,7 +50,7 @@ static void missing(struct verifying *v, enum chain c, int64_t from, int64_t to)
     if (from == to)
         broken(v, "%s %" PRId64 " is missing", chains[c].row, from);
     else
-        broken(v, "%ss %" PRId64 " to %" PRId64 " are missing", chains[c].row, from, to);
+        broken(v, "%s %" PRId64 " to %" PRId64 " are missing", chains[c].chain, from, to);
 }
 
 /* ---- one chain ---- */

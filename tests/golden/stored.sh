@@ -66,6 +66,10 @@ jq -e '.canaries[0] | .falseRollbacks.p == 0 and any(.notModelled[]; .what == "m
 grep -q 'webhook gate said no: Forbidden, in 2 checks' "$work/why" || fail "why: $(head -n 2 "$work/why")"
 "$coalmine" replay "$work/flight-1.db" --verify >"$work/verify" 2>&1 || fail "a file without seals is refused"
 grep -q '21 ticks have no seals' "$work/verify" || fail "seals: $(cat "$work/verify")"
+cp "$work/flight-0.10.1.db" "$work/cut.db"
+sqlite3 "$work/cut.db" "UPDATE chains SET last = last + 2 WHERE chain = 'processes'"
+"$coalmine" replay "$work/cut.db" --verify >"$work/verify" 2>&1
+grep -q 'processes 2 to 3 are missing' "$work/verify" || fail "missing processes: $(cat "$work/verify")"
 for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
