@@ -155,7 +155,7 @@ timeline:
   - {at: 0s, deploy: v2}
   - {at: 1m, edit: {analysis: {treshold: 1}}}
   - {at: 2h, note: too late}
-faults: [{fail: save, from: 5m, to: 2m}]
+faults: [{fail: save, from: 5m, to: 2m}, {fail: save, from: 60s, to: 1m}]
 expect:
   events: []
   states: [{at: 3m}]
@@ -169,6 +169,7 @@ for line in 'lies.yaml:3:21: warning: revision "v3" is never deployed' \
     'lies.yaml:6:32: error: .spec.analysis.treshold: unknown field' 'hint: did you mean threshold?' \
     'lies.yaml:7:10: warning: .timeline: the run ends at 1h: what is written for 2h never happens' \
     'lies.yaml:8:37: warning: .faults: the time ends at 2m, before it begins' \
+    'lies.yaml:8:70: warning: .faults: the time begins and ends at 1m' \
     'lies.yaml:10:11: warning: .expect.events: every run matches an empty list' \
     'lies.yaml:11:12: warning: .expect.states\[0\]: the state expects nothing' \
     'lies.yaml:13:19: warning: .expect.never.canaryWeight: .* cannot fail' 'lies.yaml:14:19: warning: .*failedChecks' \

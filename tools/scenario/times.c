@@ -38,7 +38,10 @@ static void check_span(struct times *t, const struct node *map)
 
     if (!to || !time_of(node_str(to), &end) || (from && !time_of(node_str(from), &start)))
         return;
-    if (start >= end)
+    if (start == end)
+        field_warning(&t->l->r, to, "write a later time for `to`", "the time begins and ends at %s",
+                      node_str(to));
+    else if (start > end)
         field_warning(&t->l->r, to, "exchange them?", "the time ends at %s, before it begins",
                       node_str(to));
 }
