@@ -330,7 +330,8 @@ static void run_into(const char *phase)
     }
 }
 
-START_TEST(keda_starts_no_worker_that_was_deployed_in_a_pause)
+/* Pause the release of a worker with KEDA in this phase, and deploy again. No pod may start. */
+static void deploy_worker_in_a_pause(const char *phase)
 {
     apply("{apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: podinfo, "
           "namespace: test}, spec: {scaleTargetRef: {name: podinfo}, minReplicaCount: 4}}");
@@ -340,7 +341,7 @@ START_TEST(keda_starts_no_worker_that_was_deployed_in_a_pause)
                   "\"kind\":\"ScaledObject\",\"name\":\"podinfo\"}}}");
     run_until("Initialized");
     opworld_set_image(&w, "podinfo", "podinfo:2");
-    run_into(_i ? "Promoting" : "Progressing");
+    run_into(phase);
     opworld_command(&w, "pause");
     opworld_run_for(&w, MINUTE);
     ck_assert(!keda_is_paused());
@@ -349,10 +350,41 @@ START_TEST(keda_starts_no_worker_that_was_deployed_in_a_pause)
     ck_assert(keda_is_paused());
     ck_assert_int_eq(
         json_int(json_get(get(&RESOURCE_DEPLOYMENT, "podinfo"), "spec"), "replicas", 1), 0);
+}
+
+START_TEST(keda_starts_no_worker_that_was_deployed_in_a_pause)
+{
+    deploy_worker_in_a_pause(_i ? "Promoting" : "Progressing");
     opworld_command(&w, "resume");
     run_into("Progressing");
     ck_assert(!keda_is_paused());
     run_until("Succeeded");
+    ck_assert(keda_is_paused());
+}
+END_TEST
+
+START_TEST(keda_stays_paused_after_an_abort_until_the_next_release)
+{
+    deploy_worker_in_a_pause("Progressing");
+    opworld_command(&w, "abort");
+    run_until("Failed");
+    opworld_run_for(&w, MINUTE);
+    ck_assert(keda_is_paused());
+    opworld_set_image(&w, "podinfo", "podinfo:4");
+    run_into("Progressing");
+    ck_assert(!keda_is_paused());
+}
+END_TEST
+
+START_TEST(keda_is_resumed_when_the_canary_of_a_paused_worker_is_deleted)
+{
+    deploy_worker_in_a_pause(_i % 2 ? "Promoting" : "Progressing");
+    if (_i >= 2)
+        opworld_patch(&w, CANARY, "{\"spec\":{\"revertOnDeletion\":true}}");
+    opworld_delete_later(&w, CANARY, MINUTE);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    ck_assert(!keda_is_paused());
 }
 END_TEST
 
@@ -738,9 +770,12 @@ static const struct test tests[] = {
     TEST(both_sides_get_the_settings_of_a_traefik_service),
     TEST_EACH(a_route_keeps_its_timeout_and_retries_until_the_canary_has_some, patiences),
     TEST(a_root_proxy_keeps_its_host_protocol_and_policies),
+    GROUP("paused workers", .setup = setup, .teardown = teardown),
+    TEST_TIMES(keda_starts_no_worker_that_was_deployed_in_a_pause, 2),
+    TEST(keda_stays_paused_after_an_abort_until_the_next_release),
+    TEST_TIMES(keda_is_resumed_when_the_canary_of_a_paused_worker_is_deleted, 4),
     GROUP("routes", .setup = setup, .teardown = teardown),
     TEST(a_canary_that_runs_is_warned_of_a_new_service_and_goes_on),
-    TEST_TIMES(keda_starts_no_worker_that_was_deployed_in_a_pause, 2),
     TEST_TIMES(a_service_that_goes_with_its_namespace_is_not_reported, 2),
     TEST(a_new_worker_does_not_empty_the_service_with_its_name),
     TEST(a_worker_that_runs_is_warned_of_the_service_with_its_name),
