@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/operator/stored.h"
 #include "tests/support/opworld.h"
 #include "tests/support/suite.h"
 
@@ -162,7 +163,8 @@ START_TEST(a_request_has_its_limits_and_its_refusal_shows_no_password)
     release(90000);
     ck_assert_int_eq(longest_ms, wanted->timeout_s * 1000);
     expect_no_password();
-    ck_assert(!opworld_said(&w, "unknown-key")); /* the log shortens each address */
+    ck_assert(!opworld_said(&w, "unknown-key")); /* each address is shortened to its host */
+    ck_assert(!opworld_events_hold(&w, "unknown-key"));
 }
 END_TEST
 
@@ -185,9 +187,43 @@ START_TEST(the_reason_of_an_abort_shows_no_password)
 }
 END_TEST
 
+START_TEST(the_reason_of_a_pause_shows_no_password)
+{
+    patch_analysis("\"webhooks\":[{\"name\":\"h\",\"url\":\"http://u:made-up@hook\"}]");
+    release(15000);
+    opworld_patch(&w, CANARY,
+                  "{\"metadata\":{\"annotations\":{\"coalmine.dev/command\":"
+                  "\"{\\\"command\\\":\\\"pause\\\",\\\"why\\\":\\\"made-up is old\\\"}\"}}}");
+    opworld_run_for(&w, 30000);
+    expect_no_password();
+}
+END_TEST
+
+/* The reason names the failed check, and goes into a pull request. */
+START_TEST(the_reason_of_a_revert_shows_no_password)
+{
+    const cJSON *canary;
+    const char *text;
+    cJSON *state;
+
+    opworld_apply(&w, SECRET("repository: 'https://server/a/b.git', provider: github, token: t"));
+    opworld_annotate(&w, "git-path", "apps");
+    opworld_annotate(&w, "git-secret", "s");
+    patch_analysis("\"webhooks\":[{\"name\":\"made-up\",\"url\":\"http://u:made-up@hook\"}]");
+    w.hooks_allow = false;
+    release(90000);
+    canary = simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo");
+    text = json_text(json_at(canary, "metadata", "annotations", NULL), STATE_ANNOTATION);
+    state = json_parse(text, strlen(text), NULL);
+    text = json_text(json_get(state, "revert"), "why");
+    ck_assert_msg(strstr(text, "(secret)") && !strstr(text, "made-up"), "the reason: %s", text);
+    json_free(state);
+}
+END_TEST
+
 /* ---- queues ---- */
 
-enum { QUIET_MS = 20000 }; /* the Canary is initialized by then, and says nothing more */
+enum { QUIET_MS = 40000 }; /* the Canaries are initialized by then, and say nothing more */
 
 /* Hold each request to the host `server` until the queue is full, and then count it. */
 static int answer_late(void *self, const struct http_request *req, struct http_response *ret)
@@ -202,15 +238,33 @@ static int answer_late(void *self, const struct http_request *req, struct http_r
 
 static const struct {
     int hooks, addresses, alerts, delivered;
+    int reserved; /* for another namespace, which comes when the queue is full */
 } queues[] = {
     {.hooks = 101, .addresses = 1, .delivered = 100},
-    {.hooks = 1001, .addresses = 50, .delivered = 2000},
-    {.alerts = 201, .delivered = 200},
+    {.hooks = 1001, .addresses = 50, .delivered = 2000, .reserved = 20},
+    {.alerts = 201, .delivered = 200, .reserved = 20},
 };
+
+/* Write the YAML of a Canary in the namespace b, with more members for its analysis. */
+static char *neighbour_with(const char *members)
+{
+    return build_text(
+        "--- {apiVersion: v1, kind: Namespace, metadata: {name: b}}\n"
+        "--- {apiVersion: flagger.app/v1beta1, kind: AlertProvider,\n"
+        " metadata: {name: o, namespace: b}, spec: {type: slack, address: 'https://server'}}\n"
+        "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: b, namespace: b},\n"
+        " spec: {selector: {matchLabels: {app: b}}, template: {\n"
+        "  metadata: {labels: {app: b}}, spec: {containers: [{name: c, image: 'b:1'}]}}}}\n"
+        "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: b, namespace: b},\n"
+        " spec: {targetRef: {apiVersion: apps/v1, kind: Deployment, name: b}, provider: istio,\n"
+        "  service: {port: 80}, analysis: {interval: 10s, threshold: 1, iterations: 1, %s}}}\n",
+        members);
+}
 
 START_TEST(a_full_queue_drops_the_rest)
 {
     struct strbuf list = STRBUF_INIT;
+    char *neighbour;
 
     w.web.perform = answer_late;
     opworld_apply(&w, SECRET("address: 'https://server'") CHAT);
@@ -223,10 +277,14 @@ START_TEST(a_full_queue_drops_the_rest)
         strbuf_addf(&list, "%s" ALERT, i ? "," : "");
     strbuf_adds(&list, "]");
     patch_analysis(strbuf_str(&list));
+    neighbour = queues[_i].reserved ? neighbour_with(strbuf_str(&list)) : NULL;
+    w.later_yaml = neighbour;
+    w.later_ms = QUIET_MS / 2;
     opworld_run_for(&w, 2 * QUIET_MS);
-    ck_assert_int_eq(calls, queues[_i].delivered);
+    ck_assert_int_eq(calls, queues[_i].delivered + queues[_i].reserved);
     ck_assert(opworld_said(&w, "waiting already"));
     strbuf_release(&list);
+    free(neighbour);
 }
 END_TEST
 
@@ -234,6 +292,8 @@ static const struct test tests[] = {
     GROUP("requests", .setup = setup, .teardown = teardown),
     TEST_EACH(a_request_has_its_limits_and_its_refusal_shows_no_password, requests),
     TEST_TIMES(the_reason_of_an_abort_shows_no_password, 2),
+    TEST(the_reason_of_a_pause_shows_no_password),
+    TEST(the_reason_of_a_revert_shows_no_password),
     TEST_EACH(a_full_queue_drops_the_rest, queues),
 };
 

@@ -12,6 +12,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/hook/hook.h"
+#include "adapters/http/url_text.h"
 #include "adapters/notify/notify.h"
 #include "adapters/operator/tell/queues.h"
 
@@ -70,6 +71,8 @@ static void lose(struct controller *o, struct events *events, const struct event
     o->tell->alerts->lost++;
     op_log(o, LEVEL_FAULT, HERE, NULL, "%s", why);
     strbuf_addf(&text, "An alert was not delivered: %s", why);
+    if (deviates(&o->o, HIDE_CHAT_URL))
+        url_text_shorten(&text, o->api_servers);
     secrets_hide(secrets_of_namespace(o->secrets, about->ns, arena), &text);
     if (deviates(&o->o, DELIVER_ALERTS))
         (void)events_record(events, about, true, strbuf_str(&text));
