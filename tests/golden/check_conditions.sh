@@ -78,4 +78,15 @@ test_findings_beyond_20000_are_only_counted() {
     equals "$(jq -c '[(.findings | length), .summary.dropped]' "$out")" '[20000,1]'
 }
 
+test_warnings_beyond_10000_are_only_counted() {
+    echo 'severity: {CM002: warning}' >config.yaml
+    for name in {1..73}; do # with 137 unknown fields each, 10,001 in all
+        echo "--- {apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: a$name},"
+        printf ' x%d: 1,\n' {1..137}
+        echo ' spec: {type: slack, secretRef: {name: s}}}'
+    done >chats.yaml
+    exits 0 "$coalmine" check --config config.yaml -o json chats.yaml
+    equals "$(jq -c '[(.findings | length), .summary.dropped]' "$out")" '[10000,1]'
+}
+
 run_cases

@@ -590,6 +590,26 @@ START_TEST(a_pod_uses_its_service_account_and_rereads_its_token)
 }
 END_TEST
 
+/* Requests with a new stamp use no older connection. */
+START_TEST(a_pod_notices_a_rotated_ca_within_a_minute)
+{
+    struct kube_config_source source = {
+        .service_host = "api", .service_port = "443", .service_account = folder};
+    uint64_t stamp;
+
+    put_file("token", "one\n");
+    put_file("ca.crt", "CA\n");
+    ck_assert_int_eq(load(&source), 0);
+    (void)authorization();
+    stamp = kube_config_tls(config)->stamp;
+    put_file("ca.crt", "another CA\n");
+    s.mono_ms += 60000;
+    (void)authorization();
+    ck_assert_uint_ne(kube_config_tls(config)->stamp, stamp);
+    unload();
+}
+END_TEST
+
 static int expect_direct_request(void *self, const struct http_request *req,
                                  struct http_response *ret)
 {
@@ -776,6 +796,7 @@ static const struct test tests[] = {
     TEST(files_merge_and_the_first_to_name_a_thing_wins),
     TEST_EACH(what_is_wrong_in_a_kubeconfig_is_named, bad_cases),
     TEST(a_pod_uses_its_service_account_and_rereads_its_token),
+    TEST(a_pod_notices_a_rotated_ca_within_a_minute),
     TEST(a_pod_verifies_its_api_server_and_uses_no_proxy),
     TEST(an_exec_plugin_runs_until_its_credential_expires),
     TEST(what_a_plugin_says_is_heard),

@@ -105,7 +105,7 @@ START_TEST(a_long_release_keeps_its_newest_steps)
         tick(BEGAN_MS + i * 60000, "Halt shop.prod advancement success rate 91.00% < 99%", true,
              90 + i % 7);
     last_check_read(&c, arena, canary);
-    ck_assert_uint_eq(c.point_count, COURSE_POINTS_MAX);
+    ck_assert_uint_eq(c.point_count, 120); /* as limits.md says */
     ck_assert_int_eq(c.points[COURSE_POINTS_MAX - 1].at_ms,
                      BEGAN_MS + 3 * COURSE_POINTS_MAX * 60000);
     ck_assert(last_check_value(&c, "request-success-rate", COURSE_POINTS_MAX - 1, &value));
