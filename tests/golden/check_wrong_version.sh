@@ -61,6 +61,13 @@ test_a_smoke_test_of_the_old_version_is_named() {
 0 new=web-canary; compare http://web-primary/ http://$new/
 0 curl -f http://web.example.com/ http://web.other/ http://web-db.shop/web
 0 helm test web
+0 docker run web:1
+0 kubectl run smoke --image=web:2.1
+1 grpc_health_probe -addr=web:80
+1 curl web/health
+1 wget -q "web-primary/health"
+0 sh web/smoke.sh
+0 curl -u web webs/health
 END
     equals "$(findings CM522 false 'webhooks: [{name: h, type: pre-rollout, url: "http://web.shop/test"}]')" 1
 }

@@ -244,20 +244,47 @@ static bool tests_new_version(struct check *c, const struct canary_view *v)
     return false;
 }
 
-/* Check whether `text` calls the Service with this suffix. curl and wget need no scheme. */
+/*
+ * Check whether `text` calls the Service with this suffix without a scheme or port. That takes two
+ * of three signs: curl or wget, the namespace, and a path.
+ */
+static bool fetches_service(struct check *c, const struct canary_view *v, const char *text,
+                            const char *suffix)
+{
+    static const char separators[] = " \t\n\"'();|&";
+    const bool fetches = strstr(text, "curl ") || strstr(text, "wget ");
+
+    while (*(text += strspn(text, separators)) != '\0') {
+        const int length = (int)strcspn(text, separators);
+        const char *url = strncmp(text, v->apex, strlen(v->apex)) == 0
+                              ? check_text(c, "://%.*s", length, text)
+                              : "";
+        struct host h;
+        const char *end = host_next(url, &h);
+
+        if (end && host_is_own(callee_of(v), &h, suffix) &&
+            fetches + host_is_in(&h, v->ns) + (*end == '/') >= 2)
+            return true;
+        text += length;
+    }
+    return false;
+}
+
+/* Check whether `text` calls the Service with this suffix. */
 static bool calls_service(struct check *c, const struct canary_view *v, const char *text,
                           const char *suffix)
 {
-    const char *host = check_text(c, " %s%s.%s", v->apex, suffix, v->ns);
-    const bool fetches = strstr(text, "curl ") || strstr(text, "wget ");
+    struct host h;
 
-    for (const char *at = text; *at && (at = strstr(at, host)) != NULL; at++) {
-        const char *end = at + strlen(host);
+    for (const char *at = text; (at = host_next(at, &h)) != NULL;) {
+        /* NAME:1 is an image, unless the Service has that port. */
+        const bool is_bare = h.name[-1] != '/' && h.ns_len == 0;
 
-        if (*end == '/' || (fetches && (strchr(" \n;|", *end) || strncmp(end, ".svc", 4) == 0)))
+        if (host_is_own(callee_of(v), &h, suffix) &&
+            (!is_bare || host_port(text, &h, at) == v->said.objects.service.port))
             return true;
     }
-    return host_is_called(callee_of(v), text, suffix);
+    return fetches_service(c, v, text, suffix);
 }
 
 static void old_version_tested(struct check *c, const struct canary_view *v,
