@@ -296,6 +296,65 @@ test_the_verdict_names_a_file_of_series_with_an_error() {
     verdict_is "$doubt the MetricSeries in ?series.yaml? has an error. *"
 }
 
+test_an_edit_that_harms_only_at_night_gets_a_cross() {
+    service 200 1%
+    edit 's/threshold: 3/threshold: 1/'
+    compare 0 series.yaml
+    service '200\n  requestsAtNight: 2' 1%
+    compare 1 series.yaml
+    verdict_is '✗ * at 2 requests/s (at night) and the usual 1% errors*'
+    says '| 2 (at night) | 1% | healthy |'
+    compare 0 series.yaml --rps 200
+}
+
+test_a_small_loss_at_night_is_no_cross() {
+    # Checks of 24 and 60 requests fail at the first error: 1 - exp(-0.084) = 8% of the releases.
+    edit 's/min: 98/min: 99/; s/threshold: 3/threshold: 1/'
+    sed -i '/name: request.*duration/d' old.yaml new.yaml
+    service 2 0.1%
+    compare 1 series.yaml
+    service '200\n  requestsAtNight: 2' 0.1%
+    compare 0 series.yaml
+    verdict_is '✓ *(at night)*'
+}
+
+test_sweep_and_tune_call_their_error_rate_assumed() {
+    local verb options=(old.yaml --rps 200 --runs 1000 --set analysis.threshold=3)
+    service 200 0.4%
+    edit ''
+    for verb in sweep tune; do
+        exits 0 "$coalmine" $verb "${options[@]}"
+        says 'about the bound); 0.1% errors (assumed)'
+        exits 0 "$coalmine" $verb "${options[@]}" series.yaml -o json
+        says '0.1% errors (assumed; for those of series.yaml, add --errors 0.4%)'
+        exits 0 "$coalmine" $verb "${options[@]}" series.yaml --errors 0.4%
+        does_not_say assumed
+    done
+}
+
+test_a_mean_alone_fails_no_bound_on_a_percentile() {
+    service 200 0.1%
+    sed -i 's/latency: .*/latency: {mean: 19ms}/' series.yaml
+    edit 's/max: 100/max: 25/'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    says 'metric request-duration was left out'
+    says 'latency percentiles assumed from a mean of 19ms'
+    does_not_say chance
+    edit 's/max: 40/max: 15/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says 'metric request-mean-duration fails with the value 19'
+}
+
+test_a_precaution_against_probes_gets_no_note() {
+    service 200 0.1%
+    edit 's|status=code|& ignore.path=/up,/metrics|'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    does_not_say 'leaves nothing out'
+    sed -i 's|path: \[|&"/healthz", |' series.yaml
+    exits 0 "$coalmine" test new.yaml series.yaml
+    equals "$(grep -c 'leaves nothing out' "$out")" 2 # the counter and the duration
+}
+
 test_errors_must_be_a_share() {
     edit ''
     service 8 4

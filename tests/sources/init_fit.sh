@@ -98,6 +98,13 @@ test_office_hours_get_the_canary_of_their_days() {
     says 'Not covered: a quick revert'
 }
 
+test_the_series_have_the_rate_of_a_night_in_which_a_release_can_end() {
+    init office --save-series series.yaml
+    grep 'requestsAtNight: 0.05' series.yaml
+    init closed --save-series series.yaml
+    exits 1 grep requestsAtNight series.yaml
+}
+
 test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
     init closed
     says 'max-wait=24h'

@@ -3,8 +3,8 @@
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
 #include "tools/init/former.h"
+#include "tools/scenario/probe_names.h"
 
-#define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
 #define GRPC_OWN_VALUES "*grpc.health.*,*grpc.reflection.*"
 
@@ -75,52 +75,6 @@ static struct paths paths_of(const struct app *app)
     if (!text_is(scraped, "/"))
         add_path(&paths, app->all->arena, scraped ? scraped : "/metrics", SCRAPES_PER_SECOND);
     return paths;
-}
-
-/* Libraries write /ready-z as "ready_z" or "readyz", so only letters and digits are compared. */
-static bool has_same_letters(const char *a, const char *b)
-{
-    for (;; a++, b++) {
-        a += strcspn(a, ALPHANUMERIC);
-        b += strcspn(b, ALPHANUMERIC);
-        if (*a != *b || *a == '\0')
-            return *a == *b;
-    }
-}
-
-/* Django and Flask may name the function: shop.views.healthz. */
-static bool names_path(const char *value, const char *path)
-{
-    const char *dot = strrchr(value, '.');
-
-    return has_same_letters(value, path) ||
-           (dot && !strchr(value, '/') && has_same_letters(dot, path));
-}
-
-/* Load balancers probe too, and the files do not show that. */
-static bool is_usual_probe(const char *value)
-{
-    static const char *const names[] = {"health",
-                                        "healthz",
-                                        "healthcheck",
-                                        "livez",
-                                        "liveness",
-                                        "ready",
-                                        "readyz",
-                                        "readiness",
-                                        "metrics",
-                                        "actuator",
-                                        "prometheus-django-metrics"};
-    static const char *const prefixes[] = {"/actuator/", "/q/health", "/q/metrics",   "/-/healthy",
-                                           "/-/ready",   "/healthz/", "/grpc.health."};
-
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
-        if (names_path(value, names[i]))
-            return true;
-    for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++)
-        if (text_starts(value, prefixes[i]))
-            return true;
-    return false;
 }
 
 static bool names_one_of(const struct paths *paths, const char *value)

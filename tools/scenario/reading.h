@@ -14,6 +14,8 @@ enum latency_response {
     LATENCY_INVERTED, /* only slower versions pass */
 };
 
+struct latency;
+
 struct metric_reading {
     const char *name;
     enum {
@@ -38,15 +40,16 @@ struct metric_reading {
     int64_t own_window_ms;         /* 0 = the metric's interval */
     /* What it is meant to see, whether its query does or not. False unless the model feeds it. */
     bool sees_errors, sees_latency;
+    bool sees_mean;         /* of the latency, and no percentile */
     bool sees_other_status; /* it picks requests by their status, and treats 500 as it does 200 */
 };
 
 /*
  * Check whether the metric is certainly at fault when a healthy release has `value` beyond its
  * bounds. Otherwise the cause may be the assumed latency, or a kind of request that the assumed
- * traffic lacks.
+ * traffic lacks. `stated` is NULL if the latency is assumed.
  */
-bool reading_is_to_blame(const struct metric_reading *m, bool knows_latency, double value,
+bool reading_is_to_blame(const struct metric_reading *m, const struct latency *stated, double value,
                          bool is_too_high);
 
 struct metric_readings {
@@ -54,7 +57,6 @@ struct metric_readings {
     size_t count;
     const char *assumption; /* what the evaluated queries took for granted, in one line; or NULL */
     const char *series_file; /* of the Canary's MetricSeries; or NULL */
-    bool knows_latency;     /* the latency of the healthy service is not assumed */
 };
 
 #endif

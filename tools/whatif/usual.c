@@ -31,6 +31,21 @@ void usual_say_assumptions(struct strbuf *out, unsigned assumptions)
         strbuf_addf(out, " (the %s assumed)", subjects[assumptions]);
 }
 
+void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args)
+{
+    struct whatif_note *note = s->plan.notes;
+    const struct healthy_service *h = &s->healthy;
+    const char *advice = "";
+
+    if (!note || !note->is_service || args_has(args, "errors"))
+        return;
+    if (h->errors_from)
+        advice = or_abort(arena_printf(s->arena, "; for those of %s, add --errors %g%%",
+                                       h->errors_from, 100 * h->errors));
+    note->what = or_abort(arena_printf(s->arena, "%s; %g%% errors (assumed%s)", note->what,
+                                       100 * s->grid.errors[0], advice));
+}
+
 /* Check whether the latency is stated up to this quantile. A p100 only closes the range. */
 static bool knows_quantile(const struct healthy_service *h, double quantile)
 {

@@ -10,6 +10,8 @@ enum assumption { ASSUMES_RATE = 1, ASSUMES_ERRORS = 2, ASSUMES_LATENCY = 4 };
 unsigned usual_assumptions(const struct whatif_setup *s);
 /* Append a remark such as " (the error rate is assumed)". An empty set appends nothing. */
 void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
+/* Add to the line about the healthy service that its error rate is assumed, unless it is stated. */
+void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args);
 /* Check whether a history, a MetricSeries or an option gives the values of this metric. */
 bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
 /* Check whether this metric gets made-up values that can fail a healthy release. */

@@ -1,0 +1,14 @@
+/* tools/scenario/probe_names.h — how the values of a label name probes and scrapes. */
+#ifndef COALMINE_SCENARIO_PROBE_NAMES_H
+#define COALMINE_SCENARIO_PROBE_NAMES_H
+
+#include <stdbool.h>
+
+#define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+
+/* Check whether the value of a label stands for this path. */
+bool names_path(const char *value, const char *path);
+/* Check whether a value is a common name of a probe. No manifest shows those of load balancers. */
+bool is_usual_probe(const char *value);
+
+#endif
