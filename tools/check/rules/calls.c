@@ -28,7 +28,7 @@ static bool contains(const char *s, size_t len, const char *word)
     return at && (size_t)(at - s) < len;
 }
 
-/* The path, without query and trailing slashes, is `path`. */
+/* Check whether the URL's path, without its query and trailing slashes, equals `path`. */
 static bool has_path(const char *url, const char *path)
 {
     const char *at = host_of(url);
@@ -71,7 +71,10 @@ int check_fixed_answer(const char *url)
     return has_path(url, "/gate/approve") ? 1 : has_path(url, "/gate/halt") ? -1 : 0;
 }
 
-/* A gate that really asks may wait for long: what it then needs is said at once. */
+/*
+ * Build the hint to use /gate/check. A real gate may wait for a long time, so the hint also names
+ * the alert and threshold that it needs.
+ */
 static const char *real_gate(struct check *c, const struct canary_view *v, const struct call *call)
 {
     const char *advice = check_spends_failures(v, call->type) ? check_threshold_advice(c, v) : NULL;
@@ -133,7 +136,10 @@ static void chat(struct check *c, const struct call *call)
                   "hook fails");
 }
 
-/* One of the words begins in the text, and not just because the application is about it. */
+/*
+ * Check whether a word in `text` begins with one of `words`. Words that are part of the
+ * application's name do not count.
+ */
 static bool speaks_of(const char *text, const char *const *words, const char *application)
 {
     for (; *words; words++) {
@@ -145,7 +151,7 @@ static bool speaks_of(const char *text, const char *const *words, const char *ap
     return false;
 }
 
-/* Does a name or an address speak of messages? */
+/* Does a webhook's name or URL suggest that it sends notifications? */
 static bool tells(const char *text, const char *application)
 {
     static const char *const messages[] = {
@@ -164,7 +170,10 @@ static bool asks(const char *text)
     return speaks_of(text, questions, "");
 }
 
-/* Whoever takes messages says 200 to each, and 200 means: roll back. */
+/*
+ * Report a rollback hook that seems meant as a notification. Its receiver answers every message
+ * with 200, which means "roll back".
+ */
 static void rollback(struct check *c, const struct canary_view *v, const struct call *call)
 {
     const char *url = node_text(call->url);
@@ -324,8 +333,10 @@ static void missing_load(struct check *c, const struct canary_view *v, const str
                "new one have no value, and every release is rolled back");
 }
 
-/* Ingresses whose own counters the built-in metrics read: requests that do not pass them do not
- * count. */
+/*
+ * Check whether the built-in metrics read the counters of an ingress. Requests that bypass that
+ * ingress do not count.
+ */
 static bool ingress_counts(const struct canary_view *v)
 {
     static const char *const families[] = {"nginx",  "traefik", "skipper", "contour",
