@@ -49,7 +49,10 @@ static double rate_of(const struct node *probe)
     return 1.0 / (double)(seconds > 0 ? seconds : PERIOD_DEFAULT_S);
 }
 
-/* A startup probe ends before the pod gets users, but its path is no user's either. */
+/*
+ * Collect the paths and request rates of probes and scrapes. A startup probe ends before the pod
+ * gets traffic, so its path is listed with a rate of 0.
+ */
 static struct paths paths_of(const struct app *app)
 {
     static const char *const kinds[] = {"readinessProbe", "livenessProbe", "startupProbe"};
@@ -85,7 +88,10 @@ static bool names_one_of(const struct paths *paths, const char *value)
     return false;
 }
 
-/* Spring counts /actuator/health/readiness under a pattern that ends in stars. */
+/*
+ * Check whether `label` names `path` in any series, directly or by a pattern. Spring counts
+ * /actuator/health/readiness under a pattern that ends in stars.
+ */
 static bool has_series_of(const cJSON *series, const char *label, const char *path)
 {
     const cJSON *one;
@@ -117,7 +123,10 @@ static bool has_unnamed_probe(const cJSON *series, const char *label, const stru
     return false;
 }
 
-/* The Prometheus Operator gives every series an `endpoint` and a `service` of its own. */
+/*
+ * Check whether `label` holds request paths. The Prometheus Operator adds its own `endpoint` and
+ * `service` to every series, so these count only if their values differ or have a slash or dot.
+ */
 static bool has_paths_in(const cJSON *series, const char *label)
 {
     const bool of_target = text_is(label, "endpoint") || text_is(label, "service");
@@ -168,7 +177,7 @@ const char *probes_path_label(const cJSON *series)
     return NULL;
 }
 
-/* The values to leave out. */
+/* The label values that the probe filter leaves out. */
 struct values {
     struct strbuf pattern; /* "|a|b|", without a backslash or quote, for a query */
     struct strbuf list;    /* ",a,b", for the annotation */
@@ -228,7 +237,10 @@ static struct probe_filter filter_of(struct arena *arena, const struct paths *pa
     return filter;
 }
 
-/* One probe without series is the one that has another name, if there is such a value. */
+/*
+ * Record in `filter` the probes that may still count as requests. If only one probe has no series,
+ * a value such as health_check is taken to be that probe.
+ */
 static void find_missed_probes(const struct app *app, const struct paths *paths, const char *label,
                                const char *name, const cJSON *series, struct probe_filter *filter)
 {
