@@ -10,7 +10,7 @@ enum assumption { ASSUMES_RATE = 1, ASSUMES_ERRORS = 2, ASSUMES_LATENCY = 4 };
 unsigned usual_assumptions(const struct whatif_setup *s);
 /* Append a remark such as " (the error rate is assumed)". An empty set appends nothing. */
 void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
-/* Add to the line about the healthy service that its error rate is assumed, unless it is stated. */
+/* Add the assumed error rate to the note about the healthy service, unless --errors is given. */
 void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args);
 /* Check whether a history, a MetricSeries or an option gives the values of this metric. */
 bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
