@@ -305,6 +305,10 @@ test_an_edit_that_harms_only_at_night_gets_a_cross() {
     verdict_is '✗ * at 2 requests/s (at night) and the usual 1% errors*'
     says '| 2 (at night) | 1% | healthy |'
     compare 0 series.yaml --rps 200
+    # The series also count if only the old side has them.
+    { echo ---; cat series.yaml; } >>old.yaml
+    compare 1 -o text
+    says '2 requests/s (at night), 1% errors, healthy'
 }
 
 test_a_small_loss_at_night_is_no_cross() {
