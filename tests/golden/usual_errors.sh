@@ -72,7 +72,8 @@ test_the_odds_are_those_of_the_binomial_distribution() {
     edit 's/min: 98/min: 99.99/; s/threshold: 3/threshold: 1/; s/20, 50/50/'
     exits 0 "$coalmine" test new.yaml series.yaml -o json
     jq -e '.cases[0] | (.odds.healthy | .runs == 1000 and .rolledBack > 170 and .rolledBack < 260)
-        and .notes[0] == "chance decides: \(.odds.healthy.rolledBack) of 1000 healthy releases are rolled back"' "$out"
+        and (.notes[0] | startswith("healthy service: "))
+        and .notes[-1] == "chance decides: \(.odds.healthy.rolledBack) of 1000 healthy releases are rolled back"' "$out"
 }
 
 test_a_small_loss_is_no_cross_but_keeps_the_exit_code_of_an_older_file() {
