@@ -1,14 +1,21 @@
 #include "tools/init/worker.h"
 
-#include "adapters/base/chars.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
 
 bool is_metrics_port(const char *name)
 {
-    static const char *const parts[] = {"metric", "prometheus", "prom-", NULL};
+    if (!name)
+        return false;
+    /* These count only as whole words, unlike in "symmetric" or "promotions". */
+    for (const char *word = name; *word;) {
+        const size_t len = strcspn(word, "-0123456789");
 
-    return name && (contains_one_of(name, parts) || ends_with(name, "prom"));
+        if (part_is_listed(word, len, "metric prom promhttp"))
+            return true;
+        word += len > 0 ? len : 1;
+    }
+    return strstr(name, "prometheus") || (strstr(name, "metrics") && !strstr(name, "biometrics"));
 }
 
 /* Count the pod's ports. Returns -1 if one of them is not for metrics. */
