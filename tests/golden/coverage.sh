@@ -83,4 +83,12 @@ named phase Failed && fail 'a test expects Failed'
 line=$(grep -n 'name: load' shop.yaml | cut -d: -f1)
 grep -q "^shop.yaml:$line:[0-9]*: webhook load: not tested$" out || fail "the line of a webhook: $(cat out)"
 "$program" test --coverage tests -o junit >/dev/null 2>&1; [ $? = 2 ] || fail '--coverage as JUnit'
+
+# A golden trace tests what it shows and no more, however it is saved.
+echo 'trace: true' >>tests/errors.yaml
+"$program" test --update tests >out || fail "--update: $(cat out)"
+sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' tests/errors.trace
+"$program" test --coverage tests -o json >out.json || fail "with a trace: exit $?"
+try tested metric request-duration '/name: request-duration/d'
+try missed limit 'progressDeadlineSeconds 120' 's/progressDeadlineSeconds: 120/progressDeadlineSeconds: 100000/'
 exit $failed

@@ -330,3 +330,20 @@ int cover_play(struct cover_player *p, const struct scenario *s, uint16_t canary
     strbuf_release(&made);
     return rc;
 }
+
+int cover_trace(struct cover_player *p, const struct scenario *s, struct arena *arena,
+                const char **ret_trace)
+{
+    struct strbuf made = STRBUF_INIT;
+    bool ignored = false;
+    int rc = 0;
+
+    for (uint32_t i = 0; i < s->run_count && rc == 0; i++) {
+        arena_clear(p->scratch);
+        rc = play_run(p, &s->runs[i], 0, NULL, &made, &ignored, &ignored);
+    }
+    if (rc == 0)
+        *ret_trace = arena_strdup(arena, strbuf_str(&made));
+    strbuf_release(&made);
+    return arena_failed(arena) ? -ENOMEM : rc;
+}

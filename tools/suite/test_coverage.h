@@ -6,11 +6,12 @@
 #include "tools/scenario/coverage.h"
 
 struct coverage;
+struct test_case;
 
 struct coverage *coverage_new(const struct scenario_options *options); /* NULL when memory is out */
 void coverage_free(struct coverage *c);
-/* Add the scenario at `path`, which must have passed. */
-void coverage_add(struct coverage *c, const char *path);
+/* Add the scenario of this case, which must have passed. */
+void coverage_add(struct coverage *c, const struct test_case *test);
 /*
  * Remove each metric, limit, webhook and phase in turn, and see whether a scenario notices.
  * `threads` is 0 for one thread per core. Returns 0 or -ENOMEM.
