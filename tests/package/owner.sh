@@ -91,6 +91,8 @@ test_the_workflow_publishes_only_tags() {
     equals "$(plan workflow_dispatch)" 'action=rehearse tag= ref=abc'
     git tag v0.9.0
     git tag v0.10.0
+    git tag v0.10.0-rc1
+    git tag v1
     equals "$(plan push)" 'action=publish tag=v0.9.0 ref=v0.9.0'
     equals "$(plan schedule)" 'action=rebuild tag=v0.10.0 ref=v0.10.0'
     equals "$(REBUILD=false plan workflow_dispatch)" 'action=rehearse tag= ref=abc'
