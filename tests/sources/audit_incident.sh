@@ -261,6 +261,7 @@ test_an_incident_without_an_end_says_so() {
     canary unending
     replay 0 "${fetch[@]}"
     says 'In the real incident, at least'
+    says 'where the data that was read ends'
     has '.incident.end == "endOfData"'
 }
 
