@@ -350,6 +350,40 @@ test_a_mean_alone_fails_no_bound_on_a_percentile() {
     says 'metric request-mean-duration fails with the value 19'
 }
 
+test_percentiles_alone_fail_no_bound_on_the_mean() {
+    service 200 0.1%
+    sed -i 's/, mean: 19ms//' series.yaml
+    edit 's/max: 40/max: 15/'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    says 'metric request-mean-duration was left out'
+    says 'assumed mean latency'
+    does_not_say chance
+    edit 's/max: 100/max: 25/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says 'metric request-duration fails'
+}
+
+test_percentiles_alone_give_no_mark_to_a_bound_on_the_mean() {
+    service 200 0.1%
+    sed -i 's/, mean: 19ms//' series.yaml
+    for bound in 15 30; do
+        edit "s/max: 40/max: $bound/"
+        exits 0 "$coalmine" diff --runs 1000 old.yaml new.yaml series.yaml
+        verdict_is '? *request-mean-duration*'
+    done
+}
+
+test_a_mean_that_init_saved_as_percentiles_is_a_mean() {
+    service 200 0.1%
+    sed -i 's/latency: .*/latency: {p50: 19ms, p100: 39ms}/' series.yaml
+    edit 's/max: 100/max: 25/'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    says 'latency percentiles assumed from a mean of 19ms'
+    edit 's/max: 40/max: 15/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says 'metric request-mean-duration fails with the value 19'
+}
+
 test_a_precaution_against_probes_gets_no_note() {
     service 200 0.1%
     edit 's|status=code|& ignore.path=/up,/metrics|'

@@ -51,8 +51,10 @@ static bool knows_quantile(const struct healthy_service *h, double quantile)
 {
     const struct latency *l = &h->latency;
 
-    if (!h->is_measured || policy_is_mean(quantile))
+    if (!h->is_measured)
         return h->latency_from != NULL;
+    if (policy_is_mean(quantile))
+        return latency_states(l, true);
     for (uint32_t i = 0; i < l->count; i++)
         if (l->q[i] < 1 && l->q[i] > quantile - 1e-9)
             return true;
