@@ -310,6 +310,10 @@ test_an_edit_that_harms_only_at_night_gets_a_cross() {
     { echo ---; cat series.yaml; } >>old.yaml
     compare 1 -o text
     says '2 requests/s (at night), 1% errors, healthy'
+    # They come before the rate in the settings there, too.
+    echo 'rps: 500' >.coalmine.yaml
+    compare 1 -o text
+    says '2 requests/s (at night), 1% errors, healthy'
 }
 
 test_a_small_loss_at_night_is_no_cross() {
