@@ -494,6 +494,48 @@ START_TEST(a_gate_still_holds_after_other_news)
 }
 END_TEST
 
+/* Check that the dashboard offers one button to open a gate, and that it opens this webhook. */
+static void expect_offered_gate(enum phase phase, uint32_t index)
+{
+    const cJSON *action;
+    struct outlook o;
+    cJSON *detail;
+    int buttons = 0;
+
+    look(&w, &o);
+    ck_assert_int_eq(o.status.phase, phase);
+    ck_assert_uint_eq(gate_by_name(&o, "boss"), index);
+    detail = detail_build(&o, NULL, NULL);
+    for (action = json_get(detail, "actions")->child; action; action = action->next)
+        buttons += strcmp(json_str_or(action, "action", ""), "open") == 0;
+    ck_assert_int_eq(buttons, 1);
+    json_free(detail);
+    outlook_release(&o);
+}
+
+START_TEST(of_two_gates_with_one_name_the_blocking_one_is_offered)
+{
+    w.metric = 100;
+    close_gate();
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_patch(
+        &w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+        "{\"spec\":{\"analysis\":{\"webhooks\":["
+        "{\"name\":\"boss\",\"type\":\"confirm-rollout\",\"url\":\"http://hook.test/gate/check\"},"
+        "{\"name\":\"boss\",\"type\":\"confirm-promotion\",\"url\":\"http://hook.test/gate/check\"}"
+        "]}}}");
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 20000);
+    expect_offered_gate(PHASE_WAITING, 0);
+    w.hooks_allow = true;
+    opworld_run_for(&w, 20000);
+    close_gate();
+    opworld_run_for(&w, 90000);
+    expect_offered_gate(PHASE_WAITING_PROMOTION, 1);
+}
+END_TEST
+
 START_TEST(a_source_that_cannot_be_read_is_trouble)
 {
     struct outlook o = {
@@ -1011,6 +1053,7 @@ static const struct test tests[] = {
     TEST(a_primary_that_was_just_made_is_told_in_plain_words),
     TEST(a_lost_alert_hides_nobody),
     TEST(a_gate_still_holds_after_other_news),
+    TEST(of_two_gates_with_one_name_the_blocking_one_is_offered),
     TEST(a_source_that_cannot_be_read_is_trouble),
     TEST(who_held_the_last_tick_holds_while_the_next_one_asks),
     TEST(the_users_of_a_promotion_by_hand_are_told),

@@ -41,6 +41,11 @@ struct access action_access(const struct outlook *o, enum action a, uint32_t gat
 
 /* Which release a gate lets through if it is opened once now: "this", "next", or NULL for none. */
 const char *gate_once_for(const struct outlook *o, uint32_t gate);
+/*
+ * Find the webhook with this name. If several have it, prefer a gate, and above all one that can be
+ * opened for the current release. Returns its index, or the number of webhooks.
+ */
+uint32_t gate_by_name(const struct outlook *o, const char *name);
 /* The state of a gate. It is unknown with Flagger's load tester, which does not report it. */
 enum gate_state { GATE_UNKNOWN, GATE_CLOSED, GATE_OPEN_ONCE, GATE_OPEN };
 /* Ask the load tester for the state of a gate, and wait for the answer. */
