@@ -318,7 +318,7 @@ static void answer(struct sk_call *c)
         no_such_method(c);
         return;
     }
-    if (!sk_may(c->k, c->req->user, c->verb, c->group, c->plural, c->sub, c->ns, c->name)) {
+    if (!sk_may(c->k, c->req, c->verb, c->group, c->plural, c->sub, c->ns, c->name)) {
         forbid(c);
         return;
     }

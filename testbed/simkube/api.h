@@ -56,6 +56,7 @@ struct simkube_request {
     size_t body_len;
     uint64_t number; /* told to observers with what the request changes; 0 = none */
     const char *user_agent; /* names the manager of the fields that it sets; may be NULL */
+    const char *groups;     /* of an impersonated user, each followed by a newline; or NULL */
 };
 
 struct simkube_reply {

@@ -76,8 +76,8 @@ static bool read_path(const char *path, char ns[64], char service[300], const ch
     return true;
 }
 
-bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k, const char *user,
-                    struct server_call *call)
+bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k,
+                    const struct simkube_request *caller, struct server_call *call)
 {
     bool reads = strcmp(call_method(call), "GET") == 0;
     char ns[64], service[300], given[300];
@@ -90,7 +90,7 @@ bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k, 
     address = json_str(json_at(simkube_get(k, "", "services", ns, service_name(service)),
                                "metadata", "annotations", NULL),
                        "test/backend");
-    if (!sk_may(k, user, reads ? "get" : "create", "", "services", "proxy", ns, given)) {
+    if (!sk_may(k, caller, reads ? "get" : "create", "", "services", "proxy", ns, given)) {
         refuse(call, 403, "services/proxy is forbidden");
         return true;
     }

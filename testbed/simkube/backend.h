@@ -10,7 +10,7 @@
 #include "testbed/simkube/api.h"
 
 /* Does the path lead to a Service? Then the call is answered, now or later. */
-bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k, const char *user,
-                    struct server_call *call);
+bool backend_handle(struct loop *l, struct http_client *web, struct simkube *k,
+                    const struct simkube_request *caller, struct server_call *call);
 
 #endif

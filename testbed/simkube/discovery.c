@@ -331,7 +331,7 @@ static bool access_review(struct simkube *k, const struct simkube_request *req,
     cJSON *review = sk_body_read(req);
     const cJSON *a = json_at(review, "spec", "resourceAttributes", (char *)NULL);
     bool yes = cJSON_IsObject(a) &&
-               sk_may(k, req->user, json_str_or(a, "verb", ""), json_str_or(a, "group", ""),
+               sk_may(k, req, json_str_or(a, "verb", ""), json_str_or(a, "group", ""),
                       json_str_or(a, "resource", ""), json_str_or(a, "subresource", ""),
                       json_str_or(a, "namespace", ""), json_str_or(a, "name", ""));
 

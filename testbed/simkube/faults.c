@@ -212,7 +212,7 @@ int simkube_post_late(struct simkube *k, int64_t at_ms, const struct simkube_req
 {
     size_t size = length(req->user) + length(req->method) + length(req->target) +
                   length(req->accept) + length(req->user_agent) + length(req->content_type) +
-                  req->body_len + 7;
+                  length(req->groups) + req->body_len + 8;
     struct late_request *late = malloc(sizeof(*late) + size);
     char *at;
 
@@ -221,6 +221,7 @@ int simkube_post_late(struct simkube *k, int64_t at_ms, const struct simkube_req
     at = late->text;
     late->request = *req;
     late->request.user = keep(&at, req->user, length(req->user));
+    late->request.groups = keep(&at, req->groups, length(req->groups));
     late->request.user_agent = keep(&at, req->user_agent, length(req->user_agent));
     late->request.method = keep(&at, req->method, length(req->method));
     late->request.target = keep(&at, req->target, length(req->target));

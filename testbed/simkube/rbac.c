@@ -52,13 +52,31 @@ static bool is_account(const char *user, const cJSON *subject, const char *ns)
     return strcmp(full, user) == 0;
 }
 
-static bool in_group(const char *user, const char *group)
+static const char *user_of(const struct simkube_request *req)
+{
+    return req->user ? req->user : "system:anonymous";
+}
+
+static bool has_line(const char *lines, const char *text)
+{
+    const size_t len = strlen(text);
+
+    for (const char *end; (end = strchr(lines, '\n')) != NULL; lines = end + 1) {
+        if ((size_t)(end - lines) == len && memcmp(lines, text, len) == 0)
+            return true;
+    }
+    return false;
+}
+
+static bool in_group(const struct simkube_request *req, const char *group)
 {
     size_t len = strlen("system:serviceaccounts:");
-    const char *ns, *end;
+    const char *user = user_of(req), *ns, *end;
 
     if (strcmp(group, "system:authenticated") == 0)
         return strcmp(user, "system:anonymous") != 0;
+    if (req->groups) /* they replace the groups of a service account */
+        return has_line(req->groups, group);
     if (strncmp(user, ACCOUNT, strlen(ACCOUNT)) != 0)
         return false;
     if (strcmp(group, "system:serviceaccounts") == 0)
@@ -71,8 +89,9 @@ static bool in_group(const char *user, const char *group)
            strncmp(group + len, ns, (size_t)(end - ns)) == 0;
 }
 
-static bool binds(const cJSON *binding, const char *user, const char *ns)
+static bool binds(const cJSON *binding, const struct simkube_request *req, const char *ns)
 {
+    const char *user = user_of(req);
     const cJSON *s;
 
     cJSON_ArrayForEach(s, json_get(binding, "subjects"))
@@ -80,7 +99,7 @@ static bool binds(const cJSON *binding, const char *user, const char *ns)
         const char *kind = json_str_or(s, "kind", ""), *name = json_str_or(s, "name", "");
 
         if ((strcmp(kind, "User") == 0 && strcmp(name, user) == 0) ||
-            (strcmp(kind, "Group") == 0 && in_group(user, name)) ||
+            (strcmp(kind, "Group") == 0 && in_group(req, name)) ||
             (strcmp(kind, "ServiceAccount") == 0 && is_account(user, s, ns)))
             return true;
     }
@@ -97,16 +116,16 @@ static const struct sk_object *role_of(const struct simkube *k, const cJSON *bin
                         json_str_or(ref, "name", ""));
 }
 
-static bool allowed_by(const struct simkube *k, const struct sk_kind *bindings, const char *user,
-                       const char *verb, const char *group, const char *resource, const char *ns,
-                       const char *name)
+static bool allowed_by(const struct simkube *k, const struct sk_kind *bindings,
+                       const struct simkube_request *req, const char *verb, const char *group,
+                       const char *resource, const char *ns, const char *name)
 {
     for (size_t i = 0; i < bindings->count; i++) {
         const struct sk_object *b = bindings->objects[i], *role;
 
         if (bindings == k->bindings && strcmp(b->ns, ns) != 0)
             continue;
-        if (!binds(b->tree, user, b->ns))
+        if (!binds(b->tree, req, b->ns))
             continue;
         role = role_of(k, b->tree, b->ns);
         if (role && rules_allow(role->tree, verb, group, resource, name))
@@ -115,19 +134,20 @@ static bool allowed_by(const struct simkube *k, const struct sk_kind *bindings, 
     return false;
 }
 
-bool sk_may(const struct simkube *k, const char *user, const char *verb, const char *group,
-            const char *resource, const char *subresource, const char *ns, const char *name)
+bool sk_may(const struct simkube *k, const struct simkube_request *req, const char *verb,
+            const char *group, const char *resource, const char *subresource, const char *ns,
+            const char *name)
 {
+    const char *user = user_of(req);
     char full[400];
 
-    if (!user)
-        user = "system:anonymous";
-    if (strcmp(user, "admin") == 0 || strcmp(user, "system:masters") == 0)
+    if (strcmp(user, "admin") == 0 || strcmp(user, "system:masters") == 0 ||
+        in_group(req, "system:masters"))
         return true;
     if (*subresource) {
         snprintf(full, sizeof(full), "%.200s/%.100s", resource, subresource);
         resource = full;
     }
-    return allowed_by(k, k->cluster_bindings, user, verb, group, resource, ns, name) ||
-           (*ns && allowed_by(k, k->bindings, user, verb, group, resource, ns, name));
+    return allowed_by(k, k->cluster_bindings, req, verb, group, resource, ns, name) ||
+           (*ns && allowed_by(k, k->bindings, req, verb, group, resource, ns, name));
 }

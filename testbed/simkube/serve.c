@@ -153,14 +153,18 @@ static void rebuild_target(struct strbuf *b, const struct server_call *call)
     }
 }
 
-static const char *user_of(const struct server_call *call)
+/* Return the user of a call. If that user is impersonated, append their groups to `groups`. */
+static const char *user_of(const struct server_call *call, struct strbuf *groups)
 {
     const char *authorization = call_header(call, "Authorization"), *user = "admin";
     const char *other = call_header(call, "Impersonate-User");
 
     if (authorization && strncmp(authorization, "Bearer ", 7) == 0 && authorization[7])
         user = authorization + 7;
-    return other && *other && strcmp(user, "admin") == 0 ? other : user;
+    if (!other || !*other || strcmp(user, "admin") != 0)
+        return user;
+    call_header_lines(call, "Impersonate-Group", groups);
+    return other;
 }
 
 static void answer(struct simkube_host *h, struct server_call *call, struct simkube_reply *reply)
@@ -228,7 +232,7 @@ static void accept_route(struct simkube *k, const struct strbuf *written)
 static void handle(void *ctx, struct server_call *call)
 {
     struct simkube_host *h = ctx;
-    struct strbuf target = STRBUF_INIT;
+    struct strbuf target = STRBUF_INIT, groups = STRBUF_INIT;
     struct simkube_request req = {0};
     struct simkube_reply reply;
 
@@ -238,10 +242,13 @@ static void handle(void *ctx, struct server_call *call)
         call_answer(call, 403, "text/plain", why, strlen(why));
         return;
     }
-    if (prometheus_handle(h->k, call) || backend_handle(h->loop, h->web, h->k, user_of(call), call))
+    req.user = user_of(call, &groups);
+    req.groups = groups.len > 0 ? strbuf_str(&groups) : NULL;
+    if (prometheus_handle(h->k, call) || backend_handle(h->loop, h->web, h->k, &req, call)) {
+        strbuf_release(&groups);
         return;
+    }
     rebuild_target(&target, call);
-    req.user = user_of(call);
     req.method = call_method(call);
     req.target = strbuf_str(&target);
     req.user_agent = call_header(call, "User-Agent");
@@ -255,6 +262,7 @@ static void handle(void *ctx, struct server_call *call)
     answer(h, call, &reply);
     simkube_reply_release(&reply);
     strbuf_release(&target);
+    strbuf_release(&groups);
     cond_notify(loop_tasks(h->loop), &h->moved);
 }
 

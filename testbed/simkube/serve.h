@@ -2,7 +2,7 @@
  * testbed/simkube/serve.h — the simulated cluster behind a real port, in real time.
  *
  * Any Kubernetes client may talk to it over plain HTTP. The user is the bearer token's text, or
- * "admin" without one; Impersonate-User is honoured for "admin".
+ * "admin" without one; Impersonate-User and Impersonate-Group are honoured for "admin".
  */
 #ifndef COALMINE_SIMKUBE_SERVE_H
 #define COALMINE_SIMKUBE_SERVE_H

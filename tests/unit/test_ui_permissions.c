@@ -35,6 +35,7 @@ static const char *answer;    /* the last one, with its headers */
 
 /* ---- the cluster ---- */
 
+/* Grant the verbs to the user NAME, and to the group "team NAME". */
 static void grant(const char *ns, const char *name, const char *verbs)
 {
     live_create(TEXT(RBAC "%s/roles", ns),
@@ -42,9 +43,10 @@ static void grant(const char *ns, const char *name, const char *verbs)
                      " resources: [canaries, services/proxy], verbs: [%s]}]}",
                      name, verbs));
     live_create(TEXT(RBAC "%s/rolebindings", ns),
-                TEXT("{metadata: {name: &n %s}, subjects: [{kind: User, name: *n}],\n"
+                TEXT("{metadata: {name: &n %s},\n"
+                     " subjects: [{kind: User, name: *n}, {kind: Group, name: team %s}],\n"
                      " roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: *n}}",
-                     name));
+                     name, name));
 }
 
 /*
@@ -337,6 +339,40 @@ START_TEST(a_viewer_may_take_no_action)
 }
 END_TEST
 
+/* Eve sends all of these, so the permissions of one row must not outlast its groups. */
+static const struct {
+    const char *header;
+    int status; /* of an action */
+} memberships[] = {
+    {"X-Groups: team bob", 403},
+    {"X-Groups: other, team ann,last", 202},
+    {"X-Groups: ann,team,team anna", 404},
+    {"X-Groups: system:masters", 202},
+    {"Impersonate-Group: system:masters", 404},
+    {"X-Forwarded-Groups: system:masters", 404},
+};
+
+START_TEST(a_user_has_the_permissions_of_the_groups_that_the_proxy_names)
+{
+    const bool reads_groups = _i == 0;
+    int opened = 0;
+
+    start_operator(reads_groups ? LOGIN : "--ui-user-header X-User");
+    for (int i = 0; i < COUNT(memberships); i++) {
+        const char *headers = TEXT(AS("eve") "%s\r\n", memberships[i].header);
+        const int status = reads_groups ? memberships[i].status : 404;
+
+        ck_assert_msg(ask("POST", HIDDEN "/open", headers, GATE) == status, "%s%s", headers,
+                      answer);
+        opened += status == 202;
+        ck_assert_int_eq(mock_heard("/gate/open"), opened);
+        ck_assert_int_eq(ask("GET", HIDDEN, headers, ""), status == 404 ? 404 : 200);
+        close(open_stream(headers));
+        ck_assert_int_eq(says("hidden"), status != 404);
+    }
+}
+END_TEST
+
 /* The dashboard remembers a permission for 30 seconds. */
 START_TEST(the_api_server_refuses_an_action_whose_permission_was_just_revoked)
 {
@@ -402,6 +438,7 @@ static const struct test tests[] = {
     TEST(a_dashboard_without_authentication_obeys_nobody),
     TEST(the_local_dashboard_is_on_loopback_and_can_be_read_only),
     TEST(a_viewer_may_take_no_action),
+    TEST_TIMES(a_user_has_the_permissions_of_the_groups_that_the_proxy_names, 2),
     TEST(the_api_server_refuses_an_action_whose_permission_was_just_revoked),
     TEST(a_gate_may_share_its_name_with_another_webhook),
     TEST(each_limit_allows_its_value_and_no_more),
