@@ -145,11 +145,20 @@ const char *live_shell(const char *command)
     return live_read("output");
 }
 
+/*
+ * Pass faketime's variables on, so that a process has the date of its test. Otherwise the test's
+ * certificates and old ticks would lie in the future.
+ */
+#define SAME_DATE                                                                                  \
+    "${FAKETIME:+LD_PRELOAD=\"$LD_PRELOAD\" FAKETIME=\"$FAKETIME\" "                               \
+    "FAKETIME_SHARED=\"$FAKETIME_SHARED\" DONT_FAKE_MONOTONIC=1}"
+
 void live_start(const char *log, const char *arguments)
 {
     ck_assert_int_lt(process_count, PROCESSES_MAX);
     processes[process_count++] = start_shell(
-        TEXT("exec env -i PATH=\"$PATH\" %s \"$0\" %s", live.environment, arguments), log);
+        TEXT("exec env -i PATH=\"$PATH\" " SAME_DATE " %s \"$0\" %s", live.environment, arguments),
+        log);
 }
 
 const char *live_line_after(const char *log, const char *prefix)
