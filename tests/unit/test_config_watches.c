@@ -125,6 +125,14 @@ START_TEST(few_namespaces_need_no_list_of_the_cluster)
 }
 END_TEST
 
+START_TEST(one_more_namespace_starts_the_watch_of_the_cluster)
+{
+    add_teams(FEW + 1);
+    opworld_run(&w, 5 * MINUTE);
+    ck_assert_ptr_nonnull(strstr(strbuf_str(&w.watches), "/v1/secrets?"));
+}
+END_TEST
+
 static void expect_one_watch(struct opworld *world)
 {
     const uint64_t calls = world->calls;
@@ -328,6 +336,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("watches", .setup = setup, .teardown = teardown),
     TEST(few_namespaces_need_no_list_of_the_cluster),
+    TEST(one_more_namespace_starts_the_watch_of_the_cluster),
     TEST(many_namespaces_share_one_watch),
     TEST_TIMES(unrelated_secrets_are_not_stored, 2),
     TEST(a_new_list_shows_what_the_watch_has_missed),

@@ -443,13 +443,23 @@ END_TEST
 static const struct {
     const char *options;
     int age_hours;
+    int mib; /* of the file; 0 = as it is */
     bool keeps;
 } records[] = {
-    {"", 335, true},
-    {"", 337, false},
-    {"--record-keep 2h", 3, false},
-    {"--record-size 1", 1, false},
+    {"", 335, 255, true},
+    {"", 337, 0, false},
+    {"", 1, 256, false}, /* the next tick goes beyond it */
+    {"--record-keep 2h", 3, 0, false},
+    {"--record-size 1", 1, 0, false},
 };
+
+/* Extend the record with a hole. SQLite counts its pages if the header's page count is zero. */
+static void extend_record(int mib)
+{
+    live_shell(TEXT("truncate -s %dM flight.db && "
+                    "dd if=/dev/zero of=flight.db bs=1 seek=28 count=4 conv=notrunc",
+                    mib));
+}
 
 static int count_ticks(const char *condition)
 {
@@ -467,6 +477,8 @@ START_TEST(the_flight_record_drops_its_oldest_ticks)
                     "UPDATE ticks SET name = hex(zeroblob(1000000)) WHERE tick = 1\"",
                     (long long)clock_real()->wall_ms(clock_real()->self) -
                         records[_i].age_hours * 3600000LL));
+    if (records[_i].mib > 0)
+        extend_record(records[_i].mib);
     start_cluster(live.mock, "");
     url = live_start_operator(TEXT("--record flight.db %s", records[_i].options));
     WAIT_UNTIL(sum_of(url, "coalmine_flight_ticks_total") > 0);

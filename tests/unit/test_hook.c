@@ -302,6 +302,7 @@ static const struct timeout_case {
     {"", true, 10000, NULL},
     {"5", false, 10000, NULL},
     {"5", true, -1, "time: missing unit in duration \"5\""},
+    {"0s", false, 0, NULL}, /* unlimited */
     {"2m", false, 120000, NULL},
     {"1m30s", true, 90000, NULL},
     {"5x", false, -1, "time: unknown unit \"x\" in duration \"5x\""},

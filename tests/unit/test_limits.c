@@ -8,6 +8,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/pattern.h"
+#include "adapters/flight/release.h"
 #include "adapters/hook/hook.h"
 #include "adapters/http/server.h"
 #include "adapters/kube/events.h"
@@ -15,9 +16,12 @@
 #include "adapters/manifest/salvage.h"
 #include "adapters/metrics/provider.h"
 #include "adapters/metrics/template.h"
+#include "adapters/operator/loop/loop.h"
 #include "adapters/yaml/node.h"
+#include "tests/support/opworld.h"
 #include "tests/support/script.h"
 #include "tests/support/suite.h"
+#include "tools/check/check.h"
 #include "tools/scenario/series.h"
 
 #define TEXT(...) arena_printf(arena, __VA_ARGS__)
@@ -289,6 +293,22 @@ static const char *file_bytes(int n)
     return rc == 0 ? NULL : file_problem(rc);
 }
 
+static const char *stream_bytes(int n)
+{
+    struct check *check = check_new(&(struct check_options){0});
+    FILE *zeros = tmpfile();
+    const char *what;
+
+    ck_assert_ptr_nonnull(zeros);
+    ck_assert_int_eq(ftruncate(fileno(zeros), n), 0);
+    ck_assert_int_eq(check_add_stream(check, "-", zeros), 0);
+    check_finish(check);
+    what = TEXT("%s", check_findings(check)->items[0].what);
+    check_free(check);
+    fclose(zeros);
+    return strstr(what, "MiB") ? what : NULL; /* the parser refuses the zeros in other words */
+}
+
 /* A list that has a list of 999 numbers 999 times makes 999,001 values. */
 static const char *yaml_values(int n)
 {
@@ -448,6 +468,102 @@ static const char *pattern_copies(int n)
     return compile(repeat("x{2}", n));
 }
 
+/* ---- ticks ---- */
+
+static const char *store_alike_ticks(int n, struct waiting waiting)
+{
+    static const struct spec spec;
+    const struct rollout rollout = {.release.waiting = waiting};
+    struct release *release = release_new(0);
+    int stored;
+
+    release_begin(release, &rollout);
+    for (int i = 0; i <= n; i++) /* a tick is merged when the next one begins */
+        release_add_tick_merging(release, &spec, TICK_ANALYSIS, i, &rollout);
+    stored = (int)release->tick_count - 1;
+    release_free(release);
+    return stored == n ? NULL : TEXT("stored %d", stored);
+}
+
+static const char *ticks_at_a_gate(int n)
+{
+    return store_alike_ticks(n, (struct waiting){.what = FOR_GATE});
+}
+
+static const char *ticks_before_a_deadline(int n)
+{
+    return store_alike_ticks(n, (struct waiting){.what = FOR_CANARY});
+}
+
+static const char *ticks_after_a_deadline(int n)
+{
+    return store_alike_ticks(n, (struct waiting){.what = FOR_CANARY, .alerted = true});
+}
+
+static struct opworld w;
+
+static void install(const char *metrics)
+{
+    opworld_init(&w, 1);
+    opworld_install(&w, "kubernetes", "    iterations: 1\n");
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  TEXT("{\"spec\":{\"analysis\":{\"metrics\":[%s]}}}", metrics));
+}
+
+/* Release a version, and end the world. Returns NULL if it is promoted, or else the log. */
+static const char *release_version(void)
+{
+    const char *log;
+
+    opworld_run_for(&w, 30000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 90000);
+    log = opworld_said(&w, "Promotion completed") ? NULL : TEXT("%s", strbuf_str(&w.log));
+    opworld_release(&w);
+    return log;
+}
+
+static unsigned other_ticks;
+static bool has_started;
+
+/* Deploy while the scheduler counts other ticks that wait. Real ones would take seconds. */
+static void deploy_among_other_ticks(struct opworld *world)
+{
+    struct controller *o = world->op;
+
+    o->loop->queue.running_count += other_ticks;
+    o->waiting += other_ticks;
+    opworld_set_image(world, "podinfo", "podinfo:2");
+    cond_notify(world->tasks, &world->moved);
+    task_sleep(world->tasks, 30000);
+    has_started = opworld_said(world, "New revision detected");
+    o->loop->queue.running_count -= other_ticks;
+    o->waiting -= other_ticks;
+    cond_notify(world->tasks, &o->wake);
+}
+
+static const char *ticks_under_way(int n)
+{
+    install("");
+    other_ticks = (unsigned)n - 1;
+    w.later = deploy_among_other_ticks;
+    w.later_ms = 35000;
+    opworld_run_for(&w, 90000);
+    ck_assert(opworld_said(&w, "New revision detected"));
+    opworld_release(&w);
+    return has_started ? NULL : "waited";
+}
+
+static const char *queries_of_256_kib(int n)
+{
+    const char *metric =
+        TEXT(",{\"name\":\"m\",\"threshold\":100,\"query\":\"{{ range 256 }}%s{{ end }}\"}",
+             repeat("1", KIB));
+
+    install(repeat(metric, n) + 1);
+    return release_version();
+}
+
 /* ---- the tests ---- */
 
 static const struct limit {
@@ -455,6 +571,11 @@ static const struct limit {
     int value;
     const char *beyond;
 } limits[] = {
+    {ticks_under_way, 2048, "waited"},
+    {ticks_at_a_gate, 32, "stored 32"},
+    {ticks_before_a_deadline, 256, "stored 256"},
+    {ticks_after_a_deadline, 32, "stored 32"},
+    {queries_of_256_kib, 4 * MIB / (256 * KIB), "too large together"},
     {api_burst, 250, "waited 10 ms"},
     {api_answer_bytes, 32 * MIB, "answer is too large"},
     {page_bytes, 4 * MIB, "smaller pages"},
@@ -482,6 +603,7 @@ static const struct limit {
     {plugin_bytes, MIB, "wrote more than 1 MiB"},
     {request_bytes, 4 * MIB, "413"},
     {file_bytes, 128 * MIB, "larger than 128 MiB"},
+    {stream_bytes, 128 * MIB, "more than 128 MiB"},
     {yaml_values, 1000000, "more than 1000000 values"},
     {yaml_levels, 64, "deeper than 64 levels"},
     {yaml_levels_by_alias, 64, "deeper than 64 levels"},
@@ -518,6 +640,34 @@ START_TEST(parsing_and_rendering_have_limited_memory)
 }
 END_TEST
 
+/* Reading so many rows takes seconds, so test_read_spreadsheet tries the edge of a small limit. */
+START_TEST(a_table_is_refused_after_ten_million_rows)
+{
+    static const char *const keys[] = {"key", NULL}, *const values[] = {"value", NULL};
+    const struct table_form form = {.keys = keys, .values = values, .expected = "key,value"};
+    const char *text = TEXT("key,value\n%s", repeat(repeat("1\n", 1000), 10001));
+    struct table_error error;
+    struct table table;
+
+    ck_assert_int_ne(table_read(&table, arena, &form, text, strlen(text), &error), 0);
+    ck_assert_str_eq(error.what, "more than 10000000 rows");
+    ck_assert_uint_eq(error.line, 1 + 10000001);
+}
+END_TEST
+
+START_TEST(only_flaggers_profile_releases_a_canary_above_256_kib)
+{
+    install(TEXT("{\"name\":\"m\",\"threshold\":100,\"query\":\"1\","
+                 "\"templateVariables\":{\"a\":\"%s\"}}",
+                 repeat("x", 256 * KIB)));
+    w.options.deviations = _i ? PROFILE_FLAGGER_1_44 : PROFILE_DEFAULT;
+    if (_i)
+        ck_assert_pstr_eq(release_version(), NULL);
+    else
+        expect_refusal(release_version(), "larger than 256 KiB");
+}
+END_TEST
+
 START_TEST(a_credential_plugin_gets_a_minute)
 {
     ck_assert_ptr_nonnull(run_plugin(TEXT("exec sleep 100"), &script.clock));
@@ -536,6 +686,8 @@ static const struct test tests[] = {
     GROUP("limits", .setup = setup, .teardown = teardown),
     TEST_EACH(a_limit_allows_its_value_and_no_more, limits),
     TEST(parsing_and_rendering_have_limited_memory),
+    TEST(a_table_is_refused_after_ten_million_rows),
+    TEST_TIMES(only_flaggers_profile_releases_a_canary_above_256_kib, 2),
     TEST(a_credential_plugin_gets_a_minute),
     TEST(a_template_cannot_call_itself_for_ever),
 };

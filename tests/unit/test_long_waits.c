@@ -145,6 +145,45 @@ START_TEST(a_long_wait_takes_no_memory_and_changes_no_explanation)
 }
 END_TEST
 
+/* Divide the reader's memory when it has read the installation, which precedes the release. */
+static bool divide_memory(void *divisor, const struct recorded_release *r)
+{
+    struct release *release;
+
+    memcpy(&release, &r->ticks, sizeof(struct release *)); /* without its const */
+    if (!r->is_release)
+        release->bytes_max /= *(size_t *)divisor;
+    return true;
+}
+
+/* Check whether a release that is so many times longer would be refused. */
+static bool is_too_long(size_t times, bool every_tick)
+{
+    const struct replay_choice choice = {.every_tick = every_tick};
+    struct sqlite3 *db;
+    char error[600];
+    int rc;
+
+    ck_assert_int_eq(flight_open_read(path, &db, error, sizeof(error)), 0);
+    rc = releases_read(db, &choice, divide_memory, &times, error, sizeof(error));
+    sqlite3_close(db);
+    ck_assert_msg(rc == 0 || strstr(error, "is too long"), "%s", error);
+    return rc != 0;
+}
+
+/* The recorded release has about 200 ticks. */
+START_TEST(a_reader_of_every_tick_takes_about_20000)
+{
+    static const struct wait manual = {.step_lengths = "20=manual"};
+
+    chosen = &manual;
+    record_release();
+    ck_assert(!is_too_long(75, true));
+    ck_assert(is_too_long(150, true));
+    ck_assert(!is_too_long(150, false));
+}
+END_TEST
+
 static void fill_and_fail(struct opworld *world)
 {
     struct release *r = jobs_find(&world->op->jobs, "test", "podinfo")->tell->release;
@@ -171,6 +210,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("waits", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_EACH(a_long_wait_takes_no_memory_and_changes_no_explanation, waits),
+    TEST(a_reader_of_every_tick_takes_about_20000),
     TEST(a_release_with_more_checks_than_fit_is_explained_by_its_last_ones),
 };
 
