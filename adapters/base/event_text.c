@@ -68,7 +68,10 @@ static bool read_number(const struct reading *r, char place, const char *text, s
     return true;
 }
 
-/* Match `len` bytes of text against the placeholder `place`, and store the value in r->heard. */
+/*
+ * Can these `len` bytes stand for the template's placeholder with the letter `place`? If so, store
+ * the number, index or text that they give, if any, in r->heard.
+ */
 static bool fits(const struct reading *r, char place, const char *text, size_t len)
 {
     switch (place) {
@@ -132,7 +135,10 @@ static bool matches(const struct reading *r, const char *template, const char *t
     return *template ? place_matches(r, template + 1, text) : *text == '\0';
 }
 
-/* Set h->index for an Event about the success rate or duration, whose text names no metric. */
+/*
+ * If the Event is about the success rate or the duration, set h->index to that metric's index in
+ * the spec. The text of such an Event names no metric.
+ */
 static void name_metric(const struct spec *spec, struct event_text *h)
 {
     bool rate = h->id == EVENT_M_RATE_LOW || h->id == EVENT_M_RATE_HIGH;

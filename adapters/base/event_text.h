@@ -44,15 +44,18 @@ const char *event_text_asker(const char *message, const char *command);
 /* Does the message refuse the command, as "Too late to abort ..." does? */
 bool event_text_is_refusal(const char *message, const char *command);
 /*
- * Does the message have the form "cannot abort: ..."? That is how a Canary that gets no tick
- * refuses a command without taking it.
+ * Does the message have the form "cannot COMMAND: ..."? A Canary that is not being reconciled
+ * refuses a command in this way, without acknowledging it first.
  */
 bool event_text_is_refusal_untaken(const char *message, const char *command);
 /* Does the message say that a command waits for its release to begin? */
 bool event_text_is_deferral(const char *message);
 bool event_text_is_rollback(const char *message);
 bool event_text_is_promotion_by_person(const char *message);
-/* Does the message of a Why Event report an abort? Does it also name who aborted? */
+/*
+ * The first function checks whether the message of a Why Event, which explains a release's end,
+ * reports an abort. The second checks whether it also names who aborted.
+ */
 bool event_text_is_abort(const char *message);
 bool event_text_names_aborter(const char *message);
 /* What follows NAME.NAMESPACE at the start of the message; NULL if it starts differently. */

@@ -31,9 +31,9 @@ struct held_by {
 };
 
 struct held_by held_read(const cJSON *status);
-/* Append the default message for `reason`, which is used when there is no specific one. */
+/* Append the Held condition's default message for `reason`, such as "paused". */
 void held_add_plain_words(unsigned reason, struct strbuf *out);
-/* Does the condition have a message other than the default for its reason? */
+/* Does the Held condition have a message other than the default for its reason? */
 bool held_has_words(const struct held_by *held);
 const char *held_reason_name(unsigned reason);
 /* Does this wait end without anybody's help, like one for a window or for enough requests? */

@@ -28,8 +28,8 @@ void tick_news_add(struct tick_news *n, const struct spec *spec, const char *mes
 /* ---- writing ---- */
 
 /*
- * Return the last line of the message, which holds the course, or "" if it has only one line. An
- * error before the course may have several lines.
+ * Return the last line of a LastCheck message, or "" if it has only one line. That line holds the
+ * course: the release's weights and values over time. An error before it may have several lines.
  */
 static const char *last_line(const char *message)
 {

@@ -35,9 +35,10 @@ struct tick_news {
 void tick_news_add(struct tick_news *n, const struct spec *spec, const char *message, bool warning);
 
 /*
- * Build the LastCheck condition after a tick. A tick without a message only adds its values to the
- * course. `canary` is the object from before the tick. `values` is what the tick measured: a JSON
- * object of numbers by metric, or NULL.
+ * Build the LastCheck condition after a tick. A tick without a message only adds `values` to the
+ * history in the existing condition; if there is no condition, the result is NULL. `canary` is the
+ * object from before the tick. `values` is what the tick measured: a JSON object of numbers by
+ * metric, or NULL.
  */
 cJSON *last_check_build(const cJSON *canary, const struct tick_news *news, const cJSON *values,
                         int64_t now_ms);
@@ -66,7 +67,7 @@ void last_check_release(struct last_check *c);
 /* The value that the metric had at this point. False when it was not asked then. */
 bool last_check_value(const struct last_check *c, const char *metric, uint32_t point,
                       double *ret_value);
-/* Like last_check_value(), but for the old version. */
+/* Get the old version's value of the metric at this point. Returns false if there is none. */
 bool last_check_old_value(const struct last_check *c, const char *metric, uint32_t point,
                           double *ret_value);
 

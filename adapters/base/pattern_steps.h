@@ -47,7 +47,7 @@ struct pattern {
 /* Decode one character of UTF-8, and move past it. */
 int pattern_next_rune(const char **at);
 
-/* Return the index of the next step to be written, where the next part will begin. */
+/* Return the index that the next step appended to the compiled pattern will get. */
 int32_t pattern_here(const struct pattern *p);
 void pattern_refuse(struct pattern *p, const char *problem);
 void pattern_add_range(struct pattern *p, int low, int high);
@@ -55,9 +55,9 @@ void pattern_add_range(struct pattern *p, int low, int high);
 void pattern_add_step(struct pattern *p, struct pattern_step step);
 void pattern_repeat(struct pattern *p, int32_t part, int least, int most);
 /*
- * Make `part` one alternative, when the parser reaches a `|`. `exits` is NO_STEP for the first
- * alternative, and then the result of the previous call. After the last alternative, pass that
- * result to pattern_end_choices().
+ * At a `|`, make the steps from index `part` on one alternative, and return the index of the jump
+ * that leaves it. `exits` is NO_STEP for the first alternative, and then the result of the previous
+ * call. After the last alternative, pass that result to pattern_end_choices().
  */
 int32_t pattern_add_choice(struct pattern *p, int32_t part, int32_t exits);
 void pattern_end_choices(struct pattern *p, int32_t exits);

@@ -8,8 +8,8 @@
 
 bool quantity_parse(const char *text, double *ret_value);
 /*
- * Compare two pod templates, or their specs. Kubernetes stores 1Gi and 1073741824 as they were
- * spelt, and compares their values.
+ * Are two pod templates, or pod specs, equal if their quantities are compared by value? Kubernetes
+ * treats 1Gi and 1073741824 as equal, but stores them as they were spelt.
  */
 bool quantities_equal(const cJSON *a, const cJSON *b);
 

@@ -279,7 +279,10 @@ static bool read_repetition(struct reader *r, struct repetition *ret)
     return true;
 }
 
-/* Multiply the `copies` that a part's inner repetitions make by the repetition `times`. */
+/*
+ * Multiply the repeat count `copies` by that of an enclosing repetition: (a{2}){3} gives 6. An
+ * unbounded repetition counts with its minimum.
+ */
 static int copies_after(int copies, struct repetition times)
 {
     if (times.most == UNBOUNDED)
@@ -297,7 +300,10 @@ static void read_flags(struct reader *r, bool is_set)
     }
 }
 
-/* Read what follows a parenthesis. False when it only set flags, and is closed already. */
+/*
+ * Read a group's name or flags, if any, after its `(`. Returns true if the group's content follows,
+ * or false if it only sets flags and is already closed, like (?i).
+ */
 static bool open_group(struct reader *r)
 {
     size_t len;
@@ -383,7 +389,10 @@ static void repeat(struct reader *r, struct part *last, struct repetition times,
         pattern_repeat(r->out, last->first_step, times.least, times.most);
 }
 
-/* Read up to a closing parenthesis. Returns the most copies that its repetitions make of a part. */
+/*
+ * Parse and compile the pattern up to its end or an unmatched `)`. Returns the largest product of
+ * nested repeat counts in it, such as 6 for (a{2}){3}.
+ */
 static int read_sequence(struct reader *r, int depth)
 {
     int32_t choice = pattern_here(r->out), exits = NO_STEP;

@@ -54,8 +54,9 @@ cJSON *release_record_state(const cJSON *status)
 }
 
 /*
- * Read "lastStep", but only from a record with a state line. Version 0.5 keeps the member unchanged
- * while it takes steps, and the records that it writes have no state line.
+ * Read from the record's "lastStep" whether the release has taken its last step. Ignore a record
+ * without a line for the operator's state: Coalmine 0.5 writes such records, and does not update
+ * "lastStep" when it takes a step.
  */
 enum release_steps release_record_steps(const cJSON *status)
 {

@@ -16,8 +16,9 @@
 #define RELEASE_CANCELLED "Cancelled"
 
 /*
- * The stored stage; RELEASE_UNKNOWN unless the record is current. It is not current if Flagger or an
- * older version has written the status since, because it may then be of another release.
+ * Read the release's stage from its record, the condition Release. Returns RELEASE_UNKNOWN unless
+ * the record is current. It is not current if Flagger or an older Coalmine has written the status
+ * since, because it may then be of another release.
  */
 enum release_stage release_record_stage(const cJSON *status);
 /* Has the release taken its last step? STEPS_UNKNOWN unless this version has written the record. */

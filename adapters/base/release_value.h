@@ -10,8 +10,9 @@
 #include "engine/spec.h"
 
 /*
- * Encode a release's state as JSON. Its wait is left out, because people read that in the record.
- * The judges' counters are stored under the names of the metrics in `analysis`.
+ * Encode a release's state as JSON, except what it waits for, which goes into the part of the
+ * record that people read. The counters of the statistical tests are stored under the names of the
+ * metrics in `analysis`.
  */
 cJSON *release_state_json(const struct release_state *r, const struct analysis_spec *analysis);
 /*
@@ -28,12 +29,18 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
 
 /* ---- parts ---- */
 
-/* What the release waits for. `hook` stays 0, because the record has the gate's name. */
+/*
+ * Read from the record what the release waits for. The result's `hook` index stays 0, because the
+ * record identifies a gate by its name.
+ */
 struct waiting release_record_waiting(const cJSON *record);
 /* Encode up to VERSIONS_MAX versions for quick reverts, as member "versions"; NULL if none. */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
-/* Set the members "production" and "previous" in the record of a release that begins. */
+/*
+ * Store the hashes of the last good version and the one before it as "production" and "previous" in
+ * the record of a release that begins.
+ */
 void version_hashes_put(cJSON *record, const struct rollout *r);
 /*
  * Complete `versions` from the record's members "production" and "previous". Without quick reverts,
@@ -42,12 +49,18 @@ void version_hashes_put(cJSON *record, const struct rollout *r);
 void version_hashes_read(const cJSON *record, const struct status *status,
                          struct promoted_version *versions);
 
-/* Pack `m` into the number "memory" of the annotation, the record, flight records and databases. */
+/*
+ * Pack a release's flags and counters into one number. It is stored as "memory" in the state
+ * annotation, the release's record, flight records and databases.
+ */
 uint32_t release_memory_bits(const struct release_memory *m);
 /* Unpack the number "memory". Three members share a bit, and the phase tells which is meant. */
 struct release_memory release_memory_of_bits(uint32_t bits, enum phase phase);
 
-/* Set the number "memory" of `object`, and the members that have keys of their own. */
+/*
+ * Store a release's flags and counters in `object`: packed into the number "memory", or under a key
+ * of their own if RELEASE_MEMORY gives them one.
+ */
 void release_memory_put(cJSON *object, const struct release_memory *m);
 /* Read what release_memory_put() wrote. A member that is missing or out of range is zero. */
 struct release_memory release_memory_get(const cJSON *object, enum phase phase);

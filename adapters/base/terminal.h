@@ -6,7 +6,7 @@
 
 #include "adapters/base/strbuf.h"
 
-/* The size of standard output; 0 if it is not a terminal. */
+/* Return the width or height of the terminal on standard output or `fd`; 0 if there is none. */
 size_t terminal_columns(void);
 size_t terminal_rows(void);
 size_t terminal_columns_of(int fd);
