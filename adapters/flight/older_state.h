@@ -10,7 +10,7 @@
 #include "adapters/base/json.h"
 #include "engine/rollout.h"
 
-/* Did a release up to 0.4.1 write this state? */
+/* Does this recorded state have members that no longer exist, from Coalmine up to 0.4.1 or 0.7? */
 bool older_state_is(const char *text);
 /*
  * Does this state lack `steps`? Up to 0.5.1, no status said whether its release had taken the last
@@ -18,8 +18,8 @@ bool older_state_is(const char *text);
  */
 bool older_state_lacks_steps(const char *text);
 /*
- * Does this state have the `due` of version 0.7? That version measured a silence in requests that
- * were due, and had no judge_state.surprise.
+ * Does this recorded state have the member `due`? Coalmine 0.7 counted there the requests that were
+ * expected while none came, and had no judge_state.surprise.
  */
 bool older_state_counts_due(const char *text);
 /* Take the members that no longer exist out of `state`, and put what they meant into `r`. */

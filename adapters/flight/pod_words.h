@@ -15,9 +15,9 @@ const char *pod_words(struct arena *arena, const struct spec *spec, int32_t weig
 /* Describe counted pods as a share, such as "one of five pods (20%)". */
 const char *pod_split_words(struct arena *arena, struct pod_split split);
 /*
- * Return the weight that the new version's serving pods amount to. A worker and an in-place release
- * have the first step's pods at weight 0, and an in-place promotion gives all pods to the new
- * version.
+ * Return the new version's effective weight, which differs from the status's `weight` in two cases.
+ * In in-place mode, or for a workload without a Service, the first step's pods already serve at
+ * weight 0. An in-place promotion gives all pods to the new version.
  */
 int32_t working_weight(const struct spec *spec, unsigned phase, int32_t weight);
 /*

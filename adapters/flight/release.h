@@ -11,7 +11,7 @@
 #include "adapters/base/arena.h"
 #include "engine/engine.h"
 
-/* An answer; its texts live as long as the release. */
+/* A recorded answer to one of the engine's requests. Its texts live as long as the release. */
 struct heard {
     /* A hash of what was asked. Hooks and metrics are told by name: another spec may move them. */
     uint64_t about;
@@ -21,7 +21,9 @@ struct heard {
     struct answer answer;
 };
 
-/* Later ticks that were like a stored one. */
+/*
+ * The number of later ticks that were merged into a similar stored one, and the time of the last.
+ */
 struct tick_repeats {
     uint32_t count;
     ms_t last_ms;
@@ -75,14 +77,15 @@ struct release {
 struct release *release_new(size_t bytes);
 void release_free(struct release *r); /* NULL is fine */
 /*
- * Clear `r` for a release that may begin with the next tick, in the state `start`. `thrifty` stays.
+ * Clear `r` for a release that may begin with the next tick, in the state `start`. Its size limit
+ * and r->thrifty are kept.
  */
 void release_begin(struct release *r, const struct rollout *start);
 void release_add_tick(struct release *r, const struct spec *spec, enum tick_kind kind, ms_t at_ms,
                       enum command command);
 /*
- * Add a tick that begins in the state `now`. The tick before it is dropped and only counted if it
- * has changed nothing, and many like it are stored (release_waits.c).
+ * Add a tick that begins in the state `now`. First drop the previous tick, and only count it, if it
+ * changed nothing and many similar ticks are already stored (release_waits.c).
  */
 void release_add_tick_merging(struct release *r, const struct spec *spec, enum tick_kind kind,
                               ms_t at_ms, const struct rollout *now);
@@ -97,7 +100,7 @@ void release_respec(struct release *r, const struct spec *spec);
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,
                   bool is_extra);
 
-/* Does this ask change something, and answer only whether that was done? */
+/* Is this kind of engine request an action whose answer only says whether it succeeded? */
 bool ask_is_effect(enum ask_kind kind);
 
 /* Do two statuses have the same phase, weight and counters? Times and revisions are ignored. */

@@ -8,11 +8,15 @@
 #include "adapters/flight/releases.h"
 #include "sim/record.h"
 
-/* Name, title, profile and times of the run; the texts live in `arena`. */
+/*
+ * Describe a recorded release as a run: its name, title, profile and times. The texts live in
+ * `arena`.
+ */
 struct run_info release_run_info(const struct recorded_release *release, struct arena *arena);
 /*
- * Give the rows to `sink`, with times in whole seconds, as `why` prints them. A row's spec lasts
- * only for the call. Returns 0, or -Exxx with the reason in `reterr`.
+ * Convert a recorded release to the rows that a simulation emits (sim/record.h), and pass them to
+ * `sink`. Times are in whole seconds, as `coalmine why` prints them. A row's spec lasts only for
+ * the call. Returns 0, or -Exxx with the reason in `reterr`.
  */
 int release_rows(const struct recorded_release *release, const struct sink *sink, char *reterr,
                  size_t reterr_size);

@@ -19,14 +19,14 @@ struct sealer;
 enum chain { CHAIN_TICKS, CHAIN_ASIDES, CHAIN_PROCESSES, CHAIN_COUNT };
 
 /*
- * Create a sealer for the flight record `db`. Returns NULL if memory runs out, or if the file lacks
- * the tables.
+ * Create a sealer, which adds the rows of the flight record `db` to hash chains. Returns NULL if
+ * memory runs out, or if the file lacks the tables.
  */
 struct sealer *sealer_new(struct sqlite3 *db);
 void sealer_free(struct sealer *s); /* NULL is fine */
 /*
- * Compute the seal of a row as it is in the file. `before` is the previous seal, or "" for the
- * first row. Returns 1, 0 if there is no such row, or -EIO.
+ * Compute a row's seal: a SHA-256 of the previous seal `before` ("" for the first row) and the row
+ * as it is in the file. Returns 1 on success, 0 if there is no such row, or -EIO.
  */
 int seal_row(struct sealer *s, enum chain chain, int64_t row, const char *before,
              char out[SEAL_SIZE]);
@@ -42,7 +42,10 @@ bool sealer_commit(struct sealer *s);
  * cannot be read.
  */
 bool sealer_restore(struct sealer *s);
-/* Delete a chain's seals up to and including `row`, and make the last of them the chain's base. */
+/*
+ * Delete a chain's seals up to and including `row`. The last of them is kept as the chain's base,
+ * from which verification starts. Returns false on a database error.
+ */
 bool sealer_trim(struct sealer *s, enum chain chain, int64_t row);
 
 /* ---- verifying ---- */

@@ -14,7 +14,7 @@
 
 #define WORDS_MAX 200
 
-/* A chain as people and SQL call it. */
+/* For each hash chain, its name in the database and the word for one of its rows in messages. */
 static const struct {
     const char *chain, *row;
 } chains[CHAIN_COUNT] = {
@@ -159,8 +159,8 @@ static int none_of(struct verifying *v, const char *sql, const char *what, const
 }
 
 /*
- * Report ticks and asides that lack a seal. A process seals all of its ticks, unless its version
- * made no seals; such ticks are only counted.
+ * Report the rows of the tables `ticks` and `asides` that lack a seal. Ticks from a Coalmine
+ * version that made no seals are only counted. Any other process seals all of its ticks.
  */
 static int look_for_strangers(struct verifying *v)
 {

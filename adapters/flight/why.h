@@ -55,7 +55,7 @@ struct why_check {
     double value, bound; /* the worst value */
 };
 
-/* Something that could have been different, and what would have come of it. */
+/* A change to the Canary's policy, and how the release would have ended with it. */
 struct why_change {
     const char *path, *from; /* "spec.analysis.threshold", "3" */
     const char *to; /* "a threshold of 4"; NULL: a webhook left out, or any higher threshold */
@@ -101,7 +101,7 @@ static inline const char *why_ending_name(const struct why *w)
     return w->is_late ? "promotion was late" : ending_name(w->ending);
 }
 
-/* How often a check has failed, in one of the ways that are told apart. */
+/* How often a check has failed in one way: too low, too high, or by a metric or webhook failure. */
 struct why_failed {
     const char *name; /* of the metric or webhook */
     enum why_failed_how { FAILED_LOW, FAILED_HIGH, FAILED_METRIC, FAILED_HOOK } how;

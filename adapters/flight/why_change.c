@@ -186,9 +186,9 @@ static size_t candidates(const struct explaining *e, size_t check, double *out)
 }
 
 /*
- * Is the value so far beyond its bound that no bound should allow it? A minimum near 100 or near 1
- * is a success rate. There the failures are compared, and up to 1% of them may be a matter of
- * taste.
+ * Does the value miss its bound by more than BROKEN_FACTOR, so that no bound should allow it? A
+ * minimum near 100 or near 1 is taken as a success rate. Then the failure rates are compared, and
+ * one of up to 1% is never too far, because some teams accept it.
  */
 static bool is_far_beyond(const struct why_check *c, double value)
 {

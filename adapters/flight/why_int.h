@@ -37,9 +37,15 @@ struct explaining {
     bool let_through;      /* in place, Kubernetes has rolled it out */
 };
 
-/* why_change.c: find by playing what would have had to be different. */
+/*
+ * why_change.c: replay a rolled-back release with looser bounds, a higher threshold or without a
+ * webhook, and add to e->why what those changes would have done.
+ */
 void why_find_changes(struct explaining *e);
-/* why_observed.c: fill in why_check.if_trusted. */
+/*
+ * why_observed.c: for each failed observe-only metric, say in why_check.if_trusted what it would
+ * have done to the release if it had counted.
+ */
 void why_try_observed(struct explaining *e);
 /*
  * why_sentence.c: build the sentence that says how the release ended, and why. With `cause_only`,

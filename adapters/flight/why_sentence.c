@@ -22,8 +22,8 @@ static void say_check(const struct why_check *c, struct strbuf *out)
 }
 
 /*
- * Append what each observed metric would have done, once per metric, however many ways it failed
- * in.
+ * Append what each observe-only metric would have done to the release if it had counted. A metric
+ * that failed in several ways is named once.
  */
 static void say_observed(const struct why *w, struct strbuf *out)
 {
