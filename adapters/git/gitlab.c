@@ -111,8 +111,8 @@ static bool add_action(struct git *g, const struct git_release *r, const char *f
 }
 
 /*
- * List the commit actions that restore the path. With `first_only`, stop at the first file that
- * needs one. Returns NULL on failure.
+ * List the GitLab commit actions that restore r->files to their content before the release. With
+ * `first_only`, stop at the first file that needs one. Returns NULL on failure.
  */
 static cJSON *actions_of(struct git *g, const struct git_release *r, bool first_only)
 {

@@ -35,7 +35,10 @@ static bool read_time(struct git *g, const char *text, int64_t *ret_ms)
            git_fail(g, arena_printf(g->arena, "'%.40s' is not a time", text ? text : ""));
 }
 
-/* Add h->next to the history, and say when it was committed. */
+/*
+ * Append the commit h->next to the history, and move h->next to its parent. The commit's time goes
+ * to `*ret_at_ms`. Returns false on failure.
+ */
 static bool read_next(struct git *g, struct history *h, int64_t *ret_at_ms)
 {
     const cJSON *commit = find_commit(g, h->page, h->next);
@@ -111,9 +114,9 @@ static const char *last_change(struct git *g, const char *from, const char *path
 }
 
 /*
- * Move the history index `*same` as near to `other` as possible while `change` stays the last
- * change of `path`. At `other`, the last change is a different one. This leaves out the commits of
- * other teams.
+ * Bisect the history between the indexes `*same`, where the commit `change` is the last change of
+ * `path`, and `other`, where it is not. Move `*same` as near to `other` as that stays true, to
+ * leave out the commits of other teams. Returns false if a request fails.
  */
 static bool narrow(struct git *g, const struct history *h, const char *path, const char *change,
                    size_t *same, size_t other)
