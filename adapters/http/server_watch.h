@@ -24,7 +24,7 @@ struct server_watch {
 int server_watch_begin(struct server_watch *w);
 /* Stop watching the daemon's sockets. This is safe even if the watch has not begun. */
 void server_watch_end(struct server_watch *w);
-/* Let the daemon work. False when the watch has ended, or has not begun. */
+/* Let libmicrohttpd do its pending work. Returns whether its sockets are watched afterwards. */
 bool server_watch_run(struct server_watch *w);
 
 #endif
