@@ -84,7 +84,10 @@ void annotation_unknown_metric(const struct annotation *a, const struct analysis
 
 /* Can coalmine.dev/testers have this header and value? */
 bool testers_can_send(const char *header, const char *value);
-/* After the judges have been read, refuse a warm-up that would outlast a limit of the release. */
+/*
+ * Report an error and drop the warm-up if it would use up the progress deadline or a statistical
+ * test's max-wait. Call this after the judge annotations have been read.
+ */
 void annotation_limit_warm_up(const struct annotation *a, struct spec *s);
 
 /* The full keys of the table, then NULL. */

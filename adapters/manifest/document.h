@@ -23,8 +23,8 @@ bool document_is_named(const struct document *doc, const char *typed);
  */
 const struct document *document_of_json(struct arena *arena, const char *file, const cJSON *object);
 /*
- * Like document_of_json(), but put the strings in the separate arena `texts`. This suits a caller
- * that reads the document once and keeps only its strings, as canary_read does.
+ * Convert an API object to a document, with its tree in `arena` and its strings in `texts`. This
+ * suits a caller that reads the document once and keeps only its strings, as canary_read does.
  */
 const struct document *document_to_read(struct arena *arena, struct arena *texts,
                                         const cJSON *object);

@@ -13,7 +13,7 @@
  * NULL if the Canary is in no group, or memory runs out.
  */
 const char *group_key_of(struct arena *arena, const cJSON *canary);
-/* Like group_key_of(), but return the group's name (spec.group). */
+/* Read the name of the Canary's group from its annotation. Returns NULL if absent or invalid. */
 const char *group_name_of(struct arena *arena, const cJSON *canary);
 /* Is `ns` one of the namespaces in this group key? */
 bool group_key_spans(const char *key, const char *ns);

@@ -300,8 +300,9 @@ static void consider_folder(struct search *s, struct object_range folder)
 }
 
 /*
- * Search `namesakes` from the nearest folder outward, and stop early. Thousands of environments may
- * each have an object of that name.
+ * Set s->best to the nearest match among `namesakes`, the objects of the wanted kind and name.
+ * Search from the query's folder outward, and stop early, because thousands of environments may
+ * each have such an object.
  */
 static void consider_outward(struct search *s, struct object_range namesakes)
 {

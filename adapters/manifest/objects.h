@@ -54,7 +54,10 @@ struct objects {
  */
 bool objects_reserve(struct objects *all, size_t room);
 bool objects_add(struct objects *all, struct object o);
-/* Add the items of a List, or else the document's one object with the document as its summary. */
+/*
+ * Add the document's object to `all`, or each item if it is a List. `like` supplies the fields that
+ * the document does not. An object's `summary` points to `doc`, or is NULL for an item of a List.
+ */
 bool objects_add_document(struct objects *all, struct document *doc, struct object like);
 /* Build the index, after the last addition. Without an index, objects_find reads the whole set. */
 bool objects_index(struct objects *all);

@@ -12,7 +12,9 @@
 
 #define PLACE_NONE SIZE_MAX
 
-/* Where a file belongs. */
+/*
+ * The folder and namespace that a manifest file belongs to, and what is applied together with it.
+ */
 struct file_home {
     const char *place;
     const char *ns; /* of all its objects, whatever they say; "" = said later; NULL = their own */

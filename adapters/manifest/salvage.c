@@ -57,8 +57,9 @@ static bool has_mistake(const struct diags *diags, const char *key)
 }
 
 /*
- * Drop the wrong annotations. The others stay, so that a watch is still strict and an observed
- * metric still decides nothing. Judges depend on each other, so they stay or go together.
+ * Copy the Canary without the annotations that have errors in `diags`. Our other annotations stay,
+ * so that the bake time is still strict and an observe-only metric still decides nothing. Judge
+ * annotations depend on each other, so `keep_judges` keeps or drops all of them.
  */
 static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags,
                                         bool keep_judges)
@@ -181,7 +182,10 @@ bool canary_document_is_too_large(const struct node *root)
            BYTES_MAX;
 }
 
-/* Remove the members that are large themselves, from the inside out. */
+/*
+ * Remove each member of a JSON object that exceeds BYTES_MAX / 8. Nested members go first, so that
+ * their parent may stay.
+ */
 static void drop_large(cJSON *map)
 {
     for (cJSON *m = map && cJSON_IsObject(map) ? map->child : NULL, *next; m; m = next) {

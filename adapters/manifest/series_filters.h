@@ -12,7 +12,10 @@ struct series_filter {
     struct series_filter *next;
 };
 
-/* Read the filters of a Canary in their order, even if the annotation's other words are wrong. */
+/*
+ * List the label filters of a Canary's coalmine.dev/series annotation in order, even if its other
+ * settings are wrong.
+ */
 struct series_filter *series_filters_read(struct reader *reader, const struct node *canary);
 
 struct series_filters {

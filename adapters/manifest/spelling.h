@@ -13,14 +13,17 @@
  * space. Returns NULL if the arena is full.
  */
 char *spelling_plain(struct arena *arena, const char *text);
-/* Like spelling_plain(), but keep the dashes, because names that users chose may contain them. */
+/*
+ * Copy and trim the text, and turn every blank except a line break into a space. Dashes stay as
+ * they are, because names that users chose may contain them.
+ */
 char *spelling_blanks(struct arena *arena, const char *text);
 /* Close the gaps in a plain text: "Mon - Fri" and "9 am to 5 pm" become "Mon-Fri" and "9am-5pm". */
 void spelling_join_ranges(char *text);
 
 /* Is the text this word, in any case, and with " " or "_" for "-"? */
 bool spelling_is(const char *text, const char *word);
-/* Like spelling_is(), for a single word that may have any blanks around it. */
+/* Is the text this single word, ignoring case and surrounding blanks, and with "_" for "-"? */
 bool spelling_says(const char *text, const char *word);
 /*
  * Parse a length of time: a Go duration that is not negative, "1d", "10 min" or
