@@ -24,7 +24,10 @@ bool oauth_recall(struct oauth *o, const char *source);
  * NULL, or why there is no token.
  */
 const char *oauth_ask(struct oauth *o, struct http_request *req);
-/* Like oauth_ask(), but POST `form` to `url`. The value `secret` is hidden in any error. */
+/*
+ * Request a token by posting `form` to `url`, set o->token, and cache the token. Returns NULL, or
+ * why there is no token, with `secret` hidden.
+ */
 const char *oauth_post(struct oauth *o, const char *url, struct url_query *form,
                        const char *secret);
 

@@ -51,7 +51,7 @@ void scan_skip(struct promql_scan *l);
 /* Move past this sign, or this keyword in any case, if it comes next. */
 bool scan_accept(struct promql_scan *l, const char *sign);
 bool scan_accept_word(struct promql_scan *l, const char *word);
-/* As scan_accept, but anything else is a syntax error. */
+/* Move past `sign`, or report a syntax error that expects `shown`. Returns false after an error. */
 bool scan_want(struct promql_scan *l, const char *sign, const char *shown);
 /* Read a string in ", ' or `. Its quotes and backslashes are dropped. NULL after an error. */
 const char *scan_string(struct promql_scan *l);

@@ -84,7 +84,10 @@ static bool is_same_selector(const struct promql_tree *a, const struct promql_tr
            has_all_matchers(b, a->matchers);
 }
 
-/* Is this the term that promql_count_of_old() adds to the count of `now`? */
+/*
+ * Is `t` the term `last_over_time(NOW) - min_over_time(…) unless last_over_time(up)` for the
+ * selector `now`? promql_count_of_old() writes it for a target without an earlier scrape.
+ */
 static bool is_gain_without_past(const struct promql_tree *t, const struct promql_tree *now)
 {
     const struct promql_tree *up, *least;

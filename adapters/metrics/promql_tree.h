@@ -83,8 +83,9 @@ struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t le
  */
 const char *promql_count(struct arena *arena, const char *selector, const char *window);
 /*
- * Like promql_count(), for a counter that is older than the release. If the server has no earlier
- * scrape of its target, as after a loss of data, the series counts from its first sample.
+ * Build the PromQL for what counters that are older than the release gained within `window`. Unlike
+ * in promql_count(), a series counts from its first sample, not from 0, if the server has no
+ * earlier scrape of its target, as after a loss of data.
  */
 const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window);
 /*
@@ -97,7 +98,7 @@ static inline bool promql_is(const struct promql_tree *t, const char *name)
 {
     return t->kind != PROMQL_SERIES && strcmp(t->name, name) == 0;
 }
-/* Does the matcher compare with one text, even if it is written as an expression? */
+/* Is the matcher's value literal text? A regular expression without special characters counts. */
 bool promql_is_literal(const struct promql_matcher *m);
 /*
  * Can Coalmine evaluate the matcher? It cannot if pattern_compile() refuses the expression.

@@ -99,8 +99,8 @@ static bool is_of_selector(const struct promql_matcher *m, const struct node *se
 }
 
 /*
- * Classify a matcher whose value contains the new version's hash. A pattern that is compared as
- * plain text matches neither version.
+ * Decide which versions a matcher selects, given that its value contains the new pod template hash.
+ * Returns SIGN_UNCLEAR for a pattern after = or !=, which compare it as plain text.
  */
 static enum sign sign_of_hash(const struct in_place_query *q, const struct promql_matcher *m)
 {
@@ -182,7 +182,10 @@ static bool is_join(const struct promql_tree *t)
            (strcmp(t->name, "and") == 0 || (t->paired && strcmp(t->name, "*") == 0));
 }
 
-/* A bit for the versions of each series in the expression. */
+/*
+ * Return a bit mask with the enum query_versions of each selector in `t`. A join with a selector of
+ * the new version counts as the new version alone.
+ */
 static unsigned versions_in(const struct in_place_query *q, const struct promql_tree *t, int depth)
 {
     unsigned seen = t->kind == PROMQL_SERIES ? BIT(of_series(q, t)) : 0;
@@ -270,7 +273,7 @@ static bool names_primary(const char *text, const char *name)
     return has_name(text, primary + 1) && !strstr(text, primary);
 }
 
-/* Check whether a matcher selects the primary of `name`, and nothing that exists in place. */
+/* Does the matcher select NAME-primary or its pods, and nothing that exists in in-place mode? */
 static bool selects_only_primary(const struct promql_matcher *m, const char *name)
 {
     if (m->op[0] == '!' || !strstr(m->value, "primary") || passes(m, "", "primary") ||

@@ -26,12 +26,15 @@ struct in_place_query {
  * else, such as a database.
  */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q);
-/* Check whether a part of the query selects only NAME-primary, which does not exist in place. */
+/* Does a part of the query select only NAME-primary, which does not exist in in-place mode? */
 bool query_in_place_needs_primary(struct arena *arena, const struct in_place_query *q);
 
 /* Is a query that selects these versions barred from deciding a release? */
 bool query_in_place_is_refused(enum query_versions versions);
-/* Describe the problem, in words that follow "the query" in a message, and how to fix it. */
+/*
+ * The first function says what is wrong with selecting `versions` in in-place mode, in words that
+ * follow "the query" in a message. The second says how to fix the query.
+ */
 const char *query_in_place_fault(enum query_versions versions);
 const char *query_in_place_hint(const struct in_place_query *q);
 

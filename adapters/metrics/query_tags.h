@@ -5,8 +5,8 @@
 #include <stdbool.h>
 
 /*
- * Does this rendered query count the pods of TARGET-primary together with those of TARGET? It is
- * false when in doubt, and for every other language.
+ * Does this rendered Datadog query count the pods of TARGET-primary together with those of TARGET?
+ * Returns false when in doubt, and for other query languages.
  */
 bool query_tags_select_both(const char *query, const char *target);
 

@@ -31,7 +31,10 @@ struct server_access {
     struct secrets *secrets; /* is told the token of `login` */
 };
 
-/* As metric_provider_new(), after `access` has been added to `spec`. */
+/*
+ * Add the credentials and settings of `access` to `spec`, and create a metric provider from it. On
+ * failure, returns NULL with the reason in *reterr.
+ */
 struct metric_provider *server_open(const struct server_access *access,
                                     struct metric_provider_spec *spec, struct arena *arena,
                                     const char **reterr);
