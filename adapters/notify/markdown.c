@@ -6,7 +6,10 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/strbuf.h"
 
-/* Does a link, a tag with attributes or a mention begin or go on here? */
+/*
+ * Is the character at `at` the `]` of a link, the `<` of a tag with attributes or an address, or
+ * the `@` of a mention? An `@` directly after a word (`after_word`) is no mention.
+ */
 static bool joins_markup(const char *at, bool after_word)
 {
     if (*at == ']')
