@@ -53,8 +53,8 @@ enum promotion_edit by_pods_promotion_edit(struct op_tick *t)
 }
 
 /*
- * Can the canary keep its traffic despite an edit during the promotion? A server's new pods get no
- * label, but those of a worker begin to work.
+ * Can the canary keep its traffic despite an edit during the promotion? Pods of an edited template
+ * get no label, and so no requests. A worker's pods would take work anyway.
  */
 static bool edit_spares_users(struct op_tick *t)
 {

@@ -38,7 +38,10 @@ void claims_forget(struct job *j)
     }
 }
 
-/* Another Canary that has this claim, or NULL. */
+/*
+ * Find another Canary that claims the target, Service, autoscaler or host with the hash `key`.
+ * Returns NULL if there is none.
+ */
 static const struct job *rival_for(const struct job *j, uint64_t key)
 {
     const struct claim *c = *bucket_of(j, key);
@@ -48,7 +51,10 @@ static const struct job *rival_for(const struct job *j, uint64_t key)
     return c ? c->job : NULL;
 }
 
-/* Register a claim for this Canary. Returns another Canary that has the same claim, or NULL. */
+/*
+ * Record that this Canary uses the target, Service, autoscaler or host with the hash `key`. Returns
+ * another Canary that uses it too, or NULL.
+ */
 static const struct job *claim(struct job *j, uint64_t key)
 {
     struct claim **bucket = bucket_of(j, key), *own = malloc(sizeof(*own));

@@ -65,8 +65,8 @@ static bool has_time(const struct op_tick *t)
 }
 
 /*
- * Describe the target once for each revision. An upgrade of Coalmine is tested on these
- * descriptions.
+ * Write a description of the target into the flight record, once for each revision. An upgrade of
+ * Coalmine is tested on these descriptions.
  */
 void extra_target_note(struct op_tick *t)
 {

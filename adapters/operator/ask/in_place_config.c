@@ -216,8 +216,9 @@ static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const 
 }
 
 /*
- * Set the condition to OnTrial while a later version is analysed, because that fix may need the
- * changed config. The condition stays, because it stores when the config changed.
+ * Set the reason of the condition REJECTED_CONFIG_TYPE to OnTrial while a later version is
+ * analysed, which may need the changed config. The condition stays, because it stores when the
+ * config changed. Returns false if the write fails.
  */
 static bool note_trial(struct op_tick *t, const struct replica_sets *s, const cJSON *old,
                        struct strbuf *text)

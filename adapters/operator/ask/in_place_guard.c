@@ -84,8 +84,9 @@ bool in_place_is_guarded(struct op_tick *t, const struct replica_sets *s)
 }
 
 /*
- * Would the API server store that the version on trial is complete? The policy `clock` answers this
- * by copying the old condition, which is also how it keeps a rejection.
+ * Does the API server accept a dry run that marks the Deployment's rollout as complete during
+ * analysis? The admission policy `clock` should keep the old condition instead, as it also does
+ * after a rejection.
  */
 static bool accepts_false_success(struct op_tick *t, const cJSON *deployment)
 {

@@ -141,8 +141,8 @@ static void look_at_pods(struct op_tick *t)
 }
 
 /*
- * Call look_at_pods() on the waiting tick, and then restore the tick's texts and status, which the
- * waiting ask still needs.
+ * While the tick waits, resize both sides, and end the wait if the engine must decide again. The
+ * tick's texts and status are preserved, because the waiting ask still needs them.
  */
 static void borrow_tick(struct op_tick *t)
 {

@@ -18,7 +18,10 @@ void step_time_begin(struct op_tick *t, int64_t at_ms)
     step->is_known = step->is_unplanned = true;
 }
 
-/* Did the last process die between a step and its save? */
+/*
+ * Do the routes show a step that the status lacks, as when a process dies between shifting traffic
+ * and saving the status?
+ */
 static bool is_ahead_of_status(const struct op_tick *t, const struct answer *routes)
 {
     const struct rollout *r = t->job->rollout;

@@ -90,7 +90,10 @@ static int put(struct op_tick *t, const struct resource *r, cJSON *object)
     return write_apart(t, &plan);
 }
 
-/* Write an object as it was found, and with the Canary as its owner if it `goes`. */
+/*
+ * Restore an object to `as_found`. If `goes`, make the Canary its owner, so that both are deleted
+ * together, or warn if that is forbidden. Returns 0 or -Exxx.
+ */
 static int leave(struct op_tick *t, const struct resource *r, const cJSON *as_found, bool goes)
 {
     if (goes) {
