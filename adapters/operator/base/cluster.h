@@ -86,15 +86,18 @@ void cluster_close(struct controller *o);
 struct feed *feed_find(struct controller *o, const struct resource *r, bool metadata_only,
                        const char *ns);
 /*
- * Like feed_find(), for a kind that the cluster may lack, or forbid. Then nothing is logged, and
- * the operator asks again after an hour, or as soon as feed_find needs the kind.
+ * Find or start the watch of a kind that the cluster may lack or forbid. A refusal is not logged,
+ * and the operator asks again after an hour, or as soon as feed_find() needs the kind.
  */
 struct feed *feed_find_optional(struct controller *o, const struct resource *r);
 struct feed *feed_start(struct controller *o, const struct resource *r, bool metadata_only,
                         feed_on_change *on_change);
 /* Wait until the first list of this kind is complete. False if the list is unavailable for now. */
 bool feed_is_usable(struct feed *f);
-/* A hash of the object, and the place where its changes are counted. */
+/*
+ * feed_object() hashes an object's kind, namespace and name. feed_place() returns the slot in which
+ * the object's changes are counted.
+ */
 uint64_t feed_object(const struct feed *f, const char *ns, const char *name);
 uint16_t feed_place(const struct feed *f, const char *ns, const char *name);
 /* Does this kind belong to a mesh? Such objects may live in another cluster. */
@@ -130,7 +133,10 @@ void workload_changes_take(struct controller *o, void (*found)(struct job *j));
 
 /* ---- an index of Services by selector, and of routes by host and backend: neighbours.c ---- */
 
-/* The key of Services that select this label; the caller frees it. Routes have reach_keys(). */
+/*
+ * Build the key under which neighbours_find() finds the Services that select this label. The caller
+ * frees it. For routes, use reach_keys().
+ */
 char *neighbour_key(const char *ns, const char *label, const char *value);
 /*
  * Add the objects with this key to `found`, as NAME.NAMESPACE. The object `except` of the Canary's
@@ -177,10 +183,13 @@ struct job_reads {
 
 int cluster_get(void *self, const struct resource *r, const char *ns, const char *name,
                 cJSON **ret_object, struct strbuf *reterr_text);
-/* Like cluster_get(), but cache only, so the object may be stale. `reterr_text` is not used. */
+/*
+ * Read an object from the cache only, so it may be stale; the caller frees it. Returns 0, -ENOENT
+ * or -ENOMEM. `self` is the tick, and `reterr_text` is not used.
+ */
 int cluster_peek(void *self, const struct resource *r, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);
-/* Like cluster_get(), for a kind that is always watched. */
+/* Read an object of a kind that `f` always watches; the caller frees it. 0 or -Exxx. */
 int cluster_look(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);
 /* Checksums of a ConfigMap or Secret. The API server is asked only when the watch shows a new
@@ -214,8 +223,8 @@ void cluster_depend(struct op_tick *t, const struct feed *f, const char *ns, con
 void cluster_answered(struct op_tick *t, struct feed *f, const char *ns, const char *name,
                       cJSON *object);
 /*
- * A write has failed, but may have taken effect. The cache may not show that for a while, so the
- * next read of this object in a rollout asks the API server.
+ * Make the next read of this object in a rollout ask the API server. Call this after a write that
+ * has failed but may have taken effect, which the cache may not show for a while.
  */
 void cluster_doubt(struct op_tick *t, const struct feed *f, const char *ns, const char *name);
 /* Remember what the tick read, to see whether it changes. False when memory is out. */

@@ -13,8 +13,8 @@ void web_open(struct op_tick *t);
 /* Has a request failed for lack of memory or descriptors? */
 bool request_has_lacked(int code);
 /*
- * Between tick_lend() and tick_take_back() the tick only waits, so its second task may use all of
- * `t`. tick_take_back() returns when that task has ended. t->web makes both calls for a
+ * Let the tick's second task (struct meanwhile) use all of `t` while the tick only waits.
+ * tick_take_back() ends that, and returns when the task has ended. t->web makes both calls for a
  * WAIT_TO_KNOW.
  */
 void tick_lend(struct op_tick *t);
