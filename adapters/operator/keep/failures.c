@@ -113,7 +113,7 @@ static cJSON *list_json(const struct why_failed *failed, size_t count)
     return list;
 }
 
-/* Has no check failed since the list was written? */
+/* Does the stored list of failed checks have the same count as the status? */
 static bool is_current(struct op_tick *t)
 {
     cJSON *failed = written(t);

@@ -34,7 +34,10 @@ static bool put_configs(struct op_tick *t, cJSON *status, const void *configs)
     return true;
 }
 
-/* Record the checksums anew if tracking was switched on or off, or if Flagger made them. */
+/*
+ * Update the config checksums in the status, if config tracking was switched on or off, or if
+ * Flagger computed them. Returns 0 or -Exxx.
+ */
 static int follow_tracking(struct op_tick *t)
 {
     const cJSON *recorded = json_at(newest(t), "status", "trackedConfigs", NULL);
@@ -104,7 +107,10 @@ static bool put_beginning(struct op_tick *t, cJSON *status, const void *ctx)
     return true;
 }
 
-/* Install a new target like the first one, which records what its primary is made of. */
+/*
+ * If a Canary at rest names another target, reset its status, so that it is installed again and
+ * records the new primary's version. Returns 0 or -Exxx.
+ */
 static int follow_target(struct op_tick *t)
 {
     struct status s;

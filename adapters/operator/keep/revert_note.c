@@ -12,7 +12,10 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/keep/state.h"
 
-/* Bring the note, which may be NULL, up to date with this Canary. Takes over `note`. */
+/*
+ * Update the note for a revert in Git with the Canary's release and its start time, and return it.
+ * Takes over `note`, which may be NULL.
+ */
 static cJSON *follow(const struct op_tick *t, cJSON *note, const cJSON *canary)
 {
     char release[RELEASE_NAME_SIZE];

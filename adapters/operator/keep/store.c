@@ -163,7 +163,10 @@ static int status_send(struct op_tick *t, const struct canary_change *c, cJSON *
 
 /* ---- a change ---- */
 
-/* Put the state into a status that is otherwise unchanged. */
+/*
+ * Put the operator's state into the conditions Steered and Release of `status`. Returns whether the
+ * status must be written.
+ */
 static bool put_state(struct op_tick *t, cJSON *status, const void *ctx)
 {
     cJSON *state = state_now(t);
