@@ -61,9 +61,9 @@ void react_run(struct job *j, bool before_tick)
 }
 
 /*
- * Is a TICK_MEND due? Changes are gathered for a moment, but are repaired before the next tick. The
- * analysis would mistake a foreign step in the routes for its own step whose save was lost. If a
- * command holds that tick up, users still have to follow the pods.
+ * Is a TICK_MEND due? Changes by others are gathered for a moment, but repaired before the next
+ * analysis tick, which would mistake their weights for an unsaved step of its own. One is also due
+ * if a command blocks that tick, so that traffic still moves to the side that has pods.
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
@@ -177,9 +177,9 @@ static void follow_moving_port(struct op_tick *t)
 }
 
 /*
- * Schedule a TICK_MEND to stop the spare pods of a silent canary, once its traffic has drained and
- * its steps begin again. If the next regular tick stopped them, it would find the Deployment
- * unready because of its own write, and lose an interval.
+ * Schedule a TICK_MEND to stop the canary's spare pods once they have drained, when its steps start
+ * over for lack of metric values. If the next regular tick stopped them, it would find the
+ * Deployment unready because of its own write, and lose an interval.
  */
 static void stop_drained_pods(struct op_tick *t)
 {
@@ -285,8 +285,8 @@ static void react(struct op_tick *t)
 }
 
 /*
- * Run the body of a TICK_MEND or TICK_REACT. It also runs during the pause between corrections, so
- * that status, gauges and an Event tell the truth.
+ * Repair Services and routes (TICK_MEND), or react to a changed workload (TICK_REACT). This also
+ * runs while repairs are backing off, so that status, gauges and Events stay accurate.
  */
 void mend_tick(struct op_tick *t)
 {

@@ -13,8 +13,8 @@ void survey_note(struct op_tick *t, const struct status *before)
 }
 
 /*
- * Is a rollout of this Canary under way? Its first tick comes an interval later, and starts nothing
- * new.
+ * Is a rollout of this Canary under way? Then the survey need not wait an interval for its first
+ * tick, which would start no new rollout.
  */
 static bool goes_on(const struct job *j)
 {
