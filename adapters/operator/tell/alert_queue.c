@@ -179,8 +179,8 @@ static void begin(struct line *l)
 }
 
 /*
- * Start sending a line that had to wait. While CALLS_MAX hooks are being called, only a line of
- * namespace `ns` may start.
+ * Start sending one waiting queue of alerts or hook calls. While CALLS_MAX hooks are being called,
+ * only a queue of namespace `ns` may start.
  */
 static void begin_next(struct controller *o, const char *ns)
 {
@@ -393,7 +393,7 @@ bool alert_queue_add_call(struct op_tick *t, const struct hook_call *call)
 
 /* ---- waiting for it ---- */
 
-/* A line that still has an alert of this tick and is not too slow to wait for. */
+/* Find a queue that still has an alert of this tick and is not too slow to wait for, or NULL. */
 static struct line *line_of(const struct op_tick *t)
 {
     for (struct line *l = t->op->tell->alerts->lines; l; l = l->next) {
