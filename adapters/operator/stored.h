@@ -16,7 +16,10 @@
 
 void status_read(const cJSON *canary, struct status *ret_status);
 void status_parse(const cJSON *status, struct status *ret_status);
-/* Like status_parse(), and also parse the release record for `steps`. Only the engine needs it. */
+/*
+ * Parse a Canary's status, including `steps` from the release record, which status_parse() omits.
+ * Only the engine needs `steps`.
+ */
 void status_parse_all(const cJSON *status, struct status *ret_status);
 /* Read only condition_transition_ms of a status, which is much faster than status_parse(). */
 ms_t status_condition_transition_ms(const cJSON *status);
@@ -35,7 +38,10 @@ cJSON *state_parse(const cJSON *canary);
 const char *state_annotation_text(const cJSON *canary);
 /* Extract the engine's release_memory from a result of state_parse(). */
 struct release_memory memory_of(const cJSON *canary, const cJSON *state);
-/* The stored memory. Without a current record, pause and abort come from the condition Steered. */
+/*
+ * Read the engine's release_memory from the Canary. Without a current release record, pause and
+ * abort come from the condition Steered.
+ */
 struct release_memory memory_read(const cJSON *canary);
 
 /* The condition that stores pause and abort; see keep/command_condition.c. */

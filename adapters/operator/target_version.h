@@ -16,9 +16,12 @@ struct target_version {
     bool knows_configs;
     revision_t configs; /* as in struct status */
 };
-/* Read the version without its configs, because few users may read Secrets. */
+/*
+ * Read the version of the Canary's target from the API server. Its configs are left out, because
+ * few users may read Secrets.
+ */
 struct target_version target_version_read(struct kube_client *kube, const cJSON *canary);
-/* Like target_version_read(), for a target that the caller has already read. */
+/* Compute the version of a `target` that the caller has already read, without its configs. */
 struct target_version target_version_of(const cJSON *target, const cJSON *canary);
 /* Does the status show that no operator has seen this version? */
 bool target_version_is_unseen(const struct target_version *version, const cJSON *canary);
@@ -27,7 +30,10 @@ bool revision_is_held_restart(const char *revision, const cJSON *canary);
 struct target_version target_version_read_with_configs(struct kube_client *kube,
                                                        const cJSON *canary);
 
-/* Convert a name that release_name() has made, or that a person has typed. */
+/*
+ * Hash the two parts of a release name, TARGET or TARGET.CONFIGS. The name may come from
+ * release_name() or from a person.
+ */
 struct release_id release_id_of(const char *name);
 /* The facts that the Canary's status gives: all but `memory`, `is_unseen` and the target. */
 struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms);
@@ -36,7 +42,10 @@ struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms);
  * name matches too.
  */
 bool release_fits(const char *meant, const char *release);
-/* promote_is_ambiguous() for a client. `target` names what the target has now. */
+/*
+ * Has a deploy replaced the running release so recently that a promote could mean either one?
+ * `target` names the release that the target has now.
+ */
 bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms);
 /* The target as the operator saw it last, from a state (stored.h). */
 struct target_seen target_seen_read(const cJSON *state);
