@@ -80,7 +80,7 @@ void tell_tick_release(struct op_tick *t);
 
 void tell_notes(struct op_tick *t, const struct step *step);
 void tell_event(struct op_tick *t, enum event_level level, const char *phase, const char *message);
-/* Like tell_event(), with a specific reason by which the Event can be found. */
+/* Log `message`, and send it as an Event with a specific `reason`, by which it can be found. */
 void tell_event_for(struct op_tick *t, const char *reason, enum event_level level,
                     const char *phase, const char *message);
 /* Send an alert of severity warn that the engine has no note for. `message` must outlive the tick's
@@ -91,7 +91,10 @@ void tell_measured(struct op_tick *t, const struct ask *ask, const struct answer
 /* Wait until the Events and alerts of this tick are sent. Call it before a write that removes their
  * cause. */
 void tell_settle(struct op_tick *t);
-/* Like tell_settle(), but for at most half a minute, because a rollback may be needed. */
+/*
+ * Wait until the Events and alerts of this tick are sent, but for at most half a minute, because a
+ * rollback may be needed.
+ */
 void tell_settle_briefly(struct op_tick *t);
 /* Wait only for event webhooks and notifications, and for a second at most. */
 void tell_settle_hooks(struct op_tick *t);
@@ -99,7 +102,7 @@ void tell_settle_hooks(struct op_tick *t);
 bool tell_is_sent(const struct job *j, uint64_t number);
 /* Has the API server asked for Events to be sent later? */
 bool tell_is_put_off(const struct controller *o);
-/* Wake the tasks that wait for Events, because a command has come. */
+/* Wake the tasks that wait for the Canary's Events to be sent, because a command has come. */
 void tell_hurry(const struct job *j);
 /* Send the notifications and event webhooks that were deferred to the end of the tick. */
 void tell_rest(struct op_tick *t);
@@ -114,8 +117,8 @@ void explain_heard(struct op_tick *t, const struct ask *ask, const struct answer
 void explain_extra(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 /* Does a note of this step announce a rollback? Then call explain_rollback() first. */
 bool explain_is_due(const struct step *step);
-/* Put the reason into t->tell->why. `earlier` are checks that failed before this process started,
- * or before an edit of the Canary. */
+/* Put the reason for the rollback into t->tell->why. `earlier` are checks that failed before this
+ * process started, or before an edit of the Canary. */
 void explain_rollback(struct op_tick *t, const struct step *step, const struct why_failed *earlier,
                       size_t earlier_count);
 /*
@@ -129,7 +132,10 @@ void explain_forget(struct job *j);
 /* ---- the flight record: flight_record.c. These do nothing without a record. ---- */
 
 void record_begin(struct op_tick *t, enum tick_kind kind, ms_t now_ms);
-/* Note the versions of the release that this tick begins, from its record. */
+/*
+ * Add to the flight record the old and new versions of the release that this tick begins. They come
+ * from the release's `record`.
+ */
 void record_change(struct op_tick *t, const cJSON *record);
 void record_asked(struct op_tick *t, const struct step *step);
 void record_answered(struct op_tick *t, const struct answer *answer); /* NULL = nothing was asked */
