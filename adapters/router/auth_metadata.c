@@ -43,8 +43,8 @@ static const char *value_on(const struct backend_metadata *backend, const struct
 }
 
 /*
- * Is a Kong plugin in `had` missing from both the backend's `has` and the Canary's route? Kong runs
- * a plugin whether the route or the backend names it.
+ * Is a Kong plugin in `had` missing from both the backend's plugins (`has`) and the Canary's route?
+ * Kong runs a plugin whether the route or the backend names it.
  */
 static bool lacks_plugin(const struct auth_comparison *c, const char *had, const char *has)
 {

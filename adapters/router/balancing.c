@@ -114,8 +114,9 @@ const struct member *balancing_namespace_setting(const struct node *root)
 }
 
 /*
- * Add a skew if `root` is the Service's Namespace and prefers nearby pods. The Service's own
- * annotation overrides the Namespace's. Returns whether the setting applies.
+ * Record a cause of uneven load (a skew) if `root` is the Service's Namespace and prefers nearby
+ * pods. The Service's own annotation overrides the Namespace's. Returns whether the setting
+ * applies.
  */
 static bool add_namespace(struct balancing *b, const struct node *root, const void *origin)
 {

@@ -51,8 +51,9 @@ struct balancing {
 };
 
 /*
- * Reads a DestinationRule or a VirtualService whose namespace is `ns`, or "", or a Namespace.
- * Returns false for any other object, and for one that does not apply to the Service.
+ * Add a DestinationRule, VirtualService or Namespace to the search. `ns` is the object's namespace,
+ * or "". Returns false for other kinds, and for a DestinationRule or Namespace that does not apply
+ * to the Service.
  */
 bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
                    const void *origin);

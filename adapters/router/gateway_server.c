@@ -46,7 +46,7 @@ int gateway_check_timeouts(struct call *c)
     return check_order(c);
 }
 
-/* Is it of the form ([0-9]{1,5}(h|m|s|ms)){1,4}, which the server asks for? */
+/* Is `text` a duration in the Gateway API's form, ([0-9]{1,5}(h|m|s|ms)){1,4}? */
 static bool is_spelled(const char *text)
 {
     size_t groups = 0;

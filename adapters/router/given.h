@@ -9,7 +9,10 @@
 
 #define GIVEN_ANNOTATION "coalmine.dev/given"
 
-/* Add the list of both maps' keys to `annotations`, unless both are empty. */
+/*
+ * Record which labels and annotations the operator sets, by adding their keys to `annotations` as
+ * GIVEN_ANNOTATION. Does nothing if both maps are empty.
+ */
 void given_list(const cJSON *labels, cJSON *annotations);
 /* Add what others wrote on the `live` object to the labels and annotations that it shall have. */
 void given_keep_others(const cJSON *live, cJSON *labels, cJSON *annotations);

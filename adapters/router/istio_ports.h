@@ -19,10 +19,10 @@ bool istio_is_tls(const char *app_protocol, const char *port_name);
 /* Does the route serve the mesh (if `mesh`), or some gateway (if not)? `gateways` is
  * spec.service.gateways. */
 bool istio_serves(const cJSON *gateways, bool mesh);
-/* Run service_look_at_ports(), and list the ports that need routes of their own in c->other_ports.
- * Use it only once for each `struct call`. */
+/* Look up the primary's ports, and list in c->other_ports the apex Service's ports that need routes
+ * of their own. Use it only once for each `struct call`. */
 int istio_look_at_ports(struct call *c);
-/* Do destinations name the Canary's port? istio_look_at_ports() has been called. */
+/* Must the route's destinations specify the Canary's port? Call istio_look_at_ports() first. */
 bool istio_names_port(const struct call *c);
 /* Put before each route a copy for each other port of the Service. Otherwise a route that names the
  * Canary's port would take the mesh's calls to all ports. Takes ownership of `routes`. */

@@ -8,9 +8,9 @@
 #include "adapters/base/shape.h"
 
 /*
- * Keep in `target` the members of `source` that its shape does not know, at every depth. Entries of
- * a list belong together when they have the same name; without names, by their place in lists of
- * the same length.
+ * Copy to `target` the members of `source` that `shape` does not describe, at every depth. List
+ * entries are paired by name. Entries without names are paired by position, if the lists have the
+ * same length.
  */
 void keep_unknown_within(const struct shape *shape, cJSON *target, const cJSON *source);
 

@@ -123,8 +123,8 @@ static int keep_the_rest(struct object_plan *plan, struct object_write *w, struc
 }
 
 /*
- * An object reader for a router. It plans to write back the first object that has a split, with the
- * new weights.
+ * An object reader that intercepts a router's reads. It plans to write back the first object that
+ * splits traffic, with the new weights.
  */
 struct turning_reader {
     struct object_plan *plan;

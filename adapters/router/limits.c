@@ -149,7 +149,7 @@ static void matcher(const struct search *s, const cJSON *m, unsigned allowed, si
     strbuf_release(&instead);
 }
 
-/* Report a matcher of the header `cookie` that is not a bare cookie name, as nginx requires. */
+/* Report a matcher of the header `cookie` unless it is a bare cookie name, which nginx requires. */
 static void cookie_name(const struct search *s, const cJSON *m, size_t i)
 {
     const char *exact = json_text(m, "exact");

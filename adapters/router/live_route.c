@@ -45,8 +45,8 @@ static void rename_backend(const struct call *c, cJSON *backend)
 }
 
 /*
- * Merge the application's backends into the first one, and point it at the apex Service. Between
- * two stages (stages.c), the apex Service is among them.
+ * Merge the application's backends into the first one, and point it at the apex Service. The apex
+ * Service may already be among them, while stages.c moves traffic to or from it.
  */
 static void join_backends(const struct call *c, cJSON *backends)
 {

@@ -8,8 +8,8 @@
 #include "adapters/base/json.h"
 
 /*
- * The container port that a targetPort means in these pods, or NULL. A port that is listed twice
- * gives its first entry, by either name.
+ * Find the container port that `target_port` selects in `pod_spec`, or return NULL. If the port is
+ * listed twice, both names give its first entry.
  */
 const cJSON *pod_port_find(const cJSON *pod_spec, const cJSON *target_port);
 

@@ -16,8 +16,8 @@
 #define PORT_HISTORY_ANNOTATION "coalmine.dev/earlier-ports"
 
 /*
- * Build the port history that `service` should have once it gets `ports`. Returns NULL if there is
- * none. The caller frees the result.
+ * Build the lists of earlier targetPorts (PORT_HISTORY_ANNOTATION) that `service` should have once
+ * it gets `ports`. Returns NULL if there are none. The caller frees the result.
  */
 cJSON *port_history_next(const cJSON *service, const cJSON *ports, const cJSON *pod_spec);
 
@@ -29,7 +29,7 @@ cJSON *port_history_next(const cJSON *service, const cJSON *ports, const cJSON *
 cJSON *port_history_find(const cJSON *service, int64_t port, const cJSON *pod_spec,
                          bool *ret_fits_both);
 
-/* Does port_history_find() have an answer for any port? */
+/* Do pods of `pod_spec` need an earlier targetPort for any port of the Service? */
 bool port_history_is_needed(const cJSON *service, const cJSON *pod_spec);
 
 #endif

@@ -271,8 +271,8 @@ bool reach_may_merge(const cJSON *own, const cJSON *other)
 
 /* ---- what a Canary widens ---- */
 
-/* Does this rule of `reach` lead to the Canary's Service? A route without hosts has no list of
- * Services, and says only where else it leads. */
+/* Does this rule of `reach` lead to the Canary's Service? In a route without hosts, a rule has no
+ * list "services", and only its "to" names a backend other than the route's own. */
 static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
 {
     const char *to = json_str(rule, "to");
@@ -342,7 +342,9 @@ struct spread {
     const char *setting;
 };
 
-/* The first rule that has the setting with another value than `rule`, and covers `path` if given.
+/*
+ * Find the first rule in s->routes that leads to the Canary's Service, and has s->setting with a
+ * different value than `rule`. It must also cover `path`, if given. Returns NULL if there is none.
  */
 static const cJSON *source_of(const struct spread *s, const cJSON *rule, const cJSON *path)
 {

@@ -17,8 +17,8 @@ bool rules_have_same_path(const cJSON *a, const cJSON *b);
  */
 bool path_covers(const cJSON *wide, const cJSON *rule);
 /*
- * Like path_covers() if `istio` is set. Otherwise compare whole path segments, as the Gateway API
- * does.
+ * Does the path of the rule `wide` cover that of `rule`? With `istio`, a prefix counts as text.
+ * Otherwise compare whole path segments, as the Gateway API does.
  */
 bool prefix_covers(const cJSON *wide, const cJSON *rule, bool istio);
 bool rule_leads_to_app(const cJSON *rule, const cJSON *own);
@@ -43,8 +43,8 @@ bool reach_may_merge(const cJSON *own, const cJSON *other);
 /* ---- what a Canary widens; `routes` is a list of the user's reaches ---- */
 
 /*
- * Would this setting of `other` reach more requests if the Canary repeated it? A Canary has one
- * value of each setting for all its paths. If `setting` is NULL, any setting counts.
+ * Would this setting of the route `other` apply to more requests if it were copied to the Canary? A
+ * Canary has one value of each setting for all its paths. If `setting` is NULL, any setting counts.
  */
 bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting);
 /*

@@ -16,20 +16,21 @@ extern const struct route_verdict route_verdicts_gateway[];
 extern const struct route_verdict route_verdicts_contour[];
 
 /*
- * Read the conditions of one gateway. `route` is the whole object, `label` names it in texts, and
- * `gateway` names who speaks.
- *   0                 nothing speaks against the route
- *   -EAGAIN           the newest version has not been judged yet
+ * Check in one gateway's `conditions` whether it accepts the route. `route` is the whole object.
+ * `label` and `gateway` name the route and the gateway in messages.
+ *   0                 no condition refuses the route
+ *   -EAGAIN           the gateway has not evaluated the newest generation yet
  *   ROUTER_REFUSED    the gateway refuses it; the call's error quotes the gateway
- * A condition without observedGeneration may be about an earlier version. A yes counts as a yes,
- * and a no counts only when the route has stood for an interval (router_options.just_written).
+ * A condition without observedGeneration may be out of date. Its acceptance counts at once, but its
+ * refusal counts only after the route is unchanged for an interval (router_options.just_written).
  */
 int route_status_read(struct call *c, const cJSON *route, const struct route_verdict *verdicts,
                       const cJSON *conditions, const char *label, const char *gateway);
 
 /*
- * Run route_status_read() for all parents of an HTTPRoute or GRPCRoute, or for an HTTPProxy. With
- * `must_answer`, a missing status gives ROUTER_UNANSWERED.
+ * Check whether all parents accept an HTTPRoute or GRPCRoute, or Contour accepts an HTTPProxy. The
+ * results are those of route_status_read(). With `must_answer`, a missing status gives
+ * ROUTER_UNANSWERED.
  */
 int route_status_of_parents(struct call *c, const cJSON *route, const char *kind, bool must_answer);
 int route_status_of_proxy(struct call *c, const cJSON *proxy, bool must_answer);

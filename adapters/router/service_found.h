@@ -9,9 +9,9 @@
 #include "adapters/router/build.h"
 
 /*
- * Read the user's Service that has the apex name. Sets `*ret_service` to NULL if there is none, if
- * a Canary owns it, or if its ports are not to be shared. The caller frees it. Returns 0, or the
- * code of the call's error.
+ * Read the user's Service that has the apex name. Sets `*ret_service` to NULL if there is none, a
+ * Canary owns it, SHARE_PORTS is off, or the target is a Service. The caller frees it. Returns 0,
+ * or the code of the call's error.
  */
 int service_found(struct call *c, cJSON **ret_service);
 /*

@@ -9,7 +9,10 @@
 #include "adapters/router/port_history.h"
 #include "adapters/router/service_ports.h"
 
-/* A targetPort that means `old` in the primary's pods and `new` in the target's, or NULL. */
+/*
+ * Return the number or name that the container ports `old` and `new` share, or NULL. As a
+ * targetPort, it reaches both the primary's and the target's pods.
+ */
 static const cJSON *shared_target(const cJSON *old, const cJSON *new)
 {
     static const char *const members[] = {"containerPort", "name"};
@@ -169,7 +172,10 @@ static bool is_swapped(const struct fitting *f, const cJSON *had, const cJSON *w
            pod_port_find(f->serving, name) != pod_port_find(f->serving, wanted);
 }
 
-/* Should a port that leads to `had` go on doing so, although another targetPort is wanted? */
+/*
+ * Must the Service keep its targetPort `had` for the primary's pods, although `port` asks for
+ * another?
+ */
 static bool must_stay(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
     const cJSON *old = pod_port_find(f->serving, had),
@@ -340,8 +346,8 @@ static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting
 }
 
 /*
- * Handle a port that has changed again, or back, while the primary's pods move to the targetPort
- * that waited. Returns true if it has set the port.
+ * Choose the targetPort if the wanted one has changed again, or back, while the primary's pods roll
+ * to the targetPort that was deferred until the promotion. Returns true if it has set the port.
  */
 static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *had)
 {

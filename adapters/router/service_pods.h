@@ -58,7 +58,7 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
 #define WAITING_ANNOTATION "coalmine.dev/waiting-ports"
 /*
  * Return a Service's ports as its owner wants them, in normal form and with the targetPorts that
- * still wait. The caller frees the list.
+ * are deferred until a promotion. The caller frees the list.
  */
 cJSON *service_ports_meant(const struct call *c, const cJSON *service);
 

@@ -92,7 +92,10 @@ bool service_protect(cJSON *annotations, bool extends)
     return changed;
 }
 
-/* Has the user's manifest got this annotation since the operator added it? */
+/*
+ * Does the manifest that kubectl last applied list `value` in the annotation `key`? The user may
+ * have added it after the operator did.
+ */
 static bool is_applied(const cJSON *annotations, const char *key, const char *value)
 {
     const char *text = json_text(annotations, KUBECTL_ANNOTATION);

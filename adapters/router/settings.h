@@ -34,7 +34,10 @@ struct settings {
     size_t count;
 };
 
-/* Each of these appends to the list. `root` is the whole object, or NULL. */
+/*
+ * Add an object's annotations and labels to `s`. Here and below, `root` is the whole object, or
+ * NULL.
+ */
 void settings_of_metadata(struct settings *s, const struct node *root);
 /* Add the spec of a Service without its ports and selector, or of a DestinationRule without its
  * host. */
@@ -48,7 +51,7 @@ void settings_of_route(struct settings *s, const struct node *root, const char *
 void settings_add(struct settings *s, const struct setting *setting);
 
 bool settings_have(const struct settings *s, const struct setting *setting);
-/* The settings of `had` that `has` lacks. A missing port stands for its fields. */
+/* List the settings of `had` that `has` lacks. A missing port is listed without its fields. */
 struct settings settings_lost(const struct settings *had, const struct settings *has);
 /* Join the settings' texts with commas, in the list's arena. Returns "" for an empty list. */
 const char *settings_text(const struct settings *s);

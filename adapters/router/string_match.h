@@ -9,7 +9,7 @@
 
 /* Convert a string match to a regular expression (RE2) for the whole value. The caller frees it. */
 cJSON *string_match_regex(const cJSON *match);
-/* Suffixes within a list of Istio's HTTPMatchRequest become regular expressions. In place. */
+/* Convert suffix matches to regular expressions in a list of Istio's HTTPMatchRequest, in place. */
 void string_match_spell_suffixes(cJSON *requests);
 
 #endif

@@ -7,7 +7,10 @@
 
 #include "adapters/router/build.h"
 
-/* Return the canary's weight in the testers' rule, while it has `weight` for all other traffic. */
+/*
+ * Return the canary's weight for requests with the testers' header. It is 100 if the canary's
+ * `weight` for other traffic is above 0, and otherwise 0.
+ */
 int64_t testers_weight(int64_t weight);
 /*
  * Build the testers' header condition, as a list like analysis.match. Returns NULL if the Canary
