@@ -39,7 +39,10 @@ static inline bool holds_null(const struct node *value)
     return found;
 }
 
-/* Look for a null first. Most documents have none, and then need no schema lookups. */
+/*
+ * Remove the null members that the schema does not allow. Look for a null first, because most
+ * documents have none, and then need no schema lookups.
+ */
 void schema_drop_nulls(const struct schema *s, struct node *value)
 {
     if (holds_null(value))
