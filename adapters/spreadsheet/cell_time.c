@@ -229,8 +229,8 @@ static void take_weekday(struct reader *r)
 }
 
 /*
- * Is there a time of day in place of the year? Git and Helm print the year behind it. System logs
- * print none, and *ret_year is then 0.
+ * Does a time of day come next, where the year is expected? If so, set *ret_year to the year after
+ * it, as Git and Helm print it, or to 0 if there is none, as in system logs.
  */
 static bool clock_comes_first(const struct reader *r, int *ret_year)
 {

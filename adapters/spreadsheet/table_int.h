@@ -72,7 +72,9 @@ struct cell table_value_of(const struct reading *r, const struct cell *c, double
 bool table_is_value(const struct reading *r, const struct cell *c);
 /* Return the factor from the unit in a column's name to `unit`, or 0 if the name has no unit. */
 double table_factor_of(enum table_unit unit, const struct cell *name);
-/* The seconds of "per minute", "/5min" or "rpm" in the name of a column; 0 = it has none. */
+/*
+ * Return the seconds of a period such as "per minute", "/5min" or "rpm" in a column's name, or 0.
+ */
 double table_period_of(const struct cell *name);
 
 static inline bool is_capital(char c)
