@@ -198,8 +198,8 @@ static sqlite3_stmt *select_periods(sqlite3 *db, const char *sql, const struct h
 }
 
 /*
- * Break ties in favour of an incident's own history, so that a later audit does not change the
- * incident's result.
+ * Find the history around `at_ms` that covers most of the period. An incident's own history wins a
+ * tie, so that a later audit does not change the incident's result.
  */
 const char *history_name_around(sqlite3 *db, struct arena *arena, const struct history_label *label,
                                 ms_t at_ms, ms_t from_ms, ms_t until_ms)
@@ -221,7 +221,7 @@ const char *history_name_around(sqlite3 *db, struct arena *arena, const struct h
 }
 
 /*
- * Join each incident's history to its notes, whose keys begin with the history's queries. Prefer a
+ * Find an incident's history and its note, whose key begins with the history's queries. Prefer a
  * history that covers more of the hour after `at_ms`.
  */
 bool history_find_incident(sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,

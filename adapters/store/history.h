@@ -38,9 +38,10 @@ const char *history_name_around(struct sqlite3 *db, struct arena *arena,
                                 const struct history_label *label, ms_t at_ms, ms_t from_ms,
                                 ms_t until_ms);
 /*
- * Find the history that was fetched for an incident of label->canary at about `at_ms`. Its period
- * begins `lead_ms` before that incident's FROM. It may be of any queries, but label->queries and
- * `*note_key` are preferred. Sets those three to what was found, in the arena; false = nothing was.
+ * Find the history that was fetched for an incident of label->canary within an hour of `at_ms`.
+ * Such a history begins `lead_ms` before its incident. Prefer one with label->queries and
+ * `*note_key`. Sets label->canary, label->queries and `*note_key` to those of the history, in the
+ * arena. Returns false if there is none.
  */
 bool history_find_incident(struct sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
                            struct history_label *label, const char **note_key);
