@@ -85,8 +85,8 @@ static void accept_edit(const struct noting *n, const char *key, const cJSON *ed
 }
 
 /*
- * Does the condition RejectedConfig name this config? Older operators blamed configs without noting
- * their edits.
+ * Does the condition RejectedConfig name this config? Older operators set that condition without
+ * recording the config's edit.
  */
 static bool is_blamed(const struct noting *n, const char *key, const char *checksum)
 {

@@ -257,8 +257,8 @@ static bool has_served(const struct surveying *s, const struct container *c)
 }
 
 /*
- * Is the container running but unready, in a pod from before the workload lost all ready pods? On a
- * lost node, its status would still say ready.
+ * Is the container running but unready, in a pod created before the workload lost all ready pods?
+ * This excludes containers on a lost node, whose status still says ready.
  */
 static bool hangs(const struct surveying *s, const struct container *c)
 {

@@ -42,46 +42,59 @@ const char *set_hash(const cJSON *set);
 bool set_is_on_trial(const cJSON *set);
 /* Has Kubernetes acted on the Deployment as it is now? */
 bool sets_are_observed(const struct replica_sets *s);
-/* Does the Deployment name another version than the stable one? */
+/* Does the Deployment's template differ from the stable version? */
 bool sets_hold_a_push(const struct replica_sets *s);
 /*
- * Does the Deployment name the version that has failed? The phase alone does not tell, because it
- * stays Failed until the next release begins.
+ * Is the Deployment's template the version that has failed? The phase alone does not tell, because
+ * it stays Failed until the next release begins.
  */
 bool sets_hold_rejected(const struct replica_sets *s, const struct status *status);
-/* Does the Deployment name a new version that has no verdict yet? */
+/* Is the Deployment's template a new version that has no verdict yet? */
 bool sets_await_verdict(const struct replica_sets *s, const struct status *status);
 /* Does the newest ReplicaSet have all of the Deployment's pods, and are some of them ready? */
 bool sets_are_rolled_out(const struct replica_sets *s);
 /* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */
 const cJSON *sets_find_restored(const struct replica_sets *s);
 /*
- * Does the Deployment still name the version that was kept from rolling out when its backup was
- * made? The reason why it was kept off is unknown.
+ * Is the restored Deployment's template still the version that was blocked from rolling out when
+ * the backup was made? Why it was blocked is unknown.
  */
 bool sets_hold_restored(const struct replica_sets *s);
 
 /*
- * Make the result of sets_find_restored() the stable ReplicaSet again, and keep the newest one from
- * rolling out.
+ * Plan to make the ReplicaSet that served at the backup (sets_find_restored()) the stable one
+ * again, and keep the newest one from rolling out.
  */
 void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
-/* Give each ReplicaSet its next size, and the marks of its role. */
+/* Plan to give each ReplicaSet its next size, and the labels and annotations of its role. */
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
-/* Begin the trial of the newest ReplicaSet, or end the canary's. */
+/* Plan to label the newest ReplicaSet "canary" if `begins`, or else the canary's "leaving". */
 void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_plan *plan);
-/* Make this ReplicaSet the stable one. This one write is the takeover, and the promotion. */
+/*
+ * Plan to record `set` as the stable ReplicaSet on the Deployment. This single write takes over a
+ * Deployment, or promotes a version.
+ */
 void sets_plan_stable(const struct replica_sets *s, const cJSON *set, struct object_plan *plan);
-/* Remove the Deployment's mark, and pause it if its version must stay off. */
+/*
+ * Plan to remove the Deployment's STABLE_ANNOTATION. With `stays_off`, also pause the Deployment,
+ * so that its template does not roll out.
+ */
 void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan);
-/* Remove the marks of the ReplicaSets, once the Deployment has none or says "off". */
+/*
+ * Plan to remove STABLE_ANNOTATION and SIDE_LABEL from the ReplicaSets, and KEPT_OFF_LABEL unless
+ * the Deployment is paused. Call it once the Deployment's STABLE_ANNOTATION is gone or "off".
+ */
 void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan);
 
 /* ---- kept_off.c: which versions must not roll out when the Canary is deleted ---- */
 
 /* The value that KEPT_OFF_LABEL should have on this ReplicaSet; "" = none. */
 const char *set_kept_off_label(const struct replica_sets *s, const cJSON *set);
-/* Was the Deployment's version rejected or gated, in any try and under any stamp? */
+/*
+ * Return whether the Deployment's version was rejected or waited for approval, in this release or
+ * an earlier one. If an image is new, templates that differ only in annotations, labels or
+ * Reloader's variables count as one version.
+ */
 enum kept_off sets_recall_kept_off(const struct replica_sets *s);
 /* Does the Deployment name other images than the stable version has? */
 bool sets_change_an_image(const struct replica_sets *s);
@@ -90,13 +103,13 @@ bool sets_change_an_image(const struct replica_sets *s);
 
 /*
  * Open `ret_plan`, and plan to store the stable template and the checksums of its configs in a
- * PodTemplate. This is an ordinary plan, not one for IN_PLACE_MANAGER.
+ * PodTemplate. This plan does not use the field manager IN_PLACE_MANAGER.
  */
 int stable_note(const struct workload_request *q, const struct replica_sets *s,
                 struct object_plan *ret_plan);
 /*
- * Like stable_note(), but store the newest template, without checksums, in a second PodTemplate.
- * Call this before sets_plan_stable() replaces the stable version.
+ * Open `ret_plan`, and plan to store the newest template, without checksums, in a second
+ * PodTemplate. Call this before sets_plan_stable() replaces the stable version.
  */
 int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
                      struct object_plan *ret_plan);
@@ -121,8 +134,8 @@ struct config_moment {
     int64_t started_ms;  /* the last start of a stable pod that is ready; 0 = unknown */
 };
 /*
- * Open `ret_plan`, and plan to update the PodTemplate's list of config edits. This is an ordinary
- * plan, not one for IN_PLACE_MANAGER.
+ * Open `ret_plan`, and plan to update the list of config edits in the stable version's PodTemplate.
+ * This plan does not use the field manager IN_PLACE_MANAGER.
  */
 int stable_note_edits(const struct workload_request *q, const struct replica_sets *s,
                       const struct config_moment *m, struct object_plan *ret_plan);
@@ -133,7 +146,7 @@ int stable_note_edits(const struct workload_request *q, const struct replica_set
 int stable_changed_config(const struct workload_request *q, struct strbuf *out);
 /*
  * Name in `out` a config that changed with a deploy, if there is one. `*ret_at_ms` is the time of
- * the edit, or 0 if it may have been made before it was seen. Returns 0 or -Exxx.
+ * the edit, or 0 if the operator was not watching then. Returns 0 or -Exxx.
  */
 int stable_pushed_config(const struct workload_request *q, struct strbuf *out, int64_t *ret_at_ms);
 
@@ -141,7 +154,10 @@ int stable_pushed_config(const struct workload_request *q, struct strbuf *out, i
 
 /* Has the Deployment's rollout neither failed nor completed? */
 bool progress_is_running(const cJSON *deployment);
-/* Keep Kubernetes' deadline from passing. Returns in how many ms to call it again; 0 = never. */
+/*
+ * Plan to renew the Deployment's condition Progressing, so that its progress deadline does not
+ * pass. Returns in how many ms to call again; 0 = never.
+ */
 int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct object_plan *plan);
 void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *why,
                            struct object_plan *plan);

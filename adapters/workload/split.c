@@ -200,7 +200,10 @@ static enum split_activity activity_of(const struct sides *s, const struct split
     return SPLIT_UPDATE;
 }
 
-/* Would a worker's pods run an edit that came during the promotion, although the primary works? */
+/*
+ * Would the canary's pods of a worker (a workload without a Service) run an edit that came during
+ * the promotion, although the primary has pods to do the work?
+ */
 static bool worker_is_outdated(const struct workload *p, const struct sides *s,
                                const struct split_moment *moment)
 {
@@ -232,8 +235,9 @@ static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
 }
 
 /*
- * May the canary's extra pods be stopped? A sync would bring its pods back again and again. They
- * get no traffic, so they stay until the release starts over, or needs their room.
+ * May the canary's extra pods be stopped? If a GitOps sync started them, it would bring them back
+ * again and again. They get no traffic, so they stay until the release starts over, or needs their
+ * room.
  */
 static bool may_trim(const struct workload *p, const struct sides *s,
                      const struct split_moment *moment, const struct split_now *now)

@@ -27,7 +27,10 @@ int split_read(const struct workload_request *q, struct split *ret_split, struct
 
 /* Each clears `ret_plan` and returns its code, as the builders of workload.h do. */
 
-/* Store the weights, and scale nothing. */
+/*
+ * Plan to store the canary's `weight` on the primary, and scale nothing. `prepared` is a weight for
+ * which the canary gets idle pods in advance.
+ */
 int split_note(const struct workload_request *q, int32_t weight, int32_t prepared, enum phase phase,
                struct object_plan *ret_plan);
 
@@ -43,7 +46,7 @@ struct split_moment {
     bool users_drain; /* they have just left the canary, so its pods must not stop yet */
     bool pods_start;  /* the release begins, and the target's replicas are still the manifest's */
 };
-/* Take both sides one move towards the stored weights. */
+/* Plan the next scaling of the primary and the target towards the stored weights. */
 int split_scale(const struct workload_request *q, const struct split_moment *moment,
                 struct object_plan *ret_plan);
 /*
@@ -52,8 +55,8 @@ int split_scale(const struct workload_request *q, const struct split_moment *mom
  */
 int split_end(const struct workload_request *q, struct object_plan *ret_plan);
 /*
- * Remove leftover notes between releases. For a worker, also stop the target's pods that a sync has
- * started, because every pod of a worker takes work.
+ * Remove a split's leftover notes from the primary between releases. For a workload without a
+ * Service, also stop the target's pods that a GitOps sync has started, because each pod takes work.
  */
 int split_rest(const struct workload_request *q, struct object_plan *ret_plan);
 

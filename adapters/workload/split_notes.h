@@ -8,7 +8,10 @@
 #include "adapters/workload/build.h"
 #include "engine/pod_split.h"
 
-/* The replicas that the operator has last asked of the target. That write follows the note. */
+/*
+ * The replicas that the operator last chose for the target. It records them on the primary before
+ * it scales the target.
+ */
 struct asked_replicas {
     bool known;
     int64_t pods;
@@ -34,7 +37,7 @@ struct split_notes split_notes_read(const cJSON *canary, const cJSON *primary);
  * come from the manifest. */
 void split_notes_see_target(struct split_notes *n, const cJSON *target);
 void split_notes_ask(struct split_notes *n, const cJSON *target, int64_t pods);
-/* Is the target unchanged since the last split_notes_ask()? */
+/* Is the target's spec unchanged since split_notes_ask() recorded the replicas chosen for it? */
 bool split_notes_know(const struct split_notes *n, const cJSON *target);
 
 /* Write the notes of a running split into an object or patch that gives the primary `given` pods.

@@ -11,9 +11,12 @@
 
 /* Each answers false if it cannot read what it needs. `configs` are checksums, or NULL. */
 
-/* Does one of the copies that the primary reads have other values than `configs`? */
+/* Do the primary's copies of ConfigMaps and Secrets differ from the checksums in `configs`? */
 bool workload_copies_differ(const struct workload_request *q, const cJSON *configs);
-/* Does the primary need a promotion to be what its note says, with these `configs`? */
+/*
+ * Does the primary need a promotion to complete a `kubectl rollout undo`? It does if its replicas
+ * are still the later version's, or its copies of configs differ from `configs`.
+ */
 bool workload_is_half_undone(const struct workload_request *q, const cJSON *configs);
 
 /* Did the primary have these `configs` before its last promotion? NULL stands for any. */
