@@ -30,8 +30,8 @@ void convert_remove_live_parts(cJSON *object)
 }
 
 /*
- * Add the label `app` to the selector and the pods, unless the selector has a version label. An
- * existing selector cannot be changed, but this Deployment is new.
+ * Add the label `app` to the selector and the pods, unless the selector has app, name or
+ * app.kubernetes.io/name. An existing selector cannot be changed, but this Deployment is new.
  */
 static void add_selector_label(struct converting *v, cJSON *spec)
 {

@@ -211,7 +211,10 @@ static void replaced_by_canary(struct converting *v, const struct object *route)
         route->kind, v->apex);
 }
 
-/* The rule whose weights Argo shifts: the first with two backends. The others are lost. */
+/*
+ * Find the HTTP rule whose weights Argo shifts: the first with several backends, or else the first
+ * of all, or NULL. Report the other HTTP rules as lost in the conversion.
+ */
 static const struct route_rule *weighted_rule(struct converting *v, const struct object *route,
                                               const struct route_view *view)
 {

@@ -61,7 +61,7 @@ static inline struct argo_at convert_at(const struct converting *v, const struct
 {
     return (struct argo_at){v->r.object, n};
 }
-/* convert_lose_members for a map of the Rollout. */
+/* Report each member of the Rollout's `map` as lost, unless it is in `handled`. */
 static inline void convert_lose_others(struct converting *v, const struct node *map,
                                        const char *handled)
 {

@@ -30,7 +30,7 @@ bool argo_objects_index(struct argo_objects *all);
  */
 const struct object *argo_find(const struct argo_objects *all, const struct object *from,
                                const char *kind, const char *name, bool *ret_several);
-/* The first object of this kind that `from` may mean, in any namespace; or NULL. */
+/* Return the first object of this kind that `from` may refer to, in any namespace, or NULL. */
 const struct object *argo_first(const struct argo_objects *all, const struct object *from,
                                 const char *kind);
 
@@ -44,7 +44,10 @@ struct argo_list *argo_services(struct arena *arena, const struct argo_objects *
                                 const struct object *from, const struct node *labels);
 /* What an autoscaler of any kind scales; NULL for other objects. */
 const struct node *argo_scale_target(const struct object *o);
-/* The nearest autoscaler beside `from` that scales the object of this kind and name, or NULL. */
+/*
+ * Find the nearest autoscaler, in the folder of `from` or above it, that scales the object of this
+ * kind and name. Returns NULL if there is none.
+ */
 const struct object *argo_scaler_of(const struct argo_objects *all, const struct object *from,
                                     const char *kind, const char *name, bool is_vertical);
 /* The HorizontalPodAutoscaler or ScaledObject of a Rollout, or NULL. */
