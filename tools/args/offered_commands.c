@@ -42,8 +42,8 @@ static size_t first_word_length(const char *text, const char *const *words)
 }
 
 /*
- * Where the options go if `text` begins with a command, or 0. They stand before the object's name,
- * so that a command that was copied only in part fails.
+ * Return the offset at which to insert --kubeconfig and --context if `text` begins with a command
+ * that needs them, or 0. They go before the object's name, so that a partly copied command fails.
  */
 static size_t options_offset(const char *text)
 {
