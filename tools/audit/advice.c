@@ -33,7 +33,7 @@ struct trial {
     double excess;
 };
 
-/* The Canary with some changes, ready to be played. Free source.object. */
+/* The Canary with some changes, ready to be simulated. Free source.object. */
 struct variant {
     struct whatif_source source;
     struct whatif_grid grid;
@@ -125,7 +125,8 @@ static unsigned outdated_faults(const struct search *s)
 }
 
 /* Set a->loses to the faults that are caught today but missed with the advice. If today's policy
- * stops most good releases, only plain faults count, because it stops subtle ones by chance. */
+ * stops most good releases, it catches subtle faults by chance, so only those that fail half or all
+ * of the requests count. */
 static int find_lost(struct search *s, struct advice *a, bool first_only)
 {
     unsigned among =
@@ -161,8 +162,8 @@ static void note_rejection(struct search *s, const struct advice *a, const char 
     strbuf_release(&text);
 }
 
-/* Check whether the advice lets a kept incident through or fails a test. The first such rejection
- * is described in s->rejected. */
+/* Would the advice let through a stored incident that the Canary stops today, or fail a test? The
+ * first such rejection is described in s->rejected. */
 static bool is_forbidden(struct search *s, const struct advice *a)
 {
     const struct incident_time *lost = NULL;
@@ -234,7 +235,10 @@ static size_t list_changes(const struct search *s, const struct advice *a, struc
     return ok ? changes_list(s->setup, &canary.spec, s->budget, s->today, ret) : 0;
 }
 
-/* Play every change a few times, and list those that may help, the best first. */
+/*
+ * Simulate `a` with each further change, in a quarter of the usual runs. List the changes that
+ * exceed the budget by at most `worth`, the best first.
+ */
 static int rank_changes(const struct search *s, const struct advice *a, double worth,
                         struct trial *ret_trials, size_t *ret_count)
 {
@@ -256,8 +260,8 @@ static int rank_changes(const struct search *s, const struct advice *a, double w
     return rc;
 }
 
-/* Add to `safe` the best change that lets no more faults through. If there is none, set `bold` to
- * `safe` plus the best change that does. */
+/* Add to `safe` the best change that still catches the faults caught today. If there is none, set
+ * `bold` to `safe` plus the best change that misses some. */
 static int add_best(struct search *s, struct advice *safe, struct advice *bold)
 {
     double excess = budget_excess(s->budget, &safe->figures);

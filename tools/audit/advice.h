@@ -38,8 +38,8 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct change *ret_changes);
 /*
- * List up to `room` changes that let checks wait for requests, with steps that fit (gathering.c).
- * Returns their number.
+ * List up to `room` changes that make checks wait for enough requests, with steps that fit the
+ * budget's time (gathering.c). Returns their number.
  */
 size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
                            const struct budget *budget, size_t room, struct change *ret_changes);
@@ -47,12 +47,12 @@ size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec
 bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
 
 /*
- * Take the change that brings the Canary nearest to the budget, and repeat that until the budget is
- * met. `ret_safe` loses no fault; if no field helps, it may be a load test. `ret_bold` goes one
- * change further and loses some; it is empty if that would not help. But if only longer releases
- * meet the budget, `ret_bold` has those. Changes are chosen without the rare periods, but their
- * figures count the whole history. No change loses one of the `incidents`. Returns 0 or an error of
- * whatif_run.
+ * Find changes that make the Canary meet the budget, by adding the most helpful one repeatedly.
+ * `ret_safe` still catches the faults caught today; if no field helps, it may be a load test.
+ * `ret_bold` has one more change and misses some faults; it is empty if that would not help. But if
+ * only longer releases meet the budget, `ret_bold` advises those. Changes are chosen without the
+ * history's rare bad periods, but their figures count the whole history. No change lets one of the
+ * `incidents` through. Returns 0 or an error of whatif_run.
  */
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
                 const struct backtest *today, const struct kept_incident *incidents,
