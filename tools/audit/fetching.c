@@ -117,8 +117,8 @@ static enum piece_end end_of_refusal(const struct http_response *r)
 }
 
 /*
- * Query the moments [f->from, f->to), and then pause for half the time that the request took. If
- * the result is PIECE_LATER, it has also waited for the next attempt.
+ * Query the moments [f->from, f->to), and then pause for half the time that the request took.
+ * PIECE_LATER means that the caller should retry; the delay before that retry is already over.
  */
 static enum piece_end ask_piece(struct fetching *f, const char *query, int retries)
 {

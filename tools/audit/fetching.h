@@ -53,17 +53,18 @@ void fetching_use_probes(struct fetching *f);
  */
 int fetching_probe(struct fetching *f, const char *selector, bool whole_steps,
                    struct probes *ret_probes);
-/* Seconds of a range that reaches from one probe to the one before it. */
+/* Return the seconds between two probes, but at least ten minutes, as the range for a query. */
 long long fetching_whole_step_s(const struct fetching *f);
 
-/* Where the past of a service was found. */
+/* Which workload's series hold a service's history at which time: the target's or the primary's. */
 struct origin {
     struct probes primary;
     ms_t target_until_ms; /* until then the target served; 0 = never, MS_NEVER = it still does */
 };
 /*
- * Ask what the Canary's queries, as they are written, would have seen, and record it in
- * request->survey (survey.c). Returns as fetching_ask does.
+ * Ask the metric server what the Canary's unmodified selectors have matched and which statuses
+ * exist, and record it in request->survey (survey.c). Returns 0 or -Exxx. A query that the server
+ * refuses is only noted in the survey.
  */
 int survey_ask(struct fetching *f, const struct fetch_request *request, const struct origin *origin,
                const struct history *h);

@@ -174,9 +174,9 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
 }
 
 /*
- * Offer the change `c` with two different numbers of requests to gather. `c` changes the Canary's
- * steps to those of `steps`; its text is empty, or begins with a comma. More requests are not
- * always better: 90 forgive no more errors than 60, and have more of them.
+ * Offer the change `c` twice: each check gathers either the most requests that time allows, or two
+ * thirds of them. More is not always better: 90 requests allow no more errors than 60, but contain
+ * more. `c` sets the Canary's steps to those of `steps`; its text is empty or begins with a comma.
  */
 static void offer_with(struct fitting *f, const struct spec *steps, struct change c)
 {
@@ -187,8 +187,8 @@ static void offer_with(struct fitting *f, const struct spec *steps, struct chang
 }
 
 /*
- * Offer to gather requests in only two steps, because small steps take the longest. The highest
- * weight stays.
+ * Offer a change that makes each check wait for enough requests and cuts the release to two steps,
+ * because small steps wait the longest. The highest weight stays.
  */
 static void offer_with_two_steps(struct fitting *f)
 {
@@ -217,9 +217,9 @@ static void offer_with_two_steps(struct fitting *f)
 }
 
 /*
- * Mark the metrics that can gather requests, and return whether one of them has too few. Returns
- * false if a modelled metric cannot gather, because it would evaluate its short window throughout
- * each wait.
+ * Mark the metrics that can wait for enough requests (`gather`), and return whether one of them
+ * gets too few in the first step. Returns false if a simulated metric cannot wait, because its
+ * short window would be evaluated throughout each wait.
  */
 static bool choose_metrics(struct fitting *f)
 {

@@ -151,8 +151,9 @@ static bool make_old_version(struct whatif_setup *s, const struct incident *x, s
 }
 
 /*
- * Copy the columns [first, end) of the slots `part`. A slot in which the first of them counts
- * nothing gets the sum of the slots `alike`, without the bad slots of the hour before.
+ * Copy the columns [first, end) of the slots `part` from x->usual to `to`. If a slot is a gap or
+ * has 0 in column `first`, fill it with the sums over the slots `alike`. x->usual omits the bad
+ * slots of the hour before the incident.
  */
 static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct slots part,
                          struct slots alike, struct history *to)
@@ -390,8 +391,9 @@ static struct why_not two_versions(struct arena *arena, const struct incident *x
 }
 
 /*
- * How far the history must reach. A version that was deployed at FROM must have had the time to
- * appear, and one that still serves must have lived as long as in the replay.
+ * Return the time that the history must reach for the replay to be trusted, or 0 if any will do. A
+ * version deployed at FROM needs time to appear. A version that still serves must have run as long
+ * as in the replay, up to an hour.
  */
 static ms_t needed_until_ms(const struct spec *spec, const struct incident *x)
 {

@@ -54,7 +54,7 @@ struct incident {
 
 /*
  * Replay the incident against the setup's Canary, whose history must be loaded. If there is no
- * answer, the return value says why. The result does not depend on the thread.
+ * answer, the return value says why. The result is the same whichever thread runs the replay.
  */
 struct why_not incident_replay(const struct incident_time *time, const struct budget *budget,
                                struct whatif_setup *s, const struct primary_series *series,
@@ -77,7 +77,10 @@ static inline bool incident_is_seen(const struct incident *x)
  * 2026-03-03 14:30 to 14:50 UTC".
  */
 void incident_add_source(struct strbuf *out, const struct incident *x);
-/* Spool the result of an entry. False: memory is out. */
+/*
+ * Describe one Canary's incident replay as text and JSON, and store both in a->spool. Returns false
+ * if memory runs out.
+ */
 bool incident_describe(const struct audit *a, const struct audit_entry *e,
                        const struct whatif_setup *s, const struct incident *incident);
 void incident_write_text(FILE *out, const struct audit *a, bool wide);

@@ -11,7 +11,10 @@
 #define POD_START_MS 10000 /* the default of world.startup */
 #define SLOWER 1.1         /* a latency that grows by less has not changed */
 
-/* Append a number without an exponent, with up to four decimals for three significant digits. */
+/*
+ * Append a number without an exponent. Use as many decimals as three significant digits need, but
+ * at most four.
+ */
 static void add_decimal(struct strbuf *out, double value)
 {
     int64_t unit = 1;
@@ -145,8 +148,9 @@ static int factor_between(double usual_ms, double latency_ms, double allowed_ms)
 }
 
 /*
- * Choose the slowdown factor of the scenario's onset. An onset can only multiply the latency. So
- * the incident's latency is written divided by a factor that makes it healthy.
+ * Choose the factor by which the scenario's bad version slows down when its fault begins. The field
+ * `onset` can only multiply the latency, so the version starts with the incident's latency divided
+ * by this factor, which makes it healthy.
  */
 static int choose_slowdown(const struct incident *x, const struct incident_figures *f)
 {

@@ -18,7 +18,7 @@ enum incident_end {
     INCIDENT_END_VERSION_GONE, /* the new version got no more requests */
 };
 
-/* Slots of a history. */
+/* The range [first, end) of a history's time slots. */
 struct slots {
     uint32_t first, end;
 };
@@ -44,7 +44,7 @@ bool incident_period_find(const struct history *h, const struct incident_time *t
  */
 bool incident_period_find_in_life(const struct history *h, const struct incident_time *time,
                                   struct slots life, struct incident_period *ret_period);
-/* The slots of `during` that are worse than usual, or all of them if none is. */
+/* Return the part of p->during that is worse than usual, or all of it if no part is. */
 struct slots incident_period_worse(const struct history *h, const struct incident_period *p);
 /*
  * If the hour before is clearly worse than the incident, return when the worst stretch of that hour

@@ -210,9 +210,9 @@ static void find_weights(struct saved_incident *saved, const struct record *reco
 }
 
 /*
- * Mark the metrics that fail in the healthy control as always passing. They would roll the incident
- * back however loose the other bounds are. A metric stays active if it caused the replay's
- * rollbacks.
+ * Make the saved scenarios assume a pass for each metric that fails even in the healthy control
+ * run. Such a metric would roll back the bad version however loose the other bounds are. A metric
+ * stays active if it caused the replay's rollbacks.
  */
 static void find_unrelated_metrics(struct saved_incident *saved, const struct record *of_control)
 {

@@ -158,8 +158,8 @@ static void add_setting(struct strbuf *out, const struct saved_incident *saved, 
 }
 
 /*
- * Append the expectation that the first step is at most `weight`. A late fault allows a high
- * weight, so only an Event can show that the first step stays small.
+ * Append the expectation of an Event that shows a first step of at most `weight`. The scenario's
+ * limit on canaryWeight cannot ensure that, because it is high if the fault begins late.
  */
 static void add_first_step(struct strbuf *out, int weight)
 {

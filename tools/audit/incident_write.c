@@ -393,8 +393,8 @@ static void add_vanishing_hint(struct strbuf *out, const struct incident *x)
 /* ---- the text ---- */
 
 /*
- * Check whether the short output may omit a note. It may not if the incident was neither caught nor
- * seen, because the incident may then lie in what the history does not record.
+ * Check whether the short output may omit a note. All notes stay if the Canary missed the incident
+ * and the history shows nothing worse than usual, because the fault may lie in unrecorded data.
  */
 static bool is_minor(const struct subject *of, const struct whatif_note *n)
 {

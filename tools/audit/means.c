@@ -14,7 +14,7 @@ struct groups {
 
 /* ---- how the times spread ---- */
 
-/* Return the latency distribution that a sweep assumes, as shares of the requests. */
+/* Return the latency distribution of the default simulation model, as shares of the requests. */
 static struct groups usual_spread(void)
 {
     static const double bounds_ms[] = {15, 25, 35, 50, 70, 100, 140, 200, 300};

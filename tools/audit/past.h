@@ -62,7 +62,10 @@ static inline bool past_has_incident(const struct past *p)
  * return an exit code and have no `reterr`, it prints its error to stderr.
  */
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise);
-/* Like past_open, but use the cluster's only Prometheus if no option names a source. */
+/*
+ * Open the source of the histories. If the options name no source and have no --rps, use the
+ * cluster's Prometheus if it has exactly one. Arguments and results are as for past_open.
+ */
 int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
                          const char *otherwise);
 /*

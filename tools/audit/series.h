@@ -51,7 +51,10 @@ enum {
     SERIES_VARIANTS = 8
 };
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
-/* Return the new version's series. The key is "" unless each differs from the primary's. */
+/*
+ * Return the selectors of the new version's series. The result's `key` is "" in in-place mode, or
+ * if a selector does not tell the new version from the primary.
+ */
 struct primary_series series_of_canary(const struct whatif_setup *s,
                                        const struct primary_series *primary);
 /* Return a copy of `series` with `matcher` added to the selectors of its history. */

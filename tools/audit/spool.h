@@ -14,8 +14,8 @@
 struct spool;
 
 /*
- * Create a spool. With `name` or `ns`, it keeps only the Canaries that match. Returns NULL if
- * memory runs out.
+ * Create a spool, the temporary database of an audit's objects and results. With `name` or `ns`, it
+ * keeps only the Canaries that match. Returns NULL if memory runs out.
  */
 struct spool *spool_new(const char *name, const char *ns);
 void spool_free(struct spool *s);
@@ -55,7 +55,10 @@ struct spooled_canary {
     bool is_first;          /* it does not exist yet: `init` would write it */
     bool was_rollout;       /* it was converted from an Argo Rollout, or stands beside one */
 };
-/* Read a Canary, what it refers to and perhaps its MetricSeries. Release the files in any case. */
+/*
+ * Load Canary `number`, the objects that it refers to and, if `with_series`, its MetricSeries.
+ * Returns whether the Canary was loaded. The caller releases `ret_files` in any case.
+ */
 bool spool_load(struct spool *s, size_t number, bool with_series, struct manifests *ret_files,
                 struct spooled_canary *ret_canary);
 void spool_give_up(struct spool *s, size_t number, struct why_not why_not);

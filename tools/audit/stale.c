@@ -75,7 +75,10 @@ static bool has_label(const struct promql_tree *selector, const char *label)
     return false;
 }
 
-/* The series that init has found, in words; NULL unless its name or its pods' labels differ. */
+/*
+ * Describe for a message the series `of_init` that `coalmine init` would choose today. Returns NULL
+ * unless it has another name than the Canary's series `own`, or selects pods by another label.
+ */
 static const char *other_series(struct arena *arena, const char *own, const char *of_init)
 {
     const struct promql_tree *old = tree_of(arena, own), *found = tree_of(arena, of_init);

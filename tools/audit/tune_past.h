@@ -4,7 +4,10 @@
 
 #include "tools/audit/backtest.h"
 
-/* Get the history as the options say, print the answer and apply --write. Returns the exit code. */
+/*
+ * Run `coalmine tune` on past traffic: get the history, search for Canary settings that meet the
+ * budget, print them, and save them with --write. Returns the exit code.
+ */
 int tune_past(struct whatif_setup *s, const struct args *args, const struct budget *budget);
 
 #endif

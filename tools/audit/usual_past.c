@@ -12,7 +12,7 @@ struct limit {
     bool is_mean;
 };
 
-/* The five minutes in which a slot of the history begins. */
+/* Return the index of the five-minute period of the history in which `slot` begins. */
 static size_t coarse_slot(const struct history *h, uint32_t slot)
 {
     return (size_t)(slot * h->step_ms / RECURRENCE_SLOT_MS);
@@ -84,8 +84,8 @@ static int mark_for_all_metrics(const struct whatif_setup *s, double factor, siz
 }
 
 /*
- * Search with today's bounds and with wider ones. If daily peaks break today's bound too, an
- * incident only stands out at a wider one.
+ * Find the one-off periods that break the Canary's bounds. Repeat the search with bounds up to five
+ * times as wide, because an incident does not stand out at a bound that daily peaks break too.
  */
 int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_periods)
 {

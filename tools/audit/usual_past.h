@@ -6,8 +6,9 @@
 #include "tools/whatif/args.h"
 
 /*
- * Find the periods that break the Canary's bounds, or wider ones, and do not recur. They live in
- * the setup's arena. A made-up history has none. Returns 0 or -ENOMEM.
+ * Find the one-off periods in which the history breaks the Canary's metric bounds. The search is
+ * repeated with wider bounds, so that incidents stand out from daily peaks. The result is in the
+ * setup's arena. A made-up history has no such periods. Returns 0 or -ENOMEM.
  */
 int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_periods);
 /*

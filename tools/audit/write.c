@@ -327,8 +327,9 @@ static void write_next_step(FILE *out, const struct audit *a)
 }
 
 /*
- * Print the gains and the verdicts. Canaries that do not exist yet are compared with the budget
- * only if the user has asked for that.
+ * Print the audit as text: what services would gain from a first Canary, and which Canaries meet
+ * the budget. Drafted Canaries with figures are compared with the budget only if the user has asked
+ * for that. Returns false if memory runs out.
  */
 bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 {
