@@ -7,7 +7,7 @@
 #include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/query_meaning.h"
 
-/* How a metric's provider answers. */
+/* The form of a metric's result (a list or one value), if known, and its parsed query. */
 struct answers {
     bool known, is_list;
     const struct promql_tree *tree; /* NULL for Datadog */

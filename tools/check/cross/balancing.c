@@ -14,7 +14,7 @@
 #define ANY_HOST "*host" /* no Service has this name */
 #define OR_ROUTER ", or use copy mode with a router"
 
-/* A metric that decides, and has no MetricTemplate. */
+/* The query of a metric that can fail a release and has no MetricTemplate. */
 struct own_query {
     const char *metric, *text;
     const struct node *variables;

@@ -31,7 +31,7 @@ static const char *host_port(const struct summary *target)
     return NULL;
 }
 
-/* The topologyKey of an anti-affinity between the two sides, or NULL. */
+/* Return the topologyKey of an anti-affinity between canary and primary pods, or NULL. */
 static const char *separating_key(struct pass *p, const struct canary_record *cd,
                                   const struct summary *target)
 {

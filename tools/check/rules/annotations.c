@@ -52,7 +52,8 @@ static void idle(struct check *c, const struct member *m, const char *hint, cons
 
 /*
  * Check whether the annotation value `text` is a query that its metric's statistical test does not
- * use. judge-requests.NAME always has a use: it says whether an empty answer is chance.
+ * use. The query of judge-requests.NAME is always used, to tell whether low traffic explains an
+ * empty result.
  */
 static bool feeds_no_judge(const struct analysis_spec *a, const char *text)
 {

@@ -174,7 +174,8 @@ static void wildcard(struct check *c, const struct canary_view *v, const cJSON *
 /* ---- the rules ---- */
 
 /*
- * Check whether the Canary certainly passes the remaining rules, so that it need not be rendered.
+ * Check whether the Canary's generated Services and routes are certain to be valid, so that they
+ * need not be rendered and checked.
  */
 static bool is_fine(const struct canary_view *v)
 {

@@ -19,7 +19,10 @@ static enum rule_id rule_of(const struct left_out *item)
     return item->reason == LEFT_IN_CHART ? CM019 : CM020;
 }
 
-/* Report an object or a patch of the current file that was left out. */
+/*
+ * Report an object or a patch of the current file that was not checked, because it must be rendered
+ * first or lies in a hidden folder.
+ */
 static void report(struct check *c, const struct left_out *item)
 {
     const enum rule_id rule = rule_of(item);
@@ -76,8 +79,8 @@ void check_flux_patches(struct check *c, const struct node *root)
 }
 
 /*
- * Report a left-out item at its own file. Nothing else in that file is checked, so only the
- * suppression comments for this rule count.
+ * Report an unchecked object or patch in a file that was skipped. Nothing else in that file is
+ * checked, so only the suppression comments for this rule count.
  */
 static void report_in_own_file(struct check *c, const struct left_out *item)
 {

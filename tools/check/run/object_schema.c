@@ -26,7 +26,10 @@ static const char object_meta[] =
     "  selfLink: {type: string}\n"
     "  uid: {type: string}\n";
 
-/* What to add about Flagger's own CRD, or a better rule, where ours finds fault. */
+/*
+ * Special cases of schema errors. Each adds a hint about Flagger's own CRD, or leaves the error to
+ * a more specific rule.
+ */
 static const struct {
     const char *path; /* with [] for any index */
     enum schema_keyword keyword;
