@@ -120,7 +120,10 @@ static void common_option(FILE *out, const struct option_spec *o)
         fprintf(out, " (`%s`)", o->fallback);
 }
 
-/* Name what the verb shares with others: whole sets by a link, common options one by one. */
+/*
+ * Write a command's "Also:" line, with a link to each shared set of options that it includes, and
+ * then each of its common options.
+ */
 static void shared_line(FILE *out, const struct verb *verb)
 {
     const struct embedded_file *file = embedded_find(embedded_help, verb->name);

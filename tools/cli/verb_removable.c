@@ -28,7 +28,8 @@ static bool on_canary(void *ctx, cJSON *canary)
 
 /*
  * Print the Canaries and Deployments that still depend on Coalmine, and return an exit code. A
- * paused Deployment does not stop an uninstall, because its pause needs no policy.
+ * Deployment that was only left paused does not stop an uninstall, because it stays paused without
+ * Coalmine's admission policies.
  */
 static int ask(struct kube_client *client, const struct args *args)
 {

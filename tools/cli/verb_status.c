@@ -276,8 +276,9 @@ static cJSON *read_answer(struct view *v, int64_t now_ms)
 }
 
 /*
- * Like read_answer(), but also ask the load testers for open gates. The first reading finds the
- * load testers, and is repeated if their answers change a gate.
+ * Build the details of the named rollout or the rows of all rollouts, and ask the load testers
+ * which gates are open. The first build finds the load testers, and is repeated if their answers
+ * change a gate.
  */
 static cJSON *read_with_gates(struct view *v, int64_t now_ms)
 {
