@@ -76,7 +76,10 @@ static bool is_request(const char *message, const char *command)
     return event_text_asker(message, command) != NULL;
 }
 
-/* The newest Event that `fits` the command (NULL = any does) and is newer than `after`, or NULL. */
+/*
+ * Find the newest Event that is newer than `after` and whose message `fits` the command, or return
+ * NULL. If `fits` is NULL, any message will do.
+ */
 static const cJSON *find_newest(const cJSON *events, bool (*fits)(const char *, const char *),
                                 const char *command, const cJSON *after)
 {

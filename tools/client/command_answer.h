@@ -26,7 +26,7 @@ struct command_answer {
  * Read from --wait and --timeout how long to wait for an answer. Returns false after a usage error.
  */
 bool command_patience(const struct args *args, int64_t *ret_ms);
-/* Does this Canary's annotation still hold the order? */
+/* Check whether `order` is still pending in the Canary's command annotation. */
 bool command_is_open(const cJSON *canary, const struct command_order *order);
 
 /* The newest Event that answers an earlier command, or NULL. The caller frees it. */
@@ -44,7 +44,10 @@ struct command_sent {
     const struct command_order *order;
     const cJSON *last_answer; /* from before the order was sent */
 };
-/* Wait until the order has been answered, or the time is over. The texts are in the arena. */
+/*
+ * Wait up to `patience_ms` for the operator to answer the sent command. The result's texts are in
+ * sent->arena.
+ */
 struct command_answer command_await(const struct command_sent *sent, int64_t patience_ms);
 
 #endif

@@ -94,7 +94,10 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
     return true;
 }
 
-/* Has a deploy replaced the failed template? In a group, a retry releases that deploy alone. */
+/*
+ * Check whether a new deploy has replaced the pod template of a Failed Canary. Returns false for a
+ * member of a group, where a retry is still useful: it releases that deploy without the group.
+ */
 static bool failure_is_replaced(struct kube_client *kube, const struct outlook *o)
 {
     struct target_version target;

@@ -22,8 +22,8 @@ struct held_search {
  */
 bool held_note_canary(struct held_search *search, const cJSON *canary);
 /*
- * Print each blocked Deployment with the command that frees it, and free search->targets. Returns 0
- * or -Exxx.
+ * Print each Deployment that is still blocked or paused although its Canary is gone, with the
+ * command that unblocks it. Frees search->targets. Returns 0 or -Exxx.
  */
 int held_print(struct held_search *search, struct kube_client *kube, struct kube_error *reterr);
 

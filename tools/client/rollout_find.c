@@ -63,7 +63,7 @@ struct name_search {
 
 /*
  * Remember this Canary if its name is the nearest so far to the typed name. Among equal names, the
- * one in the typed namespace wins.
+ * one in the typed namespace wins. Frees `canary`, and returns true to continue the listing.
  */
 static bool note_name(void *ctx, cJSON *canary)
 {

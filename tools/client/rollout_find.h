@@ -6,9 +6,9 @@
 #include "tools/args/rollout_args.h"
 
 /*
- * As rollout_args_read, but it also takes NAME.NAMESPACE, as Events print it. A Canary's own name
- * may contain a dot, so the cluster is first asked for a Canary of that whole name. Returns an exit
- * code; stderr says what is wrong.
+ * Parse a Canary's name: NAME, NAMESPACE/NAME, or NAME.NAMESPACE as Events print it. A name may
+ * itself contain a dot, so the cluster is first asked for a Canary of that whole name. Returns an
+ * exit code; stderr says what is wrong.
  */
 int rollout_find(const struct args *args, struct arena *arena, const char *text,
                  struct rollout_name *ret_name);

@@ -326,8 +326,8 @@ void status_add_check(struct strbuf *out, const cJSON *check, bool is_past)
 }
 
 /*
- * Check whether this metric passed before a newer result that was no pass. A check ends at the
- * first metric that fails, so the passes of the metrics after it are out of date.
+ * Check whether this metric's result is an outdated pass: another metric has a newer result that is
+ * not a pass. A check ends at the first metric that fails, so later metrics keep their old results.
  */
 static bool is_old_pass(const cJSON *check, const cJSON *checks)
 {
@@ -397,8 +397,8 @@ static bool does_the_same(const cJSON *a, const cJSON *b)
 }
 
 /*
- * Append one line for `first` and the following ticks that do the same. Returns the next different
- * tick, or NULL.
+ * Append one line for the upcoming step `first` and the steps after it that do the same. Returns
+ * the next different step, or NULL.
  */
 static const cJSON *add_step(struct strbuf *out, const cJSON *first, const struct status_form *form)
 {
@@ -491,8 +491,8 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
 }
 
 /*
- * Append the answer of the gate that blocks the release. For other holders, the sentence about the
- * wait already quotes the answer.
+ * If a gate blocks the release, append its answer. If something else blocks it, the sentence about
+ * the wait already quotes the answer.
  */
 static void add_answer_of_gate(struct strbuf *out, const cJSON *holder,
                                const struct status_form *form)

@@ -25,7 +25,10 @@ void status_print_pods(struct strbuf *out, const cJSON *pods, const struct statu
  * `is_past`, the text says "was".
  */
 void status_add_check(struct strbuf *out, const cJSON *check, bool is_past);
-/* Quotes a sentence about a Canary that is named already. A leading NAME.NAMESPACE becomes "it". */
+/*
+ * Append a sentence about a Canary that the output has already named. A leading NAME.NAMESPACE
+ * becomes "it".
+ */
 void status_add_sentence(struct strbuf *out, const char *sentence, const char *ns,
                          const char *name);
 

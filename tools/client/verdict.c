@@ -96,8 +96,9 @@ static bool in_sync_is_fresh(const struct look *l)
 }
 
 /*
- * Check whether the refusal in InSync is newer than our deploy, or has lasted a whole interval. The
- * deploy may have removed the obstacle, and only the next tick sees that.
+ * Check whether the reason Invalid or Refused of the condition InSync applies to our deploy: it was
+ * updated since, or has lasted a whole interval. The deploy may have removed the cause, which the
+ * operator sees only at its next reconcile.
  */
 static bool refusal_is_fresh(const struct look *l)
 {
@@ -135,8 +136,9 @@ static bool has_succeeded(const cJSON *release)
 }
 
 /*
- * Check whether the last successful release in the record is ours. A promotion that has begun can
- * still be reversed or replaced, except in the profile that writes no record.
+ * Check whether the last successful release in the record is ours. A promotion that has only begun
+ * does not count, because it can still be reversed or replaced. It does count without a record,
+ * because the profile that writes none always finishes a promotion.
  */
 static bool our_release_succeeded_last(const struct look *l)
 {
@@ -179,8 +181,9 @@ static enum verdict judge_after_push(struct look *l)
 }
 
 /*
- * Derive the verdict from the phase, for the profile flagger-1.44, which writes no InSync. After a
- * failure, that profile's status follows the target.
+ * Derive the verdict from the phase, for the profile flagger-1.44, which writes no condition
+ * InSync. Its status tracks the target even after a failure, so Failed counts as promoted if the
+ * target is back at the promoted revision and no configs are tracked.
  */
 static enum verdict judge_by_phase(struct look *l)
 {
