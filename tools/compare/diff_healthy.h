@@ -9,11 +9,20 @@
 
 #define DIFF_MEASURING "`coalmine init --save-series`"
 
-/* Give both sides one service, and a first row with its usual errors if they are known. */
+/*
+ * Make the old and the new policy simulate the same request rate, errors and latency. The table's
+ * first row gets the service's usual error rate, if that is known.
+ */
 void diff_share_service(struct diff_pair *p, const struct args *args);
-/* Check whether the figures leave it open that good releases still pass. */
+/*
+ * Check whether good releases may fail under the new policy, because measurements are missing or
+ * both policies stop many of them. False if only alerts were edited.
+ */
 bool diff_doubts_healthy(const struct diff_pair *p);
-/* Check whether the measured service loses many good releases, and the edit is not the cause. */
+/*
+ * Check whether the new policy fails to promote many good releases of the measured service, and the
+ * old one does not clearly do better.
+ */
 bool diff_both_lose_healthy(const struct diff_pair *p);
 /* Append the sentences that say why good releases may no longer pass, without a verdict mark. */
 void diff_say_doubt(struct strbuf *out, const struct diff_pair *p, bool markdown);

@@ -53,8 +53,8 @@ static int add_argument(struct diff_inputs *in, const char *word)
 }
 
 /*
- * Add a value of --scenarios, and share the MetricSeries files below it. Missing files are reported
- * later, when the scenarios are simulated.
+ * Add a value of --scenarios to in->scenarios, and the MetricSeries files below it to in->shared.
+ * Missing files are reported later, when the scenarios are simulated.
  */
 static void add_option(struct diff_inputs *in, const char *word)
 {

@@ -15,7 +15,7 @@ struct diff_file {
     struct diff_file *next;
 };
 
-/* The input files of `diff`. Initialize it with {.args, .arena}. It needs no release. */
+/* The input files of `diff`. Initialize it with {.args, .arena}. It need not be freed. */
 struct diff_inputs {
     const struct args *args;
     struct arena *arena;

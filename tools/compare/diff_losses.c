@@ -77,7 +77,10 @@ static int play_control(const struct whatif_setup *s, size_t rate, bool *ret_pro
     return rc;
 }
 
-/* Which of the faults `among` does only the old policy catch? */
+/*
+ * Set *ret_lost to the faults in the bit set `among` that only the old policy catches. Returns 0 or
+ * an error of whatif_run.
+ */
 static int find_lost(const struct whatif_plan *before, const struct whatif_plan *after, size_t rate,
                      unsigned among, unsigned *ret_lost)
 {

@@ -6,7 +6,7 @@
 
 #define LOSSES_MAX 32
 
-/* What a change makes worse. Demonstrated losses come before doubts. */
+/* What a change of policy makes worse. Demonstrated losses come before suspected ones. */
 struct losses {
     struct loss {
         const char *sentence;
@@ -17,7 +17,10 @@ struct losses {
     size_t count;
 };
 
-/* Add a loss, before all doubts if `is_shown`. `sentence` is not copied; NULL adds nothing. */
+/*
+ * Add a loss to the list. A demonstrated one (`is_shown`) goes before all suspected ones.
+ * `sentence` is not copied; NULL adds nothing.
+ */
 void losses_add(struct losses *l, bool is_shown, const char *sentence);
 void losses_insert(struct losses *l, struct loss loss);
 /*

@@ -4,7 +4,10 @@
 
 #include "tools/whatif/args.h"
 
-/* Find the deciding metric of `other` that has the name of metric `index` of `own`, or NULL. */
+/*
+ * Find the metric of `other` with the same name as metric `index` of `own`. Returns NULL if there
+ * is none, or if it is only observed and cannot fail a release.
+ */
 const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, uint32_t index,
                                               const struct whatif_setup *other);
 /* Check whether `is` allows a value that `was` does not. NULL allows every value. */
@@ -18,7 +21,10 @@ const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
 /* Find a new or stricter metric whose usual values are not known. `before` may be NULL. */
 const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,
                                                   const struct whatif_setup *after);
-/* Find a metric of requests whose query has changed. */
+/*
+ * Find a metric of `after` whose query can be evaluated, and differs from that of its counterpart
+ * in `before`. Returns NULL if there is none.
+ */
 const struct metric_spec *metrics_find_changed_query(const struct whatif_setup *before,
                                                      const struct whatif_setup *after);
 

@@ -19,7 +19,9 @@ static inline bool tune_is_for_latency(const struct objective *o)
     return o->catch_slowdown > 0 && o->catch_errors <= 0;
 }
 
-/* One spec under a healthy and a bad release. Its figures are those of the worst rate of traffic.
+/*
+ * One combination of settings, simulated with a healthy and a bad release. Its figures are those of
+ * the worst request rate.
  */
 struct candidate {
     size_t first;                        /* its first cell */
@@ -37,7 +39,7 @@ struct candidate {
     double capacity;             /* of the primary over its load, at worst */
 };
 
-/* What a setting loses against the Canary as it is (tune_harm.c). */
+/* The ways in which a setting is worse than the unchanged Canary (tune_harm.c). */
 struct harm {
     bool known;
     const char *test; /* why `coalmine test` fails it, or NULL; then it is never advised */
@@ -74,7 +76,7 @@ struct tuning {
                                   0 = none up to rps_max */
 };
 
-/* Make the grid that is searched without --set, once `errors` is set. 0 or -ENOMEM. */
+/* Make the grid of settings to search without --set. Set t->errors first. Returns 0 or -ENOMEM. */
 int tune_make_grid(struct tuning *t);
 /* Simulate the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
 int tune_search(struct tuning *t);
@@ -84,14 +86,17 @@ int tune_search(struct tuning *t);
  */
 int tune_learn_present(struct tuning *t, size_t settings);
 /*
- * Fill in t->harms[setting]; unless `whole`, only up to the first harm. Returns 0 or an error of
- * whatif_run.
+ * Find the ways in which a setting is worse than the unchanged Canary, and store them in
+ * t->harms[setting]. Unless `whole`, stop at the first. Returns 0 or an error of whatif_run.
  */
 int tune_find_harm(struct tuning *t, size_t setting, bool whole);
 /* Append a description of the harm, such as the faults that a setting misses. */
 void tune_say_harm(struct strbuf *out, const struct harm *h);
 void tune_release(struct tuning *t);
-/* Does the Canary itself keep every setting from the objective? Then append why (tune_reason.c). */
+/*
+ * Append why no setting can meet the objective, for example because no metric sees errors. Returns
+ * false if no such reason is found (tune_reason.c).
+ */
 bool tune_say_reason(struct strbuf *out, const struct tuning *t);
 /* Append the result of the search as text or JSON. Returns 0 or -ENOMEM. */
 int tune_write_text(struct strbuf *out, const struct tuning *t);

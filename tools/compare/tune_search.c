@@ -37,7 +37,9 @@ static bool add_values(struct tuning *t, const char *path, const char *own, cons
 }
 
 /*
- * Add an axis of variants for `path`: the Canary's own value, then those of `others` below `limit`.
+ * Add a grid axis for the field `path`, with the Canary's `own` value and, unless the Canary is
+ * kept, the `others` below `limit`. Those are variants, which the first search skips. Returns false
+ * on failure.
  */
 static bool add_variants(struct tuning *t, const char *path, double own, const double *others,
                          size_t count, double limit)
@@ -331,7 +333,10 @@ static int search(struct tuning *t, double least_rps)
     return rc;
 }
 
-/* Leave out the variants that cannot win. `*best`: the least cost that meets the objective. */
+/*
+ * Choose up to ROUND_MAX settings that may still win, by their `rough` results, and mark the others
+ * in `left_out`. Updates `*best`, the lowest cost of a setting that meets the objective.
+ */
 static int thin_out(struct tuning *t, const struct whatif_result *rough, double *best,
                     bool *left_out)
 {
@@ -438,7 +443,10 @@ static void forget(struct tuning *t)
     t->results = NULL;
 }
 
-/* The least rate, to a tenth, at which some spec of the grid meets the objective; 0 = none. */
+/*
+ * Set *ret_rps to the lowest request rate, within 10 %, at which a setting of the grid meets the
+ * objective, or to 0 if none is found.
+ */
 static int least_traffic(const struct tuning *found, double *ret_rps)
 {
     struct tuning t = *found;
