@@ -20,8 +20,8 @@ struct conversion {
 };
 
 /*
- * Rewrite one document of a file, a Canary, to `out`. `text` is the document alone, which begins at
- * line `line` of the file of `like`. 0, -EINVAL when it cannot be read, or -ENOMEM.
+ * Convert one Canary to c->provider, and append it to `out`. `text` is its document alone, which
+ * begins at `line` of like.file. Returns 0, -EINVAL if it cannot be read, or -ENOMEM.
  */
 int convert_canary(struct conversion *c, struct object like, uint32_t line, const char *text,
                    size_t len, struct strbuf *out);

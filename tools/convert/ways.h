@@ -7,7 +7,7 @@
 
 #define WAYS_MAX 500
 
-/* Requests for this host and path go to this Service and port. */
+/* A way is one routing entry: requests for this host and path go to this Service and port. */
 struct way {
     const char *host; /* "" = any; in the mesh, also the name of the Service */
     bool in_mesh;

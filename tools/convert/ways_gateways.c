@@ -23,7 +23,7 @@ static const char *text_at(const struct node *map, const char *name)
     return convert_text(node_get(map, name));
 }
 
-/* The namespace that a reference in this object means. `ref` may be NULL. */
+/* Return the namespace that `ref` names, or else that of the object `d`. `ref` may be NULL. */
 static const char *namespace_in(const struct object *d, const struct node *ref)
 {
     const char *given = text_at(ref, "namespace");
