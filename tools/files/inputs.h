@@ -12,8 +12,9 @@
 /* Has the user named this file, rather than its folder? */
 bool input_is_named(const struct args *args, const char *path);
 /*
- * Tell a check what the search has left out. inputs_tell_file() tells it where the next file
- * belongs, and whether the user named that file.
+ * Tell `c` which Helm templates and Kustomize patches the file search has left out.
+ * inputs_tell_file() tells it the next file's kustomization or folder, and whether the user named
+ * that file.
  */
 void inputs_tell(const struct inputs *in, struct check *c);
 struct file_home inputs_tell_file(struct inputs *in, struct check *c, const char *path);

@@ -8,8 +8,8 @@
 /* Set the request rate and the scrape interval that .coalmine.yaml has, if it has them. */
 void stated_service_of_config(const struct args *a, struct healthy_service *h);
 /*
- * Like stated_service_of_config(), but --rps and --scrape-interval override the file. Returns false
- * after a usage error.
+ * Set the request rate and the scrape interval from --rps and --scrape-interval, or else from
+ * .coalmine.yaml. Returns false after a usage error.
  */
 bool stated_service_read(const struct args *a, struct healthy_service *h);
 
