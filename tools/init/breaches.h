@@ -4,7 +4,10 @@
 
 #include "tools/init/app.h"
 
-/* Set judging.breach and .outage, once the bounds are chosen. Returns 0, or -EIO with *reterr. */
+/*
+ * Ask Prometheus whether the running version breaks a chosen bound, and whether an outage has
+ * loosened one. Sets judging.breach and .outage. Returns 0, or -EIO with *reterr.
+ */
 int breaches_ask(struct app *app, const char **reterr);
 
 #endif

@@ -42,7 +42,7 @@ struct result {
 int init_read_files(struct init *in);
 int init_read_cluster(struct init *in);
 int init_choose_deployment(const struct init *in, const struct object **ret_deployment);
-/* The command that a hint puts behind `helm template |` or `kustomize build |`. */
+/* Return the `coalmine init` command to suggest after `helm template |` or `kustomize build |`. */
 const char *init_piped_command(const struct init *in);
 
 /* findings.c: add what `check` says about the new Canary, or because of it. Errors count as
@@ -51,19 +51,25 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
 /* Give the first error that `check` finds in this Canary, but not in app->former; or NULL. */
 const char *init_new_error(const struct app *app, const cJSON *canary);
 
-/* refit_file.c: replace the draft in `result` by app->former, refitted. False if memory is out. */
+/*
+ * refit_file.c: refit the existing Canary, app->former, which means to update it from the newly
+ * generated draft in `result`. It then replaces that draft. Returns false if memory is out.
+ */
 bool init_refit(const struct init *in, const struct app *app, struct result *result);
 
 /* output.c: print the Canary, its summary and the advice. */
 int init_write_canary(struct init *in, const struct object *deployment,
                       const struct app_wishes *wishes);
 
-/* server.c: run init_write_canary with the metrics of the server that --prometheus names. */
+/*
+ * server.c: print the Canary, its summary and the advice, based on the metrics of the server that
+ * --prometheus names. Returns an exit code.
+ */
 int init_write_with_prometheus(struct init *in, const struct object *deployment,
                                struct app_wishes wishes);
 /*
- * Run init_write_canary with the cluster's own Prometheus. If that server fails permanently, the
- * Canary is written without it.
+ * Print the Canary, its summary and the advice, based on the cluster's own Prometheus. If that
+ * server fails permanently, the Canary is written without it. Returns an exit code.
  */
 int init_write_in_cluster(struct init *in, const struct object *deployment,
                           const struct app_wishes *wishes);

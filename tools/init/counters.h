@@ -30,7 +30,10 @@ struct search {
  * in `gaps`.
  */
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
-/* Run a query as search_ask does, and read its first series' value. False if there is none. */
+/*
+ * Run a query template with `window` as its interval, and read its first series' value. Returns
+ * false if there is none.
+ */
 bool search_value(struct search *s, const char *query, const char *window, double *ret_value);
 /*
  * Run a range query, with its step as the interval. The large answer is allocated in `arena`.
@@ -39,21 +42,23 @@ bool search_value(struct search *s, const char *query, const char *window, doubl
 const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
 /*
- * Run a range query over up to a week. After a refusal or a timeout it asks for ever shorter ends
- * of the range, down to an hour. Later queries keep to the length that has worked, which `gaps`
- * records.
+ * Run a range query over up to a week. After a refusal or a timeout, retry with a later start, down
+ * to the last hour. Later queries keep to the length that has worked, which s->gaps records.
  */
 const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
                               const struct metric_range *range);
 /*
- * Run search_try_range, and store one value for each moment, or -1 where there is none. Returns
- * whether the server has answered.
+ * Query `week`, or as much of its end as the server allows, and store the first series' value at
+ * each step, or -1 where there is none. Returns whether the server has answered.
  */
 bool search_week(struct search *s, const char *query, const struct metric_range *week,
                  double *ret_values);
 /* Return a copy of `r` with the matchers of the pods that serve today. */
 struct requests search_trial_of(const struct requests *r);
-/* Note for the summary which of the newest `count` slots a bound leaves out. */
+/*
+ * Record for the summary which five-minute slots were ignored as rare incidents when a bound was
+ * chosen. `is_rare` covers the week's last `count` slots.
+ */
 void search_note_rare(struct search *s, const bool *is_rare, size_t count);
 
 enum { COUNTERS_MAX = 12 };

@@ -63,7 +63,7 @@ static bool is_other_canary(const struct app *app, const struct object *o)
            !(text_is(o->name, app->former->name) && namespaces_fit(o->ns, app->former->ns));
 }
 
-/* Name the chart's template in a finding, which says more than a line of the pipe. */
+/* Point a finding at its object's Helm template, which helps more than a line of piped input. */
 static void name_template(const struct init *in, struct finding *f)
 {
     const struct object *holder = object_at(&in->all, f->file, f->line);
@@ -74,7 +74,7 @@ static void name_template(const struct init *in, struct finding *f)
     }
 }
 
-/* Overwrite the document that begins at this line, and keep the numbers of the lines. */
+/* Overwrite the YAML document at `first_line` with spaces, so that line numbers stay the same. */
 static void blank_document(char *text, uint32_t first_line)
 {
     for (uint32_t line = 1; *text && !(line > first_line && text_starts(text, "---")); line++) {

@@ -4,7 +4,10 @@
 
 #include "tools/init/app.h"
 
-/* Set app->former_spec and app->filters from app->former. */
+/*
+ * Parse the Deployment's existing Canary, app->former, into app->former_spec and app->filters. Drop
+ * the series filters that --metrics-label overrides.
+ */
 void former_read(struct app *app);
 /* Add the Canary's filters to the matchers of `found`. */
 struct requests former_filtered(const struct app *app, const struct requests *found);

@@ -24,9 +24,12 @@ void means_ask(struct search *s, const struct requests *trial, double today_ms,
 const char *means_slow_route(struct search *s, const struct requests *trial, const char *past);
 /* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
 double means_exceed(double mean_ms, double requests, double bound_ms);
-/* The first round bound from `ms` on: 10, 12, 15, 18, 20, and so on. */
+/* Round `ms` up to a latency bound in the sequence 10, 12, 15, 18, 20, and so on. */
 double means_bound_from(double ms);
-/* The first round bound from twice the usual mean on, and at least 10 ms above it. */
+/*
+ * Return the lowest round latency bound that is at least twice `usual_ms`, and at least 10 ms above
+ * `usual_ms`.
+ */
 double means_least_bound(double usual_ms);
 
 #endif

@@ -5,8 +5,8 @@
 #include "tools/init/app.h"
 
 /*
- * Add up the waits of all waves of pods, each of which waits for the one before. In in-place mode,
- * minReadySeconds runs beside the check of a step, which takes `check_ms`.
+ * Estimate how long a release waits for new pods to become available. They start in batches, one
+ * after another. In in-place mode, minReadySeconds overlaps a step's check, which takes `check_ms`.
  */
 ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a, ms_t check_ms);
 

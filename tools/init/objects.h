@@ -28,7 +28,7 @@ bool object_is(const struct object *o, const char *group, const char *kind);
 bool object_is_generated(const struct object *o);
 
 const struct node *pod_labels(const struct object *workload);
-/* The label that the primary's pods have with another value, or NULL. */
+/* Return the key of the selector label that tells the primary's pods from the canary's, or NULL. */
 const char *renamed_label(const struct object *deployment);
 
 /* The text of a scalar member, be it a string or a number; NULL if there is none. */

@@ -80,7 +80,10 @@ static struct bound bound_of(const struct app *app, const struct metric_spec *m)
     return latency_bound(app, r, max);
 }
 
-/* Average a day of slots from `first` on, by their requests. Rare periods loosen no bound. */
+/*
+ * Average one day of `slots` from `first` on, weighted by their requests. Skip rare incidents,
+ * because they loosen no bound.
+ */
 static struct day day_from(const struct judging *j, const double *slots, size_t first)
 {
     double sum = 0, requests = 0;
@@ -97,7 +100,10 @@ static struct day day_from(const struct judging *j, const double *slots, size_t 
     return (struct day){requests > 0 ? sum / requests : 0, requests};
 }
 
-/* Compare the oldest day with the worst later one. Returns both figures for an outage, or NULL. */
+/*
+ * Detect an outage: the oldest day met the bound `b`, and a later day was at least twice as bad and
+ * above b->harmless. Returns a text with both days' figures, or NULL if there was no outage.
+ */
 static const char *compare_days(const struct app *app, const struct bound *b, const double *slots)
 {
     const char *unit = b->is_percent ? "%" : " ms";

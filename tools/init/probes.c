@@ -107,7 +107,10 @@ static bool has_series_of(const cJSON *series, const char *label, const char *pa
     return false;
 }
 
-/* Is there a value such as health_check, which is left out although no path has that name? */
+/*
+ * Does `label` have a value that looks like a probe's name, such as health_check, but names none of
+ * `paths`?
+ */
 static bool has_unnamed_probe(const cJSON *series, const char *label, const struct paths *paths)
 {
     const cJSON *one;

@@ -29,10 +29,13 @@ struct slot_series {
 /* The most bad requests that chance explains, if their true share is `share`. */
 double recurrence_most_by_chance(double requests, double share);
 bool recurrence_is_beyond_chance(double bad, double requests, double share);
-/* Unless the episodes above this bound recur, set `is_rare` for their slots. It clears no slot. */
+/*
+ * Set `is_rare` for the periods in which `series` exceeds `bound`, unless they recur as defined at
+ * the top of this file. It clears no slot.
+ */
 void recurrence_mark_rare(const struct slot_series *series, double bound, bool *is_rare);
 
-/* The slots that some advice has left out. */
+/* The time slots that were ignored as rare incidents when a bound was chosen. */
 struct rare_periods {
     ms_t end_ms; /* of the last slot, since 1970 */
     size_t count;

@@ -5,8 +5,8 @@
 #include "tools/init/app.h"
 
 /*
- * Add those of the words in `more` that `words` lacks. Two words ignore.LABEL of one label become
- * one. NULL in either gives NULL.
+ * Return `words` plus the words of `more` that it lacks; both are parts of coalmine.dev/series. The
+ * values of ignore.LABEL words with the same label are merged. NULL in either gives NULL.
  */
 const char *series_words_join(struct arena *arena, const char *words, const char *more);
 /* "NAME=VALUE", or "" if the value is the default, which is the name itself. */

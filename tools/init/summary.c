@@ -17,7 +17,7 @@ static const char *mode_name(const struct app *app)
                : "copy mode, blue/green: traffic moves once the checks have passed";
 }
 
-/* What replica-based steps mean for the new version's share of the requests. */
+/* Append the summary's lines on the new version's share of requests under replica-based steps. */
 static void add_shares(const struct app *app, struct strbuf *out)
 {
     const int percent = (int)pod_split_percent(pod_split_of(app->pods, app->split, app->steps[0]));

@@ -7,8 +7,9 @@
 /* Is this a name such as metrics, http-metrics or prom? It may be NULL. */
 bool is_metrics_port(const char *name);
 /*
- * If the Deployment's only ports are for metrics, either take the port from `app`, which makes it a
- * worker, or set app->why_server. Call it once the Service and the port are known.
+ * Decide whether a Deployment with only metrics ports is a worker, which serves no requests. If so,
+ * clear the port, Service and route in `app`; otherwise set app->why_server. Call it once the
+ * Service and the port are known.
  */
 void worker_decide(struct app *app);
 
