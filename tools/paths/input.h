@@ -8,8 +8,9 @@
 #include "adapters/base/arena.h"
 
 /*
- * As file_read. Standard input and pipes can be read only once, so their bytes are kept until the
- * process ends, and every later call gets the same. They need no arena.
+ * Read a whole file, or standard input for "-", into `arena`. Returns 0 or -errno. Standard input
+ * and pipes can be read only once, so their bytes are kept until the process ends, and every later
+ * call gets the same. They need no arena.
  */
 int input_read(struct arena *arena, const char *path, const char **ret_bytes, size_t *ret_len);
 

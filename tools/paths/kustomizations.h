@@ -39,9 +39,9 @@ void kustomizations_left_out(struct kustomizations *k, struct left_outs *out);
 const char *kustomizations_patch_text(const struct kustomizations *k, size_t index);
 
 /*
- * Where a file belongs: to the outermost kustomization that brings it in, as long as there is just
- * one; else to its folder. Standard input belongs to the folder where we are. The texts live as
- * long as `k`.
+ * Find where a file belongs: follow the kustomizations that include it outwards, as long as there
+ * is exactly one. Without one, it belongs to its folder, and standard input to the working
+ * directory. The strings in `ret_home` live as long as `k`.
  */
 void kustomizations_home(struct kustomizations *k, const char *path, struct file_home *ret_home);
 
