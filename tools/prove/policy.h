@@ -26,8 +26,8 @@ cJSON *policy_of_canary(const cJSON *object);
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
                              struct strbuf *out);
 /*
- * Compare a new Canary with the old one, like prove_against(). The claim is never reported as true
- * if they differ in something that the prover cannot see.
+ * Try to prove that the new Canary exposes no more traffic to a bad version than the old one. The
+ * claim is never reported as true if they differ in something that the prover cannot see.
  */
 void canaries_compare(const struct proved_canary *new_canary,
                       const struct proved_canary *old_canary, const struct prove_options *options,

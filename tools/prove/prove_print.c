@@ -158,7 +158,7 @@ static void add_in_place(struct strbuf *out, const struct spec *spec)
                          "for the rolling update.\n");
 }
 
-/* Append how many faults were not tried, because a proof is complete only up to that depth. */
+/* Append the limit of the proof: it has not tried more than `mishaps` overlapping faults. */
 static void add_depth(struct strbuf *out, uint32_t mishaps, bool in_place)
 {
     if (mishaps == 0)
@@ -194,7 +194,10 @@ void proof_compare_with_flagger(struct proof_report *r, const struct spec *as_fl
     proof_release(&other);
 }
 
-/* Say what Flagger's rules would break or change. Rules that share one line are counted apart. */
+/*
+ * Append how many guarantees Flagger's behaviour would break, or else change. Unless `all_rules`,
+ * the engine's rules that share one summary line get a count of their own.
+ */
 static void add_flagger(struct strbuf *out, const struct proof_report *r, bool all_rules)
 {
     const uint32_t rules = all_rules ? 0 : r->flagger_breaks_rules;
