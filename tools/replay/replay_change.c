@@ -39,7 +39,7 @@ struct job {
 
 /* ---- the changed Canary ---- */
 
-/* Replace the policy, then set single values. */
+/* Apply --spec and then each --set to a recorded Canary. Returns NULL, or an error message. */
 static const char *change_canary(void *ctx, cJSON *canary, struct arena *arena)
 {
     const struct job *j = ctx;

@@ -7,7 +7,7 @@
 
 #include "tools/args/flight_args.h"
 
-/* Does the command line ask for a change? */
+/* Check whether the options change the recorded policy, with --spec, --set or a profile. */
 bool replay_is_changed(const struct args *args);
 /*
  * Replay the recorded releases with the changed spec or profile, and print how they would have
