@@ -242,7 +242,10 @@ static void add_head(struct page *p)
     strbuf_adds(page_slot(p, "again"), "sqlite3 FILE 'SELECT json FROM audit_canaries'");
 }
 
-/* Prepare a query that uses IS_LISTED. `with_first` includes the Canaries that init would write. */
+/*
+ * Prepare a query of audited Canaries that filters by IS_LISTED. With `with_first`, it includes
+ * those that `init` would write for Deployments without a Canary.
+ */
 static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 {
     sqlite3_stmt *st = drawing_query(&p->d, sql);
