@@ -29,7 +29,10 @@ bool host_is_own(struct callee to, const struct host *h, const char *suffix);
 bool host_is_called(struct callee to, const char *text, const char *suffix);
 /* Check whether a host is written with this namespace. */
 bool host_is_in(const struct host *h, const char *ns);
-/* Find the port that is asked of a host which ends at `at`. Returns 0 if it is not known. */
+/*
+ * Return the port in the address of host `h`, whose name ends at `at` in `text`. It defaults to 80
+ * for http:// and 443 for https://, and is 0 if it is not known.
+ */
 int64_t host_port(const char *text, const struct host *h, const char *at);
 /* Check whether `name` is a word of `text` outside a path, as in a variable or a Host header. */
 bool host_may_be_named(const char *text, const char *name);
