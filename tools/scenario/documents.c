@@ -118,8 +118,8 @@ bool may_be_scenario(const struct node *root)
 }
 
 /*
- * Check for a second sign that the document is a scenario, because other programs have the keys
- * `expect` and `timeline` too.
+ * Check whether the document has typical keys of a scenario, such as `canary` or `expect.phase`.
+ * `expect` and `timeline` alone are not enough, because other programs have those keys too.
  */
 static bool has_second_sign(const struct node *root)
 {

@@ -19,7 +19,10 @@ struct rollback {
 
 /* Find the rows that explain a rollback. Returns false unless row `index` ends a failed release. */
 bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback);
-/* Adds a phrase such as "rolled back because request-duration was 900ms (max 500ms); promoted". */
+/*
+ * Append how each release of the run ended, such as "rolled back because request-duration was 900ms
+ * (max 500ms); promoted".
+ */
 void endings_say(struct strbuf *out, const struct scenario_run *run, const struct record *record,
                  const struct canary_result *results);
 

@@ -12,7 +12,10 @@ static const struct row *start_of_release(const struct record *record, const str
     return NULL;
 }
 
-/* The scenario time from which both time conditions of the onset are true. */
+/*
+ * Return the scenario time at which the fault can begin: when both the time and the version's age
+ * that its `onset` requires are reached.
+ */
 static ms_t onset_time_ms(const struct late_fault *f)
 {
     const struct version_model *v = f->version;
@@ -22,7 +25,10 @@ static ms_t onset_time_ms(const struct late_fault *f)
                 v->onset_after_ms == MS_NEVER ? 0 : started_ms + v->onset_after_ms);
 }
 
-/* Compare a check with the onset. The check knows only what happened before the last scrape. */
+/*
+ * Record a check in `f`, and whether the fault had begun by then. The check knows only what
+ * happened before the last scrape.
+ */
 static void note_check(struct late_fault *f, const struct check_row *check, ms_t at_ms,
                        ms_t scrape_ms)
 {

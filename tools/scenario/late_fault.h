@@ -14,8 +14,8 @@ struct late_fault {
 };
 
 /*
- * Compare the checks of a release with the onset of its version. `last` is the last row of the
- * release that counts. Returns false if there is no check, or no onset that makes things worse.
+ * Find how much a release's checks, up to the row `last`, saw of a fault that begins late (the
+ * version's `onset`). Returns false if there is no check, or no onset that makes things worse.
  */
 bool late_fault_find(const struct record *record, const struct row *last,
                      const struct traffic_model *model, struct late_fault *ret_fault);

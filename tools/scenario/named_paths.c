@@ -80,9 +80,9 @@ static void file_object(void *ctx, const struct document *doc)
 }
 
 /*
- * Parse a file, and add its objects to `p`. Unless it was named itself, a scenario or another
- * program's file is skipped; the latter need not be YAML. With `part`, no parse errors are kept,
- * because the command reports those of its own files.
+ * Parse a file, and add its objects to `p`. If a folder or glob led to it, skip a scenario or
+ * another program's file, which need not be YAML. `part` is set for the command's own files; the
+ * same files are skipped then, and parse errors are dropped, because the command reports them.
  */
 static void read_file(struct named_path *p, struct inputs *in, const char *path,
                       const enum given_part *part)

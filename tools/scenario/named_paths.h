@@ -40,7 +40,10 @@ void named_paths_give(struct named_paths *all, const char *file);
 bool named_paths_is_given(const struct named_paths *all, const char *file);
 /* The command's files are read in two parts, so that a search for a MetricSeries parses little. */
 enum given_part { GIVEN_MANIFESTS, GIVEN_SERIES, GIVEN_PARTS };
-/* Return one part of the objects in the command's own files, or NULL if memory runs out. */
+/*
+ * Return the manifests or the MetricSeries in the command's own files, as `part` selects. Returns
+ * NULL if memory runs out.
+ */
 struct named_path *named_paths_read_given(struct named_paths *all, enum given_part part);
 bool named_path_has_file(const struct named_path *p, struct input_id file);
 /* Remember that a scenario takes the names of its series from this MetricSeries. */

@@ -8,7 +8,10 @@
 
 /* Check whether the value of a label stands for this path. */
 bool names_path(const char *value, const char *path);
-/* Check whether a value is a common name of a probe. No manifest shows those of load balancers. */
+/*
+ * Check whether a label value names a common health or metrics endpoint, such as /healthz. The
+ * manifests are not enough, because they do not show the probes of load balancers.
+ */
 bool is_usual_probe(const char *value);
 
 #endif

@@ -77,7 +77,10 @@ const char *selections_of(const struct selection_context *x, const struct metric
 /* Check whether some selector counts both versions, and none counts the new version alone. */
 bool selections_mix_versions(const struct selections *all);
 
-/* Set one->form from its selector. This and the next two functions are in series_names.c. */
+/*
+ * Set one->form to the selector's type of series, such as a count, a sum or buckets. This and the
+ * next two functions are in series_names.c.
+ */
 void selection_read_form(struct selection *one, bool in_histogram);
 bool selection_is_about_requests(const struct selection *one, const struct metric_meaning *meaning,
                                  const struct known_series *known);

@@ -15,7 +15,10 @@ struct typed_date {
     struct zone zone;   /* UTC if none was typed */
 };
 
-/* Splits the zone off the first `len` bytes. The text is empty if memory is out. */
+/*
+ * Split the first `len` bytes of `text` into a date and its time zone. The result's text is empty
+ * if memory runs out.
+ */
 struct typed_date typed_date_split(struct arena *arena, const char *text, size_t len);
 /* The offset of a zone such as CET. Returns false if the name is unknown or ambiguous. */
 bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms);

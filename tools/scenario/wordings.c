@@ -5,8 +5,8 @@
 #include "tools/scenario/show_parts.h"
 
 /*
- * An Event's text may only grow at its end. When it does, add its old text here, or
- * tests/golden/promise.sh fails. Rows are never removed.
+ * The texts that messages had in earlier versions. An Event's text may only grow at its end. When
+ * it does, add its old text here, or tests/golden/promise.sh fails. Rows are never removed.
  */
 static const struct wording {
     enum note_kind kind;
@@ -70,7 +70,10 @@ bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n)
     return false;
 }
 
-/* Adds today's line of the row, and the same line with `earlier` in place of its end, `today`. */
+/*
+ * Append the row's trace line twice: with its current message, `today`, and then with the old
+ * wording, `earlier`.
+ */
 static void add_pair(struct strbuf *out, const struct scenario_run *run,
                      const struct record *record, const struct row *row, const struct strbuf *today,
                      const struct strbuf *earlier)

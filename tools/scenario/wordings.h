@@ -8,9 +8,15 @@
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/show.h"
 
-/* The n-th template that a scenario may expect: earlier ones and today's. NULL past the last. */
+/*
+ * Return the n-th message template of this kind that a scenario may expect: first the current ones,
+ * then those of earlier Coalmine versions. Returns NULL past the last.
+ */
 const char *wording_template(enum note_kind kind, uint32_t n);
-/* Replaces `out` by the n-th earlier message of this row. Returns false past the last one. */
+/*
+ * Replace `out` with the row's message in its n-th wording from earlier Coalmine versions. Returns
+ * false past the last wording.
+ */
 bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n);
 /* Adds two lines for each earlier wording in a run: today's line of its trace, and the old one. */
 void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
