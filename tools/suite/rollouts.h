@@ -30,11 +30,14 @@ struct rollout_test {
     size_t own_notes_len;      /* the notes up to here are about the Rollout itself */
 };
 
-/* Fill the case of a Rollout. It fails at once if `check --argo` has found an error. */
+/*
+ * Prepare a Rollout's test case from its conversion to a Canary, `made`. The case fails at once if
+ * `check --argo` has found an error.
+ */
 void rollout_prepare(struct suite *s, struct test_case *c, const struct argo_made *made,
                      const struct rollout_findings *findings);
 void suite_test_rollout(struct player *p, struct test_case *c);
-/* Why Argo may accept an answer that has rolled the Canary back, or NULL. */
+/* Return why Argo may pass a release that `check` rolled back in the converted Canary, or NULL. */
 const char *rollout_may_pass(const struct rollout_test *r, const struct check_row *check);
 
 #endif
