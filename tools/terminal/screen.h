@@ -20,8 +20,9 @@ void screen_begin_data(void);
 void screen_close(void);
 
 /*
- * Progress is one line on stderr, which appears after a moment and makes way for any other output.
- * Any thread may call these. They do nothing unless screen_open has found a terminal.
+ * Check whether progress is shown: one line on stderr, which appears after a moment and makes way
+ * for any other output. Any thread may call this and the functions below. They do nothing unless
+ * screen_open has found a terminal.
  */
 bool screen_shows_progress(void);
 /*
