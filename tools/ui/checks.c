@@ -11,8 +11,9 @@
 /* ---- which values belong to the newest release ---- */
 
 /*
- * Return the index of the newest release's first point in the course. Older points may precede it,
- * because a version that rolled out without a verdict continues the previous release's course.
+ * Return the index of the newest release's first point in the status's history of checks. Older
+ * points may precede it, because a version that rolled out without a verdict continues the previous
+ * release's history.
  */
 static uint32_t first_point(const struct outlook *o)
 {
@@ -62,9 +63,9 @@ static cJSON *values_in_course(const struct outlook *o, int64_t at_ms)
 }
 
 /*
- * Return the metric values measured with Event `index`, or NULL. Operators before 0.12 left old
- * values on an Event that came again without any. So if a repeated Event is older than the release,
- * take the values from the course. Without a course, only a step is known to have its own values.
+ * Return the metric values measured with Event `index`, or NULL. Operators before 0.12 left stale
+ * values on a repeated Event. So if it first occurred before this release, use the status's history
+ * of checks instead. Without that history, trust only the values of an Event that announces a step.
  */
 static cJSON *values_of(const struct telling *tell, size_t index)
 {
@@ -174,8 +175,8 @@ static bool is_beyond(const struct metric_spec *m, double value)
 }
 
 /*
- * Find the newest value of metric `index` in the release's course. The last tick may lack it,
- * because a check stops at the first metric that fails.
+ * Find this release's newest value of metric `index` in the status's history of checks. The last
+ * tick may lack it, because a check stops at the first metric that fails.
  */
 static struct metric_check check_in_course(const struct outlook *o, uint32_t index)
 {
@@ -191,9 +192,7 @@ static struct metric_check check_in_course(const struct outlook *o, uint32_t ind
     return (struct metric_check){0};
 }
 
-/*
- * Find the newest check of metric `index` in this release, from the Events or else from the course.
- */
+/* Find this release's newest check of metric `index`, in the Events or in the status. */
 static struct metric_check newest_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
@@ -292,8 +291,8 @@ cJSON *build_checks(const struct telling *tell)
 /* ---- the course ---- */
 
 /*
- * Return the effective weight at a point of the course. Where pods work as soon as they start, a
- * stored 0 stands for the first pods during the analysis, and for none after it.
+ * Return the effective weight at a point in the status's history of checks. If pods get work as
+ * soon as they start, a stored 0 means the first pods' weight during the analysis, and 0 after it.
  */
 static int32_t weight_at(const struct outlook *o, uint32_t point)
 {

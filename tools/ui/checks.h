@@ -19,7 +19,10 @@ bool checks_read_events(struct telling *tell);
 bool checks_never_ran(const struct outlook *o);
 
 cJSON *build_checks(const struct telling *tell);
-/* The weights and values of the release, as the status carries them; null where it does not. */
+/*
+ * Build a list of the release's weights and metric values over time, from the status. Returns a
+ * JSON null if the status has none.
+ */
 cJSON *build_course(const struct outlook *o);
 
 #endif

@@ -14,7 +14,7 @@
  */
 cJSON *detail_build(const struct outlook *o, struct kube_client *kube,
                     struct access_memory *rights);
-/* Add what pods_build() has returned, and which version serves. `pods` may be NULL. */
+/* Add the pods, and which version serves, to `detail`. `pods` is from pods_build(), or NULL. */
 void detail_add_pods(cJSON *detail, const struct outlook *o, const cJSON *pods);
 /*
  * Return a text that identifies the release. It stays the same from step to step, because writing

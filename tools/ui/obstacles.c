@@ -12,8 +12,8 @@
 #define ANSWER_MS 5000 /* an operator answers within a second, and `at` has whole seconds */
 
 /*
- * Has the operator said that it took this command? A promotion may then still wait for pods. An
- * Event says so at once, and the record when the tick has ended.
+ * Check whether the operator has accepted the command whose annotation is `text`. An Event shows
+ * that at once, and the release record after the tick. An accepted promotion may still await pods.
  */
 static bool is_taken(const struct outlook *o, const char *text, const char *command, int64_t at_ms)
 {
@@ -29,8 +29,9 @@ static bool is_taken(const struct outlook *o, const char *text, const char *comm
 }
 
 /*
- * Make an open command the holder, once the operator has had time to answer; an abort shows at
- * once. The operator removes the annotation when it has obeyed or refused the command.
+ * Report a pending command in o->holder as what the release waits for, once the operator has had
+ * time to answer; an abort shows at once. The operator removes the command's annotation when it has
+ * obeyed or refused it.
  */
 static void find_command(struct outlook *o, int64_t now_ms)
 {
@@ -68,8 +69,8 @@ static void find_command(struct outlook *o, int64_t now_ms)
 }
 
 /*
- * Make a refusal in the condition InSync the holder. The engine knows only that its ask has failed,
- * but the condition has the operator's reason.
+ * If the condition InSync has the reason Refused, report its message in o->holder as what blocks
+ * the release. The engine knows only that its request failed, but the condition says why.
  */
 static void find_refusal(struct outlook *o)
 {
@@ -98,8 +99,8 @@ static void find_uncheckable(struct outlook *o)
 }
 
 /*
- * Add to the holder's sentence that a new version waits, if the Canary is paused or suspended. That
- * deploy has no release record yet, so nothing else mentions it.
+ * If a new version waits because the Canary is paused or suspended, add that to o->holder.sentence.
+ * That deploy has no release record yet, so nothing else mentions it.
  */
 static void find_waiting_push(struct outlook *o)
 {
@@ -110,8 +111,8 @@ static void find_waiting_push(struct outlook *o)
 }
 
 /*
- * Append the message about a changed primary to the holder's sentence. The change blocks nothing,
- * so it does not replace the holder.
+ * Append the status's message about a changed primary to o->holder.sentence. The change blocks
+ * nothing, so it does not replace what the release waits for.
  */
 static void find_changed_primary(struct outlook *o)
 {

@@ -19,11 +19,12 @@ struct child {
 typedef int on_demand_serve(void *ctx, int port_fd, int line);
 
 /*
- * Fork the keeper, so call this before the first thread starts. It takes over `port_fd`, a
- * listening socket. The keeper writes a byte to its line whenever a server fails. 0 or -errno.
+ * Fork a keeper process, which takes over the listening socket `port_fd` and forks a server when a
+ * client connects. A byte arrives on ret_keeper->line whenever a server fails. Call this before the
+ * first thread starts. Returns 0 or -errno.
  */
 int on_demand_start(int port_fd, on_demand_serve *serve, void *ctx, struct child *ret_keeper);
-/* End both processes. They are killed if they take more than a few seconds. */
+/* End the keeper process and its server. They are killed if they take more than a few seconds. */
 void on_demand_stop(struct child *keeper);
 
 #endif

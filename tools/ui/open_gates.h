@@ -42,7 +42,10 @@ bool open_gates_has(struct open_gates *g, struct arena *arena, const struct hook
  * gate.
  */
 void open_gates_doubt(struct open_gates *g, struct arena *arena, const struct hook_spec *hook);
-/* Ask the load testers that are due, and wait at most `wait_ms` for their answers. */
+/*
+ * Ask each load tester that is due for a refresh which of its gates are open. Wait at most
+ * `wait_ms` for the answers.
+ */
 void open_gates_ask(struct open_gates *g, int64_t wait_ms);
 /* How many load testers have neither answered nor refused yet. */
 size_t open_gates_unheard(const struct open_gates *g);

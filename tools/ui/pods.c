@@ -182,7 +182,7 @@ static cJSON *build_images(const cJSON *pod)
     return images;
 }
 
-/* Set the side's counts and its list of pods. Pods in trouble come first. */
+/* Set one version's pod counts and list of pods in `side`. Pods in trouble come first. */
 static void set_listed(cJSON *side, const struct side *s)
 {
     cJSON *list = build_copy(s->troubled);
@@ -198,7 +198,7 @@ static void set_listed(cJSON *side, const struct side *s)
     build_set(side, "pods", list);
 }
 
-/* Set the side's counts from the workload's status, for when the pods cannot be listed. */
+/* Set one version's pod counts from its workload's status, for when the pods cannot be listed. */
 static void set_counted(cJSON *side, const struct side *s)
 {
     const struct target_traits *kind = target_traits(s->o->canary.spec.target_kind);
@@ -223,8 +223,8 @@ static const char *role_in_place(const struct side *s)
 }
 
 /*
- * Set the role, ReplicaSet and images of a side in in-place mode. They come from the pods, so no
- * permission to read ReplicaSets is needed.
+ * Set one version's role, ReplicaSet and images in `side`, in in-place mode. They come from the
+ * pods, so no permission to read ReplicaSets is needed.
  */
 static void set_version_in_place(cJSON *side, const struct side *s)
 {

@@ -9,8 +9,9 @@
 #include "tools/ui/outlook.h"
 
 /*
- * Set the member "revert" of `detail` after a rollback, and "wayBack" after a promotion. Reads the
- * workloads with the user's permissions, and waits. `kube` may be NULL.
+ * Add to `detail` how to revert the target to the previous version: as "revert" after a rollback,
+ * or "wayBack" after a promotion. Reads the workloads with the user's permissions, and waits for
+ * the API server. `kube` may be NULL.
  */
 void revert_add(cJSON *detail, const struct outlook *o, struct kube_client *kube);
 

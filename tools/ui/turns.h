@@ -7,16 +7,19 @@
 
 #include "tools/ui/members.h"
 
-/* Does the release of this record count against the limits on rollouts? NULL does not. */
+/* Does this record's release count against the limits on concurrent releases? False for NULL. */
 bool turns_has_turn(const cJSON *record);
 /* How the sentence of a holder with a queue begins. The names of those ahead follow it. */
 #define TURNS_WAIT "it waits for its turn"
-/* If the release is queued, let o->holder name the visible releases that have a turn. */
+/*
+ * If the release is queued, add the names of the running releases that it waits for to
+ * o->holder.sentence. Only those that the user may see are named.
+ */
 void turns_name_ahead(struct outlook *o, const struct members_source *source);
 /*
- * Add the names of the releases ahead to `waits` in each queued row. The dashboard does this itself
- * (ui/src/turns.ts), because the server's rows are shared by people who may see different
- * namespaces.
+ * Add the names of the releases ahead to `waits` in each queued row, for `coalmine status`. The
+ * dashboard does it in the browser instead (ui/src/turns.ts), because the server's rows are shared
+ * by people who may see different namespaces.
  */
 void turns_name_ahead_in_rows(cJSON *rows);
 

@@ -20,8 +20,8 @@ const char *holder_kind_name(enum holder_kind kind)
 /* ---- sentences ---- */
 
 /*
- * The holder and the sentence that an Event stands for. The placeholders are %m metric, %h webhook,
- * %x value, %v bound and %e error.
+ * What blocks a release according to an Event, and a sentence that says so. The placeholders are %m
+ * metric, %h webhook, %x value, %v bound and %e error.
  */
 struct meaning {
     enum holder_kind kind;
@@ -267,10 +267,7 @@ const struct canary_event *outlook_last_told(const struct outlook *o)
     return NULL;
 }
 
-/*
- * Build the holder of a paused release, with who paused it and why if known:
- * "paused by ann: lunch".
- */
+/* Describe a release's pause, with who paused it and why if known: "paused by ann: lunch". */
 static struct holder by_person(const struct outlook *o)
 {
     struct holder h = {.kind = HOLDER_PERSON,
@@ -355,9 +352,9 @@ static bool is_preliminary(const struct event_text *r)
 }
 
 /*
- * Find the last Event that says what blocks the release, or return NULL. While a tick still asks
- * its webhooks and metrics, the previous tick's holder counts. Pods do not, because they were ready
- * when the tick began.
+ * Find the last Event that says what blocks the release, or return NULL. While a tick still calls
+ * its webhooks and metrics, use the previous tick's Event, unless that is about pods: they were
+ * ready when this tick began.
  */
 static const struct canary_event *telling_event(const struct outlook *o,
                                                 struct event_text *ret_heard)
@@ -402,7 +399,7 @@ static int64_t said_since(const struct outlook *o, const struct canary_event *la
     return since_ms;
 }
 
-/* Build the holder for failed checks when the API server has no Event about the last one. */
+/* Report only how many checks have failed, for when no Event explains the last one. */
 static struct holder not_told(const struct outlook *o)
 {
     int32_t failed = o->status.failed_checks;
@@ -454,8 +451,8 @@ static struct holder by_gate(const struct outlook *o)
 }
 
 /*
- * Build a holder from the first problem in the condition Routed. Ignore PortKept, which is
- * harmless.
+ * Describe the first problem in the condition Routed as what blocks the release, or return {0}.
+ * Ignore PortKept, which is harmless.
  */
 static struct holder by_route(const struct outlook *o)
 {
@@ -505,8 +502,8 @@ static struct holder unless_silent(const struct outlook *o, struct holder h, int
 }
 
 /*
- * Find the holder from the Events, for a Canary without a release record: under Flagger or its
- * profile, and during the first installation.
+ * Find what blocks the release from the Events, for a Canary without a release record: under
+ * Flagger or its profile, and during the first installation.
  */
 static struct holder by_events(const struct outlook *o, int64_t now_ms)
 {
