@@ -56,8 +56,8 @@ int faults_missed(const struct whatif_plan *plan, size_t setting, size_t rate, u
 /* Append the names of the faults in `set`, such as "late-errors and slow-3x". */
 void faults_add_names(struct strbuf *out, unsigned set);
 /*
- * Would the fault get through without the metrics that count both versions? Then nobody knows
- * whether a cluster catches it. Returns as fault_play().
+ * Set *ret_needs if the fault would get through without the metrics that count both versions. Then
+ * nobody knows whether a cluster catches it. Returns 0 or an error of whatif_run_cell.
  */
 int fault_needs_mixed_metric(const struct whatif_plan *plan, const struct healthy_service *h,
                              const struct fault *f, double miss, bool *ret_needs);

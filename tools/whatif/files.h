@@ -43,9 +43,12 @@ void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source
  */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
                           const struct own_query *q, const char *why_not_evaluated);
-/* Complete the healthy service. Call it after the metrics. */
+/*
+ * Fill in the rest of f->healthy from the MetricSeries, the load tests and defaults, and fit an
+ * assumed latency to the metrics' bounds. Call it after whatif_files_metrics().
+ */
 void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source);
-/* Give the model its latency and its scrapes. Set the slowdown and the cold pods first. */
+/* Set the model's latency and scrape interval from `h`. Set m->slowdown and m->cold beforehand. */
 void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *h);
 /*
  * Add the Canary's load tests to the model. Returns false if the rate of one is neither known nor

@@ -11,9 +11,9 @@ struct test_case whatif_test(const struct whatif_setup *s, const struct args *ar
 /* Remember which scenarios among the command's files test the Canary, or its group, and pass. */
 void whatif_find_scenarios(struct whatif_setup *s, const struct args *args);
 /*
- * Test `object` in place of a member of the setup, at the rate that `test` would take and at each
- * one of --rps, and in the scenarios of whatif_find_scenarios(). Returns NULL if it passes, or else
- * the line of `test`, in the setup's arena.
+ * Run `coalmine test` with `object` in place of the setup's Canary number `member`: at the request
+ * rate that `test` would take, at each one of --rps, and in the scenarios that passed before.
+ * Returns NULL if it passes, or else a summary of the failure, in the setup's arena.
  */
 const char *whatif_test_failure(const struct whatif_setup *s, const struct args *args,
                                 size_t member, const cJSON *object);
