@@ -55,9 +55,9 @@ void pattern_add_range(struct pattern *p, int low, int high);
 void pattern_add_step(struct pattern *p, struct pattern_step step);
 void pattern_repeat(struct pattern *p, int32_t part, int least, int most);
 /*
- * At a `|`, make the steps from index `part` on one alternative, and return the index of the jump
- * that leaves it. `exits` is NO_STEP for the first alternative, and then the result of the previous
- * call. After the last alternative, pass that result to pattern_end_choices().
+ * At a `|`, turn the steps that begin at index `part` into one alternative, and return the index of
+ * the jump that leaves it. `exits` is NO_STEP for the first alternative, and then the result of the
+ * previous call. After the last alternative, pass that result to pattern_end_choices().
  */
 int32_t pattern_add_choice(struct pattern *p, int32_t part, int32_t exits);
 void pattern_end_choices(struct pattern *p, int32_t exits);

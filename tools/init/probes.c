@@ -109,7 +109,7 @@ static bool has_series_of(const cJSON *series, const char *label, const char *pa
 
 /*
  * Does `label` have a value that looks like a probe's name, such as health_check, but names none of
- * `paths`?
+ * `paths`? Its requests are left out all the same.
  */
 static bool has_unnamed_probe(const cJSON *series, const char *label, const struct paths *paths)
 {
