@@ -51,8 +51,8 @@ bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
  * `ret_safe` still catches the faults caught today; if no field helps, it may be a load test.
  * `ret_bold` has one more change and misses some faults; it is empty if that would not help. But if
  * only longer releases meet the budget, `ret_bold` advises those. Changes are chosen without the
- * history's rare bad periods, but their figures count the whole history. No change lets one of the
- * `incidents` through. Returns 0 or an error of whatif_run.
+ * history's rare bad periods, but their figures count the whole history. No change lets through one
+ * of the `incidents` that the Canary stops today. Returns 0 or an error of whatif_run.
  */
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
                 const struct backtest *today, const struct kept_incident *incidents,

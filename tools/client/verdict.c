@@ -138,7 +138,7 @@ static bool has_succeeded(const cJSON *release)
 /*
  * Check whether the last successful release in the record is ours. A promotion that has only begun
  * does not count, because it can still be reversed or replaced. It does count without a record,
- * because the profile that writes none always finishes a promotion.
+ * because the profile that writes none never reverses or replaces a promotion.
  */
 static bool our_release_succeeded_last(const struct look *l)
 {

@@ -37,7 +37,10 @@ struct rollout_test {
 void rollout_prepare(struct suite *s, struct test_case *c, const struct argo_made *made,
                      const struct rollout_findings *findings);
 void suite_test_rollout(struct player *p, struct test_case *c);
-/* Return why Argo may pass a release that `check` rolled back in the converted Canary, or NULL. */
+/*
+ * Return why Argo may pass a release that the converted Canary rolled back, or NULL. `check` is the
+ * metric check that failed, and may be NULL.
+ */
 const char *rollout_may_pass(const struct rollout_test *r, const struct check_row *check);
 
 #endif
