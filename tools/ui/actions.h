@@ -29,7 +29,7 @@ bool action_find(const char *name, enum action *ret_action);
 bool action_fits(const struct outlook *o, enum action a, uint32_t gate);
 /* Describe the Canary's state, to explain a refused action: "the release is Failed, and paused". */
 const char *action_why_not(const struct outlook *o);
-/* What works instead of a command that does not fit: a sentence without its full stop. */
+/* Return advice on what to do instead of a refused action, without a full stop. */
 const char *action_instead(const struct outlook *o, enum action a);
 /*
  * Describe what the action would do, such as "skips 3 checks: 30% → 100%". The text lives as long
