@@ -23,6 +23,8 @@ fi
 url=$(sed -n 's/.*server: "\([^"]*\)".*/\1/p' "$at/admin.kubeconfig")
 "$build/calls" "$list.jsonl" "$url" "$(cut -d, -f1 "$at/tokens.csv")" "$at/ca.crt" >"$work/real"
 [ -z "${RECORD-}" ] || cp "$work/real" "$list.recorded"
+# The prebuilt control plane is 1.34, and must give the same answers as the recorded 1.35 in all else.
+[ -z "${PREBUILT-}" ] || sed -i '/^version\t/s/minor="34"/minor="35"/' "$work/real"
 diff -u "$list.recorded" "$work/real"
 "$build/calls" "$list.jsonl" sim >"$work/sim"
 diff -u "$work/real" "$work/sim"
