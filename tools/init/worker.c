@@ -5,13 +5,16 @@
 
 bool is_metrics_port(const char *name)
 {
+    /* These count only as whole words, unlike in "symmetric" or "promotions". */
+    static const char words[] =
+        "metric metricport httpmetric prom promport promhttp httpprom promexporter";
+
     if (!name)
         return false;
-    /* These count only as whole words, unlike in "symmetric" or "promotions". */
     for (const char *word = name; *word;) {
         const size_t len = strcspn(word, "-0123456789");
 
-        if (part_is_listed(word, len, "metric prom promhttp"))
+        if (part_is_listed(word, len, words))
             return true;
         word += len > 0 ? len : 1;
     }
