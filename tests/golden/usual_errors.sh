@@ -367,6 +367,17 @@ test_percentiles_alone_fail_no_bound_on_the_mean() {
     says 'metric request-duration fails'
 }
 
+# Half of the requests take at least 18ms, and 1% at least 84ms, so the mean is at least 9.66ms.
+test_percentiles_fail_a_bound_that_no_mean_can_meet() {
+    service 200 0.1%
+    sed -i 's/latency: .*/latency: {p50: 18ms, p99: 84ms}/' series.yaml
+    edit 's/max: 40/max: 10/'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    edit 's/max: 40/max: 9/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says 'metric request-mean-duration fails'
+}
+
 test_percentiles_alone_give_no_mark_to_a_bound_on_the_mean() {
     service 200 0.1%
     sed -i 's/, mean: 19ms//' series.yaml
