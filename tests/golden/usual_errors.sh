@@ -376,6 +376,26 @@ test_percentiles_fail_a_bound_that_no_mean_can_meet() {
     edit 's/max: 40/max: 9/'
     exits 1 "$coalmine" test new.yaml series.yaml
     says 'metric request-mean-duration fails'
+    says 'is an estimate, but the percentiles in series.yaml allow no mean up to 9'
+}
+
+# A line from p50 to p99 puts 73.76% of the requests under 50ms, and the next bucket ends at 100ms.
+# So the histogram's p95 is 50 + 50 * (95 - 73.76) / (100 - 73.76).
+test_a_failure_says_that_its_percentile_is_interpolated() {
+    service 200 0.1%
+    sed -i 's/p90: 41ms, p95: 47ms, //' series.yaml
+    edit 's/max: 100/max: 88/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says '90.47 is interpolated, not measured; add your p95 to the latency in series.yaml'
+    edit 's/max: 100/max: 88/; s/percentile=95/percentile=99/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    says '98.09 is interpolated within a histogram bucket; series.yaml states p99 84ms'
+    sed -i 's/p99:/p95: 47ms, &/' series.yaml
+    edit 's/max: 100/max: 88/'
+    exits 0 "$coalmine" test new.yaml series.yaml
+    edit 's/max: 100/max: 45/'
+    exits 1 "$coalmine" test new.yaml series.yaml
+    does_not_say interpolated
 }
 
 test_percentiles_alone_give_no_mark_to_a_bound_on_the_mean() {
