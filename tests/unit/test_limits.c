@@ -302,6 +302,7 @@ static const char *stream_bytes(int n)
     ck_assert_ptr_nonnull(zeros);
     ck_assert_int_eq(ftruncate(fileno(zeros), n), 0);
     ck_assert_int_eq(check_add_stream(check, "-", zeros), 0);
+    ck_assert(!check_was_empty(check));
     check_finish(check);
     what = TEXT("%s", check_findings(check)->items[0].what);
     check_free(check);
