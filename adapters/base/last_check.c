@@ -168,8 +168,8 @@ static cJSON *course_after(const cJSON *condition, const struct tick_news *news,
 }
 
 /*
- * Copy the condition `before`, and add the values of a tick without Events to its course. The
- * Event's text and the timestamps stay.
+ * Copy the status condition `before`, and append this tick's metric values to the JSON history in
+ * its message. The tick sent no Event, so the rest of the message and the timestamps stay.
  */
 static cJSON *with_values(const cJSON *before, const struct tick_news *news, const cJSON *values,
                           int64_t now_ms)

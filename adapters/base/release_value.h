@@ -54,7 +54,7 @@ void version_hashes_read(const cJSON *record, const struct status *status,
  * annotation, the release's record, flight records and databases.
  */
 uint32_t release_memory_bits(const struct release_memory *m);
-/* Unpack the number "memory". Three members share a bit, and the phase tells which is meant. */
+/* Unpack a release's flags and counters. Three flags share a bit, and `phase` tells which. */
 struct release_memory release_memory_of_bits(uint32_t bits, enum phase phase);
 
 /*

@@ -48,7 +48,7 @@ struct promql_tree *scan_unexpected(struct promql_scan *l, const char *wanted);
 
 /* Move past blanks and comments. */
 void scan_skip(struct promql_scan *l);
-/* Move past this sign, or this keyword in any case, if it comes next. */
+/* These move past `sign`, or `word` in any case, if it comes next, and return whether it did. */
 bool scan_accept(struct promql_scan *l, const char *sign);
 bool scan_accept_word(struct promql_scan *l, const char *word);
 /* Move past `sign`, or report a syntax error that expects `shown`. Returns false after an error. */

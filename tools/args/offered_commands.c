@@ -62,7 +62,7 @@ static size_t options_offset(const char *text)
 }
 
 /*
- * Check whether a command that needs the options may begin at text[at]. A command after
+ * Check whether a shell command for the user's own machine may begin at text[at]. A command after
  * `kubectl exec … --` runs in a pod, which lacks the user's kubeconfig.
  */
 static bool may_begin_command(const char *text, size_t at)

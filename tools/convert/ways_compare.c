@@ -178,7 +178,10 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
         (void)compare_request(r, before, after, &longer);
 }
 
-/* Fill `ret_own` with the ways that concern the Canary, followed by NULL. */
+/*
+ * Fill `ret_own` with the routing entries of the Canary and of every object that routes to its
+ * Service, followed by NULL.
+ */
 static void find_own(const struct ways *w, const struct way *ret_own[WAYS_MAX + 1])
 {
     for (const struct way *way = w->items; way < w->items + w->count; way++)

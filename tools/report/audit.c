@@ -243,8 +243,8 @@ static void add_head(struct page *p)
 }
 
 /*
- * Prepare a query of audited Canaries that filters by IS_LISTED. With `with_first`, it includes
- * those that `init` would write for Deployments without a Canary.
+ * Prepare `sql`, a query of audited Canaries that contains the condition IS_LISTED. Unless
+ * `with_first` is set, it leaves out those that `init` would write for Deployments without one.
  */
 static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 {
