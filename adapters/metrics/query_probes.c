@@ -41,7 +41,7 @@ static bool is_about_paths(const struct promql_matcher *m)
 static bool leaves_out(const struct promql_matcher *m, const char *path)
 {
     const char *const of_http[] = {path, path ? path + (*path == '/') : NULL, NULL};
-    const char *const of_grpc[] = {GRPC_PROBE_PATH, GRPC_PROBE_PATH + 1, "grpc.health.v1.Health",
+    const char *const of_grpc[] = {GRPC_PROBE_PATH, &GRPC_PROBE_PATH[1], "grpc.health.v1.Health",
                                    "Check", NULL};
     const uint32_t passing = promql_passing(m, is_grpc(path) ? of_grpc : of_http);
     const uint32_t all = is_grpc(path) ? 0xf : 0x3;
