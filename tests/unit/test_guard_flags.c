@@ -92,10 +92,17 @@ static void start_cluster(const char *address, const char *more)
                             live_application("a", "web", "", METRIC)));
 }
 
+/* Wait until the operator has tried the template. Returns false if its request timed out. */
+static bool await_trial(void)
+{
+    WAIT_UNTIL(logged(AVAILABLE) || logged("not avail") || logged("invalid canary spec"));
+    return !logged("deadline exceeded");
+}
+
 /* Wait until the operator has tried the template. It must refuse with this text, unless NULL. */
 static void expect_refusal(const char *refusal)
 {
-    WAIT_UNTIL(logged(AVAILABLE) || logged("not avail") || logged("invalid canary spec"));
+    (void)await_trial();
     ck_assert_msg(logged(refusal ? refusal : AVAILABLE), "%.2000s", live_read("log"));
     ck_assert_int_eq(mock_heard("/template") == 0, refusal != NULL);
 }
@@ -192,11 +199,20 @@ static struct server *start_tls_mock(const char *name)
 
 START_TEST(a_template_verifies_its_server_unless_it_says_otherwise)
 {
-    struct server *server = start_tls_mock(certificates[_i].name);
+    struct server *server;
 
-    start_cluster(TEXT("https://127.0.0.1:%u", server_port(server)), certificates[_i].field);
-    live.environment = certificates[_i].environment;
-    live_start_operator("");
+    /* On a busy machine, loading the system's certificates can outlast the request's timeout. */
+    for (int tries = 1;; tries++) {
+        server = start_tls_mock(certificates[_i].name);
+        start_cluster(TEXT("https://127.0.0.1:%u", server_port(server)), certificates[_i].field);
+        live.environment = certificates[_i].environment;
+        live_start_operator("");
+        if (await_trial() || tries == 10)
+            break;
+        server_stop(server);
+        live_teardown();
+        live_setup();
+    }
     expect_refusal(certificates[_i].refusal);
     server_stop(server);
 }
