@@ -15,8 +15,8 @@ trap 'stop; rm -rf "$dir"' EXIT
 say() { # say NAME VALUE UNIT [WANTED]: short when the value is above it
     awk -v n="$1" -v v="$2" -v u="$3" -v l="${4:--}" 'BEGIN { printf "%s\t%s\t%s\t-\t%s\t%s\n", n, v, u, l, (l == "-" || v <= l ? "ok" : "short") }'
 }
-memory() { # memory [FIELD]: the operator's resident set in MiB, or that field of its status
-    awk -v field="${1:-VmRSS}:" '$1 == field { printf "%.1f", $2 / 1024 }' /proc/"$operator"/status
+memory() { # memory FIELD: prints that field of the operator's /proc/PID/status, in MiB
+    awk -v field="$1:" '$1 == field { printf "%.1f", $2 / 1024 }' /proc/"$operator"/status
 }
 cpu_ms() { awk -v hz="$(getconf CLK_TCK)" '{ print ($14 + $15) * 1000 / hz }' /proc/"$operator"/stat; }
 manifests() { # manifests COUNT INTERVAL
