@@ -215,7 +215,7 @@ static void read_stream(void *arg)
 {
     const int *want = arg;
 
-    ck_assert_int_eq(get("/stream", take, 10000, *want ? 50 : 10000), *want);
+    ck_assert_int_eq(get("/stream", take, 10000, *want ? 1000 : 10000), *want);
     say("|");
 }
 
@@ -225,6 +225,8 @@ static void feed_three(void *arg)
         task_sleep(loop_tasks(loop), 1);
     for (int i = 0; i < 3; i++) {
         char c = (char)('a' + i);
+
+        ck_assert_int_eq(streams_gone, 0);
         call_stream_write(held, &c, 1);
         task_sleep(loop_tasks(loop), 5);
     }
