@@ -16,12 +16,11 @@ struct family {
     const char *name, *type, *help;
 };
 
-/* One series. A Canary has half a dozen. */
+/* One series. A Canary has half a dozen, so the labels' names are stored only for the family. */
 struct series {
-    double value;      /* the sum, if this is a histogram */
-    uint32_t *buckets; /* BOUND_COUNT + 1 counts, not cumulative; NULL = no histogram */
-    uint8_t family;    /* its index in `families` */
-    char labels[];     /* `name="x",namespace="y"` */
+    double value;   /* the sum, if this is a histogram */
+    uint8_t family; /* its index in `families` */
+    char labels[];  /* see add_values(); a histogram's buckets follow */
 };
 #define BUCKETS_SIZE ((BOUND_COUNT + 1) * sizeof(uint32_t))
 
@@ -39,6 +38,7 @@ static const struct family families[] = {
 };
 
 #define FAMILY_COUNT (sizeof(families) / sizeof(families[0]))
+_Static_assert(FAMILY_COUNT == REGISTRY_FAMILIES, "see gauges.h");
 
 static uint8_t family_of(const char *name)
 {
@@ -73,6 +73,15 @@ void labels_text(struct strbuf *b, const struct label *labels, size_t count)
         strbuf_adds(b, "=\"");
         add_label_value(b, labels[i].value);
         strbuf_addc(b, '"');
+    }
+}
+
+/* Append the labels' escaped values, each followed by a newline. */
+static void add_values(struct strbuf *b, const struct label *labels, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        add_label_value(b, labels[i].value);
+        strbuf_addc(b, '\n');
     }
 }
 
@@ -137,14 +146,29 @@ static bool reserve(struct registry *r)
     return true;
 }
 
+static bool is_histogram(uint8_t family)
+{
+    return strcmp(families[family].type, "histogram") == 0;
+}
+
+/* Compute the size of a series without buckets, rounded up so that buckets can follow. */
 static size_t series_size(size_t labels_len)
 {
-    return offsetof(struct series, labels) + labels_len + 1;
+    const size_t word = sizeof(double);
+
+    return (offsetof(struct series, labels) + labels_len + word) / word * word;
+}
+
+/* Find a histogram's BOUND_COUNT + 1 counts, which are not cumulative. */
+static uint32_t *buckets_of(struct series *s)
+{
+    return (void *)((char *)s + series_size(strlen(s->labels)));
 }
 
 static struct series *series_new(uint8_t family, const struct strbuf *labels)
 {
-    struct series *s = calloc(1, series_size(labels->len));
+    struct series *s =
+        calloc(1, series_size(labels->len) + (is_histogram(family) ? BUCKETS_SIZE : 0));
 
     if (s == NULL)
         return NULL;
@@ -160,9 +184,12 @@ static struct series *series_of(struct registry *r, const char *name, const stru
     struct strbuf text = STRBUF_INIT;
     struct series *s;
 
-    labels_text(&text, labels, count);
+    add_values(&text, labels, count);
     s = index_find(r, family, strbuf_str(&text));
     if (s == NULL && !text.failed && reserve(r)) {
+        assert(count <= REGISTRY_LABELS_MAX);
+        for (size_t i = 0; i < count; i++)
+            r->label_names[family][i] = labels[i].name;
         s = series_new(family, &text);
         if (s != NULL) {
             r->items[r->count++] = s;
@@ -173,16 +200,10 @@ static struct series *series_of(struct registry *r, const char *name, const stru
     return s;
 }
 
-static void series_free(struct series *s)
-{
-    free(s->buckets);
-    free(s);
-}
-
 void registry_release(struct registry *r)
 {
     for (size_t i = 0; i < r->count; i++)
-        series_free(r->items[i]);
+        free(r->items[i]);
     free(r->items);
     free(r->slots);
     memset(r, 0, sizeof(*r));
@@ -220,11 +241,10 @@ void registry_observe(struct registry *r, const char *family, const struct label
 {
     struct series *s = series_of(r, family, labels, count);
 
-    if (s != NULL && s->buckets == NULL)
-        s->buckets = calloc(1, BUCKETS_SIZE);
-    if (s == NULL || s->buckets == NULL)
+    if (s == NULL)
         return;
-    s->buckets[bucket_of(seconds)]++;
+    assert(is_histogram(s->family));
+    buckets_of(s)[bucket_of(seconds)]++;
     s->value += seconds;
 }
 
@@ -234,7 +254,7 @@ bool registry_has(const struct registry *r, const char *family, const struct lab
     struct strbuf text = STRBUF_INIT;
     bool has;
 
-    labels_text(&text, labels, count);
+    add_values(&text, labels, count);
     has = index_find(r, family_of(family), strbuf_str(&text)) != NULL;
     strbuf_release(&text);
     return has;
@@ -247,7 +267,7 @@ void registry_forget(struct registry *r, const char *family, const struct label 
     struct strbuf text = STRBUF_INIT;
     size_t kept = 0;
 
-    labels_text(&text, labels, count);
+    add_values(&text, labels, count);
     for (size_t i = 0; i < r->count; i++) {
         struct series *s = r->items[i];
 
@@ -255,7 +275,7 @@ void registry_forget(struct registry *r, const char *family, const struct label 
             r->items[kept++] = s;
             continue;
         }
-        series_free(s);
+        free(s);
         for (struct registry_reader *reader = r->readers; reader; reader = reader->next)
             reader->overtook += i < reader->at;
     }
@@ -304,36 +324,43 @@ void histogram_write(const struct histogram *h, const char *name, const char *he
     strbuf_addf(out, "%s_sum %.3f\n%s_count %llu\n", name, h->sum, name, (unsigned long long)total);
 }
 
-static void write_histogram(const struct series *s, struct strbuf *out)
+/* Append a sample's name, with this suffix, and its labels, without the closing brace. */
+static void begin_sample(const struct registry *r, const struct series *s, const char *suffix,
+                         struct strbuf *out)
 {
-    const char *name = families[s->family].name;
+    const char *const *name = r->label_names[s->family];
+
+    strbuf_addf(out, "%s%s{", families[s->family].name, suffix);
+    for (const char *at = s->labels, *end; (end = strchr(at, '\n')) != NULL; at = end + 1)
+        strbuf_addf(out, "%s%s=\"%.*s\"", at == s->labels ? "" : ",", *name++, (int)(end - at), at);
+}
+
+static void write_value(const struct registry *r, const struct series *s, const char *suffix,
+                        struct strbuf *out)
+{
+    begin_sample(r, s, suffix, out);
+    strbuf_adds(out, "} ");
+    add_number(out, s->value);
+    strbuf_addc(out, '\n');
+}
+
+static void write_histogram(const struct registry *r, struct series *s, struct strbuf *out)
+{
     uint64_t total = 0;
 
     for (size_t i = 0; i <= BOUND_COUNT; i++) {
-        total += s->buckets ? s->buckets[i] : 0;
-        strbuf_addf(out, "%s_bucket{%s,le=\"", name, s->labels);
+        total += buckets_of(s)[i];
+        begin_sample(r, s, "_bucket", out);
+        strbuf_adds(out, ",le=\"");
         if (i < BOUND_COUNT)
             add_number(out, bounds[i]);
         else
             strbuf_adds(out, "+Inf");
         strbuf_addf(out, "\"} %llu\n", (unsigned long long)total);
     }
-    strbuf_addf(out, "%s_sum{%s} ", name, s->labels);
-    add_number(out, s->value);
-    strbuf_addf(out, "\n%s_count{%s} %llu\n", name, s->labels, (unsigned long long)total);
-}
-
-static void write_series(const struct series *s, struct strbuf *out)
-{
-    const struct family *f = &families[s->family];
-
-    if (strcmp(f->type, "histogram") == 0) {
-        write_histogram(s, out);
-    } else {
-        strbuf_addf(out, "%s{%s} ", f->name, s->labels);
-        add_number(out, s->value);
-        strbuf_addc(out, '\n');
-    }
+    write_value(r, s, "_sum", out);
+    begin_sample(r, s, "_count", out);
+    strbuf_addf(out, "} %llu\n", (unsigned long long)total);
 }
 
 void registry_reader_init(struct registry_reader *reader, struct registry *r)
@@ -359,7 +386,7 @@ bool registry_read(struct registry_reader *reader, struct strbuf *out, size_t en
         const struct family *f = &families[reader->family];
 
         for (; reader->at < r->count; reader->at++) {
-            const struct series *s = r->items[reader->at];
+            struct series *s = r->items[reader->at];
 
             if (s->family != reader->family)
                 continue;
@@ -369,7 +396,10 @@ bool registry_read(struct registry_reader *reader, struct strbuf *out, size_t en
                 strbuf_addf(out, "# HELP %s %s\n# TYPE %s %s\n", f->name, f->help, f->name,
                             f->type);
             reader->is_headed = true;
-            write_series(s, out);
+            if (is_histogram(s->family))
+                write_histogram(r, s, out);
+            else
+                write_value(r, s, "", out);
         }
         reader->at = 0;
         reader->is_headed = false;

@@ -8,6 +8,8 @@
 
 #include "adapters/base/strbuf.h"
 
+enum { REGISTRY_FAMILIES = 8, REGISTRY_LABELS_MAX = 4 };
+
 struct series;
 struct registry {
     struct registry_reader *readers;
@@ -15,7 +17,9 @@ struct registry {
     size_t count, cap;
     uint32_t *slots; /* a hash index into `items` */
     size_t slot_count;
+    const char *label_names[REGISTRY_FAMILIES][REGISTRY_LABELS_MAX];
 };
+/* A label of a series. All series of a family have the same names, which must be literals. */
 struct label {
     const char *name, *value;
 };
