@@ -145,7 +145,10 @@ START_TEST(a_long_wait_takes_no_memory_and_changes_no_explanation)
 }
 END_TEST
 
-/* Divide the reader's memory when it has read the installation, which precedes the release. */
+/*
+ * Divide the replay's memory limit by `*divisor`. This happens once the Canary's installation has
+ * been read, so that the lower limit applies to the release after it.
+ */
 static bool divide_memory(void *divisor, const struct recorded_release *r)
 {
     struct release *release;

@@ -259,7 +259,10 @@ START_TEST(the_load_tester_runs_1024_tasks_and_queues_100000)
 }
 END_TEST
 
-/* tests/golden/loadtester.sh shows that a short timeout kills a command and its children. */
+/*
+ * Check that the load tester's default timeout for a task is an hour. tests/golden/loadtester.sh
+ * shows that a short timeout kills a command and its children.
+ */
 static void expect_an_hour(struct loadtester *tester)
 {
     ck_assert_int_eq(tester->options.timeout_ms, 3600000);
