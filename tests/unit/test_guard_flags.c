@@ -602,7 +602,9 @@ START_TEST(tasks_beyond_the_limit_wait)
     const char *url = start_load_tester("--tasks 2");
 
     for (int i = 0; i < 3; i++) {
-        const char *task = TEXT(TASK("\"cmd\":\"while kill -0 $PPID; do sleep 0.1%d; done\""), i);
+        /* A task ends with this test. $PPID is 1 in a shell that starts after the teardown. */
+        const char *task =
+            TEXT(TASK("\"cmd\":\"while kill -0 %d; do sleep 0.1%d; done\""), (int)getpid(), i);
 
         ck_assert_int_eq(live_ask("POST", url, "", task), 202);
     }
