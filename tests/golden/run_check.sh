@@ -38,6 +38,12 @@ program hanging 'flock lock sleep 1000 & wait'
 LIMIT=1 says 1 '^FAILED .* ./hanging \(ended after its limit of 1 s\)$' ./hanging
 flock -w 60 lock true || { echo 'FAILED - the child of a hanging test lives on'; failed=1; }
 
+# A process that outlives its test does not hold the caller's lock.
+program stray 'sleep 1000 & echo $! >stray.pid'
+{ flock 9 && says 0 '^1 passed' ./stray; } 9>held
+flock -n held true || { echo 'FAILED - a test inherited a file of the caller'; failed=1; }
+kill "$(cat stray.pid)"
+
 # shellcheck disable=SC2016 # the test fills these in
 program settings 'echo "$LC_ALL $TZ $KUBECONFIG ${COLUMNS-none} ${http_proxy-none} $(eval "$RESTORE_PROXY"; printenv http_proxy)"; exit 1'
 LC_ALL=POSIX TZ=Pacific/Auckland KUBECONFIG=production COLUMNS=40 http_proxy="http://ann:it's@127.0.0.1:9" \
