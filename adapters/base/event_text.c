@@ -6,7 +6,7 @@
 #include "engine/num.h"
 #include "engine/render.h"
 
-/* A message being compared with a template. */
+/* The state of matching an Event's message against one of the engine's message templates. */
 struct reading {
     const struct spec *spec;
     struct event_text *heard;

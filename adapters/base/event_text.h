@@ -53,8 +53,8 @@ bool event_text_is_deferral(const char *message);
 bool event_text_is_rollback(const char *message);
 bool event_text_is_promotion_by_person(const char *message);
 /*
- * The first function checks whether the message of a Why Event, which explains a release's end,
- * reports an abort. The second checks whether it also names who aborted.
+ * Does the message of a Why Event, which explains a release's end, report an abort?
+ * event_text_names_aborter() also requires that the message says who aborted.
  */
 bool event_text_is_abort(const char *message);
 bool event_text_names_aborter(const char *message);

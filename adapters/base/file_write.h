@@ -7,7 +7,8 @@
 /*
  * Write a file atomically: write a copy beside `path`, sync it and rename it, so that neither a
  * reader nor a crash finds half a file. A replaced file keeps its mode, and its owner if the
- * process may set that. Returns false and sets errno on failure.
+ * process may set that. A device or a pipe is written directly. Returns false and sets errno on
+ * failure.
  */
 bool file_write(const char *path, const struct strbuf *text);
 
@@ -16,7 +17,10 @@ struct file_seen {
     const char *bytes; /* NULL = there was no such file */
     size_t len;
 };
-/* Like file_write(), but fail with ESTALE if the file's content differs from `seen`. */
+/*
+ * Replace a file atomically with `text`, provided that its content is still `seen`. Returns false
+ * and sets errno on failure, to ESTALE if the content has changed.
+ */
 bool file_rewrite(const char *path, struct file_seen seen, const struct strbuf *text);
 /* Return a message for the errno of a failed file_write() or file_rewrite(). */
 const char *file_write_problem(int error);

@@ -41,15 +41,22 @@ struct json_token {
 
 /* Scan a scalar value, or the opening bracket of an array or object. */
 bool json_scan_value(struct json_scanner *s, struct json_token *ret_token);
-/* Move to the next item of an array. Returns false at the array's end, or on an error. */
+/*
+ * Move to the next item of an array. Set `first` for the first call after the opening bracket.
+ * Returns false at the array's end, or on an error.
+ */
 bool json_scan_item(struct json_scanner *s, bool first);
-/* Move to an object's next member and read its name. Returns false at the end, or on an error. */
+/*
+ * Move to an object's next member and read its name. Set `first` for the first call after the
+ * opening brace. Returns false at the object's end, or on an error.
+ */
 bool json_scan_member(struct json_scanner *s, bool first, struct json_token *ret_name);
 /* Check that only whitespace is left. */
 bool json_scan_end(struct json_scanner *s);
 
 /*
- * Decode a string token into `out`, which needs `len + 1` bytes with the NUL. Returns the length.
+ * Decode a string token into `out`, which needs `string->len + 1` bytes. Returns the decoded
+ * length, without the final NUL.
  */
 size_t json_token_decode(const struct json_token *string, char *out);
 

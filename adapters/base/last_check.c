@@ -94,8 +94,8 @@ static cJSON *list_of(cJSON *object, const char *name)
 }
 
 /*
- * Append one point's `values` to the metrics' lists in `all`. Each list has an item for every
- * point, which is null where the metric was not queried.
+ * Append one tick's `values` to `all`, which has a list for each metric with an item for each of
+ * the `points` earlier ticks. An item is null where the metric had no value.
  */
 static void add_values(cJSON *all, const cJSON *values, size_t points)
 {
@@ -125,8 +125,9 @@ static void drop_values(const cJSON *all, int place)
 }
 
 /*
- * Remove the oldest point of a full course. If the weight is constant in the newer half, remove
- * that half's oldest point instead, so that a long wait does not push out the steps before it.
+ * Remove the oldest point from `course`, a release's history of weights and metric values that has
+ * grown too long. If the weight is constant in the newer half, remove that half's oldest point
+ * instead, so that a long wait does not push out the steps before it.
  */
 static void drop_point(cJSON *course)
 {

@@ -31,7 +31,7 @@ struct tick_news {
     int32_t weight;         /* what the new version gets from now on; -1 = as before */
     const char *old_values; /* of the old version: a JSON object of numbers by metric, or NULL */
 };
-/* Add an Event; `message` is borrowed. */
+/* Add an Event to `n`, the summary of a tick's Events. `message` is not copied. */
 void tick_news_add(struct tick_news *n, const struct spec *spec, const char *message, bool warning);
 
 /*
@@ -64,10 +64,16 @@ struct last_check {
  */
 void last_check_read(struct last_check *c, struct arena *arena, const cJSON *canary);
 void last_check_release(struct last_check *c);
-/* The value that the metric had at this point. False when it was not asked then. */
+/*
+ * Get the new version's value of `metric` at the time of c->points[point]. Returns false if none
+ * was recorded.
+ */
 bool last_check_value(const struct last_check *c, const char *metric, uint32_t point,
                       double *ret_value);
-/* Get the old version's value of the metric at this point. Returns false if there is none. */
+/*
+ * Get the old version's value of `metric` at the time of c->points[point]. Returns false if none
+ * was recorded.
+ */
 bool last_check_old_value(const struct last_check *c, const char *metric, uint32_t point,
                           double *ret_value);
 

@@ -51,7 +51,10 @@ int pattern_next_rune(const char **at);
 int32_t pattern_here(const struct pattern *p);
 void pattern_refuse(struct pattern *p, const char *problem);
 void pattern_add_range(struct pattern *p, int low, int high);
-/* Append a step. A STEP_RUNE gets the ranges that were added since the last STEP_RUNE. */
+/*
+ * Append an instruction to the compiled pattern. A STEP_RUNE, which matches one character, gets the
+ * character ranges that were added since the previous instruction.
+ */
 void pattern_add_step(struct pattern *p, struct pattern_step step);
 void pattern_repeat(struct pattern *p, int32_t part, int least, int most);
 /*

@@ -78,7 +78,10 @@ static int read_hex(struct reader *r)
     return rune;
 }
 
-/* Read what follows a backslash and stands for one character. */
+/*
+ * Read a single-character escape such as \n or \x41, starting after its backslash. Returns the code
+ * point, or NO_RUNE with the reason in r->problem.
+ */
 static int read_escape(struct reader *r)
 {
     static const char names[] = "afnrtv", runes[] = "\a\f\n\r\t\v";
@@ -117,7 +120,10 @@ static const struct named_class {
       {"word", "09AZ__az"},  {"xdigit", "09AFaf"},        {NULL, NULL},
 };
 
-/* Add the ranges of the class `name` in table `c`. Returns false if there is no such class. */
+/*
+ * Look up the character class `name` in table `c`, and add its ranges to the compiled pattern, or
+ * their complement if `is_negated`. Returns false if there is no such class.
+ */
 static bool add_class(struct reader *r, const struct named_class *c, const char *name, size_t len,
                       bool is_negated)
 {
@@ -137,8 +143,8 @@ static bool add_class(struct reader *r, const struct named_class *c, const char 
 }
 
 /*
- * Can `name` be a Unicode class of RE2? Scripts such as Greek are not listed, so any longer
- * capitalised name passes, except those that only Java and PCRE know.
+ * Can `name` be a Unicode class of RE2? We have no list of scripts such as Greek, so any
+ * capitalised name of three or more letters passes, except common ones of Java and PCRE.
  */
 static bool is_unicode_class(const char *name, size_t len)
 {
@@ -331,13 +337,16 @@ static bool open_group(struct reader *r)
     return false;
 }
 
-/* The last thing in a sequence, to which a repetition applies. */
+/* The character, class, anchor or group read last, to which a following `*` or `{n}` applies. */
 struct part {
     int32_t first_step;
     int copies; /* the most that its repetitions make of anything in it; 0 = there is no part */
 };
 
-/* Read \Q...\E. Each of its characters is a part. */
+/*
+ * Compile the literal text of \Q...\E, starting after \Q. Set `*last` to its last character,
+ * because a following repetition applies only to that character.
+ */
 static void read_quoted(struct reader *r, struct part *last)
 {
     while (*r->at != '\0' && !take(r, "\\E")) {

@@ -5,7 +5,7 @@
 
 /*
  * Check a pattern's syntax. Returns NULL if RE2 and Go's regexp both accept it, or else the reason,
- * such as "RE2 has no look-ahead".
+ * such as "RE2 has no look-ahead". A misspelt script name, as in \p{Greeek}, is not detected.
  */
 const char *re2_problem(const char *pattern);
 

@@ -21,23 +21,35 @@
  * since, because it may then be of another release.
  */
 enum release_stage release_record_stage(const cJSON *status);
-/* Has the release taken its last step? STEPS_UNKNOWN unless this version has written the record. */
+/*
+ * Read from the condition Release whether the release has taken its last step. Returns
+ * STEPS_UNKNOWN if the condition does not say, is out of date, or was written by Coalmine 0.5.
+ */
 enum release_steps release_record_steps(const cJSON *status);
-/* The JSON in the record's message, which the caller frees. NULL unless the record is current. */
+/*
+ * Parse the release's record, the last line of the condition Release; the caller frees it. Returns
+ * NULL if it is missing or invalid, or if the status has since been written without updating it.
+ */
 cJSON *release_record_parse(const cJSON *status);
 /*
- * Parse the operator's state from the record; the caller frees it. Returns NULL unless the record
- * is current and has a state. The state is a separate line, because version 0.5 keeps unknown
- * members of the record, but drops unknown lines.
+ * Parse the operator's state from the condition Release; the caller frees it. Returns NULL if there
+ * is none, or if the status has since been written without updating the condition. The state is a
+ * separate line of the message, because version 0.5 keeps unknown JSON members, but drops unknown
+ * lines.
  */
 cJSON *release_record_state(const cJSON *status);
 
 /* These take what release_record_parse() has returned, or an entry of its list "earlier". */
 
-/* Add what changes: "app:1 → app:2", "configmap/settings changed", or "the pod template changed".
+/*
+ * Append a description of what the release changes, such as "app:1 → app:2",
+ * "configmap/settings changed" or "the pod template changed".
  */
 void release_record_add_change(struct strbuf *out, const cJSON *record);
-/* Return the text of release_record_add_change() in `arena`; NULL if the record has no release. */
+/*
+ * Describe what the release changes, such as "app:1 → app:2". The text lives in `arena`. Returns
+ * NULL if the record has no release.
+ */
 const char *release_record_change(struct arena *arena, const cJSON *record);
 /*
  * Append what the release waits for: "waits for an approval (approve): open the gate, or …".

@@ -21,8 +21,8 @@ cJSON *release_state_json(const struct release_state *r, const struct analysis_s
  */
 cJSON *release_wait_json(const struct waiting *w, const char *name);
 /*
- * Decode what release_state_json() and release_wait_json() wrote. `state` and `record` may be NULL.
- * Fields that cannot be read are zero.
+ * Decode a release's state from the JSON `state`, and what it waits for from `record`. Both may be
+ * NULL. Fields that cannot be read are zero.
  */
 void release_state_read(const cJSON *state, const cJSON *record, enum phase phase,
                         const struct analysis_spec *analysis, struct release_state *ret);
@@ -34,7 +34,10 @@ void release_state_read(const cJSON *state, const cJSON *record, enum phase phas
  * record identifies a gate by its name.
  */
 struct waiting release_record_waiting(const cJSON *record);
-/* Encode up to VERSIONS_MAX versions for quick reverts, as member "versions"; NULL if none. */
+/*
+ * versions_json() encodes up to VERSIONS_MAX promoted versions as a list, for quick reverts, or
+ * returns NULL if there are none. versions_read() decodes the list "versions" of `state`.
+ */
 cJSON *versions_json(const struct promoted_version *versions);
 void versions_read(const cJSON *state, struct promoted_version *ret_versions);
 /*
@@ -50,19 +53,23 @@ void version_hashes_read(const cJSON *record, const struct status *status,
                          struct promoted_version *versions);
 
 /*
- * Pack a release's flags and counters into one number. It is stored as "memory" in the state
- * annotation, the release's record, flight records and databases.
+ * Pack a release's flags and counters into one number, except those with a JSON key of their own.
+ * It is stored as "memory" in the state annotation, the release's record, flight records and
+ * databases.
  */
 uint32_t release_memory_bits(const struct release_memory *m);
 /* Unpack a release's flags and counters. Three flags share a bit, and `phase` tells which. */
 struct release_memory release_memory_of_bits(uint32_t bits, enum phase phase);
 
 /*
- * Store a release's flags and counters in `object`: packed into the number "memory", or under a key
- * of their own if RELEASE_MEMORY gives them one.
+ * Store a release's flags and counters in `object`. The older ones are packed into the number
+ * "memory". The others each have a key of their own, which is left out if the value is zero.
  */
 void release_memory_put(cJSON *object, const struct release_memory *m);
-/* Read what release_memory_put() wrote. A member that is missing or out of range is zero. */
+/*
+ * Read a release's flags and counters from `object`. Any that is missing or out of range is zero.
+ * `phase` tells apart the flags that share a bit.
+ */
 struct release_memory release_memory_get(const cJSON *object, enum phase phase);
 
 #endif

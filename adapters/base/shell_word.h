@@ -7,7 +7,7 @@ struct shell_word {
 };
 
 /*
- * Quote `text` like quote_shell(), but return it by value, for use as a format's argument:
+ * Quote `text` as one word for a shell, and return it by value, for use as a format's argument:
  * printf("cat %s", shell_word(path).text). A word that looks like an option gets "./" before it. A
  * word that is too long becomes '...'.
  */

@@ -36,14 +36,17 @@ static inline const char *or_no_memory(const char *text)
     return text ? text : "out of memory";
 }
 
-/* Does the text equal, or contain, one of `words`? The array ends with NULL. */
+/*
+ * Does `text` equal one of `words`, an array that ends with NULL? part_is_one_of() compares the
+ * `len` bytes at `text`, and contains_one_of() accepts a word anywhere in `text`.
+ */
 bool is_one_of(const char *text, const char *const *words);
 bool part_is_one_of(const char *text, size_t len, const char *const *words);
 bool contains_one_of(const char *text, const char *const *words);
 /* Are the `len` bytes at `text` in a space-separated list such as "get list watch"? */
 bool part_is_listed(const char *text, size_t len, const char *words);
 
-/* For qsort and bsearch on an array of texts, or of their hashes. */
+/* Comparators for qsort and bsearch, on an array of strings and of uint32_t respectively. */
 int compare_texts(const void *left, const void *right);
 int compare_uint32(const void *left, const void *right);
 
