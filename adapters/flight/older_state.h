@@ -18,8 +18,9 @@ bool older_state_is(const char *text);
  */
 bool older_state_lacks_steps(const char *text);
 /*
- * Does this recorded state have the member `due`? Coalmine 0.7 counted there the requests that were
- * expected while none came, and had no judge_state.surprise.
+ * Does this recorded state have the member `due`? Coalmine 0.7 used it during a time without
+ * traffic, to count the requests that should have come. Later versions keep judge_state.surprise
+ * instead.
  */
 bool older_state_counts_due(const char *text);
 /* Take the members that no longer exist out of `state`, and put what they meant into `r`. */

@@ -8,8 +8,8 @@
 #include "engine/pod_split.h"
 
 /*
- * Describe a weight as a share of pods, such as "one of five pods (20%)". Returns NULL unless
- * spec_knows_pods() is true and both versions have traffic.
+ * Describe a weight as a share of pods, such as "one of five pods (20%)". Returns NULL unless the
+ * steps are replica-based, the replica count is known, and both versions have traffic.
  */
 const char *pod_words(struct arena *arena, const struct spec *spec, int32_t weight);
 /* Describe counted pods as a share, such as "one of five pods (20%)". */
@@ -21,7 +21,8 @@ const char *pod_split_words(struct arena *arena, struct pod_split split);
  */
 int32_t working_weight(const struct spec *spec, unsigned phase, int32_t weight);
 /*
- * Read from a release's record the total of pods that its shares refer to. All zero means unknown.
+ * Read from a release's record the replica count on which its replica-based steps are based, and
+ * whether surge pods are forbidden. The result is all zero if the count is unknown.
  */
 struct pod_total pod_total_of_record(const cJSON *record);
 

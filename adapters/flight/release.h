@@ -71,8 +71,8 @@ struct release {
 };
 
 /*
- * Create an empty release. Its answers and their texts take at most `bytes` each (0 = 64 MiB).
- * Returns NULL if memory runs out.
+ * Create an empty in-memory recording of a release. `bytes` (0 = 64 MiB) is a separate limit for
+ * its array of ticks, its array of answers and its texts. Returns NULL if memory runs out.
  */
 struct release *release_new(size_t bytes);
 void release_free(struct release *r); /* NULL is fine */
@@ -96,7 +96,10 @@ void release_add_to_pattern(struct release_tick *t, const struct ask *ask, const
 void release_note_gap(struct release *r, const struct rollout *before);
 /* Point all ticks at `spec`, which is the same spec decoded again. */
 void release_respec(struct release *r, const struct spec *spec);
-/* Add an answer to the last tick. Everything that is kept of it is copied. */
+/*
+ * Record a copy of the answer to the engine's request `ask` in the last tick. `is_extra` marks a
+ * metric that was queried only for information. With r->thrifty, skip answers that no replay needs.
+ */
 void release_hear(struct release *r, const struct ask *ask, const struct answer *answer,
                   bool is_extra);
 

@@ -102,8 +102,8 @@ static void follow_phase(struct reader *r, const struct status *status)
 }
 
 /*
- * Return the weight to show for the new version. In in-place mode and for a worker, the first
- * step's pods have traffic before any weight is written.
+ * Return the weight to show for the new version. In in-place mode, or for a workload without a
+ * Service, the first step's pods already serve before any weight is written.
  */
 static int16_t weight_with_users(const struct reader *r, const struct rollout *now)
 {
@@ -160,8 +160,8 @@ static bool asks_metric(const struct reader *r, const struct ask *ask)
 }
 
 /*
- * Emit the row for a webhook's or a metric's answer, or track the routes. `after` is the engine's
- * reply to the answer.
+ * Emit the row for a webhook's or a metric's answer. If `ask` read or set the routes, remember
+ * their weight and mirroring instead. `after` is the engine's reply to the answer.
  */
 static void hear_answer(struct reader *r, const struct ask *ask, const struct answer *answer,
                         const struct step *after)
@@ -195,8 +195,9 @@ static void put_notes(const struct reader *r, const struct step *step)
 }
 
 /*
- * Decode the tick's steps and emit their rows. Returns NULL, or why decoding failed. The notes of a
- * step are the engine's reply to the answer of the step before.
+ * Decode the current tick's requests, answers, Events and alerts, and emit their rows. Returns
+ * NULL, or why decoding failed. The Events and alerts that an answer causes are stored with the
+ * next request.
  */
 static const char *read_steps(struct reader *r)
 {

@@ -9,8 +9,8 @@
 #include "sim/record.h"
 
 /*
- * Describe a recorded release as a run: its name, title, profile and times. The texts live in
- * `arena`.
+ * Return a recorded release's name, title, profile and times, in the struct that also describes a
+ * simulation run. The texts live in `arena`.
  */
 struct run_info release_run_info(const struct recorded_release *release, struct arena *arena);
 /*

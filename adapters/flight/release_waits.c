@@ -33,8 +33,8 @@ static uint64_t place_of(const struct status *s)
 }
 
 /*
- * Compare a metric's value with its bounds. Returns 1 if below, 2 if above, and 0 for any other
- * answer.
+ * Compare a metric's value with its bounds. Returns 1 if it is below them, 2 if above, and 0 if it
+ * is within them or `ask` is not a metric query.
  */
 static uint64_t side_of_bounds(const struct spec *spec, const struct ask *ask, double value)
 {

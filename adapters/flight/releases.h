@@ -36,7 +36,8 @@ typedef bool releases_on_release(void *ctx, const struct recorded_release *relea
 
 /*
  * Call `on_release` for each release in the chosen ticks, Canary by Canary and in order of time.
- * Returns the same codes as replay_verify().
+ * Other ticks with Events, such as an installation's, are passed too, with `is_release` false.
+ * Returns 0, or -Exxx with the reason in `reterr`.
  */
 int releases_read(struct sqlite3 *db, const struct replay_choice *choice,
                   releases_on_release *on_release, void *ctx, char *reterr, size_t reterr_size);

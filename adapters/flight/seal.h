@@ -33,13 +33,19 @@ int seal_row(struct sealer *s, enum chain chain, int64_t row, const char *before
 
 /* ---- writing ---- */
 
-/* Seal the next row of a chain, in the transaction that wrote it. */
+/*
+ * Append `row` to a hash chain, by computing and storing its hash. Call it in the transaction that
+ * wrote the row. Returns false on failure.
+ */
 bool sealer_add(struct sealer *s, enum chain chain, int64_t row);
-/* Write the ends of the chains. Call it once all rows of the transaction are sealed. */
+/*
+ * Store the last row number and hash of each hash chain that has grown. Call it once all rows of
+ * the transaction have been added to their chains. Returns false on a database error.
+ */
 bool sealer_commit(struct sealer *s);
 /*
- * Reload the ends of the chains from the file when a transaction has begun. Returns false if they
- * cannot be read.
+ * Reload each hash chain's last row number and hash from the file. Call it when a transaction has
+ * begun. Returns false if the query cannot be prepared.
  */
 bool sealer_restore(struct sealer *s);
 /*
@@ -60,8 +66,8 @@ struct seal_report {
 /* The callback that gets a description of each broken place, such as "tick 14 is missing". */
 typedef void seal_on_broken(void *ctx, const char *what);
 /*
- * Verify the whole file, and call `on_broken` for each broken place. Returns 0, or -EIO with the
- * reason in `reterr`.
+ * Check a flight record for damage, and for changed, missing or added rows. Call `on_broken` for
+ * each problem. Returns 0 if the check ran, whatever it found, or -EIO with the reason in `reterr`.
  */
 int seals_verify(struct sqlite3 *db, seal_on_broken *on_broken, void *ctx,
                  struct seal_report *ret_report, char *reterr, size_t reterr_size);

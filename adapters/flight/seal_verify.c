@@ -144,7 +144,10 @@ static int follow(struct verifying *v, enum chain c)
 
 /* ---- what no chain holds ---- */
 
-/* Report each row that `sql` selects as a broken place, in the form "WHAT NUMBER HOW". */
+/*
+ * Report a problem for each row number that `sql` selects. The message joins `what`, the number and
+ * `how`, as in "tick 14 has no seal". Returns 0 or -EIO.
+ */
 static int none_of(struct verifying *v, const char *sql, const char *what, const char *how)
 {
     sqlite3_stmt *s = NULL;
@@ -159,8 +162,9 @@ static int none_of(struct verifying *v, const char *sql, const char *what, const
 }
 
 /*
- * Report the rows of the tables `ticks` and `asides` that lack a seal. Ticks from a Coalmine
- * version that made no seals are only counted. Any other process seals all of its ticks.
+ * Report the rows of the tables `ticks` and `asides` that lack a seal (their hash in a chain).
+ * Ticks from a Coalmine version that made no seals are only counted; later versions seal every
+ * tick. Returns 0 or -EIO.
  */
 static int look_for_strangers(struct verifying *v)
 {

@@ -29,8 +29,11 @@ struct upgrade_report {
 };
 /* The callback that gets each rollout that an upgrade would start, and the reason. */
 typedef void upgrade_on_start(void *ctx, const char *ns, const char *name, const char *why);
-/* Simulate this version's first tick for each chosen Canary at rest, and call `on_start` if a
- * rollout would begin. Returns the same codes as replay_verify(). */
+/*
+ * Check whether an upgrade to this Coalmine version would start rollouts. Simulate its first tick
+ * for each chosen Canary that is between releases, and call `on_start` if a rollout would begin.
+ * Returns 0, or -Exxx with the reason in `reterr`.
+ */
 int upgrade_check(struct sqlite3 *db, const struct replay_choice *choice,
                   upgrade_on_start *on_start, void *ctx, struct upgrade_report *ret_report,
                   char *reterr, size_t reterr_size);

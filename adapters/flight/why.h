@@ -133,7 +133,10 @@ struct why *why_explain(const struct release *release, const struct why_about *a
 size_t why_failures(const struct release *release, struct arena *arena,
                     const struct why_failed **ret_failed);
 
-/* What a metric asks its server, or NULL where the spec does not say. */
+/*
+ * Render the metric's inline or built-in query in `arena`. Returns NULL if the metric uses a
+ * MetricTemplate, or if rendering fails.
+ */
 const char *why_query(struct arena *arena, const struct spec *spec, const struct metric_spec *m);
 
 /*

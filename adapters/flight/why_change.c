@@ -94,8 +94,9 @@ static const struct spec *changed(void *ctx, const struct spec *recorded)
 }
 
 /*
- * Replay the release with the trial's policy, and return its ending. For ENDING_UNKNOWN,
- * `*ret_unknown` names the ask that has no recorded answer. `ret_unknown` may be NULL.
+ * Replay the release with the changed policy `t`, and return its ending. For ENDING_UNKNOWN,
+ * `*ret_unknown` names the metric, webhook or other request that has no recorded answer.
+ * `ret_unknown` may be NULL.
  */
 static enum ending try(struct trial t, const char **ret_unknown)
 {
@@ -116,8 +117,9 @@ static bool promotes(struct trial t)
 }
 
 /*
- * Store in `change` the outcome of a trial that promotes. If the promotion needed values that were
- * not measured, store instead how far the measured ones take the release.
+ * Replay the release with the changed policy `t`, which must lead to a promotion, and store the
+ * outcome in `change`. If the promotion needs values that were not measured, store instead how far
+ * the measured ones take the release.
  */
 static void tell_outcome(struct trial t, struct why_change *change)
 {
@@ -162,7 +164,10 @@ static const struct metric_spec *metric_of(const struct explaining *e, const str
     return !c->is_hook && c->index < an->metric_count ? &an->metrics[c->index] : NULL;
 }
 
-/* The values that broke the bound, the nearest to it first, each once. Returns how many. */
+/*
+ * Fill `out` with candidates for a looser bound of `check`: the distinct rounded values that broke
+ * its bound, the nearest first. Returns how many there are.
+ */
 static size_t candidates(const struct explaining *e, size_t check, double *out)
 {
     bool low = e->why->checks[check].too_low;
@@ -226,7 +231,8 @@ static const char *bound_words(const struct explaining *e, const struct why_chec
 
 /*
  * Find the smallest change of a check's bound that would have promoted the release, and add it to
- * the explanation. Returns whether one was found.
+ * the explanation. Returns false if there is none, or if the values were so far beyond the bound
+ * that no policy should allow them.
  */
 static bool try_bound(struct explaining *e, size_t check)
 {

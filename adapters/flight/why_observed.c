@@ -44,8 +44,8 @@ static void note_weight(void *ctx, const struct release_tick *tick, ms_t at_ms,
 }
 
 /*
- * Say what an observed metric would have done to the release if it had counted. The replay ends
- * where the recorded answers do.
+ * Describe what an observe-only metric would have done to the release if it had counted, by a
+ * replay that ends where the recorded answers do. Returns NULL if memory runs out.
  */
 static const char *if_trusted(const struct explaining *e, const struct why_check *c)
 {

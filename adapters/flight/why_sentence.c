@@ -125,7 +125,8 @@ static void say_retry(const struct why *w, struct strbuf *out)
 }
 
 /*
- * Suggest a warm-up if the version was slow only in the first check of its steps, as cold pods are.
+ * Suggest a warm-up if the version was slow in at least two steps, but only in their first check,
+ * as cold pods are.
  */
 static void say_warm_up(const struct explaining *e, struct strbuf *out)
 {
@@ -135,7 +136,10 @@ static void say_warm_up(const struct explaining *e, struct strbuf *out)
                          "first, add the annotation coalmine.dev/warm-up: 1m");
 }
 
-/* Append the checks that had failed before the release ended without a verdict. */
+/*
+ * Append the broken bounds and failed webhooks of a release that later ended without a verdict. If
+ * none is known, append the number of failed checks, if any.
+ */
 static void say_earlier_failures(struct explaining *e, struct strbuf *out)
 {
     size_t said = 0;
@@ -190,8 +194,8 @@ void why_outcome(const struct why_change *c, struct strbuf *out)
 }
 
 /*
- * Choose the change to mention, or return NULL. Prefer one that is known to promote the release to
- * one that only takes it further.
+ * Choose which looser bound or threshold the explanation mentions, or return NULL. Prefer one that
+ * is known to promote the release to one that only takes it further.
  */
 static const struct why_change *change_to_tell(const struct why *w)
 {
@@ -302,8 +306,8 @@ static void say_cause(struct explaining *e, bool cause_only, struct strbuf *out)
 }
 
 /*
- * Append " at " and a share of pods. The sentence is an Event too, so it keeps the space before the
- * percent sign, as in "one of five pods (20 %)".
+ * Append " at " and a share of pods, with a space inserted before the percent sign, as in "one of
+ * five pods (20 %)". The sentence is also sent as an Event, and Event texts keep their spelling.
  */
 static void say_pods(const char *pods, struct strbuf *out)
 {
