@@ -103,7 +103,10 @@ static cJSON *list_requests(struct git *g, const char *branch)
                     git_escaped(g, branch), git_escaped(g, g->branch));
 }
 
-/* The tree of the release's last commit, with the path as it was before the release. */
+/*
+ * Find or create the Git tree for the revert: that of the release's last commit, with r->path as it
+ * was before the release. Returns the tree's hash, or NULL on failure.
+ */
 static const char *restored_tree(struct git *g, const struct git_release *r)
 {
     const char *tree = tree_of(g, r->changes_others ? r->after : r->before);

@@ -158,7 +158,10 @@ static cJSON *list_requests(struct git *g, const char *branch)
                     git_escaped(g, branch), git_escaped(g, g->branch));
 }
 
-/* Create `branch` with one commit that restores the files of the path, in a single write. */
+/*
+ * Create `branch` with one commit that undoes the release's changes under revert->release->path.
+ * One API request creates both. Returns false on failure.
+ */
 static bool restore_files(struct git *g, const struct git_revert *revert, const char *branch)
 {
     cJSON *actions = actions_of(g, revert->release, false), *body;

@@ -28,7 +28,10 @@ struct git_host {
 };
 extern const struct git_host git_github, git_gitlab;
 
-/* GET a path below g->api, or POST `body`, which is taken over. NULL unless the answer is 2xx. */
+/*
+ * GET the formatted path below g->api, or POST `body` to it if `body` is not NULL. Frees `body`.
+ * Returns the JSON of a 2xx answer, which the caller frees, or NULL with the reason in g->error.
+ */
 cJSON *git_call(struct git *g, cJSON *body, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 /*
@@ -40,7 +43,10 @@ const char *git_member(const cJSON *v, const char *path);
  * reason in g->error, if the string or the answer is missing.
  */
 const char *git_text(struct git *g, cJSON *answer, const char *path);
-/* Escape `text` for use as one part of a URL's path or query. */
+/*
+ * Escape `text` as a value in a URL's query. The result also suits one segment of a path, unless
+ * `text` has spaces, which become "+".
+ */
 const char *git_escaped(struct git *g, const char *text);
 /* Set g->error, and return false. NULL stands for "out of memory". */
 bool git_fail(struct git *g, const char *error);

@@ -139,8 +139,9 @@ static bool refuse(struct git *g, struct git_release *r, const char *what)
 }
 
 /*
- * Find the release's commits, or set `r->refusal`. `after` and `before` are the history indexes of
- * the heads when the failed release and the primary's release began.
+ * Find the failed release's commits, or say in `r->refusal` why they cannot be reverted. `after` is
+ * the index in `h` of the branch's head when that release began, and `before` that of the head when
+ * the primary's release began. Returns false on an error, but true after a refusal.
  */
 static bool find_between(struct git *g, const struct history *h, size_t after, size_t before,
                          struct git_release *r)
