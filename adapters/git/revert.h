@@ -12,7 +12,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/http/http.h"
 
-/* What users write into their Secret; "" = absent. */
+/* The repository to revert in, and its token, from the user's Secret. An absent setting is "". */
 struct git_settings {
     const char *repository; /* "https://github.com/acme/deploy" */
     const char *token;
@@ -62,7 +62,10 @@ struct git_revert {
 /* Check the settings, and find the default branch if they name none. */
 bool git_open(struct git *g, struct arena *arena, const struct http_client *http,
               const struct git_settings *settings);
-/* Find the release in the history of the branch, or the reason to leave the branch alone. */
+/*
+ * Find the failed release's commits in the deployed branch, and fill in `release`. If they must not
+ * be reverted, set release->refusal and still return true. Returns false on an error, see g->error.
+ */
 bool git_find_release(struct git *g, struct git_release *release);
 /* Open a pull request for the revert, or find the existing one, even if it is closed. */
 bool git_request_revert(struct git *g, const struct git_revert *revert, const char **ret_url);
