@@ -8,8 +8,9 @@
 
 /*
  * Read the CA certificates of `file` and `folders` into one PEM text without duplicates, which the
- * caller frees. Returns NULL if nothing can be read, or if both arguments are NULL or "" and the
- * system's bundle is at Debian's path. libcurl then uses the system's CAs.
+ * caller frees. An argument that is NULL or "" defaults to the system's paths. Returns NULL if
+ * nothing can be read, or if both arguments default and the system's bundle is at Debian's path.
+ * libcurl then uses the system's CAs.
  */
 char *authorities_read(const char *file, const char *folders);
 

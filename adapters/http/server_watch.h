@@ -20,9 +20,9 @@ struct server_watch {
     size_t socket_count;
 };
 
-/* Make the loop call on_ready whenever the daemon has work. Returns 0 or -errno. */
+/* Make the event loop call w->on_ready whenever the HTTP server has work. Returns 0 or -errno. */
 int server_watch_begin(struct server_watch *w);
-/* Stop watching the daemon's sockets. This is safe even if the watch has not begun. */
+/* Stop watching the HTTP server's sockets. This is safe even if the watch has not begun. */
 void server_watch_end(struct server_watch *w);
 /* Let libmicrohttpd do its pending work. Returns whether its sockets are watched afterwards. */
 bool server_watch_run(struct server_watch *w);
