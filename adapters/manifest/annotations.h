@@ -63,17 +63,21 @@ bool annotation_wrong(const struct annotation *a, const char *hint, const char *
     __attribute__((format(printf, 3, 4)));
 /* If the Canary uses in-place mode, report that it cannot have `what`, and return true. */
 bool annotation_needs_copy(const struct annotation *a, const struct spec *s, const char *what);
-/* The next piece of `*rest`, without blanks around it, in the arena; NULL after the last one. */
+/*
+ * Read the next nonempty item of `*rest`, up to any of `separators`, and advance `*rest` past it.
+ * Returns a trimmed copy in the reader's arena, or NULL after the last item.
+ */
 char *annotation_next(const struct annotation *a, const char **rest, const char *separators);
 /*
- * Like annotation_next(), but return a whole NAME=VALUE setting. The setting may have blanks around
- * `=`, after a comma, and within a duration.
+ * Read the next NAME=VALUE setting of `*rest`, and advance `*rest` past it. Any of `separators`
+ * ends a setting, except around `=`, after a comma, and within a duration. Returns a copy in the
+ * reader's arena, or NULL after the last setting.
  */
 char *annotation_next_setting(const struct annotation *a, const char **rest,
                               const char *separators);
 /*
- * Set a->text to `text`, trimmed and with plain blanks. If it is too long, report an error and
- * return false.
+ * Set a->text to a trimmed copy of `text`, with tabs and Unicode spaces turned into ASCII spaces.
+ * If the text is too long, report an error and return false.
  */
 bool annotation_take_text(struct annotation *a, const char *text);
 /* Return a writable pointer to a metric of the analysis, for an annotation that changes it. */
@@ -92,7 +96,10 @@ void annotation_limit_warm_up(const struct annotation *a, struct spec *s);
 
 /* The full keys of the table, then NULL. */
 extern const char *const annotation_keys[];
-/* Is this annotation part of the release policy, like the spec? Judge annotations count too. */
+/*
+ * Is this annotation part of the release policy, like the spec? The coalmine.dev/judge*
+ * annotations, which set up statistical tests, count too.
+ */
 bool is_policy_annotation(const char *key);
 /* Read metadata.annotations of a Canary whose spec has been read. */
 void annotations_read(struct reader *r, const struct node *root, struct spec *spec);

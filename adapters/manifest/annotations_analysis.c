@@ -147,7 +147,10 @@ static bool has_steps(const struct annotation *a, const struct spec *s)
                             "this analysis has no weights");
 }
 
-/* Read an entry such as "10=5m", "10%=5m" or "10=manual". Returns true if it gives a length. */
+/*
+ * Read an entry of coalmine.dev/step-lengths, such as "10=5m" or "10%=5m", into `ret_step`. Returns
+ * false after reporting an error, and also for "10=manual", which makes that step manual in `s`.
+ */
 static bool read_step(const struct annotation *a, struct spec *s, const char *entry,
                       struct step_length *ret_step)
 {

@@ -92,8 +92,8 @@ static bool can_split_pods(const struct annotation *a, const struct spec *s)
 }
 
 /*
- * Reject blue/green and a step of 100 for a worker. It has no Service that could keep work from a
- * pod, so neither version can stand by.
+ * Report an error if a Canary without a Service uses blue/green or a step of 100. Both need one
+ * version to be idle, and without a Service every running pod takes work.
  */
 static void check_worker(const struct annotation *a, const struct spec *s)
 {

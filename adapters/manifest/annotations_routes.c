@@ -99,8 +99,8 @@ static bool can_have_testers(const struct annotation *a, const struct spec *s)
 }
 
 /*
- * Does spec.service.match have a condition on this header? The rule for testers would replace that
- * condition, and so take requests that are not ours.
+ * Does spec.service.match have a condition on this header? The route rule for coalmine.dev/testers
+ * would replace that condition, and so match requests that are not meant for this Canary.
  */
 static bool service_asks_for(const struct annotation *a, const char *header)
 {

@@ -33,7 +33,10 @@ static unsigned parse_days(const char *word)
     return days | 1u << last;
 }
 
-/* Add a window with the hours in `word` to each of `days`. Hours like 22-6 end on the next day. */
+/*
+ * Add a release window with the hours in `word` to each day in the bit mask `days`. Hours like 22-6
+ * end on the next day. Returns false after reporting an error.
+ */
 static bool add_hours(struct window_reader *r, unsigned days, const char *word)
 {
     ms_t from_ms, to_ms;
@@ -96,8 +99,9 @@ static bool read_zone(struct window_reader *r, const char *word)
 }
 
 /*
- * Read one clause: days, then their hours, and perhaps a time zone. Days without hours are open all
- * day, and hours without days apply to every day.
+ * Read one clause of coalmine.dev/window, such as "Mon-Thu 9-16 UTC". The zone is optional. Days
+ * without hours allow releases all day, and hours without days apply to every day. Returns false
+ * after reporting an error.
  */
 static bool read_clause(struct window_reader *r, const char *rest)
 {

@@ -11,7 +11,10 @@
 const struct node *containers_next(const struct node *pod, size_t *cursor);
 /* Compute the seconds for which the initial delays of its probes keep a new pod unready. */
 int64_t containers_delay_s(const struct node *pod);
-/* Read progressDeadlineSeconds of a Deployment's spec. Returns 0 unless it is above the default. */
+/*
+ * Read progressDeadlineSeconds of a Deployment's spec. Returns 0 if it is not above the default, or
+ * if it is above a million seconds, which counts as "never".
+ */
 int64_t containers_raised_deadline_s(const struct node *deployment);
 
 #endif

@@ -6,8 +6,9 @@
 
 #include "adapters/yaml/node.h"
 
-/* Return a document's kind or apiVersion, or "" if the field is absent or not a string. */
+/* Return the document's kind, or "" if it is absent or not a string. */
 const char *document_kind(const struct document *doc);
+/* Return the document's apiVersion, or "" if it is absent or not a string. */
 const char *document_api_version(const struct document *doc);
 /* Is it a flagger.app/v1beta1 object of this kind? */
 bool document_is(const struct document *doc, const char *kind);

@@ -9,8 +9,9 @@
 #define GROUP_NAMESPACES_ANNOTATION "coalmine.dev/group-namespaces"
 
 /*
- * Compute spec.group_key from the Canary's metadata alone, because its spec may be broken. Returns
- * NULL if the Canary is in no group, or memory runs out.
+ * Build the key of the Canary's release group from the group's name and namespaces, as in "checkout
+ * in pay, shop". Only the metadata is read, because the spec may be broken. Returns NULL if the
+ * Canary is in no group, or memory runs out.
  */
 const char *group_key_of(struct arena *arena, const cJSON *canary);
 /* Read the name of the Canary's group from its annotation. Returns NULL if absent or invalid. */

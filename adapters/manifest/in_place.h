@@ -26,25 +26,34 @@
 /* The admission policies let writes of this field manager pass. */
 #define IN_PLACE_MANAGER "coalmine-in-place"
 
-/* Return the hash in a Deployment's STABLE_ANNOTATION, or NULL if that is absent or "off". */
+/*
+ * Return the stable version's pod template hash from the Deployment's annotation
+ * coalmine.dev/stable, or NULL if that is absent or "off".
+ */
 const char *marked_hash(const cJSON *deployment);
 bool deployment_is_paused(const cJSON *deployment);
-/* The value of HELD_LABEL, if a deleted Canary has left this Deployment paused; else NULL. */
+/*
+ * Check whether a deleted Canary has left this Deployment paused, and return NULL if not. Otherwise
+ * return its label coalmine.dev/held: "image" if the paused version changes an image, or "true".
+ */
 const char *deployment_left_paused(const cJSON *deployment);
 /*
- * The spec of a workload's pods without their stamps; the caller frees it. Stamps are what charts
- * and reloaders change to restart pods: annotations, labels, and Reloader's variables.
+ * Copy a workload's pod spec without what charts and reloaders change just to restart pods:
+ * annotations, labels, and Reloader's environment variables. The caller frees the copy.
  */
 cJSON *pod_spec_without_stamps(const cJSON *workload);
 
 /* Is this Canary's annotation coalmine.dev/in-place set to "true"? */
 bool canary_asks_in_place(const cJSON *canary);
-/* Set spec.in_place, and all that follows from it. */
+/*
+ * Switch the spec to in-place mode. This implies replica-based steps, immediate rollback and
+ * revertOnDeletion, and turns off the tracking of ConfigMaps, Secrets and the autoscaler.
+ */
 void spec_make_in_place(struct spec *s);
 
 /*
- * Does the name of a ConfigMap or Secret end in a hash of its content? Deploy tools delete such a
- * config at the next push, while the old pods still need it.
+ * Does the name of a ConfigMap or Secret end in a hash of its content? Deploy tools delete such an
+ * object at the next deploy, while the old pods still need it.
  */
 bool config_name_is_generated(const char *name);
 /* Does this annotation of a config keep a deploy tool from deleting it? */

@@ -123,8 +123,8 @@ static int compare_namespaces(const void *left, const void *right)
 }
 
 /*
- * Set has_namesake on the objects of `run` that may share a namespace. All have the same kind and
- * name. Sort them first, because thousands of namespaces may each have such an object.
+ * Set has_namesake on each object of `run` that may be in the same namespace as another. All have
+ * the same kind and name. This sorts `run`, because it may span thousands of namespaces.
  */
 static void mark_namesakes(struct object **run, size_t count)
 {

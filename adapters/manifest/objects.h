@@ -40,7 +40,7 @@ bool object_in_group(const struct object *o, const char *group);
 /* Can the two namespaces be the same? An unknown namespace (NULL or "") matches any. */
 bool namespaces_fit(const char *a, const char *b);
 
-/* A set of objects. {.arena = ...} is an empty set. It needs no release. */
+/* A set of Kubernetes objects, which is freed with its arena. {.arena = ...} is an empty set. */
 struct objects {
     struct arena *arena;
     struct object *items; /* in the order in which they came; they move when the set grows */
@@ -49,17 +49,20 @@ struct objects {
     bool from_cluster;                  /* then lines mean nothing to the user */
 };
 
-/*
- * Make room for `room` objects in all. This and the next three return false if the arena is full.
- */
+/* Make room for a total of `room` objects. Returns false if the arena is full. */
 bool objects_reserve(struct objects *all, size_t room);
+/* Add an object to the set. Returns false if the arena is full. */
 bool objects_add(struct objects *all, struct object o);
 /*
  * Add the document's object to `all`, or each item if it is a List. `like` supplies the fields that
- * the document does not. An object's `summary` points to `doc`, or is NULL for an item of a List.
+ * the document does not, and its namespace takes precedence. An object's `summary` points to `doc`,
+ * or is NULL for an item of a List. Returns false if the arena is full.
  */
 bool objects_add_document(struct objects *all, struct document *doc, struct object like);
-/* Build the index, after the last addition. Without an index, objects_find reads the whole set. */
+/*
+ * Index the set by kind and name, after the last addition. Without an index, objects_find() reads
+ * the whole set. Returns false if the arena is full.
+ */
 bool objects_index(struct objects *all);
 
 struct object_query {
@@ -76,7 +79,10 @@ struct object_match {
 };
 struct object_match objects_find(const struct objects *all, struct object_query q);
 
-/* Is `o` hidden by an object of its kind and name that is nearer to `from`? Needs the index. */
+/*
+ * Would a reference in `from` resolve to another object with the kind and name of `o`, because that
+ * one is nearer, such as in the same folder or file? Call objects_index() first.
+ */
 bool objects_hide(const struct objects *all, const struct object *from, const struct object *o);
 
 /*
@@ -94,8 +100,9 @@ struct object_walk {
     } rest;
 };
 /*
- * Start iterating over the objects that match the query and are not hidden. Needs the index. A NULL
- * name matches any name, and then the objects come in the order of the files.
+ * Start iterating over the objects that match the query. An object is skipped if another of its
+ * name is nearer to the file of q.from. A NULL name matches any name, and then the objects come in
+ * the order of the files. Call objects_index() first.
  */
 struct object_walk objects_walk(const struct objects *all, struct object_query q);
 /* Return the next object of the walk, or NULL after the last one. */

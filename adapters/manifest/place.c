@@ -49,7 +49,7 @@ size_t place_shared(const char *a, const char *b)
     }
 }
 
-/* A bit for each environment that a word of the path names. */
+/* Return a bit mask of the environments, such as dev or prod, that words in the path name. */
 static unsigned environments_of(const char *path)
 {
     static const struct {

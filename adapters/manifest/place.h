@@ -31,7 +31,7 @@ size_t place_of_file(const char *path);
 size_t place_above(const char *place, size_t len);
 /* How many folders `place` lies above `from`; 0 = it is the same, PLACE_NONE = not above. */
 size_t place_distance(const char *from, const char *place);
-/* The length of the deepest folder that holds both places. */
+/* Return the length in bytes of the path of the deepest folder that contains both `a` and `b`. */
 size_t place_shared(const char *a, const char *b);
 /* Do the names of the two folders suggest different environments, as dev/ and prod/ do? */
 bool place_is_other_environment(const char *a, const char *b);

@@ -57,9 +57,9 @@ static bool has_mistake(const struct diags *diags, const char *key)
 }
 
 /*
- * Copy the Canary without the annotations that have errors in `diags`. Our other annotations stay,
- * so that the bake time is still strict and an observe-only metric still decides nothing. Judge
- * annotations depend on each other, so `keep_judges` keeps or drops all of them.
+ * Copy the Canary without the annotations that have errors in `diags`. The other policy annotations
+ * stay, so that the bake time still applies and an observe-only metric still decides nothing. Those
+ * for statistical tests depend on each other, so `keep_judges` keeps or drops all of them.
  */
 static cJSON *without_wrong_annotations(const cJSON *canary, const struct diags *diags,
                                         bool keep_judges)
@@ -86,8 +86,8 @@ static cJSON *without_annotations(const cJSON *canary)
 }
 
 /*
- * Reduce a Canary whose analysis cannot be run to its routes, interval and threshold. That is
- * enough to revert a deleted Canary or to end a release.
+ * Copy a Canary whose analysis cannot be run. The copy has no annotations, and its analysis has
+ * only an interval and a threshold. That is enough to revert a deleted Canary or to end a release.
  */
 static cJSON *without_checks(const cJSON *canary)
 {

@@ -18,9 +18,9 @@ const char *canary_first_mistake(struct arena *arena, const struct diags *diags)
 const char *canary_contradiction(struct arena *arena, const struct canary *canary);
 
 /*
- * After canary_read() has failed with `diags`, read `object` again into `canary`, without the parts
- * that are wrong. `scratch` holds what is needed only while reading. `ret_lacks_checks` says that
- * the analysis had to go, too. Returns as canary_read().
+ * Read `object` into `canary` without its invalid parts, after canary_read() has failed with
+ * `diags`. `scratch` is needed only during the call. *ret_lacks_checks says whether the analysis
+ * was dropped too. Returns 0, -EINVAL if the rest is still invalid, or -ENOMEM.
  */
 int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *diags,
                    const cJSON *object, const struct canary_options *options, struct canary *canary,
@@ -31,7 +31,7 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
  * unchanged. The limit exists because all namespaces share the operator's memory.
  */
 void canary_cut_down(cJSON *object);
-/* Would canary_cut_down() shrink the Canary in this document? */
+/* Do the Canary's spec, labels and owner references exceed the operator's size limit? */
 bool canary_document_is_too_large(const struct node *root);
 /* Return an INVALID_SPEC message if canary_cut_down() has shrunk this Canary; otherwise NULL. */
 const char *canary_too_large(const cJSON *object);

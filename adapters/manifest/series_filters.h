@@ -25,8 +25,9 @@ struct series_filters {
 };
 
 /*
- * Report filters that repeat an only.LABEL, filter the namespace label, or hide requests that a
- * metric needs. These must be errors, because the simulator trusts the annotation.
+ * Report the filters of coalmine.dev/series that give `only.LABEL=` twice for one label, filter the
+ * namespace label, or hide requests that a metric needs. These must be errors, because the
+ * simulator trusts the annotation.
  */
 void series_filters_check(const struct annotation *a, const struct series_filters *all,
                           const struct spec *s);

@@ -40,7 +40,7 @@ static const char *const days[] = {
 };
 /* clang-format on */
 
-/* Are these bytes one of the words, in any case? */
+/* Are the `len` bytes at `s` one of the space-separated `words`, ignoring case? */
 static bool is_one_of(const char *words, const char *s, size_t len)
 {
     while (*words) {

@@ -18,7 +18,10 @@ char *spelling_plain(struct arena *arena, const char *text);
  * they are, because names that users chose may contain them.
  */
 char *spelling_blanks(struct arena *arena, const char *text);
-/* Close the gaps in a plain text: "Mon - Fri" and "9 am to 5 pm" become "Mon-Fri" and "9am-5pm". */
+/*
+ * Rewrite each range in `text` as one word: "Mon - Fri" becomes "Mon-Fri", and "9 am to 5 pm"
+ * becomes "9am-5pm". Only ASCII spaces and dashes are recognised.
+ */
 void spelling_join_ranges(char *text);
 
 /* Is the text this word, in any case, and with " " or "_" for "-"? */

@@ -67,7 +67,10 @@ static bool is_api_version(const struct resource *r, const char *api_version)
            strcmp(api_version + len + 1, r->version) == 0;
 }
 
-/* Find the row for `kind`. The apiVersion matters only if two rows have the same kind. */
+/*
+ * Identify the kind of a targetRef. The apiVersion only tells apart kinds of the same name, such as
+ * a Kubernetes Service and a Knative Service.
+ */
 enum target_kind canary_target_kind(const char *kind, const char *api_version)
 {
     enum target_kind found = TARGET_DEPLOYMENT;
