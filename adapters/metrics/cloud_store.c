@@ -14,7 +14,10 @@
 #define AMAZON_HOST                                                                                \
     "(vpce-[a-z0-9-]+\\.)?" AMAZON_STORE "(-fips)?\\.[a-z]{2,4}(-[a-z]+)+-[0-9]+\\..*"
 
-/* Return the lower-case host of an HTTPS URL on port 443, or "" for any other URL. */
+/*
+ * Return the lower-case host of an HTTPS URL on port 443. Returns "" for any other URL, or if the
+ * host has anything but letters, digits, dots and dashes.
+ */
 static const char *secure_host(const struct url *u, struct arena *arena)
 {
     const size_t len = strcspn(u->host, ":");
@@ -31,7 +34,7 @@ static const char *secure_host(const struct url *u, struct arena *arena)
     return host;
 }
 
-/* The region of Amazon's store at this host, or NULL. */
+/* Return the AWS region if `host` belongs to Amazon's managed Prometheus, or else NULL. */
 static const char *amazon_region(const char *host, struct arena *arena)
 {
     const char *store = strstr(host, AMAZON_STORE), *unused, *region, *domain;

@@ -10,7 +10,10 @@
 
 #include "adapters/metrics/provider_int.h"
 
-/* Find out which cloud's managed Prometheus is at p->url. For Amazon, also set p->spec.region. */
+/*
+ * Find out which cloud's managed Prometheus is at p->url. Also overwrite p->spec.region, with the
+ * region for Amazon and with NULL otherwise.
+ */
 enum cloud cloud_store_find(struct metric_provider *p, struct arena *arena);
 /*
  * Get the credentials for p->cloud, if it is set, and put them into `ret_known`. This implements a

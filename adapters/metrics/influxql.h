@@ -11,8 +11,8 @@ bool influxql_is(const char *query);
 /* Does the query select one count or sum, and nothing else? */
 bool influxql_counts(const char *query);
 /*
- * Build the HTTP request for an InfluxQL query, as provider_ops.request does. The Secret or the
- * query names the database.
+ * Build the HTTP request for an InfluxQL query. The Secret or the query names the database. Returns
+ * 0, or -EINVAL with the reason in *reterr.
  */
 int influxql_request(const struct metric_provider *p, const char *query, struct arena *arena,
                      struct http_request *ret_request, const char **reterr);

@@ -11,7 +11,10 @@
 
 /* The callback for each sample. `le` is the bucket's bound, which may be +Inf, or NaN if none. */
 typedef void matrix_on_sample(void *ctx, double le, int64_t at_ms, double value);
-/* Report every finite sample. Returns NULL, or why the answer cannot be used. */
+/*
+ * Parse Prometheus' answer to a range query, and call `on_sample` for every finite sample. Returns
+ * NULL, or why the answer cannot be used.
+ */
 const char *matrix_read(const char *text, size_t len, matrix_on_sample *on_sample, void *ctx);
 
 #define MATRIX_PARTIAL_WORDS "the server could not reach all of its storage"

@@ -58,7 +58,11 @@ static bool includes(const struct promql_labels *all, const struct promql_labels
     return some == NULL;
 }
 
-/* The labels that by(…), without(…), on(…) or ignoring(…) leaves. */
+/*
+ * Return the `labels` that are in `listed` if `only_listed` is set, as for by(…) and on(…).
+ * Otherwise return those that are not, as for without(…) and ignoring(…). The internal label for a
+ * native histogram's buckets stays unless it is excluded by name.
+ */
 static const struct promql_labels *kept(struct evaluation *e, const struct promql_labels *labels,
                                         bool only_listed, const struct promql_label *listed)
 {

@@ -14,8 +14,9 @@ struct promql_signature {
     enum promql_type gives;
 };
 
-/* Look up a function or an aggregation, or return NULL. Only aggregations ignore case. */
+/* Look up a PromQL function by its exact name, or return NULL. */
 const struct promql_signature *promql_function(const char *name, size_t len);
+/* Look up a PromQL aggregation, ignoring case, or return NULL. */
 const struct promql_signature *promql_aggregation(const char *name, size_t len);
 /* The function or aggregation that a misspelt name may mean, or NULL. */
 const char *promql_nearest_function(const char *name, size_t len);

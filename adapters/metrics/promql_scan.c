@@ -115,7 +115,7 @@ bool scan_want(struct promql_scan *l, const char *sign, const char *shown)
     return false;
 }
 
-/* The most bytes that the string at this place can hold. */
+/* Return an upper bound for the length of the quoted string that starts at l->pos. */
 static size_t string_room(const struct promql_scan *l)
 {
     const char quote = scan_at(l, 0);

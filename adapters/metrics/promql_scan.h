@@ -41,15 +41,17 @@ static inline char scan_at(const struct promql_scan *l, size_t ahead)
 /* Report a mistake after which the scan can go on. A `what` of NULL means that memory is out. */
 void scan_report(struct promql_scan *l, size_t offset, size_t len, const char *what,
                  const char *hint);
-/* Report a syntax error and end the scan. Both return &l->nothing. */
+/* Report a syntax error and end the scan. Returns the placeholder node &l->nothing. */
 struct promql_tree *scan_stop(struct promql_scan *l, size_t offset, size_t len, const char *what,
                               const char *hint);
+/* Report that `wanted` is expected next, and end the scan. Returns the placeholder &l->nothing. */
 struct promql_tree *scan_unexpected(struct promql_scan *l, const char *wanted);
 
 /* Move past blanks and comments. */
 void scan_skip(struct promql_scan *l);
-/* These move past `sign`, or `word` in any case, if it comes next, and return whether it did. */
+/* Move past the text `sign` if it comes next, and return whether it did. */
 bool scan_accept(struct promql_scan *l, const char *sign);
+/* Move past the lower-case `word` if it comes next, ignoring case, and return whether it did. */
 bool scan_accept_word(struct promql_scan *l, const char *word);
 /* Move past `sign`, or report a syntax error that expects `shown`. Returns false after an error. */
 bool scan_want(struct promql_scan *l, const char *sign, const char *shown);
@@ -58,12 +60,14 @@ const char *scan_string(struct promql_scan *l);
 /* Move past a duration or a number of seconds. False after an error. */
 bool scan_duration(struct promql_scan *l);
 
-/* The next three measure the token at the position without moving, and return 0 if it is absent. */
-/* Measure a name. Set `colons` for the name of a metric, which may contain them. */
+/* Return the length of the name at l->pos, or 0. `colons` allows colons, as in a metric's name. */
 size_t scan_name_len(const struct promql_scan *l, bool colons);
-/* Measure a number: decimal, with an exponent, 0x, Inf or NaN. */
+/* Return the length of the number at l->pos, such as 1.5, 1e3, 0xff, Inf or NaN, or 0 if none. */
 size_t scan_number_len(const struct promql_scan *l);
-/* Measure a duration such as 1h30m, which has each unit once, from large to small. */
+/*
+ * Return the length in bytes of the duration at l->pos, such as 1h30m, or 0 if there is none. Each
+ * unit may appear once, from large to small.
+ */
 size_t scan_duration_len(const struct promql_scan *l);
 
 /* Are these `len` bytes the lower-case `word`, in any case? */

@@ -71,21 +71,22 @@ struct promql_tree {
 #define PROMQL_OPERATORS_MAX 256
 #define PROMQL_LIST_MAX 32
 /*
- * Parse a query into a tree. Returns NULL if the syntax is wrong, the query exceeds the limits
- * above, or memory runs out. An expression in the form of promql_count() becomes increase().
+ * Parse a query into a tree. Returns NULL if the syntax is wrong, the query has too many operators,
+ * matchers or labels, or memory runs out. An expression written by promql_count() becomes an
+ * increase() node.
  */
 struct promql_tree *promql_tree(struct arena *arena, const char *text, size_t len);
 /*
- * The text that counts what the counters of `selector` gained within `window`, such as "1m".
- * increase() misses the first sample of a series, and needs two samples. This form counts a series
- * that began within the window from 0, and one that fell from its restart. Windows that follow each
- * other share no request. It does not work for native histograms.
+ * Build the PromQL for how much the counters of `selector` grew within `window`, such as "1m".
+ * increase() misses the first sample of a series, and needs two samples. This form counts from 0 if
+ * a series began within the window, or dropped because of a restart. Consecutive windows share no
+ * request. It does not work for native histograms.
  */
 const char *promql_count(struct arena *arena, const char *selector, const char *window);
 /*
- * Build the PromQL for what counters that are older than the release gained within `window`. Unlike
- * in promql_count(), a series counts from its first sample, not from 0, if the server has no
- * earlier scrape of its target, as after a loss of data.
+ * Build the PromQL for how much the counters of `selector` grew within `window`, for counters that
+ * may be older than the release. A new series counts from 0, unless the server has no earlier
+ * scrape of its target, as after a loss of data. Then it counts from its first sample.
  */
 const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window);
 /*
@@ -105,7 +106,10 @@ bool promql_is_literal(const struct promql_matcher *m);
  * promql_passing() and promql_lets_through() then accept every value.
  */
 bool promql_can_apply(const struct promql_matcher *m);
-/* A bit for each of the first 32 values that the matcher lets through. The list ends with NULL. */
+/*
+ * Return a mask with bit i set if the matcher accepts values[i]. `values` ends with NULL, and only
+ * the first 32 are tested. All bits are set if the matcher's pattern cannot be compiled.
+ */
 uint32_t promql_passing(const struct promql_matcher *m, const char *const *values);
 /* Does a matcher let a value of its label through? */
 bool promql_lets_through(const struct promql_matcher *m, const char *value);
@@ -114,7 +118,10 @@ const char *promql_fixed_value(const struct promql_tree *selector, const char *l
 bool promql_lists(const struct promql_label *labels, const char *name);
 /* Does this aggregation, or this operator with on(…) or ignoring(…), keep the label? */
 bool promql_grouping_keeps(const struct promql_tree *t, const char *label);
-/* The series that an expression comes from, when there is just one. */
+/*
+ * Return the only series selector in `t`, or NULL if it has none or several. An operand that has
+ * several counts as having none, so `(a + b) / c` gives c.
+ */
 const struct promql_tree *promql_source(const struct promql_tree *t);
 
 #endif

@@ -252,8 +252,8 @@ static enum query_versions of_query(struct arena *arena, const struct in_place_q
 }
 
 /*
- * Analyse the query in a scratch arena. The tree of a long query takes megabytes, and the operator
- * calls this for every metric of a tick.
+ * Decide which versions a query selects in in-place mode. This uses a scratch arena, because the
+ * tree of a long query takes megabytes, and the operator calls this for every metric of a tick.
  */
 enum query_versions query_in_place(struct arena *arena, const struct in_place_query *q)
 {

@@ -14,7 +14,8 @@ enum label_presence {
     PRESENCE_MIXED, /* only one side of an `or` has it */
 };
 /*
- * Does the result of `t` have `label`? A label that by(…) or a matcher names is assumed to exist.
+ * Does the result of `t` have `label`? The series are assumed to have a label if by(…) names it, or
+ * if a matcher rejects its empty value.
  */
 enum label_presence query_label_presence(const struct promql_tree *t, const char *label);
 /* List the labels that matchers, by(…) and on(…) name, each once. Add "pod" if none names a pod. */
