@@ -10,8 +10,8 @@
 #define GRPC_PROBE_PATH "/grpc.health.v1.Health/Check"
 
 /*
- * May the rendered `query`, in any language, count the probe at `path` as a request? If the path is
- * unknown (NULL), any filter on paths is assumed to exclude the probe.
+ * Might the rendered `query`, in any language, count the kubelet's probes of `path` as requests? If
+ * the path is unknown (NULL), any filter on paths is assumed to exclude the probes.
  */
 bool query_may_count_probe(struct arena *arena, const char *query, bool is_promql,
                            const char *path);

@@ -10,14 +10,16 @@
 #include "adapters/metrics/model.h"
 
 /*
- * Render the template `text` for the primary or the canary. For the primary, matchers that select
- * the new version are rewritten to select the old one, and shared labels stay. In in-place mode,
- * the caller sets the side's hash. On failure, returns NULL with the reason in *reterr.
+ * Render the query template `text` for the primary or the canary. For the primary, matchers that
+ * select the new version are rewritten to select the old one, and labels that both versions share
+ * stay. In in-place mode, the caller instead puts that side's pod-template-hash into `model`. On
+ * failure, returns NULL with the reason in *reterr.
  */
 const char *query_of_side(struct arena *arena, const char *text, const struct metric_model *model,
                           bool primary, const char **reterr);
 /*
- * Return the metric's query template for the primary: judge-primary, or else the canary's `text`.
+ * Return the metric's query template for the primary: the annotation judge-primary.METRIC if it is
+ * set, or else `text`, the canary's template.
  */
 static inline const char *query_primary_template(const struct metric_spec *m, const char *text)
 {

@@ -13,8 +13,9 @@ int64_t query_span_ms(const char *text);
 /* Parse the duration after the first `word` in the query, ignoring case. Returns ms, or 0. */
 int64_t query_span_behind(const char *query, const char *word);
 /*
- * How far back the longest `[…]` of a query in PromQL looks; 0 = it has none. In a count as
- * promql_count() writes it, the range that finds the sample before the window does not count.
+ * Return the longest range `[…]` of a PromQL query in ms, or 0 if it has none. In a query with
+ * last_over_time, ranges with an offset are ignored after the first range, because our request
+ * counts use them only to find the sample before the window.
  */
 int64_t promql_window_ms(const char *query);
 

@@ -10,8 +10,8 @@
 #define RETRY_AFTER_MAX_S 60
 
 /*
- * Retry on 429, 502 and 503, except for a timeout. Prometheus answers 503 both while it starts and
- * when a query has taken too long.
+ * Is the response a 429, a 502, or a 503 that is not a timeout? Prometheus answers 503 both while
+ * it starts and when a query has taken too long.
  */
 bool retry_is_asked_for(const struct http_response *response)
 {

@@ -7,8 +7,9 @@
 /* Does this response tell the client to ask again later? */
 bool retry_is_asked_for(const struct http_response *response);
 /*
- * Sleep before the next attempt, for at least the Retry-After of `response`, which may be empty.
- * Returns false at once if `retries`, the number of repeats so far, has reached the limit.
+ * Sleep before the next attempt, with exponential backoff. A longer Retry-After in `response`,
+ * which may be empty, is obeyed up to a minute. Returns false at once if `retries`, the number of
+ * repeats so far, has reached the limit.
  */
 bool retry_wait(const struct clock *clock, const struct http_response *response, int retries);
 

@@ -16,8 +16,9 @@ struct server_login {
 };
 
 /*
- * Add the login to a provider, which then follows no redirects. Headers that it has already win.
- * Returns NULL, or what is wrong with the token's file. `ret_token` may be NULL.
+ * Add the headers and bearer token of `login`, if any, to `spec`, and then forbid redirects.
+ * Headers and credentials already in `spec` take precedence. The added token goes into *ret_token,
+ * unless `ret_token` is NULL. Returns NULL, or an error about the token's file or memory.
  */
 const char *server_login_add(const struct server_login *login, struct arena *arena,
                              struct metric_provider_spec *spec, const char **ret_token);

@@ -42,13 +42,19 @@ bool status_is_only_http(const struct promql_tree *selector);
 /* Is `value` a server failure: an HTTP 5xx, or the name of a corresponding gRPC status? */
 bool status_is_failure(const char *value);
 
-/* One way to write a status. The matchers lack their label. */
+/*
+ * One way in which a label writes request statuses. `good` (successes) and `refused` (4xx) are
+ * matchers without the label's name, such as =~"success|ok".
+ */
 struct status_form {
     enum { STATUS_HTTP, STATUS_GRPC, STATUS_WORDS } kind;
     const char *word; /* how coalmine.dev/series says it; "" for HTTP's codes, the default */
     const char *good, *refused; /* `refused` is NULL without HTTP's codes */
 };
-/* Infer from one value how a label of `series` writes statuses. Returns NULL if it is no status. */
+/*
+ * Infer from one value how a label of `series` writes statuses. Returns NULL if the label is not a
+ * status, or `value` is neither an HTTP code nor a known value for success.
+ */
 const struct status_form *status_form_of(const char *series, const char *label, const char *value);
 
 #endif
