@@ -10,7 +10,10 @@ static void add_string(struct strbuf *b, const char *before, const char *s)
     go_json_string(b, s ? s : "");
 }
 
-/* Escape < > & as HTML does, because Slack and Google Chat read them as markup. */
+/*
+ * Append `before`, and then `text` as a JSON string. Escape < > & as HTML does, because Slack and
+ * Google Chat read them as markup.
+ */
 static void add_escaped(struct strbuf *b, const char *before, const char *text)
 {
     struct strbuf html = STRBUF_INIT;
@@ -145,7 +148,10 @@ void card_rocket(const struct notify_target *t, const struct notify_message *m, 
 
 /* ---- Microsoft Teams ---- */
 
-/* Write each field as {"FIRST":NAME,"value":VALUE}. The two cards differ in the first key. */
+/*
+ * Append each field of the message as {KEY:NAME,"value":VALUE}. KEY is `first`, which is "name" in
+ * a Teams connector card and "title" in an Adaptive Card.
+ */
 static void add_facts(struct strbuf *b, const struct notify_message *m, const char *first)
 {
     for (size_t i = 0; i < m->field_count; i++) {
@@ -214,7 +220,8 @@ static void adaptive_card(const struct notify_message *m, struct strbuf *b)
 }
 
 /*
- * Choose the card by the address. Power Automate's addresses have the form
+ * Write a Teams message: an Adaptive Card for Power Automate unless `t->outdated` is set, and
+ * otherwise a connector card. Power Automate's addresses have the form
  * https://HOST/…/workflows/ID/triggers/…, on any host.
  */
 void card_msteams(const struct notify_target *t, const struct notify_message *m, struct strbuf *out)
