@@ -45,7 +45,8 @@ extern perform_one *const by_pods_asks[ASK_KIND_COUNT];
 
 /*
  * Label the pods that the Service may select: all of the primary's, and up to `canary_pods` ready
- * pods of the revision under analysis. 0, or -Exxx with t->text.
+ * pods of the revision under analysis. *ret_serving gets the number of canary pods that are
+ * labelled and ready. Returns 0, or -Exxx with t->text.
  */
 int pod_labels_set(struct op_tick *t, int64_t canary_pods, int64_t *ret_serving);
 

@@ -6,7 +6,7 @@
 
 /*
  * Classify how the target's configs have changed since they were analysed. A config that cannot be
- * read counts as unchanged, and does not hold up the trade of pods.
+ * read counts as unchanged, so that replicas keep moving from the canary to the primary.
  */
 static enum promotion_edit edit_of_configs(struct op_tick *t)
 {
@@ -53,8 +53,9 @@ enum promotion_edit by_pods_promotion_edit(struct op_tick *t)
 }
 
 /*
- * Can the canary keep its traffic despite an edit during the promotion? Pods of an edited template
- * get no label, and so no requests. A worker's pods would take work anyway.
+ * Can the canary keep its traffic although its template or configs were edited during the
+ * promotion? The Service does not select pods of an edited template, so they get no requests.
+ * Without a Service, such pods would take work anyway.
  */
 static bool edit_spares_users(struct op_tick *t)
 {

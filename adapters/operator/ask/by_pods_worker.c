@@ -4,7 +4,10 @@
  */
 #include "adapters/operator/ask/by_pods.h"
 
-/* Must this worker have no pods, because it was rejected or is paused before its release? */
+/*
+ * Must this worker (a target without a Service) have no pods, because its version was rejected or
+ * its release is paused before it begins?
+ */
 static bool worker_is_held(const struct op_tick *t)
 {
     const struct rollout *r = t->job->rollout;
@@ -28,8 +31,8 @@ static bool target_wants_pods(struct op_tick *t)
 }
 
 /*
- * Stop the pods of a rejected or paused worker. If this fails, the next tick or the next change of
- * the target does it.
+ * Stop the pods of a worker (a target without a Service) that was rejected, or is paused before its
+ * release. If this fails, the next tick or the next change of the target does it.
  */
 void worker_hold(struct op_tick *t)
 {
@@ -67,8 +70,8 @@ bool worker_watches_target(const struct op_tick *t, const struct status *status)
 }
 
 /*
- * Have changes of the primary and of the target's autoscaler wake the Canary, because every pod
- * that an autoscaler adds takes work.
+ * Wake the Canary whenever the primary or the target's autoscaler changes, because every pod that
+ * an autoscaler adds takes work.
  */
 void worker_watch_more(struct op_tick *t)
 {
@@ -82,8 +85,8 @@ void worker_watch_more(struct op_tick *t)
 }
 
 /*
- * Adjust a worker's replicas between ticks, from its first step on. Before that step, the engine
- * decides whether its pods may run.
+ * Adjust the replicas of a worker (a target without a Service) between ticks, from the release's
+ * first step on. Before that step, the engine decides whether its pods may run.
  */
 void worker_follow(struct op_tick *t)
 {

@@ -133,8 +133,9 @@ void claims_note(struct op_tick *t)
 }
 
 /*
- * Fail `plan` if a new Canary names an autoscaler that scales another Canary's target. The
- * autoscaler names its target, so the order in which Canaries arrive does not matter.
+ * Fail `plan` with -EEXIST if a new Canary names an autoscaler that another Canary uses, and that
+ * does not scale the new Canary's target. Otherwise return 0. The autoscaler names its target, so
+ * the order in which Canaries arrive does not matter.
  */
 int refuse_shared_scaler(struct op_tick *t, struct object_plan *plan)
 {

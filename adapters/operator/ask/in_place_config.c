@@ -152,7 +152,7 @@ static void add_advice(const struct op_tick *t, const struct search *q, const ch
         strbuf_addf(text, " (%d more are named after these)", q->count - NAMED_MAX);
 }
 
-/* Return the config's kind and name, which are the first two words of the condition's message. */
+/* Return a config's kind and name: the first two words of a RejectedConfig condition's message. */
 static const char *config_in(struct arena *arena, const char *message)
 {
     const size_t kind = strcspn(message, " "), space = message[kind] != '\0';
@@ -216,7 +216,7 @@ static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const 
 }
 
 /*
- * Set the reason of the condition REJECTED_CONFIG_TYPE to OnTrial while a later version is
+ * Set the reason of the Canary's condition RejectedConfig to OnTrial while a later version is
  * analysed, which may need the changed config. The condition stays, because it stores when the
  * config changed. Returns false if the write fails.
  */

@@ -9,8 +9,9 @@
 /* ---- the admission policies ---- */
 
 /*
- * Patch `mark` and `spec` into `live` as a dry run, as if somebody else wrote them, and free both.
- * Returns what the API server would store, which the caller frees, or NULL with t->text.
+ * Patch `live` as a dry run, as if somebody else wrote it: set the annotation coalmine.dev/stable
+ * to `mark`, and merge `spec`. Frees `mark` and `spec`. Returns what the API server would store,
+ * which the caller frees, or NULL with t->text.
  */
 static cJSON *try_patch(struct op_tick *t, const struct resource *r, const cJSON *live, cJSON *mark,
                         cJSON *spec)

@@ -102,8 +102,8 @@ static void plan_condition(struct op_tick *t, const struct replica_sets *s,
 
 /*
  * Hand the Deployment back to Kubernetes. Returns false if this must be retried. The ReplicaSets
- * are unmarked only after Kubernetes has seen the Deployment without its mark, because it would
- * copy the mark again.
+ * lose the annotation coalmine.dev/stable only after Kubernetes has seen the Deployment without it,
+ * because Kubernetes would copy it to them again.
  */
 static bool leave(struct op_tick *t, const struct replica_sets *s)
 {
@@ -122,8 +122,8 @@ static bool leave(struct op_tick *t, const struct replica_sets *s)
 }
 
 /*
- * Might the PodTemplate that backs up the stable version exist? It is written before any mark, and
- * outlasts them all.
+ * Might the PodTemplate that backs up the stable version exist? It is written before the takeover
+ * annotates any object, and outlasts all those annotations.
  */
 static bool has_stable_note(struct op_tick *t)
 {

@@ -42,7 +42,8 @@ static bool canary_has_users(const struct op_tick *t)
 
 /*
  * Does one side have traffic but no pods, while the other side could take that traffic? Returns
- * false if the engine already knows.
+ * false if the engine already knows. A primary without pods counts only once the next tick is due,
+ * and another check is scheduled for that time.
  */
 static bool users_are_stranded(struct op_tick *t)
 {
@@ -109,8 +110,8 @@ static enum wait_news news_of(struct op_tick *t)
 /* ---- the task ---- */
 
 /*
- * Resize both sides, without using the tick's list of pods, which is too old. The tick keeps its
- * list unless this makes a newer one.
+ * Resize canary and primary without using the tick's list of pods, which is too old. If the resize
+ * lists the pods again, the new list replaces the tick's.
  */
 static void size_sides(struct op_tick *t)
 {
@@ -142,7 +143,7 @@ static void look_at_pods(struct op_tick *t)
 
 /*
  * While the tick waits, resize both sides, and end the wait if the engine must decide again. The
- * tick's texts and status are preserved, because the waiting ask still needs them.
+ * tick's error texts and status are preserved, because the tick needs them when it resumes.
  */
 static void borrow_tick(struct op_tick *t)
 {
@@ -169,8 +170,8 @@ static int64_t pods_due_ms(const struct op_tick *t)
 }
 
 /*
- * Run the tick's second task: restore the selector and check the pods, whichever is due. What fails
- * here is done by the TICK_MEND or the TICK_REACT after the tick.
+ * Run the background task of the tick `arg`: restore the Service's selector and check the pods,
+ * whichever is due. Anything that fails here is done by an extra tick after this one.
  */
 static void run_meanwhile(void *arg)
 {

@@ -81,7 +81,8 @@ bool mesh_is_old_kuma(const struct op_tick *t)
 }
 
 /*
- * Write the path of the first member of `sent` that is missing in `kept`. False when there is none.
+ * Append to `out` the path of the first member of `sent`, at any depth, that is missing in `kept`.
+ * Nulls, empty arrays and empty objects do not count. Returns false if there is none.
  */
 static bool find_dropped(const cJSON *sent, const cJSON *kept, const struct place *at,
                          struct strbuf *out)
