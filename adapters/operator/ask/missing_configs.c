@@ -26,8 +26,8 @@ static const char *missing_names(struct op_tick *t, const cJSON *configs)
 }
 
 /*
- * Read the configs that `pod_spec` uses; the caller frees the result. A failed read only returns
- * NULL, because it must not delay the deadline.
+ * Read the checksums of the configs that `pod_spec` uses; the caller frees them. A failed read
+ * returns NULL and does not fail the tick, which must still enforce the progress deadline.
  */
 static cJSON *read_configs(struct op_tick *t, const cJSON *pod_spec)
 {

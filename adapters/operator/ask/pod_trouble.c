@@ -10,8 +10,8 @@
 #include "adapters/workload/pod_status.h"
 
 /*
- * If a quota or an admission webhook keeps the side's pods from being created, add its message to
- * t->text and return true.
+ * If a quota or an admission webhook keeps the pods of the canary (with `canary`) or the primary
+ * from being created, add its message to t->text and return true.
  */
 static bool add_refusal(struct op_tick *t, bool canary)
 {

@@ -5,7 +5,7 @@
 #include "adapters/operator/ask/perform.h"
 #include "engine/hash.h"
 
-/* Read how another Canary's pods are selected. */
+/* Read how another Canary's pods are selected. Returns false if that cannot be read. */
 static bool read_neighbour(struct op_tick *t, const struct job *other,
                            struct workload_metadata *ret_metadata)
 {
@@ -28,8 +28,10 @@ static bool read_neighbour(struct op_tick *t, const struct job *other,
     return code == 0;
 }
 
-/* Do not create a primary if the Services of another Canary would select its pods too, or the other
- * way round. Each Canary would get the other's users. */
+/*
+ * Fail `plan` if this new Canary shares a target or Service with another, or if the Services of
+ * either would select the other's pods. Each Canary would get the other's traffic.
+ */
 int refuse_overlap(struct op_tick *t, struct object_plan *plan)
 {
     const struct jobs *jobs = &t->op->jobs;

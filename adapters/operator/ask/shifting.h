@@ -16,8 +16,8 @@
 typedef void perform_one(struct op_tick *t, const struct ask *ask, struct answer *answer);
 
 /*
- * The traits and operations of one way to shift traffic. A function is NULL only if `asks` replaces
- * all asks that would call it.
+ * The traits and operations of one way to shift traffic. A function may be NULL only if `asks`
+ * overrides every request of the engine that would call it.
  */
 struct shifting {
     perform_one *const *asks; /* overrides of perform.c's table, by kind of ask; or NULL */

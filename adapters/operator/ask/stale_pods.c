@@ -120,8 +120,8 @@ static bool service_selects(struct op_tick *t, const cJSON *workload)
 }
 
 /*
- * Is the target the only side with pods that can serve? The primary may have lost its pods while
- * the canary's drained. The next tick moves its traffic.
+ * Does the target have pods that can serve, while the primary has none? The primary may have lost
+ * its pods while the canary's drained. The next tick then moves traffic to the target.
  */
 static bool only_target_serves(struct op_tick *t, const cJSON *target)
 {
@@ -134,8 +134,8 @@ static bool only_target_serves(struct op_tick *t, const cJSON *target)
 }
 
 /*
- * Without routes: are stale pods the only ones that serve? With routes, the engine knows from their
- * weights that the canary stands in for the primary.
+ * Are canary pods with outdated configs the only pods that serve? Always false with routes, because
+ * their weights already tell the engine that the canary serves in place of the primary.
  */
 bool stale_pods_must_serve(struct op_tick *t)
 {

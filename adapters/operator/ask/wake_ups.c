@@ -4,9 +4,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 
-/*
- * Have changes of these configs wake the Canary. The keys are "configmap/NAME" and "secret/NAME".
- */
+/* Wake the Canary whenever one of `configs` changes. Keys are "configmap/NAME" or "secret/NAME". */
 static void follow_configs(struct op_tick *t, const cJSON *configs)
 {
     for (const cJSON *c = build_members(configs); c != NULL; c = c->next) {
@@ -19,7 +17,7 @@ static void follow_configs(struct op_tick *t, const cJSON *configs)
 }
 
 /*
- * Have changes of the stable version's configs wake the Canary. In in-place mode, the time of an
+ * Wake the Canary whenever a config of the stable version changes. In in-place mode, the time of an
  * edit tells whether it belongs to a deploy.
  */
 static void follow_stable_configs(struct op_tick *t)
