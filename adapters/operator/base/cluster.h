@@ -50,7 +50,7 @@ struct feed {
 #define CHANGE_PLACES 16384u
 
 /*
- * Hashes of Services and routes that somebody else has changed. If the array overflows, regular
+ * Hashes of changed objects whose Canaries are yet to be woken. If the array overflows, regular
  * ticks find the remaining changes.
  */
 struct foreign_changes {
@@ -111,12 +111,19 @@ bool feeds_ended(const struct controller *o);
  * object that was added, changed or deleted.
  */
 void cluster_changed(struct feed *f, const struct kube_entry *entry);
-/* Free cached data that was not used since the last call, or with `all` everything. */
+/*
+ * Free expired config checksums, and the parsed JSON of cached objects that were not read since the
+ * last call, or with `all` of every cached object. The objects stay cached as text.
+ */
 void cluster_rest(struct controller *o, bool all);
 
 /* ---- Services and routes that somebody else has changed: foreign_changes.c ---- */
 
-/* These three record a Canary's read, a watch event, and that a change was our own write. */
+/*
+ * foreign_note_read() records that a Canary has read a Service or route. foreign_change_add()
+ * queues a change that a watch has shown, to wake the Canaries concerned. foreign_change_was_ours()
+ * drops the queued change of a Service or route that the operator itself has written.
+ */
 void foreign_note_read(struct job *j, const struct feed *f, const char *ns, const char *name);
 void foreign_change_add(const struct feed *f, const char *ns, const char *name);
 void foreign_change_was_ours(const struct feed *f, const char *ns, const char *name);
@@ -126,7 +133,7 @@ bool foreign_changes_concern(const struct job *j);
 void foreign_changes_take(struct controller *o, void (*found)(struct job *j));
 /* Wake the Canary when this workload changes. A NULL `kind` stops following all objects. */
 void workload_changes_follow(struct job *j, const struct resource *kind, const char *name);
-/* Also follow a config, autoscaler or workload, until the next workload_changes_follow(). */
+/* Also wake the Canary when this object changes, until the next workload_changes_follow(). */
 void workload_changes_follow_too(struct job *j, const struct resource *kind, const char *name);
 /* Call `found` for each Canary whose workload has changed, and forget the changes. */
 void workload_changes_take(struct controller *o, void (*found)(struct job *j));
@@ -139,8 +146,9 @@ void workload_changes_take(struct controller *o, void (*found)(struct job *j));
  */
 char *neighbour_key(const char *ns, const char *label, const char *value);
 /*
- * Add the objects with this key to `found`, as NAME.NAMESPACE. The object `except` of the Canary's
- * namespace is left out. `f` may be NULL.
+ * Add up to 32 Services or routes that are indexed under `key` (a selector label, host or backend)
+ * to `found`, as NAME.NAMESPACE. Skip the one named `except` in the Canary's namespace. `f` is the
+ * watch of their kind, and may be NULL.
  */
 void neighbours_find(struct op_tick *t, struct feed *f, const char *key, const char *except,
                      cJSON *found);
@@ -192,26 +200,36 @@ int cluster_peek(void *self, const struct resource *r, const char *ns, const cha
 /* Read an object of a kind that `f` always watches; the caller frees it. 0 or -Exxx. */
 int cluster_look(struct op_tick *t, const struct feed *f, const char *ns, const char *name,
                  cJSON **ret_object, struct strbuf *reterr_text);
-/* Checksums of a ConfigMap or Secret. The API server is asked only when the watch shows a new
- * version. */
+/*
+ * Read the checksums of a ConfigMap or Secret. They are cached until the watch shows a new version.
+ * Returns 0 or -Exxx. `self` is the tick.
+ */
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
                    struct config_facts *ret_facts, struct strbuf *reterr_text);
-/* configs_trim() frees the checksums that are no longer needed; configs_free() frees all. */
+/*
+ * configs_trim() frees the cached checksums of ConfigMaps and Secrets that were not used for an
+ * hour. configs_free() frees all.
+ */
 void configs_trim(struct controller *o);
 void configs_free(struct controller *o);
-/* A feed of ConfigMaps or Secrets calls these four, as struct watch_sink describes. */
+/*
+ * Callbacks for a watch of ConfigMaps or Secrets (struct watch_sink): the start, each item and the
+ * end of a list, and a watch event. They drop outdated checksums and wake the Canaries concerned.
+ */
 void configs_list_begin(void *feed);
 void configs_list_item(void *feed, cJSON *object);
 void configs_list_end(struct feed *f);
 void configs_changed(void *feed, enum watch_event type, cJSON *object);
-/* Forget the checksums that this feed watches, and wake the Canaries that use them. */
+/* Drop the cached checksums of the configs that `f` watches, and wake the Canaries using them. */
 void configs_read_again(struct feed *f);
 int secret_value(struct op_tick *t, const char *ns, const char *name, cJSON **ret_secret,
                  struct strbuf *reterr_text);
-/* Did a read fail although the object may exist? Then the tick decides nothing (deviation
- * read-errors). */
+/*
+ * Did a read fail although the object may exist? Then the tick decides nothing. Always false if
+ * read-errors, a deviation from Flagger, is off.
+ */
 bool read_has_failed(const struct op_tick *t);
-/* Is a rollout or the first installation under way? Then reads decide where traffic goes. */
+/* Is a rollout, installation or deletion under way? Then reads decide where traffic goes. */
 bool decides_a_rollout(const struct op_tick *t);
 /* Start the watches that every tick of this Canary needs, all at once rather than one after the
  * other. */

@@ -53,7 +53,7 @@ static size_t memo_place(const struct feed *f, const char *ns, const char *name)
     return low;
 }
 
-/* Find a config's memo, or return NULL. The memo may move whenever the task waits. */
+/* Find a config's cached checksums, or return NULL. The entry may move whenever the task waits. */
 static struct config_memo *memo_find(const struct feed *f, const char *ns, const char *name)
 {
     const struct cluster *c = &f->op->cluster;
@@ -183,8 +183,8 @@ void configs_list_item(void *feed, cJSON *object)
 }
 
 /*
- * Wake every Canary that has read a config of this feed. The memos of a sleeping Canary may have
- * expired, so they cannot show what a watch has missed.
+ * Wake every Canary that has read a config that `f` watches. The cached checksums of a sleeping
+ * Canary may have expired, so they cannot show what a watch has missed.
  */
 static void wake_all_readers(struct feed *f)
 {

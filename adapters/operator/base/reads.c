@@ -93,7 +93,7 @@ static bool is_answered(const struct job *j, uint64_t hash)
     return answered_index(j, hash) < j->reads.answered_count;
 }
 
-/* Note that this process has read the object directly from the API server. */
+/* Note that the API server has returned this object's current state, for a read or a write. */
 static void note_answered(struct op_tick *t, const struct feed *f, const char *ns, const char *name)
 {
     uint64_t hash = feed_object(f, ns, name), *answered;

@@ -14,15 +14,21 @@ void web_open(struct op_tick *t);
 bool request_has_lacked(int code);
 /*
  * Let the tick's second task (struct meanwhile) use all of `t` while the tick only waits.
- * tick_take_back() ends that, and returns when the task has ended. t->web makes both calls for a
- * WAIT_TO_KNOW.
+ * tick_take_back() ends that, and returns when the task has ended. t->web makes both calls when it
+ * waits for a gate or a metric server.
  */
 void tick_lend(struct op_tick *t);
 void tick_take_back(struct op_tick *t);
-/* Call these around a wait that a command may interrupt. wait_end() is true if it was cut short. */
+/*
+ * Mark the start and the end of a wait that a person's command may interrupt. wait_end() returns
+ * true if the wait was cut short.
+ */
 void wait_begin(struct op_tick *t, enum job_wait what);
 bool wait_end(struct op_tick *t);
-/* Call these around a slow wait. Meanwhile the tick does not count against `ticks_max`. */
+/*
+ * tick_waits() exempts a tick from the limit on concurrent ticks (`ticks_max`) during a slow wait.
+ * tick_goes_on() ends that.
+ */
 void tick_waits(struct op_tick *t);
 void tick_goes_on(struct op_tick *t);
 /* Have the scheduler check whether the Canary's wait must end, for example for a new command. */
