@@ -8,8 +8,8 @@
 #include "adapters/workload/difference.h"
 
 /*
- * Has an undo given the primary a revision that is neither the promoted nor the applied one? Around
- * a promotion it may have either of those.
+ * Has `kubectl rollout undo` given the primary a revision that is neither lastPromotedSpec nor
+ * lastAppliedSpec? Around a promotion it may have either of those.
  */
 static bool is_undone(struct op_tick *t, const struct workload_request *q)
 {

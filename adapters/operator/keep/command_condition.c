@@ -73,7 +73,10 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
     return true;
 }
 
-/* Should the status have the condition Steered? An existing one is updated in every profile. */
+/*
+ * Should the status have the condition Steered? With `anyway`, it needs no pause, abort or answered
+ * command. An existing condition is updated in every profile.
+ */
 static bool is_wanted(const struct op_tick *t, const struct release_memory *memory, bool anyway)
 {
     return condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL ||

@@ -12,10 +12,11 @@
 #include "engine/text.h"
 
 /*
- * Return the stored failures of the applied revision, or NULL. The caller frees them. The form is
- * {"applied": REVISION, "count": N, "from": MS, "before": [...], "since": [...]}. `count` is
- * failedChecks of the status. `from` is the first tick of this rollout that the writer saw, and
- * `before` lists the failures until then. Each check is a text, "HOW COUNT LEAST MOST NAME".
+ * Return the stored failed checks of the applied revision, or NULL. The caller frees them. The form
+ * is {"applied": REVISION, "count": N, "from": MS, "before": [...], "since": [...]}. `count` is
+ * failedChecks of the status. `from` is the first tick of this rollout that the writing process
+ * saw; `before` and `since` list the failures before and after it. Each item is a struct why_failed
+ * as text, "HOW COUNT LEAST MOST NAME".
  */
 static cJSON *written(struct op_tick *t)
 {
