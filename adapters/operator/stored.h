@@ -29,9 +29,9 @@ bool is_under_way(const struct status *s);
 void checksum_read(const cJSON *canary, char out[16]);
 revision_t configs_revision(const cJSON *configs);
 /*
- * The state: a release (adapters/base/release_value.h) and the operator's notes, as one JSON
- * object. It comes from the record, or from the annotation if there is no current record. NULL =
- * there is none. The caller frees it.
+ * Parse the state that the operator stores in a Canary: one JSON object with the engine's release
+ * (adapters/base/release_value.h) and the operator's own data. It comes from the release record, or
+ * from the state annotation if no record is current. The caller frees it; NULL = there is none.
  */
 cJSON *state_parse(const cJSON *canary);
 /* The text of STATE_ANNOTATION, or NULL. */

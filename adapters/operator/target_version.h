@@ -35,7 +35,10 @@ struct target_version target_version_read_with_configs(struct kube_client *kube,
  * release_name() or from a person.
  */
 struct release_id release_id_of(const char *name);
-/* The facts that the Canary's status gives: all but `memory`, `is_unseen` and the target. */
+/*
+ * Read from the Canary the facts that decide whether a person's command is accepted. `memory`,
+ * `is_unseen` and the facts about the target are left zero.
+ */
 struct command_facts command_facts_read(const cJSON *canary, int64_t now_ms);
 /*
  * Does the name `meant` match `release`? A name without configs matches any configs, and an empty
@@ -47,7 +50,10 @@ bool release_fits(const char *meant, const char *release);
  * `target` names the release that the target has now.
  */
 bool release_was_just_replaced(const cJSON *canary, const char *target, int64_t now_ms);
-/* The target as the operator saw it last, from a state (stored.h). */
+/*
+ * Read the target's last seen hash, UID and generation from the operator's stored `state`
+ * (stored.h). All are zero if the state lacks them.
+ */
 struct target_seen target_seen_read(const cJSON *state);
 
 #endif

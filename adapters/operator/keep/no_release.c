@@ -7,8 +7,8 @@
 #include "adapters/operator/keep/state.h"
 
 /*
- * Edit the status and write it. Returns 0, or -Exxx with t->text. After a conflict the next tick
- * tries again.
+ * Let `edit` change the Canary's status, and write it if `edit` returns true. Returns 0, or -Exxx
+ * with the reason in t->text. After a conflict the next tick tries again.
  */
 static int store(struct op_tick *t, bool (*edit)(struct op_tick *, cJSON *, const void *),
                  const void *ctx)
@@ -25,7 +25,10 @@ static int store(struct op_tick *t, bool (*edit)(struct op_tick *, cJSON *, cons
 
 /* ---- config tracking ---- */
 
-/* Set trackedConfigs in the status. NULL removes it, for configs that are not tracked. */
+/*
+ * Set trackedConfigs in the status, or remove it if `configs` is NULL because tracking is off.
+ * Always returns true, so that the status is written.
+ */
 static bool put_configs(struct op_tick *t, cJSON *status, const void *configs)
 {
     (void)t;
@@ -76,7 +79,10 @@ static bool lacks_primary(struct op_tick *t)
     return lacks;
 }
 
-/* Does the status know neither this target nor its primary? */
+/*
+ * Was the status `s` written for another target? It was if the target has a new UID, and `s` names
+ * neither the target's revision nor that of its primary.
+ */
 static bool target_is_another(struct op_tick *t, const struct status *s)
 {
     struct target_seen before = t->job->keep->seen, now = before;

@@ -13,8 +13,8 @@
 #include "adapters/operator/keep/state.h"
 
 /*
- * Update the note for a revert in Git with the Canary's release and its start time, and return it.
- * Takes over `note`, which may be NULL.
+ * Update and return `note`, the JSON that stores what a revert in Git needs: the Canary's current
+ * release, when it began, and when the primary's began. Takes over `note`, which may be NULL.
  */
 static cJSON *follow(const struct op_tick *t, cJSON *note, const cJSON *canary)
 {

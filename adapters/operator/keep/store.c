@@ -96,8 +96,8 @@ int annotations_write(struct op_tick *t, const char *key, cJSON *value, struct k
 }
 
 /*
- * Does the annotation differ from `state` only in members that an older version can do without, or
- * finds in the record? Then its write can be skipped.
+ * Can the write of the state annotation be skipped? It can if `annotation` differs from `state`
+ * only in members that an older Coalmine does not need, or finds in the release record.
  */
 static bool differs_only_in_hints(const struct op_tick *t, const char *annotation,
                                   const cJSON *state)
@@ -137,7 +137,10 @@ static int annotation_follow(struct op_tick *t, const cJSON *state, struct kube_
     return code;
 }
 
-/* Add Held, and for a save InSync, to `status`, and write it. Takes over `status`. */
+/*
+ * Update the condition Held in `status`, and InSync too if `c` moves the release on. Then write the
+ * status. Takes over `status`. Returns 0 or -Exxx.
+ */
 static int status_send(struct op_tick *t, const struct canary_change *c, cJSON *status,
                        struct kube_error *reterr)
 {
@@ -190,7 +193,7 @@ static int store_status(struct op_tick *t, const struct canary_change *c, struct
     return 0;
 }
 
-/* Is this change a pause or a resume, and nothing else? */
+/* Does this change pause or resume the Canary, without a status edit of its own? */
 static bool only_steers(const struct op_tick *t, const struct canary_change *c, const cJSON *state)
 {
     return c->edit == NULL && memory_of(newest(t), state).paused != memory_read(newest(t)).paused;

@@ -61,9 +61,10 @@ void react_run(struct job *j, bool before_tick)
 }
 
 /*
- * Is a TICK_MEND due? Changes by others are gathered for a moment, but repaired before the next
- * analysis tick, which would mistake their weights for an unsaved step of its own. One is also due
- * if a command blocks that tick, so that traffic still moves to the side that has pods.
+ * Is a repair of Services and routes due? Changes by others are gathered for a moment, but repaired
+ * before the next analysis tick, which would mistake their weights for an unsaved step of its own.
+ * A repair is also due if a command blocks that tick, so that traffic still moves to the version
+ * that has pods.
  */
 bool mend_is_due(const struct job *j, int64_t now, bool before_tick)
 {
@@ -79,9 +80,9 @@ static bool ticks_end_early(const struct job *j)
 }
 
 /*
- * Schedule a TICK_MEND after an edit of a paused or blocked Canary. Normally the first tick with a
- * spec sets Services and routes up, and from then on their changes are noticed. The ticks of such a
- * Canary do not get that far.
+ * Schedule a repair of Services and routes after an edit of a paused or blocked Canary. Normally
+ * the first tick with a new spec sets them up, and from then on their changes are noticed. The
+ * ticks of such a Canary do not get that far.
  */
 void mend_after_tick(struct job *j)
 {
@@ -108,8 +109,8 @@ static cJSON *service_get(struct op_tick *t, const char *suffix)
 }
 
 /*
- * Read the Service, so that its changes are noticed. If it does not select the primary, a TICK_MEND
- * is due after the delay.
+ * Read the apex and primary Services, so that their changes are noticed. If their selectors differ,
+ * schedule a repair in `delay_ms`.
  */
 static void look_at_service(struct op_tick *t, int64_t delay_ms)
 {
@@ -165,8 +166,8 @@ void mend_stores_refusal(struct job *j)
 }
 
 /*
- * Schedule another TICK_MEND while a Service's port is about to move. A port that fits only the old
- * or only the new pods has to move when most of them are new.
+ * Schedule another repair of the Services soon, while a targetPort fits only the old or only the
+ * new pods. That targetPort has to change when most pods are new.
  */
 static void follow_moving_port(struct op_tick *t)
 {
@@ -177,8 +178,8 @@ static void follow_moving_port(struct op_tick *t)
 }
 
 /*
- * Schedule a TICK_MEND to stop the canary's spare pods once they have drained, when its steps start
- * over for lack of metric values. If the next regular tick stopped them, it would find the
+ * Schedule an extra tick to stop the canary's spare pods once they have drained, when its steps
+ * start over for lack of metric values. If the next regular tick stopped them, it would find the
  * Deployment unready because of its own write, and lose an interval.
  */
 static void stop_drained_pods(struct op_tick *t)
@@ -206,8 +207,8 @@ void mend_what_was_skipped(struct op_tick *t, enum phase before)
 }
 
 /*
- * Make the first TICK_MEND of a Canary with an invalid spec correct only the weights. Nothing is
- * built from such a spec until somebody else changes an object.
+ * Limit the first repair tick of a Canary with an invalid spec to correcting the route's weights.
+ * Nothing is built from such a spec until somebody else changes an object.
  */
 static void take_first_look(struct op_tick *t)
 {
@@ -241,8 +242,8 @@ static void count_correction(struct mending *m, int64_t now)
 }
 
 /*
- * Schedule a TICK_MEND if the primary's Service needs a port from its history. After an undo, the
- * primary's next pods may listen on an earlier port.
+ * Schedule a repair if the primary's Service needs one of its earlier targetPorts again. After a
+ * rollout is undone, the primary's next pods may listen on an earlier port.
  */
 static void look_at_ports(struct op_tick *t)
 {
@@ -263,8 +264,8 @@ static void look_at_ports(struct op_tick *t)
 }
 
 /*
- * Handle a change of the target, and run the engine only if it has news. Most changes are pods that
- * become ready, and need no decision.
+ * Handle a change of the target. Run the engine only if the change needs a decision, as a deploy or
+ * lost pods do. Most changes are just pods that become ready.
  */
 static void react(struct op_tick *t)
 {

@@ -13,8 +13,8 @@ void survey_note(struct op_tick *t, const struct status *before)
 }
 
 /*
- * Is a rollout of this Canary under way? Then the survey need not wait an interval for its first
- * tick, which would start no new rollout.
+ * Is a rollout of this Canary under way? Then its first tick would start no new one, so
+ * operator_survey(), which counts such starts, need not wait an interval for that tick.
  */
 static bool goes_on(const struct job *j)
 {

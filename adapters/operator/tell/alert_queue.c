@@ -292,7 +292,7 @@ static struct alert *make(struct op_tick *tick, const struct notify_target *t,
     return NULL;
 }
 
-/* Add an alert to the end of its line. When memory is out, free it and return false. */
+/* Append an alert to the queue for `address`. If memory is out, free `a` and return false. */
 static bool put(struct op_tick *t, struct alert *a, const char *address)
 {
     struct line *l = line_to(t->op, address);

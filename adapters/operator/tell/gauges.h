@@ -37,7 +37,7 @@ bool registry_has(const struct registry *r, const char *family, const struct lab
 /* Add to a histogram with Prometheus' default buckets. */
 void registry_observe(struct registry *r, const char *family, const struct label *labels,
                       size_t count, double seconds);
-/* Forget every series with these labels. */
+/* Remove every series of `family` whose labels begin with these. */
 void registry_forget(struct registry *r, const char *family, const struct label *labels,
                      size_t count);
 

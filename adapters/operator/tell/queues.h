@@ -55,7 +55,10 @@ struct told {
     const struct notify_message *alert;
     enum alert_severity severity;
 };
-/* Send the message. A command or a rollback defers it to tell_rest(), so traffic shifts first. */
+/*
+ * Send `w` to the event webhooks or notification providers. During a command or a rollback, keep it
+ * until tell_rest() is called, so that traffic shifts first.
+ */
 void tell_others(struct op_tick *t, const struct told *w);
 
 /* ---- sync_series.c ---- */
@@ -65,8 +68,8 @@ struct sync_reader {
     struct strbuf ns, name; /* of the next Canary; empty at the start of a family */
 };
 /*
- * Append the next series of InSync and Held to `out` until it is `enough` long. Returns false at
- * the end.
+ * Append the next Prometheus series for the conditions InSync and Held to `out`, until it has
+ * `enough` bytes. Returns false at the end.
  */
 bool sync_series_read(const struct controller *o, struct sync_reader *r, struct strbuf *out,
                       size_t enough);

@@ -83,22 +83,26 @@ void tell_event(struct op_tick *t, enum event_level level, const char *phase, co
 /* Log `message`, and send it as an Event with a specific `reason`, by which it can be found. */
 void tell_event_for(struct op_tick *t, const char *reason, enum event_level level,
                     const char *phase, const char *message);
-/* Send an alert of severity warn that the engine has no note for. `message` must outlive the tick's
- * work. */
+/*
+ * Send an alert of severity warn that comes from the operator instead of the engine. `message` is
+ * not copied, and must stay valid until the tick ends.
+ */
 void tell_warning(struct op_tick *t, const char *message);
 /* Remember what a check measured, for the Events that follow. */
 void tell_measured(struct op_tick *t, const struct ask *ask, const struct answer *answer);
-/* Wait until the Events and alerts of this tick are sent. Call it before a write that removes their
- * cause. */
+/*
+ * Wait until this tick's Events and alerts are sent: up to two minutes for Events, and a second for
+ * alerts. A command ends the wait. Call this before a write that removes their cause.
+ */
 void tell_settle(struct op_tick *t);
 /*
  * Wait until the Events and alerts of this tick are sent, but for at most half a minute, because a
  * rollback may be needed.
  */
 void tell_settle_briefly(struct op_tick *t);
-/* Wait only for event webhooks and notifications, and for a second at most. */
+/* Wait up to a second until this tick's event webhook calls and notifications are sent. */
 void tell_settle_hooks(struct op_tick *t);
-/* Has the Event with this number been sent? */
+/* Has the Event with this number been sent or given up? */
 bool tell_is_sent(const struct job *j, uint64_t number);
 /* Has the API server asked for Events to be sent later? */
 bool tell_is_put_off(const struct controller *o);
@@ -115,7 +119,10 @@ void explain_begin(struct op_tick *t, enum tick_kind kind, ms_t now_ms);
 void explain_heard(struct op_tick *t, const struct ask *ask, const struct answer *answer);
 /* Note the answer of an extra metric, which is asked after the tick and decides nothing. */
 void explain_extra(struct op_tick *t, const struct ask *ask, const struct answer *answer);
-/* Does a note of this step announce a rollback? Then call explain_rollback() first. */
+/*
+ * Does this engine step have an Event or alert that announces a rollback? Then call
+ * explain_rollback() before sending it.
+ */
 bool explain_is_due(const struct step *step);
 /* Put the reason for the rollback into t->tell->why. `earlier` are checks that failed before this
  * process started, or before an edit of the Canary. */
