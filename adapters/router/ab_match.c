@@ -53,7 +53,10 @@ static bool is_map(const char *member)
            strcmp(member, "sourceLabels") == 0 || strcmp(member, "withoutHeaders") == 0;
 }
 
-/* Copy the member `one` into `map`, replacing any of that name. Names of `headers` ignore case. */
+/*
+ * Copy the member `one` into `map`, replacing any of that name. If `headers` is true, names are
+ * compared without regard to case.
+ */
 static void take_over(cJSON *map, const cJSON *one, bool headers)
 {
     cJSON *next;

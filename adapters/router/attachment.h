@@ -15,8 +15,8 @@ struct attachment {
 };
 
 /*
- * Get the next attachment of the object with this spec. `*cursor` begins at 0. Returns false after
- * the last attachment.
+ * Get the next Service, HTTPRoute or GRPCRoute that a target reference in `spec` names, as in a
+ * policy's targetRefs. `*cursor` begins at 0. Returns false after the last one.
  */
 bool attachment_next(const struct node *spec, size_t *cursor, struct attachment *ret_attachment);
 /* Does the object with this spec select a route of this kind that has these labels? */

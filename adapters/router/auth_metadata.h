@@ -38,8 +38,8 @@ struct auth_comparison {
 };
 
 /*
- * Do requests lose any of the `auth_keys` when they go to the primary's and the canary's Service?
- * If so, `what` names the keys, and `instead` says what to change.
+ * Do requests lose a Kong plugin or an Istio waypoint of the original Service when they go to the
+ * primary's or the canary's? If so, append the problem to `what` and the fix to `instead`.
  */
 bool auth_metadata_is_lost(const struct auth_comparison *c, struct strbuf *what,
                            struct strbuf *instead);

@@ -260,7 +260,8 @@ static const struct member *map_in(struct policy p, const char *key)
 }
 
 /*
- * Add the skews that the traffic policy `own` causes. Fields that it lacks come from `inherited`.
+ * Record in `b` the settings of the traffic policy `own` that spread requests unevenly over pods.
+ * Fields that `own` lacks come from `inherited`.
  */
 static void read_settings(struct balancing *b, const void *origin, struct policy own,
                           struct policy inherited)
@@ -325,8 +326,8 @@ static void read_port(struct balancing *b, const void *origin, struct policy own
 }
 
 /*
- * Add the skews of a traffic policy for each port of the Service. If the Service is not given, any
- * port may be one of its ports.
+ * Record in `b` the settings of a traffic policy that spread requests unevenly, for each port of
+ * the Service. If its ports are unknown, check the general settings and each port that `own` lists.
  */
 static void read_policy(struct balancing *b, const void *origin, struct policy own,
                         struct policy inherited)

@@ -60,13 +60,14 @@ bool balancing_add(struct balancing *b, const struct node *root, const char *ns,
 /* The annotation with which a Namespace prefers nearby pods; NULL for any other object. */
 const struct member *balancing_namespace_setting(const struct node *root);
 /*
- * Call balancing_add() for the objects in `all`. Of several objects with one kind and name, take
- * the one nearest to `from`, which may be NULL.
+ * Add the DestinationRules, VirtualServices and Namespaces in `all` to the search. Of several with
+ * one kind and name, take the one whose file is nearest to that of `from`, which may be NULL.
  */
 void balancing_add_all(struct balancing *b, const struct objects *all, const struct object *from);
 /*
- * Return the skews as a list, or their kinds as bits. The list has each setting once for each of
- * its kinds. Call only one of these two functions, and only once.
+ * balancing_skews() lists the settings that spread requests unevenly, each once per skew_kind that
+ * it causes. balancing_skew_bits() returns just those kinds, as a mask of SKEW_BIT(). Call only one
+ * of the two, and only once.
  */
 const struct skew *balancing_skews(struct balancing *b);
 unsigned balancing_skew_bits(struct balancing *b);

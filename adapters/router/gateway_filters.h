@@ -8,9 +8,10 @@
 #include "adapters/router/build.h"
 
 /*
- * Set c->filters from coalmine.dev/route-filters. Keep the filters of the `live` route, which may
- * be NULL, if the annotation is invalid, or if it is missing and KEEP_SERVING is on. An invalid
- * annotation without a live route is an error. Returns 0, or the code of the call's error.
+ * Set c->filters from the annotation coalmine.dev/route-filters. Keep the filters of the `live`
+ * route if the annotation is invalid, or if it is missing and the deviation from Flagger
+ * "keep-serving" is on. `live` may be NULL, and then an invalid annotation is an error. Returns 0,
+ * or the code of the call's error.
  */
 int gateway_look_at_filters(struct call *c, const cJSON *live);
 /* Put the missing filters of c->filters at the front of each rule that leads to the app. */

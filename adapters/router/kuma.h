@@ -22,8 +22,11 @@ void kuma_follow_mesh(struct call *c, const struct simple_route *route, size_t p
  * (kuma.c). Returns 0 or -Exxx, which is -ENOENT if there is none or it leads elsewhere. */
 int kuma_find_traffic_route(struct call *c, cJSON **ret_live, struct routing *ret_routing);
 
-/* The router's operations for the MeshHTTPRoute and MeshTCPRoute in the Canary's namespace
- * (kuma_mesh.c). */
+/*
+ * Manage the MeshHTTPRoute and MeshTCPRoute in the Canary's namespace (kuma_mesh.c). `reconcile`
+ * plans to create or update them, `get` reads the weights, `set` plans new weights, and `finalize`
+ * plans to restore routes that existed before the Canary. Each returns 0 or -Exxx.
+ */
 int kuma_mesh_reconcile(struct call *c);
 int kuma_mesh_get(struct call *c, struct routing *ret_routing);
 int kuma_mesh_set(struct call *c, const struct routing *routing);
