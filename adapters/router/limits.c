@@ -125,7 +125,10 @@ static bool is_cookie(const char *name)
     return (name[0] == 'c' || name[0] == 'C') && strcmp(name + 1, "ookie") == 0;
 }
 
-/* Report each form of the matcher `m` that the provider lacks, and suggest the `allowed` forms. */
+/*
+ * Report each match type (exact, prefix, suffix, regex) in `m` that is not in the provider's mask
+ * `allowed`. `m` is one of the headers or queryParams (`kind`) of analysis.match[i].
+ */
 static void matcher(const struct search *s, const cJSON *m, unsigned allowed, size_t i,
                     const char *kind)
 {

@@ -33,18 +33,21 @@ struct limit {
 
 typedef void limit_found(void *ctx, const struct limit *limit);
 /*
- * Call `found` for each limit of the provider that this Canary runs into, in the order of the
- * Canary. The texts are valid only during the call. An unknown provider has no limits.
+ * Call `found` for each thing that the Canary asks for and its provider cannot do. The limit and
+ * its strings are valid only during the call. Reports nothing for an unknown provider, or for a
+ * Canary without an analysis.
  */
 void provider_limits(const struct canary *canary, limit_found *found, void *ctx);
 /*
- * Report only the limits for which no route is written: LIMIT_PATTERN, LIMIT_AB and LIMIT_TCP.
- * `opaque` says that the Service declares the port as plain TCP, whatever the Canary calls it.
+ * Call `found` for each error that can keep the Canary's route from being written: an invalid
+ * regex, an A/B test that the provider lacks, or an HTTP feature on a TCP port. `opaque` says that
+ * the Service declares the port as plain TCP, whatever the Canary calls it.
  */
 void provider_faults(const struct canary *canary, bool opaque, limit_found *found, void *ctx);
 /*
- * Report only LIMIT_BYPASSED, for callers that do not follow the route. `tls` and `headless`
- * describe the actual Service, whatever the Canary says.
+ * Call `found` if Istio's sidecars would ignore the route's weights, because the port is TLS or the
+ * Service is headless. `tls` and `headless` describe the actual Service, and count in addition to
+ * what the Canary declares.
  */
 void provider_bypasses(const struct canary *canary, bool tls, bool headless, limit_found *found,
                        void *ctx);

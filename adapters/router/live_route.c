@@ -25,8 +25,8 @@ static bool is_generated(const struct call *c, const char *service)
 }
 
 /*
- * Point a backend at the apex Service. Also change the header for Linkerd in which Contour's
- * backends repeat their name.
+ * Point a route's backend at the apex Service. A Contour backend repeats the Service's name in the
+ * header l5d-dst-override for Linkerd, so change that too.
  */
 static void rename_backend(const struct call *c, cJSON *backend)
 {

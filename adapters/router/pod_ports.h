@@ -8,8 +8,8 @@
 #include "adapters/base/json.h"
 
 /*
- * Find the container port that `target_port` selects in `pod_spec`, or return NULL. If the port is
- * listed twice, both names give its first entry.
+ * Find the container port that the name or number `target_port` selects in `pod_spec`, or return
+ * NULL. If several entries have that port's number, return the first.
  */
 const cJSON *pod_port_find(const cJSON *pod_spec, const cJSON *target_port);
 

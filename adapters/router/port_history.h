@@ -23,8 +23,8 @@ cJSON *port_history_next(const cJSON *service, const cJSON *ports, const cJSON *
 
 /*
  * Find the earlier targetPort that pods of `pod_spec` need for this port of the Service. Returns
- * NULL if the present one fits, or none does. The caller frees the result. `*ret_fits_both` says
- * whether it also leads to the present pods.
+ * NULL if the current targetPort fits them, or no earlier one does. The caller frees the result.
+ * `*ret_fits_both` says whether the result also fits the pods that the current targetPort fits.
  */
 cJSON *port_history_find(const cJSON *service, int64_t port, const cJSON *pod_spec,
                          bool *ret_fits_both);

@@ -113,8 +113,10 @@ static bool have_same(const cJSON *a, const char *list, const cJSON *b)
     return has_all(a, list, is_same_text, b) && has_all(b, list, is_same_text, a);
 }
 
-/* Does the rule `wide` take all requests of `rule`? A reach does not say which conditions a rule
- * has, so the conditions of any two rules count as equal. */
+/*
+ * Does the rule `wide` match all requests of `rule`? A route summary records only whether a rule
+ * has conditions besides its path, so any two rules' conditions count as equal.
+ */
 static bool rule_covers(const cJSON *reach, const cJSON *wide, const cJSON *rule)
 {
     return prefix_covers(wide, rule, is(reach, "kind", "VirtualService")) &&
@@ -164,7 +166,10 @@ static cJSON *describe(struct combination c)
                       c.parent ? c.parent->valuestring : "");
 }
 
-/* Return the reach's combination after `c`. After the last one, the result's rule is NULL. */
+/*
+ * Return the route's next combination of parent, host and rule after `c`. After the last one, the
+ * result's rule is NULL.
+ */
 static struct combination next_combination(const cJSON *reach, struct combination c)
 {
     if (c.rule->next != NULL)
@@ -239,8 +244,10 @@ bool reach_adds_gateway(const cJSON *own, const cJSON *other)
     return parent != NULL;
 }
 
-/* Does `other` lead the same paths to the Canary's Service as `own` serves? A rule of `other` with
- * a condition never counts as the same, because the condition may guard its path. */
+/*
+ * Does the route `other` send the Canary's Service exactly the paths that the Canary's route `own`
+ * serves? Returns false if such a rule of `other` has a condition, which may guard its path.
+ */
 static bool have_same_paths(const cJSON *own, const cJSON *other)
 {
     const cJSON *rule;
@@ -259,8 +266,11 @@ static bool have_same_paths(const cJSON *own, const cJSON *other)
     return true;
 }
 
-/* Compare the gateways, hosts and paths of both routes. For a Canary without a gateway and hosts,
- * compare only the paths, because it has nothing that the other route's gateway could publish. */
+/*
+ * Can the route `other` be merged into the Canary's route `own` without exposing a path at another
+ * gateway or host? If the Canary has neither a gateway nor hosts, only the paths must be the same,
+ * because it has nothing else to expose.
+ */
 bool reach_may_merge(const cJSON *own, const cJSON *other)
 {
     if (!reach_adds_gateway(own, NULL) && !json_at(own, "says", "hosts", NULL))
@@ -271,8 +281,10 @@ bool reach_may_merge(const cJSON *own, const cJSON *other)
 
 /* ---- what a Canary widens ---- */
 
-/* Does this rule of `reach` lead to the Canary's Service? In a route without hosts, a rule has no
- * list "services", and only its "to" names a backend other than the route's own. */
+/*
+ * Does this rule of the route `reach` call the Canary's Service? Also works for kinds of routes
+ * without hosts, whose rule summaries name a backend only if it is not named after the route.
+ */
 static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
 {
     const char *to = json_str(rule, "to");
@@ -404,8 +416,11 @@ static bool is_served_at(const cJSON *routes, const cJSON *own, struct combinati
     return reach != NULL;
 }
 
-/* Add to `found` the paths of `rule` that `own` serves at a gateway where `routes` do not. The mesh
- * does not count, because its callers reach every path of the Service without a route. */
+/*
+ * Add to `found` the paths of `rule` that the Canary's route `own` serves at a gateway where the
+ * user's `routes` do not. The mesh does not count, because its callers reach every path of the
+ * Service without a route.
+ */
 static void add_published(cJSON *found, const cJSON *own, const cJSON *routes, const cJSON *rule)
 {
     for (const cJSON *mine = first_of(own, "rules"); mine != NULL; mine = mine->next) {

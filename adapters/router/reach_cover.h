@@ -26,16 +26,22 @@ bool rule_leads_to_app(const cJSON *rule, const cJSON *own);
 /* ---- whole routes; `own` is the reach of the Canary's route ---- */
 
 /*
- * Does `reach` serve a combination of gateway, host and path that no reach in the list `others`
- * serves? `out` gets the first few, as in "shop.test/admin at Gateway infra/public", and may be
- * NULL.
+ * Does the route `reach` serve a combination of gateway, host and path that no route in the list
+ * `others` serves? `out` gets the first few, as in "shop.test/admin at Gateway infra/public", and
+ * may be NULL.
  */
 bool reach_exceeds(const cJSON *reach, const cJSON *others, struct strbuf *out);
-/* Does `own` have a host and a path that `other` leads to the Canary's Service? */
+/*
+ * Does the Canary's route `own` serve a host and a path that the route `other` sends to the
+ * Canary's Service?
+ */
 bool reach_repeats_part(const cJSON *own, const cJSON *other);
-/* Does `other` lead only to the Canary's Service, and only requests that `own` serves too? */
+/*
+ * Does the route `other` call only the Canary's Service, and only for requests that the Canary's
+ * route `own` serves too?
+ */
 bool reach_repeats_all(const cJSON *own, const cJSON *other);
-/* Is `own` attached to a gateway that `other` is not attached to? */
+/* Is the Canary's route `own` attached to a gateway that the route `other` is not attached to? */
 bool reach_adds_gateway(const cJSON *own, const cJSON *other);
 /* Can the Canary take the requests of `other` without serving a path on a new gateway or host? */
 bool reach_may_merge(const cJSON *own, const cJSON *other);
@@ -48,14 +54,14 @@ bool reach_may_merge(const cJSON *own, const cJSON *other);
  */
 bool reach_would_spread(const cJSON *other, const cJSON *own, const char *setting);
 /*
- * List in `out` the paths of `other` to which `own` gives a setting that only other rules of
- * `routes` had, as in "/message gets the rewrite of /web". `own` is the reach of the rendered
- * route. Returns false if there are none.
+ * List in `out` the paths of the route `other` that would get a setting which only other rules of
+ * the user's `routes` had, as in "/message gets the rewrite of /web". `own` summarises the route
+ * object generated for the Canary. Returns false if there are no such paths.
  */
 bool reach_spreads(const cJSON *own, const cJSON *routes, const cJSON *other, struct strbuf *out);
 /*
- * List in `out` the paths of `routes` that `own` serves at a gateway where `routes` do not. Returns
- * false if there are none.
+ * List in `out` the paths of the user's `routes` that the Canary's route `own` would expose at a
+ * new gateway. Returns false if there are none.
  */
 bool reach_publishes(const cJSON *own, const cJSON *routes, struct strbuf *out);
 

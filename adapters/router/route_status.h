@@ -28,9 +28,10 @@ int route_status_read(struct call *c, const cJSON *route, const struct route_ver
                       const cJSON *conditions, const char *label, const char *gateway);
 
 /*
- * Check whether all parents accept an HTTPRoute or GRPCRoute, or Contour accepts an HTTPProxy. The
- * results are those of route_status_read(). With `must_answer`, a missing status gives
- * ROUTER_UNANSWERED.
+ * route_status_of_parents() checks that all parents accept an HTTPRoute or GRPCRoute, and
+ * route_status_of_proxy() that Contour accepts an HTTPProxy. Both return 0, ROUTER_REFUSED, or
+ * -EAGAIN while the status is out of date or undecided. With `must_answer`, a missing status or an
+ * orphaned HTTPProxy gives ROUTER_UNANSWERED.
  */
 int route_status_of_parents(struct call *c, const cJSON *route, const char *kind, bool must_answer);
 int route_status_of_proxy(struct call *c, const cJSON *proxy, bool must_answer);

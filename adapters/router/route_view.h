@@ -81,8 +81,8 @@ enum route_kind route_kind_of(const char *api_version, const char *kind);
 /* Return the name of the Kubernetes kind, such as "HTTPRoute". */
 const char *route_kind_name(enum route_kind kind);
 /*
- * Read a route into a view. `root` is the whole object. Parts are missing from the view if the
- * arena has failed.
+ * Read a route's hosts, matches and backends into a form that is the same for all kinds. `root` is
+ * the whole object. The result is incomplete if the arena runs out of memory.
  */
 struct route_view route_view_read(struct arena *arena, enum route_kind kind,
                                   const struct node *root);
@@ -93,7 +93,7 @@ struct route_match *route_view_matches(struct arena *arena, const struct node *l
  * are NULL if memory runs out.
  */
 struct route_backend route_view_host(struct arena *arena, const char *host);
-/* "exact", "regex" or "prefix": the key in spec.service.match. */
+/* Return the key that spec.service.match uses for `form`: "exact", "regex" or "prefix". */
 const char *path_form_key(enum path_form form);
 
 #endif

@@ -10,8 +10,8 @@
 
 /*
  * Read the user's Service that has the apex name. Sets `*ret_service` to NULL if there is none, a
- * Canary owns it, SHARE_PORTS is off, or the target is a Service. The caller frees it. Returns 0,
- * or the code of the call's error.
+ * Canary owns it, the target is a Service, or the profile ignores its ports as Flagger does. The
+ * caller frees it. Returns 0, or the code of the call's error.
  */
 int service_found(struct call *c, cJSON **ret_service);
 /*
@@ -23,8 +23,9 @@ cJSON *service_found_ports(const struct call *c, const cJSON *discovered, const 
 void service_found_annotations(const cJSON *found, cJSON *annotations);
 
 /*
- * Look up the primary's ports, and set the members of the call that describe them (see build.h).
- * Returns 0, or the code of the call's error.
+ * Record in `c` what the Canary and the user's Service say about the main port (its name, h2c, TLS,
+ * plain TCP), whether there may be more ports, and whether the Service is headless. Returns 0, or
+ * the code of the call's error.
  */
 int service_look_at_ports(struct call *c);
 

@@ -113,9 +113,9 @@ cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 /* ---- the canary ---- */
 
 /*
- * Keep the target's pods reachable while a deploy replaces them. They may have traffic if the
- * primary has no pods. The template is the user's, so only a port name that it already has can lead
- * to both the old and the new pods.
+ * Set the targetPorts in `ports` so that the target's pods stay reachable while a deploy replaces
+ * them. They may have traffic if the primary has no pods. The template is the user's, so only a
+ * port name that it already has can lead to both the old and the new pods.
  */
 void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live)
 {
@@ -163,7 +163,10 @@ struct fitting {
     cJSON *waited, *note; /* what waited in the primary's Service, and what waits in this one */
 };
 
-/* Does the wanted port have another purpose in the primary, as when 9090 was for metrics? */
+/*
+ * Does the new targetPort `wanted` have another purpose in the primary's pods, such as metrics? It
+ * does if its name in the target belongs to the old targetPort `had` in the primary.
+ */
 static bool is_swapped(const struct fitting *f, const cJSON *had, const cJSON *wanted)
 {
     const cJSON *name = json_get(pod_port_find(f->pods->target, wanted), "name");
@@ -236,8 +239,9 @@ static int64_t number_in(const cJSON *pods, const cJSON *target)
 }
 
 /*
- * Find the container ports that a Service port leads to before and after the promotion. A wanted
- * port that the target does not list counts only if the target does not list the old one either.
+ * Find the container ports that a Service port leads to before and after the promotion. If the
+ * target lists the old targetPort `had` but not the one in `port`, assume that it keeps the old
+ * one.
  */
 static struct move move_of(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
@@ -255,8 +259,8 @@ static struct move move_of(const struct fitting *f, const cJSON *port, const cJS
 }
 
 /*
- * Choose a port name that both templates have or can get, and prefer their own names. Returns NULL
- * if there is none. The caller frees the name.
+ * Choose a name that the moving port has, or can get, in both the primary's current and next pod
+ * template. Prefer an existing name. Returns NULL if none fits. The caller frees the name.
  */
 static char *name_for(const struct fitting *f, const cJSON *port, const cJSON *had, struct move m)
 {
@@ -277,9 +281,9 @@ static char *name_for(const struct fitting *f, const cJSON *port, const cJSON *h
 }
 
 /*
- * Choose the targetPort for the time when old and new pods serve side by side. If the port moves,
- * only a name leads each pod to its own port, so both templates of the primary get one. The caller
- * frees the result.
+ * Choose the targetPort for the time when the primary's old and new pods serve side by side. If the
+ * number changes, only a name leads each pod to its own port, so try to name the port in the
+ * current and then the next pod template. The caller frees the result.
  */
 static cJSON *bridge(const struct fitting *f, const cJSON *port, const cJSON *had)
 {
@@ -346,8 +350,9 @@ static void keep_port(const struct fitting *f, cJSON *port, const cJSON *waiting
 }
 
 /*
- * Choose the targetPort if the wanted one has changed again, or back, while the primary's pods roll
- * to the targetPort that was deferred until the promotion. Returns true if it has set the port.
+ * Handle a targetPort that the user changes again, or reverts, while a promotion replaces the
+ * primary's pods. Keep `had` while most pods are old, and then use the promoted version's
+ * targetPort. Returns true if this case applies and `port` was set.
  */
 static bool follow_promoted(const struct fitting *f, cJSON *port, const cJSON *had)
 {
@@ -488,8 +493,9 @@ static cJSON *ports_of_named(const struct call *c, const char *name)
 }
 
 /*
- * Does the Service `live` already have `ports`, with nothing left to adjust? The primary's Service
- * is planned first. If it keeps a port, the apex Service must do so too.
+ * Does the Service `live` already have `ports`, with nothing left to adjust? Returns false if the
+ * primary's Service, which is planned first, keeps an old targetPort, because the apex Service must
+ * keep it too.
  */
 static bool is_settled(const struct service_pods *pods, const cJSON *ports, const cJSON *live)
 {

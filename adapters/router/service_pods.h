@@ -44,21 +44,22 @@ struct service_pods {
  */
 void service_fit_canary(const struct call *c, cJSON *ports, const cJSON *live);
 /*
- * Adjust the canary's `ports` while a deploy replaces the target's pods. Call it after
- * service_fit_canary().
+ * Adjust the `ports` of the canary's Service so that the target's pods stay reachable while a
+ * deploy replaces them. Call it after service_fit_canary().
  */
 void service_follow_push(const struct call *c, cJSON *ports, const cJSON *live);
 /*
  * Adjust the `ports` wanted for the primary's Service or the apex Service so that they fit the
- * primary's pods. Returns the value of WAITING_ANNOTATION, or NULL. The caller frees it.
+ * primary's pods. `adopted` says that the user made the Service. Returns the deferred targetPort
+ * changes for WAITING_ANNOTATION, or NULL if there are none. The caller frees the result.
  */
 cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted);
 
 /* {"80": [9090, 8080]}: the targetPort that waits, and the one that is kept. */
 #define WAITING_ANNOTATION "coalmine.dev/waiting-ports"
 /*
- * Return a Service's ports as its owner wants them, in normal form and with the targetPorts that
- * are deferred until a promotion. The caller frees the list.
+ * Return a Service's ports as its owner wants them, including the targetPort changes that are
+ * deferred until a promotion. Unknown fields are dropped. The caller frees the list.
  */
 cJSON *service_ports_meant(const struct call *c, const cJSON *service);
 

@@ -11,16 +11,19 @@
 #define PROTECTED_ANNOTATION "coalmine.dev/protected"
 
 /*
- * Add the missing annotations that keep deploy tools from pruning a Service, and return whether any
- * was missing. A list of options that the user has set is extended only with `extends`, because
- * their tool may undo that.
+ * Add the missing annotations that keep deploy tools from pruning a Service, and return whether
+ * anything was added. An existing Argo CD annotation with a list of options is extended only with
+ * `extends`, because the user's tool may undo that.
  */
 bool service_protect(cJSON *annotations, bool extends);
-/* Remove what service_protect() has added. */
+/*
+ * Remove the annotation values that the operator added against pruning, except those that the user
+ * has since applied with kubectl.
+ */
 void service_unprotect(cJSON *annotations);
 /*
- * Would uninstalling the application have removed this Service, but for its protection? It must
- * come from the API server, because caches drop its managedFields.
+ * Would uninstalling the application have removed this Service, had the operator not annotated it
+ * against pruning? `service` must come from the API server, because caches drop its managedFields.
  */
 bool service_goes_with_application(const cJSON *service);
 

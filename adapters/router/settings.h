@@ -26,8 +26,10 @@ struct setting {
     struct setting *next;
 };
 
-/* A list of settings; {.arena = ...} is an empty one. Settings are missing from it if the arena has
- * failed. */
+/*
+ * A flat list of an object's fields, ports, labels and annotations; {.arena = ...} is an empty one.
+ * It is incomplete if the arena runs out of memory.
+ */
 struct settings {
     struct arena *arena;
     struct setting *first, *last;
@@ -35,25 +37,34 @@ struct settings {
 };
 
 /*
- * Add an object's annotations and labels to `s`. Here and below, `root` is the whole object, or
- * NULL.
+ * Add an object's annotations and labels to `s`, except those of deploy tools. Here and below,
+ * `root` is the whole object, or NULL.
  */
 void settings_of_metadata(struct settings *s, const struct node *root);
-/* Add the spec of a Service without its ports and selector, or of a DestinationRule without its
- * host. */
+/*
+ * Add to `s` the spec fields of a Service except its ports and selector, or those of a
+ * DestinationRule except its host.
+ */
 void settings_of_spec(struct settings *s, const struct node *root);
-/* Add the ports of a Service. `pod_spec` gives the numbers of named ports. If it is NULL, no
- * targetPort is listed. */
+/*
+ * Add a Service's ports and their fields to `s`. `pod_spec` gives the numbers of named targetPorts.
+ * If it is NULL, no targetPort is listed.
+ */
 void settings_of_ports(struct settings *s, const struct node *root, const struct node *pod_spec);
-/* Add a route's metadata and spec, without the rules that lead neither to `service` nor to its
- * primary. */
+/*
+ * Add a route's metadata and spec fields to `s`, except gateways, hosts, paths, backend names and
+ * weights. Only rules that call `service` or its primary count.
+ */
 void settings_of_route(struct settings *s, const struct node *root, const char *service);
 void settings_add(struct settings *s, const struct setting *setting);
 
 bool settings_have(const struct settings *s, const struct setting *setting);
 /* List the settings of `had` that `has` lacks. A missing port is listed without its fields. */
 struct settings settings_lost(const struct settings *had, const struct settings *has);
-/* Join the settings' texts with commas, in the list's arena. Returns "" for an empty list. */
+/*
+ * Join the first 20 distinct texts of the settings with commas, in the list's arena, and add "and
+ * more" for the rest. Returns "" for an empty list.
+ */
 const char *settings_text(const struct settings *s);
 
 #endif

@@ -9,7 +9,7 @@
 
 #include "adapters/router/build.h"
 
-/* Where a kind of route has its Services. */
+/* The JSON keys of the rules and backends in one kind of route, and a backend's default weight. */
 struct layout {
     const char *rules, *backends;
     int64_t default_weight;
@@ -48,7 +48,10 @@ static bool shares_equally(const struct layout *l, const cJSON *backends)
     return l->default_weight == 0;
 }
 
-/* The first entry for this Service, or NULL. With `serving`, only one that gets requests. */
+/*
+ * Find the route's first backend for the Service `name`, or return NULL. Skips mirrors, and with
+ * `serving` also backends that get no requests.
+ */
 static const cJSON *find_backend(const struct layout *l, const cJSON *route, const char *name,
                                  bool serving)
 {
@@ -85,8 +88,10 @@ static void add_idle(const struct layout *l, cJSON *backends, const cJSON *backe
     build_append(backends, idle);
 }
 
-/* Copy the spec of `route`, and add at weight 0 the Services that it lacks and that `other` sends
- * requests to. Returns NULL if there are none. */
+/*
+ * Copy the spec of `route`, and add at weight 0 those of the Canary's three Services that it lacks
+ * and that the route `other` sends requests to. Returns NULL if there are none.
+ */
 static cJSON *with_idle(const struct call *c, const struct layout *l, const cJSON *route,
                         const cJSON *other)
 {

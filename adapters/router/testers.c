@@ -19,8 +19,8 @@ cJSON *testers_match(const struct spec *spec)
 }
 
 /*
- * Look for the testers' header in the rule's first match. Istio has a map of headers, and the
- * Gateway API a list.
+ * Does the rule's first match test the header that coalmine.dev/testers names? Istio has a map of
+ * headers, and the Gateway API a list.
  */
 bool testers_own_rule(const struct spec *spec, const cJSON *rule)
 {

@@ -89,7 +89,10 @@ static bool has_all_paths(const struct route_match *term)
     return term->form >= PATH_PREFIX && strcmp(term->path, "/") == 0;
 }
 
-/* Combine two terms that must both match. A second host or path counts as one more condition. */
+/*
+ * Combine two matches that are joined by &&. The result has room for one host and one path, so a
+ * second host or path only marks it as conditional (`when`).
+ */
 static struct route_match both(const struct route_match *a, const struct route_match *b)
 {
     struct route_match term = has_all_paths(a) ? *b : *a;

@@ -6,15 +6,19 @@
 
 #define TRAEFIK_TERMS_MAX 64
 
-/* The alternatives of a rule. Each has only its host, form, path and `when`. */
+/*
+ * A Traefik rule as a list of matches, any of which is enough. Only their host, form, path and
+ * `when` are set.
+ */
 struct traefik_terms {
     struct route_match items[TRAEFIK_TERMS_MAX];
     size_t count;
 };
 
 /*
- * Read a rule of Traefik 2 or 3, such as "Host(`a`) && (PathPrefix(`/x`) || Path(`/y`))". A rule
- * that is wrong or too large becomes one condition on all requests. Texts go into the arena.
+ * Parse a rule of Traefik 2 or 3, such as "Host(`a`) && (PathPrefix(`/x`) || Path(`/y`))". An
+ * invalid or too large rule gives one match for all hosts and paths, marked as conditional. Strings
+ * go into the arena.
  */
 void traefik_rule_read(struct arena *arena, const char *rule, struct traefik_terms *ret_terms);
 
