@@ -82,13 +82,19 @@ struct schema {
 
 /* Compile a schema into `arena`; `source` must live as long. Returns NULL if memory runs out. */
 struct schema *schema_compile(struct arena *arena, const cJSON *source);
-/* Create a schema without bounds, to fill in by hand. Sort its properties after adding them all. */
+/*
+ * Create a schema without bounds for the caller to fill in, or return NULL if memory runs out. Call
+ * schema_sort_properties() after adding all its properties.
+ */
 struct schema *schema_new(struct arena *arena, enum schema_type type);
 void schema_sort_properties(struct schema *s);
 
-/* The schema of a listed member, or NULL. */
+/* Return the schema of the member `name` under `properties`, or NULL. */
 const struct schema *schema_property(const struct schema *s, const char *name);
-/* Like schema_property(), but fall back to additionalProperties. `s` may be NULL. */
+/*
+ * Return the schema for the member `name` from `properties`, or else from additionalProperties.
+ * Returns NULL if neither has one, or `s` is NULL.
+ */
 const struct schema *schema_member(const struct schema *s, const char *name);
 /* Does the text match the schema's pattern? True if it has none, or it cannot be compiled. */
 bool schema_pattern_accepts(const struct schema *s, const char *text, size_t len);
@@ -139,15 +145,18 @@ struct schema_visit {
  */
 typedef void schema_on_breach(void *ctx, const struct schema_visit *at, enum schema_keyword keyword,
                               size_t count);
-/* Report all that is wrong at and below `at`. `on_breach` may be NULL. True if nothing is. */
+/*
+ * Validate the value `at` and everything in it, and return whether it is valid. Calls `on_breach`,
+ * which may be NULL, for each violation.
+ */
 bool schema_validate(const struct schema_visit *at, schema_on_breach *on_breach, void *ctx);
 
 /*
- * Remove members that are null and may not be (`webhooks:` and no more), as an API server does
- * before it validates. In a list a null stays, and is an error.
+ * Remove null members that the schema does not allow, such as a bare `webhooks:`, as an API server
+ * does before it validates. Null items of a list stay, for validation to report.
  */
 void schema_drop_nulls(const struct schema *s, struct node *value);
-/* Like schema_drop_nulls(), but also remove the members that the schema does not know. */
+/* Remove from `value` unknown members, and null members that the schema does not allow. */
 void schema_prune(const struct schema *s, struct node *value);
 
 #endif
