@@ -87,7 +87,8 @@ static bool take_half(struct reader *r, char *ret_half)
 
 /*
  * Read a clock time: 10:00:00.250, 10:00, 1:00:00 PM, or 59:30.0 without hours. `sign` is the
- * separator: ':', or '.' in Finland.
+ * separator: ':', or '.' in Finland. `*ret_full` is false for a bare 10:00, which could also be
+ * minutes and seconds.
  */
 static bool take_clock(struct reader *r, char sign, double *ret_seconds, bool *ret_full,
                        bool *ret_hourless)

@@ -6,7 +6,7 @@
 
 #include "adapters/base/diag.h"
 
-/* What stands in one column, all rows taken together. */
+/* How many cells of each type one column has, and whether its values rise. */
 struct column_kind {
     uint32_t filled;
     uint32_t numbers, dates, moments, clocks; /* 7, 2026-03-04, 2026-03-04 10:00, 10:00:00 */
@@ -32,8 +32,8 @@ static bool is_epoch(double seconds)
 #define SHARE_MAX 1.01 /* rounding may leave a share a little above 1 */
 
 /*
- * Is the cell at most SHARE_MAX when read with a decimal comma? The decimal sign is not known yet,
- * and 0,999 also reads as 999.
+ * Could the cell be a ratio, at most about 1, when read with a decimal comma? The decimal sign is
+ * not known yet, and 0,999 also reads as 999.
  */
 static bool is_share_with_comma(const struct cell *c)
 {
@@ -98,7 +98,7 @@ static bool all_times(const struct column_kind *k)
     return k->filled > 0 && k->numbers == 0 && k->dates + k->moments + k->clocks == k->filled;
 }
 
-/* Set columns->clock if the key column has only dates, and exactly one column has clock times. */
+/* Set columns->clock if the time column has only dates, and exactly one column has clock times. */
 static void find_clock(struct columns *columns, const struct survey *s)
 {
     const struct column_kind *key = &s->columns[columns->key];
@@ -249,7 +249,11 @@ static void guess_values(struct reading *r, const struct survey *s, uint32_t col
                                  : name_of(r, i);
 }
 
-/* Choose the value column. Unless the header names it, it is the only other column of numbers. */
+/*
+ * Choose the value column, unless the header names it. Take the only other column of numbers, or
+ * among several the only one without units. Fails if that is ambiguous, or if the column that the
+ * user asked for is missing.
+ */
 static int find_values(struct reading *r, const struct survey *s)
 {
     const struct candidates all = find_candidates(r, s, true), plain = find_candidates(r, s, false);

@@ -7,7 +7,7 @@
 
 #define COLUMN_NONE UINT32_MAX
 
-/* The positions and units of a table's key and value columns. */
+/* The positions and units of a table's key column (times or bounds) and its value column. */
 struct columns {
     uint32_t key, value; /* value COLUMN_NONE = not known by its name */
     uint32_t clock;      /* of times in two columns, date and time; else COLUMN_NONE */
@@ -40,7 +40,10 @@ struct reading {
     char moment[128]; /* date and time of day of two columns, in one */
 };
 
-/* Record an error in r->error. All three functions return -EINVAL. */
+/*
+ * Record an error in r->error, and return -EINVAL. table_fail() records `what`, table_fail_key()
+ * that the cell is not a time or bound, and table_fail_number() that it is not a plain number.
+ */
 int table_fail(struct reading *r, uint32_t line, uint32_t col, const char *what);
 int table_fail_key(struct reading *r, uint32_t line, const struct cell *c);
 int table_fail_number(struct reading *r, uint32_t line, const struct cell *c);
@@ -51,7 +54,10 @@ bool cell_is_gap(const struct cell *c);
 bool cell_is_number(const struct cell *c, double *ret_value);
 struct cell cell_at(const struct row_cells *row, uint32_t index);
 
-/* table_header.c: reads titles and names, and stops before the first row of data. */
+/*
+ * table_header.c: skip title lines, read the column names, and stop before the first row of data.
+ * Returns 0, or -EINVAL with the reason in r->error.
+ */
 int table_find_header(struct reading *r);
 /* Return the length in seconds of the time unit that ends a column's name, or 0 if it has none. */
 double table_unit_of(const struct cell *name);
@@ -64,11 +70,12 @@ int table_find_columns(struct reading *r);
  */
 struct cell cell_unit(const struct cell *c, struct cell *ret_number);
 /*
- * Return the cell without its unit, if the table's form accepts that unit. Sets `*ret_factor` to
- * the unit's conversion factor, or to 0 without such a unit. `ret_factor` may be NULL.
+ * Return the cell without its unit if that converts to r->form->unit, and otherwise the whole cell.
+ * Sets `*ret_factor` to the conversion factor, or to 0 without such a unit. `ret_factor` may be
+ * NULL.
  */
 struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor);
-/* Is the cell a number, either alone or with a unit that the table's form accepts? */
+/* Is the cell a number, either alone or with a unit that converts to r->form->unit? */
 bool table_is_value(const struct reading *r, const struct cell *c);
 /* Return the factor from the unit in a column's name to `unit`, or 0 if the name has no unit. */
 double table_factor_of(enum table_unit unit, const struct cell *name);

@@ -25,7 +25,7 @@ struct cell cell_unit(const struct cell *c, struct cell *ret_number)
     return (struct cell){c->s + start, c->len - start, 0};
 }
 
-/* Seconds in the unit of time that this word alone names; 0 = none. */
+/* Return the length in seconds of the time unit `word`, such as "min", or 0 if it is not one. */
 static double seconds_of(const struct cell *word)
 {
     for (size_t i = 0; i < word->len; i++)
@@ -68,7 +68,9 @@ bool table_is_value(const struct reading *r, const struct cell *c)
     return cell_is_number(&number, &value);
 }
 
-/* The next run of digits or of letters, or a slash. A capital after a small letter begins a word.
+/*
+ * Return the next word of `name` from offset `*at`, and advance `*at`. A word is a run of digits, a
+ * run of letters, or a slash; camelCase is split. The result is empty at the end.
  */
 static struct cell next_word(const struct cell *name, size_t *at)
 {
@@ -142,8 +144,9 @@ static bool is_word_byte(char c)
 }
 
 /*
- * Is `word` used as a unit in the column's name? A unit ends the name or a bracket, but the first
- * unit may be anywhere if it is spelled out. "5 s" is a window, "req/s" a rate, "web-us" a region.
+ * Is `word` used as a unit in the column's name? It must end the name or a bracket, unless it is
+ * spelled out and no unit came before it (`is_first`). "5 s" is a window, "req/s" a rate, and
+ * "web-us" a region, so these do not count.
  */
 static bool stands_as_unit(const struct cell *name, const struct cell *word,
                            const struct cell *previous, bool is_first)
