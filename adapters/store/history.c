@@ -198,7 +198,8 @@ static sqlite3_stmt *select_periods(sqlite3 *db, const char *sql, const struct h
 }
 
 /*
- * Find the history around `at_ms` that covers most of the period. An incident's own history wins a
+ * Return the name of the stored history that contains `at_ms` and covers the most of `from_ms` to
+ * `until_ms`, or NULL. Fetched histories win over generated ones. An incident's own history wins a
  * tie, so that a later audit does not change the incident's result.
  */
 const char *history_name_around(sqlite3 *db, struct arena *arena, const struct history_label *label,
@@ -221,8 +222,9 @@ const char *history_name_around(sqlite3 *db, struct arena *arena, const struct h
 }
 
 /*
- * Find an incident's history and its note, whose key begins with the history's queries. Prefer a
- * history that covers more of the hour after `at_ms`.
+ * Find an incident's stored history, and the row of `history_notes` whose key begins with that
+ * history's queries. Prefer a history that covers more of the hour after `at_ms`. Returns false if
+ * there is none.
  */
 bool history_find_incident(sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
                            struct history_label *label, const char **note_key)

@@ -7,7 +7,7 @@
 
 struct sqlite3;
 
-/* What is known about a history beside its numbers. */
+/* Which Canary a stored traffic history belongs to, and where its numbers came from. */
 struct history_label {
     const char *canary;  /* NAMESPACE/NAME */
     const char *queries; /* the series that were asked for; "" = the history is generated */
@@ -32,16 +32,17 @@ const char *history_name_of_period(struct arena *arena, const char *canary, ms_t
                                    ms_t until_ms);
 /*
  * Find the history of label->canary and label->queries that contains `at_ms`, and covers the most
- * time between `from_ms` and `until_ms`. Returns its name in the arena, or NULL.
+ * time between `from_ms` and `until_ms`. Falls back to a generated history. Returns its name in the
+ * arena, or NULL.
  */
 const char *history_name_around(struct sqlite3 *db, struct arena *arena,
                                 const struct history_label *label, ms_t at_ms, ms_t from_ms,
                                 ms_t until_ms);
 /*
  * Find the history that was fetched for an incident of label->canary within an hour of `at_ms`.
- * Such a history begins `lead_ms` before its incident. Prefer one with label->queries and
- * `*note_key`. Sets label->canary, label->queries and `*note_key` to those of the history, in the
- * arena. Returns false if there is none.
+ * Such a history begins `lead_ms` before its incident. Prefer one with label->queries, whose row in
+ * `history_notes` has the key `*note_key`. Sets label->canary, label->queries and `*note_key` to
+ * those of the history, in the arena. Returns false if there is none.
  */
 bool history_find_incident(struct sqlite3 *db, struct arena *arena, ms_t at_ms, ms_t lead_ms,
                            struct history_label *label, const char **note_key);
@@ -59,9 +60,15 @@ const char *history_next_period(struct sqlite3 *db, struct arena *arena, const c
                                 const char *after, ms_t *ret_from_ms);
 bool history_any(struct sqlite3 *db);
 
-/* Store a JSON note in `history_notes`, replacing that of the same key. Returns 0 or -EIO. */
+/*
+ * Store extra JSON about a history under the key (`canary`, `queries`), replacing any earlier
+ * value. Returns 0 or -EIO.
+ */
 int history_note_put(struct sqlite3 *db, const char *canary, const char *queries, const char *json);
-/* Load a note into the arena. Returns NULL if there is none, as in files of an older Coalmine. */
+/*
+ * Load the extra JSON stored under the key (`canary`, `queries`) into the arena. Returns NULL if
+ * there is none, as in files of an older Coalmine.
+ */
 const char *history_note_get(struct sqlite3 *db, struct arena *arena, const char *canary,
                              const char *queries);
 

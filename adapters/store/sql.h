@@ -8,7 +8,7 @@
 
 /* Run a query, and return the first column of its first row; `otherwise` if it gives no row. */
 int64_t sql_query_int(sqlite3 *db, const char *sql, int64_t otherwise);
-/* Run a statement that returns no rows, and reset it. NULL fails. */
+/* Run a statement that returns no rows, and reset it. Returns false if it fails or is NULL. */
 bool sql_run(sqlite3_stmt *statement);
 /* Return a column's text, or "" if it is NULL. */
 const char *sql_column_text(sqlite3_stmt *statement, int column);
