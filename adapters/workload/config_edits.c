@@ -20,7 +20,10 @@
 #define WITH_PUSH_MS 300000 /* an edit belongs to a push that follows within this time */
 #define NOTICE_MS 1000      /* a reloader may start a pod before the operator has seen the edit */
 
-/* Parse the MADE_OF_ANNOTATION of the PodTemplate `note`. The caller frees the result. */
+/*
+ * Parse the annotation in which the stable version's PodTemplate `note` records config checksums
+ * and edits. Returns NULL if it is missing. The caller frees the result.
+ */
 static cJSON *content_of(const cJSON *note)
 {
     const char *text =
@@ -59,8 +62,9 @@ static bool has_checksum(const cJSON *entry, const char *checksum)
 }
 
 /*
- * Has WITH_PUSH_MS passed since a config edit without a deploy? The operator may have been down
- * since a deploy, so the creation of the newest ReplicaSet gives the deploy's time.
+ * Is this config edit unrelated to a deploy, because none followed within WITH_PUSH_MS? The
+ * deploy's time is the creation of the newest ReplicaSet, since the operator may have been down
+ * then.
  */
 static bool has_rested(const struct noting *n, const cJSON *edit)
 {
