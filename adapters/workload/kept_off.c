@@ -48,9 +48,9 @@ bool sets_change_an_image(const struct replica_sets *s)
 }
 
 /*
- * Does the ReplicaSet have the version in the Deployment's template? Stamps (pod annotations,
- * labels and Reloader's variables) are ignored only if an image differs from the stable version's.
- * Otherwise a stamp, such as the checksum of a config, may be the whole change.
+ * Does the ReplicaSet have the version in the Deployment's template? Pod annotations, labels and
+ * Reloader's variables are ignored only if an image differs from the stable version's. Otherwise
+ * one of them, such as a config's checksum, may be the whole change.
  */
 static bool is_named_version(const struct replica_sets *s, const cJSON *set)
 {

@@ -13,8 +13,8 @@ static int64_t within_range(int64_t n)
 }
 
 /*
- * Parse the numbers of the note `key`, where `map` is "labels" or "annotations". Anybody can edit a
- * note, so its text may be anything.
+ * Parse the list of numbers in the primary's metadata.`map`.`key`, where `map` is "labels" or
+ * "annotations". Anybody can edit the value, so it may be any text.
  */
 static struct numbers numbers_of(const cJSON *primary, const char *map, const char *key)
 {

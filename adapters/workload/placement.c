@@ -65,8 +65,9 @@ bool placement_is_revision_label(const char *key)
     return strcmp(key, "pod-template-hash") == 0 || strcmp(key, "controller-revision-hash") == 0;
 }
 
-/* Is each label in `keys` the same on both sides (if `equal`), or is each one different (if not)? A
- * label that the target's pods lack is ignored. */
+/* Is each label in `keys` the same on the target's and the primary's pods (if `equal`), or is each
+ * one different (if not)? A label that the target's pods lack is ignored, but a revision hash label
+ * always counts as different. */
 static bool keys_compare(const cJSON *keys, const struct placement_sides *sides, bool equal)
 {
     const cJSON *item;
@@ -123,8 +124,8 @@ static void follow_expression(cJSON *expression, const struct placement_sides *s
     build_set(expression, "values", values);
 }
 
-/* Rewrite the label selector of one rule for the primary's pods. A rule that selects both sides, or
- * neither, already means the same on the primary. */
+/* Rewrite the label selector of an affinity term or spread constraint for the primary's pods. A
+ * rule that selects the pods of both the target and the primary, or of neither, needs no change. */
 static void follow_rule(cJSON *rule, const struct placement_sides *sides)
 {
     const cJSON *selector = json_get(rule, "labelSelector");

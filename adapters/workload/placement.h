@@ -4,7 +4,7 @@
 
 #include "adapters/base/json.h"
 
-/* The namespace of a workload, and the pod labels of its two sides. */
+/* The namespace of a workload, and the pod labels of the target and of the primary. */
 struct placement_sides {
     const char *ns;
     const cJSON *target, *primary;

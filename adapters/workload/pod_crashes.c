@@ -20,7 +20,10 @@ static int64_t created_ms(const cJSON *pod)
     return json_time(json_get(pod, "metadata"), "creationTimestamp");
 }
 
-/* Has Kubernetes taken the pod away? Then the version is not to blame for its end. */
+/*
+ * Is the pod being deleted, stopped for good, or marked as a DisruptionTarget? Then the exits of
+ * its containers are not blamed on the version.
+ */
 static bool is_disrupted(const cJSON *pod)
 {
     const cJSON *disruption = condition_find(json_get(pod, "status"), "DisruptionTarget");
@@ -41,8 +44,8 @@ static const char *newest_template(const cJSON *pods)
 }
 
 /*
- * Does the survey include this pod? The pod must not be disrupted, and must have `template_hash`
- * unless that is NULL.
+ * Should the pod's containers be checked for crashes? The pod must not be terminating, finished or
+ * a DisruptionTarget, and must have `template_hash` unless that is NULL.
  */
 static bool is_surveyed(const cJSON *pod, const char *template_hash)
 {
@@ -191,8 +194,9 @@ static int64_t crash_count(const struct container *c)
 }
 
 /*
- * Add up the crashes of the containers with the name of `like`, and the hours of the surveyed pods.
- * A young pod counts as one hour, or its first restart would give a rate without limit.
+ * Add up the crashes of the containers with the name of `like`, and the ages of the pods in hours.
+ * Skip pods that are ending, or lack `template_hash` if it is given. A young pod counts as one
+ * hour, or its first restart would give a rate without limit.
  */
 static struct rate rate_of(const cJSON *pods, const char *template_hash,
                            const struct container *like, int64_t now_ms)

@@ -8,7 +8,7 @@
 #include "adapters/base/arena.h"
 #include "adapters/base/json.h"
 
-/* What earlier surveys of a release have seen. Times are wall times. */
+/* What earlier checks for pod crashes have seen in this release. Times are wall times. */
 struct pod_history {
     int64_t judged_ms;       /* containers that ended until then are judged */
     int64_t ready_before_ms; /* pods that were created before then count as seen ready */
@@ -36,9 +36,10 @@ struct pod_survey {
 };
 
 /*
- * Find the crashes that `history` does not know yet, and update it. Only the pods of the newest
- * template count, because the others belong to a version that is being replaced. Pods that are
- * preempted, deleted, on a lost node or evicted for its sake have not crashed.
+ * Find the crashes that `history` does not know yet, and update it. Crash loops and hung containers
+ * are reported again on each call. Only the pods of the newest template count, because the others
+ * belong to a version that is being replaced. Pods that are preempted, deleted, on a lost node or
+ * evicted for the node's sake have not crashed.
  */
 struct pod_survey pod_survey(struct arena *arena, const struct pod_question *q,
                              struct pod_history *history);

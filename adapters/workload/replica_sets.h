@@ -51,7 +51,10 @@ bool sets_hold_a_push(const struct replica_sets *s);
 bool sets_hold_rejected(const struct replica_sets *s, const struct status *status);
 /* Is the Deployment's template a new version that has no verdict yet? */
 bool sets_await_verdict(const struct replica_sets *s, const struct status *status);
-/* Does the newest ReplicaSet have all of the Deployment's pods, and are some of them ready? */
+/*
+ * Does the newest ReplicaSet have all of the Deployment's pods? At least one must be available,
+ * unless the Deployment has zero replicas.
+ */
 bool sets_are_rolled_out(const struct replica_sets *s);
 /* The ReplicaSet that served when a backup was made, if it is not the newest one; else NULL. */
 const cJSON *sets_find_restored(const struct replica_sets *s);
@@ -68,7 +71,10 @@ bool sets_hold_restored(const struct replica_sets *s);
 void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
 /* Plan to give each ReplicaSet its next size, and the labels and annotations of its role. */
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
-/* Plan to label the newest ReplicaSet "canary" if `begins`, or else the canary's "leaving". */
+/*
+ * Plan to set the label coalmine.dev/side: to "canary" on the newest ReplicaSet if `begins`, or
+ * else to "leaving" on the canary's ReplicaSet.
+ */
 void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_plan *plan);
 /*
  * Plan to record `set` as the stable ReplicaSet on the Deployment. This single write takes over a
@@ -76,19 +82,24 @@ void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_pl
  */
 void sets_plan_stable(const struct replica_sets *s, const cJSON *set, struct object_plan *plan);
 /*
- * Plan to remove the Deployment's STABLE_ANNOTATION. With `stays_off`, also pause the Deployment,
- * so that its template does not roll out.
+ * Plan to hand the Deployment back to Kubernetes, by removing its annotation coalmine.dev/stable.
+ * With `stays_off`, also pause the Deployment, so that its template does not roll out.
  */
 void sets_plan_leave(const struct replica_sets *s, bool stays_off, struct object_plan *plan);
 /*
- * Plan to remove STABLE_ANNOTATION and SIDE_LABEL from the ReplicaSets, and KEPT_OFF_LABEL unless
- * the Deployment is paused. Call it once the Deployment's STABLE_ANNOTATION is gone or "off".
+ * Plan to remove the operator's annotation coalmine.dev/stable and label coalmine.dev/side from the
+ * ReplicaSets. The label that marks a rejected or unapproved version goes too, unless the
+ * Deployment is paused. Call this once the Deployment's own coalmine.dev/stable is gone or "off".
  */
 void sets_plan_unmark(const struct replica_sets *s, struct object_plan *plan);
 
 /* ---- kept_off.c: which versions must not roll out when the Canary is deleted ---- */
 
-/* The value that KEPT_OFF_LABEL should have on this ReplicaSet; "" = none. */
+/*
+ * Return the value for the ReplicaSet's label coalmine.dev/kept-off, which says why its version
+ * must not roll out when the Canary is deleted: "rejected", "gated" (not approved), or "" for no
+ * label.
+ */
 const char *set_kept_off_label(const struct replica_sets *s, const cJSON *set);
 /*
  * Return whether the Deployment's version was rejected or waited for approval, in this release or
@@ -102,18 +113,20 @@ bool sets_change_an_image(const struct replica_sets *s);
 /* ---- stable_template.c: the PodTemplates that outlive the stable ReplicaSet ---- */
 
 /*
- * Open `ret_plan`, and plan to store the stable template and the checksums of its configs in a
- * PodTemplate. This plan does not use the field manager IN_PLACE_MANAGER.
+ * Plan to store the stable pod template and the checksums of its configs in the PodTemplate
+ * TARGET-stable. Initialises `ret_plan`, which does not use in-place mode's field manager. Returns
+ * 0 or -Exxx.
  */
 int stable_note(const struct workload_request *q, const struct replica_sets *s,
                 struct object_plan *ret_plan);
 /*
- * Open `ret_plan`, and plan to store the newest template, without checksums, in a second
- * PodTemplate. Call this before sets_plan_stable() replaces the stable version.
+ * Plan to store the newest pod template, without config checksums, in the PodTemplate
+ * TARGET-stable-next. Call this before sets_plan_stable() replaces the stable version. Initialises
+ * `ret_plan`, and returns 0 or -Exxx.
  */
 int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
                      struct object_plan *ret_plan);
-/* Create the stable ReplicaSet again. */
+/* Plan to recreate the stable ReplicaSet from its PodTemplate, if the ReplicaSet is missing. */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan);
 /*
@@ -134,8 +147,8 @@ struct config_moment {
     int64_t started_ms;  /* the last start of a stable pod that is ready; 0 = unknown */
 };
 /*
- * Open `ret_plan`, and plan to update the list of config edits in the stable version's PodTemplate.
- * This plan does not use the field manager IN_PLACE_MANAGER.
+ * Plan to update the list of config edits in the stable version's PodTemplate. Initialises
+ * `ret_plan`, which does not use in-place mode's field manager. Returns 0 or -Exxx.
  */
 int stable_note_edits(const struct workload_request *q, const struct replica_sets *s,
                       const struct config_moment *m, struct object_plan *ret_plan);
@@ -162,8 +175,8 @@ int64_t progress_plan_renew(const cJSON *deployment, int64_t now_ms, struct obje
 void progress_plan_verdict(const cJSON *deployment, int64_t now_ms, const char *why,
                            struct object_plan *plan);
 /*
- * Explain in the condition's message why a deleted Canary has left the Deployment paused. The
- * condition's status and reason stay as they are.
+ * Plan to explain in the message of the condition Progressing why a deleted Canary has left the
+ * Deployment paused. The condition's status and reason stay as they are.
  */
 void progress_plan_left(const cJSON *deployment, struct object_plan *plan);
 

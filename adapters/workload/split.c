@@ -106,7 +106,7 @@ static cJSON *rolling_update_with(struct pod_budget budget)
 
 /*
  * Return the rollingUpdate that the primary should get, or NULL for no change. The primary may have
- * a budget of its own until its update is over, and then gets the target's.
+ * its own maxSurge and maxUnavailable until its update is over, and then gets the target's.
  */
 static cJSON *next_rolling_update(const struct sides *s)
 {
@@ -126,7 +126,8 @@ static cJSON *next_rolling_update(const struct sides *s)
 }
 
 /*
- * Plan one patch of the primary's replicas, notes and rollingUpdate, unless none of them changes.
+ * Plan one patch of the primary's replicas, its rollingUpdate, and the metadata that stores the
+ * state of the replica-based steps. Plans nothing if none of them changes.
  */
 static void patch_primary(struct workload *p, const struct sides *s, int64_t replicas)
 {
@@ -201,8 +202,9 @@ static enum split_activity activity_of(const struct sides *s, const struct split
 }
 
 /*
- * Would the canary's pods of a worker (a workload without a Service) run an edit that came during
- * the promotion, although the primary has pods to do the work?
+ * Must the canary of a worker (a workload without a Service) stop, because an edit during the
+ * promotion gives it an untested version? False if the canary has all the weight, or the primary
+ * has no pods to do the work.
  */
 static bool worker_is_outdated(const struct workload *p, const struct sides *s,
                                const struct split_moment *moment)
@@ -290,9 +292,9 @@ static bool update_is_stuck(const cJSON *target)
 }
 
 /*
- * Must the canary keep its pods during a revert? The primary may have all its replicas, of which
- * only some are ready. Then the canary's pods are worth more than their room, unless a quota
- * refuses the primary's pods.
+ * Must the canary keep its pods while a revert updates the primary? It must if too few of the
+ * primary's pods are ready, even if all exist. But if a quota refuses the primary's pods, the
+ * canary has to make room for them.
  */
 static bool canary_is_still_needed(const struct sides *s, const struct split_moment *moment,
                                    const struct split_now *now)
@@ -411,8 +413,9 @@ static void set_budget_of_update(const struct workload *p, const struct split *s
 }
 
 /*
- * Set the replicas, update budget and notes of the `promoted` primary. Returns false if no split is
- * noted. Kubernetes scales before it rolls, so the primary gets no more pods in this write.
+ * Set the replicas, the rollingUpdate and the stored state of the replica-based steps in the
+ * `promoted` primary. Returns false if no such steps are in progress. Kubernetes scales before it
+ * rolls, so the primary gets no more pods in this write.
  */
 bool split_promote(const struct workload *p, const cJSON *target, const cJSON *live,
                    cJSON *promoted)

@@ -20,8 +20,8 @@ int64_t split_whole_replicas(const cJSON *canary, const cJSON *primary);
 /* Does the primary need new pods although none is starting? A full quota looks like that. */
 bool split_primary_lacks_room(const cJSON *primary);
 /*
- * Read the current split from the primary's notes and from the target. Returns 0, or -Exxx with the
- * reason in `reterr`.
+ * Read the state of the replica-based steps, such as the weight and the total of pods, from the
+ * primary's metadata and from the target. Returns 0, or -Exxx with the reason in `reterr`.
  */
 int split_read(const struct workload_request *q, struct split *ret_split, struct strbuf *reterr);
 
@@ -34,7 +34,7 @@ int split_read(const struct workload_request *q, struct split *ret_split, struct
 int split_note(const struct workload_request *q, int32_t weight, int32_t prepared, enum phase phase,
                struct object_plan *ret_plan);
 
-/* What only the operator knows when it scales. */
+/* The facts of a release that replica-based steps need, and that the Deployments do not show. */
 struct split_moment {
     enum phase phase;
     int64_t serving;  /* pods of the canary that are ready and have users */
@@ -50,13 +50,14 @@ struct split_moment {
 int split_scale(const struct workload_request *q, const struct split_moment *moment,
                 struct object_plan *ret_plan);
 /*
- * End the split once the target has no pods. Give the primary its full replicas, and remove the
- * notes.
+ * Plan the end of the replica-based steps: give the primary its full replicas, and remove the
+ * stored weights from it. Call this once the target has no pods.
  */
 int split_end(const struct workload_request *q, struct object_plan *ret_plan);
 /*
- * Remove a split's leftover notes from the primary between releases. For a workload without a
- * Service, also stop the target's pods that a GitOps sync has started, because each pod takes work.
+ * Plan the cleanup between releases. If replica-based steps have left their state on the primary,
+ * remove it, restore the primary's replicas, and scale the target to zero. Without a Service,
+ * always stop the target's pods, which a GitOps sync may have started, because each pod takes work.
  */
 int split_rest(const struct workload_request *q, struct object_plan *ret_plan);
 

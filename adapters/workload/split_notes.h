@@ -40,10 +40,15 @@ void split_notes_ask(struct split_notes *n, const cJSON *target, int64_t pods);
 /* Is the target's spec unchanged since split_notes_ask() recorded the replicas chosen for it? */
 bool split_notes_know(const struct split_notes *n, const cJSON *target);
 
-/* Write the notes of a running split into an object or patch that gives the primary `given` pods.
+/*
+ * Store `n`, the state of replica-based steps in progress, in the metadata of `object`. That is the
+ * primary or a patch of it, and `given` is the primary's replicas after this write.
  */
 void split_notes_put(const struct split_notes *n, int64_t given, cJSON *object);
-/* Write the notes into a merge patch, which also removes the notes that `n` does not have. */
+/*
+ * Store `n`, the state of the replica-based steps, in a merge patch that leaves the primary with
+ * `given` replicas. The patch removes the labels and annotations for which `n` has no value.
+ */
 void split_notes_patch(const struct split_notes *n, int64_t given, cJSON *patch);
 
 #endif

@@ -77,8 +77,8 @@ static cJSON *hash_of(const cJSON *configs)
 }
 
 /*
- * Parse the primary's MADE_OF_ANNOTATION, or return NULL if it has none. The caller frees the
- * result.
+ * Parse the annotation that records the revision and config checksums that the primary was copied
+ * from. Returns NULL if there is none. The caller frees the result.
  */
 static cJSON *made_of_primary(const cJSON *primary)
 {
