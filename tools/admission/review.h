@@ -24,8 +24,9 @@ struct admission_options {
 };
 
 /*
- * Append the answer to an AdmissionReview. `deadline_ms` is by options->clock->mono_ms; if it has
- * passed, the answer comes without a review. False = `body` is no AdmissionReview.
+ * Review the Canary in the AdmissionReview `body`, and append the response to `out`. A review that
+ * is undecided at `deadline_ms`, a time of options->clock->mono_ms, admits the Canary with a
+ * warning. Returns false if `body` is not an AdmissionReview.
  */
 bool admission_review(const struct admission_options *options, const char *body, size_t len,
                       ms_t deadline_ms, struct strbuf *out);

@@ -21,7 +21,7 @@ struct webhook {
 };
 
 /*
- * Start the webhook's server in a thread. Returns the result of server_start_thread(). `options` is
+ * Start the webhook's server in a thread. Returns 0, or -Exxx such as -EADDRINUSE. `options` is
  * borrowed. Call webhook_stop() even after a failure.
  */
 int webhook_start(struct webhook *w, const struct admission_options *options,
