@@ -70,7 +70,10 @@ const struct argo_arg *argo_arg_find(const struct argo_analysis *a, const char *
  * begins, and *text moves behind it.
  */
 const char *argo_next_tag(struct arena *arena, const char **text, const char **ret_start);
-/* The text of a scalar with the arguments filled in; ARGO_UNKNOWN for one without a value. */
+/*
+ * Return the scalar's text with each {{ args.NAME }} replaced by its value in `a`. A tag without a
+ * known value becomes the placeholder ARGO_UNKNOWN.
+ */
 const char *argo_fill(struct arena *arena, const struct argo_analysis *a,
                       const struct node *scalar);
 

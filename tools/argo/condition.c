@@ -141,8 +141,8 @@ static struct value length(struct reading *r)
 }
 
 /*
- * Read and evaluate a call of default(). Argo's default() tests the whole answer, whatever its
- * first argument is.
+ * Read and evaluate a call of default(). Argo uses the fallback only if the whole `result` is nil,
+ * even if the first argument is `result[0]`.
  */
 static struct value with_default(struct reading *r)
 {

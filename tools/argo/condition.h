@@ -50,8 +50,8 @@ struct argo_bounds {
     bool has_inconclusive; /* some values neither succeed nor fail */
 };
 /*
- * Find the range of values for which the conditions succeed. Returns false if those values are not
- * known, or are not one range.
+ * Find the range of values for which the conditions succeed. `is_list` says that `result` is a
+ * list, and not a number. Returns false if those values are not known, or are not one range.
  */
 bool argo_bounds_of(const struct argo_conditions *c, bool is_list, struct argo_bounds *ret_bounds);
 

@@ -43,7 +43,8 @@ struct argo_conversion {
 bool argo_has_rollout(const struct objects *all);
 /*
  * Convert every Rollout in `all`, which objects_add_document has filled, and put the results into
- * `c`. Returns 0, -EINVAL if a Rollout has no name or no pods (`talk` says so), or -ENOMEM.
+ * `c`. Returns 0, -ENOMEM, or -EINVAL with a message in c->talk if a Rollout lacks a name, or has
+ * neither a pod template nor a workloadRef to a Deployment.
  */
 int argo_convert(const struct objects *all, struct argo_conversion *c);
 

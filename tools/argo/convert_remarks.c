@@ -70,8 +70,8 @@ static const char *hint_for_lost(const char *field)
 }
 
 /*
- * Check whether the loss of this field needs only a note, because it changes no decision or is part
- * of another remark.
+ * Is it harmless that the conversion drops this Argo field? It is if the field changes no decision,
+ * or another message covers it. The field is then reported as "note" instead of "lost".
  */
 static bool is_small(const char *field)
 {

@@ -41,7 +41,10 @@ static struct argo_list *other_services(const struct converting *v)
     return list;
 }
 
-/* The Service that users call. Without a router, that is one that selects both versions. */
+/*
+ * Return the name of the Service that clients call. For a canary strategy without trafficRouting,
+ * prefer a Service that selects the pods of both versions.
+ */
 static const char *apex_of(const struct converting *v)
 {
     const char *root = argo_text(node_at(v->r.routing, "smi", "rootService", NULL));

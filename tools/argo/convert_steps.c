@@ -209,8 +209,9 @@ static void stretch_interval(struct converting *v, struct ladder *l)
 }
 
 /*
- * Choose and write the Canary's interval. Begin with the longest one that divides every step and
- * the shortest interval of a metric. Lengthen it if data would be missing or checks too many.
+ * Choose and write the Canary's interval. Begin with the greatest common divisor of the steps'
+ * durations and the shortest metric interval. Lengthen it if the first check would have no data, or
+ * if there would be too many checks.
  */
 static void choose_interval(struct converting *v, struct ladder *l)
 {
@@ -400,8 +401,8 @@ static void write_watch(struct converting *v, const struct ladder *l)
 }
 
 /*
- * Make the Canary ignore pod restarts if no metric decides. Argo never reads restarts, and here a
- * single restart would end the release.
+ * Make the Canary ignore pod restarts if none of its metrics can fail a release. Argo never reads
+ * restarts, but such a Canary would roll back after a single one.
  */
 static void write_restarts(struct converting *v)
 {
@@ -412,8 +413,8 @@ static void write_restarts(struct converting *v)
 }
 
 /*
- * Note that the Canary needs a load test if it has deciding metrics but no weights. The new version
- * gets no traffic before the switch.
+ * Tell the user to add a load test if the Canary has metrics that can fail a release, but no step
+ * weights. The new version then gets no traffic before the blue/green switch.
  */
 static void ask_for_load(struct converting *v, const struct ladder *l)
 {

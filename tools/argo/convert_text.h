@@ -16,8 +16,8 @@ struct argo_bookmark {
 const char *argo_document_text(struct arena *arena, const struct document *doc,
                                struct argo_bookmark *mark);
 /*
- * Append `wanted` as YAML. Where edits of `text` give that value, its comments and its order stay.
- * `text` may be NULL.
+ * Append `wanted` as YAML. If possible, do so by editing the original YAML `text`, which keeps the
+ * comments and the order of keys. `text` may be NULL.
  */
 void argo_write_like(const char *text, const cJSON *wanted, struct strbuf *out);
 

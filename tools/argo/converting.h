@@ -47,13 +47,19 @@ struct converting {
 #define NOTE "note"
 void convert_tell(struct converting *v, const char *kind, struct argo_at at, const char *hint,
                   const char *format, ...) __attribute__((format(printf, 5, 6)));
-/* Report each member of `map` as lost, unless it is in `handled`, a list like " a b ". */
+/*
+ * Report that the conversion drops the members of `map`. Skip those that are null or false, or are
+ * named in the space-separated list `handled`.
+ */
 void convert_lose_members(struct converting *v, struct argo_at map, const char *handled);
-/* Return a text with one line for each LOST remark, from remark number `first` on. */
+/*
+ * Return a text with one line for each Rollout setting that was reported as "lost". Skip the
+ * `first` earliest messages of the conversion.
+ */
 const char *convert_losses_text(struct converting *v, size_t first);
 /*
- * Append the remarks to c->talk in file order, without repeats. Count all but the notes in
- * c->losses.
+ * Append the conversion's messages `said` to its report, c->talk, in file order and without
+ * repeats. Increment c->losses for each message that is more than a note.
  */
 void convert_write_remarks(struct arena *arena, const struct remarks *said,
                            struct argo_conversion *c);
@@ -61,7 +67,10 @@ static inline struct argo_at convert_at(const struct converting *v, const struct
 {
     return (struct argo_at){v->r.object, n};
 }
-/* Report each member of the Rollout's `map` as lost, unless it is in `handled`. */
+/*
+ * Report that the conversion drops the members of `map`, a part of the Rollout. Skip those that are
+ * null or false, or are named in the space-separated list `handled`.
+ */
 static inline void convert_lose_others(struct converting *v, const struct node *map,
                                        const char *handled)
 {
@@ -84,12 +93,18 @@ void convert_adopt_deployment(struct converting *v, const struct object *deploym
 void convert_name_peak(struct converting *v, int32_t last_weight);
 void convert_remove_live_parts(cJSON *object);
 
-/* Fill in the parts of the Canary. Call these in order, because each needs the earlier results. */
+/*
+ * Convert the Rollout's routing, its metrics and its steps into parts of the Canary. Call the three
+ * functions in this order, because each needs the earlier results.
+ */
 void convert_routing(struct converting *v); /* apex, provider, spec.service */
 void convert_metrics(struct converting *v); /* metrics, templates */
 void convert_steps(struct converting *v);   /* the rest of the analysis */
 
-/* Does the Rollout have steps, and all of them below 100 %? Only those can release a worker. */
+/*
+ * Does the Rollout have a step between 0% and 100%, and no pause or analysis at 100%? Only such
+ * steps can release a workload without a Service.
+ */
 bool convert_stays_partial(const struct converting *v);
 
 /* Format a duration such as "90s" or "5m" in the arena, rounded up to seconds. */

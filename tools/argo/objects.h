@@ -25,8 +25,9 @@ struct argo_objects {
 bool argo_objects_index(struct argo_objects *all);
 
 /*
- * The object of this kind and name that is nearest to `from`, and in its namespace. NULL if there
- * is none, or several that are equally near; *ret_several, which may be NULL, tells which.
+ * Find the object of this kind and name in the namespace of `from`, in the folder nearest to that
+ * of `from`. Returns NULL if there is none, or if several are equally near. `*ret_several` is true
+ * in the second case; the pointer may be NULL.
  */
 const struct object *argo_find(const struct argo_objects *all, const struct object *from,
                                const char *kind, const char *name, bool *ret_several);
@@ -63,7 +64,7 @@ struct argo_at argo_member(struct argo_at at, const char *name);
 /* Return the node's path in its object, such as ".spec.strategy.canary.steps[2]". */
 const char *argo_path(struct arena *arena, struct argo_at at);
 
-/* As node_get, but a null is absent, as it is for the API server. */
+/* Return the member `name` of `map`, or NULL. A null counts as absent, as for the API server. */
 const struct node *argo_get(const struct node *map, const char *name);
 const char *argo_text(const struct node *scalar); /* as written, also of a number */
 int64_t argo_int(const struct node *n, int64_t otherwise);
