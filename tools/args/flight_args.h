@@ -19,7 +19,7 @@ struct flight_args {
  * hint at the record's names. Prints any error, and returns an exit code.
  */
 int flight_args_open(const struct args *args, struct arena *arena, struct flight_args *ret);
-/* Is no record named, and none in its usual places? */
+/* Return true if the arguments name no flight record, and no default file exists either. */
 bool flight_args_lacks_file(const struct args *args);
 void flight_args_close(struct flight_args *f);
 /* Parse NAMESPACE/NAME into `ret`. Returns false after a usage error. */

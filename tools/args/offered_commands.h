@@ -22,12 +22,21 @@ struct cluster_options cluster_options_of(const struct args *args);
 /* Append " --kubeconfig FILE --context NAME", quoted for a shell. */
 void cluster_options_add(struct strbuf *out, struct cluster_options options);
 
-/* Append `text`, with the options in each of its commands that talks to a cluster. */
+/*
+ * Append `text`, and add --kubeconfig and --context from `options` to the kubectl and coalmine
+ * commands in it that talk to a cluster.
+ */
 void offered_add(struct strbuf *out, struct cluster_options options, const char *text);
-/* Print like fprintf, and add the cluster options of `args` to each command in the text. */
+/*
+ * Print like fprintf, and add the --kubeconfig and --context of `args` to the commands in the text
+ * that talk to a cluster.
+ */
 void offered_printf(FILE *out, const struct args *args, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Add the cluster options to the commands in the strings of `answer`, in place. */
+/*
+ * Add --kubeconfig and --context to the commands in the strings of `answer`, in place. Members that
+ * hold the user's own text, such as "query" and "yaml", stay unchanged.
+ */
 void offered_edit_json(cJSON *answer, struct cluster_options options);
 
 #endif

@@ -12,7 +12,11 @@
     {.name = "done-within", .value = "DURATION", .group = "Budget"}
 /* clang-format on */
 
-/* Read one duration option, or the three budget options. Both return false after a usage error. */
+/*
+ * duration_option() reads the option `name` as a duration, with the default `otherwise`.
+ * budget_of() reads --max-weight, --gone-within and --done-within. Both return false after a usage
+ * error.
+ */
 bool duration_option(const struct args *a, const char *name, const char *otherwise, ms_t *ret_ms);
 bool budget_of(const struct args *a, struct prove_budget *ret_budget);
 

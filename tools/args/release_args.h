@@ -6,7 +6,7 @@
 #include "sim/cold_pods.h"
 #include "tools/args/args.h"
 
-/* What --latency says. It may be given once in each form; 0 = that form is not given. */
+/* The values of --latency MEDIAN,P99 and of --latency DURATION. Both may be given; 0 = absent. */
 struct latency_option {
     double median_ms, p99_ms; /* MEDIAN,P99: of the healthy service */
     ms_t each_ms;             /* DURATION: of each request to the new version */
