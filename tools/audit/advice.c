@@ -56,11 +56,9 @@ static bool make_variant(const struct search *s, const struct advice *a, struct 
     return ok && v->source.object;
 }
 
-/*
- * Check that false rollbacks and caught faults are each within the budget or no worse than today,
- * so that neither is improved at the cost of the other. Today's caught faults do not count if the
- * Canary stops most good releases.
- */
+/* Are the rates of false rollbacks and of caught faults in `f` each within the budget, or no worse
+ * than the unchanged Canary's? Neither may improve at the cost of the other. Caught faults are not
+ * checked if the unchanged Canary stops most good releases. */
 static bool is_no_worse(const struct search *s, const struct figures *f)
 {
     const struct figures *today = &s->today->figures;
@@ -111,8 +109,9 @@ static int find_missed(const struct search *s, const struct advice *a, unsigned 
     return rc;
 }
 
-/* Return the bits of all slowdown faults if the service has become too slow for its bounds, or else
- * 0. Bounds that fit a slower service cannot catch the slowdowns of its faster days. */
+/* Return a mask of all slowdown faults (bit n for faults[n]) if the service has become too slow for
+ * the Canary's latency thresholds, or else 0. Thresholds that fit a slower service cannot catch the
+ * slowdowns of its faster days. */
 static unsigned outdated_faults(const struct search *s)
 {
     const bool is_slower = latency_bounds_cause(s->setup, s->today) != NULL;
@@ -124,9 +123,9 @@ static unsigned outdated_faults(const struct search *s)
     return outdated;
 }
 
-/* Set a->loses to the faults that are caught today but missed with the advice. If today's policy
- * stops most good releases, it catches subtle faults by chance, so only those that fail half or all
- * of the requests count. */
+/* Set a->loses to the faults that the unchanged Canary catches but the advice misses. With
+ * `first_only`, stop at the first. A Canary that stops most good releases catches subtle faults by
+ * chance, so then only faults that fail half or all of the requests count. Returns 0 or -Exxx. */
 static int find_lost(struct search *s, struct advice *a, bool first_only)
 {
     unsigned among =
@@ -235,10 +234,9 @@ static size_t list_changes(const struct search *s, const struct advice *a, struc
     return ok ? changes_list(s->setup, &canary.spec, s->budget, s->today, ret) : 0;
 }
 
-/*
- * Simulate `a` with each further change, in a quarter of the usual runs. List the changes that
- * exceed the budget by at most `worth`, the best first.
- */
+/* Simulate the advice `a` plus one candidate change at a time, with a quarter of the usual runs.
+ * List the candidates whose results exceed the budget by at most `worth`, the best first. Returns 0
+ * or -ENOMEM. */
 static int rank_changes(const struct search *s, const struct advice *a, double worth,
                         struct trial *ret_trials, size_t *ret_count)
 {
@@ -322,8 +320,9 @@ static int find_load(const struct whatif_setup *s, const struct budget *budget, 
     return rc;
 }
 
-/* Look for a change that gathers requests for longer than the budget allows, as a quiet service may
- * need. It replaces `a` only if it meets the rest of the budget. */
+/* Look for a change that makes checks wait for enough requests, in releases longer than the budget
+ * allows, as a quiet service may need. It replaces the advice `a` only if it meets the rest of the
+ * budget. Returns 0 or -Exxx. */
 static int find_longer(const struct search *s, struct advice *a)
 {
     static const double hours[] = {1, 2, 4, 8};
@@ -404,8 +403,8 @@ static int search_briefly(struct search s, struct advice *safe, struct advice *b
 
 /* ---- without the rare periods ---- */
 
-/* Recompute the figures and price of advice that was found with another history than that of
- * `s`. */
+/* Simulate the advice `a` on the traffic history of `s`, and update a->figures and a->price. This
+ * is for advice that was found with a different history. Returns 0 or -Exxx. */
 static int measure_again(const struct search *s, struct advice *a)
 {
     struct whatif_setup changed = *s->setup;

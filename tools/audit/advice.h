@@ -32,8 +32,8 @@ struct advice {
     const char *rejected; /* a sentence on a change that a test or an incident forbids; or NULL */
 };
 
-/* List the changes that are worth trying on a Canary, the mildest first (changes.c). */
 #define CHANGES_MAX 64
+/* List the changes that are worth trying on a Canary, the mildest first (changes.c). */
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct change *ret_changes);
@@ -48,11 +48,14 @@ bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
 
 /*
  * Find changes that make the Canary meet the budget, by adding the most helpful one repeatedly.
- * `ret_safe` still catches the faults caught today; if no field helps, it may be a load test.
- * `ret_bold` has one more change and misses some faults; it is empty if that would not help. But if
- * only longer releases meet the budget, `ret_bold` advises those. Changes are chosen without the
- * history's rare bad periods, but their figures count the whole history. No change lets through one
- * of the `incidents` that the Canary stops today. Returns 0 or an error of whatif_run.
+ * Returns 0 or -Exxx.
+ *
+ * `ret_safe` gets advice that still catches the faults that the unchanged Canary catches. If no
+ * change helps, it may advise a load test. `ret_bold` gets advice with a drawback, or stays empty:
+ * longer releases if those meet the budget, or else one more change that misses some faults.
+ *
+ * The search ignores the history's rare bad periods, but the reported figures include them. No
+ * change lets through one of the `incidents` that the unchanged Canary stops.
  */
 int advice_find(const struct whatif_setup *s, const struct budget *budget,
                 const struct backtest *today, const struct kept_incident *incidents,
@@ -68,11 +71,17 @@ void advice_add_price(struct strbuf *out, const struct backtest *today, const st
  * that it needs. Appends nothing if neither applies.
  */
 void advice_add_losses(struct strbuf *out, const struct budget *budget, const struct advice *a);
-/* Append a sentence that names the periods that the advice left out. There must be some. */
+/*
+ * Append a sentence that names the history's rare bad periods, which the search for advice ignored.
+ * There must be at least one.
+ */
 void advice_add_left_out(struct strbuf *out, const struct advice *safe);
 /* Append the JSON member `leftOutPeriods`, after a comma. */
 void advice_add_left_out_json(struct strbuf *out, const struct advice *safe);
-/* Append a price as JSON members, such as `rolledBackSeconds`, each after a comma. */
+/*
+ * Append the smallest faults that are caught, and a broken release's rollback time and failed
+ * requests, as JSON members, each after a comma.
+ */
 void advice_add_price_json(struct strbuf *out, const struct price *p);
 /* Append the advised changes, as in "min: 99 → 98.5, threshold: 2 → 3". */
 void advice_add_changes(struct strbuf *out, const struct advice *a);
