@@ -18,8 +18,8 @@ struct reading {
 static void get(void *ctx, const struct reference *to);
 
 /*
- * Add a cluster object to the spool, and free `object`. With --prometheus, also fetch the Secret of
- * a MetricTemplate.
+ * Add a cluster object to the audit's temporary database, and free `object`. With --prometheus,
+ * also fetch the Secret of a MetricTemplate.
  */
 static void add(struct reading *r, const struct resource *resource, cJSON *object)
 {
@@ -53,9 +53,9 @@ static bool on_canary(void *ctx, cJSON *item)
 }
 
 /*
- * Fetch and spool a referenced object if the audit needs it. A missing or forbidden object is
- * skipped, and the Canaries that need it report that. Between releases a target has no pods, so its
- * primary is fetched instead, except in in-place mode.
+ * Fetch a referenced object into the audit's temporary database, if it is needed. A missing or
+ * forbidden object is skipped, and the Canaries that need it report that. Between releases a target
+ * Deployment has no pods, so its primary is fetched instead, except in in-place mode.
  */
 static void get(void *ctx, const struct reference *to)
 {
@@ -99,7 +99,10 @@ static void get_references(struct reading *r, size_t number)
     manifests_release(&files);
 }
 
-/* Spool the cluster's Canaries and what they refer to. A missing CRD means no Canaries. */
+/*
+ * Read the cluster's Canaries, and the objects that they need, into the audit's temporary database.
+ * A missing CRD means no Canaries. Returns 0 or an exit code.
+ */
 static int read_canaries(struct reading *r)
 {
     struct kube_error error;
@@ -116,7 +119,10 @@ static int read_canaries(struct reading *r)
     return 0;
 }
 
-/* Spool a listed object unless the spool has it. Add kind and apiVersion, which list items lack. */
+/*
+ * Add a listed object to the audit's temporary database unless it is there, and free `item`. Fill
+ * in its kind and apiVersion. Returns true, so that the listing goes on.
+ */
 static bool on_listed(void *ctx, cJSON *item)
 {
     struct reading *r = ctx;
@@ -136,8 +142,9 @@ static bool on_listed(void *ctx, cJSON *item)
 }
 
 /*
- * Spool all objects of the kinds that a first Canary depends on. Only Deployments and Services are
- * required, because the cluster may lack the other kinds, or the user may not list them.
+ * Read the cluster objects from which `coalmine init` would write Canaries into the audit's
+ * temporary database. Only Deployments and Services are required, because the cluster may lack the
+ * other kinds, or forbid listing them. Returns 0 or an exit code.
  */
 static int read_applications(struct reading *r)
 {

@@ -117,8 +117,9 @@ static enum piece_end end_of_refusal(const struct http_response *r)
 }
 
 /*
- * Query the moments [f->from, f->to), and then pause for half the time that the request took.
- * PIECE_LATER means that the caller should retry; the delay before that retry is already over.
+ * Send one range query for the time steps [f->from, f->to), and then pause for half the time that
+ * it took. PIECE_LATER means that the caller should retry; the delay before that retry is already
+ * over.
  */
 static enum piece_end ask_piece(struct fetching *f, const char *query, int retries)
 {
@@ -162,8 +163,9 @@ static enum piece_end ask_piece(struct fetching *f, const char *query, int retri
 }
 
 /*
- * Run the query in pieces, which shrink until the server accepts them. The next query of this kind
- * begins with twice that size, since it may have fewer series.
+ * Run a range query for the time steps [from, to), split into shorter ranges that shrink until the
+ * server accepts them. The next query of this kind tries ranges twice as long, since it may have
+ * fewer series.
  */
 int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query kind, uint32_t from,
                       uint32_t to)

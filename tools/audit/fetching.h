@@ -30,12 +30,16 @@ struct fetching {
 
 void fetching_drop_rows(struct fetching *f);
 /*
- * Run a range query for the moments [from, to), and add its values to f->rows. Returns 0; -ENODATA
- * or -EIO with f->error; or -ENOMEM, also if `query` is NULL.
+ * Run a range query for the time steps [from, to), and add the answer to f->series if that is set,
+ * or else to f->rows. Returns 0; -ENODATA (too many buckets) or -EIO, both with f->error; or
+ * -ENOMEM, also if `query` is NULL.
  */
 int fetching_ask_part(struct fetching *f, const char *query, enum fetch_query kind, uint32_t from,
                       uint32_t to);
-/* Run a range query for all moments, and replace f->rows. Returns as fetching_ask_part does. */
+/*
+ * Clear f->rows, and run a range query for all time steps. The answer goes to f->series if that is
+ * set, or else to f->rows. Returns 0, -ENOMEM, or -ENODATA or -EIO with f->error.
+ */
 int fetching_ask(struct fetching *f, const char *query, enum fetch_query kind);
 
 /* Counts of a selector's samples at moments that are spread over the whole period. */
@@ -45,15 +49,19 @@ struct probes {
     uint32_t first_seen;   /* `count` = the selector never matched */
     float samples[PROBES]; /* of the busiest series before each moment; 0 = none */
 };
-/* Drop the rows, and spread up to PROBES query moments over the whole period. */
+/*
+ * Make the next range queries cover the whole period coarsely, in at most PROBES time steps. This
+ * frees the values in f->rows.
+ */
 void fetching_use_probes(struct fetching *f);
 /*
- * Count the selector's samples in the ten minutes before each probe. With `whole_steps`, the range
- * reaches at least to the previous probe, so that no sample is missed.
+ * Count the selector's samples in the ten minutes before each of up to PROBES times, spread over
+ * the whole period. With `whole_steps`, each count reaches back at least to the previous time, so
+ * that no sample is missed. Returns 0 or -Exxx.
  */
 int fetching_probe(struct fetching *f, const char *selector, bool whole_steps,
                    struct probes *ret_probes);
-/* Return the seconds between two probes, but at least ten minutes, as the range for a query. */
+/* Return a PromQL range, in seconds, that covers one time step and at least ten minutes. */
 long long fetching_whole_step_s(const struct fetching *f);
 
 /* Which workload's series hold a service's history at which time: the target's or the primary's. */

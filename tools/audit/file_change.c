@@ -14,7 +14,10 @@ static bool is_longer_list(const struct node *n, const cJSON *wanted)
     return n && n->kind == NODE_LIST && n->u.list.count > (size_t)cJSON_GetArraySize(wanted);
 }
 
-/* Edit the text of `n` until it says `wanted`. Members are changed or added, never taken away. */
+/*
+ * Add to `e` the text edits that give the YAML node `n` the value `wanted`. Members of a map are
+ * changed or added, never removed. A member whose list must shrink is replaced as a whole.
+ */
 static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted)
 {
     cJSON *now = node_to_json(n);

@@ -6,8 +6,8 @@
 #include "tools/audit/advice.h"
 
 /*
- * Append the file of this Canary with the changes. Returns false if no edit of the text would
- * change just those fields, as with an anchor that is used elsewhere.
+ * Append the text of the Canary's file to `out`, with the changes of `advice` applied. Returns
+ * false if no edit would change just those fields, as with an anchor that is used elsewhere.
  */
 bool file_change_apply(struct strbuf *out, struct arena *arena, const struct document *canary,
                        const struct advice *advice);

@@ -7,9 +7,15 @@
 
 #include "tools/audit/audit.h"
 
-/* Add a service to the totals of the headline. */
+/*
+ * Add a service's failed requests with and without a Canary to the totals, if a Canary would help
+ * it. A service with less than a day of data is counted in t->too_short either way.
+ */
 void gains_count(struct gain_totals *t, const struct history *h, const struct backtest *b);
-/* Fill a service's columns in `texts`, from RESULT_FAILED to RESULT_FALSE_ALARMS. */
+/*
+ * Write the table cells that show what a service would gain from a Canary, and at what cost.
+ * `texts` is indexed by enum result_text.
+ */
 void gains_describe(struct strbuf *texts, const struct history *h, const struct backtest *b);
 
 /* Append one sentence that sums up what the services would gain from a Canary. */

@@ -175,8 +175,9 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
 
 /*
  * Offer the change `c` twice: each check gathers either the most requests that time allows, or two
- * thirds of them. More is not always better: 90 requests allow no more errors than 60, but contain
- * more. `c` sets the Canary's steps to those of `steps`; its text is empty or begins with a comma.
+ * thirds of them. More is not always better: a bound may allow no more errors in 90 requests than
+ * in 60, although more occur. `c` sets the Canary's steps to those of `steps`; its text is empty or
+ * begins with a comma.
  */
 static void offer_with(struct fitting *f, const struct spec *steps, struct change c)
 {

@@ -53,8 +53,9 @@ struct incident_figures incident_measure(const struct incident *x, const struct 
 }
 
 /*
- * Store in `x` the errors and latency that the Canary allows. The latency is reported as the
- * Canary's first latency metric measures it, and as a mean.
+ * Store in `x` the error rate and latency that the Canary allows, or NaN where it has no bound. The
+ * first latency metric sets x->quantile and its bound. If the Canary checks both a percentile and
+ * the mean, the mean's bound goes to x->allowed_mean_ms instead.
  */
 static void read_bounds(const struct whatif_setup *s, const struct primary_series *series,
                         struct incident *x)
@@ -125,8 +126,9 @@ static bool allocate(struct arena *arena, struct history *h, uint32_t count)
 }
 
 /*
- * Build the old version's history by repeating the hour before the incident, without its gaps. It
- * lasts more than a week, so that a release fits into any release window.
+ * Build the old version's history by repeating the hour before the incident, without its gaps. The
+ * history lasts more than a week, so that a release fits into any release window. Returns false if
+ * memory runs out.
  */
 static bool make_old_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
 {
@@ -151,9 +153,9 @@ static bool make_old_version(struct whatif_setup *s, const struct incident *x, s
 }
 
 /*
- * Copy the columns [first, end) of the slots `part` from x->usual to `to`. If a slot is a gap or
- * has 0 in column `first`, fill it with the sums over the slots `alike`. x->usual omits the bad
- * slots of the hour before the incident.
+ * Copy the request counts in columns [first, end) of the time slots `part` to `to`, which begins at
+ * the incident's start. The source is x->usual, the history without the bad slots of the hour
+ * before. A slot that is a gap, or has 0 in column `first`, gets the sums over the slots `alike`.
  */
 static void copy_columns(const struct incident *x, uint32_t first, uint32_t end, struct slots part,
                          struct slots alike, struct history *to)
@@ -190,7 +192,7 @@ static void copy_slots(const struct incident *x, struct slots part, struct slots
 
 /*
  * Build the new version's history from the incident's slots. Empty slots before the fault began are
- * filled with healthy requests.
+ * filled with healthy requests. Returns false if memory runs out.
  */
 static bool make_new_version(struct whatif_setup *s, const struct incident *x, struct history *ret)
 {
@@ -392,8 +394,8 @@ static struct why_not two_versions(struct arena *arena, const struct incident *x
 
 /*
  * Return the time that the history must reach for the replay to be trusted, or 0 if any will do. A
- * version deployed at FROM needs time to appear. A version that still serves must have run as long
- * as in the replay, up to an hour.
+ * version deployed at the --incident time needs a while to appear. A version that still serves must
+ * have run as long as in the replay, up to an hour.
  */
 static ms_t needed_until_ms(const struct spec *spec, const struct incident *x)
 {

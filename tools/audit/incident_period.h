@@ -32,15 +32,15 @@ struct incident_period {
 };
 
 /*
- * Find the slots of an incident, and of the hour before it. Returns false if the history lacks the
- * time of FROM, or has hardly any data before it.
+ * Find the slots of an incident, and of the hour before it. Returns false if time->from_ms lies
+ * outside the history, or there is hardly any data before it.
  */
 bool incident_period_find(const struct history *h, const struct incident_time *time,
                           struct incident_period *ret_period);
 /*
  * Find the incident's period for a version that has served since the slot `life.first`, which may
- * be long before FROM. A fault that begins at `life.end` or later belongs to another version.
- * Returns false if there is hardly any data before `life.first`.
+ * be long before time->from_ms. A fault that begins at `life.end` or later belongs to another
+ * version. Returns false if there is hardly any data before `life.first`.
  */
 bool incident_period_find_in_life(const struct history *h, const struct incident_time *time,
                                   struct slots life, struct incident_period *ret_period);

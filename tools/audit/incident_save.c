@@ -82,8 +82,8 @@ __attribute__((format(printf, 2, 3))) static void say(struct strbuf *talk, const
 /* ---- running ---- */
 
 /*
- * Generate the scenario text of `t`, and parse it. Returns 0 or an exit code. The caller closes
- * `ret_file`, even on failure.
+ * Generate the scenario text of `t`, and parse it. With `assumes`, a metric whose query cannot be
+ * evaluated is accepted. Returns 0 or an exit code. The caller closes `ret_file`, even on failure.
  */
 static int open_scenario(struct saving *v, struct test_file *t, bool assumes,
                          struct scenario_file *ret_file)
@@ -136,8 +136,9 @@ static struct named_paths *find_files(const struct saved_incident *saved)
 }
 
 /*
- * Parse a draft of the control scenario, to find the MetricSeries and the metrics that must always
- * pass: those that the replay has left out, and those whose query a scenario cannot evaluate.
+ * Parse a trial version of the healthy release's scenario, and record in v->saved the MetricSeries
+ * file and the metrics that must always pass: those that the replay has left out, and those whose
+ * query a scenario cannot evaluate. Returns 0 or an exit code.
  */
 static int read_draft(struct saving *v)
 {

@@ -7,8 +7,9 @@
 /* Check that --save can work with the other arguments. Returns false after a usage error. */
 bool incident_save_check(const struct args *args);
 /*
- * Write and run the scenario and its healthy control. What the user must know is added to `talk`.
- * Returns 0, or an exit code if a file cannot be read or written.
+ * Run and save two scenarios: the incident, and a healthy release, which is saved only if it
+ * passes. Messages for the user are added to `talk`. Returns 0, also if there is no replay to save,
+ * or an exit code if a scenario cannot be run or written.
  */
 int incident_save(const struct audit *a, const struct whatif_setup *s, const struct incident *x,
                   struct strbuf *talk);
@@ -28,7 +29,9 @@ struct saved_incident {
 
 void incident_add_scenario(struct strbuf *out, const struct saved_incident *saved);
 void incident_add_control(struct strbuf *out, const struct saved_incident *saved);
-/* Append the scenario's field `model`, in which all versions behave as in the hour before. */
+/*
+ * Append the scenario's `model`, in which all versions behave as in the hour before the incident.
+ */
 void incident_add_healthy_model(struct strbuf *out, const struct saved_incident *saved);
 /* Append the version v2, which behaves as in the incident. It must follow the healthy model. */
 void incident_add_bad_version(struct strbuf *out, const struct saved_incident *saved);

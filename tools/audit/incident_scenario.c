@@ -19,7 +19,10 @@ static void add_field(struct strbuf *out, const char *start, const char *text)
 
 /* ---- the user's files ---- */
 
-/* The folder on the command line that holds this file, or else the file. */
+/*
+ * Return the folder on the command line that holds `file`. If there is none, return the command's
+ * path argument if it has only one, or else `file`.
+ */
 static const char *word_of(const struct args *args, const char *file)
 {
     for (size_t i = 0; i < args->value_count; i++) {
@@ -47,8 +50,9 @@ static const char *path_of(const struct saved_incident *saved, const char *file)
 }
 
 /*
- * Append the field `manifests`, with the paths other than `from` of the MetricSeries and of the
- * objects that the Canary refers to. The setup holds no other objects.
+ * Append the scenario's field `manifests`: the paths of the MetricSeries and of the objects that
+ * the Canary refers to, which are all that the setup holds. Skip Secrets, and objects that the
+ * Canary's own path `from` covers.
  */
 static void add_manifests(struct strbuf *out, const struct saved_incident *saved, const char *from)
 {
@@ -140,7 +144,10 @@ static void add_approvals(struct strbuf *out, const struct spec *spec)
 
 /* ---- both files ---- */
 
-/* Append the fields that both scenarios share. The title is `before`, the time and `after`. */
+/*
+ * Append the fields that the scenarios of the incident and of the healthy release share. The title
+ * consists of `before`, the incident's time and `after`.
+ */
 static void add_setting(struct strbuf *out, const struct saved_incident *saved, const char *before,
                         const char *after)
 {

@@ -115,8 +115,8 @@ static const char *read_moment(struct arena *arena, const struct typed_date *sid
 }
 
 /*
- * Parse TO into t->to_ms. It may also be a duration, or a time of day, which means the next such
- * time after FROM. Returns NULL or an error message.
+ * Parse the end of an incident into t->to_ms. The end may also be a duration, or a time of day,
+ * which means the next such time from t->from_ms on. Returns NULL or an error message.
  */
 static const char *read_end(struct arena *arena, const struct typed_date *side, ms_t now_ms,
                             struct incident_time *t)
@@ -165,8 +165,10 @@ static bool has_shorter_reading(const char *from, const char *to, const struct i
             (has_am_or_pm(to) && may_lack_am_or_pm(from)));
 }
 
-/* Check whether FROM and TO may be swapped. An end without a date may lie in the next day, unless
- * the swapped period would be shorter. */
+/*
+ * Check whether the user seems to have swapped the incident's start and end, as in 14:50..14:30. An
+ * end without a date may lie in the next day, unless swapping the times gives a shorter period.
+ */
 static bool may_be_swapped(const struct typed_date *to, const struct incident_time *t)
 {
     const ms_t local_ms = t->from_ms + zone_offset_ms(&to->zone, t->from_ms);

@@ -15,8 +15,9 @@ struct incident_time {
 };
 
 /*
- * Parse FROM[..TO]. A time without a zone is in UTC. Returns NULL, or an error message, which may
- * live in the arena.
+ * Parse the value of --incident, a start with an optional end: FROM[..TO]. A time without a zone
+ * takes the other time's zone, or else UTC. Returns NULL, or an error message, which may live in
+ * the arena.
  */
 const char *incident_time_read(struct arena *arena, const char *text, ms_t now_ms,
                                struct incident_time *ret_time);

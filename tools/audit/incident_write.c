@@ -304,8 +304,8 @@ static void add_late_fault(struct strbuf *out, const struct incident *x)
 }
 
 /*
- * Append a hint if the whole service's history suggests another FROM. A FROM that is off, or in
- * another zone, gives a right answer to the wrong question.
+ * Append a hint if the whole service's history suggests another time for --incident. A wrong time
+ * or zone would replay the wrong period.
  */
 static void add_service_doubts(struct strbuf *out, const struct incident *x)
 {

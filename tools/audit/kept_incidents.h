@@ -9,8 +9,9 @@
 struct kept_incident;
 
 /*
- * List the incidents of the file that the Canary stops today, in the setup's arena. The setup gets
- * a note for each one that advice cannot protect. Returns 0 or -ENOMEM.
+ * List the incidents in the history file that the Canary stops today, and so must still stop after
+ * an advised change. The list is in the setup's arena. Each of the Canary's other incidents gets a
+ * note in the setup. Returns 0 or -ENOMEM.
  */
 int kept_incidents_load(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                         const struct budget *budget, const struct kept_incident **ret_list);

@@ -20,11 +20,14 @@ struct latency_bounds {
 
 /*
  * List the latency bounds of `spec`, each with the usual latency in `h`. `spec` is the setup's
- * Canary, perhaps with changes. A made-up latency gives no bounds.
+ * Canary, perhaps with changes. The list is empty if `h` is generated or its latency is assumed.
  */
 struct latency_bounds latency_bounds_of(const struct whatif_setup *s, const struct spec *spec,
                                         const struct history *h);
-/* Does every bound admit LOOSE_SLOWDOWN times the usual latency? */
+/*
+ * Check whether a version with ten times the usual latency would pass every bound. Returns false if
+ * there is no bound, or if a latency metric can fail without exceeding a fixed bound.
+ */
 bool latency_bounds_are_loose(const struct latency_bounds *all);
 /* Does the usual latency exceed any bound? */
 bool latency_bounds_are_broken(const struct latency_bounds *all);

@@ -44,7 +44,10 @@ static void read_spread(const struct history *h, uint32_t slot, struct groups *g
     }
 }
 
-/* Make the groups whole numbers that add up to `n`, and stretch their times to the mean. */
+/*
+ * Scale the latency distribution `g` to `n` requests, with a whole number in each group, and to the
+ * mean latency `mean_ms`.
+ */
 static void fit(struct groups *g, uint32_t n, double mean_ms)
 {
     double all = 0, up_to = 0, given = 0, total_ms = 0;
@@ -84,9 +87,9 @@ static void choose_bounds(struct history *h, double usual_ms)
 }
 
 /*
- * Add the groups' requests to the histogram of a slot. A request counts with the middle of its
- * bucket. So each group is split between the two buckets around its time, and what the rounding
- * loses is added to the next group.
+ * Add the requests of `g` to a slot's histogram, and preserve their mean latency. A request is
+ * taken to lie in the middle of its bucket, so each group is split between the two buckets around
+ * its latency. The rounding error is carried to the next group.
  */
 static void place(struct history *h, uint32_t slot, const struct groups *g)
 {

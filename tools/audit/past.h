@@ -57,14 +57,15 @@ static inline bool past_has_incident(const struct past *p)
 }
 
 /*
- * Choose and open the source of the histories from the options. `otherwise` is the file to use
- * without --history, or NULL. Call past_release even on failure. Like the functions below that
- * return an exit code and have no `reterr`, it prints its error to stderr.
+ * Open the source of histories that the options name: a server, a file or a generator. `otherwise`
+ * is the file to use without --history, or NULL. Returns 0, or an exit code after printing the
+ * error to stderr. Call past_release even on failure.
  */
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise);
 /*
- * Open the source of the histories. If the options name no source and have no --rps, use the
- * cluster's Prometheus if it has exactly one. Arguments and results are as for past_open.
+ * Open the source of histories that the options name. Without a source or --rps, use the cluster's
+ * Prometheus if it has exactly one. `otherwise` is the file to use without --history, or NULL.
+ * Returns 0, or an exit code after printing the error. Call past_release even on failure.
  */
 int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
                          const char *otherwise);
@@ -75,10 +76,11 @@ int past_open_in_cluster(struct past *p, const struct args *args, struct arena *
  */
 int past_add(struct past *p, struct whatif_setup *s, const struct primary_series *series,
              struct why_not *reterr);
+/* Commit and close the history file. Returns 0, or an exit code after printing the error. */
 int past_end_adding(struct past *p);
 /*
  * Open the history file for reading. The open database `shared`, which may be NULL, is reused if it
- * is the same file.
+ * is the same file. Returns 0, or an exit code after printing the error.
  */
 int past_begin_reading(struct past *p, struct sqlite3 *shared);
 void past_end_reading(struct past *p);
@@ -86,8 +88,8 @@ void past_end_reading(struct past *p);
 struct why_not past_load(struct past *p, struct whatif_setup *s,
                          const struct primary_series *series);
 /*
- * Load the survey of the Canary's last fetch (survey.c), or return NULL. The caller frees it.
- * Thread-safe.
+ * Load what the last fetch found out about the Canary's queries and series (see survey.c), or
+ * return NULL. The caller frees the result. Thread-safe.
  */
 cJSON *past_survey(struct past *p, struct whatif_setup *s, const struct primary_series *series);
 
@@ -96,11 +98,14 @@ struct past_incident {
     struct incident_time time;
 };
 /*
- * List the Canary's incidents in the file, in the setup's arena. An incident with a TO is listed
- * twice, with and without that end.
+ * List the Canary's incidents in the history file. An incident for which the user gave an end is
+ * listed twice, with and without that end. The list is in the setup's arena.
  */
 const struct past_incident *past_list_incidents(struct past *p, struct whatif_setup *s);
-/* Load a listed incident's history into the setup, without notes. Returns as history_get does. */
+/*
+ * Load the stored history of the incident at `time` into the setup, and add no notes for the user.
+ * Returns 0, -ENOENT, -EINVAL (damaged) or -ENOMEM.
+ */
 int past_load_incident(struct past *p, struct whatif_setup *s, const struct primary_series *series,
                        const struct incident_time *time);
 void past_release(struct past *p);

@@ -46,8 +46,9 @@ static const struct object *find_target(struct objects *all, const struct whatif
 }
 
 /*
- * Read the objects around the Canary into `all`, and return its target. A missing Deployment is
- * replaced by a stub, because its name is enough to find the series of its pods.
+ * Read the objects of the Canary's namespace into `all` (only the Canary if `spool` is NULL), and
+ * return its target. A missing Deployment is replaced by a stub, because its name is enough to find
+ * the series of its pods.
  */
 static const struct object *read_target(struct objects *all, struct spool *spool,
                                         const struct whatif_source *source)

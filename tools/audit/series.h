@@ -60,7 +60,10 @@ struct primary_series series_of_canary(const struct whatif_setup *s,
 /* Return a copy of `series` with `matcher` added to the selectors of its history. */
 struct primary_series series_narrowed(struct arena *arena, const struct primary_series *series,
                                       const char *matcher);
-/* Rewrite a selector of the primary to select the target, which served before. NULL stays NULL. */
+/*
+ * Rewrite a selector of the primary to select the target, which served before the primary existed.
+ * NULL stays NULL.
+ */
 const char *series_of_target(struct arena *arena, const struct primary_series *series,
                              const char *selector);
 

@@ -24,11 +24,14 @@ const char *spool_error(struct spool *s);
 
 /* ---- objects ---- */
 
-/* Return one of the kinds that a first Canary is drafted from, or NULL past the last index. */
+/*
+ * Return the resource kind number `index` among those that `coalmine init` reads to write a Canary,
+ * or NULL past the last one.
+ */
 const struct resource *spool_application_kind(size_t index);
 /*
- * Return a sink that spools Canaries, the kinds that they refer to, and the kinds of
- * spool_application_kind.
+ * Return a sink that stores in `s` the objects that an audit needs, such as Canaries,
+ * MetricTemplates, Deployments and routes. It ignores other objects.
  */
 struct manifests_sink spool_sink(struct spool *s);
 bool spool_has(struct spool *s, const char *kind, const char *ns, const char *name);
@@ -73,7 +76,10 @@ const char *spool_next_namespace(struct spool *s, struct arena *arena, const cha
  */
 typedef void spool_on_object(void *ctx, const char *file, struct file_home home, const char *json);
 void spool_each_object(struct spool *s, const char *ns, spool_on_object *visit, void *ctx);
-/* Check whether a Deployment is the target or primary of any Canary that was read, kept or not. */
+/*
+ * Check whether a Deployment is the target or primary of any Canary that was read, even of one that
+ * the name or namespace filter left out.
+ */
 bool spool_is_released(struct spool *s, const char *ns, const char *deployment);
 /* Add and number a Canary that `init` would write. */
 void spool_add_first(struct spool *s, const struct document *canary, const char *place,

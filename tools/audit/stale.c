@@ -13,7 +13,10 @@
 enum { COUNTER, DURATION, SUM };
 static const char *const roles[STALE_SERIES_MAX] = {"counter", "duration", "sum"};
 
-/* Return the selector of the series with this role, or NULL if no metric reads that series. */
+/*
+ * Return the selector of the request counter (COUNTER), the latency series (DURATION) or its sum
+ * (SUM), as `role` says. Returns NULL if `series` has no such selector.
+ */
 static const char *selector_of(const struct primary_series *series, int role)
 {
     if (role == COUNTER)
@@ -53,7 +56,10 @@ static bool is_counting(const struct history *h, uint32_t column)
     return false;
 }
 
-/* When the series ended; 0 = it has no sample at all, MS_NEVER = it goes on. */
+/*
+ * Return when the series that `role` names (COUNTER, DURATION or SUM) last had data, or 0 if it
+ * never had any. Returns MS_NEVER unless data has been missing for at least an hour.
+ */
 static ms_t ended_ms(const struct history *h, const cJSON *survey, int role)
 {
     ms_t seen_ms = json_time(survey, "timedUntil"), end_ms = incident_slot_ms(h, h->count);

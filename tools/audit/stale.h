@@ -25,19 +25,24 @@ struct staleness {
 };
 
 /*
- * After a fetch: add to its survey which series have ended, and what `init` would write. `h` is
- * NULL if the server has no such series. Returns 0, or -EIO with `*reterr`.
+ * Record in `survey` which of the Canary's series have ended in the fetched history `h`. If any
+ * has, or the latency bounds are loose, also record what `coalmine init` would choose today. `h` is
+ * NULL if the server lacks the series. Returns 0, or -EIO with `*reterr`.
  */
 int stale_survey(const struct past *p, const struct whatif_setup *s,
                  const struct primary_series *series, const struct history *h, cJSON *survey,
                  const char **reterr);
 /*
- * Find ended series and loose latency bounds from the stored survey and the history. Call it after
- * past_load(). A replaced series becomes a flaw of the setup.
+ * Find the Canary's series that had ended at the last fetch, and latency bounds that are too loose
+ * for the history. If the pods now count requests in another series, also record a mistake of the
+ * metric in `s`. Call this after past_load().
  */
 struct staleness stale_find(struct past *p, struct whatif_setup *s,
                             const struct primary_series *series);
-/* Append a line for each finding, except for replaced series, which are reported as flaws. */
+/*
+ * Append a line for each series that has ended, and for loose latency bounds. Skip a series that
+ * another has replaced, because it is reported as a mistake of its metric.
+ */
 void stale_add_lines(struct strbuf *out, const struct staleness *stale);
 /* Append the JSON members `stale` and `looseLatency`, each after a comma. */
 void stale_add_json(struct strbuf *out, const struct staleness *stale);

@@ -25,7 +25,10 @@ static bool has_data(const struct history *h, uint32_t slot)
 
 /* ---- finding the periods ---- */
 
-/* The bad requests of a slot; for a mean, the time that all its requests took. */
+/*
+ * Return how many requests of a slot failed or, for a latency limit, took longer than limit.ms. For
+ * a limit on the mean, return the total milliseconds that the requests took.
+ */
 static double value_of(const struct history *h, uint32_t slot, struct limit limit)
 {
     if (limit.ms <= 0)
@@ -107,8 +110,9 @@ int usual_past_find_rare(const struct whatif_setup *s, struct rare_periods *ret_
 /* ---- leaving them out ---- */
 
 /*
- * Replace the counts of `column` in the rare slots with usual ones. The column counts a part of the
- * column before it, so each rare slot gets the usual share of that column.
+ * Replace the counts of failed or slow requests in `column` during the periods that `is_rare`
+ * marks. The column counts a subset of the column before it, so each marked slot gets the same
+ * share of that column as the unmarked slots have.
  */
 static void make_usual(struct history *h, uint32_t column, const bool *is_rare)
 {

@@ -55,8 +55,8 @@ struct deploys versions_find_deploys(const struct recorded_versions *versions,
 
 /*
  * Put the deploy's requests into `h`, a copy of the service's history, and turn the service's
- * `period` into that of the deploy. Returns false and leaves `period` if there is too little
- * data.
+ * `period` into that of the deploy. Returns false, with only `h` changed, if there is too little
+ * data or the release seems to have been rolled back before the incident.
  */
 bool versions_follow(const struct deploy *deploy, struct history *h,
                      struct incident_period *period);

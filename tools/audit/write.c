@@ -230,7 +230,7 @@ static bool write_table(struct table *t, const struct audit *a)
     return ok;
 }
 
-/* Write the text and release it. False: memory is out. */
+/* Print `text` as wrapped lines, then `end`. Empties `text`. Returns false if memory runs out. */
 static bool write_paragraph(FILE *out, struct strbuf *text, const char *end)
 {
     struct strbuf lines = STRBUF_INIT;
@@ -327,9 +327,9 @@ static void write_next_step(FILE *out, const struct audit *a)
 }
 
 /*
- * Print the audit as text: what services would gain from a first Canary, and which Canaries meet
- * the budget. Drafted Canaries with figures are compared with the budget only if the user has asked
- * for that. Returns false if memory runs out.
+ * Print the audit as text: what services without a Canary would gain from one, and which Canaries
+ * meet the budget. The simulated Canaries that `init` would write are compared with the budget only
+ * with `wide`, or if the user has set a budget. Returns false if memory runs out.
  */
 bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 {
