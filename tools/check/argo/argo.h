@@ -23,8 +23,9 @@ static inline bool argo_has_variable(const char *text)
     return strchr(text, '$') || strstr(text, "{{") || strstr(text, ARGO_UNKNOWN);
 }
 
-/* Report what Argo refuses in a Rollout, or in an analysis (refused.c). */
+/* Report the settings of a Rollout that Argo would reject (refused.c). */
 void argo_refused_rollout(struct check *c, const struct argo_rollout *r);
+/* Report missing templates of an analysis, and settings that Argo would reject (refused.c). */
 void argo_refused_analysis(struct check *c, const struct argo_analysis *a);
 /* Check the Services, the routes and the autoscaler of a Rollout (related_objects.c). */
 void argo_rules_around(struct check *c, const struct argo_objects *all,
