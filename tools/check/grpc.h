@@ -8,8 +8,8 @@
 #define HTTP_STATUS_HINT "read a counter with the gRPC status"
 
 /*
- * Check whether a query is a success or error rate that uses only HTTP status codes. `text` comes
- * from rules_filled().
+ * Check whether the PromQL query `text` is a success or error rate that uses only HTTP status
+ * codes. Each {{ … }} must already be filled in, as by rules_filled(). `text` may be NULL.
  */
 bool query_has_only_http_status(struct check *c, const char *text);
 /*

@@ -58,9 +58,9 @@ static void on_field(void *ctx, const struct argo_field_problem *p)
 }
 
 /*
- * Copy the query and replace each argument with a filler of the same length: letters between
- * quotes, a duration between square brackets. Returns NULL if an argument stands elsewhere, where
- * it may be any part of a query.
+ * Copy the query and replace each Argo argument, such as {{args.name}}, with a filler of the same
+ * length: letters between quotes, a duration between square brackets. Returns NULL if an argument
+ * stands elsewhere, where it may be any part of a query.
  */
 static const char *without_arguments(struct check *c, const char *query)
 {

@@ -192,7 +192,7 @@ static void destinations(const struct around *a, const struct object *o,
     }
 }
 
-/* Check whether `rule` exists and is an HTTP rule. A route view lists those before TCP rules. */
+/* Check whether `rule` exists and is an HTTP rule. In a list of rules, the TCP rules come last. */
 static bool is_http(const struct route_rule *rule)
 {
     return rule != NULL && !rule->is_tcp;

@@ -128,8 +128,8 @@ static void check_consent(struct pass *p, const struct group_record *all, size_t
 }
 
 /*
- * Narrow `common` to the slots in which this member may start, and report if none is left. `common`
- * has the slots in which all earlier members may start.
+ * Narrow `common` to the times at which this group member may start a release, and report if none
+ * is left (CM740). `common` has a "y" for each half hour in which all earlier members may start.
  */
 static void check_windows(struct pass *p, const struct group_record *g, char *common)
 {

@@ -17,8 +17,9 @@ static bool selects_own_revision(const struct node *rule)
 }
 
 /*
- * Record the selector of a placement rule for each namespace that the rule covers. The name is the
- * only label of a namespace that is known here.
+ * Record the pod selector of an affinity term or a spread constraint, once for each namespace that
+ * it covers. In a namespaceSelector, only the label kubernetes.io/metadata.name counts, because a
+ * namespace's other labels are unknown here.
  */
 static void read_rule(struct cross *x, struct selection s, const struct node *rule,
                       uint32_t line_base)

@@ -4,7 +4,10 @@
 
 #include "tools/check/internal.h"
 
-/* Would a comment, the configuration or the baseline cover `f` in the file with this index? */
+/*
+ * Check whether an ignore comment, the configuration or the baseline would suppress the finding `f`
+ * in the file with this index. No entry of the baseline is used up.
+ */
 bool check_is_accepted(struct check *c, struct finding f, uint32_t file);
 /*
  * Check whether the baseline has this finding, and use up that entry. An entry covers one finding.

@@ -118,8 +118,8 @@ static void without_effect(struct check *c, const struct canary_view *v, const s
 /* ---- windows ---- */
 
 /*
- * Report a window that begins before 13:00 and passes midnight (CM222). It was most likely meant to
- * end in the afternoon.
+ * Report a release window that begins before 13:00 and passes midnight (CM222). It was most likely
+ * meant to end in the afternoon.
  */
 static void overnight_window(struct check *c, const struct calendar *calendar,
                              const struct member *m)
@@ -140,7 +140,10 @@ static void overnight_window(struct check *c, const struct calendar *calendar,
     }
 }
 
-/* Report a line break between the days and their hours. It ends a window, as a semicolon does. */
+/*
+ * Report a line break between the days and their hours in coalmine.dev/window (CM222). A line break
+ * ends a window, as a semicolon does.
+ */
 static void broken_window(struct check *c, const struct member *m)
 {
     const char *line = node_text(m->value);

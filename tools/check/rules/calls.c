@@ -72,8 +72,8 @@ int check_fixed_answer(const char *url)
 }
 
 /*
- * Build the hint to use /gate/check. A real gate may wait for a long time, so the hint also names
- * the alert and threshold that it needs.
+ * Build the hint to replace a webhook's fixed answer with the load tester's /gate/check. That gate
+ * may stay closed for a long time, so the hint also names any alert and threshold that it needs.
  */
 static const char *real_gate(struct check *c, const struct canary_view *v, const struct call *call)
 {

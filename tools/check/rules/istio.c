@@ -19,7 +19,7 @@ struct istio {
     const struct canary_view *v;
 };
 
-/* A value and where it stands. The path is only made for a finding. */
+/* A JSON value with a link to its parent, from which a finding builds the field's path. */
 struct at {
     const cJSON *value;
     const struct at *parent;

@@ -29,8 +29,8 @@ static bool is_held_to(const struct promql_tree *series, const struct promql_mat
 }
 
 /*
- * Check whether two expressions apply the same functions to their series. `or vector(0)` is
- * ignored.
+ * Check whether two expressions apply the same functions to their series, each function with one
+ * argument. `or vector(0)` is ignored.
  */
 static bool same_steps(const struct promql_tree *a, const struct promql_tree *b)
 {

@@ -103,8 +103,8 @@ static void report_in_own_file(struct check *c, const struct left_out *item)
 }
 
 /*
- * A left-out item with the identities of its file and folder, whose paths may have several
- * spellings.
+ * An object or patch that was not checked, with the device and inode of its file and its folder.
+ * Their paths may have several spellings.
  */
 struct located {
     const struct left_out *item;

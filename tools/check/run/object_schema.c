@@ -27,8 +27,8 @@ static const char object_meta[] =
     "  uid: {type: string}\n";
 
 /*
- * Special cases of schema errors. Each adds a hint about Flagger's own CRD, or leaves the error to
- * a more specific rule.
+ * Special cases of schema errors. Each sets the hint, reports the error under another rule, or
+ * drops it because a more specific rule reports it.
  */
 static const struct {
     const char *path; /* with [] for any index */
@@ -100,8 +100,8 @@ struct schema_context {
 };
 
 /*
- * Return a hint for a schema error that Flagger's own CRD would let through, or NULL. Most hints
- * say what Flagger's operator then does.
+ * Return a hint for certain schema errors, or NULL. Most are errors that Flagger's own CRD lets
+ * through, and the hint says what Flagger's operator then does.
  */
 static const char *flagger_differs(const struct schema_finding *f, const char *path)
 {
