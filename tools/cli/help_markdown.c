@@ -59,7 +59,10 @@ static bool is_plain(const struct option_spec *o)
     return !o->repeats && !o->fallback;
 }
 
-/* Add an option to the table. Neighbouring options with the same meaning share a row. */
+/*
+ * Add an option to the table. Neighbouring options with the same meaning share a row, unless one is
+ * repeatable or has a default.
+ */
 static void table_add(struct table *t, const struct option_spec *o, bool single_dash,
                       const struct help_entry *meaning)
 {

@@ -21,7 +21,10 @@ static void append(struct help_entry *e, const char *bytes, size_t len)
     e->text[used + len] = 0;
 }
 
-/* Join the rest of this line and the indented lines below it. Returns the line after them. */
+/*
+ * Append the rest of `line` and the indented lines below it to e->text. An empty line starts a new
+ * paragraph. Returns the first line that was not read.
+ */
 static const char *read_text(struct help_entry *e, const char *line)
 {
     const char *gap = "";

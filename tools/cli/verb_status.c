@@ -299,9 +299,9 @@ static cJSON *read_with_gates(struct view *v, int64_t now_ms)
 }
 
 /*
- * Print the Deployments that are still blocked although no Canary releases them in place. Skip this
- * with --watch, which would list all Deployments at each change. Ignore errors, because the user
- * may lack permission to read them.
+ * Print the Deployments that in-place mode has left blocked or paused although their Canary is
+ * gone. Skip this with --watch, which would list all Deployments at each change. Ignore errors,
+ * because the user may lack permission to read them.
  */
 static void name_held_deployments(struct view *v)
 {
