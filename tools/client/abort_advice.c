@@ -72,8 +72,8 @@ static void add_set_selector(struct advice *a, const char *suffix, const cJSON *
 /* ---- the modes ---- */
 
 /*
- * Add the `kubectl rollout undo` command for an in-place release. The admission policies let
- * Kubernetes roll back to the stable version by itself.
+ * Add the `kubectl rollout undo` command for an in-place release. It works without the operator,
+ * because Coalmine's admission policies let Kubernetes roll back to the stable version.
  */
 static void advise_in_place(struct advice *a, const char *name)
 {

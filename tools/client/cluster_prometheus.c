@@ -186,8 +186,8 @@ static int perform(void *self, const struct http_request *request,
 }
 
 /*
- * Explain why a request through the proxy failed. The API server refuses with a Status object. A
- * 403 without one comes from the server or a mesh such as Linkerd, and no RBAC permission helps.
+ * Explain why a request through the API server's proxy failed. A 403 without a Status object comes
+ * from Prometheus or a mesh such as Linkerd, not from the API server, so no RBAC permission helps.
  */
 static const char *why_failed(const struct kube_error *error, const struct server *s,
                               struct arena *arena)

@@ -124,7 +124,10 @@ static const cJSON *find_next(const cJSON *events, const cJSON *after)
     return next;
 }
 
-/* Find the answer to the Event `asked`: the last Event before the next request, or NULL. */
+/*
+ * Find the operator's answer to the command that the Event `asked` announces. The answer is the
+ * last Event after `asked` and before the next command's announcement. Returns NULL if none exists.
+ */
 static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
 {
     const cJSON *answer = NULL;
@@ -136,8 +139,8 @@ static const cJSON *find_answer(const cJSON *events, const cJSON *asked)
 }
 
 /*
- * Fill in `a` from the Events that answer the command. Without permission to list Events, `a` keeps
- * what the annotation has shown.
+ * Fill in `a` from the Events that answer the command. If the Events cannot be listed, only set
+ * a->lacks_events.
  */
 static void read_events(const struct command_sent *sent, struct command_answer *a)
 {
@@ -169,8 +172,8 @@ static bool has_command(const cJSON *canary)
 }
 
 /*
- * List the images from "before" or "after" the recorded release, separated by commas. Returns NULL
- * if the record names none.
+ * List the old or the new images in the Canary's release record, separated by commas. `when` is
+ * "before" or "after". Returns NULL if the record names none.
  */
 static const char *recorded_images(struct arena *arena, const cJSON *canary, const char *when)
 {

@@ -13,8 +13,8 @@ static const char *namespace_of(const cJSON *object)
 }
 
 /*
- * Note the Canary's in-place target. Ask the status first, because it still knows the mode if
- * somebody has removed the annotation.
+ * Add the Canary's in-place target to search->targets, or return false if it has none. The status
+ * is read first, because it still has the mode if somebody has removed the in-place annotation.
  */
 bool held_note_canary(struct held_search *search, const cJSON *canary)
 {

@@ -62,13 +62,13 @@ struct asked {
  */
 void metric_ask(struct asking *a, const struct metric_spec *m, struct asked *ret);
 /*
- * Open the server for metrics without a template, in the arena. Returns NULL with the reason in
- * `*reterr`.
+ * Create a client in a->arena for a->metrics_server, the Prometheus for metrics without a template.
+ * On failure, returns NULL with the reason in `*reterr`.
  */
 struct metric_provider *asking_server(const struct asking *a, const char **reterr);
 /*
- * Open a metric's source with its credentials, in the arena. Returns NULL with the reason in
- * `*reterr`.
+ * Create a client in a->arena for the source of metric `m`, with that source's credentials. On
+ * failure, returns NULL with the reason in `*reterr`.
  */
 struct metric_provider *metric_source_of(struct asking *a, const struct metric_spec *m,
                                          const char **reterr);

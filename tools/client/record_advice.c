@@ -27,7 +27,7 @@ static const char *argument(const cJSON *container, const char *start)
     return NULL;
 }
 
-/* Is it an operator of our chart that serves the Canary's namespace? */
+/* Check whether `container` runs an operator from Coalmine's chart that serves namespace `ns`. */
 static bool is_operator(const cJSON *deployment, const cJSON *container, const char *ns)
 {
     const char *chart = json_text(json_at(deployment, "metadata", "labels", NULL), "helm.sh/chart");

@@ -149,7 +149,10 @@ static void add_next(struct strbuf *out, const cJSON *row, int64_t now_ms)
     add_when(out, step, now_ms);
 }
 
-/* Append what blocks the release or what comes next, and then its open gates and its change. */
+/*
+ * Append what blocks the release or what comes next, then the open gates, and then what the release
+ * changes, such as an image tag.
+ */
 static void add_state(struct strbuf *out, const cJSON *row, int64_t now_ms)
 {
     const char *waits = json_str(row, "waits");
@@ -491,8 +494,8 @@ static void add_holder(struct strbuf *out, const cJSON *detail, const struct sta
 }
 
 /*
- * If a gate blocks the release, append its answer. If something else blocks it, the sentence about
- * the wait already quotes the answer.
+ * If a gate blocks the release, append a line with the gate's answer. Other kinds of wait need no
+ * such line, because the sentence that describes them already quotes any answer.
  */
 static void add_answer_of_gate(struct strbuf *out, const cJSON *holder,
                                const struct status_form *form)

@@ -57,8 +57,8 @@ static bool label_is_seen(const struct look *l)
 }
 
 /*
- * Check whether our version's configs can be compared with those in the status. If the status has
- * none, the operator may not be tracking configs.
+ * Check whether the awaited version's ConfigMaps and Secrets can be compared with those in the
+ * Canary's status. If the status has none, the operator may not be tracking them.
  */
 static bool compares_configs(const struct look *l)
 {
@@ -82,7 +82,7 @@ static bool has_waited(const struct look *l, int64_t ms)
     return l->now_ms - l->a->known_ms >= ms;
 }
 
-/* Has the operator computed the condition InSync after our deploy? */
+/* Has the operator computed the condition InSync since the awaited version was deployed? */
 static bool in_sync_is_fresh(const struct look *l)
 {
     if (l->a->label)
@@ -96,9 +96,9 @@ static bool in_sync_is_fresh(const struct look *l)
 }
 
 /*
- * Check whether the reason Invalid or Refused of the condition InSync applies to our deploy: it was
- * updated since, or has lasted a whole interval. The deploy may have removed the cause, which the
- * operator sees only at its next reconcile.
+ * Check whether the condition InSync, with reason Invalid or Refused, applies to the awaited
+ * deploy. It does once it has been updated during the wait, or has lasted a whole interval. The
+ * deploy may have removed the cause, which the operator sees only at its next reconcile.
  */
 static bool refusal_is_fresh(const struct look *l)
 {
@@ -114,8 +114,8 @@ static enum verdict rejected(struct look *l)
 }
 
 /*
- * Check whether another version has replaced ours in the target. A rotated Secret restarts the
- * release of a new template, but does not replace that template.
+ * Check whether another version has replaced the awaited one in the target. If the awaited version
+ * has a new pod template, a rotated Secret only restarts its release, and does not count.
  */
 static bool target_has_moved_on(const struct look *l)
 {
@@ -136,9 +136,10 @@ static bool has_succeeded(const cJSON *release)
 }
 
 /*
- * Check whether the last successful release in the record is ours. A promotion that has only begun
- * does not count, because it can still be reversed or replaced. It does count without a record,
- * because the profile that writes none never reverses or replaces a promotion.
+ * Check whether the last successful release in the release record is that of the awaited version. A
+ * promotion that has only begun does not count, because it can still be reversed or replaced. It
+ * does count without a record: the profile flagger-1.44 writes none, and never reverses or replaces
+ * a promotion.
  */
 static bool our_release_succeeded_last(const struct look *l)
 {
@@ -152,8 +153,8 @@ static bool our_release_succeeded_last(const struct look *l)
 }
 
 /*
- * Check whether the primary runs our version. lastPromotedSpec alone does not tell, because it
- * names no configs, and lags behind the primary until a promotion has ended.
+ * Check whether the primary runs the awaited version. lastPromotedSpec alone does not tell, because
+ * it names no configs, and lags behind the primary until a promotion has ended.
  */
 static bool production_runs_ours(const struct look *l)
 {
