@@ -11,7 +11,7 @@
 
 /*
  * Make the old and the new policy simulate the same request rate, errors and latency. The table's
- * first row gets the service's usual error rate, if that is known.
+ * first row gets the service's usual error rate, if that is known and no option overrides it.
  */
 void diff_share_service(struct diff_pair *p, const struct args *args);
 /*

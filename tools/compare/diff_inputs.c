@@ -23,8 +23,9 @@ static void append(struct diff_inputs *in, struct diff_file **list, const char *
 }
 
 /*
- * Add the scenarios and shared objects of one argument. Canaries are a usage error unless they are
- * in a folder of scenarios, where they belong to neither side. Returns 0 or an exit code.
+ * Add the scenarios of an extra argument to in->scenarios, and its files of other objects to
+ * in->shared. Canaries are a usage error, unless the argument also has scenarios; then they are not
+ * compared. Returns 0 or an exit code.
  */
 static int add_argument(struct diff_inputs *in, const char *word)
 {
@@ -89,8 +90,9 @@ struct side_reading {
 };
 
 /*
- * Report an object that was left out. A shared MetricSeries is not reported for BEFORE, or if it
- * comes from --scenarios, because it may be for a new Canary, or for another service's scenarios.
+ * Report an object that was left out, except for an unused MetricSeries in two cases. One from an
+ * extra argument is not reported for the old manifests, because it may be for a new Canary. One
+ * from --scenarios is not reported at all, because it may be for another service's scenarios.
  */
 static void tell_left_out(void *ctx, const struct finding *f)
 {

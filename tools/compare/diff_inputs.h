@@ -25,13 +25,13 @@ struct diff_inputs {
 };
 
 /*
- * Sort the files of --scenarios, and of the arguments after the two sides, into in->scenarios and
- * in->shared. Returns 0 or an exit code.
+ * Sort the files of --scenarios, and of the extra arguments in `diff BEFORE AFTER ...`, into
+ * in->scenarios and in->shared. Returns 0 or an exit code.
  */
 int diff_inputs_find(struct diff_inputs *in);
 /*
- * Read one side and the shared files with manifests_read(). Of the callbacks in `want`, only
- * on_left_out may use `ctx`.
+ * Read the old or the new manifests, together with the files of in->shared, into `ret`. Of the
+ * callbacks in `want`, only on_left_out may use want.ctx.
  */
 void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manifests_want want,
                       struct manifests *ret);

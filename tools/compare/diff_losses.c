@@ -94,8 +94,9 @@ static int find_lost(const struct whatif_plan *before, const struct whatif_plan 
 }
 
 /*
- * Add a loss for the worst fault, other than a slowdown, that was caught and now mostly gets
- * through. The table's rows show smaller changes.
+ * Add to `l` the worst fault, other than a slowdown, that the old policy catches and the new one
+ * mostly lets through. The comparison table shows smaller changes. `rate` is an index into the
+ * request rates. Returns 0 or an error of whatif_run.
  */
 static int find_failing(struct losses *l, const struct whatif_setup *before,
                         const struct whatif_setup *after, size_t rate)

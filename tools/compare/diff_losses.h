@@ -18,8 +18,8 @@ struct losses {
 };
 
 /*
- * Add a loss to the list. A demonstrated one (`is_shown`) goes before all suspected ones.
- * `sentence` is not copied; NULL adds nothing.
+ * Add a sentence about what the new policy does worse. A demonstrated regression (`is_shown`) goes
+ * before all suspected ones. `sentence` is not copied; NULL adds nothing.
  */
 void losses_add(struct losses *l, bool is_shown, const char *sentence);
 void losses_insert(struct losses *l, struct loss loss);
@@ -29,7 +29,11 @@ void losses_insert(struct losses *l, struct loss loss);
  */
 int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
                            const struct whatif_setup *after, bool tries_healthy);
-/* Add a loss for each metric that can no longer be evaluated, and for each new mistake. */
+/*
+ * Add to `l` the regressions that need no simulation: each metric that can no longer be evaluated,
+ * and each new mistake in the checks. If `l` is still empty, note if no metric sees errors any
+ * more.
+ */
 void losses_find_in_files(struct losses *l, const struct whatif_setup *before,
                           const struct whatif_setup *after);
 void loss_write(struct strbuf *out, const struct loss *loss, bool markdown);

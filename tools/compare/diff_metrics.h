@@ -10,15 +10,19 @@
  */
 const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, uint32_t index,
                                               const struct whatif_setup *other);
-/* Check whether `is` allows a value that `was` does not. NULL allows every value. */
+/* Check whether `is` allows a value that `was` does not. If `is` is NULL, it allows all values. */
 bool metrics_allows_more(const struct metric_spec *was, const struct metric_spec *is);
 
-/* Each of these returns the first such deciding metric, or NULL. */
-
-/* Find a metric of `own` that has no counterpart in `other`. */
+/*
+ * Find the first metric of `own` whose name no metric of `other` has, or return NULL. Metrics that
+ * are only observed are ignored in both.
+ */
 const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
                                                 const struct whatif_setup *other);
-/* Find a new or stricter metric whose usual values are not known. `before` may be NULL. */
+/*
+ * Find the first new or stricter metric of `after` that can fail a release, and whose usual values
+ * are not known, or return NULL. A changed statistical test counts too. `before` may be NULL.
+ */
 const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,
                                                   const struct whatif_setup *after);
 /*

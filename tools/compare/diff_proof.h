@@ -14,8 +14,8 @@ struct exposure_side {
     const struct document *doc;
 };
 /*
- * Try to prove that `after` exposes no more traffic to a bad version than `before`. The claim has
- * no counterexample; `coalmine prove --against` writes that.
+ * Try to prove that `after` exposes no more traffic to a bad version than `before`, and store the
+ * outcome in `ret_claim`. A counterexample is not kept; `coalmine prove --against` writes it.
  */
 void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim);

@@ -15,9 +15,9 @@ struct recorded_change {
 };
 
 /*
- * Add the releases of Canary `ns`/`name` in the files of --record, decided by the spec and the
- * annotations of `policy`. A record without that Canary adds nothing. Returns 0 or an exit code
- * after telling what is wrong.
+ * Replay the releases of Canary `ns`/`name` in the files of --record with the spec and annotations
+ * of `policy`, and add the outcomes to `c`. A record without that Canary adds nothing. Returns 0,
+ * or an exit code after printing the error.
  */
 int recorded_add(struct recorded_change *c, const struct args *args, const char *ns,
                  const char *name, const cJSON *policy);

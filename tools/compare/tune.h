@@ -76,13 +76,20 @@ struct tuning {
                                   0 = none up to rps_max */
 };
 
-/* Make the grid of settings to search without --set. Set t->errors first. Returns 0 or -ENOMEM. */
+/*
+ * Make the default grid of settings, for a search without --set. The caller must set t->errors
+ * first. Returns 0 or -ENOMEM.
+ */
 int tune_make_grid(struct tuning *t);
-/* Simulate the Canary and its grid, and fill in what was found. 0 or an error of whatif_run. */
+/*
+ * Simulate the unchanged Canary and the grid's settings, and rank the settings in t->items. Sets
+ * t->found if the first one can be recommended. Returns 0 or an error of whatif_run.
+ */
 int tune_search(struct tuning *t);
 /*
- * Simulate the unchanged Canary to fill t->caught and t->scraped, and allocate t->harms. Returns 0
- * or an error of whatif_run.
+ * Simulate the unchanged Canary to learn which faults it catches (t->caught), and how it does with
+ * a scrape interval of TUNE_SCRAPE_MS (t->scraped). Also allocate t->harms for `settings` entries.
+ * Returns 0 or an error of whatif_run.
  */
 int tune_learn_present(struct tuning *t, size_t settings);
 /*
@@ -98,7 +105,7 @@ void tune_release(struct tuning *t);
  * false if no such reason is found (tune_reason.c).
  */
 bool tune_say_reason(struct strbuf *out, const struct tuning *t);
-/* Append the result of the search as text or JSON. Returns 0 or -ENOMEM. */
+/* Append the search's result as text (_text) or as JSON (_json). Both return 0 or -ENOMEM. */
 int tune_write_text(struct strbuf *out, const struct tuning *t);
 int tune_write_json(struct strbuf *out, const struct tuning *t);
 

@@ -37,9 +37,9 @@ static bool add_values(struct tuning *t, const char *path, const char *own, cons
 }
 
 /*
- * Add a grid axis for the field `path`, with the Canary's `own` value and, unless the Canary is
- * kept, the `others` below `limit`. Those are variants, which the first search skips. Returns false
- * on failure.
+ * Add a grid axis for the field `path`, with the Canary's `own` value. Unless the Canary already
+ * meets the objective, also add the `others` below `limit`, which only the search's second stage
+ * tries. Returns false on failure.
  */
 static bool add_variants(struct tuning *t, const char *path, double own, const double *others,
                          size_t count, double limit)
@@ -222,8 +222,8 @@ static int play(const struct tuning *t, const struct whatif_grid *grid, const bo
 }
 
 /*
- * Evaluate the unchanged Canary against the objective. A Canary that cannot be simulated counts as
- * hopeless here. The search then says why.
+ * Evaluate the unchanged Canary against the objective. If it cannot be simulated, the result has
+ * only `hopeless` set, and the later search reports the error.
  */
 static struct candidate judge_present(const struct tuning *t, uint32_t runs)
 {
@@ -261,7 +261,10 @@ int tune_make_grid(struct tuning *t)
     return make_grid(t);
 }
 
-/* List all settings that were simulated in full: those that meet the objective first, by cost. */
+/*
+ * Fill t->items with the settings that have results in t->results, best first. Those that meet the
+ * objective lead; the last criterion is the cost, roughly the requests that a bad release harms.
+ */
 static void rank(struct tuning *t)
 {
     t->count = t->undecided = 0;
@@ -279,8 +282,9 @@ static void rank(struct tuning *t)
 }
 
 /*
- * Rank the settings, with the best one that does no harm first. If there is none, a harmful one is
- * advised only from the user's own grid, and only if it passes `test`.
+ * Rank the settings, and put first the best one that does not regress from the unchanged Canary,
+ * for example by missing a fault. If all regress, one is recommended only from a grid of --set, and
+ * only if it passes `coalmine test`. Returns 0 or an error of whatif_run.
  */
 static int rank_harmless(struct tuning *t)
 {
@@ -307,7 +311,10 @@ static int rank_harmless(struct tuning *t)
     return rc;
 }
 
-/* Simulate and rank all settings except the variants, with each rate at least `least_rps`. */
+/*
+ * Simulate and rank the grid's valid settings, with each request rate at least `least_rps`. In the
+ * default grid, skip those that change maxWeight or alpha. Returns 0 or an error of whatif_run.
+ */
 static int search(struct tuning *t, double least_rps)
 {
     const struct whatif_grid *given = &t->setup->grid;
@@ -334,8 +341,9 @@ static int search(struct tuning *t, double least_rps)
 }
 
 /*
- * Choose up to ROUND_MAX settings that may still win, by their `rough` results, and mark the others
- * in `left_out`. Updates `*best`, the lowest cost of a setting that meets the objective.
+ * Choose up to ROUND_MAX settings that may still win, by the `rough` results of a few runs, and
+ * mark the others in `left_out`. Updates `*best`, the lowest cost (roughly, harmed requests) of a
+ * setting that meets the objective. Returns 0 or an error of whatif_run.
  */
 static int thin_out(struct tuning *t, const struct whatif_result *rough, double *best,
                     bool *left_out)
@@ -371,8 +379,9 @@ static int thin_out(struct tuning *t, const struct whatif_result *rough, double 
 }
 
 /*
- * Search the thousands of variants in rounds. Each round simulates fewer of them with more runs,
- * and the last one with the full number.
+ * Search the thousands of settings that change maxWeight or alpha, and rank all settings again.
+ * Each round simulates fewer of them with more runs, and the last one with the full number. Returns
+ * 0 or an error of whatif_run.
  */
 static int race_variants(struct tuning *t)
 {
@@ -405,8 +414,9 @@ static int race_variants(struct tuning *t)
 }
 
 /*
- * Set t->at_once_saves by simulating the best setting with `rollback: at-once`. The seeds are the
- * same, so the verdicts stay, and only the harm changes.
+ * Set t->at_once_saves to the failed or slow requests that `rollback: at-once` would save with the
+ * best setting. The simulation uses the same seeds, so the verdicts stay the same. Returns 0 or an
+ * error of whatif_run.
  */
 static int try_at_once(struct tuning *t)
 {
@@ -473,8 +483,8 @@ static int least_traffic(const struct tuning *found, double *ret_rps)
 }
 
 /*
- * Simulate the unchanged Canary as the only candidate. The grid only names its setting and is not
- * applied, because it would make all members of a group alike.
+ * Simulate the unchanged Canary as the only candidate. The grid's values only label the output.
+ * Applying them would make all Canaries of a group alike. Returns 0 or an error of whatif_run.
  */
 static int keep_present(struct tuning *t)
 {
