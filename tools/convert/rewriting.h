@@ -27,7 +27,10 @@ struct rewriting {
 
 void convert_say(struct conversion *c, const char *kind, const char *file, uint32_t line,
                  uint32_t col, const char *path, const char *what, const char *hint);
-/* Report a difference at the node `n` of the Canary, or at its spec if `n` is NULL. */
+/*
+ * Report an effect of the conversion at the node `n` of the Canary, or at its spec if `n` is NULL.
+ * `kind` is LOST, MISSING or CHANGED.
+ */
 void convert_say_at(const struct rewriting *r, const char *kind, const struct node *n,
                     const char *path, const char *what, const char *hint);
 /* The text of a scalar; "" for everything else. */
@@ -40,7 +43,7 @@ struct object_walk convert_objects(const struct rewriting *r, const char *kind, 
 /* The object that a reference of the Canary means, or NULL. */
 const struct object *convert_find(const struct rewriting *r, const char *kind, const char *ns,
                                   const char *name);
-/* The Canary's namespace as written; "" = none. */
+/* Return the Canary's namespace, or else the conversion's default namespace, or else "". */
 const char *convert_namespace(const struct rewriting *r);
 
 /*
@@ -50,7 +53,7 @@ const char *convert_namespace(const struct rewriting *r);
 void ways_take_from(struct rewriting *r, const struct object *ingress);
 /* Does this Canary split the calls to its Service inside a mesh? */
 bool ways_has_mesh(const struct canary *canary, const struct provider_features *f);
-/* ways_compare.c: report each host and path that leads somewhere else afterwards. */
+/* ways_compare.c: report each host and path that leads somewhere else after the conversion. */
 void ways_compare(const struct rewriting *r);
 
 /* queries.c: report each metric whose query changes, or still reads the old provider's series. */

@@ -35,29 +35,36 @@ struct ways {
     bool unknown; /* hosts and paths stand in objects that are not among the files, or not read */
 };
 
-/* Add one way. The name of the Canary's own port becomes its number. */
+/* Add a routing entry to `w`. If it names the Canary's port, the port's number is stored. */
 void ways_add(const struct rewriting *r, struct ways *w, struct way way);
 /*
- * Return `way` with the host, path and conditions of `match`, and with `rule` in `d` as its source.
+ * Return the routing entry `way` with the host, path and conditions that `match` specifies, and
+ * with `rule` in the object `d` as its source.
  */
 struct way way_of_match(struct way way, const struct object *d, const struct route_rule *rule,
                         const struct route_match *match);
 /*
- * Set `concerns_canary` in the ways from `first` on, which come from one object. It is true if any
- * of them leads to the Canary's Service.
+ * Finish the routing entries of one object, which begin at index `first`. If any of them leads to
+ * the Canary's Service, set `concerns_canary` in all of them, and otherwise clear it.
  */
 void ways_end_source(const struct rewriting *r, struct ways *w, size_t first);
-/* ways_gateways.c: add the ways in the objects of Contour, Traefik, Gloo or APISIX. */
+/* ways_gateways.c: add to `w` the routing entries in Contour, Traefik, Gloo or APISIX objects. */
 void ways_add_gateway(const struct rewriting *r, const struct canary *canary,
                       const struct provider_features *f, struct ways *w);
 /*
- * Return the kind that has the hosts for Contour, Traefik, Gloo or APISIX; NULL for other
- * providers.
+ * Return the kind of resource in which Contour, Traefik, Gloo or APISIX defines its hosts, such as
+ * "HTTPProxy". Returns NULL for other providers.
  */
 const char *ways_gateway_kind(const struct provider_features *f);
-/* ways_compare.c: does `way` match a request with the host, path and conditions of `request`? */
+/*
+ * ways_compare.c: check whether the routing entry `way` matches a request with the host, path and
+ * conditions of `request`.
+ */
 bool way_takes(const struct way *way, const struct way *request);
-/* The ways of a Canary under a provider, in the arena; NULL when memory is out. */
+/*
+ * Collect in r->arena the routing entries that apply to `canary` with the provider `f`. Returns
+ * NULL when memory is out.
+ */
 struct ways *ways_of(const struct rewriting *r, const struct canary *canary,
                      const struct provider_features *f);
 /* Does `way` lead to the Canary's Service and port? */

@@ -19,8 +19,8 @@ static bool takes_host(const char *pattern, const char *host)
 }
 
 /*
- * Check whether the way's path matches the request's. A regular expression is not evaluated: it
- * matches only a request whose own expression it begins with.
+ * Check whether the path of the routing entry `way` matches that of `request`. A regular expression
+ * in `way` is not evaluated. It matches only if `request` has one too, and that one is its prefix.
  */
 static bool takes_path(const struct way *way, const struct way *request)
 {
@@ -47,8 +47,8 @@ bool way_takes(const struct way *way, const struct way *request)
 }
 
 /*
- * Rank a way among those that match a request. The most specific host ranks highest, then an exact
- * path, then the longest path.
+ * Rank a routing entry among those that match a request; the highest number wins. The most specific
+ * host ranks highest, then an exact path, then the longest path.
  */
 static size_t rank_of(const struct way *way)
 {
@@ -105,7 +105,7 @@ static const char *hint_for_loss(const struct rewriting *r, const struct way *wa
     return "give it a route of its own before you remove the old one";
 }
 
-/* Report one request if it goes somewhere else afterwards. Returns whether it does. */
+/* Report `request` if the conversion changes where it goes. Returns whether it was reported. */
 static bool compare_request(const struct rewriting *r, const struct ways *before,
                             const struct ways *after, const struct way *request)
 {
@@ -191,8 +191,9 @@ static void find_own(const struct ways *w, const struct way *ret_own[WAYS_MAX + 
 }
 
 /*
- * Check whether the conversion may change where the way's requests go. Most ways of a large
- * namespace belong to other services, and need no comparison.
+ * Check whether the conversion may change where the requests of the routing entry `way` go. Most
+ * entries of a large namespace belong to other services, and need no comparison. `own` lists the
+ * old entries that concern the Canary, and ends with NULL.
  */
 static bool may_change(const struct way **own, const struct ways *after, const struct way *way)
 {

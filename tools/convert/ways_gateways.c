@@ -74,8 +74,8 @@ static const char *namespace_of(const struct object *d, const struct route_backe
 }
 
 /*
- * Add a way to the backend `to`, which may be NULL. The Canary's TraefikService counts as the
- * Canary's Service and port.
+ * Add the routing entry `way` with the backend `to`, which may be NULL. The Canary's TraefikService
+ * counts as the Canary's Service and port.
  */
 static void lead_to(struct walk *k, struct way way, const struct route_backend *to)
 {
@@ -90,7 +90,8 @@ static void lead_to(struct walk *k, struct way way, const struct route_backend *
 static const struct way everything = {.host = "", .form = PATH_TEXT_PREFIX, .path = "/"};
 
 /*
- * Add a way for each match and host of a rule, for the kinds that never delegate to another object.
+ * Add a routing entry for each match and host of a Traefik or APISIX rule. Such rules never
+ * delegate to another object.
  */
 static void lead_rule(struct walk *k, const struct route_rule *rule)
 {
@@ -131,8 +132,8 @@ static void add_setting(struct walk *k, struct setting setting)
 }
 
 /*
- * Note the members of `map` as settings that will be lost, if a way from index `from` on leads to
- * the Canary. `known` lists the members to skip, each between spaces.
+ * Note the members of `map` as settings that the conversion loses, if a routing entry from index
+ * `from` on leads to the Canary. `known` lists the members to skip, as in " name port ".
  */
 static void note_settings(struct walk *k, size_t from, const struct object *d,
                           const struct node *map, const char *known)
@@ -168,8 +169,9 @@ static struct way contour_narrow(const struct walk *k, struct way way, const str
 }
 
 /*
- * Add the ways of an HTTPProxy and of those that it includes. `d` is NULL if the proxy is not among
- * the files. With `is_own`, the Canary writes the proxy's routes.
+ * Add the routing entries of the HTTPProxy `d` and of those that it includes, below the host and
+ * path of `way`. `d` is NULL if the proxy is not among the files. `is_own` means that the operator
+ * writes this proxy for the Canary.
  */
 static void contour_proxy(struct walk *k, const struct object *d, bool is_own, struct way way)
 {
@@ -336,8 +338,8 @@ static void gloo_action(struct walk *k, const struct object *d, const struct rou
 }
 
 /*
- * Add the ways of a list of Gloo routes. A route in a table names the whole path, and a route
- * without a path inherits its parent's.
+ * Add the routing entries of a list of Gloo routes. A route in a RouteTable names the whole path,
+ * and a route without a path inherits that of its parent, `way`.
  */
 static void gloo_routes(struct walk *k, const struct object *d, const struct route_rule *rules,
                         struct way way)
