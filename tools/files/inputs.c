@@ -56,7 +56,7 @@ bool inputs_read(const struct args *args, struct arena *arena, const char *path,
     return code == 0;
 }
 
-/* Add the documents of one file to `all`. */
+/* Add the documents of one file to `all`. Returns false if it cannot be read or parsed. */
 static bool parse_file(const struct args *args, struct arena *arena, const char *path,
                        struct documents *all)
 {

@@ -12,9 +12,9 @@
 /* Has the user named this file, rather than its folder? */
 bool input_is_named(const struct args *args, const char *path);
 /*
- * Tell `c` which Helm templates and Kustomize patches the file search has left out.
- * inputs_tell_file() tells it the next file's kustomization or folder, and whether the user named
- * that file.
+ * inputs_tell() tells `c` which Helm templates and Kustomize patches the file search has left out.
+ * inputs_tell_file() tells `c` about the next file, `path`: whether the user named it, and its
+ * kustomization or folder, which is also returned.
  */
 void inputs_tell(const struct inputs *in, struct check *c);
 struct file_home inputs_tell_file(struct inputs *in, struct check *c, const char *path);

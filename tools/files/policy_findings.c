@@ -16,7 +16,10 @@ static bool add_object(struct check *c, const char *file, const cJSON *object)
     return added;
 }
 
-/* The name under which `check` gets the template of a metric; NULL if there is none. */
+/*
+ * Return the file name that findings about a metric's MetricTemplate have, "NAME.NAMESPACE".
+ * Returns NULL if the metric has no template.
+ */
 static const char *template_file(struct arena *arena, const struct metric_spec *m)
 {
     return m->template_name ? arena_printf(arena, "%s.%s", m->template_name, m->template_namespace)

@@ -10,11 +10,15 @@
 #include "tools/check/check.h"
 
 /*
- * Create a check and add the Canary to it. `provider` and `schemas` are as in struct check_options.
- * Returns NULL when memory is out.
+ * Begin a run of `coalmine check` on the Canary. `provider` is the default provider, or NULL.
+ * `schemas` is a check whose schemas are reused, which must outlive the result, or NULL. Returns
+ * NULL when memory is out.
  */
 struct check *policy_check_new(const cJSON *canary, const char *provider, struct check *schemas);
-/* Add the template of a metric, which may be NULL. Call check_finish() after the last one. */
+/*
+ * Add `template`, the MetricTemplate of metric `index`, to the objects that `c` checks. NULL adds
+ * nothing. Call check_finish() after the last template.
+ */
 void policy_check_add(struct check *c, struct arena *arena, const struct analysis_spec *a,
                       uint32_t index, const struct document *template);
 
