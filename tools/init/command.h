@@ -38,26 +38,31 @@ struct result {
     bool needs_a_person; /* a warning gives exit 1 even with --save-series */
 };
 
-/* input.c: read the user's objects, and choose the Deployment among them. */
+/*
+ * input.c: read the user's objects from files, read them from the cluster, and choose the
+ * Deployment among them, respectively. Each returns an exit code.
+ */
 int init_read_files(struct init *in);
 int init_read_cluster(struct init *in);
 int init_choose_deployment(const struct init *in, const struct object **ret_deployment);
 /* Return the `coalmine init` command to suggest after `helm template |` or `kustomize build |`. */
 const char *init_piped_command(const struct init *in);
 
-/* findings.c: add what `check` says about the new Canary, or because of it. Errors count as
- * warnings. */
+/*
+ * findings.c: run `check`, and add the findings that the new Canary has or causes to `result`.
+ * Errors go to result->warnings too.
+ */
 void init_add_findings(struct init *in, const struct app *app, struct result *result);
-/* Give the first error that `check` finds in this Canary, but not in app->former; or NULL. */
+/* Return the first error that `check` finds in `canary` but not in the existing Canary, or NULL. */
 const char *init_new_error(const struct app *app, const cJSON *canary);
 
 /*
- * refit_file.c: refit the existing Canary, app->former, which means to update it from the newly
- * generated draft in `result`. It then replaces that draft. Returns false if memory is out.
+ * refit_file.c: update the existing Canary, app->former, with values from the newly generated one
+ * in result->canary, and store the updated text there instead. Returns false if memory is out.
  */
 bool init_refit(const struct init *in, const struct app *app, struct result *result);
 
-/* output.c: print the Canary, its summary and the advice. */
+/* output.c: print the Canary, its summary and the advice. Returns an exit code. */
 int init_write_canary(struct init *in, const struct object *deployment,
                       const struct app_wishes *wishes);
 

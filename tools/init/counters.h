@@ -26,8 +26,8 @@ struct search {
 
 /*
  * Run a query template with `window` as its interval, and return its series. Returns NULL after a
- * failure, or if the server refuses this query. The search survives a refusal, and keeps its reason
- * in `gaps`.
+ * failure, or if the server refuses this query. The search survives refusals, and keeps the reason
+ * for the first in s->gaps.
  */
 const cJSON *search_ask(struct search *s, const char *query, const char *window);
 /*
@@ -74,7 +74,7 @@ void counters_find(struct search *s, struct counters *ret_counters);
  * or NULL.
  */
 const char *counters_without_pod(struct search *s);
-/* The name of a job that fails to scrape every pod of the application; or NULL. */
+/* Return the name of a Prometheus job whose scrapes of the application all fail, or NULL. */
 const char *counters_failing_job(struct search *s);
 
 #endif

@@ -15,7 +15,10 @@ static void place_together(struct init *in, const char *ns)
                   &(struct file_home){.place = "", .ns = ns, .applied = true, .open = true});
 }
 
-/* Is the finding about the new Canary, and has no advice covered it? */
+/*
+ * Should init print this finding? It must concern the new Canary and not repeat init's advice. Most
+ * informational findings are dropped. `is_in_result` says that it points into init's output.
+ */
 static bool is_ours(const struct finding *f, const struct app *app, bool is_in_result)
 {
     const struct finding_subject about = f->subject ? *f->subject : (struct finding_subject){0};
@@ -56,7 +59,7 @@ static const struct object *object_at(const struct objects *all, const char *fil
     return holder;
 }
 
-/* Is this a Canary that only shares the file of the refitted one? `o` may be NULL. */
+/* Is `o` a Canary other than the existing one that init updates? False if either is NULL. */
 static bool is_other_canary(const struct app *app, const struct object *o)
 {
     return o && app->former && text_is(o->kind, "Canary") &&

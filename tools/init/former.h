@@ -9,11 +9,14 @@
  * the series filters that --metrics-label overrides.
  */
 void former_read(struct app *app);
-/* Add the Canary's filters to the matchers of `found`. */
+/*
+ * Return a copy of `found` whose matchers include the label filters from the existing Canary's
+ * annotation coalmine.dev/series.
+ */
 struct requests former_filtered(const struct app *app, const struct requests *found);
 /*
- * Do the former Canary's filters count a request whose `label` has this value? An empty value fails
- * only `only.LABEL`.
+ * Do the existing Canary's label filters count a request whose `label` has this value? For an empty
+ * value, false means that the Canary has a filter `only.LABEL`.
  */
 bool former_counts(const struct app *app, const char *label, const char *value);
 

@@ -20,7 +20,10 @@ struct means {
  */
 void means_ask(struct search *s, const struct requests *trial, double today_ms,
                struct means *ret_means);
-/* Describe the route with most of the duration and under a tenth of the requests; or NULL. */
+/*
+ * Return a note on the route that had over half of the total request time but under a tenth of the
+ * requests in the last `past`, such as "1h". Returns NULL if there is no such route.
+ */
 const char *means_slow_route(struct search *s, const struct requests *trial, const char *past);
 /* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
 double means_exceed(double mean_ms, double requests, double bound_ms);

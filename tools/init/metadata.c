@@ -41,9 +41,9 @@ static bool has_other_route(const struct app *app)
 }
 
 /*
- * Copy the Kong plugins of the Service and the route to spec.service.apex, which is for both. If
- * another route leads to the Service, they go to the backends, which only the Canary's route uses.
- * Returns whether there are any.
+ * Copy the Kong plugins of the Service and the route to spec.service.apex, which annotates both
+ * objects. If another route leads to the Service, copy them to the primary and canary Services
+ * instead, which only the Canary's route uses. Returns whether there are any plugins.
  */
 static bool repeat_plugins(const struct app *app, const struct auth_key *key, cJSON *service)
 {

@@ -4,9 +4,15 @@
 
 #include "tools/init/app.h"
 
-/* Add Kong's plugins and Istio's waypoint labels to this spec.service. False if there are none. */
+/*
+ * Add Kong's plugins and Istio's waypoint labels to this spec.service, except in in-place mode.
+ * Returns whether it added any.
+ */
 bool metadata_add_auth(const struct app *app, cJSON *service);
-/* Add the annotations that tell Kong how to call the Service. False if there are none. */
+/*
+ * Add the annotations that tell Kong how to call the Service to this spec.service, except in
+ * in-place mode. Returns whether it added any.
+ */
 bool metadata_add_kong_settings(const struct app *app, cJSON *service);
 
 #endif

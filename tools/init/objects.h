@@ -6,8 +6,9 @@
 #include "adapters/manifest/labels.h"
 
 /*
- * Add the objects of one text, with Lists opened. Mistakes go to `diags`. Returns 0 or -Exxx.
- * `home` has the place of the file, and the namespace that a kustomization gives to all of them.
+ * Parse `text`, and add its objects to `all`, including the items of each List. `home` has the
+ * file's folder, and the namespace that a kustomization gives to its objects. Mistakes go to
+ * `diags`. Returns 0 or -Exxx.
  */
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len);
@@ -16,8 +17,9 @@ struct objects objects_of_text(struct arena *arena, const char *text);
 /* Add the objects of a parsed file, which must outlive `all`. False when memory is out. */
 bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home);
 /*
- * The object after `o`, or the first one after NULL. It skips objects without a name, and those
- * that have a namesake nearer to `from`. The set must have its index.
+ * Return the object after `o`, the first one if `o` is NULL, or NULL at the end. Skip objects
+ * without a name. Of those with the same kind and name, skip the ones whose files are further from
+ * the file of `from`, unless `from` is NULL. `all` must have its index.
  */
 const struct object *object_after(const struct objects *all, const struct object *from,
                                   const struct object *o);

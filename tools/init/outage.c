@@ -7,7 +7,7 @@
 #define ERRORS_HARMLESS 0.2
 #define REFUSALS_HARMLESS 2.5
 
-/* A bound of the former Canary, on a figure of which less is better. */
+/* An upper bound of the existing Canary, on the error rate, the 4xx rate or the latency. */
 struct bound {
     const char *figure, *query;
     double max;
@@ -47,7 +47,10 @@ static struct bound latency_bound(const struct app *app, struct requests r, doub
                           .harmless = max};
 }
 
-/* Read the bound of a metric. It is all zero for a metric that init does not refit. */
+/*
+ * Read the bound of the existing Canary's metric `m`. It is all zero if init does not update that
+ * metric.
+ */
 static struct bound bound_of(const struct app *app, const struct metric_spec *m)
 {
     struct arena *arena = app->all->arena;

@@ -5,8 +5,9 @@
 #include "tools/init/counters.h"
 
 /*
- * Describe each bound that the refit loosens, if the service met it on the oldest day of the week,
- * and was twice as bad on a later day. Returns NULL if there is none.
+ * Check whether an outage makes init loosen a bound of the existing Canary: the service met the
+ * bound on the oldest day of the week, and was at least twice as bad on a later day. Returns a text
+ * with the figures that rose, or NULL.
  */
 const char *outage_ask(struct search *s);
 

@@ -30,8 +30,9 @@ struct slot_series {
 double recurrence_most_by_chance(double requests, double share);
 bool recurrence_is_beyond_chance(double bad, double requests, double share);
 /*
- * Set `is_rare` for the periods in which `series` exceeds `bound`, unless they recur as defined at
- * the top of this file. It clears no slot.
+ * Set `is_rare` for the time slots of the periods in which `series` exceeds `bound`, unless these
+ * are frequent or long enough to be normal. The top of this file has the limits. No slot is
+ * cleared.
  */
 void recurrence_mark_rare(const struct slot_series *series, double bound, bool *is_rare);
 

@@ -22,8 +22,8 @@ static bool leads_to(const struct route *r, const struct route_backend *to,
 }
 
 /*
- * Can this rule join those already in `r`? A Canary takes one port, and either its requests or its
- * connections.
+ * Can this rule join those already in `r`? A Canary routes one port, with either HTTP rules or TCP
+ * rules.
  */
 static bool fits(const struct route *r, const struct route_rule *rule, const char *port)
 {
@@ -241,8 +241,8 @@ static void add_setting(cJSON *service, const struct route *r, const struct memb
 }
 
 /*
- * Copy the settings that all rules share to spec.service, and name the others in `lost`. A Canary
- * has one set of settings for all its matches.
+ * Copy the settings that all rules share to spec.service, if it has a field for them, and name the
+ * others in `lost`. A Canary has one set of settings for all its matches.
  */
 static void add_settings(cJSON *service, const struct route *r, struct route_losses *lost)
 {

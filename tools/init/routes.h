@@ -26,7 +26,10 @@ struct route_losses {
     struct strbuf without_field; /* spec.service has no field for them */
 };
 
-/* Is `o` a route that leads to `service`? */
+/*
+ * Read the rules of `o` that lead to `service` into *ret_route. Returns false if `o` is no route,
+ * or has no such rule.
+ */
 bool route_read(const struct object *o, const struct object *service, struct route *ret_route);
 /*
  * What spec.service must say to replace this HTTPRoute, GRPCRoute or VirtualService: its parents,
@@ -36,8 +39,8 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns,
                         struct route_losses *ret_lost);
 void route_losses_release(struct route_losses *lost);
 /*
- * Append the value of coalmine.dev/route-filters that repeats the ExtensionRefs of its rules. False
- * if the rules differ in them.
+ * Append the ExtensionRef filters of the route's rules, as a value for coalmine.dev/route-filters.
+ * Returns false, and appends nothing, if the rules differ in these filters.
  */
 bool route_filters(const struct route *r, struct strbuf *out);
 /* Give spec.service the path prefix of this HTTPProxy, if it has one. */
