@@ -14,7 +14,10 @@
  * 0, *reterr is the reason for a refused query, or NULL.
  */
 int series_file_write(const struct app *app, struct strbuf *out, const char **reterr);
-/* May a MetricSeries document replace this file? Not if it is a regular file with other content. */
+/*
+ * Check whether a MetricSeries may be written to `path`. Returns false for a regular file that
+ * cannot be read, or that has content other than MetricSeries documents.
+ */
 bool series_file_may_replace(const char *path);
 
 #endif

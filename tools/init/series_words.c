@@ -13,7 +13,10 @@ static bool has_value(const char *list, const char *value, size_t value_len)
     return false;
 }
 
-/* The values of the word ignore.LABEL in `words` that has the same label as `word`; or NULL. */
+/*
+ * If `word` is an ignore.LABEL=VALUES setting of coalmine.dev/series, find the setting for the same
+ * label in `words`. Returns the start of its values, or NULL.
+ */
 static const char *values_beside(const char *words, const char *word)
 {
     const size_t name_len = strcspn(word, "= ") + 1;
@@ -87,8 +90,8 @@ static const char *percentile_word(struct arena *arena, const struct judging *j)
 }
 
 /*
- * Convert the matcher LABEL="VALUE" to the word only.LABEL=VALUE. Returns "" without a matcher, and
- * NULL if it has a blank, which a word cannot hold.
+ * Convert the PromQL matcher LABEL="VALUE" to the setting only.LABEL=VALUE of coalmine.dev/series.
+ * Returns "" without a matcher, and NULL if it has a blank, because blanks separate the settings.
  */
 static const char *cluster_word(struct arena *arena, const char *matcher)
 {

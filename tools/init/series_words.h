@@ -9,13 +9,16 @@
  * values of ignore.LABEL words with the same label are merged. NULL in either gives NULL.
  */
 const char *series_words_join(struct arena *arena, const char *words, const char *more);
-/* "NAME=VALUE", or "" if the value is the default, which is the name itself. */
+/*
+ * Build the setting NAME=VALUE of coalmine.dev/series that names a label, such as "status=code".
+ * Returns "" if `value` equals `name`, which is the default.
+ */
 const char *series_label_word(struct arena *arena, const char *name, const char *value);
-/* Join the filters of the former Canary into one text. */
+/* Return the label filters in coalmine.dev/series of the existing Canary, separated by blanks. */
 const char *series_filter_words(const struct app *app);
 /*
- * Build the text of coalmine.dev/series. NULL if the Canary has no such series, or has its queries
- * written out.
+ * Build the text of coalmine.dev/series. Returns NULL if the Canary needs no series, if the user
+ * wants the queries written out, or if the annotation cannot express them.
  */
 const char *series_words(const struct app *app);
 

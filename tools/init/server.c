@@ -9,8 +9,8 @@
 #include "tools/client/metric_ask.h"
 
 /*
- * Can this address go into the Canary? The operator cannot use a forwarded port, and a password
- * does not belong in a manifest.
+ * Check whether this Prometheus address can go into the Canary. The operator cannot use a port that
+ * is forwarded to localhost, and a password does not belong in a manifest.
  */
 static bool suits_operator(struct arena *arena, const char *address)
 {

@@ -5,7 +5,7 @@
 
 #include "tools/init/app.h"
 
-/* May advice recommend in-place mode, as far as the routing goes? */
+/* Check that no routing setting would starve or flood the app's new pods in in-place mode. */
 bool app_suits_in_place(const struct app *app);
 /* Does the new version's share of the pods decide its share of the requests? */
 bool app_has_even_shares(const struct app *app);

@@ -31,17 +31,22 @@ struct tail {
 };
 
 /*
- * Measure the last week's slow requests from the histogram that `trial` must have. Returns false if
- * no percentile has a bound that tail_has_room() accepts.
+ * Query the last week of the histogram trial->duration, which must be set, and measure the share of
+ * requests above each bucket bound. Returns false if no bound can serve as a latency maximum, not
+ * even for the 90th percentile.
  */
 bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail);
-/* Is this bound well above that percentile, and can a slower version exceed it? */
+/*
+ * Check whether t->bounds[bound] can serve as the maximum for this latency percentile. The bound
+ * must be well above the measured percentile and at least DURATION_MIN_MS. It must not be the last
+ * bound, which a percentile never exceeds.
+ */
 bool tail_has_room(const struct tail *t, size_t bound, int percentile);
 /* A low estimate of the share of requests that take longer than this. */
 double tail_slower_than(const struct tail *t, double ms);
 /*
- * A high estimate of the share of requests that take longer than `ms`, from the last bound up to
- * `ms`. It is 0 if no request exceeded that bound.
+ * Return a high estimate of the share of requests slower than `ms`: the share above the highest
+ * bucket bound that is at most `ms`. Returns 0 without such a bound, or if no request exceeded it.
  */
 double tail_seen_slower(const struct tail *t, double ms);
 
