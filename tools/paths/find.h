@@ -32,15 +32,15 @@ struct inputs {
 };
 
 /*
- * Add the files that `words` mean: files, folders, globs in quotes, "-" for standard input.
- * Kustomize patches and the templates of a Helm chart are half an object: they are left out. The
- * caller hands `left_out` to a check, or calls inputs_tell_left_out().
+ * Add the files that `words` name to `in`: files, folders, quoted globs, or "-" for standard input.
+ * Kustomize patches and Helm templates are left out, because they are not complete objects. The
+ * caller must report in->left_out, as findings or with inputs_tell_left_out().
  */
 void inputs_find(struct inputs *in, const char *const *words, size_t count);
 void inputs_tell_left_out(const struct inputs *in);
 bool inputs_excludes(const struct inputs *in, const char *path);
 void inputs_release(struct inputs *in);
-/* Say that a file cannot be read, and remember it. */
+/* Report why a file cannot be read, and set in->failed. */
 void inputs_cannot(struct inputs *in, const char *path, const char *why);
 
 #endif

@@ -28,11 +28,14 @@ void folders_walk(const struct folder_walk *how, const char *folder);
 /* Create a folder and its parents, like mkdir -p. Returns false with errno on failure. */
 bool folders_make(struct arena *arena, const char *folder);
 
-/* Join a folder and a name. This and the next two functions return "" when the arena is full. */
+/* Join a folder and a name. Returns "" when the arena is full. */
 const char *path_join(struct arena *arena, const char *folder, const char *name);
-/* Shorten a path such as "tests/../deploy" to "deploy", unless `tests` is a link. */
+/*
+ * Shorten a path such as "tests/../deploy" to "deploy", unless `tests` is a link. Returns "" when
+ * the arena is full.
+ */
 const char *path_shorten(struct arena *arena, const char *path);
-/* The folder of a file, with a slash at its end. */
+/* Return the folder of a file, with a slash at its end, or "" when the arena is full. */
 const char *path_folder(struct arena *arena, const char *file);
 
 /*

@@ -20,7 +20,7 @@ bool input_contains(const char *path, const char *text);
 /* Is `path` a pipe, or standard input that is neither /dev/null nor a terminal? */
 bool input_is_piped(const char *path);
 
-/* Which file a path leads to, however it is spelt. Standard input is all zeros. */
+/* Which file a path leads to, however it is spelt. All zeros for "-", or if stat() fails. */
 struct input_id {
     uint64_t device, inode;
 };

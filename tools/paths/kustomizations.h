@@ -26,22 +26,23 @@ bool kustomizations_is_patch(struct kustomizations *k, const char *path);
 /* Does any kustomization patch an object of flagger.app or of Argo Rollouts? */
 bool kustomizations_patch_ours(const struct kustomizations *k);
 /*
- * Note that the user has given this file. After all files, kustomizations_left_out() lists the
- * patches of Flagger's and Argo's objects that concern the user. A patch does so if the user gives
- * its file, its kustomization, or such an object that the kustomization brings in.
+ * Record that the user has given this file; `has_our_object` says that it has a Flagger or Argo
+ * object. After all files, kustomizations_left_out() lists each kustomization's patches of such
+ * objects, if the user gave the kustomization, one of those patches, or such an object it includes.
  */
 void kustomizations_give(struct kustomizations *k, const char *path, bool has_our_object);
 void kustomizations_left_out(struct kustomizations *k, struct left_outs *out);
 /*
- * Return the text of the inline patch at `index`, or NULL past the last one. JSON 6902 operations
- * appear as the member `operations` of a Canary with the name, or pattern, of their target.
+ * Return the stored patch text at `index`, or NULL past the last one. Inline patches are stored as
+ * written. JSON 6902 operations that may patch a Canary, inline or in a file, also appear as the
+ * member `operations` of a Canary with the name, or pattern, of their target.
  */
 const char *kustomizations_patch_text(const struct kustomizations *k, size_t index);
 
 /*
- * Find where a file belongs: follow the kustomizations that include it outwards, as long as there
- * is exactly one. Without one, it belongs to its folder, and standard input to the working
- * directory. The strings in `ret_home` live as long as `k`.
+ * Find the folder and namespace with which a file is applied. Follow the kustomizations that
+ * include it outwards, as long as there is exactly one at each level. The default is the file's
+ * folder, or the working directory for "-". The strings in `ret_home` live as long as `k`.
  */
 void kustomizations_home(struct kustomizations *k, const char *path, struct file_home *ret_home);
 

@@ -20,7 +20,7 @@ struct left_out {
     struct left_out *next;
 };
 
-/* A list of left-out objects. {.arena = ...} is an empty list. */
+/* The objects that a search for input files has skipped. {.arena = ...} is an empty list. */
 struct left_outs {
     struct arena *arena;
     struct left_out *first, *last;
@@ -35,7 +35,10 @@ void left_outs_add(struct left_outs *list, struct left_out item);
  */
 bool left_out_is_argos(const struct left_out *item);
 
-/* Write a message that says what was left out, and which command passes it to `verb`. */
+/*
+ * Return a message that says which object was skipped, and gives a shell command that feeds it to
+ * the Coalmine command `verb`, such as "check".
+ */
 const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb);
 
 /*
