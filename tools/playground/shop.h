@@ -23,9 +23,15 @@ struct shop_version {
 
 enum shop_outcome { SHOP_NO_NEWS, SHOP_INITIALIZED, SHOP_PROMOTED, SHOP_ROLLED_BACK };
 
-/* Change the Deployment. False when no playground answers; a real cluster is never changed. */
+/*
+ * Deploy `version` by patching the playground's Deployment. Returns false if no playground answers
+ * or the patch fails. A real cluster is never changed.
+ */
 bool shop_push(const struct shop *s, const struct shop_version *version);
-/* Raises the Canary's threshold, so that a bad version keeps its traffic for two minutes. */
+/*
+ * Raise the Canary's threshold, so that a bad version keeps its traffic for two minutes. Returns
+ * false if the request fails.
+ */
 bool shop_slow_rollbacks(const struct shop *s);
 /* Print the Canary's Events that are new. With `out` NULL, skip them. */
 void shop_print_events(struct shop *s, FILE *out);
