@@ -62,8 +62,9 @@ static void add_annotations(cJSON *unseen, const cJSON *annotations)
 }
 
 /*
- * Collect the Canary's fields that the prover cannot see, under the names that the message uses.
- * The effective value counts where the spec has one. The caller frees the result.
+ * Collect the Canary's settings that the prover cannot see in a JSON object, which the caller
+ * frees. The keys are the names to print, such as "analysis.mirror". The provider, the ready
+ * thresholds and quick-revert have their effective values, including defaults.
  */
 static cJSON *unseen_fields(const struct proved_canary *c)
 {
@@ -92,8 +93,8 @@ static void add_differing(cJSON *names, const cJSON *a, const cJSON *b)
 }
 
 /*
- * Add the webhooks whose timeout, retries or disableTLS differ to `names`. With another limit, the
- * same slow or flaky server gives another answer.
+ * Add an entry to `names` for each webhook whose timeout, retries or disableTLS differ between `a`
+ * and `b`, except event webhooks. These settings can change the result of a slow or flaky server.
  */
 static void add_hooks(cJSON *names, const struct analysis_spec *a, const struct analysis_spec *b)
 {

@@ -21,7 +21,7 @@ cJSON *policy_of_canary(const cJSON *object);
 
 /*
  * Append the names of the settings that differ between two Canaries and that the prover cannot see,
- * separated by commas.
+ * separated by commas. After five names, the rest are only counted.
  */
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
                              struct strbuf *out);
@@ -38,7 +38,10 @@ void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, c
                        const struct prove_story *story);
 /* Summarise a counterexample in one line: "0s deploy; 1m 10%; 2m a check fails at 10%". */
 void story_in_short(struct strbuf *out, const struct spec *spec, const struct prove_story *story);
-/* Append the descriptions of a set of exceptions, separated by commas. */
+/*
+ * Describe the cases that a proof does not cover, separated by commas. `exceptions` has one bit for
+ * each case.
+ */
 void strbuf_add_exceptions(struct strbuf *out, uint32_t exceptions);
 cJSON *claim_exception_ids(const struct claim *c); /* a list */
 void strbuf_add_time(struct strbuf *out, ms_t time_ms);

@@ -26,8 +26,9 @@ static void add_mark(struct strbuf *out, enum claim_verdict verdict, bool color)
 }
 
 /*
- * Check whether a claim goes into the one summary line for the engine's rules. Rules without a
- * number share that line, unless they are broken.
+ * Check whether a claim is printed only as part of the summary line for the engine's rules. That
+ * line covers unbroken rules that state no figure, such as a time or weight, unless `all_rules` is
+ * set. An undecided rule is covered only if the proof is incomplete.
  */
 static bool is_folded(const struct proof *proof, const struct claim *c, bool all_rules)
 {
@@ -141,8 +142,8 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof)
 
 /*
  * Append a note if a release may first wait for the previous version's errors to leave a metric's
- * window. The search does not model windows. A first step comes one interval after the previous
- * version has left.
+ * window, because the prover does not model that wait. This assumes that the first step comes one
+ * interval after the previous version has lost its traffic.
  */
 static void add_old_errors(struct strbuf *out, const struct spec *spec)
 {
