@@ -10,8 +10,8 @@
 #include "adapters/flight/releases.h"
 
 /*
- * Call `use` with the chosen Canary's release that was under way at `at_ms`, or the last before;
- * 0 = the last of all. Returns an exit code; what is wrong has been printed.
+ * Call `use` with the last recorded release that had begun by `at_ms`, or with the newest one if
+ * `at_ms` is 0. flight->choice names the Canary. Returns an exit code, and prints errors.
  */
 int recorded_find(const struct flight_args *flight, int64_t at_ms, releases_on_release *use,
                   void *ctx);
@@ -26,8 +26,8 @@ struct recorded_want {
  */
 int recorded_scenario(const struct recorded_want *want, struct arena *arena, struct strbuf *out);
 /*
- * Run a scenario from its text. Returns false, with the reason on stderr, if it cannot be read or
- * does not end as it expects.
+ * Simulate the first run of a scenario from its text. Returns false, with the reason on stderr, if
+ * the scenario cannot be read or does not end as it expects.
  */
 bool recorded_plays(const char *name, const struct strbuf *text, struct arena *arena);
 

@@ -27,8 +27,8 @@ bool report_is_flight(const char *path)
 }
 
 /*
- * Choose the Canary that --canary names, or the record's first Canary without that option. If
- * several fit, take the first and say so on stderr.
+ * Set flight->choice to the recorded Canary that --canary names. Without that option, all match. If
+ * several match, take the first by namespace and name, and say so on stderr. Returns an exit code.
  */
 static int choose_canary(const struct args *args, struct arena *arena, struct flight_args *flight)
 {
@@ -100,8 +100,9 @@ static int fill(const struct flight_args *flight, int64_t at_ms, struct drawn *d
 }
 
 /*
- * Store the release in a temporary database, and open that for reading. The file is unlinked at
- * once, because SQLite keeps it open until the database is closed.
+ * Copy the last release begun by `at_ms` (0 for the newest) to a temporary database, and open that
+ * for reading. Returns an exit code. The file is unlinked at once, because SQLite keeps it open
+ * until the database is closed.
  */
 static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct drawn *d,
                        struct sqlite3 **ret_db)
