@@ -25,8 +25,8 @@ bool report_has_audit(sqlite3 *db)
 }
 
 /*
- * Query the number, name and details of the Canaries with a history, the worst first. `name` limits
- * the result unless it is NULL, and may lack the namespace.
+ * Prepare a query for the ID, name and details of the audited Canaries with traffic history, the
+ * worst ranked first. `name` limits the result unless it is NULL, and may lack the namespace.
  */
 static sqlite3_stmt *list_canaries(struct drawing *d, const char *name)
 {
@@ -243,8 +243,8 @@ static void add_head(struct page *p)
 }
 
 /*
- * Prepare `sql`, a query of audited Canaries that contains the condition IS_LISTED. Unless
- * `with_first` is set, it leaves out those that `init` would write for Deployments without one.
+ * Prepare `sql`, a query of audited Canaries, and bind `with_first` to its parameter ?3. That flag
+ * includes the Canaries that `init` would write for Deployments without one.
  */
 static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 {

@@ -6,8 +6,8 @@
 
 bool report_has_audit(struct sqlite3 *db);
 /*
- * Draw a Canary's history by the hour, with its false rollbacks marked. If `name` is NULL, draw the
- * worst Canary that has a history.
+ * Draw a Canary's traffic history by the hour, and mark where good releases were rolled back. If
+ * `name` is NULL, draw the audit's worst ranked Canary that has a history. Returns 0 or -Exxx.
  */
 int picture_month(struct sqlite3 *db, const char *name, const struct picture_style *style,
                   struct picture *ret_picture, char *reterr, size_t reterr_size);

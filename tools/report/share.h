@@ -7,8 +7,8 @@
 /* Check whether the Canary of `d` uses replica-based steps. False for an older Coalmine's file. */
 bool share_is_by_pods(struct drawing *d);
 /*
- * Return the percentage of traffic that `weight` last stood for, up to second `until_s` of the run.
- * Returns the weight itself if the pod counts are not known.
+ * Return the new version's percentage of the pods at the last replica-based step with this
+ * `weight`, up to second `until_s` of the run. Returns `weight` if the pod counts are not known.
  */
 int share_percent(struct drawing *d, int weight, double until_s);
 /*
