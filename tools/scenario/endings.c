@@ -37,8 +37,8 @@ static const struct trigger *trigger_of(const struct row *row)
 }
 
 /*
- * Check whether `row` can be the failure that caused `trigger`. A check that only waits can explain
- * a timeout, but it does not count towards the threshold.
+ * Check whether `row` can be the failure that caused the rollback Event `trigger`. A check that
+ * still waits for a verdict can explain a timeout, but does not count towards the threshold.
  */
 static bool explains(const struct row *row, const struct row *trigger)
 {
@@ -156,8 +156,9 @@ struct phrases {
 };
 
 /*
- * Begin a phrase with its separator, and the Canary's name if there are several. Returns false if
- * the line has no room for another phrase of the kind that `count` counts.
+ * Begin the text for one release's ending with a separator, and the Canary's name if there are
+ * several. Increments `*count`. If that is already PHRASES_MAX, counts the ending as left out
+ * instead and returns false.
  */
 static bool begin_phrase(struct phrases *p, size_t *count, uint32_t canary)
 {

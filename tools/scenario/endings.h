@@ -6,7 +6,7 @@
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/scenario.h"
 
-/* The rows that explain a failed release. Each is the last of its kind, or NULL. */
+/* The rows of a run's record that explain a failed release: the last of each kind, or NULL. */
 struct rollback {
     const struct row *trigger; /* the Event that gives the engine's reason */
     const struct row *breach;  /* a check whose value failed */
@@ -20,8 +20,8 @@ struct rollback {
 /* Find the rows that explain a rollback. Returns false unless row `index` ends a failed release. */
 bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback);
 /*
- * Append how each release of the run ended, such as "rolled back because request-duration was 900ms
- * (max 500ms); promoted".
+ * Append how the run's releases ended, such as "rolled back because request-duration was 900ms (max
+ * 500ms); promoted". Beyond four rollbacks and four other endings, the rest are only counted.
  */
 void endings_say(struct strbuf *out, const struct scenario_run *run, const struct record *record,
                  const struct canary_result *results);

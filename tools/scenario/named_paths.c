@@ -80,9 +80,9 @@ static void file_object(void *ctx, const struct document *doc)
 }
 
 /*
- * Parse a file, and add its objects to `p`. If a folder or glob led to it, skip a scenario or
- * another program's file, which need not be YAML. `part` is set for the command's own files; the
- * same files are skipped then, and parse errors are dropped, because the command reports them.
+ * Parse a file, and add its objects to `p`. Unless a scenario names this very file, skip it if it
+ * is a scenario or another program's file, which need not be YAML. For files from the command line,
+ * `part` selects the objects to add, and parse errors are dropped because the command reports them.
  */
 static void read_file(struct named_path *p, struct inputs *in, const char *path,
                       const enum given_part *part)

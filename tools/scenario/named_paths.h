@@ -35,14 +35,14 @@ struct named_paths *named_paths_new(struct arena *arena);
  * memory is out.
  */
 struct named_path *named_paths_read(struct named_paths *all, const char *word);
-/* Register one of the command's own files. Call it before the first scenario is read. */
+/* Register a file from the command line. Call this before the first scenario is read. */
 void named_paths_give(struct named_paths *all, const char *file);
 bool named_paths_is_given(const struct named_paths *all, const char *file);
 /* The command's files are read in two parts, so that a search for a MetricSeries parses little. */
 enum given_part { GIVEN_MANIFESTS, GIVEN_SERIES, GIVEN_PARTS };
 /*
- * Return the manifests or the MetricSeries in the command's own files, as `part` selects. Returns
- * NULL if memory runs out.
+ * Return the manifests or the MetricSeries in the files from the command line, as `part` selects.
+ * Returns NULL if memory runs out.
  */
 struct named_path *named_paths_read_given(struct named_paths *all, enum given_part part);
 bool named_path_has_file(const struct named_path *p, struct input_id file);
