@@ -8,10 +8,11 @@
 struct named_paths;
 
 /*
- * Collect the objects that a file holds or names, each as a document with the name of its own file.
- * Lists are expanded, and a scenario gives its Canaries and the objects beside them. If scenarios
- * share `paths`, which may be NULL, only the first gets the objects beside the Canaries. Everything
- * lives in `arena`. Returns 0, -EINVAL with the mistakes in `diags`, or -ENOMEM.
+ * Collect the Kubernetes objects that a file holds or names, each as a document with the name of
+ * its own file. Lists are expanded. A scenario gives its Canaries, and the objects of other kinds
+ * in the paths that it names. If calls share the cache `paths`, which may be NULL, only the first
+ * to name a path gets those other objects. Everything lives in `arena`. Returns 0, -EINVAL with the
+ * mistakes in `diags`, or -ENOMEM.
  */
 int scenario_objects(struct arena *arena, struct diags *diags, const char *file,
                      const struct documents *docs, struct named_paths *paths,

@@ -48,7 +48,10 @@ static bool grows_with_traffic(const struct own_query *q)
     return counts_good && degree_of(q->meaning.tree) != 0;
 }
 
-/* Match a regular expression against "METRIC TEMPLATE", the metric's two names in lower case. */
+/*
+ * Check whether the regular expression `pattern` matches the text "METRIC TEMPLATE": the names of
+ * the metric and of its MetricTemplate, in lower case.
+ */
 static bool is_named(const struct metric_spec *m, const char *pattern)
 {
     char name[2 * 128];
@@ -207,8 +210,9 @@ static bool has_only_bounds(const struct metric_spec *m)
 }
 
 /*
- * Compare the answers for a very fast and a very slow version. If no latency is stated, any real
- * one lies between the two.
+ * Find how a latency query's value responds to a slower version. If the real latency is stated, the
+ * value must change for a tenfold slowdown to count as moving. Otherwise compare a very fast and a
+ * very slow version, because any real latency lies between the two.
  */
 enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
                                         const struct metric_spec *m)

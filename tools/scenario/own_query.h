@@ -38,8 +38,8 @@ struct answer own_query_answer(const struct own_query *q, struct arena *arena, d
 enum latency_response own_query_latency(const struct own_query *q, struct arena *arena,
                                         const struct metric_spec *m);
 /*
- * Check whether the query may pass a healthy version and stop a bad one. It is for a query that a
- * cluster may answer differently, and assumes that the simulated answers are right.
+ * Check whether the query may pass a healthy version and stop a bad one, provided that its
+ * simulated values are right. Use this when a real cluster may answer the query differently.
  */
 bool own_query_may_work(const struct own_query *q, struct arena *arena,
                         const struct metric_spec *m);

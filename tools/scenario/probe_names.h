@@ -6,7 +6,7 @@
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
-/* Check whether the value of a label stands for this path. */
+/* Check whether a metric label's value names this URL path, as "ready_z" names /ready-z. */
 bool names_path(const char *value, const char *path);
 /*
  * Check whether a label value names a common health or metrics endpoint, such as /healthz. The

@@ -8,8 +8,10 @@
 #include "tools/scenario/selection.h"
 
 /*
- * Create a source that evaluates `tree` on the traffic model. It borrows the tree, the selections'
- * parts and the model. Returns NULL if memory runs out.
+ * Create a source of metric values that evaluates the query `tree` on the traffic model. Set
+ * `is_of_primary` if the query was written for the primary; otherwise the source swaps the versions
+ * when it is asked for the primary's value. It borrows the tree, the lists in `selections` and the
+ * model. Returns NULL if memory runs out.
  */
 const struct metric_source *query_source_new(struct arena *arena, const struct promql_tree *tree,
                                              const struct selections *selections,

@@ -78,8 +78,9 @@ const char *selections_of(const struct selection_context *x, const struct metric
 bool selections_mix_versions(const struct selections *all);
 
 /*
- * Set one->form to the selector's type of series, such as a count, a sum or buckets. This and the
- * next two functions are in series_names.c.
+ * Set one->form to the selector's type of series, such as a count, a sum or buckets. `in_histogram`
+ * says that the selector is inside a function such as histogram_quantile. This and the next two
+ * functions are in series_names.c.
  */
 void selection_read_form(struct selection *one, bool in_histogram);
 bool selection_is_about_requests(const struct selection *one, const struct metric_meaning *meaning,

@@ -12,7 +12,10 @@
 /* Append `s`, padded with blanks to `width`. With `right`, it is aligned to the right. */
 void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);
-/* Append a value or a bound, in the unit of the check's metric. */
+/*
+ * Append a value or a bound, in the unit of the check's metric. The built-in request-duration is
+ * cut to whole milliseconds; other numbers get two decimals unless `exact` is set.
+ */
 void part_value(struct strbuf *out, const struct row *check, double value, bool exact);
 /* Append `before`, and then the row's text, escaped to stay on one line. */
 void part_text(struct strbuf *out, const char *before, const struct row *row);
@@ -21,7 +24,10 @@ void part_message(struct strbuf *out, const struct row *row);
 
 /* Check whether a check's result is only assumed, because its custom metric has no source. */
 bool part_is_assumed(const struct scenario_run *run, const struct row *check);
-/* Check whether a row counts against the release: a failed check, a failed webhook or a crash. */
+/*
+ * Check whether a row counts against the release: a failed check of a metric that is not
+ * observe-only, or the Event of a crash or of a failed pre-rollout or rollout webhook.
+ */
 bool part_is_failure(const struct row *row);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);

@@ -50,7 +50,10 @@ struct strbuf *timeline_line(struct timeline *t, const struct timeline_block *b)
 void timeline_block_end(struct timeline *t, const struct timeline_block *b);
 /* Print the pending count of repeated blocks and an empty line, and release the buffers. */
 void timeline_end(struct timeline *t);
-/* Begin a closing line from name, last phase and time: `✗ test/podinfo: Failed at 9m`. */
+/*
+ * Print the start of a Canary's summary line, such as `✗ test/podinfo: Failed at 9m`. If `deleted`
+ * is set, that word replaces the phase.
+ */
 void timeline_verdict(const struct timeline *t, const struct timeline_block *end, bool deleted);
 /* Change the colour of what follows in `out`, if the timeline has colours. */
 void timeline_ink(const struct timeline *t, struct strbuf *out, enum ink which);

@@ -18,7 +18,10 @@ const char *wording_template(enum note_kind kind, uint32_t n);
  * false past the last wording.
  */
 bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n);
-/* Adds two lines for each earlier wording in a run: today's line of its trace, and the old one. */
+/*
+ * For each line of the run's trace that an earlier Coalmine version worded differently, append the
+ * current line and then the old one. A line with several old wordings gets a pair for each.
+ */
 void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
                              const struct record *record);
 
