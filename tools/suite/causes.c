@@ -30,8 +30,9 @@ void suite_add_cause(struct test_case *c, const char *file, const struct node *p
 }
 
 /*
- * Add a cause that points to metric `index` or to its template's query. In a Canary that was
- * converted from a Rollout, only the queries have line numbers.
+ * Add `what` to the causes of the test's failure, with the file and line of metric `index`. If the
+ * metric has a MetricTemplate, point to its query instead when `is_about_query` is set. Do so for a
+ * converted Rollout too, where only the queries have line numbers.
  */
 static void add_line(struct test_case *c, const struct scenario_canary *canary, uint32_t index,
                      bool is_about_query, const char *what)

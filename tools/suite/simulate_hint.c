@@ -20,8 +20,8 @@ static bool has_scenario_below(const struct search *x, const char *path, size_t 
 }
 
 /*
- * Return the length of the outermost folder in `file` that lies within an argument and holds no
- * scenario. If there is none, return the length of `file`.
+ * Find the outermost folder of the path `file` that holds no scenario and is within a path from the
+ * command line. Returns the length of that prefix with its slash, or else the length of `file`.
  */
 static size_t widest_folder(const struct search *x, const char *file)
 {
