@@ -13,7 +13,8 @@
  * - a comment goes on as a comment, and an excerpt of a source file is cut;
  * - a command gets lines of its own, joined by backslashes, so that it can still be pasted.
  *
- * Colours take no room. A word that is longer than a line stays whole.
+ * Colours take no room. A word that is longer than a line stays whole. Nothing is wrapped if
+ * `columns` is below 30.
  */
 void line_wrap(struct strbuf *out, const char *line, size_t columns);
 

@@ -62,8 +62,9 @@ static void erase_progress(void)
 /* ---- streams ---- */
 
 /*
- * Write the complete lines in `bytes` wrapped, and buffer the rest; data passes unchanged. The
- * width is read each time, because windows change, and a forked child may write into a file.
+ * Wrap and write the complete lines in `bytes`, and buffer the rest. With s->is_data, write all
+ * bytes unchanged. Returns false on failure. The terminal's width is read each time, because
+ * windows change, and a forked child may write into a file.
  */
 static bool write_lines(struct stream *s, const char *bytes, size_t len)
 {

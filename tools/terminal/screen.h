@@ -26,13 +26,13 @@ void screen_close(void);
  */
 bool screen_shows_progress(void);
 /*
- * Show progress such as "fetching 3 of 12". This hides the count of releases until `done` reaches
- * `count`.
+ * Show progress such as "fetching 3 of 12", where `done` is 2. Until `done` reaches `count`, this
+ * replaces the progress line "simulating release N of M".
  */
 void screen_show_step(const char *doing, size_t done, size_t count);
 /*
- * Add `count` to the releases that will be simulated, or to those that have been, for the progress
- * line.
+ * Update the progress line "simulating release N of M". screen_expect_releases adds `count` to M,
+ * and screen_count_releases adds it to N.
  */
 void screen_expect_releases(size_t count);
 void screen_count_releases(size_t count);
