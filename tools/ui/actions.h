@@ -66,7 +66,10 @@ struct gate_place {
  * or if its URL leads elsewhere; such a gate must be opened in its own service.
  */
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place);
-/* The path of /gate/VERB in the API server's proxy; NULL where gate_find fails. */
+/*
+ * Return the API server's proxy path to /gate/VERB of the webhook's load tester. Returns NULL if
+ * the webhook is not a gate at a load tester in the cluster.
+ */
 const char *gate_path(struct arena *arena, const struct hook_spec *hook, const char *verb);
 
 #endif

@@ -33,7 +33,10 @@ struct canary_events canary_events_read(struct kube_cache *events, struct arena 
 /* Insert an Event into the list, in time order. */
 void canary_events_add(struct canary_events *events, struct arena *arena,
                        const struct canary_event *one);
-/* Remove unused fields from an Event before it is cached. This is a kube_cache_options.keep. */
+/*
+ * Remove unused fields from an Event before it is cached, as the callback kube_cache_options.keep.
+ * Always returns true, so that every Event is kept.
+ */
 bool canary_events_keep(void *ctx, cJSON *event);
 /*
  * Return the length of the Canary's name within an Event's name, which is the part before the last

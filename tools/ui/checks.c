@@ -291,8 +291,9 @@ cJSON *build_checks(const struct telling *tell)
 /* ---- the course ---- */
 
 /*
- * Return the effective weight at a point in the status's history of checks. If pods get work as
- * soon as they start, a stored 0 means the first pods' weight during the analysis, and 0 after it.
+ * Return the canary's effective weight at a point in the status's history of checks. If its pods
+ * get work as soon as they start, a stored 0 means the first step's weight. Only for the last point
+ * does the release's current state decide.
  */
 static int32_t weight_at(const struct outlook *o, uint32_t point)
 {

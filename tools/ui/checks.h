@@ -4,7 +4,7 @@
 
 #include "tools/ui/internal.h"
 
-/* A Canary's outlook with its parsed Events, from which the checks and the timeline are built. */
+/* A Canary's state and parsed Events, from which the dashboard's checks and timeline are built. */
 struct telling {
     const struct outlook *o;
     const struct event_text *texts; /* what each of its Events means */

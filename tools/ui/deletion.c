@@ -13,8 +13,9 @@ struct search {
 };
 
 /*
- * Get an object, and note it as a loss if a Canary owns it and it has the apex Service's name.
- * Clients call the objects with that name; the others only lead to one version.
+ * Get an object, and list it as deleted with the Canary if a Canary owns it and it has the apex
+ * Service's name. Clients call the objects with that name; the others only lead to one version.
+ * Returns 0, -ENOENT or -EIO.
  */
 static int get_and_note(void *self, const struct resource *resource, const char *ns,
                         const char *name, cJSON **ret_object, struct strbuf *reterr_text)
@@ -43,8 +44,8 @@ static bool read_service(struct search *s, const char *ns)
 }
 
 /*
- * Note the route objects that would be lost. Only the router knows them, so ask it for the weights,
- * which makes it read them. Returns false if they cannot be read.
+ * Add the route objects that would be deleted with the Canary to s->losses. Only the router knows
+ * them, so ask it for the weights, which makes it read them. Returns false if they cannot be read.
  */
 static bool read_routes(struct search *s, const struct outlook *o)
 {

@@ -28,7 +28,10 @@ void demo_start(struct demo *t, void (*on_change)(void *ctx, const char *ns, con
                 void *ctx);
 void demo_stop(struct demo *t);
 
-/* Return the demo's caches of Canaries and of Events, which stand in for a cluster's watches. */
+/*
+ * Return the demo's cache of Canaries (demo_canaries) or of Events (demo_events). The caches stand
+ * in for a cluster's watches.
+ */
 struct kube_cache *demo_canaries(const struct demo *t);
 struct kube_cache *demo_events(const struct demo *t);
 

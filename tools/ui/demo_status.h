@@ -30,7 +30,10 @@ struct demo_state {
     const char *values; /* JSON; NULL = the tick measured nothing */
 };
 
-/* The Canary as it was written, with all lengths of time shortened. The caller frees it. */
+/*
+ * Build the demo's copy of the Canary `written`, with its analysis interval, step lengths and bake
+ * time divided by `slower`. The caller frees it.
+ */
 cJSON *demo_object_build(const cJSON *written, const struct spec *spec, int64_t slower);
 /* The next status of `canary`, in a demo that began at `start_ms`. The caller frees it. */
 cJSON *demo_status_build(const cJSON *canary, const struct demo_state *state, int64_t start_ms,
