@@ -3,7 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* The length of a host without its port; 0 for what is no host. */
+/* Return the length of `host` without its port, or 0 if it is not of the form NAME[:PORT]. */
 static size_t name_length(const char *host)
 {
     size_t len = *host == '[' ? strcspn(host, "]") + 1 : strcspn(host, ":");

@@ -17,7 +17,7 @@ struct guard {
  * the HTTP status to refuse it with, and the reason in *reterr_why.
  */
 int guard_check(const struct guard *g, const struct server_call *call, const char **reterr_why);
-/* Is it `localhost`, a loopback address, or one of `hosts`, with any port or none? */
+/* Check whether `host`, without its port, is localhost, 127.0.0.1, [::1] or one of g->hosts. */
 bool guard_knows_host(const struct guard *g, const char *host);
 
 #endif

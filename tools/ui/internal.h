@@ -45,7 +45,10 @@ void ui_refuse(struct server_call *call, int status, const char *why);
 
 /* ---- watches.c ---- */
 
-/* Create the caches that the options do not provide. Returns false when memory is out. */
+/*
+ * Create the caches of Canaries and Events, unless the dashboard's options provide them. Returns
+ * false when memory is out.
+ */
 bool watches_open(struct ui *ui);
 /* Start the dashboard's own watches, unless they are running. */
 void watches_start(struct ui *ui);
@@ -64,7 +67,7 @@ int64_t ui_now_ms(const struct ui *ui);
 struct outlook_options ui_outlook_options(const struct ui *ui);
 cJSON *build_time(int64_t ms); /* null for 0 */
 cJSON *build_text_or_null(const char *text);
-/* Build the JSON for the n-th tick of the forecast. */
+/* Build the JSON for the n-th of the release's predicted ticks. 0 is the next tick. */
 cJSON *build_step(const struct outlook *o, size_t n);
 /* Build the JSON for a Canary's row in the table. */
 cJSON *build_row(const struct outlook *o);
@@ -78,14 +81,14 @@ const struct strbuf *rollouts_row(struct ui *ui, const struct kube_entry *entry)
 void rollouts_ask_gates(struct ui *ui);
 
 #define PIECE_ROWS 32 /* rows that one page gets before the others have their turn */
-/* How far a list has been written. All zero before it begins, and after its end. */
+/* How much of the Canary list has been written. All zero before its start and after its end. */
 struct list_cursor {
     bool begun, has_rows;
     char ns[64], name[254]; /* the next Canary: others may come and go between two pieces */
 };
 /*
- * Append the next piece of the answer to GET /api/v1/rollouts, which is one line. Returns false
- * after the last piece.
+ * Append the next piece of the JSON list of the Canaries that `user` may see, and advance `at`. A
+ * piece has no newline. Returns false if this piece was the last.
  */
 bool rollouts_add_piece(struct strbuf *out, struct ui *ui, const struct ui_user *user,
                         struct list_cursor *at);
@@ -102,11 +105,11 @@ void rollout_act(struct ui *ui, struct server_call *call);
 
 /* GET /api/v1/events */
 void stream_answer(struct ui *ui, struct ui_user *user, struct server_call *call);
-/* Something about this Canary has changed: tell the listeners soon. */
+/* Drop the cached row of a changed Canary, and schedule an update for the open dashboards. */
 void stream_note(struct ui *ui, const char *ns, const char *name, size_t name_len);
-/* Send the whole list to all listeners again soon. */
+/* Schedule the whole Canary list to be sent again to all open dashboards. */
 void stream_renew(struct ui *ui);
-/* Send changes to the listeners until the dashboard stops. This is the body of a task. */
+/* Send changes to the clients of GET /api/v1/events until ui_stop(). This is a task's body. */
 void stream_run(struct ui *ui);
 
 #endif

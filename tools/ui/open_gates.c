@@ -91,7 +91,10 @@ static struct tester *tester_add(struct open_gates *g, size_t place, const char 
     return more[place] = t;
 }
 
-/* The load tester of a gate, added if it is new. NULL for other webhooks. */
+/*
+ * Find the load tester that serves the gate `hook`, and add it to `g` if it is new. Returns NULL if
+ * the webhook is not a gate of a load tester, `g` is NULL, or memory is out.
+ */
 static struct tester *tester_of(struct open_gates *g, struct arena *arena,
                                 const struct hook_spec *hook)
 {
@@ -178,8 +181,8 @@ static void learn(struct open_gates *g, struct tester *t, const cJSON *names)
 /* ---- asking ---- */
 
 /*
- * Ask a load tester at its own URL for its open gates. Like ask_by_proxy, this returns the HTTP
- * status, or -Exxx.
+ * Ask a load tester at its own URL for its open gates. Returns the HTTP status, or -Exxx. With
+ * status 200, *ret_answer gets the parsed body, which the caller frees.
  */
 static int ask_directly(struct http_client *web, const char *url, cJSON **ret_answer)
 {

@@ -29,12 +29,18 @@ struct arena;
 struct open_gates;
 /* Create a tracker of open gates. Returns NULL when memory is out. */
 struct open_gates *open_gates_new(const struct open_gates_options *options);
-/* Cancel the requests under way, and make no more. NULL is fine, here and below. */
+/*
+ * Cancel the running requests to load testers, and make no more. `g` may be NULL in all functions
+ * of this file.
+ */
 void open_gates_stop(struct open_gates *g);
 /* Free the tracker, whose tasks must have ended. */
 void open_gates_free(struct open_gates *g);
 
-/* Is this webhook of a Canary an open gate? Its load tester is asked from now on. Never waits. */
+/*
+ * Check whether `hook` is a gate that is open for the Canary ns/name, according to its load
+ * tester's last answer. A new load tester is added to those that are polled. Never waits.
+ */
 bool open_gates_has(struct open_gates *g, struct arena *arena, const struct hook_spec *hook,
                     const char *ns, const char *name);
 /*
@@ -47,7 +53,7 @@ void open_gates_doubt(struct open_gates *g, struct arena *arena, const struct ho
  * `wait_ms` for the answers.
  */
 void open_gates_ask(struct open_gates *g, int64_t wait_ms);
-/* How many load testers have neither answered nor refused yet. */
+/* Count the load testers whose first request has not yet ended with an answer or an error. */
 size_t open_gates_unheard(const struct open_gates *g);
 
 #endif

@@ -84,8 +84,9 @@ static const char *namespace_of(const struct playing *p)
 }
 
 /*
- * Find the command line's file that the editor's text came from, or return NULL. Once the objects
- * appended from other files are edited, the text matches no file and is checked alone.
+ * Find the file on the command line that the editor's text came from, or return NULL. The text ends
+ * with the objects that its Canaries need from other files. If the user has edited those, it
+ * matches no file, and is checked alone.
  */
 static const struct ui_file *file_of(const struct playing *p)
 {
@@ -99,8 +100,8 @@ static const struct ui_file *file_of(const struct playing *p)
 }
 
 /*
- * Run `check` on the text, and append its JSON without the closing brace. As on the command line, a
- * file gets the rules about traffic only if the request rate is given.
+ * Run `check` on the editor's YAML, and append the JSON result without its closing brace. YAML from
+ * a file gets the rules about traffic only if the request rate is given, as on the command line.
  */
 static void add_findings(struct strbuf *out, const struct playing *p)
 {
@@ -161,8 +162,8 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
 }
 
 /*
- * Build the simulation's model from the objects of the text, as `coalmine sweep` does from its
- * files.
+ * Build the simulation's model in `p` for the Canary `doc`, as `coalmine sweep` does. `all` holds
+ * the objects in the editor.
  */
 static void read_model(struct playing *p, const struct manifests *all, const struct document *doc)
 {

@@ -13,8 +13,9 @@
 
 struct ui_options;
 /*
- * Answer the body of POST /api/v1/play. A text that is one of the files of `options`, which may be
- * NULL, is checked among those. Returns the HTTP status; `out` gets the JSON.
+ * Answer POST /api/v1/play: check and simulate the Canary in the request's YAML. If that YAML came
+ * from a file in `options`, it is checked together with the other files. `options` may be NULL.
+ * Returns the HTTP status; `out` gets the JSON.
  */
 int play_answer(struct strbuf *out, const struct ui_options *options, const char *body, size_t len);
 

@@ -43,7 +43,7 @@ static bool is_selected(const cJSON *selector, const cJSON *pod)
     return true;
 }
 
-/* Does the route lead users to this version? */
+/* Check whether the route sends traffic to this version, judging by the phase and the weight. */
 static bool is_routed(const struct side *s)
 {
     const struct outlook *o = s->o;
@@ -64,7 +64,10 @@ static bool has_users(const struct side *s, const cJSON *pod, bool ready)
     return s->selector ? is_selected(s->selector, pod) : s->o->canary.spec.in_place || is_routed(s);
 }
 
-/* "OOMKilled in app": how the container ended before it was started again. NULL = not known. */
+/*
+ * Describe how the container ended before its last restart, such as "OOMKilled in app". Returns
+ * NULL if that is not known.
+ */
 static const char *restart_cause(struct arena *arena, const cJSON *container)
 {
     const cJSON *ended = json_at(container, "lastState", "terminated", NULL);
@@ -140,7 +143,7 @@ static bool is_on_side(const struct side *s, const cJSON *pod)
            (!s->stable_hash || (strcmp(hash_of(pod), s->stable_hash) == 0) == s->is_primary);
 }
 
-/* When `kubectl rollout restart` stamped this pod or template; 0 = never. */
+/* Return the time that `kubectl rollout restart` wrote into this pod or pod template, or 0. */
 static int64_t restart_ms_of(const cJSON *pod)
 {
     return json_time(json_at(pod, "metadata", "annotations", NULL),
@@ -300,7 +303,10 @@ static cJSON *read_side(struct side s, struct kube_client *kube, const char **pr
 
 /* ---- both versions ---- */
 
-/* The Service that users call, if no mesh or gateway stands before it. The caller frees it. */
+/*
+ * Get the apex Service if its selector, and not a mesh or gateway, decides which pods get traffic.
+ * Returns NULL otherwise, or on failure. The caller frees it.
+ */
 static cJSON *read_deciding_service(const struct outlook *o, struct kube_client *kube)
 {
     const struct spec *spec = &o->canary.spec;
@@ -324,7 +330,7 @@ static bool names_version_without_pods(const cJSON *deployment)
     return json_int(status, "replicas", 0) > 0 && json_int(status, "updatedReplicas", 0) == 0;
 }
 
-/* Has `kubectl rollout restart` stamped the Deployment since the stable pods were made? */
+/* Was `kubectl rollout restart` run on the Deployment after the stable pods were created? */
 static bool is_restart(const cJSON *deployment, const struct side *stable)
 {
     return stable->count > 0 && restart_ms_of(pod_template_of(deployment)) > stable->restart_ms;

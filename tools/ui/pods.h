@@ -6,9 +6,9 @@
 #include "tools/ui/outlook.h"
 
 /*
- * Read both workloads and their pods with the user's permissions, and describe them as JSON. The
- * member "problem" names what cannot be read. Returns NULL without a cluster, or for a target that
- * has no pods of its own. Waits for the API server.
+ * Read the workloads and pods of the old and the new version with the user's permissions, and
+ * describe them as JSON. The member "problem" names what cannot be read. Returns NULL without a
+ * cluster or a readable spec, or for a target without pods of its own. Waits for the API server.
  */
 cJSON *pods_build(const struct outlook *o, struct kube_client *kube);
 /* If the rollout waits for pods, put the first one that is not ready into o->holder. */

@@ -24,7 +24,10 @@ struct rows {
 /* Return a Canary's cached row, or NULL if there is none or it has expired. */
 const struct strbuf *rows_find(const struct rows *r, const char *ns, const char *name,
                                int64_t now_ms);
-/* Keep a row, whose text is taken over. Returns it, or NULL when memory is out. */
+/*
+ * Cache `json` as a Canary's row until `until_ms`, and release `json`. Returns the cached text, or
+ * NULL when memory is out.
+ */
 const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
                                struct strbuf *json, int64_t until_ms);
 /* Drop the cached row of a Canary that has changed or is gone. */

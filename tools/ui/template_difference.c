@@ -32,8 +32,8 @@ static bool is_primary_name(const cJSON *target, const cJSON *serving)
 static bool find_in_value(struct strbuf *path, const cJSON *target, const cJSON *serving);
 
 /*
- * Look for a difference within the member or item `name`. If there is one, extend `path` to it and
- * return true. Otherwise leave `path` unchanged.
+ * Compare `target` and `serving`, the two values of the member or list item `name`. If they differ,
+ * extend `path` to the first difference and return true. Otherwise leave `path` unchanged.
  */
 static bool find_below(struct strbuf *path, const char *name, bool is_item, const cJSON *target,
                        const cJSON *serving)

@@ -9,8 +9,8 @@
 #define AHEAD_NAMES_MAX 5
 
 /*
- * Check whether the release occupies a slot of the queue. It gives its slot up while it waits for a
- * person.
+ * Check whether the release counts against the limits on concurrent releases. It does not while it
+ * waits for a person.
  */
 bool turns_has_turn(const cJSON *record)
 {
