@@ -47,9 +47,9 @@ static void add_point(struct curve *c, double error, const struct whatif_result 
 }
 
 /*
- * Add points between the error rates `low` and `high` by bisection. The chance grows with the
- * errors, so between equal ends there is nothing to see. Error rates span powers of ten, so the
- * middle is their geometric mean.
+ * Add points to the curve by bisection between the error rates `low` and `high`, whose chances of a
+ * rollback are `p_low` and `p_high`. The chance grows with the errors, so stop where those two are
+ * close. Error rates span powers of ten, so the middle is their geometric mean.
  */
 static void halve(struct curve *c, double low, double p_low, double high, double p_high, int depth)
 {

@@ -23,8 +23,8 @@ extern const struct fault faults[FAULTS];
  */
 int fault_find(const char *name, const char **ret_near);
 /*
- * Simulate fault `f` under one setting of the plan's grid, at one of its rates. Returns the result
- * of whatif_run_cell.
+ * Simulate many releases with the fault `f`. `setting` and `rate` are indexes of a combination of
+ * Canary settings and of a request rate in the plan's grid. Returns 0 or -Exxx.
  */
 int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, const struct fault *f,
                struct whatif_result *ret_result);
@@ -38,8 +38,8 @@ static inline bool fault_is_caught(const struct whatif_result *r, double miss)
 }
 
 /*
- * Simulate the control, a release without a fault. A policy that stops it catches every fault for
- * the wrong reason. Returns the result of whatif_run_cell.
+ * Simulate many releases without a fault, as a control, at the grid's request rate number `rate`. A
+ * policy that stops them catches every fault for the wrong reason. Returns 0 or -Exxx.
  */
 int control_play(const struct whatif_plan *plan, size_t rate, struct whatif_result *ret_result);
 static inline bool control_is_promoted(const struct whatif_result *r)
@@ -48,16 +48,18 @@ static inline bool control_is_promoted(const struct whatif_result *r)
 }
 
 /*
- * Which of the faults `among` (bit n for faults[n]) get through? Clear cases take few runs. With
- * `first_only` it stops at the first. Returns 0 or an error of whatif_run.
+ * Simulate the faults in `among` (bit n for faults[n]), and set in *ret_missed those that the
+ * policy does not catch. Clear cases take few runs. With `first_only`, stop at the first missed
+ * fault. Returns 0 or -Exxx.
  */
 int faults_missed(const struct whatif_plan *plan, size_t setting, size_t rate, unsigned among,
                   bool first_only, unsigned *ret_missed);
 /* Append the names of the faults in `set`, such as "late-errors and slow-3x". */
 void faults_add_names(struct strbuf *out, unsigned set);
 /*
- * Set *ret_needs if the fault would get through without the metrics that count both versions. Then
- * nobody knows whether a cluster catches it. Returns 0 or an error of whatif_run_cell.
+ * Set *ret_needs if the fault would get through without the metrics whose queries mix the old and
+ * the new version. The simulation then cannot tell whether a real cluster catches the fault.
+ * Returns 0 or -Exxx.
  */
 int fault_needs_mixed_metric(const struct whatif_plan *plan, const struct healthy_service *h,
                              const struct fault *f, double miss, bool *ret_needs);

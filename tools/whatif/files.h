@@ -35,17 +35,22 @@ static inline struct callee whatif_callee(const struct whatif_source *s)
 
 /* Read the metrics of the Canary, and of the other members of its group, into f->metrics. */
 void whatif_files_metrics(const struct whatif_files *f, const struct whatif_source *source);
-/* Ask `check` what keeps this Canary's metrics and load tests from working (flaws.c). */
+/*
+ * Run `check` on the Canary, and add the mistakes that keep its metrics and load tests from working
+ * to f->metrics and f->notes (flaws.c).
+ */
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *source);
 /*
- * Check the model's reading of a metric against what its query answers. Call it after
- * whatif_files_flaws (answers.c).
+ * Evaluate a metric's query for a healthy and a failing version. If the simulation would give other
+ * values, record a mistake or leave the metric out. `why_not_evaluated` is NULL, or why the query
+ * cannot be evaluated. Call this after whatif_files_flaws(). Defined in answers.c.
  */
 void whatif_files_answers(const struct whatif_files *f, const struct metric_spec *m,
                           const struct own_query *q, const char *why_not_evaluated);
 /*
- * Fill in the rest of f->healthy from the MetricSeries, the load tests and defaults, and fit an
- * assumed latency to the metrics' bounds. Call it after whatif_files_metrics().
+ * Complete f->healthy, the description of the healthy service, from the MetricSeries, the load
+ * tests and defaults. If its latency is only assumed, lower it to stay below the metrics' bounds.
+ * Call this after whatif_files_metrics().
  */
 void whatif_files_healthy(const struct whatif_files *f, const struct whatif_source *source);
 /* Set the model's latency and scrape interval from `h`. Set m->slowdown and m->cold beforehand. */
@@ -56,7 +61,10 @@ void whatif_model_healthy(struct whatif_model *m, const struct healthy_service *
  */
 bool whatif_files_load(const struct whatif_files *f, const struct whatif_source *s);
 void whatif_files_cookie(const struct whatif_files *f, const struct canary *canary);
-/* Add notes on how replica-based steps are modelled. The shares themselves come with the spec. */
+/*
+ * Add notes on how replica-based steps are simulated. The model stays unchanged, because each
+ * step's share of the traffic follows from the spec.
+ */
 void whatif_files_pods(const struct whatif_files *f, const struct spec *spec);
 /* In in-place mode, add a note that the pods' start time is not modelled. */
 void whatif_files_in_place(const struct whatif_files *f, const struct spec *spec);

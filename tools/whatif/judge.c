@@ -43,8 +43,8 @@ static int add(struct check *c, const char *name, const cJSON *object)
 }
 
 /*
- * Does this finding count against a setting? Notes do not, and neither do rules between documents,
- * which would compare the settings with each other.
+ * Can this finding of `check` be blamed on a combination of --set values? Notes cannot. Neither can
+ * rules between documents, which would compare the combinations with each other.
  */
 static bool counts(const struct finding *f)
 {
@@ -115,7 +115,8 @@ static void blame(struct judging *j, const struct finding *f, size_t setting, bo
 }
 
 /*
- * Run `check` on the settings [first, first + count), and mark those with new errors in `refused`.
+ * Run `check` on the Canary with each combination of --set values in [first, first + count). Mark
+ * in `refused` those with an error that the unchanged Canary does not have. Returns 0 or -Exxx.
  */
 static int judge(struct judging *j, size_t first, size_t count, bool *refused)
 {

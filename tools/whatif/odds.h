@@ -11,7 +11,10 @@ struct odds {
     uint64_t runs, promoted, rolled_back; /* runs 0 = not known */
 };
 
-/* Run the release that the options of `simulate` describe many times. */
+/*
+ * Count the verdicts of many runs, with random requests, of the release that the options of
+ * `simulate` describe. The result's `runs` is 0 if the odds cannot be computed.
+ */
 struct odds odds_of_options(const struct args *args, const struct manifests *files,
                             const struct document *canary, const char *provider);
 /* Does more than one run in a hundred end differently than the single release did? */

@@ -5,7 +5,10 @@
 #include "tools/suite/test_suite.h"
 #include "tools/whatif/args.h"
 
-/* Test the Canary of the setup, which is among `files`. Release the case afterwards. */
+/*
+ * Run `coalmine test` on the setup's Canary, which is among `files`. Free the result with
+ * suite_release_case().
+ */
 struct test_case whatif_test(const struct whatif_setup *s, const struct args *args,
                              const struct manifests *files);
 /* Remember which scenarios among the command's files test the Canary, or its group, and pass. */

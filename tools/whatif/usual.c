@@ -46,7 +46,11 @@ void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args)
                                        100 * s->grid.errors[0], advice));
 }
 
-/* Check whether the latency is stated up to this quantile. A p100 only closes the range. */
+/*
+ * Check whether the service's latency is known at `quantile`, which may also stand for the mean. A
+ * measured latency must include this percentile or a higher one, other than p100, which only marks
+ * the maximum. Any other latency counts as known unless it is assumed.
+ */
 static bool knows_quantile(const struct healthy_service *h, double quantile)
 {
     const struct latency *l = &h->latency;
@@ -103,7 +107,10 @@ static bool query_has(const struct whatif_setup *s, uint32_t metric, matcher_tes
 
 /* ---- the values of a metric ---- */
 
-/* Check whether the values of a metric are known, for a service that never answers with a 4xx. */
+/*
+ * Check whether a history, a MetricSeries or an option gives the usual values of this metric,
+ * supposing that the service never answers with a 4xx.
+ */
 static bool is_known_without_4xx(const struct whatif_setup *s, uint32_t metric)
 {
     const struct spec *spec = &s->source.canary.spec;
@@ -160,7 +167,10 @@ const char *usual_assumed_metric(const struct whatif_setup *s)
     return "";
 }
 
-/* Compute the usual value of a metric in its own unit. Returns false if no file states it. */
+/*
+ * Compute a healthy service's value of a metric, in the metric's unit. Returns false if the value
+ * is not known, if it is a latency that was not measured, or if the simulation uses a history.
+ */
 static bool usual_value(const struct whatif_setup *s, uint32_t metric, double *ret_value)
 {
     const struct healthy_service *h = &s->healthy;

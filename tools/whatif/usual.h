@@ -6,7 +6,10 @@
 
 enum assumption { ASSUMES_RATE = 1, ASSUMES_ERRORS = 2, ASSUMES_LATENCY = 4 };
 
-/* Return the set of assumptions on which the figures of a healthy release rest. */
+/*
+ * Return which of a healthy service's request rate, error rate and latency are only assumed, as
+ * ASSUMES_* bits.
+ */
 unsigned usual_assumptions(const struct whatif_setup *s);
 /* Append a remark such as " (the error rate is assumed)". An empty set appends nothing. */
 void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
@@ -18,7 +21,8 @@ bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
 bool usual_may_fail_wrongly(const struct whatif_setup *s, uint32_t metric);
 /*
  * Name a metric whose values are not known, as in "; the values of metric M are assumed", or return
- * "". It skips what usual_assumptions() covers, and the 4xx rate, which no MetricSeries has.
+ * "". Skip observe-only metrics, and the 4xx rate, which no MetricSeries has. Also skip latency
+ * metrics if the whole latency is assumed, because usual_assumptions() reports that.
  */
 const char *usual_assumed_metric(const struct whatif_setup *s);
 /*
