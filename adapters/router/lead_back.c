@@ -6,19 +6,10 @@
  * All routers write a split as a list of destinations with a member `weight`.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "adapters/router/build.h"
+#include "adapters/router/destination.h"
 #include "adapters/router/testers.h"
-
-static bool leads_to(const cJSON *destination, const char *service)
-{
-    char *text = json_print(destination);
-    bool found = text != NULL && strstr(text, service) != NULL;
-
-    free(text);
-    return found;
-}
 
 static bool is_split(const cJSON *list)
 {
@@ -45,6 +36,11 @@ struct turn {
     const struct spec *spec;
 };
 
+static bool leads_to(const struct turn *t, const cJSON *destination, const char *service)
+{
+    return destination_is_service(destination_name(destination), t->spec->ns, service);
+}
+
 /*
  * Set the canary's and the primary's weights in one list of destinations. Returns true if the
  * canary must get no traffic, but the list has the canary without the primary, so no weight helps.
@@ -54,15 +50,15 @@ static bool turn_split(struct turn *t, cJSON *list)
     bool primary = false, canary = false;
 
     for (const cJSON *d = list->child; d != NULL; d = d->next) {
-        canary = canary || leads_to(d, t->canary);
-        primary = primary || leads_to(d, t->primary);
+        canary = canary || leads_to(t, d, t->canary);
+        primary = primary || leads_to(t, d, t->primary);
     }
     if (t->weight > 0 && !(primary && canary))
         return false;
     for (cJSON *d = list->child; d != NULL; d = d->next) {
-        if (leads_to(d, t->canary))
+        if (leads_to(t, d, t->canary))
             set_weight(d, t->weight);
-        else if (leads_to(d, t->primary))
+        else if (leads_to(t, d, t->primary))
             set_weight(d, 100 - t->weight);
     }
     t->done = t->done || primary;

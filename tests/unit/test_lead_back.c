@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/router/objectmap.h"
 #include "adapters/router/router.h"
 #include "adapters/router/service.h"
@@ -12,6 +13,9 @@
 #define AFFINITY "\"analysis\":{\"sessionAffinity\":{\"cookieName\":\"c\"}},"
 #define GATEWAY "\"gatewayRefs\":[{\"name\":\"g\"}],"
 #define MESH "\"meshName\":\"m\","
+#define ROUTE_REF                                                                                  \
+    "\"routeRef\":{\"apiVersion\":\"apisix.apache.org/v2\",\"kind\":\"ApisixRoute\","              \
+    "\"name\":\"app\"},"
 #define MATCH                                                                                      \
     "\"analysis\":{\"iterations\":5,\"match\":[{\"headers\":{\"x\":{\"exact\":\"y\"}}}]},"
 
@@ -32,7 +36,14 @@ static const struct way {
     {"appmesh:v1beta2", "", MESH},
     {"smi:v1alpha1", "", ""},
     {"smi:v1alpha2", "", ""},
+    {"smi:v1alpha3", "", ""},
+    {"linkerd", "", ""},
+    {"osm", "", ""},
+    {"gatewayapi:v1beta1", "", GATEWAY},
+    {"apisix", ROUTE_REF, ""},
 };
+
+static const char *const namespaces[] = {"test", "app-canary", "myapp-canary", "app-primary"};
 
 static uint64_t zeros(void *self)
 {
@@ -90,38 +101,49 @@ static struct routing routes(const cJSON *canary)
     return r;
 }
 
-static cJSON *canary_with(const struct way *way, const char *timeout)
+static cJSON *canary_with(const struct way *way, const char *ns, const char *timeout)
 {
     struct strbuf text = STRBUF_INIT;
     cJSON *canary;
 
     strbuf_addf(&text,
-                "{\"metadata\":{\"name\":\"app\",\"namespace\":\"test\"},\"spec\":{\"provider\":"
+                "{\"metadata\":{\"name\":\"app\",\"namespace\":\"%s\"},\"spec\":{\"provider\":"
                 "\"%s\",\"targetRef\":{\"apiVersion\":\"apps/v1\",\"kind\":\"Deployment\",\"name\":"
                 "\"app\"},%s\"service\":{%s\"port\":80,\"timeout\":\"%s\"}}}",
-                way->provider, way->more, way->service, timeout);
+                ns, way->provider, way->more, way->service, timeout);
     canary = json_parse(strbuf_str(&text), text.len, NULL);
     ck_assert_ptr_nonnull(canary);
     strbuf_release(&text);
     return canary;
 }
 
-START_TEST(everybody_is_led_back_by_weights_alone)
+/* Store an object named "app". */
+static void put(const struct resource *r, const char *ns, const char *spec)
 {
-    const struct way *way = &ways[_i];
-    cJSON *canary = canary_with(way, "15s"), *edited = canary_with(way, "77s");
+    cJSON *metadata = build_object("name", build_str("app"), "namespace", build_str(ns), NULL);
+
+    objectmap_put(
+        &map, r, ns, "app",
+        build_object("metadata", metadata, "spec", json_parse(spec, strlen(spec), NULL), NULL));
+}
+
+static void expect_rollback(const struct way *way, const char *ns)
+{
+    cJSON *canary = canary_with(way, ns, "15s"), *edited = canary_with(way, ns, "77s");
     struct routing r;
     char *text;
 
     objectmap_init(&map);
+    put(&RESOURCE_APISIX_ROUTE, ns,
+        "{\"http\":[{\"backends\":[{\"serviceName\":\"app\",\"servicePort\":80}]}]}");
     apply(canary, services);
     apply(canary, router_reconcile);
     apply(canary, split);
     ck_assert_int_gt(routes(canary).canary, 0);
     apply(edited, lead_back);
     r = routes(edited);
-    ck_assert_msg(r.primary == 100 && r.canary == 0, "%s %s: %d and %d", way->provider, way->more,
-                  (int)r.primary, (int)r.canary);
+    ck_assert_msg(r.primary == 100 && r.canary == 0, "%s %s in %s: %d and %d", way->provider,
+                  way->more, ns, (int)r.primary, (int)r.canary);
     text = json_print(map.objects);
     ck_assert_msg(strstr(text, "77") == NULL, "%s: the edit was written: %s", way->provider, text);
     free(text);
@@ -129,10 +151,46 @@ START_TEST(everybody_is_led_back_by_weights_alone)
     json_free(canary);
     json_free(edited);
 }
+
+START_TEST(everybody_is_led_back_by_weights_alone)
+{
+    for (int i = 0; i < COUNT(namespaces); i++)
+        expect_rollback(&ways[_i], namespaces[i]);
+}
+END_TEST
+
+START_TEST(the_mesh_routes_of_kuma_are_led_back)
+{
+    options.deviations = PROFILE_DEFAULT;
+    expect_rollback(&(struct way){"kuma", "", ""}, namespaces[_i]);
+    options.deviations = (struct deviations){0};
+}
+END_TEST
+
+START_TEST(a_rule_for_a_service_with_a_similar_name_stays)
+{
+    cJSON *canary = canary_with(&ways[0], "test", "15s");
+    char *text;
+
+    objectmap_init(&map);
+    put(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "test",
+        "{\"http\":[{\"route\":[{\"destination\":{\"host\":\"myapp-canary\"},\"weight\":100}]},"
+        "{\"route\":[{\"destination\":{\"host\":\"app-primary\"},\"weight\":60},"
+        "{\"destination\":{\"host\":\"app-canary.test.svc\"},\"weight\":40}]}]}");
+    apply(canary, lead_back);
+    text = json_print(map.objects);
+    ck_assert_msg(strstr(text, "\"myapp-canary\"},\"weight\":100"), "%s", text);
+    ck_assert_msg(strstr(text, "\"app-canary.test.svc\"},\"weight\":0"), "%s", text);
+    free(text);
+    objectmap_release(&map);
+    json_free(canary);
+}
 END_TEST
 
 static const struct test tests[] = {
     TEST_EACH(everybody_is_led_back_by_weights_alone, ways),
+    TEST_EACH(the_mesh_routes_of_kuma_are_led_back, namespaces),
+    TEST(a_rule_for_a_service_with_a_similar_name_stays),
 };
 
 int main(void)
