@@ -187,10 +187,40 @@ START_TEST(a_rule_for_a_service_with_a_similar_name_stays)
 }
 END_TEST
 
+static const struct {
+    const char *host;
+    bool is_saved;
+} found_hosts[] = {
+    {"app", true},          {"myapp-primary", true},         {"app.app-primary.svc", true},
+    {"app-primary", false}, {"app-primary.test.svc", false},
+};
+
+START_TEST(a_found_route_is_saved_unless_it_leads_to_the_primary)
+{
+    cJSON *canary = canary_with(&ways[0], "test", "15s");
+    char *text, *spec = build_text("{\"http\":[{\"route\":[{\"destination\":{\"host\":\"%s\"}}]}]}",
+                                   found_hosts[_i].host);
+
+    options.deviations = PROFILE_DEFAULT;
+    objectmap_init(&map);
+    put(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "test", spec);
+    apply(canary, router_reconcile);
+    text = json_print(map.objects);
+    ck_assert_msg((strstr(text, "coalmine.dev/found") != NULL) == found_hosts[_i].is_saved, "%s",
+                  found_hosts[_i].host);
+    options.deviations = (struct deviations){0};
+    free(text);
+    free(spec);
+    objectmap_release(&map);
+    json_free(canary);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(everybody_is_led_back_by_weights_alone, ways),
     TEST_EACH(the_mesh_routes_of_kuma_are_led_back, namespaces),
     TEST(a_rule_for_a_service_with_a_similar_name_stays),
+    TEST_EACH(a_found_route_is_saved_unless_it_leads_to_the_primary, found_hosts),
 };
 
 int main(void)
