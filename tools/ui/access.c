@@ -1,7 +1,6 @@
 #include "tools/ui/access.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
@@ -44,17 +43,17 @@ bool access_may(struct access_memory *m, const struct access *what)
                                 or_default(what->name, ""));
     uint64_t hash = 0;
     struct known_access *k;
-    bool allowed, known;
+    bool allowed;
 
     for (const char *p = question; *p; p++)
         hash = hash * 31 + (unsigned char)*p;
     k = &m->known[hash % KNOWN_MAX];
-    known = k->question && strcmp(k->question, question) == 0;
-    if (known && clock->mono_ms(clock->self) < k->until_ms) {
+    if (is_same_text(k->question, question) && clock->mono_ms(clock->self) < k->until_ms) {
         allowed = k->allowed;
         free(question);
     } else if (kube_may(m->kube, what, &allowed) != 0) {
-        allowed = known && k->allowed; /* no answer is no refusal: it is asked again */
+        /* Another question may have taken the slot while this task waited. */
+        allowed = is_same_text(k->question, question) && k->allowed;
         free(question);
     } else {
         free(k->question);
