@@ -95,6 +95,11 @@ compares "$web" 'name: web' 'changed: in the query of m, {{ ingress }} or {{ rou
 compares "$web" 'name: web' 'missing: the query of m is not known, and may read series of nginx' \
     < <(canary nginx '' 'templateRef: {name: t}' && echo "$all")
 
+# Provider kubernetes ignores weights, unless the steps are replica-based.
+compares '--provider linkerd' 'iterations: 10' < <(canary kubernetes)
+compares '--provider linkerd' 'analysis: {interval: 1m, threshold: 3, stepWeight: 10, maxWeight: 30,' 'lost: provider linkerd splits requests, not pods' \
+    < <(canary kubernetes | sed 's|namespace: prod|&, annotations: {coalmine.dev/weight-by: pods}|')
+
 # Gateways with objects of their own. Their prefixes end anywhere in a word, as Istio's do.
 object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: ${3#*/}, namespace: ${3%/*}}, spec: {$4}}"; }
 proxy() { object projectcontour.io/v1 HTTPProxy "$@"; }
