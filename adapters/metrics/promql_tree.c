@@ -5,20 +5,25 @@
 
 #include "adapters/base/pattern.h"
 
+/* Count the series selectors in `t`, and store the last one in `*ret_last`. */
+static size_t count_selectors(const struct promql_tree *t, const struct promql_tree **ret_last)
+{
+    size_t count = 0;
+
+    if (t->kind == PROMQL_SERIES) {
+        *ret_last = t;
+        return 1;
+    }
+    for (const struct promql_tree *part = t->first; part; part = part->next)
+        count += count_selectors(part, ret_last);
+    return count;
+}
+
 const struct promql_tree *promql_source(const struct promql_tree *t)
 {
-    const struct promql_tree *found = NULL;
+    const struct promql_tree *last = NULL;
 
-    if (t == NULL || t->kind == PROMQL_SERIES)
-        return t;
-    for (const struct promql_tree *part = t->first; part; part = part->next) {
-        const struct promql_tree *one = promql_source(part);
-
-        if (one && found)
-            return NULL;
-        found = one ? one : found;
-    }
-    return found;
+    return t && count_selectors(t, &last) == 1 ? last : NULL;
 }
 
 static const char *count_text(struct arena *arena, const char *selector, const char *window,

@@ -118,10 +118,7 @@ const char *promql_fixed_value(const struct promql_tree *selector, const char *l
 bool promql_lists(const struct promql_label *labels, const char *name);
 /* Does this aggregation, or this operator with on(…) or ignoring(…), keep the label? */
 bool promql_grouping_keeps(const struct promql_tree *t, const char *label);
-/*
- * Return the only series selector in `t`, or NULL if it has none or several. An operand that has
- * several counts as having none, so `(a + b) / c` gives c.
- */
+/* Return the only series selector in `t`, or NULL if it has none or several. */
 const struct promql_tree *promql_source(const struct promql_tree *t);
 
 #endif
