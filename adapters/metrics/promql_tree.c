@@ -59,14 +59,19 @@ static bool is_plain(const struct promql_tree *t, const char *sign)
            !t->negated;
 }
 
-/* The selector in last_over_time(SELECTOR[…]), or NULL. */
-static struct promql_tree *last_of(const struct promql_tree *t)
+/* Return the selector in FUNCTION(SELECTOR[…]), or NULL if `t` is anything else. */
+static struct promql_tree *selector_in(const struct promql_tree *t, const char *function)
 {
-    const bool fits = t->kind == PROMQL_CALL && t->name && strcmp(t->name, "last_over_time") == 0 &&
+    const bool fits = t->kind == PROMQL_CALL && t->name && strcmp(t->name, function) == 0 &&
                       !t->negated && t->first && t->first->kind == PROMQL_SERIES &&
                       t->first->name && !t->first->is_partial;
 
     return fits ? t->first : NULL;
+}
+
+static struct promql_tree *last_of(const struct promql_tree *t)
+{
+    return selector_in(t, "last_over_time");
 }
 
 static bool has_all_matchers(const struct promql_tree *t, const struct promql_matcher *wanted)
@@ -90,7 +95,7 @@ static bool is_same_selector(const struct promql_tree *a, const struct promql_tr
 }
 
 /*
- * Is `t` the term `last_over_time(NOW) - min_over_time(…) unless last_over_time(up)` for the
+ * Is `t` the term `last_over_time(NOW) - min_over_time(NOW) unless last_over_time(up)` for the
  * selector `now`? promql_count_of_old() writes it for a target without an earlier scrape.
  */
 static bool is_gain_without_past(const struct promql_tree *t, const struct promql_tree *now)
@@ -100,9 +105,8 @@ static bool is_gain_without_past(const struct promql_tree *t, const struct promq
     if (t->kind != PROMQL_BINARY || !promql_is(t, "unless") || !is_plain(t->first, "-"))
         return false;
     up = last_of(t->first->next);
-    least = t->first->first->next;
-    return up && strcmp(up->name, "up") == 0 && !up->matchers && least->kind == PROMQL_CALL &&
-           least->name && promql_is(least, "min_over_time") &&
+    least = selector_in(t->first->first->next, "min_over_time");
+    return up && strcmp(up->name, "up") == 0 && !up->matchers && is_same_selector(least, now) &&
            is_same_selector(last_of(t->first->first), now);
 }
 
