@@ -16,7 +16,8 @@
 bool retry_is_asked_for(const struct http_response *response)
 {
     return response->status == 429 || response->status == 502 ||
-           (response->status == 503 && !strstr(response->body, "time"));
+           (response->status == 503 && !strstr(response->body, "timeout") &&
+            !strstr(response->body, "timed out"));
 }
 
 static int64_t retry_after_ms(const struct http_response *response)

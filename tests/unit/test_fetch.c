@@ -146,9 +146,12 @@ START_TEST(a_limit_of_six_hours_is_found_and_remembered)
 }
 END_TEST
 
+static const char *const busy_bodies[] = {"Service Unavailable", "runtime config is not loaded",
+                                          "{\"timestamp\":1,\"status\":503}"};
+
 START_TEST(a_server_that_starts_is_waited_for)
 {
-    refuse_from_the_third(2, 503, "Service Unavailable");
+    refuse_from_the_third(2, 503, busy_bodies[_i]);
     ck_assert_int_eq(fetch(), 0);
     ck_assert_int_eq(fake.slept_ms, 1000 + 2000);
     ck_assert_uint_eq(server.accepted[FETCH_COUNTER], 0);
@@ -282,7 +285,7 @@ static const struct test tests[] = {
     TEST_EACH(a_count_is_read_with_any_number_of_digits, counts),
     GROUP("fetch", .setup = start, .teardown = stop),
     TEST(a_limit_of_six_hours_is_found_and_remembered),
-    TEST(a_server_that_starts_is_waited_for),
+    TEST_EACH(a_server_that_starts_is_waited_for, busy_bodies),
     TEST(a_query_that_times_out_is_halved),
     TEST(retry_after_is_obeyed_for_a_minute_at_most),
     TEST(a_server_that_stays_busy_counts_as_down),
