@@ -68,10 +68,10 @@ const char *metric_render(struct arena *arena, const char *text, const struct me
 
     if (arena_is_half_full(arena)) /* a tick needs the rest to go on */
         *reterr = "the queries of this Canary are too large together";
-    else if (parsed && template_render(parsed, model, scratch, &out, &error) == 0)
-        query = arena_strdup(arena, strbuf_str(&out));
-    else
+    else if (!parsed || template_render(parsed, model, scratch, &out, &error) != 0)
         *reterr = or_default(arena_strdup(arena, error.text), "out of memory");
+    else if ((query = arena_strdup(arena, strbuf_str(&out))) == NULL)
+        *reterr = "out of memory";
     strbuf_release(&out);
     arena_free(scratch);
     return query;

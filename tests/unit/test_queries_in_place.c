@@ -341,6 +341,17 @@ START_TEST(a_query_that_decides_nothing_may_select_both)
 }
 END_TEST
 
+START_TEST(a_query_that_does_not_fit_in_memory_has_a_reason)
+{
+    struct arena *small = arena_new_small(1024);
+    const char *text = arena_printf(arena, "%9000s", "up"), *why = NULL;
+
+    ck_assert_ptr_null(metric_render(small, text, &(struct metric_model){0}, &why));
+    ck_assert_pstr_eq(why, "out of memory");
+    arena_free(small);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("queries", .setup = begin, .teardown = end),
     TEST(pods_tell_a_target_from_its_copy_at_any_length_of_name),
@@ -348,6 +359,7 @@ static const struct test tests[] = {
     TEST_EACH(a_word_without_a_value_gives_no_query, lacking),
     TEST_EACH(built_in_queries_in_place_select_by_hash, families),
     TEST_EACH(a_query_selects_these_versions, selections),
+    TEST(a_query_that_does_not_fit_in_memory_has_a_reason),
     GROUP("operator", .setup = begin_world, .teardown = end_world),
     TEST(each_release_of_one_process_asks_about_its_own_pods),
     TEST(a_judge_compares_the_pods_of_two_hashes),
