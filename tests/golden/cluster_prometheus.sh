@@ -34,7 +34,7 @@ init_beside() { # SERVICE SPEC STATUS BODY: that Service gives this answer to ev
 END
     "$coalmine" cluster --port 0 --apply "$root/crds" --apply objects.yaml --write-kubeconfig kubeconfig >url &
     await url
-    exits 0 "$coalmine" init shop/web --kubeconfig kubeconfig
+    exits "${first_exit:-0}" "$coalmine" init shop/web --kubeconfig kubeconfig
 }
 
 test_the_chart_of_victoria_metrics_is_found() {
@@ -67,6 +67,15 @@ test_a_refusal_with_a_status_needs_a_right() {
     init_beside prometheus 'selector: {component: prometheus}, ports: [{port: 9090}]' \
         403 '{"kind": "Status", "status": "Failure", "reason": "Forbidden", "code": 403, "message": "forbidden"}'
     says 'the right to get services/proxy'
+}
+
+test_an_unwritable_series_file_is_not_blamed_on_prometheus() {
+    first_exit=1 init_beside prometheus 'selector: {component: prometheus}, ports: [{port: 9090}]' 200 '{"status": "success", "data": {"result": [
+        {"metric": {"__name__": "http_requests_total", "namespace": "shop", "pod": "web-7d9f8b6c5-x2x4z", "code": "200"},
+         "value": [1, "100"], "values": [[1, "100"]]}]}}'
+    exits 4 "$coalmine" init shop/web --kubeconfig kubeconfig --save-series missing/series.yaml
+    says 'cannot write missing/series.yaml'
+    does_not_say 'needs a Prometheus'
 }
 
 run_cases

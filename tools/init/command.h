@@ -29,6 +29,7 @@ struct init {
     struct manifests read; /* owns their documents */
     struct source *sources, *last_source;
     struct file_seen series_file; /* of --save-series, before Prometheus was asked */
+    bool prometheus_failed;       /* so init_write_canary() could not examine the application */
 };
 
 /* What `init` prints. */

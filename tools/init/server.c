@@ -85,6 +85,7 @@ int init_write_in_cluster(struct init *in, const struct object *deployment,
     if (server.provider)
         rc = init_write_canary(in, deployment, &asked);
     cluster_prometheus_close(&found);
-    return rc == EXIT_WORLD && !server.is_unavailable ? init_write_canary(in, deployment, wishes)
-                                                      : rc;
+    if (!server.provider || (in->prometheus_failed && !server.is_unavailable))
+        return init_write_canary(in, deployment, wishes);
+    return rc;
 }
