@@ -137,7 +137,7 @@ struct sealer *sealer_new(sqlite3 *db)
     if (s == NULL)
         return NULL;
     s->db = db;
-    if (prepare(s) && sealer_restore(s))
+    if (prepare(s))
         return s;
     sealer_free(s);
     return NULL;
@@ -197,9 +197,13 @@ bool sealer_restore(struct sealer *s)
 
     memset(s->ends, 0, sizeof(s->ends));
     for (int c = 0; ok && c < CHAIN_COUNT; c++) {
+        int rc;
+
         sqlite3_reset(st);
         sqlite3_bind_text(st, 1, names[c], -1, SQLITE_STATIC);
-        if (sqlite3_step(st) == SQLITE_ROW) {
+        rc = sqlite3_step(st);
+        ok = rc == SQLITE_ROW || rc == SQLITE_DONE;
+        if (rc == SQLITE_ROW) {
             const unsigned char *seal = sqlite3_column_text(st, 1);
 
             s->ends[c].last = sqlite3_column_int64(st, 0);

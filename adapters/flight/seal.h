@@ -45,7 +45,7 @@ bool sealer_add(struct sealer *s, enum chain chain, int64_t row);
 bool sealer_commit(struct sealer *s);
 /*
  * Reload each hash chain's last row number and hash from the file. Call it when a transaction has
- * begun. Returns false if the query cannot be prepared.
+ * begun. Returns false on a database error.
  */
 bool sealer_restore(struct sealer *s);
 /*
