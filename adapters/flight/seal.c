@@ -69,8 +69,10 @@ static int add_part(EVP_MD_CTX *sum, sqlite3_stmt *s, int64_t row)
     sqlite3_bind_int64(s, 1, row);
     while ((rc = sqlite3_step(s)) == SQLITE_ROW) {
         for (int i = 0; i < sqlite3_column_count(s); i++) {
-            if (!add_column(sum, s, i))
-                rc = SQLITE_NOMEM;
+            if (!add_column(sum, s, i)) {
+                sqlite3_reset(s);
+                return -EIO;
+            }
         }
         count++;
     }
