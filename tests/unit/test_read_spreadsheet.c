@@ -386,6 +386,22 @@ START_TEST(utf16_becomes_utf8)
 }
 END_TEST
 
+START_TEST(whole_milliseconds_are_no_dates)
+{
+    struct arena *arena = arena_new(0);
+
+    for (int ms = 0; ms < 1000; ms++) {
+        const char *text = arena_printf(arena, "32768.%03d,1\n60000,2\n", ms);
+        struct table_error error = {0};
+        struct table t = {0};
+
+        ck_assert_msg(table_read(&t, arena, &times, text, strlen(text), &error) == 0, "%s", text);
+        table_release(&t);
+    }
+    arena_free(arena);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(the_same_samples_are_read_from_every_form, same),
     TEST_EACH(a_number_is_read_as_the_others_of_its_table, numbers),
@@ -395,6 +411,7 @@ static const struct test tests[] = {
     TEST(a_column_is_found_by_the_name_that_the_user_gives),
     TEST_TIMES(a_table_that_is_too_long_is_refused_at_its_first_row_too_many, 3),
     TEST(utf16_becomes_utf8),
+    TEST(whole_milliseconds_are_no_dates),
 };
 
 int main(void)
