@@ -143,10 +143,11 @@ static void chat(struct check *c, const struct call *call)
 static bool speaks_of(const char *text, const char *const *words, const char *application)
 {
     for (; *words; words++) {
-        const char *at = strstr(text, *words);
-
-        if (at && (at == text || at[-1] < 'a' || at[-1] > 'z') && !strstr(application, *words))
-            return true;
+        if (strstr(application, *words))
+            continue;
+        for (const char *at = text; (at = strstr(at, *words)) != NULL; at++)
+            if (at == text || at[-1] < 'a' || at[-1] > 'z')
+                return true;
     }
     return false;
 }

@@ -1,4 +1,4 @@
-# says: CM515:18 CM515:19
+# says: CM515:18 CM515:19 CM515:22
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata:
@@ -19,3 +19,5 @@ spec:
       - {name: a, type: rollback, url: "http://flagger-loadtester.prod/"}
       - {name: b, type: rollback, url: "http://flagger-loadtester.prod/rollback/check"}
       - {name: c, type: rollback, url: "http://judge.prod/shall-we"}
+      - {name: gmail-mailer, type: rollback, url: "http://bridge.prod/d"}
+      - {name: oncall, type: rollback, url: "http://delegate.prod/gate"}
