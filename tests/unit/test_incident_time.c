@@ -60,6 +60,7 @@ static const struct period periods[] = {
     {"2026-03-03 15:30 CET", TUESDAY, NULL},
     {"Mar 3, 2026 6:30 AM PST", TUESDAY, NULL},
     {"Tue Mar 3 14:30", TUESDAY, NULL},
+    {"Feb 29 14:30", "2024-02-29T14:30:00Z", NULL},
     {"Tue Mar  3 14:30:00 2026", TUESDAY, NULL},
     {"Tue Mar 3 09:30:00 2026 -0500", TUESDAY, NULL},
     {"Thu Feb 29 14:30:00 2024 +0000", "2024-02-29T14:30:00Z", NULL},

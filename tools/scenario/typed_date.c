@@ -159,6 +159,8 @@ static ms_t in_last_year(ms_t local_ms, ms_t local_now_ms)
     const ms_t clock_ms = local_ms % CALENDAR_DAY_MS;
 
     year -= days_from_date(year, month, day) * CALENDAR_DAY_MS > local_now_ms;
+    while (month == 2 && days_from_date(year, month, day) == days_from_date(year, 3, 1))
+        year--; /* this year has no 29 February */
     return days_from_date(year, month, day) * CALENDAR_DAY_MS + clock_ms;
 }
 
