@@ -9,14 +9,17 @@
 
 /* ---- the edit ---- */
 
-static bool is_longer_list(const struct node *n, const cJSON *wanted)
+/* Is `n` an empty map that must get members, or a list that must shrink? */
+static bool needs_replacing(const struct node *n, const cJSON *wanted)
 {
+    if (n && cJSON_IsObject(wanted))
+        return wanted->child && node_member_count(n) == 0;
     return n && n->kind == NODE_LIST && n->u.list.count > (size_t)cJSON_GetArraySize(wanted);
 }
 
 /*
  * Add to `e` the text edits that give the YAML node `n` the value `wanted`. Members of a map are
- * changed or added, never removed. A member whose list must shrink is replaced as a whole.
+ * changed or added, never removed.
  */
 static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted)
 {
@@ -36,7 +39,7 @@ static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted
     for (const cJSON *part = wanted->child; part; part = part->next, i++) {
         if (n->kind == NODE_LIST && i < n->u.list.count)
             edit(e, n->u.list.items[i], part);
-        else if (part->string && is_longer_list(node_get(n, part->string), part))
+        else if (part->string && needs_replacing(node_get(n, part->string), part))
             yaml_replace_member(e, n, part->string, part->string, part);
         else if (n->kind == NODE_MAP && part->string && node_get(n, part->string))
             edit(e, node_get(n, part->string), part);
