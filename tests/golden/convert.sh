@@ -100,6 +100,9 @@ compares '--provider linkerd' 'iterations: 10' < <(canary kubernetes)
 compares '--provider linkerd' 'analysis: {interval: 1m, threshold: 3, stepWeight: 10, maxWeight: 30,' 'lost: provider linkerd splits requests, not pods' \
     < <(canary kubernetes | sed 's|namespace: prod|&, annotations: {coalmine.dev/weight-by: pods}|')
 
+# A lone CR and U+2028 end a line too.
+compares '--provider kuma' 'provider: kuma' < <(printf '# a\r# b\xe2\x80\xa8# c\n' && canary linkerd)
+
 # Gateways with objects of their own. Their prefixes end anywhere in a word, as Istio's do.
 object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: ${3#*/}, namespace: ${3%/*}}, spec: {$4}}"; }
 proxy() { object projectcontour.io/v1 HTTPProxy "$@"; }

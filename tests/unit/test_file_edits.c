@@ -30,8 +30,32 @@ START_TEST(advice_fills_an_empty_map)
 }
 END_TEST
 
+static const char *const line_ends[] = {"\n", "\r\n", "\r", "\xc2\x85", "\u2028", "\u2029"};
+
+START_TEST(edits_count_lines_as_the_parser_does)
+{
+    struct arena *arena = arena_new(0);
+    const char *end = line_ends[_i];
+    const char *text = arena_printf(arena, "a: 1%sb: 2%sc: |\n  x%sd: 4\ne: 5\n", end, end, end);
+    const struct node *map = yaml_read_map(arena, text, NULL);
+    struct strbuf out = STRBUF_INIT;
+    struct yaml_edits e;
+
+    yaml_edits_init(&e, text, strlen(text));
+    yaml_remove(&e, map, "b");
+    yaml_remove(&e, map, "c");
+    yaml_replace(&e, node_get(map, "d"), "new");
+    yaml_edits_apply(&e, &out);
+    ck_assert_str_eq(strbuf_str(&out), arena_printf(arena, "a: 1%sd: new\ne: 5\n", end));
+    yaml_edits_release(&e);
+    strbuf_release(&out);
+    arena_free(arena);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(advice_fills_an_empty_map, without_annotations),
+    TEST_EACH(edits_count_lines_as_the_parser_does, line_ends),
 };
 
 int main(void)

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/resource.h"
+#include "adapters/yaml/lines.h"
 #include "tools/convert/convert.h"
 #include "tools/scenario/objects.h"
 
@@ -21,9 +22,7 @@ struct copying {
 
 static const char *line_after(const struct copying *x, const char *at)
 {
-    const char *newline = memchr(at, '\n', (size_t)(x->end - at));
-
-    return newline ? newline + 1 : x->end;
+    return at + yaml_next_line(at, (size_t)(x->end - at), 0);
 }
 
 /*
