@@ -49,7 +49,7 @@ size_t place_shared(const char *a, const char *b)
     }
 }
 
-/* Return a bit mask of the environments, such as dev or prod, that words in the path name. */
+/* Return a bit mask of the environments, such as dev or prod, that appear as words in `path`. */
 static unsigned environments_of(const char *path)
 {
     static const struct {

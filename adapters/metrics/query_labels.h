@@ -15,7 +15,7 @@ enum label_presence {
 };
 /*
  * Does the result of `t` have `label`? The series are assumed to have a label if by(…) names it, or
- * if a matcher rejects its empty value.
+ * if a matcher rejects its empty value. The pod label is assumed too, except for recording rules.
  */
 enum label_presence query_label_presence(const struct promql_tree *t, const char *label);
 /* List the labels that matchers, by(…) and on(…) name, each once. Add "pod" if none names a pod. */

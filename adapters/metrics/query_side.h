@@ -18,8 +18,8 @@
 const char *query_of_side(struct arena *arena, const char *text, const struct metric_model *model,
                           bool primary, const char **reterr);
 /*
- * Return the metric's query template for the primary: the annotation judge-primary.METRIC if it is
- * set, or else `text`, the canary's template.
+ * Return the metric's query template for the primary, as set by an annotation such as
+ * judge-primary.METRIC or coalmine.dev/series. If none is set, return the canary's template `text`.
  */
 static inline const char *query_primary_template(const struct metric_spec *m, const char *text)
 {
