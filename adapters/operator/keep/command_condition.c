@@ -74,8 +74,8 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
 }
 
 /*
- * Should the status have the condition Steered? With `anyway`, it needs no pause, abort or answered
- * command. An existing condition is updated in every profile.
+ * Should the status have the condition Steered? It is added for a pause, an abort or an answered
+ * command, or if `anyway` is set. Some profiles never add it, but all update an existing one.
  */
 static bool is_wanted(const struct op_tick *t, const struct release_memory *memory, bool anyway)
 {
