@@ -246,7 +246,8 @@ bool reach_adds_gateway(const cJSON *own, const cJSON *other)
 
 /*
  * Does the route `other` send the Canary's Service exactly the paths that the Canary's route `own`
- * serves? Returns false if such a rule of `other` has a condition, which may guard its path.
+ * serves? Returns false if a rule of `other` for that Service has a condition, because the
+ * condition may guard its path.
  */
 static bool have_same_paths(const cJSON *own, const cJSON *other)
 {
@@ -282,8 +283,9 @@ bool reach_may_merge(const cJSON *own, const cJSON *other)
 /* ---- what a Canary widens ---- */
 
 /*
- * Does this rule of the route `reach` call the Canary's Service? Also works for kinds of routes
- * without hosts, whose rule summaries name a backend only if it is not named after the route.
+ * Does this rule of the route `reach` call the Canary's Service? In a route without hosts, a rule's
+ * summary has no list "services". Its "to" then names the backend, unless the backend is named
+ * after the route.
  */
 static bool serves_app(const cJSON *reach, const cJSON *rule, const cJSON *own)
 {

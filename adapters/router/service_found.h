@@ -10,8 +10,8 @@
 
 /*
  * Read the user's Service that has the apex name. Sets `*ret_service` to NULL if there is none, a
- * Canary owns it, the target is a Service, or the profile ignores its ports as Flagger does. The
- * caller frees it. Returns 0, or the code of the call's error.
+ * Canary owns it, the target is a Service, or the deviation from Flagger SHARE_PORTS is off. The
+ * caller frees the Service. Returns 0, or the code of the call's error.
  */
 int service_found(struct call *c, cJSON **ret_service);
 /*
