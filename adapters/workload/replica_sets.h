@@ -73,7 +73,8 @@ void sets_plan_restored(const struct replica_sets *s, struct object_plan *plan);
 void sets_plan_sizes(const struct replica_sets *s, struct object_plan *plan);
 /*
  * Plan to set the label coalmine.dev/side: to "canary" on the newest ReplicaSet if `begins`, or
- * else to "leaving" on the canary's ReplicaSet.
+ * else to "leaving" on the canary's ReplicaSet. Does nothing if the Deployment has the stable
+ * template.
  */
 void sets_plan_trial(const struct replica_sets *s, bool begins, struct object_plan *plan);
 /*
@@ -126,7 +127,10 @@ int stable_note(const struct workload_request *q, const struct replica_sets *s,
  */
 int stable_note_next(const struct workload_request *q, const struct replica_sets *s,
                      struct object_plan *ret_plan);
-/* Plan to recreate the stable ReplicaSet from its PodTemplate, if the ReplicaSet is missing. */
+/*
+ * Plan to recreate a missing stable ReplicaSet from its PodTemplate, unless the Deployment has zero
+ * replicas.
+ */
 void stable_plan_restore(const struct workload_request *q, const struct replica_sets *s,
                          struct object_plan *plan);
 /*

@@ -292,9 +292,9 @@ static bool update_is_stuck(const cJSON *target)
 }
 
 /*
- * Must the canary keep its pods while a revert updates the primary? It must if too few of the
- * primary's pods are ready, even if all exist. But if a quota refuses the primary's pods, the
- * canary has to make room for them.
+ * Must the canary keep its pods while a revert updates the primary? In surge mode, a canary with
+ * traffic must if too few of the primary's pods are ready, even if all exist. Returns false for a
+ * worker, for a canary that was edited since, and if a quota refuses the primary's pods.
  */
 static bool canary_is_still_needed(const struct sides *s, const struct split_moment *moment,
                                    const struct split_now *now)
