@@ -20,7 +20,8 @@ static bool takes_host(const char *pattern, const char *host)
 
 /*
  * Check whether the path of the routing entry `way` matches that of `request`. A regular expression
- * in `way` is not evaluated. It matches only if `request` has one too, and that one is its prefix.
+ * in `way` is not evaluated. It matches only if `request` has a regular expression too, and
+ * way->path begins with that text.
  */
 static bool takes_path(const struct way *way, const struct way *request)
 {
