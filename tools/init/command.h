@@ -50,8 +50,8 @@ int init_choose_deployment(const struct init *in, const struct object **ret_depl
 const char *init_piped_command(const struct init *in);
 
 /*
- * findings.c: run `check`, and add the findings that the new Canary has or causes to `result`.
- * Errors go to result->warnings too.
+ * findings.c: run `check`, and add the findings that the new Canary has or causes to `result`. Both
+ * errors and warnings go to result->warnings.
  */
 void init_add_findings(struct init *in, const struct app *app, struct result *result);
 /* Return the first error that `check` finds in `canary` but not in the existing Canary, or NULL. */

@@ -7,8 +7,8 @@
 
 /*
  * Parse `text`, and add its objects to `all`, including the items of each List. `home` has the
- * file's folder, and the namespace that a kustomization gives to its objects. Mistakes go to
- * `diags`. Returns 0 or -Exxx.
+ * folder of the file or of its kustomization, and the namespace that a kustomization gives to its
+ * objects. Mistakes go to `diags`. Returns 0 or -Exxx.
  */
 int objects_read(struct objects *all, struct diags *diags, const char *file, struct file_home home,
                  const char *text, size_t len);
@@ -18,8 +18,8 @@ struct objects objects_of_text(struct arena *arena, const char *text);
 bool objects_add_file(struct objects *all, const struct documents *docs, struct file_home home);
 /*
  * Return the object after `o`, the first one if `o` is NULL, or NULL at the end. Skip objects
- * without a name. Of those with the same kind and name, skip the ones whose files are further from
- * the file of `from`, unless `from` is NULL. `all` must have its index.
+ * without a name. Of those with the same kind, namespace and name, skip the ones whose files are
+ * further from the file of `from`, unless `from` is NULL. `all` must have its index.
  */
 const struct object *object_after(const struct objects *all, const struct object *from,
                                   const struct object *o);
