@@ -243,8 +243,9 @@ static void add_head(struct page *p)
 }
 
 /*
- * Prepare `sql`, a query of audited Canaries, and bind `with_first` to its parameter ?3. That flag
- * includes the Canaries that `init` would write for Deployments without one.
+ * Prepare `sql`, a query of audited Canaries, and bind `with_first` to its parameter ?3. If that
+ * flag is false, the condition IS_LISTED in `sql` leaves out the Canaries that `init` would write
+ * for Deployments without one.
  */
 static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 {
