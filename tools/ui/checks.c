@@ -292,8 +292,8 @@ cJSON *build_checks(const struct telling *tell)
 
 /*
  * Return the canary's effective weight at a point in the status's history of checks. If its pods
- * get work as soon as they start, a stored 0 means the first step's weight. Only for the last point
- * does the release's current state decide.
+ * get work as soon as they start, a stored 0 means the first step's weight. At the last point it
+ * means the current effective weight instead, because the analysis may have ended.
  */
 static int32_t weight_at(const struct outlook *o, uint32_t point)
 {

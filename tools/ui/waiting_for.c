@@ -310,8 +310,8 @@ static const char *with_who_aborted(const struct outlook *o, const char *sentenc
 }
 
 /*
- * Describe why the release was rolled back. Use the operator's own sentence, or, if it wrote none,
- * as with Flagger, the last Event about a failed check or a requested rollback.
+ * Describe why the release was rolled back. Use the operator's own sentence. If it wrote none, as
+ * with Flagger, use the last Event about a requested rollback or an obstacle other than a gate.
  */
 static struct holder of_failure(const struct outlook *o)
 {
@@ -485,8 +485,8 @@ static struct holder by_waiting_edits(const struct outlook *o)
 }
 
 /*
- * Report a silent operator as what blocks the release, if too much time has passed since `due_ms`,
- * after which it should have written again. Otherwise, or if `due_ms` is 0, return `h`.
+ * Report a silent operator as what blocks the release, if it has written nothing for too long after
+ * `due_ms`. Otherwise, or if `due_ms` is 0, return `h`.
  */
 static struct holder unless_silent(const struct outlook *o, struct holder h, int64_t due_ms,
                                    int64_t now_ms)
