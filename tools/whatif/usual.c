@@ -49,7 +49,7 @@ void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args)
 /*
  * Check whether the service's latency is known at `quantile`, which may also stand for the mean. A
  * measured latency must include this percentile or a higher one, other than p100, which only marks
- * the maximum. Any other latency counts as known unless it is assumed.
+ * the maximum. Any other latency counts as known if an option or a file gives it.
  */
 static bool knows_quantile(const struct healthy_service *h, double quantile)
 {

@@ -8,7 +8,7 @@ enum assumption { ASSUMES_RATE = 1, ASSUMES_ERRORS = 2, ASSUMES_LATENCY = 4 };
 
 /*
  * Return which of a healthy service's request rate, error rate and latency are only assumed, as
- * ASSUMES_* bits.
+ * ASSUMES_* bits. Without a history, an assumed latency counts only if a metric has a bound on it.
  */
 unsigned usual_assumptions(const struct whatif_setup *s);
 /* Append a remark such as " (the error rate is assumed)". An empty set appends nothing. */
