@@ -65,7 +65,8 @@ int flight_complete(sqlite3 *db, const char *path, char *reterr, size_t reterr_s
 
 /*
  * Create the file for its owner only, because the recorded answers are private. SQLite gives its
- * other files the same permissions. Errors other than lack of space are left for SQLite to report.
+ * other files the same permissions. Returns false if there is no space; SQLite reports other
+ * errors.
  */
 bool flight_make_private(const char *path)
 {

@@ -33,7 +33,10 @@ struct advice {
 };
 
 #define CHANGES_MAX 64
-/* List the changes that are worth trying on a Canary, the mildest first (changes.c). */
+/*
+ * List up to CHANGES_MAX changes that are worth trying on a Canary, grouped by setting (changes.c).
+ * If `s` has a grid, list its values instead. Returns their number.
+ */
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
                     struct change *ret_changes);

@@ -96,14 +96,14 @@ bool rollouts_add_piece(struct strbuf *out, struct ui *ui, const struct ui_user 
 /* ---- rollout.c ---- */
 
 #define ROLLOUT_PATH "/api/v1/rollouts/"
-/* GET /api/v1/rollouts/NAMESPACE/NAME */
+/* Answer GET /api/v1/rollouts/NAMESPACE/NAME with the details of that Canary. */
 void rollout_answer(struct ui *ui, struct server_call *call);
-/* POST /api/v1/rollouts/NAMESPACE/NAME/ACTION */
+/* Handle POST /api/v1/rollouts/NAMESPACE/NAME/ACTION, which applies an action to that Canary. */
 void rollout_act(struct ui *ui, struct server_call *call);
 
 /* ---- stream.c ---- */
 
-/* GET /api/v1/events */
+/* Answer GET /api/v1/events with server-sent events: the list of Canaries, then each change. */
 void stream_answer(struct ui *ui, struct ui_user *user, struct server_call *call);
 /* Drop the cached row of a changed Canary, and schedule an update for the open dashboards. */
 void stream_note(struct ui *ui, const char *ns, const char *name, size_t name_len);
