@@ -8,19 +8,21 @@
 
 const char *destination_name(const cJSON *destination)
 {
-    static const char *const paths[][3] = {
-        {"name"},                            /* Gateway API, Contour, Traefik, Kuma */
-        {"service"},                         /* SMI */
-        {"serviceName"},                     /* APISIX */
-        {"virtualNodeName"},                 /* App Mesh v1beta1 */
-        {"virtualNodeRef", "name"},          /* App Mesh v1beta2 */
-        {"destination", "host"},             /* Istio */
-        {"destination", "kuma.io/service"},  /* Kuma's TrafficRoute */
-        {"destination", "upstream", "name"}, /* Gloo */
+    static const char *const paths[][4] = {
+        {"name"},                               /* Gateway API, Contour, Traefik, Kuma */
+        {"service"},                            /* SMI */
+        {"serviceName"},                        /* APISIX */
+        {"virtualNodeName"},                    /* App Mesh v1beta1 */
+        {"virtualNodeRef", "name"},             /* App Mesh v1beta2 */
+        {"destination", "host"},                /* Istio */
+        {"destination", "kuma.io/service"},     /* Kuma's TrafficRoute */
+        {"destination", "upstream", "name"},    /* Gloo */
+        {"destination", "kube", "ref", "name"}, /* Gloo without an Upstream */
     };
 
     for (size_t i = 0; i < sizeof paths / sizeof *paths; i++) {
-        const cJSON *name = json_at(destination, paths[i][0], paths[i][1], paths[i][2], NULL);
+        const char *const *path = paths[i];
+        const cJSON *name = json_at(destination, path[0], path[1], path[2], path[3], NULL);
 
         if (cJSON_IsString(name))
             return name->valuestring;
@@ -28,11 +30,19 @@ const char *destination_name(const cJSON *destination)
     return "";
 }
 
+/* Check for NS-SERVICEupstream-PORT, or for NS-SERVICE-PORT, which Gloo's discovery creates. */
+static bool is_gloo_upstream(const char *name, const char *ns, const char *service)
+{
+    char *prefix = build_text("%s-%s", ns, service);
+    const char *rest = starts_with(name, prefix) ? name + strlen(prefix) : "";
+
+    free(prefix);
+    if (starts_with(rest, "upstream"))
+        rest += strlen("upstream");
+    return *rest == '-' && rest[1 + strspn(rest + 1, "0123456789")] == '\0';
+}
+
 bool destination_is_service(const char *name, const char *ns, const char *service)
 {
-    char *upstream = build_text("%s-%supstream-", ns, service);
-    const bool is_same = part_is(name, strcspn(name, "._"), service) || starts_with(name, upstream);
-
-    free(upstream);
-    return is_same;
+    return part_is(name, strcspn(name, "._"), service) || is_gloo_upstream(name, ns, service);
 }

@@ -8,7 +8,7 @@
 const char *destination_name(const cJSON *destination);
 /*
  * Check whether `name` stands for `service`. It may be the plain name, a host (SERVICE.NS.svc), a
- * Kuma tag (SERVICE_NS_svc_PORT) or a Gloo Upstream (NS-SERVICEupstream-PORT, where NS is `ns`).
+ * Kuma tag (SERVICE_NS_svc_PORT) or a Gloo Upstream of the Service in `ns`.
  */
 bool destination_is_service(const char *name, const char *ns, const char *service);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/router/destination.h"
 #include "adapters/router/objectmap.h"
 #include "adapters/router/router.h"
 #include "adapters/router/service.h"
@@ -216,11 +217,34 @@ START_TEST(a_found_route_is_saved_unless_it_leads_to_the_primary)
 }
 END_TEST
 
+static const struct {
+    const char *json;
+    bool is_canary;
+} gloo_destinations[] = {
+    {"{\"upstream\":{\"name\":\"test-app-canaryupstream-80\"}}", true},
+    {"{\"upstream\":{\"name\":\"test-app-canary-80\"}}", true},
+    {"{\"kube\":{\"ref\":{\"name\":\"app-canary\"},\"port\":80}}", true},
+    {"{\"upstream\":{\"name\":\"test-app-canary-2-80\"}}", false},
+    {"{\"upstream\":{\"name\":\"test-myapp-canary-80\"}}", false},
+};
+
+START_TEST(every_kind_of_gloo_destination_is_recognised)
+{
+    const char *text = gloo_destinations[_i].json;
+    cJSON *d = build_object("destination", json_parse(text, strlen(text), NULL), NULL);
+
+    ck_assert_int_eq(destination_is_service(destination_name(d), "test", "app-canary"),
+                     gloo_destinations[_i].is_canary);
+    json_free(d);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(everybody_is_led_back_by_weights_alone, ways),
     TEST_EACH(the_mesh_routes_of_kuma_are_led_back, namespaces),
     TEST(a_rule_for_a_service_with_a_similar_name_stays),
     TEST_EACH(a_found_route_is_saved_unless_it_leads_to_the_primary, found_hosts),
+    TEST_EACH(every_kind_of_gloo_destination_is_recognised, gloo_destinations),
 };
 
 int main(void)
