@@ -26,8 +26,8 @@ const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
 const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,
                                                   const struct whatif_setup *after);
 /*
- * Find a metric of `after` whose query can be evaluated, and differs from that of its counterpart
- * in `before`. Returns NULL if there is none.
+ * Find the first metric of `after` whose query can be evaluated, and differs from that of its
+ * counterpart in `before`. Returns NULL if there is none.
  */
 const struct metric_spec *metrics_find_changed_query(const struct whatif_setup *before,
                                                      const struct whatif_setup *after);
