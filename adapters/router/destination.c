@@ -1,9 +1,7 @@
 #include "adapters/router/destination.h"
 
-#include <stdlib.h>
 #include <string.h>
 
-#include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 
 const char *destination_name(const cJSON *destination)
@@ -33,10 +31,11 @@ const char *destination_name(const cJSON *destination)
 /* Check for NS-SERVICEupstream-PORT, or for NS-SERVICE-PORT, which Gloo's discovery creates. */
 static bool is_gloo_upstream(const char *name, const char *ns, const char *service)
 {
-    char *prefix = build_text("%s-%s", ns, service);
-    const char *rest = starts_with(name, prefix) ? name + strlen(prefix) : "";
+    const char *rest = starts_with(name, ns) ? name + strlen(ns) : "";
 
-    free(prefix);
+    if (*rest != '-' || !starts_with(rest + 1, service))
+        return false;
+    rest += 1 + strlen(service);
     if (starts_with(rest, "upstream"))
         rest += strlen("upstream");
     return *rest == '-' && rest[1 + strspn(rest + 1, "0123456789")] == '\0';
