@@ -429,6 +429,31 @@ START_TEST(alerts_lead_to_the_page)
 }
 END_TEST
 
+#define GATE(type)                                                                                 \
+    "{\"spec\":{\"analysis\":{\"webhooks\":[{\"name\":\"gate\",\"type\":\"" type "\","             \
+    "\"url\":\"http://hook/\"}]}}}"
+static const char *const gates[] = {GATE("confirm-rollout"), GATE("confirm-traffic-increase"),
+                                    GATE("confirm-promotion")};
+
+START_TEST(a_gate_links_to_the_page_and_never_to_promote)
+{
+    const char *alert;
+
+    w.on_chat = keep_links;
+    w.hooks_allow = false;
+    opworld_install(&w, "istio", ALERTS);
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo", gates[_i]);
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 90000);
+    alert = strstr(strbuf_str(&heard_texts), "waiting for approval");
+    ck_assert_ptr_nonnull(alert);
+    ck_assert_ptr_nonnull(strstr(alert, "/#/rollout/test/podinfo|Open the rollout"));
+    ck_assert_ptr_null(strstr(strbuf_str(&heard_texts), "do=promote"));
+    ck_assert_ptr_null(strstr(strbuf_str(&heard_texts), "|Approve"));
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("messages", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST_EACH(each_chat_gets_its_own_card, parts),
@@ -442,6 +467,7 @@ static const struct test tests[] = {
     TEST(an_alert_that_nobody_takes_is_logged_and_counted),
     TEST(an_alert_survives_a_broken_connection),
     TEST(alerts_lead_to_the_page),
+    TEST_EACH(a_gate_links_to_the_page_and_never_to_promote, gates),
 };
 
 int main(void)

@@ -234,7 +234,10 @@ static size_t fields_of(struct op_tick *t, const struct note *n, struct notify_f
 
 #define LINKS_MAX 3
 
-/* Add links to what a person can still do about this rollout. */
+/*
+ * Add links to what a person can still do about this rollout. A gate gets no link "Approve",
+ * because only the rollout's page knows whether it has a button for that gate.
+ */
 static size_t links_of(struct op_tick *t, enum alert_id id, struct notify_link *links)
 {
     const char *page = t->op->o.ui_url ? t->op->o.ui_url : "", *rollout;
@@ -246,9 +249,6 @@ static size_t links_of(struct op_tick *t, enum alert_id id, struct notify_link *
     rollout = arena_printf(t->arena, "%.*s/#/rollout/%s/%s", (int)(len - (page[len - 1] == '/')),
                            page, t->job->ns, t->job->name);
     links[count++] = (struct notify_link){"Open the rollout", rollout};
-    if (waits)
-        links[count++] =
-            (struct notify_link){"Approve", arena_printf(t->arena, "%s?do=promote", rollout)};
     if (id == ALERT_MANUAL_STEP)
         links[count++] =
             (struct notify_link){"Approve", arena_printf(t->arena, "%s?do=approve", rollout)};
