@@ -16,6 +16,7 @@
     X(test) \
     X(simulate) \
     X(audit) \
+    X(diff) \
     HEADING("Watch releases") \
     X(playground) \
     X(ui) \
@@ -24,19 +25,18 @@
     HEADING("Control a release") \
     X(abort) \
     X(promote) \
-    X(approve)
+    X(approve) \
+    X(retry) \
+    X(pause) \
+    X(resume)
 /* What help --all shows, in the order of the man page. */
 #define VERBS(X, HEADING) \
     EVERYDAY_VERBS(X, HEADING) \
-    X(retry) \
-    X(pause) \
-    X(resume) \
     HEADING("Analyse a policy") \
     X(explain) \
     X(sweep) \
     X(mutate) \
     X(tune) \
-    X(diff) \
     X(prove) \
     HEADING("Learn from past releases") \
     X(scenario) \
