@@ -205,6 +205,9 @@ static cJSON *canary_spec(const struct call *c, const cJSON *source, bool *ret_f
           *rules = json_get(spec, "rules"), *next;
 
     *ret_found = false;
+    /* ingress-nginx would take that Service for a canary without a primary, and drop it. */
+    if (deviates(c->options, OWN_PATHS_ONLY))
+        json_remove(spec, "defaultBackend");
     for (cJSON *rule = rules == NULL ? NULL : rules->child; rule != NULL; rule = next) {
         next = rule->next;
         if (redirect_rule(c, rule) > 0)
