@@ -9,6 +9,17 @@ static bool is_our_finalizer(const cJSON *v)
     return cJSON_IsString(v) && strcmp(v->valuestring, FINALIZER_NAME) == 0;
 }
 
+bool canary_has_finalizer(const cJSON *canary, const char *name)
+{
+    const cJSON *list = json_at(canary, "metadata", "finalizers", NULL);
+
+    for (const cJSON *v = list ? list->child : NULL; v; v = v->next) {
+        if (cJSON_IsString(v) && strcmp(v->valuestring, name) == 0)
+            return true;
+    }
+    return false;
+}
+
 /* The list of finalizers with or without ours. */
 static cJSON *finalizers_with(const cJSON *canary, bool wanted, bool *ret_changed)
 {
@@ -65,4 +76,22 @@ int finalizer_set(struct op_tick *t, bool wanted, struct strbuf *reterr_text)
     }
     strbuf_addf(reterr_text, "failed after retries: %s", error.message);
     return code;
+}
+
+bool finalizer_keep(struct op_tick *t)
+{
+    const cJSON *canary = newest(t);
+    struct strbuf why = STRBUF_INIT;
+    int code;
+
+    if (canary_has_finalizer(canary, FINALIZER_NAME) || !canary_glance(canary).reverts ||
+        canary_is_deleted(canary) || !canary_is_installed(canary) || tick_is_orphan(t) ||
+        t->op->o.dry_run || !deviates(&t->op->o, SERVE_AFTERWARDS))
+        return true;
+    code = finalizer_set(t, true, &why);
+    if (code != 0)
+        op_log(t->op, LEVEL_FAULT, HERE, NULL, "unable to add finalizer to canary %s.%s: %s",
+               t->job->name, t->job->ns, strbuf_str(&why));
+    strbuf_release(&why);
+    return code == 0;
 }

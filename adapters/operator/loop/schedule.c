@@ -23,13 +23,7 @@ bool may_work(const struct controller *o)
 
 static bool has_finalizer(const cJSON *canary)
 {
-    const cJSON *list = json_at(canary, "metadata", "finalizers", NULL);
-
-    for (const cJSON *v = list ? list->child : NULL; v; v = v->next) {
-        if (cJSON_IsString(v) && strcmp(v->valuestring, FINALIZER_NAME) == 0)
-            return true;
-    }
-    return false;
+    return canary_has_finalizer(canary, FINALIZER_NAME);
 }
 
 static revision_t spec_revision(const cJSON *canary)

@@ -131,6 +131,8 @@ void job_sync(struct job *j)
     } else if (t->refused) {
         spec_refuse(t);
         code = in_sync_refuse(t);
+        if (!finalizer_keep(t))
+            code = -EAGAIN;
         if (code != 0 && canary_is_installed(t->canary))
             mend_stores_refusal(j); /* its users must not wait for another sync */
         else if (code != 0)
