@@ -41,6 +41,28 @@ jobs:
     with:
       ref: ${{ needs.plan.outputs.ref }}
 
+  cluster:
+    needs: plan
+    if: needs.plan.outputs.action == 'publish' || needs.plan.outputs.action == 'rehearse'
+    runs-on: ubuntu-latest # has conda; a container could not make network namespaces
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ needs.plan.outputs.ref }}
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: stable
+      - run: |
+          "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba
+          sudo install "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin
+      - shell: bash # with pipefail
+        run: |
+          sudo env "PATH=$PATH" make -s -j"$(nproc)" cluster-check PREBUILT=1 PLANES="recorded deploy in-place" LIVES=helm4 SITUATIONS=verdicts |
+            tee "$RUNNER_TEMP/log"
+          # make also succeeds if it has skipped the control plane, or a part of it.
+          tail -n 1 "$RUNNER_TEMP/log" | grep -E '^[1-9][0-9]* passed, 0 failed, 0 skipped$'
+
   macos:
     needs: plan
     if: needs.plan.outputs.action == 'publish' || needs.plan.outputs.action == 'rehearse'
@@ -106,9 +128,9 @@ jobs:
       - run: make find-fixes
 
   publish:
-    needs: [plan, build, artifacts, check, macos]
+    needs: [plan, build, artifacts, check, cluster, macos]
     # If the Mac's tests fail, the release only lacks the Mac's tarball.
-    if: ${{ !cancelled() && needs.plan.outputs.action == 'publish' && needs.artifacts.result == 'success' && needs.check.result == 'success' }}
+    if: ${{ !cancelled() && needs.plan.outputs.action == 'publish' && needs.artifacts.result == 'success' && needs.check.result == 'success' && needs.cluster.result == 'success' }}
     runs-on: ubuntu-latest # has skopeo, helm and gh
     permissions:
       attestations: write
