@@ -59,6 +59,10 @@ static int describe_broken(struct transfer *t, const char *verb, char *cause, si
     curl_easy_getinfo(t->easy, CURLINFO_LOCAL_PORT, &local_port);
     curl_easy_getinfo(t->easy, CURLINFO_PRIMARY_IP, &remote);
     curl_easy_getinfo(t->easy, CURLINFO_PRIMARY_PORT, &remote_port);
+    if (os_errno == 0 && t->curl_text[0]) { /* such as a proxy's refusal or a TLS alert */
+        snprintf(cause, size, "%s", t->curl_text);
+        return -ECONNRESET;
+    }
     e = os_error_find(os_errno ? os_errno : ECONNRESET);
     if (!e || !local || !remote || !*local || !*remote)
         snprintf(cause, size, "%s: %s", verb, e ? e->text : t->curl_text);

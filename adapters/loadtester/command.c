@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -19,6 +20,9 @@
 #define CUT_MARK "\n[more output was dropped]\n"
 
 /* ---- start ---- */
+
+/* Held from pipe() until the spawn, so that no child inherits the pipe of another command. */
+static pthread_mutex_t starting = PTHREAD_MUTEX_INITIALIZER;
 
 /* The environment, and the mark before it; freed in one piece. */
 static char **marked_environment(const struct command *c, char *mark)
@@ -193,14 +197,17 @@ bool command_run(const struct command *c, struct strbuf *output, char *ret_why, 
 
     snprintf(mark, sizeof mark, MARK_NAME "%ld.%llu", (long)getpid(),
              (unsigned long long)c->number);
+    pthread_mutex_lock(&starting);
     if (pipe(ends) != 0) {
         snprintf(ret_why, why_size, "no pipe: %d", errno);
+        pthread_mutex_unlock(&starting);
         return false;
     }
     fcntl(ends[0], F_SETFD, FD_CLOEXEC);
     fcntl(ends[1], F_SETFD, FD_CLOEXEC);
     rc = start(c, mark, ends[1], &pid);
     close(ends[1]);
+    pthread_mutex_unlock(&starting);
     if (c->on_child)
         c->on_child(c->ctx, rc == 0 ? pid : 0);
     if (rc != 0) {

@@ -868,6 +868,23 @@ START_TEST(an_answer_in_pieces_arrives_whole_and_ends_once)
 }
 END_TEST
 
+START_TEST(a_proxy_that_refuses_a_tunnel_is_quoted)
+{
+    const struct http_options options = {.https_proxy = url};
+    const struct http_request req = {.url = "https://prometheus.test/"};
+    struct http_client *c;
+    struct http_response r;
+
+    snprintf(url, sizeof url, "http://127.0.0.1:%u",
+             answer_once("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n"));
+    c = http_client_curl_new_with(&options);
+    ck_assert_int_lt(c->perform(c->self, &req, &r), 0);
+    ck_assert_msg(strstr(r.error, "407") && !strstr(r.error, "reset by peer"), "%s", r.error);
+    http_response_release(&r);
+    http_client_curl_free(c);
+}
+END_TEST
+
 START_TEST(a_closed_connection_is_eof)
 {
     struct http_request req = {.url = url};
@@ -992,6 +1009,7 @@ static const struct test tests[] = {
     TEST(an_answer_in_pieces_arrives_whole_and_ends_once),
     TEST(a_stream_arrives_whole_and_other_answers_are_collected),
     TEST(a_closed_connection_is_eof),
+    TEST(a_proxy_that_refuses_a_tunnel_is_quoted),
     TEST(slow_clients_hold_nobody_else_up),
     TEST(a_port_belongs_to_one_server),
     TEST(plain_http_on_a_tls_url_is_named),
