@@ -85,6 +85,7 @@ struct outgoing {
     const struct queued *q;
     struct strbuf message;
     struct sent *sent;
+    char *new_name; /* the same in each try, because a request without an answer may have landed */
     bool combined;
 };
 
@@ -468,21 +469,23 @@ static char *event_name(struct events *e, const struct queued *q)
 
 static int create(struct events *e, struct outgoing *out, struct kube_error *err)
 {
-    char *fresh = out->sent->name ? NULL : event_name(e, out->q);
-    const char *name = fresh ? fresh : out->sent->name;
+    const bool is_retry = out->new_name != NULL;
+    const char *name;
     cJSON *event;
     int r;
 
+    if (!out->sent->name && !is_retry)
+        out->new_name = event_name(e, out->q);
+    name = out->sent->name ? out->sent->name : out->new_name;
     if (!name)
         return -ENOMEM;
     event = event_object(e, out, name);
     r = kube_create(e->client, &RESOURCE_EVENT, event, NULL, err);
     json_free(event);
-    if (r == 0 && fresh)
-        out->sent->name = strdup(fresh);
-    free(fresh);
-    if (r != 0)
+    if (r != 0 && !(is_retry && err->reason == KUBE_ALREADY_EXISTS))
         return r;
+    if (!out->sent->name)
+        out->sent->name = strdup(name);
     e->counts.created++;
     e->counts.combined += out->combined;
     return 0;
@@ -578,6 +581,7 @@ int events_flush(struct events *e)
         if (correlate(e, q, &out))
             r = send_event(e, &out);
         strbuf_release(&out.message);
+        free(out.new_name);
         if (r != 0) {
             out.sent->count--; /* it will be correlated again */
             break;

@@ -434,6 +434,32 @@ START_TEST(no_answer_is_tried_again_and_refusal_is_not)
 }
 END_TEST
 
+START_TEST(an_event_whose_answer_was_lost_keeps_its_name)
+{
+    static const struct script_step steps[] = {
+        {.error = -ETIMEDOUT},
+        {.status = 409, .body = "{\"kind\":\"Status\",\"reason\":\"AlreadyExists\"}"},
+        {.status = 200, .body = "{}"}};
+    struct events *e;
+    const char *first;
+    char name[64];
+
+    start(steps, COUNT(steps));
+    e = events_new(client, NULL);
+    events_record(e, &podinfo, false, "one");
+    events_record(e, &podinfo, false, "one");
+    ck_assert_int_eq(events_flush(e), 0);
+    first = strstr(s.log, "podinfo.");
+    ck_assert_int_eq(sscanf(first, "%63[^\"]", name), 1);
+    ck_assert_ptr_nonnull(strstr(strstr(first + 1, name) + 1, name)); /* the retry and the PATCH */
+    ck_assert_uint_eq(events_counts(e)->created, 1);
+    ck_assert_uint_eq(events_counts(e)->patched, 1);
+    ck_assert_uint_eq(events_counts(e)->refused, 0);
+    events_free(e);
+    finish();
+}
+END_TEST
+
 START_TEST(what_must_be_found_again_outlives_a_server_that_is_busy)
 {
     static const struct script_step steps[] = {
@@ -495,6 +521,7 @@ static const struct test tests[] = {
     TEST(an_event_with_its_own_reason_is_never_lost_among_others),
     TEST(the_spam_filter_drops_and_still_counts),
     TEST(no_answer_is_tried_again_and_refusal_is_not),
+    TEST(an_event_whose_answer_was_lost_keeps_its_name),
     TEST(what_must_be_found_again_outlives_a_server_that_is_busy),
     TEST(a_full_queue_drops_and_says_so),
 };
