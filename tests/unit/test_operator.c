@@ -616,6 +616,36 @@ START_TEST(a_refused_lease_is_an_error_of_the_log)
 }
 END_TEST
 
+static int mesh_write;
+
+static void write_to_mesh(struct opworld *v)
+{
+    struct kube_error error = {0};
+    cJSON *body = cJSON_CreateObject();
+
+    (void)kube_patch(v->options.mesh_kube, &RESOURCE_SERVICE, "test", "podinfo", NULL,
+                     KUBE_PATCH_MERGE, body, NULL, &error);
+    mesh_write = (int)error.reason;
+    json_free(body);
+}
+
+START_TEST(without_the_lease_nothing_is_written_to_the_mesh_cluster)
+{
+    struct kube_config *config = kube_config_plain("https://mesh", NULL);
+
+    w.options.mesh_kube = kube_client_new(config, &w.api, &w.clock, NULL);
+    w.options.leader_election = true;
+    guard_api("/leases", 0, INT64_MAX);
+    w.later = write_to_mesh;
+    w.later_ms = 5000;
+    opworld_run_for(&w, 10000);
+    ck_assert_int_eq(mesh_write, KUBE_REFUSED);
+    kube_client_free(w.options.mesh_kube);
+    kube_config_free(config);
+    strbuf_release(&ready);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("releases", .setup = setup, .teardown = teardown),
     TEST(first_install_ends_initialized),
@@ -638,6 +668,7 @@ static const struct test tests[] = {
     TEST(as_flagger_the_end_of_a_deletion_is_told_after_it),
     TEST(who_does_not_see_the_canaries_is_not_ready),
     TEST(a_refused_lease_is_an_error_of_the_log),
+    TEST(without_the_lease_nothing_is_written_to_the_mesh_cluster),
     TEST(a_broken_canary_leaves_the_others_alone),
     TEST(dry_run_changes_nothing),
     GROUP("crashes"),
