@@ -18,6 +18,8 @@
 /* Of a longer text its beginning says what texts of this kind have in common. */
 #define SAMPLE_MAX 4096u
 
+#define LIST_MASK 0x7fffffffu /* the bits of item.list */
+
 /* What is read or written. */
 struct tree {
     cJSON *json;
@@ -33,7 +35,8 @@ struct item {
     struct tree *tree;
     void *text;
     uint32_t squeezed_size; /* 0 = the text is plain */
-    uint32_t list;          /* the list that had it last */
+    uint32_t list : 31;     /* the list that had it last */
+    uint32_t is_ahead : 1;  /* that list had an older version of it */
 };
 
 struct kube_cache {
@@ -393,7 +396,9 @@ static int store(struct kube_cache *c, cJSON *object, bool listed)
     kept = !c->options.keep || c->options.keep(c->options.ctx, object);
     if (found) {
         int order = kube_version_compare(version, c->items[at]->entry.resource_version);
-        c->items[at]->list = list;
+        c->items[at]->list = list & LIST_MASK;
+        if (listed)
+            c->items[at]->is_ahead = order < 0;
         if (order <= 0 && !c->back)
             return 0; /* known, or older than a write of ours */
     }
@@ -407,7 +412,7 @@ static int store(struct kube_cache *c, cJSON *object, bool listed)
     if (!fresh)
         return -ENOMEM;
     c->bytes += item_size(fresh);
-    fresh->list = list;
+    fresh->list = list & LIST_MASK;
     shared = json_share(object);
     if (!tree_add(c, fresh, shared) || (!found && insert(c, at, fresh) != 0)) {
         if (fresh->tree == NULL)
@@ -429,7 +434,7 @@ static void sink_list_begin(void *ctx)
 {
     struct kube_cache *c = ctx;
 
-    c->list++;
+    c->list = (c->list + 1) & LIST_MASK;
 }
 
 static void sink_list_item(void *ctx, cJSON *object)
@@ -441,11 +446,29 @@ static void sink_list_item(void *ctx, cJSON *object)
     json_free(object);
 }
 
-static void sink_list_end(void *ctx, const char *version)
+/*
+ * Does the list of this `version` lack a change that is older than the list itself? A server that
+ * lags behind cannot answer so, but one that was restored with a higher revision does.
+ */
+static bool list_lacks_change(const struct kube_cache *c, const char *version)
+{
+    for (size_t at = 0; at < c->count; at++) {
+        const struct item *i = c->items[at];
+
+        if (i->list == c->list && i->is_ahead &&
+            kube_version_compare(i->entry.resource_version, version) <= 0)
+            return true;
+    }
+    return false;
+}
+
+static bool sink_list_end(void *ctx, const char *version)
 {
     struct kube_cache *c = ctx;
     size_t at = 0;
 
+    if (version && list_lacks_change(c, version))
+        return false;
     while (at < c->count) {
         struct item *i = c->items[at];
         /* What is newer than the list is a write of ours that it could not have. */
@@ -462,6 +485,7 @@ static void sink_list_end(void *ctx, const char *version)
         if (c->options.on_synced)
             c->options.on_synced(c->options.ctx);
     }
+    return true;
 }
 
 static void forget(struct kube_cache *c, const cJSON *object)

@@ -136,6 +136,7 @@ struct reflector {
     const bool *stop;
     char *version;               /* seen last; NULL = list first */
     char *newest;                /* of those that were forgotten; NULL = none was */
+    bool expired;                /* the last watch got 410 */
     bool unsure;                 /* the server was away: is it still the one that we know? */
     int64_t pause_ms, failed_ms; /* the last pause, and when */
     bool failing;                /* the sink was told so last */
@@ -237,7 +238,6 @@ static void start_over(struct reflector *w)
     forget_version(w);
     free(w->newest);
     w->newest = NULL;
-    w->unsure = false;
     if (w->sink->went_back)
         w->sink->went_back(w->sink->ctx);
 }
@@ -257,13 +257,19 @@ static int list(struct reflector *w, struct kube_error *e)
     if (r != 0)
         return r;
     set_version(w, version);
-    w->sink->list_end(w->sink->ctx, version);
-    answered(w);
-    if (version && w->newest && kube_version_compare(version, w->newest) < 0 &&
-        ask_for(w, w->newest, e) == -ERANGE)
-        start_over(w); /* else it comes from a server that lags behind */
+    /* An older list alone proves nothing, because it may come from a server that lags behind. */
+    if (version && w->newest && kube_version_compare(version, w->newest) < 0)
+        r = ask_for(w, w->newest, e);
+    if (r == -ERANGE || (r == 0 && !w->sink->list_end(w->sink->ctx, version))) {
+        start_over(w);
+        r = 0;
+    } else if (r == 0) {
+        answered(w);
+    } else {
+        forget_version(w);
+    }
     free(version);
-    return 0;
+    return r;
 }
 
 static bool on_event(void *ctx, enum watch_event type, cJSON *object)
@@ -348,8 +354,10 @@ static int watch_once(struct reflector *w)
 {
     struct kube_error e = {0};
     int64_t started_ms = w->clock->mono_ms(w->clock->self);
+    const bool had_expired = w->expired;
     int r = watch(w, &e);
 
+    w->expired = r != 0 && e.reason == KUBE_GONE;
     if (r == -ECANCELED || r == -ENOMEM || stopped(w))
         return r == -ENOMEM ? r : r == -ECANCELED ? r : 0;
     if (r == 0) {
@@ -357,7 +365,7 @@ static int watch_once(struct reflector *w)
             return 0;
         e.reason = KUBE_OTHER;
         snprintf(e.message, sizeof e.message, "very short watch: no events received");
-    } else if (e.reason == KUBE_GONE) {
+    } else if (w->expired && !had_expired) { /* a second 410 in a row gets a pause */
         forget_version(w);
         return 0;
     } else if (e.reason != KUBE_TRANSPORT && e.reason != KUBE_TOO_MANY_REQUESTS) {
@@ -368,6 +376,10 @@ static int watch_once(struct reflector *w)
     return 0;
 }
 
+/*
+ * After a broken watch, ask whether the server knows the last version. If it does not, or is still
+ * away, list again: etcd may have been restored, and may have passed that version since.
+ */
 static int ask_once(struct reflector *w)
 {
     struct kube_error e = {0};
@@ -375,13 +387,13 @@ static int ask_once(struct reflector *w)
 
     if (r == -ECANCELED || r == -ENOMEM)
         return r;
-    w->unsure = r != 0;
-    if (r == -ERANGE)
-        start_over(w);
-    else if (r != 0)
-        pause_after(w, &e);
-    else
+    w->unsure = r != 0 && e.reason == KUBE_TOO_MANY_REQUESTS;
+    if (r != 0 && !w->unsure)
+        forget_version(w);
+    if (r == 0)
         answered(w);
+    else if (r != -ERANGE)
+        pause_after(w, &e);
     return 0;
 }
 

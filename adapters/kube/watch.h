@@ -3,8 +3,8 @@
  *
  * A watch hands its sink the full list, then each change in order. A broken stream is taken up from
  * the last resourceVersion (bookmarks keep it fresh); when the server has forgotten that version
- * (410), everything is listed again. Failures are waited out with growing, jittered pauses (0.8 s
- * doubling to 30 s, reset after 2 min of success).
+ * (410), or after an outage, everything is listed again. Failures are waited out with growing,
+ * jittered pauses (0.8 s doubling to 30 s, reset after 2 min of success).
  */
 #ifndef COALMINE_KUBE_WATCH_H
 #define COALMINE_KUBE_WATCH_H
@@ -41,8 +41,8 @@ struct watch_sink {
     void (*list_begin)(void *ctx);
     void (*list_item)(void *ctx, cJSON *object); /* the callee frees it */
     /* The list is whole, as of `resource_version`: what was not in it is gone. A broken list is
-     * begun anew instead. */
-    void (*list_end)(void *ctx, const char *resource_version);
+     * begun anew instead. Return false if the list shows that the server's state went back. */
+    bool (*list_end)(void *ctx, const char *resource_version);
     /* ADDED, MODIFIED or DELETED; the callee frees `object`. */
     void (*changed)(void *ctx, enum watch_event type, cJSON *object);
     /* Something failed and will be tried again in `pause_ms`; may be NULL. */

@@ -107,6 +107,8 @@ void operator_stop(struct controller *o, int64_t grace_ms);
 bool operator_has_ended(const struct controller *o);
 /* Has the operator led and then lost the Lease? Then the process should end. */
 bool operator_was_deposed(const struct controller *o);
+/* Has it stopped because the API server returned to an older state? Then start a new one. */
+bool operator_saw_restore(const struct controller *o);
 /* Does the operator see the Canaries? With leader election, is there also a leader? */
 bool operator_is_ready(const struct controller *o);
 /* Has no list or watch of Canaries been answered for some seconds? */

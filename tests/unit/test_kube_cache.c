@@ -197,6 +197,7 @@ START_TEST(a_forgotten_version_is_listed_again)
         {.status = 200, .body = LIST("10", OBJ("a", "5") "," OBJ("b", "6"))},
         {.status = 200, .body = GONE_EVENT},
         {.status = 200, .body = LIST("30", OBJ("a", "5"))},
+        {.status = 200, .body = BOOKMARK("31")},
         {.status = 410, .body = "{\"kind\":\"Status\",\"reason\":\"Expired\",\"code\":410}"},
         {.status = 200, .body = LIST("40", OBJ("a", "35"))},
     };
@@ -205,6 +206,21 @@ START_TEST(a_forgotten_version_is_listed_again)
     kube_cache_run(cache);
     ck_assert_str_eq(story, "+a@5 +b@6 synced -b@6 ~a@35 ");
     ck_assert_int_eq(s.slept_ms, 0);
+    finish();
+}
+END_TEST
+
+START_TEST(watches_that_keep_expiring_get_growing_pauses)
+{
+    static const struct script_step steps[] = {
+        {.status = 200, .body = LIST("10", "")}, {.status = 200, .body = GONE_EVENT},
+        {.status = 200, .body = LIST("20", "")}, {.status = 200, .body = GONE_EVENT},
+        {.status = 200, .body = LIST("30", "")}, {.status = 200, .body = GONE_EVENT},
+    };
+
+    start(steps, COUNT(steps));
+    kube_cache_run(cache);
+    ck_assert_str_eq(story, "synced !Expired/800 well !Expired/1600 ");
     finish();
 }
 END_TEST
@@ -241,6 +257,7 @@ START_TEST(a_server_whose_state_went_back_is_believed)
         {.status = 200, .body = LIST("960", OBJ("a", "950") "," OBJ("b", "955"))},
         {.error = -ECONNRESET},
         {.error = -ECONNREFUSED}, /* it is not back yet */
+        {.status = 200, .body = LIST("20", OBJ("a", "12"))},
         {.status = 504, .body = OF_FUTURE},
         {.status = 200, .body = LIST("20", OBJ("a", "12"))},
         {.status = 200, .body = EVENT("MODIFIED", OBJ("a", "21"))},
@@ -257,12 +274,48 @@ START_TEST(a_server_whose_state_went_back_is_believed)
 }
 END_TEST
 
-START_TEST(a_server_that_lags_behind_is_not)
+/* After 410, as with --bump-revision; and after an outage, in which the revision has caught up. */
+START_TEST(a_restore_with_a_higher_revision_is_noticed)
+{
+    const struct script_step steps[] = {
+        {.status = 200, .body = LIST("960", OBJ("a", "950") "," OBJ("b", "955"))},
+        _i ? (struct script_step){.error = -ETIMEDOUT}
+           : (struct script_step){.status = 200, .body = BOOKMARK("961")},
+        _i ? (struct script_step){.error = -ECONNREFUSED}
+           : (struct script_step){.status = 200, .body = GONE_EVENT},
+        {.status = 200, .body = LIST("5000", OBJ("a", "12"))},
+        {.status = 200, .body = LIST("5000", OBJ("a", "12"))},
+    };
+
+    start(steps, COUNT(steps));
+    kube_cache_run(cache);
+    ck_assert_str_eq(strstr(story, "back"), _i ? "back ~a@12 -b@955 well " : "back ~a@12 -b@955 ");
+    finish();
+}
+END_TEST
+
+START_TEST(a_watch_cache_that_denies_our_version_is_no_restore)
 {
     static const struct script_step steps[] = {
         {.status = 200, .body = LIST("960", OBJ("a", "950"))},
+        {.error = -ECONNRESET},
+        {.status = 504, .body = OF_FUTURE},
+        {.status = 200, .body = LIST("970", OBJ("a", "950"))},
+    };
+
+    start(steps, COUNT(steps));
+    kube_cache_run(cache);
+    ck_assert_str_eq(story, "+a@950 synced !NoAnswer/800 well ");
+    finish();
+}
+END_TEST
+
+START_TEST(a_server_that_lags_behind_is_not)
+{
+    const struct script_step steps[] = {
+        {.status = 200, .body = LIST("960", OBJ("a", "950"))},
         {.status = 200, .body = GONE_EVENT},
-        {.status = 200, .body = LIST("940", "")},
+        {.status = 200, .body = _i ? LIST("940", OBJ("a", "930")) : LIST("940", "")},
         {.status = 200, .body = LIST("960", OBJ("a", "950"))}, /* asked for 960 */
     };
 
@@ -574,7 +627,10 @@ static const struct test tests[] = {
     TEST_TIMES(texts_that_nobody_reads_are_squeezed, 2),
     TEST(failures_are_waited_out_with_growing_pauses),
     TEST(a_server_whose_state_went_back_is_believed),
-    TEST(a_server_that_lags_behind_is_not),
+    TEST_TIMES(a_server_that_lags_behind_is_not, 2),
+    TEST_TIMES(a_restore_with_a_higher_revision_is_noticed, 2),
+    TEST(a_watch_cache_that_denies_our_version_is_no_restore),
+    TEST(watches_that_keep_expiring_get_growing_pauses),
     TEST(pauses_are_jittered_and_bounded),
     TEST(a_watch_that_ends_at_once_is_not_hammered),
     TEST(an_event_that_cannot_be_read_is_not_skipped),

@@ -313,7 +313,7 @@ static void restore(struct opworld *v)
     opworld_set_image(v, "app-1", "app:3");
 }
 
-START_TEST(after_a_restored_backup_the_operator_sees_the_older_state)
+START_TEST(after_a_restored_backup_the_operator_stops_and_the_next_one_goes_on)
 {
     char name[WORKLOAD_HASH_SIZE];
 
@@ -332,7 +332,9 @@ START_TEST(after_a_restored_backup_the_operator_sees_the_older_state)
     w.later_ms = 30000;
     opworld_run_for(&w, 200000);
     ck_assert(opworld_said(&w, "state went back"));
-    ck_assert(opworld_said(&w, "Deleting app-3.test from cache"));
+    ck_assert(!opworld_said(&w, "New revision detected")); /* it has stopped by itself */
+    opworld_run_for(&w, 200000);
+    ck_assert(!opworld_said(&w, "app-3.test"));
     ck_assert_str_eq(phase(2), "Initialized");
     ck_assert_str_eq(phase(1), "Succeeded");
     ck_assert(opworld_said(&w, "New revision detected! Scaling up app-1.test"));
@@ -353,7 +355,7 @@ static const struct test tests[] = {
     TEST(a_service_has_no_generation),
     GROUP("upgrades"),
     TEST_TIMES(an_upgrade_of_the_server_is_no_release, 3),
-    TEST(after_a_restored_backup_the_operator_sees_the_older_state),
+    TEST(after_a_restored_backup_the_operator_stops_and_the_next_one_goes_on),
 };
 
 int main(void)

@@ -69,6 +69,7 @@ struct cluster {
     size_t memo_count, memo_cap;
     uint32_t config_lists; /* how many lists of ConfigMaps and Secrets have begun */
     bool synced;     /* the first lists are complete: Canaries, metric templates, alert providers */
+    bool went_back;  /* the API server has returned to an older state, so the operator stops */
     bool news;       /* objects have changed since the scheduler last cleared this */
     bool trimmable;  /* some feeds may be unused: their last Canary has gone, or their watch has
                         ended */

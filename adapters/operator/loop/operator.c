@@ -114,6 +114,11 @@ bool operator_was_deposed(const struct controller *o)
     return o->loop->deposed;
 }
 
+bool operator_saw_restore(const struct controller *o)
+{
+    return o->cluster.went_back;
+}
+
 bool operator_has_ended(const struct controller *o)
 {
     return o->loop->ended;

@@ -349,7 +349,7 @@ void run_schedule(void *arg)
 {
     struct controller *o = arg;
 
-    while (!o->stopping && !task_is_cancelled(o->o.tasks)) {
+    while (!o->stopping && !o->cluster.went_back && !task_is_cancelled(o->o.tasks)) {
         int64_t now = op_now_ms(o), due, wait = 1000;
 
         look_around(o, now);
@@ -373,5 +373,7 @@ void run_schedule(void *arg)
         if (cond_wait(o->o.tasks, &o->wake, wait) == -ECANCELED)
             break;
     }
+    if (o->cluster.went_back)
+        operator_stop(o, 0);
     wind_up(o);
 }
