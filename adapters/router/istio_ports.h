@@ -1,6 +1,5 @@
 /*
- * adapters/router/istio_ports.h — the ports of destinations in a VirtualService. Private to
- * adapters/router.
+ * adapters/router/istio_ports.h — the ports of destinations in a VirtualService.
  *
  * A destination without a port takes the port at which the request arrived. Inside the mesh that is
  * a port of the Service. At a gateway it is the gateway's own, such as 443, unless the destination

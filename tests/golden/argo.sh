@@ -145,7 +145,7 @@ mv out plain.out
 { printf '\xef\xbb\xbf'; sed 's/$/\r/' plain.yaml; } >windows.yaml
 run 0 convert windows.yaml
 cmp -s out plain.out || fail 'a file from Windows gives another result'
-run 1 convert --provider gatewayapi:v1 --gateway infra/public plain.yaml
+run 0 convert --provider gatewayapi:v1 --gateway infra/public plain.yaml
 has 'namespace: infra'
 has 'coalmine.dev/step-lengths: 10=5m, 50=10m'
 run 1 convert --provider istio "$here/blue-green.in.yaml"
@@ -185,6 +185,31 @@ names 'measures until the release ends' 's/failureLimit: 2/count: 3/'
 names 'a Canary has no grpcRoute' 's|nginx: .*|plugins: {argoproj-labs/gatewayAPI: {grpcRoute: shop}}|'
 names 'a Canary has no tlsRoutes' 's|nginx: .*|istio: {virtualService: {name: shop, tlsRoutes: [{port: 443}]}}|'
 names 'name Deployment shop-primary' 's/Horizontal/Vertical/; s/scaleTargetRef/targetRef/' "$moves/scaled.yaml"
+names 'now runs before the approval' 's/^\( *\)- setWeight: 10/&\n\1- pause: {}/'
+names 'needs no second approval' 's/^\( *\)- pause: {duration: 5m}/\1- pause: {}\n\1- pause: {}/'
+names 'still names shop-shop-canary' 's/{service=/{ingress="shop-shop-canary",service=/'
+names 'Service without these labels' 's/name: shop-canary,/& labels: {metrics: scraped},/'
+names 'no longer have the label rollouts-pod' 's/^\( *\)containers:/\1topologySpreadConstraints: [{matchLabelKeys: [rollouts-pod-template-hash]}]\n&/'
+names 'other Rollouts may need it' 's/kind: AnalysisTemplate/kind: ClusterAnalysisTemplate/; s/templateName: success/&, clusterScope: true/'
+sed 's/startingStep: 1/dryRun: [{metricName: cces}]/' plain.yaml >case.yaml # a pattern for a part of the name
+run 0 convert case.yaml
+has 'observe-only: success'
+# a Rollout changes its provider as a Canary does
+gateway=(--provider gatewayapi:v1 --gateway infra/public)
+sed 's|path: /,|path: /public,|' plain.yaml >routed.yaml
+run 0 convert "${gateway[@]}" routed.yaml
+has '- shop.example.com'
+has 'prefix: /public'
+lacks ingressRef
+sed '/kind: Ingress/{n;s|prod|&, annotations: {nginx.ingress.kubernetes.io/auth-url: x}|;}' routed.yaml >guarded.yaml
+run 1 convert "${gateway[@]}" guarded.yaml
+has 'lost: nginx.ingress.kubernetes.io/auth-url' err
+sed "$no_router" guarded.yaml >case.yaml
+run 1 convert "${gateway[@]}" case.yaml
+has 'lost: nginx.ingress.kubernetes.io/auth-url' err
+sed 's/rate([a-z_]*/rate(nginx_ingress_controller_requests/' routed.yaml >case.yaml
+run 1 convert "${gateway[@]}" case.yaml
+has 'case.yaml:23:9: lost: .spec.analysis.metrics[0]: success' err
 # where Argo gives the data time to come, a flawless version does not fail for an empty window
 rollbacks() { # EDIT SCRAPE: how many flawless versions the converted Canary rolls back
     sed "s/interval: 1m/interval: 15s/; /failureLimit/d; $1" plain.yaml | "$program" convert - >waits.yaml 2>err

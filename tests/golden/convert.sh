@@ -35,7 +35,7 @@ expect() { # EXIT STDERR-LINE WORDS...
 expect 2 "coalmine convert: --provider=P is missing: the new provider" nginx.yaml
 expect 3 "coalmine convert: no Canary in the files" --provider gatewayapi:v1 ingress.yaml
 
-# Before and after. Each case is a stream of objects, and what must be said about it, without places and hints.
+# Before and after. Each case is a stream of objects, and what must be said about it, without places, hints and notes.
 canary() { # PROVIDER SERVICE [METRIC]
     echo "--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop, namespace: prod}, spec: {provider: $1,"
     [ "$1" != nginx ] || echo "  ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: public},"
@@ -58,7 +58,7 @@ compares() { # 'OPTIONS' PART-OF-THE-RESULT LINE... <OBJECTS
     rc=$?
     [ "$rc" -eq $(($# > 2)) ] || fail "line ${BASH_LINENO[0]}: exit $rc"
     grep -qF -- "$2" "$work/result" || fail "line ${BASH_LINENO[0]}: the result lacks $2: $(grep service: "$work/result")"
-    diff -u <([ $# -eq 2 ] || printf '%s\n' "${@:3}") <(sed -E '/^hint:/d; s/^[^ ]+ ([a-z]+:) [^ ]+/\1/' "$work/said") ||
+    diff -u <([ $# -eq 2 ] || printf '%s\n' "${@:3}") <(sed -E '/^hint:/d; /: note: /d; s/^[^ ]+ ([a-z]+:) [^ ]+/\1/' "$work/said") ||
         fail "line ${BASH_LINENO[0]}: it says something else"
 }
 web='--provider gatewayapi:v1 --gateway infra/web'
@@ -145,4 +145,71 @@ backend='backends: [{serviceName: shop, servicePort: 80}]'
 compares "$web" 'hosts: [a.test]' < <(canary apisix && apisix "{match: {hosts: [a.test], paths: ['/*']}, $backend, plugins: [{name: prometheus}]}")
 compares "$istio" 'exact: "/up"' 'lost: only apisix reads it' 'changed: a.test/up was served only under conditions, and now leads to shop:80' \
     < <(canary apisix && apisix "{match: {hosts: [a.test], paths: [/up], methods: [GET]}, $backend, plugins: [{name: key-auth}]}")
+
+# DNS moves a whole host, with the Ingresses of every namespace.
+api=$(canary nginx && ingress prod/public "a.test /api $own")
+front='Prefix front number: 80'
+compares "$web" 'hosts: [a.test]' <<<"$api"
+grep -q 'note: .*cannot see Ingresses outside these files' "$work/said" || fail 'no note on the other Ingresses'
+compares "$web" 'hosts: [a.test]' 'lost: a.test/ led to front:80, and has no route now' < <(echo "$api" && ingress prod/front "a.test / $front")
+compares "$web" 'hosts: [a.test]' 'lost: A.test/ led to shop.web:80, and has no route now' < <(echo "$api" && ingress web/public "A.test / $own" "b.test / $own")
+compares "$web" 'hosts: [a.test]' 'changed: a.test/api/pay led to front.web:80, and now leads to shop:80' \
+    < <(echo "$api" && ingress web/front "a.test /api/pay $front")
+compares "$web" 'hosts: [a.test]' 'changed: a.test/api may have led to front, and now leads to shop' < <(echo "$api" && ingress prod/front "a.test /api $front")
+compares "$web" 'hosts: [a.test]' < <(echo "$api" && for i in $(seq 300); do ingress "team$i/web" "$i.test /a $front" "$i.test /b $front"; done)
+# Two Canaries that share a host move together.
+compares "$web" 'name: front' < <(echo "$api" && canary nginx | sed 's/shop/front/; s/public/front/' && ingress prod/front "a.test / $front")
+compares "$web" 'hosts: [a.test]' 'lost: a.test/ led to front:80, and has no route now' \
+    < <(canary istio 'gateways: [web], hosts: [a.test], match: [{uri: {exact: /api}}]' &&
+        object networking.istio.io/v1 VirtualService prod/front 'hosts: [a.test], gateways: [web], http: [{route: [{destination: {host: front, port: {number: 80}}}]}]')
+
+# Every annotation of an ingress controller is reported, in each Ingress of the Service or its host.
+annotated() { sed "s|metadata: {|&annotations: {$1: x}, |"; }
+setting='lost: this setting of an ingress controller is not carried over'
+for key in zalando.org/skipper-filter ingress.kubernetes.io/whitelist-source-range konghq.com/plugins haproxy.org/path-rewrite \
+    traefik.ingress.kubernetes.io/router.middlewares kubernetes.io/ingress.allow-http edge.example.com/auth-url; do
+    compares "$web" 'hosts: [a.test]' "$setting" < <(canary nginx && annotated "$key" <<<"$all")
+done
+for key in cert-manager.io/cluster-issuer acme.cert-manager.io/http01-ingress-class external-dns.alpha.kubernetes.io/hostname \
+    meta.helm.sh/release-name kubectl.kubernetes.io/last-applied-configuration kubernetes.io/ingress.class example.com/owner; do
+    compares "$web" 'hosts: [a.test]' < <(canary nginx && annotated "$key" <<<"$all")
+done
+auth=nginx.ingress.kubernetes.io/auth-url
+compares "$web" 'hosts: [a.test]' 'lost: only ingress-nginx reads it' < <(canary nginx && echo "$all" && ingress prod/admin "a.test /admin $own" | annotated $auth)
+compares "$web" 'hosts: [a.test]' < <(canary nginx && echo "$all" && ingress prod/blog "b.test / $front" | annotated $auth &&
+    ingress prod/public-canary "a.test / Prefix shop-canary number: 80" | annotated nginx.ingress.kubernetes.io/canary)
+compares '--provider skipper' 'provider: skipper' 'lost: only ingress-nginx reads it' < <(canary nginx && annotated $auth <<<"$all")
+
+# A field that only one of the two providers reads is reported.
+by_istio() { canary istio "gateways: [web], hosts: [a.test], $1"; }
+by_gateway() { canary gatewayapi:v1 "gatewayRefs: [{name: web}], hosts: [a.test], $1"; }
+for condition in 'gateways: [mesh]' 'port: 8443' 'authority: {exact: a}' 'scheme: {exact: https}' 'withoutHeaders: {a: {exact: b}}' \
+    'sourceLabels: {a: b}' 'sourceNamespace: a' 'ignoreUriCase: true'; do
+    compares "$web" 'name: web' "lost: provider gatewayapi:v1 cannot use this ${condition%%:*}" < <(by_istio "match: [{uri: {prefix: /admin/}, $condition}]")
+done
+compares "$web" 'name: web' < <(by_istio 'match: [{name: a, method: {exact: GET}, headers: {a: {regex: b}}, ignoreUriCase: false}], timeout: 5s')
+compares "$web" 'name: web' 'changed: provider nginx ignored timeout, and now it applies' < <(canary nginx 'timeout: 5s' && echo "$all")
+compares "$istio" 'provider: istio' 'changed: provider gatewayapi:v1 ignored port, and now it applies' < <(by_gateway 'match: [{port: 8443}]')
+compares "$web" 'name: web' 'lost: convert does not know this field' < <(by_istio 'fault: {abort: 500}')
+compares "$web" 'name: web' 'lost: the route had several gateways, and only one is replaced' < <(canary istio 'gateways: [web, vpn], hosts: [a.test]')
+compares "$web" 'name: web' 'changed: Istio passed connections on, and an HTTPRoute carries only HTTP' < <(by_istio 'appProtocol: tcp')
+
+# Istio rewrites the prefix that matched.
+under() { echo "match: [{uri: {$1}}], rewrite: {$2}"; }
+compares "$web" 'rewrite: {type: ReplacePrefixMatch, uri: /}' < <(by_istio "$(under 'prefix: /api/' 'uri: /')")
+grep -q 'note: .*the prefix /api/ now takes /api too' "$work/said" || fail 'no note on /api'
+compares "$web" 'rewrite: {type: ReplacePrefixMatch, uri: /v2/}' < <(by_istio 'rewrite: {uri: /v2/}')
+compares "$web" 'rewrite: {uri: /}' < <(by_istio "$(under 'exact: /api' 'uri: /')")
+compares "$web" ReplacePrefixMatch 'changed: the rewrite of /api/ to /v2 now joins the rest of the path differently' < <(by_istio "$(under 'prefix: /api/' 'uri: /v2')")
+compares "$istio" 'rewrite: {uri: /v2/}' < <(by_gateway 'rewrite: {type: ReplacePrefixMatch, uri: /v2/}')
+compares "$istio" 'rewrite: {uri: /v2}' 'changed: the rewrite replaced the whole path, and now only /' < <(by_gateway 'rewrite: {uri: /v2}')
+compares "$istio" 'provider: istio' 'lost: a.test/api led to shop:80, and has no route now' < <(by_gateway 'match: [{uri: {prefix: /api/}}]')
+
+# ingress-nginx takes a header or a cookie, and searches a header for a pattern.
+ab() { canary nginx | sed "s#stepWeight: 10, maxWeight: 30#iterations: 3, match: [$1]#" && echo "$all"; }
+compares "$web" '[{headers: {a: {exact: b}}}, {headers: {cookie: {regex: "^(.*;\\s*)?c\\.d=always(;.*)?$"}}}]' < <(ab '{headers: {a: {exact: b}, cookie: {exact: c.d}}}')
+compares "$web" 'regex: ".*Firefox.*"' < <(ab '{headers: {a: {regex: Firefox}}}')
+compares "$web" 'regex: ".*(?:^a|b).*"' < <(ab '{headers: {a: {regex: "^a|b"}}}')
+compares "$web" 'regex: "^a$"' < <(ab '{headers: {a: {regex: "^a$"}}}')
+compares "$web" 'match: [{headers: {b: {exact: two}}}]' 'lost: ingress-nginx ignored a, so it is left out' < <(ab '{headers: {b: {exact: two}, a: {exact: one}}}')
 exit $failed

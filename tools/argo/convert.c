@@ -112,6 +112,16 @@ static void leave_out(struct result *r)
     r->object = NULL;
 }
 
+static void leave_out_template(struct converting *v, struct files *f, const struct object *o)
+{
+    if (argo_kind_of(o->root) == ARGO_CLUSTER_TEMPLATE)
+        convert_tell(v, MISSING, (struct argo_at){o, o->root},
+                     "keep it in Git until no Rollout of the cluster uses it",
+                     "ClusterAnalysisTemplate %.80s is left out, but other Rollouts may need it",
+                     o->name);
+    leave_out(result_of(f, o));
+}
+
 static void change_others(struct converting *v, struct files *f)
 {
     const char *const services[] = {v->r.stable_service, v->r.new_service};
@@ -124,8 +134,11 @@ static void change_others(struct converting *v, struct files *f)
                      v->target);
     if (v->r.autoscaler) {
         cJSON *scaler = result_of(f, v->r.autoscaler)->object;
+        cJSON *spec = json_get(scaler, "spec"), *target = target_reference(v);
 
-        build_set(json_get(scaler, "spec"), "scaleTargetRef", target_reference(v));
+        build_set(target, "envSourceContainerName",
+                  build_copy(json_at(spec, "scaleTargetRef", "envSourceContainerName", NULL)));
+        build_set(spec, "scaleTargetRef", target);
         convert_remove_live_parts(scaler);
     }
     for (size_t i = 0; i < 2; i++) {
@@ -139,7 +152,17 @@ static void change_others(struct converting *v, struct files *f)
         leave_out(result_of(f, v->retired));
     for (const struct argo_analysis *a = v->r.analyses; a; a = a->next)
         for (const struct argo_metric *m = a->metrics; m; m = m->next)
-            leave_out(result_of(f, m->at.object));
+            leave_out_template(v, f, m->at.object);
+}
+
+/* Replace the Canary with one for the provider that the user wants, if that is another. */
+static void change_provider(struct converting *v)
+{
+    const struct argo_move move = {v->templates, convert_at_router(v), v->route};
+
+    if (v->changes_router || v->gains_router)
+        cJSON_ReplaceItemInArray(v->templates, 0,
+                                 or_abort(v->c->change_provider(v->c->ctx, &move)));
 }
 
 static bool convert_rollout(struct converting *v, struct files *f, const struct object *o)
@@ -166,7 +189,9 @@ static bool convert_rollout(struct converting *v, struct files *f, const struct 
     }
     v->templates = result->made = build_list(NULL);
     cJSON_InsertItemInArray(result->made, 0, make_canary(v));
+    convert_name_hash_label(v, (struct argo_at){deployment ? deployment : o, v->pods});
     change_others(v, f);
+    change_provider(v);
     return true;
 }
 

@@ -29,9 +29,21 @@ struct argo_made {
     struct argo_doubts doubts;
 };
 
+/* A Canary that was made of a Rollout whose router is not the wanted provider. */
+struct argo_move {
+    const cJSON *objects;       /* the Canary, then its MetricTemplates */
+    struct argo_at router;      /* the place in the Rollout for messages about the Canary */
+    const struct object *route; /* the VirtualService or HTTPRoute that it was made of, or NULL */
+};
+
 struct argo_conversion {
     /* Gets each Rollout, and `out` stays empty; or NULL. */
     void (*on_made)(void *ctx, const struct argo_made *made);
+    /*
+     * Returns a new Canary for `provider`, or NULL if memory runs out. It gets a Canary for the
+     * Rollout's router, or for `provider` if that router has none. Needed only with `provider`.
+     */
+    cJSON *(*change_provider)(void *ctx, const struct argo_move *move);
     void *ctx;
     const char *provider; /* NULL = the router of each Rollout */
     const char *gateway;  /* "NAME" or "NAMESPACE/NAME", or NULL */

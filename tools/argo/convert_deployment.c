@@ -110,6 +110,19 @@ void convert_make_deployment(struct converting *v, cJSON *object)
     v->deployment = object;
 }
 
+void convert_name_hash_label(struct converting *v, struct argo_at at)
+{
+    const struct node *n = at.node;
+
+    if (strstr(argo_text(n), ARGO_HASH_LABEL) != NULL)
+        convert_tell(v, LOST, at, "a Deployment's pods have the label pod-template-hash",
+                     "the pods no longer have the label " ARGO_HASH_LABEL);
+    for (size_t i = 0; i < node_length(n); i++)
+        convert_name_hash_label(v, (struct argo_at){at.object, node_item(n, i)});
+    for (size_t i = 0; i < node_member_count(n); i++)
+        convert_name_hash_label(v, (struct argo_at){at.object, n->u.map.members[i].value});
+}
+
 /* ---- with a workloadRef ---- */
 
 static void ask_for_settings(struct converting *v, const struct node *from,

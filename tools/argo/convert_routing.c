@@ -11,7 +11,7 @@ static const struct object *find(const struct converting *v, const char *kind, c
     return argo_find(v->all, v->r.object, kind, name, NULL);
 }
 
-static struct argo_at at_router(const struct converting *v)
+struct argo_at convert_at_router(const struct converting *v)
 {
     return v->r.routing ? convert_at(v, v->r.routing)
                         : argo_member(convert_at(v, v->r.spec), "strategy");
@@ -80,6 +80,26 @@ static void name_if_emptied(struct converting *v, const struct object *o)
             o->name);
 }
 
+/* Report the settings of the new version's Service, which the Canary writes anew without them. */
+static void lose_retired_service(struct converting *v)
+{
+    static const char *const parts[] = {"labels", "annotations"};
+    const struct object *o = v->retired;
+    const struct node *type = argo_get(o->spec, "type");
+    cJSON *written = node_to_json(o->root);
+
+    convert_remove_live_parts(written);
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        if (!json_is_empty(json_at(written, "metadata", parts[i], NULL)))
+            convert_tell(v, LOST, (struct argo_at){o, node_at(o->root, "metadata", parts[i], NULL)},
+                         "if a ServiceMonitor reads them, copy them to spec.service.canary",
+                         "the Canary writes the new version's Service without these %s", parts[i]);
+    json_free(written);
+    if (type && !node_is(type, "ClusterIP"))
+        convert_tell(v, LOST, (struct argo_at){o, type}, NULL,
+                     "the new version's Service is now of type ClusterIP");
+}
+
 static void name_other_services(struct converting *v)
 {
     const char *own = arena_printf(v->arena, "%s-canary", v->apex);
@@ -92,6 +112,8 @@ static void name_other_services(struct converting *v)
     if (!own || !*v->r.new_service)
         return;
     v->retired = find(v, "Service", v->r.new_service);
+    if (v->retired)
+        lose_retired_service(v);
     if (strcmp(v->r.new_service, own) != 0)
         convert_tell(v, MISSING, convert_at(v, named),
                      arena_printf(v->arena,
@@ -196,14 +218,22 @@ static const char *provider_of(struct converting *v)
         return routers[i].provider;
     }
     if (v->r.routing)
-        convert_tell(v, v->c->provider ? NOTE : LOST, at_router(v),
-                     v->c->provider ? NULL : "choose one with --provider",
+        convert_tell(v, LOST, convert_at_router(v),
+                     v->c->provider ? "carry its hosts, paths and settings over by hand"
+                                    : "choose one with --provider",
                      "a Canary has no provider for this router");
     return "kubernetes";
 }
 
 static void replaced_by_canary(struct converting *v, const struct object *route)
 {
+    v->route = route;
+    if (v->changes_router) {
+        convert_tell(v, MISSING, (struct argo_at){route, route->root},
+                     "compare it with 'coalmine render', and delete it once the new route serves",
+                     "the Canary's route for %s replaces this %s", v->c->provider, route->kind);
+        return;
+    }
     convert_tell(
         v, MISSING, (struct argo_at){route, route->root},
         strcmp(route->name, v->apex) == 0
@@ -235,6 +265,14 @@ static const struct route_rule *weighted_rule(struct converting *v, const struct
     return found;
 }
 
+/* Report the members of each backend in `list`, except the space-separated names in `handled`. */
+static void lose_backend_settings(struct converting *v, const struct object *route,
+                                  const struct node *list, const char *handled)
+{
+    for (size_t i = 0; i < node_length(list); i++)
+        convert_lose_members(v, (struct argo_at){route, node_item(list, i)}, handled);
+}
+
 static void carry_istio_rule(struct converting *v, const struct object *route, cJSON *service)
 {
     static const char *const same[] = {"match",      "rewrite", "headers",
@@ -250,6 +288,7 @@ static void carry_istio_rule(struct converting *v, const struct object *route, c
             build_set(service, same[i], node_to_json(argo_get(rule, same[i])));
     convert_lose_members(v, (struct argo_at){route, node_get(route->root, "spec")},
                          "hosts gateways http");
+    lose_backend_settings(v, route, node_get(rule, "route"), "destination weight");
     for (size_t i = 0; rule && rule->kind == NODE_MAP && i < rule->u.map.count; i++)
         if (!json_get(service, rule->u.map.members[i].key) &&
             !argo_find_word("name route", rule->u.map.members[i].key))
@@ -279,6 +318,8 @@ static void carry_gateway_rule(struct converting *v, const struct object *route,
                                   NULL));
     }
     convert_lose_members(v, (struct argo_at){route, rule}, "name matches backendRefs filters");
+    lose_backend_settings(v, route, node_get(rule, "backendRefs"),
+                          "group kind name namespace port weight");
     if (filters)
         convert_tell(v, LOST, (struct argo_at){route, filters},
                      "write them as rewrite and headers of spec.service",
@@ -297,7 +338,8 @@ static void istio(struct converting *v, cJSON *service)
         carry_istio_rule(v, routes, service);
         replaced_by_canary(v, routes);
     } else {
-        convert_tell(v, MISSING, at_router(v), "name its file, too, or add them to spec.service",
+        convert_tell(v, MISSING, convert_at_router(v),
+                     "name its file, too, or add them to spec.service",
                      "the Canary needs the hosts and gateways of VirtualService %.80s",
                      *name ? name : v->apex);
     }
@@ -322,7 +364,8 @@ static cJSON *gateway_reference(struct converting *v)
     if (gateway)
         return build_object("name", build_str(gateway->name), "namespace", build_given(gateway->ns),
                             NULL);
-    convert_tell(v, MISSING, at_router(v), "name the file of the HTTPRoute, too, or use --gateway",
+    convert_tell(v, MISSING, convert_at_router(v),
+                 "name the file of the HTTPRoute, too, or use --gateway",
                  "the name of the Gateway in spec.service.gatewayRefs is a guess");
     return build_object("name", build_str("gateway"), NULL);
 }
@@ -335,7 +378,7 @@ static void gateway_api(struct converting *v, cJSON *service)
     const char *name = argo_text(one ? one : node_get(node_item(several, 0), "name"));
     const struct object *route = find(v, "HTTPRoute", name);
     const struct route_view view = route_view_read(v->arena, ROUTE_HTTP, route ? route->root : NULL);
-    cJSON *parents = v->c->gateway ? NULL : copy_of(view.parents);
+    cJSON *parents = v->c->gateway && !v->changes_router ? NULL : copy_of(view.parents);
 
     convert_lose_others(v, settings, "httpRoute httpRoutes namespace");
     if (node_item(several, one ? 0 : 1))
@@ -347,7 +390,7 @@ static void gateway_api(struct converting *v, cJSON *service)
         carry_gateway_rule(v, route, &view, service);
         replaced_by_canary(v, route);
     } else {
-        convert_tell(v, MISSING, at_router(v), "add them as spec.service.hosts",
+        convert_tell(v, MISSING, convert_at_router(v), "add them as spec.service.hosts",
                      "the Canary's HTTPRoute needs the host names of the service");
     }
 }
@@ -363,8 +406,8 @@ static void refer_to(struct converting *v, const char *field, const char *versio
 
     if (!*name) {
         name = any ? any->name : v->target;
-        convert_tell(v, MISSING, at_router(v), NULL, "the name %.80s in spec.%s is a guess", name,
-                     field);
+        convert_tell(v, MISSING, convert_at_router(v), NULL, "the name %.80s in spec.%s is a guess",
+                     name, field);
     }
     build_set(v->spec, field,
               build_object("apiVersion", build_str(version), "kind", build_str(kind), "name",
@@ -390,12 +433,33 @@ static bool is(const struct converting *v, const char *provider)
     return strncmp(v->provider, provider, strlen(provider)) == 0;
 }
 
+/*
+ * Choose the provider that the Canary is made for. A Rollout with a router first becomes a Canary
+ * for that router, so that the change of provider compares the two as for any other Canary.
+ */
+static void choose_provider(struct converting *v)
+{
+    const char *own = provider_of(v), *wanted = v->c->provider;
+
+    v->provider = own;
+    if (wanted == NULL || strcmp(wanted, own) == 0)
+        return;
+    if (strcmp(wanted, "kubernetes") == 0) { /* its steps are replica-based */
+        convert_tell(v, LOST, convert_at_router(v), "let the route lead only to the stable Service",
+                     "provider kubernetes leaves the route as it is, and sets no weights in it");
+        v->provider = wanted;
+        return;
+    }
+    v->changes_router = convert_has_router(v);
+    v->gains_router = !v->changes_router;
+    v->provider = v->changes_router ? own : wanted;
+}
+
 void convert_routing(struct converting *v)
 {
-    const char *own = provider_of(v);
     cJSON *service;
 
-    v->provider = v->c->provider ? v->c->provider : own;
+    choose_provider(v);
     v->apex = apex_of(v);
     build_set(v->spec, "provider", build_str(v->provider));
     if (is_worker(v) && convert_stays_partial(v)) {
@@ -416,8 +480,8 @@ void convert_routing(struct converting *v)
     else if (is(v, "apisix"))
         refer_to(v, "routeRef", "apisix.apache.org/v2", "ApisixRoute",
                  argo_text(node_at(v->r.routing, "apisix", "route", "name", NULL)));
-    else if (convert_has_router(v))
-        convert_tell(v, MISSING, at_router(v), "'coalmine render' prints them",
+    else if (convert_has_router(v) && !v->changes_router)
+        convert_tell(v, MISSING, convert_at_router(v), "'coalmine render' prints them",
                      "the Canary writes its own objects for %s: send your traffic through those",
                      v->provider);
 }

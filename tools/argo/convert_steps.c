@@ -82,6 +82,10 @@ static void read_canary(struct converting *v, struct ladder *l)
             convert_tell(v, LOST, s->at, NULL,
                          "the weight of a Canary only grows: it stays at %d%%", (int)rung->weight);
         }
+        if (rung->waiting && (s->waits || s->length_ms > 0 || s->analysis))
+            convert_tell(v, LOST, s->at, "give this step a weight of its own",
+                         "a Canary waits for approval once, at the end of a weight: this step %s",
+                         s->waits ? "needs no second approval" : "now runs before the approval");
         name_rounded_weight(v, s);
         add_analysis(rung, s->analysis);
         if (!s->analysis && s->length_ms > 0) {

@@ -34,7 +34,9 @@ struct converting {
     const struct node *pods;   /* the pod template, or NULL if it is in none of the files */
     const cJSON *deployment;   /* as it is printed; NULL likewise */
     const struct object *retired; /* the Service of the new version: the Canary has its own */
-    const char *provider;
+    const char *provider; /* that the Canary is made for, before change_provider */
+    bool changes_router, gains_router; /* either takes the Canary through change_provider */
+    const struct object *route; /* the VirtualService or HTTPRoute of the Rollout, or NULL */
     cJSON *annotations, *spec, *analysis; /* of the Canary */
     cJSON *templates;                     /* a list of MetricTemplates */
     struct carried *metrics;
@@ -92,6 +94,10 @@ void convert_adopt_deployment(struct converting *v, const struct object *deploym
  */
 void convert_name_peak(struct converting *v, int32_t last_weight);
 void convert_remove_live_parts(cJSON *object);
+/* Report each value below `at` that names Argo's pod label, which a Deployment's pods lack. */
+void convert_name_hash_label(struct converting *v, struct argo_at at);
+/* Return the Rollout's trafficRouting, or else its strategy. */
+struct argo_at convert_at_router(const struct converting *v);
 
 /*
  * Convert the Rollout's routing, its metrics and its steps into parts of the Canary. Call the three

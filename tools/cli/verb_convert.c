@@ -92,17 +92,16 @@ static bool is_about_rollouts(const struct conversion *c)
     return argo_has_rollout(c->all);
 }
 
-static int convert_rollouts(const struct conversion *c)
+static int print_rollouts(struct conversion *c)
 {
-    struct argo_conversion a = {.provider = c->provider, .gateway = c->gateway};
-    int code = argo_convert(c->all, &a);
+    struct strbuf out = STRBUF_INIT;
+    int code = convert_rollouts(c, &out);
 
-    if (code == 0)
-        fputs(strbuf_str(&a.out), stdout);
-    fputs(code == -ENOMEM ? "coalmine convert: out of memory\n" : strbuf_str(&a.talk), stderr);
-    strbuf_release(&a.out);
-    strbuf_release(&a.talk);
-    return code == -ENOMEM ? EXIT_WORLD : code ? EXIT_INPUT : a.losses ? EXIT_NO : EXIT_YES;
+    fputs(strbuf_str(&out), stdout);
+    if (code == -ENOMEM)
+        fputs("coalmine convert: out of memory\n", stderr);
+    strbuf_release(&out);
+    return code == -ENOMEM ? EXIT_WORLD : code ? EXIT_INPUT : c->losses ? EXIT_NO : EXIT_YES;
 }
 
 static int run(const struct args *args)
@@ -124,20 +123,20 @@ static int run(const struct args *args)
                    &(struct manifests_want){.lenient = true, .written = &files});
     all.arena = read.arena;
     rc = read.code == 0 && !add_objects(args, &all, files) ? EXIT_WORLD : read.code;
+    if (rc == EXIT_YES && !objects_index(&all))
+        abort();
+    c.schemas = c.provider ? check_new(NULL) : NULL;
     if (rc == EXIT_YES && is_about_rollouts(&c)) {
         rc = c.provider && strcmp(c.provider, "knative") == 0
                  ? usage_error(args, "a Rollout becomes a Deployment, which Knative cannot release")
-                 : convert_rollouts(&c);
+                 : print_rollouts(&c);
     } else if (rc == EXIT_YES && c.provider == NULL) {
         rc = usage_error(args, "--provider=P is missing: the new provider");
     } else if (rc == EXIT_YES) {
         c.before = read.provider;
-        if (!objects_index(&all))
-            abort();
-        c.schemas = check_new(NULL);
         rc = convert_all(&c, args, files);
-        check_free(c.schemas);
     }
+    check_free(c.schemas);
     fputs(strbuf_str(&talk), stderr);
     strbuf_release(&talk);
     manifests_release(&read);

@@ -16,7 +16,12 @@ struct conversion {
     const char *ns;        /* of Canaries that name none, or NULL */
     const struct objects *all; /* with their index; an Ingress says what its Canary serves */
     struct strbuf *talk;       /* lines about what is lost, or has to be added by hand */
-    size_t losses;             /* how many of these lines there are */
+    size_t losses;             /* how many of these lines are more than notes */
+
+    /* Only for a Canary that was made of a Rollout, and so has no lines of its own: */
+    const struct node *rollout_router;   /* the place in the Rollout for messages about it */
+    const cJSON *made;                   /* a list with its MetricTemplates */
+    const struct object *replaced_route; /* the route that it was made of, or NULL */
 };
 
 /*
@@ -31,6 +36,11 @@ int convert_canary(struct conversion *c, struct object like, uint32_t line, cons
  */
 int convert_file(struct conversion *c, struct object like, const struct documents *docs,
                  struct strbuf *out);
+/*
+ * Append all objects to `out`, with each Argo Rollout as a Canary for c->provider, or for its own
+ * router if that is NULL. Returns as argo_convert().
+ */
+int convert_rollouts(struct conversion *c, struct strbuf *out);
 bool convert_is_canary(const struct node *root);
 
 #endif

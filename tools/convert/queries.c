@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "tools/convert/rewriting.h"
+#include "adapters/base/json_build.h"
 #include "adapters/manifest/defaults.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
@@ -98,6 +99,18 @@ static void compare_query(const struct rewriting *r, uint32_t index, const char 
             "write the name that you want into the query");
 }
 
+/* Return the query of the MetricTemplate `name` that was made of a Rollout, or NULL. */
+static const char *made_query(const struct rewriting *r, const char *name)
+{
+    for (const cJSON *o = r->c->made ? r->c->made->child : NULL; o != NULL; o = o->next) {
+        const char *query = json_str(json_get(o, "spec"), "query");
+
+        if (query && strcmp(json_text(json_get(o, "metadata"), "name"), name) == 0)
+            return query;
+    }
+    return NULL;
+}
+
 static void compare_template(const struct rewriting *r, uint32_t index)
 {
     const struct metric_spec *m = &r->before.spec.analysis.metrics[index];
@@ -105,8 +118,11 @@ static void compare_template(const struct rewriting *r, uint32_t index)
     const struct object *found =
         convert_find(r, "MetricTemplate", is_near ? convert_namespace(r) : m->template_namespace,
                      m->template_name);
+    const char *made = made_query(r, m->template_name);
 
-    if (found)
+    if (made)
+        compare_query(r, index, made);
+    else if (found)
         compare_query(r, index, convert_text(node_at(found->root, "spec", "query", NULL)));
     else if (r->old != r->new && !r->old->forced_blue_green && !r->old->gateway_refs)
         say(r, MISSING, index,

@@ -16,6 +16,11 @@ struct rewriting {
     const struct node *root, *spec, *service, *analysis;
     const char *from; /* the provider that it has */
     const struct provider_features *old, *new;
+    const struct object *ingress; /* that the old provider routes by, or NULL */
+    struct reported {
+        const char *path;
+        struct reported *next;
+    } *reported; /* the fields for which a finding of `check` was reported */
     struct yaml_edits edits;
     struct canary before, after; /* `after` is read once all edits are made */
 };
@@ -24,12 +29,13 @@ struct rewriting {
 #define LOST "lost"       /* the new provider cannot do it */
 #define MISSING "missing" /* somebody has to add it */
 #define CHANGED "changed" /* it works, but differently */
+#define NOTE "note"       /* it does not count as a loss */
 
 void convert_say(struct conversion *c, const char *kind, const char *file, uint32_t line,
                  uint32_t col, const char *path, const char *what, const char *hint);
 /*
  * Report an effect of the conversion at the node `n` of the Canary, or at its spec if `n` is NULL.
- * `kind` is LOST, MISSING or CHANGED.
+ * `kind` is one of the above.
  */
 void convert_say_at(const struct rewriting *r, const char *kind, const struct node *n,
                     const char *path, const char *what, const char *hint);
@@ -55,6 +61,15 @@ void ways_take_from(struct rewriting *r, const struct object *ingress);
 bool ways_has_mesh(const struct canary *canary, const struct provider_features *f);
 /* ways_compare.c: report each host and path that leads somewhere else after the conversion. */
 void ways_compare(const struct rewriting *r);
+
+/* ingress_settings.c: report the fields and annotations of an Ingress that are not carried over. */
+void ingress_report_settings(const struct rewriting *r, const struct object *ingress);
+/* rewrite.c: let spec.service.rewrite make the same paths, or report that it cannot. */
+void rewrite_translate(struct rewriting *r);
+/* matches.c: let spec.analysis.match select the same requests, or report that it cannot. */
+void matches_translate(struct rewriting *r);
+/* fields.c: report each field of the Canary that only one of the two providers reads. */
+void fields_compare(const struct rewriting *r);
 
 /* queries.c: report each metric whose query changes, or still reads the old provider's series. */
 void queries_compare(const struct rewriting *r);

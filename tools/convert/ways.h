@@ -17,7 +17,7 @@ struct way {
     const struct object *source;   /* NULL = the Canary says it */
     const struct node *place;      /* in the source */
     const char *field;             /* the path of that place */
-    bool concerns_canary;          /* false in a source that never leads to its Service */
+    bool concerns_canary;          /* its source leads to that Service, or its host moves */
 };
 
 /* What an object of the old provider does to the Canary's requests, besides routing them. */
@@ -48,6 +48,25 @@ struct way way_of_match(struct way way, const struct object *d, const struct rou
  * the Canary's Service, set `concerns_canary` in all of them, and otherwise clear it.
  */
 void ways_end_source(const struct rewriting *r, struct ways *w, size_t first);
+/* ways_hosts.c: add to `w` the routing entries of an Ingress, a VirtualService or an HTTPRoute. */
+void ways_add_route(const struct rewriting *r, enum route_kind kind, const struct object *route,
+                    struct ways *w);
+/*
+ * Add to the old routing entries `w` those of the other routes on the hosts that move, and set
+ * `concerns_canary` in every entry of such a host.
+ */
+void ways_add_neighbours(const struct rewriting *r, struct ways *w);
+/*
+ * Copy to `after` the entries that belong to the other Canaries of the files. Those move too, and
+ * their own conversions compare them.
+ */
+void ways_add_other_canaries(const struct rewriting *r, const struct ways *before,
+                             struct ways *after);
+/*
+ * Report the settings of each Ingress that leads to the Canary's Service, or names a host that
+ * moves. `before` is NULL if no host moves.
+ */
+void ways_report_ingresses(const struct rewriting *r, const struct ways *before);
 /* ways_gateways.c: add to `w` the routing entries in Contour, Traefik, Gloo or APISIX objects. */
 void ways_add_gateway(const struct rewriting *r, const struct canary *canary,
                       const struct provider_features *f, struct ways *w);
@@ -61,6 +80,8 @@ const char *ways_gateway_kind(const struct provider_features *f);
  * conditions of `request`.
  */
 bool way_takes(const struct way *way, const struct way *request);
+/* Does the host `pattern` of a routing entry match `host`? It may be "" or begin with "*". */
+bool way_takes_host(const char *pattern, const char *host);
 /*
  * Collect in r->arena the routing entries that apply to `canary` with the provider `f`. Returns
  * NULL when memory is out.

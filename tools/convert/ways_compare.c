@@ -9,7 +9,7 @@
 
 /* ---- where a request goes ---- */
 
-static bool takes_host(const char *pattern, const char *host)
+bool way_takes_host(const char *pattern, const char *host)
 {
     size_t len = strlen(pattern), host_len = strlen(host);
 
@@ -40,8 +40,8 @@ static bool takes_path(const struct way *way, const struct way *request)
 
 bool way_takes(const struct way *way, const struct way *request)
 {
-    bool host =
-        way->in_mesh ? strcmp(way->host, request->host) == 0 : takes_host(way->host, request->host);
+    bool host = way->in_mesh ? strcmp(way->host, request->host) == 0
+                             : way_takes_host(way->host, request->host);
 
     return way->in_mesh == request->in_mesh && host && takes_path(way, request) &&
            (!way->when || request->when);
@@ -151,6 +151,53 @@ static bool is_among(const struct way *way, const struct way *from, const struct
     return from < to;
 }
 
+/*
+ * Compare a request that no routing entry names. If it belongs to another Service and has no route
+ * now, the report on that Service's own entry covers it.
+ */
+static void compare_probe(const struct rewriting *r, const struct ways *before,
+                          const struct ways *after, const struct way *request)
+{
+    const struct way *was = look_up(before, request);
+
+    if (was == NULL || way_is_own(r, was) || look_up(after, request) != NULL)
+        (void)compare_request(r, before, after, request);
+}
+
+/*
+ * Compare the request for the prefix of `way` without its last slash. Only a prefix of whole
+ * segments takes it. If nothing served it before, no client depends on it, and a note is enough.
+ */
+static void compare_without_slash(const struct rewriting *r, const struct ways *before,
+                                  const struct ways *after, const struct way *way)
+{
+    struct way bare = *way;
+
+    bare.path = arena_strndup(r->arena, way->path, strlen(way->path) - 1);
+    bare.form = PATH_EXACT;
+    if (bare.path == NULL || *bare.path == '\0')
+        return;
+    if (look_up(before, &bare) != NULL)
+        compare_probe(r, before, after, &bare);
+    else if (look_up(after, &bare) != NULL)
+        say_about(r, NOTE, way,
+                  arena_printf(r->arena, "the prefix %s now takes %s too", way->path, bare.path),
+                  NULL);
+}
+
+/* Report an entry of another object that claims the host and path of an entry of the Canary. */
+static void compare_rival(const struct rewriting *r, const struct ways *before,
+                          const struct way *way)
+{
+    const struct way *first = look_up(before, way);
+
+    if (first && first->source != way->source && way_is_own(r, first) && !way_is_own(r, way))
+        say_about(r, CHANGED, way,
+                  arena_printf(r->arena, "%s%s may have led to %s, and now leads to %s", way->host,
+                               way->path, way->service, first->service),
+                  "two routes claim it: see which of them serves it");
+}
+
 static void compare_way(const struct rewriting *r, const struct ways *before,
                         const struct ways *after, const struct way *way)
 {
@@ -171,12 +218,16 @@ static void compare_way(const struct rewriting *r, const struct ways *before,
         say_about(r, CHANGED, way,
                   arena_printf(r->arena, "the expression %s is now %s", way->path, is->path),
                   "try it: gateways differ in their expressions, and most do not ignore case");
-    if (way->form < PATH_PREFIX || len == 0 || way->path[len - 1] == '/')
+    if (way->form < PATH_PREFIX || len == 0)
         return;
+    if (way->path[len - 1] == '/') {
+        compare_without_slash(r, before, after, way);
+        return;
+    }
     longer.path =
         arena_printf(r->arena, "%s-x", way->path); /* the two kinds of prefix differ here */
     if (longer.path)
-        (void)compare_request(r, before, after, &longer);
+        compare_probe(r, before, after, &longer);
 }
 
 /*
@@ -229,15 +280,47 @@ static void say_unknown(const struct rewriting *r, const struct ways *after)
                            : "carry them over to spec.service.hosts and spec.service.match");
 }
 
+static bool has_edge(const struct ways *w)
+{
+    for (const struct way *way = w->items; way < w->items + w->count; way++)
+        if (!way->in_mesh)
+            return true;
+    return false;
+}
+
+/*
+ * Report the settings of the Ingresses that the new route replaces. A Canary that had no gateway
+ * gets a second entrance, which lacks the settings of the Ingresses before its Service.
+ */
+static void report_ingresses(const struct rewriting *r, const struct ways *before,
+                             const struct ways *after)
+{
+    const bool had_router = r->old != r->new;
+
+    if (had_router && (r->old->needs_ingress_ref || ways_gateway_kind(r->old) != NULL))
+        ways_report_ingresses(r, before);
+    else if (r->new->hosts && has_edge(after) &&
+             (had_router ? !has_edge(before) : r->c->rollout_router != NULL))
+        ways_report_ingresses(r, NULL);
+    if (had_router && r->ingress != NULL)
+        convert_say_at(r, NOTE, node_get(r->spec, "ingressRef"), ".spec.ingressRef",
+                       "convert cannot see Ingresses outside these files, and one of any namespace "
+                       "may share a host",
+                       "also give it the output of 'kubectl get ingress -A -o yaml'");
+}
+
 void ways_compare(const struct rewriting *r)
 {
-    const struct ways *before = ways_of(r, &r->before, r->old);
-    const struct ways *after = ways_of(r, &r->after, r->new);
+    struct ways *before = ways_of(r, &r->before, r->old), *after = ways_of(r, &r->after, r->new);
     const struct way *own[WAYS_MAX + 1];
 
-    if (!before || !after || r->old == r->new ||
-        (r->old->needs_ingress_ref && r->new->needs_ingress_ref))
+    if (!before || !after)
         return;
+    ways_add_neighbours(r, before);
+    report_ingresses(r, before, after);
+    if (r->old == r->new || (r->ingress && r->new->needs_ingress_ref))
+        return;
+    ways_add_other_canaries(r, before, after);
     if (before->unknown && !before->too_many) {
         say_unknown(r, after);
         return;
@@ -255,7 +338,11 @@ void ways_compare(const struct rewriting *r)
                     "see whether spec.service or the new provider has a setting for it");
     find_own(before, own);
     for (const struct way *way = before->items; way < before->items + before->count; way++) {
-        if (may_change(own, after, way) && !is_among(way, before->items, way))
+        if (!may_change(own, after, way))
+            continue;
+        if (is_among(way, before->items, way))
+            compare_rival(r, before, way);
+        else
             compare_way(r, before, after, way);
     }
     for (const struct way *way = after->items; way < after->items + after->count; way++) {

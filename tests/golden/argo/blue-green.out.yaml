@@ -87,6 +87,8 @@ spec:
 # in.yaml:13:23: missing: .spec.strategy.blueGreen.previewService: the new version's Service is now cart-active-canary
 # hint: delete Service cart-preview: the Canary does not start beside it
 # in.yaml:20:9: lost: .spec.strategy.blueGreen.postPromotionAnalysis: all metrics are checked before and after the switch, and after it the first failed check rolls back
+# in.yaml:23:1: missing: ClusterAnalysisTemplate health is left out, but other Rollouts may need it
+# hint: keep it in Git until no Rollout of the cluster uses it
 # in.yaml:30:7: note: .spec.metrics[0]: the interval is 1m, so that the first check has data: Argo lets an empty answer pass
 # in.yaml:30:7: note: .spec.metrics[0]: one crash of a new pod now rolls back, too
 # hint: to prevent that, set the annotation coalmine.dev/restarts: ignore
