@@ -34,7 +34,7 @@ flux_pass() { # APP WANTED BEFORE
 }
 
 # Argo CD applies as kubectl does. It prunes what has its tracking annotation and no owner. If the file APP.ignores exists, the Application has
-# the settings of deploy-tools.md: three fields and the spec of an HTTPRoute keep their live values, and it prunes in the background.
+# the settings of argo-cd.md: three fields and the spec of an HTTPRoute keep their live values, and it prunes in the background.
 # If that file names a kind, the fields of other kinds are not ignored.
 # Between commits it then applies only what differs. Otherwise a live value that was read before a write of the operator would undo that write.
 argo_pass() { # APP WANTED BEFORE

@@ -45,6 +45,12 @@ for my $page (pages()) {
     }
 }
 
+# Released binaries print these links, so each must keep leading to its subject.
+for my $link (slurp('tests/docs/printed-links.txt') =~ /^(docs.*)/mg) {
+    my ($path, $anchor) = split /#/, $link, 2;
+    fail("$link is printed by a released binary, and leads nowhere") unless -e $path && (!$anchor || anchors_of($path)->{$anchor});
+}
+
 my @next = ('README.md');
 my %reached;
 while (my $page = shift @next) {

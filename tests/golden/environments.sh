@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# One chart or one base serves several environments: what init says of them, and the examples of docs/guides/deploy-tools.md.
+# One chart or one base serves several environments: what init says of them, and the examples of the guides for Helm and Kustomize.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 # shellcheck source=tests/support/page.sh
@@ -66,7 +66,7 @@ test_check_finds_the_value_of_another_environment() {
     says 'serves the host www.example.com, and the Canary would replace it without that'
     says 'HorizontalPodAutoscaler web scales the target'
     # The guide's two lines, in place of staging's
-    grep '^    [a-zA-Z]*: {{ toJson .Values.httpRoute' "$guide/deploy-tools.md" >lines
+    grep '^    [a-zA-Z]*: {{ toJson .Values.httpRoute' "$guide/../reference/hand-over.md" >lines
     sed -i -e '/^    gatewayRefs:/,/staging.example.com/d' -e '/^    targetPort:/r lines' web/templates/canary.yaml
     render -f prod.yaml --set canary.enabled=true,autoscaling.enabled=false >prod.out
     exits 0 coalmine check -n shop prod.out
@@ -121,7 +121,7 @@ test_a_baseline_with_that_finding_at_the_canary_still_covers_it() {
 # ---- Kustomize
 layers() { # without metrics; tests/sources/many_services.sh has a Prometheus for those
     cp -R "$guide/kustomize" app
-    exits 0 bash -eo pipefail -c "$(page_commands "$guide/deploy-tools.md" 'Add a layer for the Canary' | sed 's/--prometheus [^ ]* --save-series [^ ]*//')"
+    exits 0 bash -eo pipefail -c "$(page_commands "$guide/kustomize.md" '2. Add a layer for the Canary' | sed 's/--prometheus [^ ]* --save-series [^ ]*//')"
 }
 built() { kubectl kustomize "app/$1" | kubectl patch --local -f - --type merge -p '{}' -o json | jq -cs "$2"; } # FOLDER FILTER
 canary() { built "$1-layer" ".[] | select(.kind == \"Canary\") | $2"; }                                        # OVERLAY FILTER
@@ -134,7 +134,7 @@ test_the_component_copies_each_overlays_values() {
     equals "$(built prod-layer 'map(select(.kind != "Canary"))')" "$(built prod .)"
     kubectl kustomize app/staging-layer >built.yaml
     exits 0 coalmine check built.yaml
-    eval "$(page_commands "$guide/deploy-tools.md" 'Take the Service and `replicas` out' | grep -v '^kubectl')"
+    eval "$(page_commands "$guide/kustomize.md" '4. Take the Service, the route and `replicas` out' | grep -v '^kubectl')"
     sed -i s/shop.example.com/new.example.com/ app/prod/kustomization.yaml
     equals "$(canary prod "$own_values")" '["shop",null,"web","new.example.com","public"]'
     equals "$(built prod-layer 'map(.kind, (.spec.replicas | values)) | sort')" '["Canary","ConfigMap","Deployment","HorizontalPodAutoscaler"]'

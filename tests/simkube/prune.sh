@@ -26,7 +26,7 @@ hand_over() { # VERB_OF_THE_GUIDE OPTION_OF_APPLY...
     kubectl -n shop wait canary/web --for=jsonpath='{.status.phase}'=Initialized --timeout=2m
     uid=$(kubectl -n shop get service/web -o jsonpath='{.metadata.uid}')
 
-    grep -o "kubectl -n shop $1 service/web [^\`]*-\` |" "$root/docs/guides/deploy-tools.md" | tr -d '`|' | bash -e
+    grep -o "kubectl -n shop $1 service/web [^\`]*-\` |" "$root/docs/reference/hand-over.md" | tr -d '`|' | bash -e
     rm deploy/services.yaml
     exits 0 "${apply[@]}"
     equals "$(grep pruned "$out")" 'service/unprotected pruned'

@@ -16,7 +16,7 @@ render() {
     if [ -e "$dir/layer/kustomization.yaml" ]; then kubectl kustomize "$dir/layer"; else cat "$dir/layer/app.yaml"; fi
 }
 patch_replicas_out() {
-    { echo 'resources: [app.yaml]' && sed -n '/^patches: # for Flux/,/^```/p' "$root/docs/guides/deploy-tools.md" | sed '$d'; } >"$dir/layer/kustomization.yaml"
+    { echo 'resources: [app.yaml]' && sed -n '/^patches: # for Flux/,/^```/p' "$root/docs/guides/flux.md" | sed '$d'; } >"$dir/layer/kustomization.yaml"
     grep -q replicas "$dir/layer/kustomization.yaml" || fail "the guide has no patch for Flux"
 }
 helm() {

@@ -31,7 +31,7 @@ write_canary() { # HEADING in the guide. In place, init's Canary replaces the ch
     ! has inplace || edit='s/coalmine init/& --in-place/; s|canary.yaml$|web/templates/&|'
     follow "$1" "$edit"
     shorten_intervals web/templates/canary.yaml
-    [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/guides/deploy-tools.md") web/templates/canary.yaml
+    [[ $tool != @(argocd|flux) ]] || has plain || sed -i "/^  annotations:/r "<(grep '^    coalmine.dev/version:' "$root/docs/reference/hand-over.md") web/templates/canary.yaml
 }
 # The commands of remove.md, as it tells this tool's users to change them
 removal() { # HEADING [SED SCRIPT]

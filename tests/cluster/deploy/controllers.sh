@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # variables of drive.sh
-# Starts the real controllers of Argo CD and Flux, set up as docs/guides/deploy-tools.md says. Argo CD listens on all addresses, so this needs `netns`.
+# Starts the real controllers of Argo CD and Flux, set up as their guides say. Argo CD listens on all addresses, so this needs `netns`.
 serve() { # NAME COMMAND...
     "${@:2}" >"$dir/$1.log" 2>&1 &
     pids+=($!)

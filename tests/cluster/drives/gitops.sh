@@ -83,9 +83,9 @@ start_syncers
 loadtester
 crd example.com v1 Witness witnesses >"$git/flux/flagger/witness.yaml" # of pruning
 flagger_in_git 1
-# Applications that are older than their Canary bring a Service along. It leaves Git as deploy-tools.md says, except for flux-kept.
-keep=$(sed -n '/^  annotations: # of the Service/,/^```/p' "$root/docs/guides/deploy-tools.md" | sed '$d')
-[ -n "$keep" ] || fail "deploy-tools.md has no annotations for a Service"
+# Applications that are older than their Canary bring a Service along. It leaves Git as hand-over.md says, except for flux-kept.
+keep=$(sed -n '/^  annotations: # of the Service/,/^```/p' "$root/docs/reference/hand-over.md" | sed '$d')
+[ -n "$keep" ] || fail "hand-over.md has no annotations for a Service"
 older=(flux-older argo-older flux-kept)
 for app in "${older[@]}"; do deployment "$app" app:1 | add "$app"; done
 commit_apps
