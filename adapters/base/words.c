@@ -1,5 +1,8 @@
 #include "adapters/base/words.h"
 
+#include "adapters/base/arena.h"
+#include "adapters/base/strbuf.h"
+
 bool is_one_of(const char *text, const char *const *words)
 {
     while (*words && strcmp(text, *words) != 0)
@@ -31,6 +34,23 @@ bool part_is_listed(const char *text, size_t len, const char *words)
         words += word_len;
     }
     return false;
+}
+
+const char *text_replaced(struct arena *arena, const char *text, const char *what, const char *with)
+{
+    struct strbuf out = STRBUF_INIT;
+    const char *at, *copy;
+
+    if (!text || !what || !with)
+        return NULL;
+    for (; (at = strstr(text, what)) != NULL; text = at + strlen(what)) {
+        strbuf_add(&out, text, (size_t)(at - text));
+        strbuf_adds(&out, with);
+    }
+    strbuf_adds(&out, text);
+    copy = out.failed ? NULL : arena_strndup(arena, strbuf_str(&out), out.len);
+    strbuf_release(&out);
+    return copy;
 }
 
 int compare_texts(const void *left, const void *right)

@@ -7,6 +7,8 @@
 #include <stdint.h>
 #include <string.h>
 
+struct arena;
+
 static inline bool starts_with(const char *text, const char *start)
 {
     return strncmp(text, start, strlen(start)) == 0;
@@ -45,6 +47,13 @@ bool part_is_one_of(const char *text, size_t len, const char *const *words);
 bool contains_one_of(const char *text, const char *const *words);
 /* Are the `len` bytes at `text` in a space-separated list such as "get list watch"? */
 bool part_is_listed(const char *text, size_t len, const char *words);
+
+/*
+ * Copy `text`, with `with` in place of every `what`, which must not be "". Returns NULL if memory
+ * is out, or if one of the texts is NULL.
+ */
+const char *text_replaced(struct arena *arena, const char *text, const char *what,
+                          const char *with);
 
 /* Comparators for qsort and bsearch, on an array of strings and of uint32_t respectively. */
 int compare_texts(const void *left, const void *right);

@@ -6,6 +6,7 @@
 
 #include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/gateways.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/requests.h"
@@ -44,8 +45,8 @@ struct named_series {
     "=~\"{{ target }}\""
 #define PODS_NAMED(names) LIBRARY_NAMESPACE "=\"{{ namespace }}\", " LIBRARY_POD "=~\"" names "\""
 #define PODS PODS_NAMED("{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)")
-#define NGINX "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", canary!=\"\""
-#define CONTOUR ENVOY_CLUSTER "=~\"{{ namespace }}_{{ service }}-canary_[0-9a-zA-Z-]+\","
+#define NGINX NGINX_INGRESS ", canary!=\"\""
+#define CONTOUR CONTOUR_SERVICE(CANARY_SERVICE) ","
 #define GLOO                                                                                       \
     ENVOY_CLUSTER "=~\"{{ namespace }}-{{ target "                                                 \
                   "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z-]+\","
@@ -112,6 +113,7 @@ static const struct builtin builtins[] = {
     " ( sum( rate( " metric "{ " all good                                                          \
     " }[{{ interval }}] ) ) or vector(0) ) / sum( rate( " metric "{ " all                          \
     " }[{{ interval }}] ) ) * 100"
+#define OWN_PODS PODS_NAMED("{{ pods }}")
 /* In Istio's ambient mode there are no sidecars: a waypoint reports the requests. */
 #define ISTIO_CURRENT                                                                              \
     "reporter=~\"destination|waypoint\", " ISTIO_NAMESPACE "=\"{{ namespace }}\", " ISTIO_WORKLOAD \
@@ -120,8 +122,7 @@ static const struct builtin builtins[] = {
 #define GLOO_CURRENT                                                                               \
     ENVOY_CLUSTER "=~\"(kube-upstream_)?{{ namespace }}-{{ service "                               \
                   "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z_-]+\","
-#define TRAEFIK_CURRENT                                                                            \
-    "service=~\"{{ namespace }}-{{ service }}-canary-[0-9a-zA-Z-]+@kubernetescrd\""
+#define TRAEFIK_CURRENT TRAEFIK_SERVICE(CANARY_SERVICE, "")
 /* All Services of a pod, each between commas; the label `service` is gone since Kuma 2.9. */
 #define KUMA_CURRENT                                                                               \
     "kuma_io_services=~\".*,{{ service }}-canary_{{ namespace }}_svc_[0-9a-zA-Z-]+,.*\","
@@ -131,8 +132,8 @@ static const struct builtin builtins[] = {
     SHARE(SKIPPER_REQUESTS, "route=~\"{{ $route }}\", le=\"+Inf\"", ", " SKIPPER_GOOD)
 
 static const struct builtin current[] = {
-    {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, PODS, ", " ENVOY_GOOD),
-     P99(ENVOY_DURATION, PODS)},
+    {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, OWN_PODS, ", " ENVOY_GOOD),
+     P99(ENVOY_DURATION, OWN_PODS)},
     {"linkerd", false, false, false,
      SHARE(LINKERD_REQUESTS, LINKERD "direction=\"inbound\"", ", " LINKERD_GOOD),
      P99(LINKERD_DURATION, LINKERD "direction=\"inbound\"")},
@@ -140,8 +141,8 @@ static const struct builtin current[] = {
      P99(ENVOY_DURATION, CONTOUR)},
     {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX, ", " NGINX_GOOD),
      MEAN(NGINX_DURATION, NGINX)},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, PODS, ", " LIBRARY_GOOD),
-     P99(LIBRARY_DURATION, PODS)},
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, OWN_PODS, ", " LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, OWN_PODS)},
     {"skipper", false, false, true, SKIPPER_ROUTE("") SKIPPER_SHARE,
      SKIPPER_ROUTE("") SKIPPER_MEAN},
     {"osm", false, false, false, SHARE(OSM_REQUESTS, OSM, ", " OSM_GOOD), P99(OSM_DURATION, OSM)},
@@ -160,37 +161,29 @@ static const struct builtin current[] = {
      P99(APISIX_DURATION, "type=~\"request\", " APISIX_CURRENT)},
 };
 
-/* Pods of a DaemonSet are named NAME-xxxxx; those of a Deployment have one part more. */
-#define NODE_PODS PODS_NAMED("{{ target }}-[0-9a-zA-Z]+")
 #define LINKERD_NODES "namespace=\"{{ namespace }}\", daemonset=~\"{{ target }}\", "
 
 static const struct builtin of_daemonsets[] = {
-    {"appmesh", false, false, false, SHARE(ENVOY_REQUESTS, NODE_PODS, ", " ENVOY_GOOD),
-     P99(ENVOY_DURATION, NODE_PODS)},
     {"linkerd", false, false, false,
      SHARE(LINKERD_REQUESTS, LINKERD_NODES "direction=\"inbound\"", ", " LINKERD_GOOD),
      P99(LINKERD_DURATION, LINKERD_NODES "direction=\"inbound\"")},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, NODE_PODS, ", " LIBRARY_GOOD),
-     P99(LIBRARY_DURATION, NODE_PODS)},
 };
 
 /* In place, both versions are one workload. Such a Canary has no other families. */
-#define SIDE_PODS PODS_NAMED("{{ pods }}")
 #define LINKERD_PODS "namespace=\"{{ namespace }}\", pod=~\"{{ pods }}\", direction=\"inbound\""
 
 static const struct builtin in_place[] = {
     {"linkerd", false, false, false, SHARE(LINKERD_REQUESTS, LINKERD_PODS, ", " LINKERD_GOOD),
      P99(LINKERD_DURATION, LINKERD_PODS)},
-    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, SIDE_PODS, ", " LIBRARY_GOOD),
-     P99(LIBRARY_DURATION, SIDE_PODS)},
+    {"http", true, true, false, SHARE(LIBRARY_REQUESTS, OWN_PODS, ", " LIBRARY_GOOD),
+     P99(LIBRARY_DURATION, OWN_PODS)},
 };
 
 /*
  * An Ingress may have several Canaries. ingress-nginx names the upstream that took a request, and
  * Skipper's routes have the name of the canary Ingress in them (router/ingress.h).
  */
-#define NGINX_UPSTREAM "canary=~\"{{ namespace }}-{{ service }}-canary-.+\""
-#define NGINX_OWN "namespace=\"{{ namespace }}\", ingress=\"{{ ingress }}\", " NGINX_UPSTREAM
+#define NGINX_OWN NGINX_INGRESS ", " NGINX_CANARY
 
 static const struct builtin of_shared_ingresses[] = {
     {"nginx", false, false, false, SHARE(NGINX_REQUESTS, NGINX_OWN, ", " NGINX_GOOD),
@@ -317,6 +310,8 @@ static int render(const struct builtin *b, bool wrapped, const char *text,
     struct metric_model m = *model;
     const char *query, *why = "out of memory";
 
+    if (m.pods.naming == PODS_OF_NOBODY) /* as Flagger, assume a Deployment of the Service's name */
+        m.pods.naming = PODS_OF_DEPLOYMENT;
     if (b->words_only) {
         m.name = words_only(arena, m.name);
         m.name_space = words_only(arena, m.name_space);
@@ -376,6 +371,16 @@ int builtin_render(const struct builtin *b, bool duration, const struct metric_m
 bool builtin_reads_application(const struct builtin *b)
 {
     return strcmp(b->name, "http") == 0;
+}
+
+static bool selects_pods(const struct builtin *b)
+{
+    return b->rate && strstr(b->rate, "{{ pods }}");
+}
+
+bool builtin_lacks_pods(const struct spec *spec)
+{
+    return metric_pods_of(spec).naming == PODS_OF_LONG_NAME && selects_pods(builtin_of(spec));
 }
 
 bool builtin_counts_both(const struct builtin *b)
@@ -451,22 +456,6 @@ struct query_meaning builtin_meaning(const struct spec *spec, const struct metri
 
 /* ---- for judges ---- */
 
-static const char *replace(struct arena *arena, const char *text, const char *what,
-                           const char *with)
-{
-    struct strbuf out = STRBUF_INIT;
-    const char *at, *copy;
-
-    for (; (at = strstr(text, what)) != NULL; text = at + strlen(what)) {
-        strbuf_add(&out, text, (size_t)(at - text));
-        strbuf_adds(&out, with);
-    }
-    strbuf_adds(&out, text);
-    copy = out.failed ? NULL : arena_strndup(arena, strbuf_str(&out), out.len);
-    strbuf_release(&out);
-    return copy;
-}
-
 /* Every rate is "sum(rate(good)) / sum(rate(all)) * 100", behind a definition in braces or not. */
 static const char *count_template(const struct builtin *b, bool succeeded, struct arena *arena)
 {
@@ -477,7 +466,7 @@ static const char *count_template(const struct builtin *b, bool succeeded, struc
     const char *text =
         arena_printf(arena, "%.*s%.*s", (int)(body - b->rate), b->rate, (int)(stop - part), part);
 
-    return text ? replace(arena, text, "rate(", "increase(") : NULL;
+    return text ? text_replaced(arena, text, "rate(", "increase(") : NULL;
 }
 
 /* The same of the primary: its workload, its service, or requests without a canary's label. */
@@ -486,16 +475,16 @@ static const char *primary_template(const struct builtin *b, const char *text, s
     static const char skipper[] = ".*__%s_canary"; /* routes of both are in the canary's Ingress */
 
     if (strstr(text, skipper))
-        return replace(arena, text, skipper, ".*__%s_primary");
-    if (strstr(text, NGINX_UPSTREAM))
-        return replace(arena, text, NGINX_UPSTREAM, "canary=\"\"");
+        return text_replaced(arena, text, skipper, ".*__%s_primary");
+    if (strstr(text, NGINX_CANARY))
+        return text_replaced(arena, text, NGINX_CANARY, NGINX_PRIMARY("{{ service }}"));
     if (strstr(text, "canary!="))
-        return replace(arena, text, "canary!=", "canary=");
+        return text_replaced(arena, text, "canary!=", "canary=");
     if (strcmp(b->name, "apisix") == 0 || strcmp(b->name, "knative") == 0)
         return NULL;
     if (strstr(text, "-canary"))
-        return replace(arena, text, "-canary", "-primary");
-    return replace(arena, text, "{{ target }}", "{{ target }}-primary");
+        return text_replaced(arena, text, "-canary", "-primary");
+    return text_replaced(arena, text, "{{ target }}", "{{ target }}-primary");
 }
 
 int builtin_render_part(const struct builtin *b, enum builtin_part part, bool primary,
@@ -503,12 +492,15 @@ int builtin_render_part(const struct builtin *b, enum builtin_part part, bool pr
                         const char **ret_query, const char **reterr)
 {
     const char *text = part == BUILTIN_RATE ? b->rate : b->duration;
+    struct metric_model side = *model;
 
     if (requests_of(b))
         return render_named(b, part, primary, model, arena, ret_query, reterr);
     if (part == BUILTIN_REQUESTS || part == BUILTIN_SUCCEEDED)
         text = count_template(b, part == BUILTIN_SUCCEEDED, arena);
-    if (text && primary && !(text = primary_template(b, text, arena))) {
+    if (primary && selects_pods(b)) {
+        side = metric_model_of_side(arena, model, true);
+    } else if (text && primary && !(text = primary_template(b, text, arena))) {
         *reterr = "the provider does not tell canary and primary apart";
         return -ENOTSUP;
     }
@@ -516,7 +508,7 @@ int builtin_render_part(const struct builtin *b, enum builtin_part part, bool pr
         *reterr = "out of memory";
         return -ENOMEM;
     }
-    return render(b, true, text, model, arena, ret_query, reterr);
+    return render(b, true, text, &side, arena, ret_query, reterr);
 }
 
 const char *builtin_error(const struct builtin *b, bool duration, struct arena *arena,

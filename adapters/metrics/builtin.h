@@ -42,6 +42,8 @@ int builtin_render(const struct builtin *b, bool duration, const struct metric_m
                    struct arena *arena, const char **ret_query, const char **reterr);
 /* Must the application itself export the series? No proxy does for these providers. */
 bool builtin_reads_application(const struct builtin *b);
+/* Do the Canary's built-in queries select pods by names that are the same for both versions? */
+bool builtin_lacks_pods(const struct spec *spec);
 /* Do the queries count the primary's requests too? APISIX has one series for the whole route. */
 bool builtin_counts_both(const struct builtin *b);
 /* "NAME{LABEL, LABEL}" of the series that a built-in metric reads. */

@@ -22,6 +22,7 @@ struct metric_pods {
         PODS_OF_DAEMONSET,  /* TARGET-xxxxx */
         PODS_OF_HASH,       /* a release in place: only the hash tells the sides apart */
         PODS_OF_NOBODY,     /* the target is a Service */
+        PODS_OF_LONG_NAME,  /* Kubernetes cuts the names of both sides' pods to the same prefix */
     } naming;
     const char *hash; /* NULL = unknown, and a query that needs it cannot be rendered */
 };

@@ -12,6 +12,8 @@ struct metric_pods metric_pods_of(const struct spec *spec)
         return (struct metric_pods){PODS_OF_HASH, METRIC_SOME_HASH};
     if (spec->lacks_pods || spec->provider_is_knative)
         return (struct metric_pods){PODS_OF_NOBODY, NULL};
+    if (spec->target_name && strlen(spec->target_name) > POD_TARGET_NAME_MAX)
+        return (struct metric_pods){PODS_OF_LONG_NAME, NULL};
     return (struct metric_pods){spec->runs_per_node ? PODS_OF_DAEMONSET : PODS_OF_DEPLOYMENT, NULL};
 }
 
@@ -75,6 +77,15 @@ const char *metric_render(struct arena *arena, const char *text, const struct me
     strbuf_release(&out);
     arena_free(scratch);
     return query;
+}
+
+const char *metric_pods_pattern(struct arena *arena, const struct spec *spec, bool primary)
+{
+    const struct metric_model model = {.target = spec->target_name, .pods = metric_pods_of(spec)};
+    const struct metric_model side = metric_model_of_side(arena, &model, primary);
+    const char *unused;
+
+    return metric_render(arena, "{{ pods }}", &side, &unused);
 }
 
 void metric_keep_no(const struct metric_spec *metric, struct metric_answer *answer)

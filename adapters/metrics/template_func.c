@@ -1,4 +1,5 @@
 /* adapters/metrics/template_func.c — the functions a query template may call, as Go has them. */
+#include "adapters/metrics/pod_names.h"
 #include "adapters/metrics/template_int.h"
 
 #include <string.h>
@@ -146,31 +147,19 @@ static bool call_hash(struct function_call *c, const struct value *args, size_t 
     return give_word(pods->hash, ret);
 }
 
-/* Kubernetes cuts the name of a pod to this length, and then adds five characters. */
-enum { POD_PREFIX_MAX = 58 };
-
 static bool call_pods(struct function_call *c, const struct value *args, size_t count,
                       struct value *ret)
 {
     const struct metric_pods *pods = &c->model->pods;
-    const char *target = c->model->target ? c->model->target : "";
-    const size_t len = strlen(target);
     struct strbuf b = STRBUF_INIT;
 
     if (pods->naming == PODS_OF_NOBODY)
         return fail(c, "only a Deployment or a DaemonSet has pods of its own");
+    if (pods->naming == PODS_OF_LONG_NAME)
+        return fail(c, POD_NAMES_ALIKE);
     if (pods->naming == PODS_OF_HASH && !call_hash(c, args, count, ret))
         return false;
-    if (pods->naming == PODS_OF_HASH)
-        strbuf_addf(&b, "%s-%s-[0-9a-z]+", target, pods->hash);
-    else if (len >= POD_PREFIX_MAX)
-        strbuf_addf(&b, "%.*s[0-9a-z]{5}", POD_PREFIX_MAX, target);
-    else if (pods->naming == PODS_OF_DAEMONSET)
-        strbuf_addf(&b, "%s-[0-9a-z]{5}", target);
-    else if (len + strlen("-primary-0123456789-") <= POD_PREFIX_MAX)
-        strbuf_addf(&b, "%s-[0-9a-z]+-[0-9a-z]+", target);
-    else /* the last dash may be cut off, so only the alphabet of hashes keeps "primary" out */
-        strbuf_addf(&b, "%s-[4-9bcdf]*-?[0-9a-z]{5}", target);
+    pod_names_add_pattern(&b, c->model->target ? c->model->target : "", pods);
     return give_string(c, &b, ret);
 }
 

@@ -100,7 +100,7 @@ void sk_set_count(cJSON *status, const char *name, int64_t value, bool omit_zero
 
 void sk_template_hash(const cJSON *template, uint64_t salt, char out[16])
 {
-    static const char safe[] = "bcdfghjklmnpqrstvwxz2456789";
+    static const char safe[] = "456789bcdf"; /* what Kubernetes writes for the digits of a number */
     char *text = json_print_sorted(template);
     uint64_t h = fnv1a_64_text(1469598103934665603u + salt, text ? text : "");
 

@@ -288,7 +288,7 @@ static void new_identity(struct simkube *k, const struct sk_kind *kind, cJSON *t
 
     if (!*json_str_or(meta, "name", "") && prefix && *prefix) {
         sk_random_name(k, tail, 5);
-        snprintf(text, sizeof(text), "%.248s%s", prefix, tail);
+        snprintf(text, sizeof(text), "%.58s%s", prefix, tail);
         json_set_str(meta, "name", text);
     }
     if (kind->namespaced)

@@ -17,6 +17,8 @@
 #   NAME-0.10.1.json       its Canary at the points where tests/unit/test_history_upgrade.c takes over
 # Of 0.11.1 (commit ee9aed97):
 #   history-0.11.1.db      coalmine audit tests/golden/stored/history-0.11.1.yaml --prometheus URL --since 1h
+# Of 0.14.0 (commit 10a38b52), whose selectors also matched neighbours; each service has 10 requests a second:
+#   history-0.14.0.db      coalmine audit tests/golden/stored/history-0.14.0.yaml --prometheus URL --since 1h; and --name nginx --incident
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -26,7 +28,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
+for name in audit-1 history-0.11.1 history-0.14.0 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -55,6 +57,14 @@ echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat te
 jq -e '.canaries[0] | .falseRollbacks.p == 0 and any(.notModelled[]; .what == "metric request-mean-duration" and (.why | contains("--refresh")))' \
     "$work/audit" >/dev/null || fail "a history without means: $(cat "$work/audit" "$work/err")"
 "$coalmine" audit "$work/mean.yaml" --history "$work/history-0.11.1.db" --runs 100 | grep -q -- --refresh || fail 'the table does not name --refresh'
+
+# A history is stored under its selectors, whose text has changed since.
+older=(audit tests/golden/stored/history-0.14.0.yaml --history "$work/history-0.14.0.db" --runs 100)
+"$coalmine" "${older[@]}" -o json >"$work/audit" 2>"$work/err" || fail "histories of 0.14.0: $(cat "$work/err")"
+[ "$(jq '[.canaries[] | select(.history.requests == 36000 and any(.notModelled[]; .why | contains("older version")))] | length' "$work/audit")" = 14 ] ||
+    fail "histories of 0.14.0: $(jq -c '.canaries[] | [.name, .history.requests, .notModelled]' "$work/audit")"
+"$coalmine" "${older[@]}" --name nginx --incident 2027-01-01T23:07:00Z >"$work/audit" 2>&1
+grep -q 'shop/nginx would have promoted this release' "$work/audit" || fail "an incident of 0.14.0: $(cat "$work/audit")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

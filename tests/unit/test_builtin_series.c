@@ -230,6 +230,7 @@ START_TEST(each_builtin_query_sees_the_canary_and_nobody_else)
     double rate, duration;
 
     snprintf(ingress, sizeof ingress, "in-%s", s->target);
+    m.pods = metric_pods_of(&spec);
     arena = arena_new(0);
     http = http_client_curl_new();
     ck_assert_ptr_nonnull(http);

@@ -23,6 +23,22 @@ START_TEST(a_deployment_becomes_ready_and_rolls)
 }
 END_TEST
 
+START_TEST(a_long_pod_name_is_cut_as_kubernetes_cuts_it)
+{
+    static const char name[] = "payments-reconciliation-gateway-eu-central-blue-primary";
+    const char *pod;
+
+    ck_assert_int_eq(ask("POST", APPS "/deployments", deployment(name, 1, "x:1")), 201);
+    later(3000);
+    ck_assert_int_eq(ask("GET", NS "/pods", NULL), 200);
+    pod = json_str_or(json_get(json_get(answer, "items")->child, "metadata"), "name", "");
+    ck_assert_uint_eq(strlen(pod), 63);
+    ck_assert_mem_eq(pod, name, strlen(name));
+    ck_assert_uint_ge(strspn(pod + strlen(name) + 1, "456789bcdf"), 2); /* the start of the hash */
+    ck_assert_ptr_null(strchr(pod + strlen(name) + 1, '-'));
+}
+END_TEST
+
 /* Also one that has no node yet when a test says so. */
 START_TEST(a_pod_stays_as_ready_as_it_was_made)
 {
@@ -182,6 +198,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("controllers", .setup = setup, .teardown = teardown),
     TEST(a_deployment_becomes_ready_and_rolls),
+    TEST(a_long_pod_name_is_cut_as_kubernetes_cuts_it),
     TEST(a_pod_stays_as_ready_as_it_was_made),
     TEST(a_rollout_that_never_works_keeps_old_pods_and_times_out),
     TEST(scaling_to_zero_and_back),

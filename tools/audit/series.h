@@ -41,14 +41,15 @@ struct primary_series {
 struct primary_series series_of_primary(struct whatif_setup *s);
 /*
  * Flags for series_variant, which returns other series whose history will do. The other profile's
- * built-in queries differ a little, and older versions fetched neither means nor requests without a
- * status. The setup is not changed.
+ * built-in queries differ a little. Older versions fetched neither means nor requests without a
+ * status, and had other matchers (older_selectors.h). The setup is not changed.
  */
 enum {
-    SERIES_WITHOUT_MEANS = 1,
-    SERIES_OF_OTHER_PROFILE = 2,
-    SERIES_WITH_STATUS = 4,
-    SERIES_VARIANTS = 8
+    SERIES_WITH_OLDER_MATCHERS = 1,
+    SERIES_WITHOUT_MEANS = 2,
+    SERIES_OF_OTHER_PROFILE = 4,
+    SERIES_WITH_STATUS = 8,
+    SERIES_VARIANTS = 16
 };
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
 /*

@@ -28,6 +28,7 @@ static const struct effect {
     {CM415, 0, false, "compares with a pattern as text"},
     {CM420, 0, false, "passes with few requests"},
     {CM421, 0, false, "asks about another workload"},
+    {CM423, QUIRK_FINDS_NOTHING, true, "cannot tell the versions' pods apart"},
     {CM430, 0, true, "has its bound the wrong way round"},
     {CM431, 0, false, "has a bound that is far too wide"},
     {CM760, QUIRK_FINDS_NOTHING, true, "is refused in place"},

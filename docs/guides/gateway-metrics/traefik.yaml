@@ -7,10 +7,10 @@ spec:
   provider: {type: prometheus, address: "http://prometheus.monitoring:9090"}
   query: |
     100 * (sum(rate(traefik_service_request_duration_seconds_count{
-      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-[0-9a-z-]+@kubernetesgateway",
+      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway",
       code!~"5..|2|4|12|13|14|15"}[{{ interval }}])) or vector(0))
     / sum(rate(traefik_service_request_duration_seconds_count{
-      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-[0-9a-z-]+@kubernetesgateway"}[{{ interval }}]))
+      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway"}[{{ interval }}]))
 ---
 # The 99th percentile of their duration, in milliseconds.
 apiVersion: flagger.app/v1beta1
@@ -20,4 +20,4 @@ spec:
   provider: {type: prometheus, address: "http://prometheus.monitoring:9090"}
   query: |
     1000 * histogram_quantile(0.99, sum by (le) (rate(traefik_service_request_duration_seconds_bucket{
-      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-[0-9a-z-]+@kubernetesgateway"}[{{ interval }}])))
+      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway"}[{{ interval }}])))

@@ -47,7 +47,7 @@ spec:
   provider:
     address: http://prometheus:9090
     type: prometheus
-  query: histogram_quantile(0.99, sum(rate(http_seconds_bucket{pod=~"{{ target }}-[0-9a-zA-Z]+(-[0-9a-zA-Z]+)"}[1m])) by (le))
+  query: histogram_quantile(0.99, sum(rate(http_seconds_bucket{pod=~"{{ pods }}"}[1m])) by (le))
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -4,6 +4,7 @@
 
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
+#include "adapters/metrics/pod_names.h"
 #include "adapters/metrics/promql_lint.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/promql_tree.h"
@@ -103,6 +104,11 @@ const char *check_missing_word(struct check *c, const char *query, bool in_place
     if (!check_has_template(target) && calls(c, query, "pods", false))
         return "{{ pods }}, which needs a Deployment or a DaemonSet as the target";
     return NULL;
+}
+
+bool check_cut_pods(struct check *c, const char *query, const char *target_name)
+{
+    return strlen(target_name) > POD_TARGET_NAME_MAX && calls(c, query, "pods", false);
 }
 
 /* An inline query and its own variables. */
