@@ -64,7 +64,8 @@ static void halve(struct curve *c, double low, double p_low, double high, double
     halve(c, middle, chance(&r), high, p_high, depth + 1);
 }
 
-int whatif_add_curve(const struct whatif_plan *plan, size_t cell, struct whatif_result *result)
+int whatif_add_curve(const struct whatif_plan *plan, size_t cell, double old_errors,
+                     struct whatif_result *result)
 {
     const struct whatif_grid *g = plan->grid;
     size_t axes[WHATIF_AXES_MAX], rps, error;
@@ -75,19 +76,16 @@ int whatif_add_curve(const struct whatif_plan *plan, size_t cell, struct whatif_
     assert(g->error_count > 0); /* the cell has one */
     whatif_cell_place(g, cell, axes, &rps, &error);
     from = g->errors[error];
-    for (size_t i = 0; i < g->error_count; i++) {
+    for (size_t i = 0; i < g->error_count; i++)
         if (g->errors[i] > from && (to < 0 || g->errors[i] < to))
             to = g->errors[i];
-        if (plan->model.old_errors < 0 && /* as the whole grid has it */
-            (c.plan.model.old_errors < 0 || g->errors[i] < c.plan.model.old_errors))
-            c.plan.model.old_errors = g->errors[i];
-    }
     if (to < 0)
         return 0; /* the highest one */
     c.cell = cell / g->error_count;
     c.grid.errors = &c.error;
     c.grid.error_count = 1;
     c.plan.grid = &c.grid;
+    c.plan.model.old_errors = old_errors;
     c.plan.runs = plan->runs < RUNS ? plan->runs : RUNS;
     c.plan.threads = 1;
     c.plan.runs_alone = true;

@@ -297,7 +297,7 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
     if (rc == 0)
         rc = keep_fan(&tally, ret_result);
     if (rc == 0 && plan->curve)
-        rc = whatif_add_curve(plan, cell, ret_result);
+        rc = whatif_add_curve(plan, cell, r.model.old_errors, ret_result);
     cell_release(&r);
     whatif_tally_release(&tally);
     return rc;

@@ -266,8 +266,12 @@ int whatif_check(const struct whatif_plan *plan, struct arena *arena, struct dia
 int whatif_run(const struct whatif_plan *plan, struct whatif_result **ret_results,
                size_t *ret_count);
 void whatif_results_free(struct whatif_result *results, size_t count);
-/* Fill result->curve of a cell that was played. 0 or an error of whatif_run. */
-int whatif_add_curve(const struct whatif_plan *plan, size_t cell, struct whatif_result *result);
+/*
+ * Fill result->curve of a cell that was simulated with `old_errors` as the old version's error
+ * rate. Returns 0 or an error of whatif_run.
+ */
+int whatif_add_curve(const struct whatif_plan *plan, size_t cell, double old_errors,
+                     struct whatif_result *result);
 /* One cell alone, with all threads on it. */
 int whatif_run_cell(const struct whatif_plan *plan, size_t cell, struct whatif_result *ret_result);
 
