@@ -201,7 +201,7 @@ test_a_new_canary_says_what_it_stops() {
     verdict_is "? *$stops latency; the saved series lack the values of request-4xx-rate."
     sed -i /4xx/d new.yaml
     compare 0 series.yaml
-    verdict_is "✓ *$stops latency."
+    verdict_is "✓ *$stops latency. This verdict knows only one moment*"
     service 200 3%
     compare 0 series.yaml
     verdict_is '✗ *rolls back * healthy releases, because metric request-success-rate is usually 97*'
@@ -314,6 +314,14 @@ test_an_edit_that_harms_only_at_night_gets_a_cross() {
     echo 'rps: 500' >.coalmine.yaml
     compare 1 -o text
     says '2 requests/s (at night), 1% errors, healthy'
+}
+
+test_a_file_of_0_14_0_keeps_its_night() {
+    sed 's/name: quiet/name: cart/' "$root/tests/golden/stored/series-0.14.0.yaml" >series.yaml
+    edit 's/min: 98/min: 99.5/'
+    sed -i '/name: request.*duration/d' old.yaml new.yaml
+    compare 1 series.yaml
+    says '| 3.94 (at night) | 0.39% | healthy |'
 }
 
 test_a_small_loss_at_night_is_no_cross() {

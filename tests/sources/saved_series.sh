@@ -56,7 +56,7 @@ done
 
 write_app quiet
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
-grep -q '^  latency: {p50: 101ms,' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
+grep -q '^  latency: .*p50: 101ms,' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
 
 # Users made 100 requests in 30 seconds.
 write_app flask

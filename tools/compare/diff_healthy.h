@@ -19,6 +19,10 @@ void diff_share_service(struct diff_pair *p, const struct args *args);
  * both policies stop many of them. False if only alerts were edited.
  */
 bool diff_doubts_healthy(const struct diff_pair *p);
+/* Return the share of releases that are not promoted. */
+double diff_lost_share(const struct whatif_result *r);
+/* Check whether over two points more of the releases are lost than before, beyond chance. */
+bool diff_loses_more(const struct whatif_result *was, const struct whatif_result *is);
 /*
  * Check whether the new policy fails to promote many good releases of the measured service, and the
  * old one does not clearly do better.

@@ -29,7 +29,8 @@ void exposure_compare(struct exposure_side before, struct exposure_side after,
     json_free(new_templates);
 }
 
-void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown)
+void exposure_write_line(struct strbuf *out, const struct claim *c, const char *remark,
+                         bool markdown)
 {
     if (c->verdict == CLAIM_BROKEN) {
         loss_write(out, &(struct loss){.sentence = c->text, .is_shown = true}, markdown);
@@ -37,7 +38,7 @@ void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdow
     }
     strbuf_addf(out, "%s %c", claim_mark(c->verdict), c->text[0] - 'a' + 'A');
     (markdown ? quote_markdown : quote_line)(out, c->text + 1);
-    strbuf_adds(out, markdown ? ".\n\n" : ".\n");
+    strbuf_addf(out, ".%s%s%s", *remark ? " " : "", remark, markdown ? "\n\n" : "\n");
 }
 
 void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown)

@@ -19,7 +19,9 @@ struct exposure_side {
  */
 void exposure_compare(struct exposure_side before, struct exposure_side after,
                       struct claim *ret_claim);
-void exposure_write_line(struct strbuf *out, const struct claim *c, bool markdown);
+/* Append the claim with its mark. `remark` is a sentence that follows it, or "". */
+void exposure_write_line(struct strbuf *out, const struct claim *c, const char *remark,
+                         bool markdown);
 /* Append the line that says what a proved claim does not cover. */
 void exposure_write_limits(struct strbuf *out, const struct claim *c, bool markdown);
 /* Append the JSON member "proof", followed by a comma. */

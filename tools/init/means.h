@@ -34,5 +34,8 @@ double means_bound_from(double ms);
  * `usual_ms`.
  */
 double means_least_bound(double usual_ms);
+/* Write the query of a duration's `part`, which is "sum" or "count". `by` groups it, or is "". */
+const char *means_slots_query(struct arena *arena, const struct requests *r, const char *part,
+                              const char *by);
 
 #endif

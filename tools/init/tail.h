@@ -5,7 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "adapters/base/json.h"
 #include "sim/models/history.h"
+#include "tools/init/traffic.h"
 
 struct requests;
 struct search;
@@ -49,5 +51,21 @@ double tail_slower_than(const struct tail *t, double ms);
  * bucket bound that is at most `ms`. Returns 0 without such a bound, or if no request exceeded it.
  */
 double tail_seen_slower(const struct tail *t, double ms);
+
+/* A histogram bucket: the number of requests that took up to `ms`, per five minutes of a week. */
+struct tail_bucket {
+    double ms;
+    double counts[WEEK_SLOTS];
+};
+
+/*
+ * Build the query for the requests in each bucket. `native_bounds_ms` is as for
+ * prometheus_add_native_buckets().
+ */
+const char *tail_buckets_query(struct arena *arena, const struct requests *r,
+                               const int *native_bounds_ms);
+/* Read the buckets of an answer, sorted by their bounds. Returns their number. */
+size_t tail_read_buckets(const cJSON *answer, const struct metric_range *range, double unit_ms,
+                         struct tail_bucket *ret_buckets);
 
 #endif

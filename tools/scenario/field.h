@@ -57,6 +57,8 @@ bool field_int32(struct field_reader *r, const struct node *n, int32_t min, int3
 bool field_number(struct field_reader *r, const struct node *n, double *ret_value);
 /* A Go duration of at least 0, such as 90s or 1h30m, in ms; 0 may stand alone. */
 bool field_duration(struct field_reader *r, const struct node *n, ms_t *ret_ms);
+/* The same with its fraction of a millisecond. */
+bool field_latency(struct field_reader *r, const struct node *n, double *ret_ms);
 /* A share of one: 5% or 0.05. */
 bool field_share(struct field_reader *r, const struct node *n, double *ret_share);
 /* One of `names` (NULL-terminated): its index. */

@@ -207,7 +207,7 @@ static int play_cell(const struct whatif_plan *plan, const struct whatif_case *c
         workers[ready].seed = plan->seed;
         rc = whatif_tally_init(&workers[ready].tally, whatif_ticks_max(cases),
                                tally->weights != NULL);
-        workers[ready].tally.ends = plan->ends;
+        workers[ready].tally.ends = tally->ends;
     }
     while (rc == 0 && !done && next < plan->runs) {
         for (uint32_t i = 0; i < threads; i++) {
@@ -288,6 +288,7 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
         return 0;
     }
     rc = whatif_tally_init(&tally, whatif_ticks_max(r.cases), plan->fan);
+    tally.ends = cell == 0 ? plan->ends : NULL;
     if (window_common_start(r.specs, r.member_count, SIM_EPOCH_MS) == MS_NEVER)
         tally.runs = tally.unfinished = plan->runs;
     else if (rc == 0)

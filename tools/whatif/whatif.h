@@ -245,7 +245,7 @@ struct whatif_plan {
     double best_s_max; /* nor are those that cannot promote within this time; 0 = no limit */
     double catch_slowdown; /* of the release with the last error rate, beside that of the model; 0 =
                               none */
-    struct whatif_end *ends;     /* [runs], for one cell on a history; or NULL */
+    struct whatif_end *ends;     /* [runs], for the first cell on a history; or NULL */
     uint32_t shard, shard_count; /* of so many, cells n with n % shard_count == shard */
 };
 /* The Canary of a cell, as the API would hold it; NULL with `*ret_wrong` said, or when memory is
