@@ -89,6 +89,8 @@ cJSON *call_annotations(const struct call *c)
     cJSON *annotations = given != NULL ? build_copy(given) : build_object(NULL);
 
     given_note(c, json_get(apex_metadata(c), "labels"), annotations);
+    if (c->given != NULL)
+        given_write(annotations, "spec", build_copy(c->given));
     annotations_add_flux(annotations);
     return annotations;
 }
@@ -151,13 +153,15 @@ static void update_simple(struct call *c, const struct simple_route *route, cons
     cJSON *labels = call_labels(c), *annotations = call_annotations(c);
     cJSON *spec = route->make(c, 100, 0),
           *live_spec = shape_decode(route->shape, json_get(live, "spec"));
+    const bool spec_differs = simple_differs(c, route, spec, live_spec);
+    cJSON *object = NULL;
     struct routing r;
 
     marks_keep(c, live, labels, annotations);
-    if (simple_differs(c, route, spec, live_spec) ||
-        (route->manages_metadata && metadata_differs(live, labels, annotations))) {
-        cJSON *object;
-
+    if (!spec_differs && route->manages_metadata)
+        object = given_record_alone(live, labels, annotations);
+    if (object == NULL && (spec_differs || (route->manages_metadata &&
+                                            metadata_differs(live, labels, annotations)))) {
         if (deviates(c->options, KEEP_WEIGHTS) && route->read(c, live_spec, &r) && r.canary > 0) {
             json_free(spec);
             spec = route->make(c, r.primary, r.canary);
@@ -171,11 +175,12 @@ static void update_simple(struct call *c, const struct simple_route *route, cons
         } else {
             found_note_alone(c, live, object);
         }
-        plan_write(c->plan, WRITE_PUT, route->resource, route->name, object,
-                   "%s update error: ", route->label);
     } else {
         json_free(spec);
     }
+    if (object != NULL)
+        plan_write(c->plan, WRITE_PUT, route->resource, route->name, object,
+                   "%s update error: ", route->label);
     json_free(labels);
     json_free(annotations);
     json_free(live_spec);

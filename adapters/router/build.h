@@ -47,9 +47,10 @@ struct call {
     bool contour_misses_h2c; /* its appProtocol says h2c in a word that Contour does not know */
     cJSON *found_proxy;      /* Contour: the spec of the HTTPProxy that is there, or NULL */
     cJSON *kept;             /* Istio, Contour: the found_settings() of that route */
+    cJSON *given;            /* names of the route's settings that come from the Canary, or NULL */
     cJSON *filters;          /* Gateway API: see gateway_look_at_filters() */
     cJSON *other_ports;      /* Istio: see istio_look_at_ports() */
-    char *found_scheme;    /* Traefik: what its services have, or NULL */
+    char *found_scheme;    /* Traefik: what the user gave its services, or NULL */
     char *found_port_name; /* the name that the Canary's port has there, or NULL */
     struct strbuf label;   /* see call_label */
     struct object_plan *plan;

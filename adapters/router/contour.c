@@ -91,19 +91,6 @@ static const struct shape proxy_shape = {SHAPE_STRUCT, NULL, proxy_fields};
 
 #define LINKERD_HEADER "l5d-dst-override"
 
-static int look_at_proxy(struct call *c)
-{
-    cJSON *live = NULL;
-
-    if (deviates(c->options, KEEP_SERVING) &&
-        plan_get(c->plan, &RESOURCE_CONTOUR_HTTPPROXY, c->names.apex, &live) == 0)
-        c->found_proxy = build_copy(json_get(live, "spec"));
-    c->kept = found_settings(c, live, "routes", &route_shape,
-                             (const char *const[]){"timeoutPolicy", "retryPolicy", NULL});
-    json_free(live);
-    return deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
-}
-
 /* The last entry of `services` that leads to this side, or else to the apex Service; or NULL. */
 static const cJSON *found_service(const struct call *c, const char *name, const cJSON **ret_route)
 {
@@ -131,6 +118,43 @@ static const cJSON *found_route(const struct call *c)
 
     (void)found_service(c, c->names.primary, &route);
     return route;
+}
+
+/* Take the protocol h2c out of c->found_proxy, so that it is not kept as the user's. */
+static void forget_h2c(struct call *c)
+{
+    cJSON *route, *service;
+
+    cJSON_ArrayForEach(route, json_get(c->found_proxy, "routes"))
+    {
+        cJSON_ArrayForEach(service, json_get(route, "services"))
+        {
+            if (strcmp(json_text(service, "protocol"), "h2c") == 0)
+                json_remove(service, "protocol");
+        }
+    }
+}
+
+/* Read what the user has set in the HTTPProxy, and record what the Canary sets. */
+static int look_at_proxy(struct call *c)
+{
+    const struct rule_setting settings[] = {{"timeoutPolicy", *c->service->timeout != '\0'},
+                                            {"retryPolicy", c->service->retries != NULL},
+                                            {NULL, false}};
+    cJSON *live = NULL;
+    int code;
+
+    if (deviates(c->options, KEEP_SERVING) &&
+        plan_get(c->plan, &RESOURCE_CONTOUR_HTTPPROXY, c->names.apex, &live) == 0)
+        c->found_proxy = build_copy(json_get(live, "spec"));
+    c->kept = found_settings(c, live, "routes", &route_shape, settings);
+    code = deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
+    if (c->contour_misses_h2c || given_has_setting(live, "protocol"))
+        forget_h2c(c);
+    if (c->contour_misses_h2c && !json_get(found_service(c, c->names.primary, NULL), "protocol"))
+        given_note_setting(c, "protocol");
+    json_free(live);
+    return code;
 }
 
 /* The normal form of `found`, or NULL, without the members that come from the Canary. */

@@ -5,7 +5,7 @@
  * Private to adapters/router. Two annotations carry what the next call has to know:
  * coalmine.dev/found   what an update took from an object that had been there before the Canary,
  *                      and a checksum of spec.service at that time
- * coalmine.dev/given   the labels and annotations that come from the Canary, so that they can go
+ * coalmine.dev/given   what comes from the Canary, so that it can go (given.h)
  */
 #ifndef COALMINE_ROUTER_FOUND_H
 #define COALMINE_ROUTER_FOUND_H
@@ -20,6 +20,13 @@
 void given_note(const struct call *c, const cJSON *labels, cJSON *annotations);
 /* Add what others wrote on the live object to the labels and annotations that it shall have. */
 void marks_keep(const struct call *c, const cJSON *live, cJSON *labels, cJSON *annotations);
+/* Record that this setting of the route comes from the Canary. call_annotations() writes that. */
+void given_note_setting(struct call *c, const char *setting);
+/*
+ * If the record is all that `live` lacks of `labels` and `annotations`, return a copy of `live` with
+ * that record. Otherwise return NULL.
+ */
+cJSON *given_record_alone(const cJSON *live, const cJSON *labels, const cJSON *annotations);
 
 /* Is this object still as somebody else made it? */
 bool found_is_untouched(const struct call *c, const cJSON *live);
@@ -35,6 +42,11 @@ void found_note(const struct call *c, const cJSON *live, cJSON *spec, bool marke
 /* The same for `object`, which takes the place of the live one and whose labels the Canary does not
  * set: the note alone is added. */
 void found_note_alone(const struct call *c, const cJSON *live, cJSON *object);
+/*
+ * Before an edit of spec.service first changes the ports of the user's Service `live`, add them to
+ * its note in `annotations`. A deletion restores them if that edit has been reverted.
+ */
+void found_note_ports(const struct call *c, const cJSON *live, cJSON *annotations);
 /* The live object as it was found: `spec` merged where `merges`, else in the place of its own.
  * Takes over both. */
 cJSON *found_restore(cJSON *live, cJSON *spec, bool merges);
@@ -45,12 +57,18 @@ cJSON *found_spec(const cJSON *live);
 enum service_change { SERVICE_SAME, SERVICE_CHANGED, SERVICE_UNKNOWN };
 enum service_change found_service_change(const struct call *c, const cJSON *live);
 
+/* A setting of a route's rules, and whether the Canary names it. */
+struct rule_setting {
+    const char *name;
+    bool is_named;
+};
 /*
- * The settings `names` of the last rule in `list` of the live spec, in the normal form of `rule`,
- * as far as they are still those from before the Canary. The caller's; may be NULL.
+ * Return the user's values of `settings`, which end with a NULL name, and record the others as the
+ * Canary's. The values are those of the last rule in `list` of the live spec, in the normal form of
+ * `rule`. A route that the Canary owns has none. The caller frees the result, which may be NULL.
  */
-cJSON *found_settings(const struct call *c, const cJSON *live, const char *list,
-                      const struct shape *rule, const char *const *names);
+cJSON *found_settings(struct call *c, const cJSON *live, const char *list, const struct shape *rule,
+                      const struct rule_setting *settings);
 
 /* The finalize of a router with one object that may have been there before. */
 int found_give_back(struct call *c, const struct resource *r, const char *name);

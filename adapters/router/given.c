@@ -14,18 +14,59 @@ static cJSON *keys_of(const cJSON *map)
     return keys;
 }
 
+static cJSON *record_in(const cJSON *annotations)
+{
+    const char *text = json_text(annotations, GIVEN_ANNOTATION);
+
+    return *text ? json_parse(text, strlen(text), NULL) : NULL;
+}
+
+/* Takes over `record`. */
+static void store_record(cJSON *annotations, cJSON *record)
+{
+    char *text = json_is_empty(record) ? NULL : or_abort(json_print_sorted(record));
+
+    if (text == NULL)
+        json_remove(annotations, GIVEN_ANNOTATION);
+    build_set(annotations, GIVEN_ANNOTATION, build_str(text));
+    free(text);
+    json_free(record);
+}
+
 void given_list(const cJSON *labels, cJSON *annotations)
 {
-    cJSON *given =
-        build_object("labels", keys_of(labels), "annotations", keys_of(annotations), NULL);
+    store_record(annotations, build_object("labels", keys_of(labels), "annotations",
+                                           keys_of(annotations), NULL));
+}
 
-    if (!json_is_empty(given)) {
-        char *text = or_abort(json_print_sorted(given));
+cJSON *given_read(const cJSON *live, const char *member)
+{
+    cJSON *record = record_in(json_at(live, "metadata", "annotations", NULL));
+    cJSON *value = build_copy(json_get(record, member));
 
-        build_set(annotations, GIVEN_ANNOTATION, build_str(text));
-        free(text);
+    json_free(record);
+    return value;
+}
+
+void given_write(cJSON *annotations, const char *member, cJSON *value)
+{
+    cJSON *record = record_in(annotations);
+
+    if (!cJSON_IsObject(record)) {
+        json_free(record);
+        record = build_object(NULL);
     }
-    json_free(given);
+    build_set_or_remove(record, member, value);
+    store_record(annotations, record);
+}
+
+bool given_has_setting(const cJSON *live, const char *setting)
+{
+    cJSON *settings = given_read(live, "spec");
+    const bool has = json_list_holds(settings, setting);
+
+    json_free(settings);
+    return has;
 }
 
 static void keep_others(const cJSON *live, const cJSON *given, cJSON *wanted)
@@ -40,8 +81,7 @@ static void keep_others(const cJSON *live, const cJSON *given, cJSON *wanted)
 void given_keep_others(const cJSON *live, cJSON *labels, cJSON *annotations)
 {
     const cJSON *metadata = json_get(live, "metadata");
-    const char *text = json_text(json_get(metadata, "annotations"), GIVEN_ANNOTATION);
-    cJSON *given = json_parse(text, strlen(text), NULL);
+    cJSON *given = record_in(json_get(metadata, "annotations"));
 
     keep_others(json_get(metadata, "labels"), json_get(given, "labels"), labels);
     keep_others(json_get(metadata, "annotations"), json_get(given, "annotations"), annotations);

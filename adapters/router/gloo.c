@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/router/build.h"
+#include "adapters/router/given.h"
 
 /* ---- RouteTable ---- */
 
@@ -258,6 +259,24 @@ static bool is_copied(const struct call *c, const cJSON *member)
     return IS_LISTED(upstream_copied, member->string) && !is_zero_value(member);
 }
 
+/* Return the annotations of `live`, which may be NULL, with a record of the copied settings. */
+static cJSON *with_record(const struct call *c, const cJSON *live, const cJSON *config)
+{
+    const cJSON *had = json_at(live, "metadata", "annotations", NULL);
+    cJSON *annotations = had ? build_copy(had) : build_object(NULL);
+    cJSON *names = build_list(NULL);
+    size_t count;
+    const cJSON **settings = build_sorted(json_get(config, "spec"), &count);
+
+    for (size_t i = 0; i < count && deviates(c->options, ALL_SETTINGS); i++) {
+        if (is_copied(c, settings[i]))
+            build_append(names, build_str(settings[i]->string));
+    }
+    free((void *)settings);
+    given_write(annotations, "spec", names);
+    return annotations;
+}
+
 static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *config,
                             const char *name)
 {
@@ -272,38 +291,63 @@ static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *c
         build_object("serviceName", build_str(json_text(json_get(service, "metadata"), "name")),
                      "serviceNamespace", build_str(c->ns), "servicePort", build_int(c->port),
                      "selector", build_copy(json_at(service, "spec", "selector", NULL)), NULL));
-    return call_new_object(c, &RESOURCE_GLOO_UPSTREAM, name, NULL, NULL, spec);
+    return call_new_object(c, &RESOURCE_GLOO_UPSTREAM, name, NULL, with_record(c, NULL, config),
+                           spec);
 }
 
-/* Merge `spec` into the Upstream, unless it has changed since `live`. Takes over `spec`. */
-static void patch_upstream(struct call *c, const cJSON *live, const char *name, cJSON *spec)
+/*
+ * Merge `spec` and `annotations` into the Upstream, unless it has changed since `live`. Takes over
+ * both; `annotations` may be NULL.
+ */
+static void patch_upstream(struct call *c, const cJSON *live, const char *name, cJSON *spec,
+                           cJSON *annotations)
 {
     cJSON *version = build_copy(json_at(live, "metadata", "resourceVersion", NULL));
-    cJSON *metadata = build_object("resourceVersion", version, NULL);
+    cJSON *metadata = build_object("resourceVersion", version, "annotations", annotations, NULL);
 
     plan_write(c->plan, WRITE_PATCH, &RESOURCE_GLOO_UPSTREAM, name,
                build_object("metadata", metadata, "spec", spec, NULL),
                "upstream %s.%s spec patch error: ", name, c->ns);
 }
 
+/* Build the merge patch that turns `had` into `wanted`. The caller frees it. */
+static cJSON *replacement(const cJSON *had, const cJSON *wanted)
+{
+    cJSON *patch = wanted ? build_copy(wanted) : or_abort(cJSON_CreateNull());
+
+    for (const cJSON *m = cJSON_IsObject(wanted) ? build_members(had) : NULL; m; m = m->next)
+        build_set(patch, m->string, replacement(m, json_get(wanted, m->string)));
+    return patch;
+}
+
 /* All settings follow the user's Upstream, not only how the load is balanced. */
 static void sync_settings(struct call *c, const cJSON *live, const cJSON *config, const char *name)
 {
+    const cJSON *had = json_at(live, "metadata", "annotations", NULL);
     cJSON *changed = build_object(NULL);
+    cJSON *annotations = with_record(c, live, config);
 
     for (const cJSON *m = build_members(json_get(config, "spec")); m != NULL; m = m->next) {
-        if (is_copied(c, m) && !json_equal(m, json_get(json_get(live, "spec"), m->string)))
-            build_set(changed, m->string, build_copy(m));
+        const cJSON *now = json_at(live, "spec", m->string, NULL);
+
+        if (is_copied(c, m) && !json_equal(m, now))
+            build_set(changed, m->string, replacement(now, m));
     }
-    if (json_at(live, "spec", "loadBalancerConfig", NULL) != NULL && config != NULL &&
-        json_at(config, "spec", "loadBalancerConfig", NULL) == NULL &&
-        deviates(c->options, REMOVE_LOAD_BALANCER))
-        build_set(changed, "loadBalancerConfig", cJSON_CreateNull());
-    if (changed->child == NULL) {
+    for (const cJSON *m = build_members(json_get(live, "spec")); m != NULL; m = m->next) {
+        const bool is_given = strcmp(m->string, "loadBalancerConfig") == 0 && config != NULL
+                                  ? deviates(c->options, REMOVE_LOAD_BALANCER)
+                                  : given_has_setting(live, m->string);
+
+        if (is_given && json_at(config, "spec", m->string, NULL) == NULL)
+            build_set(changed, m->string, cJSON_CreateNull());
+    }
+    if (!maps_equal(had, annotations))
+        patch_upstream(c, live, name, changed, replacement(had, annotations));
+    else if (changed->child != NULL)
+        patch_upstream(c, live, name, changed, NULL);
+    else
         json_free(changed);
-        return;
-    }
-    patch_upstream(c, live, name, changed);
+    json_free(annotations);
 }
 
 static void sync_upstream(struct call *c, const cJSON *live, const cJSON *config, const char *name)
@@ -320,7 +364,7 @@ static void sync_upstream(struct call *c, const cJSON *live, const cJSON *config
         json_free(value);
         return;
     }
-    patch_upstream(c, live, name, build_object("loadBalancerConfig", value, NULL));
+    patch_upstream(c, live, name, build_object("loadBalancerConfig", value, NULL), NULL);
 }
 
 static int reconcile_upstream(struct call *c, const char *role, const char *service_name)

@@ -115,44 +115,67 @@ static cJSON *policy_as_known(const struct call *c, cJSON *spec)
     return spec;
 }
 
-static bool rule_is_generated(const cJSON *rule)
+/* Earlier versions marked the Canary's policy with an empty record. */
+static bool has_given_policy(const cJSON *rule)
 {
-    return object_has_canary(rule) ||
-           json_at(rule, "metadata", "annotations", GIVEN_ANNOTATION, NULL);
+    return json_at(rule, "metadata", "annotations", GIVEN_ANNOTATION, NULL) != NULL;
 }
 
-/* Rules in a separate mesh cluster have no owner, so an annotation shows whose policy they hold. */
-static cJSON *with_mark(const struct call *c, cJSON *rule)
+/* May the user have settings in this rule? The rules in a separate mesh cluster have no owner. */
+static bool rule_is_shared(const struct call *c, const cJSON *rule)
 {
-    if (deviates(c->options, LEAVE_OTHERS) && !c->options->set_owner_references &&
-        c->service->traffic_policy != NULL)
-        build_set(build_child(build_child(rule, "metadata"), "annotations"), GIVEN_ANNOTATION,
-                  build_str("{}"));
+    return deviates(c->options, LEAVE_OTHERS) && !object_has_canary(rule);
+}
+
+/* Record in a shared rule whether its policy is the Canary's. */
+static cJSON *with_record(const struct call *c, cJSON *rule)
+{
+    cJSON *metadata = build_child(rule, "metadata");
+
+    if (!rule_is_shared(c, rule))
+        return rule;
+    given_write(build_child(metadata, "annotations"), "spec",
+                c->service->traffic_policy ? build_list(build_str("trafficPolicy"), NULL) : NULL);
+    if (json_is_empty(json_get(metadata, "annotations")))
+        json_remove(metadata, "annotations");
     return rule;
 }
 
-static bool rule_needs_write(const struct call *c, const cJSON *live, const cJSON *spec)
+/* Return the `live` rule as it shall be, or NULL if it needs no write. */
+static cJSON *updated_rule(const struct call *c, const cJSON *live, const cJSON *wanted)
 {
-    if (deviates(c->options, LEAVE_OTHERS) && !c->service->traffic_policy &&
-        !rule_is_generated(live))
-        return false;
-    return specs_differ_strictly(
-        c, build_copy(spec), policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec"))));
+    const bool is_shared = rule_is_shared(c, live);
+    const bool has_policy = c->service->traffic_policy != NULL;
+    cJSON *now, *spec;
+
+    if (is_shared && !has_policy && !has_given_policy(live))
+        return NULL;
+    now = policy_as_known(c, shape_decode(&rule_shape, json_get(live, "spec")));
+    if (is_shared)
+        json_remove(now, "subsets");
+    if (!specs_differ_strictly(c, build_copy(wanted), now))
+        return is_shared && has_policy != has_given_policy(live) ? with_record(c, build_copy(live))
+                                                                 : NULL;
+    spec = build_copy(wanted);
+    shape_encode(&rule_shape, spec);
+    if (is_shared)
+        build_set(spec, "subsets", build_copy(json_at(live, "spec", "subsets", NULL)));
+    return with_record(c, call_with_spec(c, &rule_shape, live, spec));
 }
 
 static int reconcile_destination_rule(struct call *c, const char *name)
 {
     cJSON *spec = policy_as_known(c, build_object("host", build_str(name), "trafficPolicy",
                                                   build_copy(c->service->traffic_policy), NULL));
-    cJSON *live = NULL;
+    cJSON *live = NULL, *updated;
     int code = plan_get(c->plan, &RESOURCE_ISTIO_DESTINATION_RULE, name, &live);
 
     plan_prefix(c->plan, "reconcileDestinationRule failed: ");
     if (code == -ENOENT) {
         shape_encode(&rule_shape, spec);
         plan_write(c->plan, WRITE_POST, &RESOURCE_ISTIO_DESTINATION_RULE, name,
-                   with_mark(c, call_new_object(c, &RESOURCE_ISTIO_DESTINATION_RULE, name, NULL,
-                                                NULL, spec)),
+                   with_record(c, call_new_object(c, &RESOURCE_ISTIO_DESTINATION_RULE, name, NULL,
+                                                  NULL, spec)),
                    "DestinationRule %s.%s create error: ", name, c->ns);
         return 0;
     }
@@ -161,14 +184,11 @@ static int reconcile_destination_rule(struct call *c, const char *name)
         return plan_fail(c->plan, code, "DestinationRule %s.%s get query error: %s", name, c->ns,
                          plan_api_error(c->plan));
     }
-    if (rule_needs_write(c, live, spec)) {
-        shape_encode(&rule_shape, spec);
-        plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_DESTINATION_RULE, name,
-                   with_mark(c, call_with_spec(c, &rule_shape, live, spec)),
+    updated = updated_rule(c, live, spec);
+    if (updated != NULL)
+        plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_DESTINATION_RULE, name, updated,
                    "DestinationRule %s.%s update error: ", name, c->ns);
-    } else {
-        json_free(spec);
-    }
+    json_free(spec);
     json_free(live);
     return 0;
 }
@@ -206,8 +226,11 @@ static cJSON *both_targets(const struct call *c, int64_t primary, int64_t canary
 /* A route that was there before keeps its timeout and retries, unless the Canary has some. */
 static void look_at_route(struct call *c, const cJSON *live)
 {
-    c->kept = found_settings(c, live, "http", &http_shape,
-                             (const char *const[]){"timeout", "retries", NULL});
+    const struct rule_setting settings[] = {{"timeout", *c->service->timeout != '\0'},
+                                            {"retries", c->service->retries != NULL},
+                                            {NULL, false}};
+
+    c->kept = found_settings(c, live, "http", &http_shape, settings);
 }
 
 /* An HTTP route with everything that spec.service says. Takes over match and route. */
@@ -710,6 +733,7 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
 {
     cJSON *labels = call_labels(c), *annotations = call_annotations(c);
     cJSON *live_spec = shape_decode(&virtual_service_shape, json_get(live, "spec"));
+    cJSON *object;
     struct routing now;
     bool spec_differs;
 
@@ -723,9 +747,8 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
     spec_differs = specs_differ_strictly(c, comparable(c, spec), comparable(c, live_spec)) ||
                    (read_spec(c, live_spec, &now) &&
                     testers_are_astray(c, json_get(live_spec, "http"), now.canary));
-    if (spec_differs || metadata_differs(live, labels, annotations)) {
-        cJSON *object;
-
+    object = spec_differs ? NULL : given_record_alone(live, labels, annotations);
+    if (object == NULL && (spec_differs || metadata_differs(live, labels, annotations))) {
         found_note(c, live, NULL, true, annotations);
         if (spec_differs)
             store_original(c, live, live_spec, annotations);
@@ -733,12 +756,13 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
         shape_encode(&virtual_service_shape, spec);
         object = call_with_spec(c, &virtual_service_shape, live, build_copy(spec));
         object_set_metadata(object, labels, annotations);
-        plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_VIRTUAL_SERVICE, c->names.apex, object,
-                   "VirtualService %s.%s update error: ", c->names.apex, c->ns);
     } else {
         json_free(labels);
         json_free(annotations);
     }
+    if (object != NULL)
+        plan_write(c->plan, WRITE_PUT, &RESOURCE_ISTIO_VIRTUAL_SERVICE, c->names.apex, object,
+                   "VirtualService %s.%s update error: ", c->names.apex, c->ns);
     json_free(live_spec);
 }
 

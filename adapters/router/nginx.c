@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/router/ingress.h"
 #include "engine/num.h"
 
@@ -218,33 +219,64 @@ static cJSON *canary_spec(const struct call *c, const cJSON *source, bool *ret_f
     return spec;
 }
 
+/* Copy the controller's annotations of `source`, except those that split traffic. */
+static cJSON *settings_of(const struct call *c, const cJSON *source)
+{
+    const cJSON *annotations = json_at(source, "metadata", "annotations", NULL);
+    char *prefix = key_of(c, "");
+    cJSON *settings = build_object(NULL);
+
+    for (const cJSON *a = build_members(annotations); a != NULL; a = a->next) {
+        if (starts_with(a->string, prefix) && !starts_with(a->string + strlen(prefix), "canary"))
+            build_set(settings, a->string, build_copy(a));
+    }
+    free(prefix);
+    return settings;
+}
+
+/* Takes over `spec`. */
+static void create_canary(struct call *c, const cJSON *source, const char *name, cJSON *spec)
+{
+    const cJSON *metadata = json_get(source, "metadata");
+    cJSON *object =
+        call_new_object(c, &RESOURCE_INGRESS, name, build_copy(json_get(metadata, "labels")),
+                        resting_annotations(c, json_get(metadata, "annotations")), spec);
+
+    ingress_follow(c, source, settings_of(c, source), object);
+    plan_write(c->plan, WRITE_POST, &RESOURCE_INGRESS, name, object,
+               "ingress %s.%s create error: ", name, c->ns);
+}
+
+/* Takes over `spec`. */
+static void update_canary(struct call *c, const cJSON *source, const char *name, const cJSON *live,
+                          cJSON *spec)
+{
+    cJSON *object = build_copy(live);
+
+    if (ingress_is_for_another(c, live))
+        build_set(json_get(object, "metadata"), "annotations",
+                  resting_annotations(c, json_at(live, "metadata", "annotations", NULL)));
+    build_set(object, "spec", spec);
+    ingress_follow(c, source, settings_of(c, source), object);
+    ingress_update(c, name, live, object);
+}
+
 /* Takes over `spec`. */
 static int write_canary(struct call *c, const cJSON *source, cJSON *spec)
 {
-    const cJSON *metadata = json_get(source, "metadata");
     cJSON *live;
     char *name;
     int code = ingress_find(c, &name, &live);
 
     if (code == -ENOENT) {
-        plan_write(c->plan, WRITE_POST, &RESOURCE_INGRESS, name,
-                   call_new_object(c, &RESOURCE_INGRESS, name,
-                                   build_copy(json_get(metadata, "labels")),
-                                   resting_annotations(c, json_get(metadata, "annotations")), spec),
-                   "ingress %s.%s create error: ", name, c->ns);
+        create_canary(c, source, name, spec);
         code = 0;
-    } else if (code == 0 && !json_equal(spec, json_get(live, "spec"))) {
-        live = build_own(live);
-        if (ingress_is_for_another(c, live))
-            build_set(json_get(live, "metadata"), "annotations",
-                      resting_annotations(c, json_at(live, "metadata", "annotations", NULL)));
-        build_set(live, "spec", spec);
-        plan_write(c->plan, WRITE_PUT, &RESOURCE_INGRESS, name, live,
-                   "ingress %s.%s update error: ", name, c->ns);
+    } else if (code == 0) {
+        update_canary(c, source, name, live, spec);
     } else {
-        json_free(live);
         json_free(spec);
     }
+    json_free(live);
     if (code != 0)
         (void)plan_fail(c->plan, code, "ingress %s.%s query error: %s", name, c->ns,
                         plan_api_error(c->plan));

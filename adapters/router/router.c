@@ -51,6 +51,7 @@ int call_end(struct call *c)
     json_free(c->found_proxy);
     json_free(c->other_ports);
     json_free(c->kept);
+    json_free(c->given);
     json_free(c->filters);
     strbuf_release(&c->label);
     return c->plan->code;

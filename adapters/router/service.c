@@ -8,6 +8,7 @@
 #include "adapters/router/found.h"
 #include "adapters/router/live_route.h"
 #include "adapters/router/port_history.h"
+#include "adapters/router/port_owners.h"
 #include "adapters/router/service_found.h"
 #include "adapters/router/service_pods.h"
 #include "adapters/router/service_ports.h"
@@ -162,7 +163,8 @@ static void create_service(struct call *c, const struct wanted_service *w)
 /* A live object that mostly is as wanted: copied when the first thing is found to change. */
 struct edit {
     const cJSON *live;
-    cJSON *object; /* NULL = nothing to change */
+    cJSON *object;      /* NULL = nothing to change */
+    cJSON *port_record; /* whose its ports are, if the user made it; else NULL */
 };
 
 static cJSON *changed_child(struct edit *e, const char *name)
@@ -198,6 +200,22 @@ static void set_note(struct edit *e, const char *key, cJSON *note)
     json_free(note);
 }
 
+static bool port_record_differs(const struct edit *e)
+{
+    cJSON *stored = e->port_record ? given_read(e->live, "ports") : NULL;
+    const bool differs =
+        json_is_empty(e->port_record) ? stored != NULL : !json_equal(stored, e->port_record);
+
+    json_free(stored);
+    return differs;
+}
+
+/* Do the ports of a user's Service change because of an edit of the Canary, or of its revert? */
+static bool follows_edit(const struct call *c, const struct edit *e)
+{
+    return port_record_differs(e) || found_service_change(c, e->live) == SERVICE_CHANGED;
+}
+
 static void update_spec(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
     cJSON *selector = wanted_selector(c, w), *ports = wanted_ports(c, w);
@@ -214,7 +232,7 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
 
     service_ports_keep_nodes(ports, live_ports);
     if (deviates(c->options, KEEP_PORTS) && !has_canary_owner(e->live))
-        ports = service_ports_join(c, ports, e->live);
+        ports = port_owners_join(c, ports, e->live, &e->port_record);
     set_note(e, WAITING_ANNOTATION, fit_ports(c, w, ports, e->live));
     if (c->options->pods && strcmp(w->name, c->names.primary) == 0)
         set_note(e, PORT_HISTORY_ANNOTATION,
@@ -223,6 +241,8 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
     if (!same_ports || !same_selector) {
         if (!same_selector && w->to_primary && !has_canary_owner(e->live))
             note_as_found(c, e, !same_ports);
+        if (!same_ports && follows_edit(c, e))
+            found_note_ports(c, e->live, build_child(changed_child(e, "metadata"), "annotations"));
         build_set(changed_child(e, "spec"), "ports", ports);
         build_set(changed_child(e, "spec"), "selector", selector);
     } else {
@@ -328,10 +348,21 @@ static void protect(const struct call *c, const struct wanted_service *w, struct
         json_free(annotations);
 }
 
+/* Store the record of a user's Service's ports, if it has changed, and free it. */
+static void record_ports(struct edit *e)
+{
+    if (port_record_differs(e))
+        given_write(build_child(changed_child(e, "metadata"), "annotations"), "ports",
+                    e->port_record);
+    else
+        json_free(e->port_record);
+    e->port_record = NULL;
+}
+
 static int reconcile_one(struct call *c, const struct wanted_service *w)
 {
     cJSON *live = NULL;
-    struct edit e = {NULL, NULL};
+    struct edit e = {NULL, NULL, NULL};
     int code = plan_get(c->plan, &RESOURCE_SERVICE, w->name, &live);
 
     plan_prefix(c->plan, "reconcileService failed: ");
@@ -351,11 +382,12 @@ static int reconcile_one(struct call *c, const struct wanted_service *w)
     if (is_owned(c, live))
         update_metadata(c, w, &e);
     protect(c, w, &e);
-    if (e.object) {
+    if (e.object)
         annotations_add_flux(build_child(changed_child(&e, "metadata"), "annotations"));
+    record_ports(&e);
+    if (e.object)
         plan_write(c->plan, WRITE_PUT, &RESOURCE_SERVICE, w->name, e.object,
                    "service %s update error: ", w->name);
-    }
     json_free(live);
     return 0;
 }

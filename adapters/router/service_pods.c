@@ -7,6 +7,7 @@
 #include "adapters/router/build.h"
 #include "adapters/router/pod_ports.h"
 #include "adapters/router/port_history.h"
+#include "adapters/router/port_owners.h"
 #include "adapters/router/service_ports.h"
 
 /*
@@ -158,7 +159,7 @@ struct fitting {
     cJSON *of_primary;    /* the primary's Service, or NULL */
     cJSON *before, *apex; /* the ports of the primary's Service and of the apex Service */
     cJSON *canary;        /* and those of the canary's, if this Service has the same pods */
-    bool adopted;
+    const cJSON *adopted;  /* the Service, if the user made it */
     const cJSON *split;   /* weight by pods: the selector of this Service, if it is the apex */
     cJSON *waited, *note; /* what waited in the primary's Service, and what waits in this one */
 };
@@ -402,7 +403,7 @@ static void fit_port(struct fitting *f, cJSON *port)
         json_equal(had, wanted) || !must_stay(f, port, had))
         return;
     /* The note would not count, so the owner's own value would be lost. */
-    if (f->adopted && !is_declared(f->pods, wanted) &&
+    if (f->adopted && !is_declared(f->pods, wanted) && !port_owners_gave_target(f->adopted, port) &&
         !(is_main(f->c, port) && service_names_target_port(f->c)))
         return;
     say_kept(f, port, had);
@@ -510,7 +511,7 @@ static bool is_settled(const struct service_pods *pods, const cJSON *ports, cons
 
 cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live, bool adopted)
 {
-    struct fitting f = {.c = c, .pods = c->options->pods, .adopted = adopted};
+    struct fitting f = {.c = c, .pods = c->options->pods, .adopted = adopted ? live : NULL};
 
     if (f.pods == NULL || (!adopted && is_settled(f.pods, ports, live)))
         return NULL;

@@ -1,15 +1,10 @@
 /* The ports of the Services of a Canary. */
 #include "adapters/router/service_ports.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapters/router/found.h"
 #include "adapters/router/service.h"
-#include "adapters/router/service_pods.h"
-
-#define PORT_NAME_MAX 63
 
 static const struct field port_fields[] = {{"name", &SHAPE_OF_STRING, FIELD_OMIT},
                                            {"protocol", &SHAPE_OF_STRING, FIELD_OMIT},
@@ -49,7 +44,7 @@ static bool is_main_port(const struct call *c, const cJSON *port)
     return json_as_int(target, &wanted) && number == wanted;
 }
 
-static cJSON *find_port(cJSON *list, const char *member, const char *text, int64_t number)
+cJSON *service_ports_find(cJSON *list, const char *member, const char *text, int64_t number)
 {
     for (cJSON *p = list->child; p != NULL; p = p->next) {
         if (text != NULL ? strcmp(json_text(p, member), text) == 0
@@ -65,11 +60,11 @@ static void add_discovered(const struct call *c, cJSON *list, const cJSON *port,
     int64_t number = json_int(port, "containerPort", 0);
     bool collide = !deviates(c->options, DISTINCT_PORTS);
     const char *main_name = c->spec->port_name;
-    cJSON *same = find_port(list, "name", name, 0), *entry;
+    cJSON *same = service_ports_find(list, "name", name, 0), *entry;
 
     if (!collide &&
         (strcmp(name, main_name) == 0 || number == c->port || strlen(name) > PORT_NAME_MAX ||
-         find_port(list, "port", NULL, number) != NULL)) {
+         service_ports_find(list, "port", NULL, number) != NULL)) {
         free(name);
         return;
     }
@@ -194,106 +189,9 @@ void service_ports_keep_nodes(cJSON *ports, const cJSON *live_ports)
 {
     for (const cJSON *live = live_ports == NULL ? NULL : live_ports->child; live != NULL;
          live = live->next) {
-        cJSON *same = find_port(ports, "name", json_text(live, "name"), 0);
+        cJSON *same = service_ports_find(ports, "name", json_text(live, "name"), 0);
 
         if (same != NULL && json_int(live, "nodePort", 0) > 0)
             build_set(same, "nodePort", build_copy(json_get(live, "nodePort")));
     }
-}
-
-static bool is_same_protocol(const cJSON *a, const cJSON *b)
-{
-    return strcmp(json_str_or(a, "protocol", "TCP"), json_str_or(b, "protocol", "TCP")) == 0;
-}
-
-static bool is_same_port(const cJSON *a, const cJSON *b)
-{
-    return json_int(a, "port", 0) == json_int(b, "port", 0) && is_same_protocol(a, b);
-}
-
-static cJSON *find_same_port(const cJSON *list, const cJSON *port)
-{
-    cJSON *same = list->child;
-
-    while (same != NULL && !is_same_port(same, port))
-        same = same->next;
-    return same;
-}
-
-/*
- * The ports of a Service need different names. Meshes read the protocol from the start of a name,
- * so a second port of the same protocol is called like `http-8080`.
- */
-static void name_port(cJSON *all, cJSON *port, const char *name)
-{
-    const cJSON *taken = find_port(all, "name", name, 0);
-    char numbered[PORT_NAME_MAX + 1];
-
-    snprintf(numbered, sizeof numbered, "%.50s-%lld",
-             taken && is_same_protocol(taken, port) ? name : "port",
-             (long long)json_int(port, "port", 0));
-    build_set(port, "name", build_str(taken ? numbered : name));
-}
-
-/* Nobody knows which protocol the user's port without a name speaks. */
-static void name_unnamed(cJSON *all, cJSON *port, const char *name)
-{
-    build_set(port, "name",
-              find_port(all, "name", name, 0)
-                  ? build_strf("port-%lld", (long long)json_int(port, "port", 0))
-                  : build_str(name));
-}
-
-/* Only the note of the takeover can show that a port is not one that the user's clients call. */
-static bool was_added(const cJSON *service, const cJSON *port)
-{
-    cJSON *found = found_spec(service);
-    const cJSON *theirs = json_get(found, "ports");
-    const bool added = cJSON_IsArray(theirs) && find_same_port(theirs, port) == NULL;
-
-    json_free(found);
-    return added;
-}
-
-/* What the Canary says of a port that a user's Service has already. */
-static void adjust_port(const struct call *c, cJSON *port, const cJSON *wanted, bool is_main,
-                        cJSON *all)
-{
-    if (is_main && given_target_port(c) != NULL)
-        build_set(port, "targetPort", build_copy(json_get(wanted, "targetPort")));
-    if (is_main && c->service->app_protocol[0] != '\0')
-        build_set(port, "appProtocol", build_copy(json_get(wanted, "appProtocol")));
-    if (is_main && c->service->port_name[0] != '\0' &&
-        find_port(all, "name", json_text(wanted, "name"), 0) == NULL)
-        build_set(port, "name", build_copy(json_get(wanted, "name")));
-}
-
-cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *service)
-{
-    cJSON *ports = service_ports_meant(c, service);
-
-    if (ports == NULL)
-        ports = build_list(NULL);
-    for (const cJSON *w = wanted->child; w != NULL; w = w->next) {
-        cJSON *same = find_same_port(ports, w);
-        cJSON *named = find_port(ports, "name", json_text(w, "name"), 0);
-
-        if (same != NULL) {
-            adjust_port(c, same, w, w == wanted->child, ports);
-            continue;
-        }
-        same = build_copy(w);
-        if (named != NULL && is_same_protocol(named, w) && was_added(service, named))
-            json_free(cJSON_DetachItemViaPointer(ports, named));
-        else
-            json_remove(same, "nodePort"); /* it belongs to the port that keeps the name */
-        name_port(ports, same, json_text(w, "name"));
-        build_append(ports, same);
-    }
-    for (cJSON *p = ports->child; p != NULL && json_count(ports) > 1; p = p->next) {
-        if (*json_text(p, "name") == '\0')
-            name_unnamed(ports, p, json_text(wanted->child, "name"));
-    }
-    json_free(wanted);
-    return ports;
 }

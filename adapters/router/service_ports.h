@@ -7,6 +7,8 @@
 
 #include "adapters/router/build.h"
 
+#define PORT_NAME_MAX 63
+
 extern const struct shape SHAPE_OF_SERVICE_PORTS;
 
 bool service_names_target_port(const struct call *c);
@@ -14,12 +16,8 @@ bool service_names_target_port(const struct call *c);
 cJSON *service_ports_discover(const struct call *c, const cJSON *pod_spec);
 /* Build a list of the port that the Canary names and the `discovered` ports, which may be NULL. */
 cJSON *service_ports_make(const struct call *c, const cJSON *discovered);
-/*
- * Join the `wanted` ports with all ports of a Service that somebody else made. A wanted port
- * replaces one with the same name and another number only if the operator added that one. If there
- * are several ports, unnamed ones get a name. Takes ownership of `wanted`.
- */
-cJSON *service_ports_join(const struct call *c, cJSON *wanted, const cJSON *service);
+/* Find the port whose `member` is `text`, or is `number` if `text` is NULL; or NULL. */
+cJSON *service_ports_find(cJSON *list, const char *member, const char *text, int64_t number);
 /* Are two lists of ports equal, in any order? */
 bool service_ports_equal(const cJSON *a, const cJSON *b);
 /* Copy to `ports` the nodePorts that the server gave the live ports of the same names. */

@@ -134,18 +134,23 @@ static bool is_split(const struct call *c, const cJSON *services)
             strcmp(json_text(services->child, "name"), c->names.canary) == 0);
 }
 
-/* What the services of the Canary and those of a live object say of how to speak to the pods. */
+/* Read the user's scheme from the live object, and record the scheme if it is the Canary's. */
 static int look_at_scheme(struct call *c, const cJSON *live)
 {
     const cJSON *services = json_at(live, "spec", "weighted", "services", NULL);
+    const int code = deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
+    const bool h2c_is_given = c->speaks_h2c || given_has_setting(live, "scheme");
 
     for (const cJSON *s = services ? services->child : NULL; s != NULL; s = s->next) {
         const char *scheme = json_text(s, "scheme");
 
-        if (*scheme != '\0' && c->found_scheme == NULL)
+        if (*scheme != '\0' && c->found_scheme == NULL &&
+            !(h2c_is_given && strcmp(scheme, "h2c") == 0))
             c->found_scheme = build_dup(scheme);
     }
-    return deviates(c->options, WRITE_SCHEME) ? service_look_at_ports(c) : 0;
+    if (c->speaks_h2c && c->found_scheme == NULL)
+        given_note_setting(c, "scheme");
+    return code;
 }
 
 /* The entry of a live object that leads to this side, else to the primary, else to the apex. */

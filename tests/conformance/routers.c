@@ -3,8 +3,8 @@
  *
  *   conformance-routers FILE.jsonl[.gz]            as recorded, in profile flagger-1.44
  *   conformance-routers --default FILE.jsonl[.gz]  what must hold of the default profile
- *   conformance-routers --at-rest FILE.jsonl[.gz]  objects that an earlier version left: nothing
- *                                                  is written to them, or once where a line names
+ *   conformance-routers --at-rest FILE.jsonl[.gz]  objects that an earlier version left: they only
+ *                                                  get coalmine.dev/given, unless a line names
  *                                                  deviations that are `later` than it
  *
  * A history is a Canary, the objects that exist, and a list of calls; each call was recorded from
@@ -317,11 +317,47 @@ static void hold_op(struct history *h, size_t index, const cJSON *op)
         differs(h, "a second reconcile writes", index, strdup("nothing"), strdup("something"));
 }
 
+/* Print all objects, without their records of what the Canary gave. */
+static char *objects_without_records(const struct history *h)
+{
+    cJSON *objects = build_copy(h->map.objects);
+    char *text;
+
+    for (cJSON *o = objects->child; o != NULL; o = o->next) {
+        cJSON *metadata = json_get(o, "metadata");
+
+        json_remove(json_get(metadata, "annotations"), "coalmine.dev/given");
+        if (json_is_empty(json_get(metadata, "annotations")))
+            json_remove(metadata, "annotations");
+        json_remove(metadata, "resourceVersion");
+    }
+    text = json_print_sorted(objects);
+    json_free(objects);
+    return text;
+}
+
+/* The first call after an upgrade may record what the Canary gave, and must change nothing else. */
+static void record_op(struct history *h, size_t index, const cJSON *op)
+{
+    char *before = objects_without_records(h), *after;
+    size_t writes;
+
+    (void)perform(h, op, &writes);
+    after = objects_without_records(h);
+    if (strcmp(before, after) != 0) {
+        differs(h, "objects at rest", index, before, after);
+        return;
+    }
+    free(before);
+    free(after);
+}
+
 static void rest_op(struct history *h, size_t index, const cJSON *op)
 {
     struct object_plan result;
     struct routing unused;
 
+    record_op(h, index, op);
     if (call(h, op, &result, &unused) != 0 || result.count > 0)
         differs(h, "an object at rest", index, strdup("no write"),
                 result.count > 0 ? json_print(result.writes[0].object)

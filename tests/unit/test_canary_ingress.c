@@ -47,10 +47,134 @@ START_TEST(the_default_backend_of_an_earlier_version_goes_at_the_first_tick)
 }
 END_TEST
 
+/* ---- annotations ---- */
+
+#define CLASS "kubernetes.io/ingress.class"
+#define ISSUER "cert-manager.io/issuer"
+#define PREDICATE "zalando.org/skipper-predicate"
+
+static const struct controller_case {
+    const char *provider, *first, *second; /* two annotations of its controller */
+} controllers[] = {
+    {"nginx", NGINX "configuration-snippet", NGINX "load-balance"},
+    {"skipper", "zalando.org/skipper-filter", "zalando.org/skipper-loadbalancer"},
+};
+
+/* Set an annotation of an Ingress, or remove it if `value` is NULL. */
+static void annotate(const char *name, const char *key, const char *value)
+{
+    cJSON *patch = build_object(NULL);
+    char *path = build_join(INGRESSES, name);
+
+    build_set(build_child(build_child(patch, "metadata"), "annotations"), key,
+              value ? build_str(value) : cJSON_CreateNull());
+    opworld_patch(&w, path, shown(patch));
+    json_free(patch);
+    free(path);
+}
+
+static void expect_annotation(const char *key, const char *value)
+{
+    const cJSON *metadata = json_get(get(&RESOURCE_INGRESS, "web-canary"), "metadata");
+
+    ck_assert_str_eq(json_text(json_get(metadata, "annotations"), key), value);
+}
+
+START_TEST(only_the_class_and_the_controllers_annotations_are_followed)
+{
+    const struct controller_case *c = &controllers[_i];
+
+    install(c->provider, CLASS ": inside, " ISSUER ": old", "");
+    annotate("web-canary", c->second, "by hand");
+    annotate("web", CLASS, "outside");
+    annotate("web", ISSUER, "new");
+    annotate("web", c->first, "a");
+    run_until("Initialized");
+    expect_annotation(CLASS, "outside");
+    expect_annotation(ISSUER, "old");
+    expect_annotation(c->first, "a");
+    annotate("web", CLASS, NULL);
+    annotate("web", c->first, NULL);
+    run_until("Initialized");
+    expect_annotation(CLASS, "");
+    expect_annotation(c->first, "");
+    expect_annotation(c->second, "by hand");
+    expect_no_writes();
+}
+END_TEST
+
+START_TEST(an_upgrade_records_what_equals_the_source_and_leaves_the_rest)
+{
+    const struct controller_case *c = &controllers[_i];
+
+    install(c->provider, "", "");
+    annotate("web", c->first, "a");
+    annotate("web-canary", c->first, "a");
+    annotate("web", c->second, "b");
+    annotate("web-canary", c->second, "by hand");
+    run_until("Initialized");
+    expect_no_writes();
+    annotate("web", c->first, NULL);
+    run_until("Initialized");
+    expect_annotation(c->first, "");
+    expect_annotation(c->second, "by hand");
+    annotate("web", c->second, "c");
+    run_until("Initialized");
+    expect_annotation(c->second, "c");
+}
+END_TEST
+
+START_TEST(a_new_predicate_does_not_turn_the_canary_ingress_on)
+{
+    install("skipper", "", "");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    annotate("web", PREDICATE, "Method(\"GET\")");
+    run_until("Succeeded");
+    expect_annotation(PREDICATE, "False() && Method(\"GET\")");
+    annotate("web", PREDICATE, NULL);
+    run_until("Succeeded");
+    expect_annotation(PREDICATE, "False()");
+}
+END_TEST
+
+static void expect_weight(void *ctx, const struct simkube_write *write)
+{
+    const cJSON *metadata = json_get(get(&RESOURCE_INGRESS, "web-canary"), "metadata");
+
+    (void)ctx;
+    (void)write;
+    ck_assert_str_ne(json_str_or(json_get(metadata, "annotations"), NGINX "canary-weight", "0"), "0");
+}
+
+static void begin_release(void)
+{
+    opworld_patch(&w, CANARY,
+                  "{\"spec\": {\"analysis\": {\"iterations\": null, \"stepWeight\": 1, "
+                  "\"maxWeight\": 30}}}");
+    deploy(2, HTTP(80));
+    run_until("Progressing");
+}
+
+START_TEST(an_edit_of_the_ingress_keeps_the_weight_of_a_release)
+{
+    install("nginx", "", "");
+    begin_release();
+    ck_assert_int_eq(simkube_observe(w.k, expect_weight, NULL), 0);
+    annotate("web", NGINX "service-upstream", "true");
+    opworld_run_for(&w, 30000);
+    expect_annotation(NGINX "service-upstream", "true");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ingress", .setup = setup, .teardown = teardown),
     TEST(the_canary_ingress_has_no_default_backend),
     TEST(the_default_backend_of_an_earlier_version_goes_at_the_first_tick),
+    TEST_EACH(only_the_class_and_the_controllers_annotations_are_followed, controllers),
+    TEST_EACH(an_upgrade_records_what_equals_the_source_and_leaves_the_rest, controllers),
+    TEST(a_new_predicate_does_not_turn_the_canary_ingress_on),
+    TEST(an_edit_of_the_ingress_keeps_the_weight_of_a_release),
 };
 
 int main(void)

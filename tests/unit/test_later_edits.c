@@ -223,6 +223,77 @@ START_TEST(without_an_edit_the_saved_route_returns)
 }
 END_TEST
 
+/* ---- whose a setting is ---- */
+
+#define FORGET_RECORD "{\"metadata\": {\"annotations\": {\"coalmine.dev/given\": null}}}"
+#define VIRTUAL_SERVICE "/apis/networking.istio.io/v1beta1/namespaces/test/virtualservices/podinfo"
+
+static bool spec_has(const struct resource *r, const char *name, const char *text)
+{
+    return strstr(shown(json_get(get(r, name), "spec")), text) != NULL;
+}
+
+static void note_spec_write(void *changed, const struct simkube_write *write)
+{
+    *(bool *)changed |= !json_equal(json_get(write->before, "spec"), json_get(write->after, "spec"));
+}
+
+START_TEST(an_upgrade_records_the_canarys_settings_in_metadata_only)
+{
+    bool spec_changed = false;
+
+    deploy(1, HTTP(80) ", {name: metrics, containerPort: 9090}");
+    service("podinfo", "app: podinfo", "{name: web, port: 80}");
+    apply("{apiVersion: networking.istio.io/v1beta1, kind: VirtualService, " OWN
+          "{hosts: [podinfo], http: [{timeout: 5s, retries: {attempts: 3}, route: [{destination: "
+          "{host: podinfo}}]}]}}");
+    canary("istio", "retries: {attempts: 3}, appProtocol: http2, portDiscovery: true", "");
+    run_until("Initialized");
+    opworld_patch(&w, VIRTUAL_SERVICE, FORGET_RECORD);
+    opworld_patch(&w, "/api/v1/namespaces/test/services/podinfo", FORGET_RECORD);
+    ck_assert_int_eq(simkube_observe(w.k, note_spec_write, &spec_changed), 0);
+    opworld_run_for(&w, 15000);
+    simkube_unobserve(w.k, note_spec_write, &spec_changed);
+    ck_assert(!spec_changed);
+    canary("istio", "retries: null, appProtocol: null, portDiscovery: null", "");
+    run_until("Initialized");
+    ck_assert(!spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "retries"));
+    ck_assert(spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"timeout\":\"5s\""));
+    ck_assert_str_eq(shown(json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "ports", NULL)),
+                     "[{\"name\":\"web\",\"port\":80,\"protocol\":\"TCP\",\"targetPort\":80}]");
+}
+END_TEST
+
+START_TEST(a_removed_target_port_waits_for_pods_that_have_the_new_one)
+{
+    deploy(1, HTTP(8080));
+    service("podinfo", "app: podinfo", "{name: web, port: 80, targetPort: 8080}");
+    canary("istio", "targetPort: 8080", "");
+    run_until("Initialized");
+    canary("istio", "targetPort: null", "");
+    run_until("Initialized");
+    ck_assert(spec_has(&RESOURCE_SERVICE, "podinfo", "\"targetPort\":8080"));
+    ck_assert(spec_has(&RESOURCE_SERVICE, "podinfo-primary", "\"targetPort\":8080"));
+    expect_no_writes();
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    ck_assert(spec_has(&RESOURCE_SERVICE, "podinfo", "\"targetPort\":80}"));
+}
+END_TEST
+
+START_TEST(a_scheme_that_the_user_sets_stays)
+{
+    deploy(1, HTTP(80));
+    canary("traefik", "portName: grpc", "");
+    run_until("Initialized");
+    apply("{apiVersion: traefik.io/v1alpha1, kind: TraefikService, " OWN "{weighted: {services: "
+          "[{name: podinfo-primary, namespace: test, port: 80, weight: 100, scheme: https}]}}}");
+    canary("traefik", "portName: null", "");
+    run_until("Initialized");
+    ck_assert(spec_has(&RESOURCE_TRAEFIK_SERVICE, "podinfo", "\"scheme\":\"https\""));
+}
+END_TEST
+
 /* ---- DestinationRules ---- */
 
 static const char *policy_of(const char *name)
@@ -239,7 +310,7 @@ START_TEST(a_users_destination_rule_stays_until_the_canary_has_a_policy)
     deploy(1, HTTP(80));
     apply("{apiVersion: networking.istio.io/v1beta1, kind: DestinationRule, metadata: {name: "
           "podinfo-primary, namespace: test}, spec: {host: podinfo-primary, trafficPolicy: " LIMIT
-          "}}");
+          ", subsets: [{name: eu, labels: {zone: eu}}]}}");
     canary("istio", "", "");
     run_until("Initialized");
     deploy(2, HTTP(80));
@@ -251,6 +322,10 @@ START_TEST(a_users_destination_rule_stays_until_the_canary_has_a_policy)
     opworld_patch(&w, CANARY, "{\"spec\":{\"service\":{\"trafficPolicy\":null}}}");
     run_until("Succeeded");
     ck_assert_str_eq(policy_of("podinfo-canary"), "");
+    ck_assert_str_eq(policy_of("podinfo-primary"), "");
+    ck_assert(spec_has(&RESOURCE_ISTIO_DESTINATION_RULE, "podinfo-primary", "subsets"));
+    opworld_patch(&w, RULES "podinfo-primary", "{\"spec\":{\"trafficPolicy\":" LIMIT "}}");
+    expect_no_writes();
 }
 END_TEST
 
@@ -288,6 +363,10 @@ static const struct test tests[] = {
     TEST_TIMES(the_live_route_stays_if_the_operator_dies_after_any_write, 9),
     TEST_EACH(an_edit_after_a_takeover_by_an_earlier_version_stays_too, routers),
     TEST_TIMES(without_an_edit_the_saved_route_returns, 2 * COUNT(routers)),
+    GROUP("settings", .setup = setup, .teardown = teardown),
+    TEST(an_upgrade_records_the_canarys_settings_in_metadata_only),
+    TEST(a_removed_target_port_waits_for_pods_that_have_the_new_one),
+    TEST(a_scheme_that_the_user_sets_stays),
     GROUP("rules", .setup = setup, .teardown = teardown),
     TEST(a_users_destination_rule_stays_until_the_canary_has_a_policy),
     TEST(a_generated_rule_becomes_the_users_without_its_owner),
