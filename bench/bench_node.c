@@ -1,8 +1,8 @@
 /*
  * How fast manifests are read into trees, against libyaml's bare event loop on the same bytes.
  *
- * CPU seconds of the best of several rounds, the two taking turns, so that a busy machine slows
- * both.
+ * The readers take turns in many short rounds, and each round gives a ratio of their CPU times. The
+ * median ratio counts, because a core's speed changes within a second.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,8 +12,8 @@
 #include "adapters/manifest/canary.h"
 #include "bench/figure.h"
 
-#define DOCUMENTS 2000
-#define ROUNDS 7
+#define DOCUMENTS 100
+#define ROUNDS 401
 #define WANTED_READ 0.80   /* of the bare loop: 1.25 times its work */
 #define WANTED_DECODE 0.60 /* what `coalmine check` may take in all */
 
@@ -126,11 +126,25 @@ static size_t read_trees(struct job *job, const char *source, size_t len)
     return job->documents;
 }
 
-static void print_figure(const char *name, double seconds, double bare_s, double wanted)
+static int compare_doubles(const void *a, const void *b)
+{
+    const double x = *(const double *)a, y = *(const double *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* Sort `values`, and return the middle one. */
+static double median(double *values, int count)
+{
+    qsort(values, (size_t)count, sizeof *values, compare_doubles);
+    return values[count / 2];
+}
+
+static void print_figure(const char *name, double ratio, double bare_s, double wanted)
 {
     double bare = DOCUMENTS / bare_s;
 
-    figure_at_least(name, DOCUMENTS / seconds, "documents/s", bare, wanted * bare);
+    figure_at_least(name, ratio * bare, "documents/s", bare, wanted * bare);
 }
 
 int main(int argc, char **argv)
@@ -139,7 +153,7 @@ int main(int argc, char **argv)
     struct arena *arena = arena_new(0), *texts = arena_new(0);
     struct diags diags;
     struct job job = {arena, &diags, 0, false};
-    double best[3] = {1e9, 1e9, 1e9};
+    double bare_s[ROUNDS], ratios[2][ROUNDS], usual_s;
     int rounds = argc > 1 ? 1 : ROUNDS; /* any argument: one round, for a profiler */
 
     (void)argv;
@@ -163,12 +177,15 @@ int main(int argc, char **argv)
                                   : read_trees(&job, source.data, source.len);
             if (documents < DOCUMENTS)
                 die("documents are missing");
-            if (cpu_s() - start < best[what])
-                best[what] = cpu_s() - start;
+            if (what == 0)
+                bare_s[round] = cpu_s() - start;
+            else
+                ratios[what - 1][round] = bare_s[round] / (cpu_s() - start);
         }
     }
-    print_figure("manifest-read", best[1], best[0], WANTED_READ);
-    print_figure("manifest-read-and-decode", best[2], best[0], WANTED_DECODE);
+    usual_s = median(bare_s, rounds);
+    print_figure("manifest-read", median(ratios[0], rounds), usual_s, WANTED_READ);
+    print_figure("manifest-read-and-decode", median(ratios[1], rounds), usual_s, WANTED_DECODE);
     strbuf_release(&source);
     diags_release(&diags);
     arena_free(arena);
