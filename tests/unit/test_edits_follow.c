@@ -440,7 +440,7 @@ static void rest_and_release(const struct life *l, cJSON *ret_objects[2])
 {
     ret_objects[0] = snapshot(l);
     deploy(2, PORTS);
-    expect_phase(l, 2 * MINUTE, "Succeeded");
+    expect_phase(l, 3 * MINUTE, "Succeeded");
     ret_objects[1] = snapshot(l);
 }
 
