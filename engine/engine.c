@@ -138,7 +138,7 @@ static void end_tick(struct tick *t)
     if (!has(t, F_MEND | F_COMMAND_ONLY))
         t->r->pods_failed = false; /* a new interval begins */
     t->r->waits = t->r->stage = 0;
-    t->r->canary_overdue = t->r->recreates = t->r->old_errors = t->r->too_soon = false;
+    t->r->canary_overdue = t->r->recreates = t->r->too_soon = false;
     leave_procedures(t->r);
     t->r->ask_kind = ASK_NONE;
     t->out->ask.kind = ASK_DONE;
@@ -171,10 +171,10 @@ void engine_begin(struct rollout *r, const struct spec *spec, enum tick_kind kin
     r->mirrored = r->observed = r->reverted = r->canary_short = false;
     r->primary_ready = r->primary_late = r->primary_is_new = false;
     r->primary_pods = PODS_UNKNOWN;
-    r->pending = r->gaps = 0;
+    r->pending = r->gaps = r->forgiven = 0;
     r->waits = FOR_UNSEEN;
     r->stage = RELEASE_UNKNOWN;
-    r->canary_overdue = r->recreates = r->old_errors = r->too_soon = false;
+    r->canary_overdue = r->recreates = r->too_soon = false;
     r->primary = WEIGHT_TOTAL;
     r->canary = 0;
     r->cursor = 0;

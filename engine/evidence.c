@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "engine/judge.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "engine/real.h"
@@ -63,6 +64,8 @@ bool evidence_is_shared(const struct metric_spec *m, const struct answer *a)
 #define WORSE_ODDS 1.5
 #define WORSE_DEVIATIONS 3
 #define REQUESTS_ASSUMED 100
+/* The primary excuses no other kind of value that is so many times as bad as its own. */
+#define INEXCUSABLE_FACTOR 10
 
 /* `init` names its own query for the percentage of refusals 4xx-rate. */
 static bool is_percentage(const struct metric_spec *m)
@@ -84,31 +87,106 @@ bool evidence_compares_shares(const struct metric_spec *m, const struct answer *
            evidence_is_outside(m, a->value) && a->value <= 100 && a->primary_value <= 100;
 }
 
+/* The share of bad requests among so many. */
+struct share {
+    double bad, requests;
+};
+
+/* The variance of the difference between two shares, if both sides are alike. */
+static double pooled_variance(struct share a, struct share b)
+{
+    const double both = (a.bad * a.requests + b.bad * b.requests) / (a.requests + b.requests);
+
+    return both * (1 - both) * (1 / a.requests + 1 / b.requests);
+}
+
+static bool is_clearly_worse(double canary, double primary, double variance)
+{
+    const double excess = canary - primary;
+
+    return canary * (1 - primary) > WORSE_ODDS * primary * (1 - canary) &&
+           excess * excess > WORSE_DEVIATIONS * WORSE_DEVIATIONS * variance;
+}
+
 enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a)
 {
     const bool is_counted = a->canary_requests > 0 && a->primary_requests > 0;
-    const double canary = bad_share(m, a->value), primary = bad_share(m, a->primary_value);
-    const double n = is_counted ? (double)a->canary_requests : REQUESTS_ASSUMED;
-    const double of_primary = is_counted ? (double)a->primary_requests : REQUESTS_ASSUMED;
-    const double both = (canary * n + primary * of_primary) / (n + of_primary);
+    const struct share canary = {bad_share(m, a->value),
+                                 is_counted ? (double)a->canary_requests : REQUESTS_ASSUMED};
+    const struct share primary = {bad_share(m, a->primary_value),
+                                  is_counted ? (double)a->primary_requests : REQUESTS_ASSUMED};
     const bool is_shared = evidence_is_shared(m, a);
     /* A primary within the bounds excuses nothing by having had few requests. */
-    const double variance =
-        is_shared ? both * (1 - both) * (1 / n + 1 / of_primary) : primary * (1 - primary) / n;
-    const double excess = canary - primary;
+    const double variance = is_shared ? pooled_variance(canary, primary)
+                                      : primary.bad * (1 - primary.bad) / canary.requests;
 
-    if (!is_shared && (!is_counted || excess <= 0))
+    if (!is_shared && (!is_counted || canary.bad <= primary.bad))
         return LIKENESS_UNKNOWN;
-    if (canary * (1 - primary) > WORSE_ODDS * primary * (1 - canary) &&
-        excess * excess > WORSE_DEVIATIONS * WORSE_DEVIATIONS * variance)
-        return LIKENESS_WORSE;
-    return LIKENESS_ALIKE;
+    return is_clearly_worse(canary.bad, primary.bad, variance) ? LIKENESS_WORSE : LIKENESS_ALIKE;
+}
+
+/* Is `value` at least `factor` times as bad as the positive value `other`? */
+static bool is_times_worse(const struct judge_spec *judge, double value, double other,
+                           double factor)
+{
+    return other > 0 && (judge->low_is_bad ? value * factor <= other : value >= other * factor);
 }
 
 bool evidence_excuses(const struct metric_spec *m, const struct answer *a)
 {
-    return a->likeness == LIKENESS_UNKNOWN ? evidence_is_shared(m, a)
-                                           : a->likeness == LIKENESS_ALIKE;
+    if (a->likeness != LIKENESS_UNKNOWN)
+        return a->likeness == LIKENESS_ALIKE;
+    return evidence_is_shared(m, a) &&
+           !(m->judge.has_bound &&
+             is_times_worse(&m->judge, a->value, a->primary_value, INEXCUSABLE_FACTOR));
+}
+
+static struct share share_of_counts(uint64_t errors, uint64_t requests)
+{
+    return (struct share){errors < requests ? (double)errors / (double)requests : 1,
+                          (double)requests};
+}
+
+/* If the primary has had no requests at all, the bound is all that is known of it. */
+static bool has_more_errors_than_earlier(const struct metric_spec *m,
+                                         const struct judge_state *state, const struct answer *a)
+{
+    const struct share canary = share_of_counts(a->canary_errors, a->canary_requests);
+    const struct share primary = share_of_counts(state->primary_errors, state->primary_requests);
+    const double allowed = is_percentage(m) ? bad_share(m, m->judge.bound) : 0;
+
+    if (a->canary_requests == 0)
+        return false;
+    if (state->primary_requests == 0)
+        return is_clearly_worse(canary.bad, allowed, allowed * (1 - allowed) / canary.requests);
+    return is_clearly_worse(canary.bad, primary.bad, pooled_variance(canary, primary));
+}
+
+static bool is_worse_than_samples(const struct metric_spec *m, const struct answer *a)
+{
+    const uint32_t count = (uint32_t)least(a->primary_sample_count, JUDGE_SAMPLES_MAX);
+    struct share canary = {bad_share(m, a->value), REQUESTS_ASSUMED}, primary = canary;
+    double median;
+
+    if (count == 0 || !a->primary_samples)
+        return false;
+    for (uint32_t i = 0; i < count; i++)
+        if (m->judge.low_is_bad ? a->primary_samples[i] <= a->value
+                                : a->primary_samples[i] >= a->value)
+            return false;
+    median = judge_median(a->primary_samples, count);
+    if (!is_percentage(m))
+        return is_times_worse(&m->judge, a->value, median, WORSE_ODDS) ||
+               (median <= 0 && !m->judge.low_is_bad);
+    primary.bad = bad_share(m, median);
+    return is_clearly_worse(canary.bad, primary.bad, pooled_variance(canary, primary));
+}
+
+bool evidence_is_worse_than_earlier(const struct metric_spec *m, const struct judge_state *state,
+                                    const struct answer *a)
+{
+    return m->judge.kind == JUDGE_ANYTIME ? has_more_errors_than_earlier(m, state, a)
+                                          : is_worse_than_samples(m, a);
 }
 
 bool evidence_is_disaster(const struct metric_spec *m, const struct answer *a)

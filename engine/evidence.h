@@ -29,6 +29,12 @@ bool evidence_compares_shares(const struct metric_spec *m, const struct answer *
 enum likeness evidence_compare(const struct metric_spec *m, const struct answer *a);
 /* Does the primary's value excuse a canary value that is out of bounds? */
 bool evidence_excuses(const struct metric_spec *m, const struct answer *a);
+/*
+ * Is the canary clearly worse in this window than the primary was during the release? Only the
+ * judges that compare know that: anytime from the sums in `state`, mann-whitney from the samples.
+ */
+bool evidence_is_worse_than_earlier(const struct metric_spec *m, const struct judge_state *state,
+                                    const struct answer *a);
 
 #define DISASTER_ERRORS_MIN 5
 /* The percentage of failed requests from which a single check rolls back (a "disaster"). */

@@ -34,6 +34,7 @@ enum fact {
     F_FINALIZER = 1 << 19,    /* TICK_FINALIZE */
 
     /* How far the tick has got. */
+    F_OLD_ERRORS = 1 << 21,       /* answer.old_errors */
     F_CONFIGS_REVERTED = 1 << 22, /* the configs have changed, and the primary runs that version */
     F_DISASTER = 1 << 23,         /* its check has failed so badly that no other one is needed */
     F_COUNTED =

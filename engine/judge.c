@@ -166,7 +166,7 @@ static void insert_sorted(double *sorted, uint32_t count, double v)
     sorted[i] = v;
 }
 
-static double median_of(const double *y, uint32_t n)
+double judge_median(const double *y, uint32_t n)
 {
     double sorted[JUDGE_SAMPLES_MAX];
 
@@ -181,7 +181,7 @@ static double median_of(const double *y, uint32_t n)
  */
 static double allowed_shift(const struct judge_spec *j, const struct answer *a, uint32_t n)
 {
-    double median = median_of(a->primary_samples, n), allowed = median * j->tolerance;
+    double median = judge_median(a->primary_samples, n), allowed = median * j->tolerance;
     double room = j->low_is_bad ? median - j->bound : j->bound - median;
 
     if (!j->has_bound || allowed <= room)
@@ -245,7 +245,7 @@ static bool breaks_bound_alone(const struct judge_spec *j, const struct answer *
 
     if (!j->has_bound || sign * a->value <= sign * j->bound)
         return false;
-    if (sign * median_of(a->primary_samples, n) <= sign * j->bound)
+    if (sign * judge_median(a->primary_samples, n) <= sign * j->bound)
         return true;
     for (uint32_t i = 0; i < n; i++)
         if (sign * a->primary_samples[i] >= sign * a->value)

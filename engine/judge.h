@@ -66,6 +66,8 @@ static inline bool judge_uses_bounds(const struct judge_spec *judge)
 #define JUDGE_EVEN_LOOKS 10
 /* At most this many samples of each side are used. */
 #define JUDGE_SAMPLES_MAX 512
+/* The median of 1 to JUDGE_SAMPLES_MAX samples. */
+double judge_median(const double *y, uint32_t n);
 /*
  * Does x lie above y by more than `shift`? Mann-Whitney with tie correction and continuity
  * correction, normal approximation: z > critical.

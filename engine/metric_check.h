@@ -20,6 +20,9 @@ struct metric_check {
     bool is_warming_up;  /* the check lies in the warm-up of new pods */
     bool was_unread;     /* the check before could not read its metrics */
     bool explains_end;   /* a failure ends the release, so measure the primary for the report */
+    /* A metric may have several queries, which share the state of its judge. */
+    bool has_later_query;
+    bool was_forgiven; /* the judge has forgiven an earlier query of this check */
 };
 
 /* The check that the open ASK_METRIC belongs to. `window_ms` is the window of its query. */

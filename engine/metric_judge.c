@@ -92,6 +92,47 @@ static bool canary_has_all_users(const struct metric_check *c)
     return pace_gives_all_users(c->spec, c->weight, c->audience.watching);
 }
 
+/*
+ * Give an answer to the judge. A judge that counts bad checks counts each check once, however many
+ * queries the metric has: at its first bad answer, or else at its last answer.
+ */
+static enum verdict look_once(const struct metric_check *c, struct judge_state *state, bool is_bad,
+                              const struct answer *a, struct metric_verdict *v)
+{
+    const struct judge_spec *judge = &c->metric->judge;
+    enum verdict verdict;
+
+    if (!judge_remembers_checks(judge) || !deviates(c->spec, STRICT_JUDGES))
+        return judge_look(state, judge, is_bad, a);
+    if (c->was_forgiven || (!is_bad && c->has_later_query))
+        return judge_look(NULL, judge, false, a); /* it may still lack requests */
+    verdict = judge_look(state, judge, is_bad, a);
+    v->is_forgiven = is_bad && verdict == VERDICT_PASS;
+    return verdict;
+}
+
+/*
+ * The verdict on a value out of bounds that a judge with bounds=ignore has not failed. A primary
+ * without traffic adds no evidence, so the value is compared with what the primary did earlier.
+ */
+static enum verdict compare_with_earlier(const struct metric_check *c,
+                                         const struct judge_state *state, const struct answer *a,
+                                         enum verdict verdict)
+{
+    const struct judge_spec *judge = &c->metric->judge;
+    const bool counts = judge->kind == JUDGE_ANYTIME;
+    const bool primary_is_idle =
+        (canary_has_all_users(c) && !c->spec->is_worker) || (counts && a->primary_requests == 0);
+
+    if (!state || !judge->has_bound || a->canary_requests < judge->min_samples ||
+        !evidence_is_worse_than_earlier(c->metric, state, a))
+        return verdict;
+    if (primary_is_idle)
+        return VERDICT_FAIL;
+    /* A few requests prove no difference, but they pass no check if all of them have failed. */
+    return counts && a->canary_errors >= a->canary_requests ? VERDICT_WAIT : verdict;
+}
+
 /* Judge v->value. */
 static void judge_value(const struct metric_check *c, struct judge_state *state,
                         const struct answer *a, struct metric_verdict *v)
@@ -112,7 +153,9 @@ static void judge_value(const struct metric_check *c, struct judge_state *state,
         v->is_excused = evidence_excuses(m, a);
         outside = !v->is_excused;
     }
-    verdict = judge_look(state, &m->judge, outside, a);
+    verdict = look_once(c, state, outside, a, v);
+    if (outside && verdict != VERDICT_FAIL && m->judge.ignores_bounds)
+        verdict = compare_with_earlier(c, state, a, verdict);
     if (verdict == VERDICT_WAIT)
         decide(v, verdict, EVENT_M_WAIT, (double)a->canary_requests);
     if (verdict == VERDICT_FAIL) {
@@ -167,7 +210,7 @@ static void judge_silence(const struct metric_check *c, struct judge_state *stat
     } else if (is_shared) {
         decide(v, VERDICT_WAIT, EVENT_M_QUIET, 0);
         v->gaps = a->primary_is_idle ? GAP_SILENT : 0;
-    } else if (!forgives || judge_look(state, judge, true, &enough) != VERDICT_PASS) {
+    } else if (!forgives || look_once(c, state, true, &enough, v) != VERDICT_PASS) {
         decide(v, VERDICT_FAIL, no_value_event(c->query), 0);
     }
 }
@@ -224,6 +267,7 @@ struct metric_verdict metric_judge(const struct metric_check *c, struct judge_st
     if (may_be_cold && cold_pods_explain(c, a, &v)) {
         decide(&v, VERDICT_WAIT, EVENT_M_WARMING_UP, v.value);
         v.gaps = GAP_WARMING_UP;
+        v.is_forgiven = false;
         if (state)
             *state = before;
     }

@@ -13,6 +13,7 @@ struct metric_verdict {
     double x, bound;      /* the numbers of that Event */
     uint8_t gaps;         /* enum check_gap, of VERDICT_WAIT */
     bool is_excused;      /* `value` is out of bounds, and the primary's value excuses it */
+    bool is_forgiven;     /* a bad or empty answer passes, because too few others were bad */
     bool is_disaster;
     double value; /* the evaluated value; with min-samples, the mean of several windows */
 };

@@ -226,9 +226,9 @@ struct rollout {
     bool canary_short;    /* only some of the canary's pods serve, so it takes no step */
     bool canary_overdue;  /* and the deadline runs for the missing ones */
     bool recreates;       /* see struct answer */
-    bool old_errors;      /* likewise */
     bool too_soon;        /* likewise */
     bool confirmed;       /* confirm-promotion said yes in the previous tick */
+    uint8_t forgiven;     /* a bit for each metric whose bad answer its judge has forgiven */
     bool next_mirrored;
     uint8_t routed; /* the last share that was announced, see routed_share (tell-first) */
     ms_t now_ms, began_ms;

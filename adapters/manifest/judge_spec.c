@@ -183,15 +183,16 @@ static void read_judge(struct judging *j, const char *text, struct judge_spec *r
 
     if (!annotation_take_text(&a, text))
         return;
-    /* coalmine.dev/series has set these for request-4xx-rate. */
-    spec.is_error_rate = ret_spec->is_error_rate;
-    spec.excused_by_primary = ret_spec->excused_by_primary;
+    spec.is_error_rate = ret_spec->is_error_rate; /* set by coalmine.dev/series */
     rest = or_default(spelling_plain(j->r->arena, a.text), "");
     for (; (word = annotation_next_setting(&a, &rest, ANNOTATION_BLANKS)) != NULL; words++) {
-        if (words == 0)
-            read_kind(j, word, strlen(word), &spec);
-        else
+        if (words > 0) {
             read_option(j, word, strlen(word), &spec);
+            continue;
+        }
+        read_kind(j, word, strlen(word), &spec);
+        /* The primary excuses request-4xx-rate by default, but only under this judge. */
+        spec.excused_by_primary = ret_spec->excused_by_primary && spec.kind == JUDGE_THRESHOLD;
     }
     if (words == 0)
         wrong(j, "the judge is empty", "for example \"consecutive k=3\"");
@@ -283,7 +284,7 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
 
     if (m->judge.disaster > 0 && !rate && !(m->judge.says_success_rate && m->judge.low_is_bad))
         wrong(j, "disaster applies only to a success rate",
-              "if this metric is the percentage of good requests, give it only a min and add "
+              "if this metric is the percentage of good requests, give it a min and add "
               "kind=success-rate");
     else if (compares && builtin && !m->judge_errors && !m->judge_primary && !m->series &&
              strcmp(spec->provider, "apisix") == 0)
@@ -318,7 +319,10 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
 /* A rate of successes, or a metric that has a lower bound alone. */
 static bool low_is_bad(const struct metric_spec *m)
 {
-    return metric_is_success_rate(m) || (m->has_range && m->range.has_min && !m->range.has_max);
+    const bool has_min = m->has_range && m->range.has_min;
+
+    return metric_is_success_rate(m) ||
+           (has_min && (!m->range.has_max || m->judge.says_success_rate));
 }
 
 /* On the side on which things get worse. */
@@ -348,7 +352,7 @@ static void make_strict(struct spec *spec)
     for (uint32_t i = 0; i < analysis->metric_count; i++) {
         struct judge_spec *j = &metrics[i].judge;
 
-        if (judge_inputs(j) != 0)
+        if (judge_inputs(j) != 0 || j->excused_by_primary)
             set_bound(spec, &metrics[i]);
         if (!judge_compares(j))
             continue;

@@ -77,6 +77,14 @@ static struct judge_state *judge_at_cursor(const struct tick *t)
     return index < JUDGED_METRICS_MAX ? &t->r->release.judges[index] : NULL;
 }
 
+_Static_assert(JUDGED_METRICS_MAX <= 8, "rollout.forgiven has a bit for each");
+
+/* The metric's bit in rollout.forgiven, or 0 if it cannot have a judge. */
+static uint8_t bit_at_cursor(const struct tick *t)
+{
+    return judge_at_cursor(t) ? (uint8_t)(1u << t->r->cursor / QUERY_KINDS) : 0;
+}
+
 /* Convert as Go's Duration.Seconds does: add whole seconds and the rest as two floats. */
 static double seconds(double ms)
 {
@@ -103,6 +111,8 @@ static struct metric_verdict judge_answer(struct tick *t)
         .query = query_at_cursor(t),
         .weight = t->r->canary,
         .is_warming_up = memory(t)->warm_up > 0,
+        .has_later_query = (metric_checks(m) & METRIC_CHECKS) >> query_at_cursor(t) > 1,
+        .was_forgiven = t->r->forgiven & bit_at_cursor(t),
         .audience = {rollout_checked_weight(t->r, t->s), is_watching(t),
                      failed(t) || judge_gathers(&m->judge) ? checked_window_ms(t, m) : 0}};
     const struct metric_verdict v = metric_judge(&check, judge_at_cursor(t), t->a);
@@ -146,6 +156,8 @@ static enum verdict weigh_answer(struct tick *t)
     const struct metric_verdict v = judge_answer(t);
 
     t->r->gaps |= v.gaps;
+    if (v.is_forgiven)
+        t->r->forgiven |= bit_at_cursor(t);
     if (v.is_disaster)
         t->r->facts |= F_DISASTER;
     return v.verdict;

@@ -310,7 +310,8 @@ flow_t wait_for_canary(struct tick *t)
         note_blocker(t, FOR_CANARY);
         ASK(ASK_CANARY_READY);
         t->r->recreates = t->a->recreates;
-        t->r->old_errors = t->a->old_errors;
+        if (t->a->old_errors)
+            t->r->facts |= F_OLD_ERRORS;
         t->r->too_soon = t->a->too_soon;
         forgive_replaced_pods(t);
         if (rollback_is_due(t))

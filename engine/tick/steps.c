@@ -3,6 +3,24 @@
 #include "engine/plant.h"
 #include "engine/tick/tick.h"
 
+/*
+ * End the tick if the check has passed only because a judge forgave a value. Such a check neither
+ * promotes a version nor gives it all traffic. It is complete, so the wait has no deadline.
+ */
+static flow_t wait_if_forgiven(struct tick *t)
+{
+    uint16_t metric = 0;
+
+    if (t->r->forgiven == 0)
+        return NEXT;
+    while (!(t->r->forgiven >> metric & 1))
+        metric++;
+    event(t, EVENT_M_FORGIVEN)->index = metric;
+    note_wait(t, FOR_NEXT_CHECK);
+    t->r->pending |= PENDING_MEMORY; /* store the judge's count, which ends this wait */
+    return END;
+}
+
 /* ---- after the last step ---- */
 
 static flow_t wait_at_promotion_gate(struct tick *t)
@@ -92,6 +110,8 @@ static flow_t end_analysis(struct tick *t)
 {
     RESUMABLE(t) {
         CALL(confirm_promotion(t));
+        if (has_routes(t) || !switch_is_due(t)) /* without routes, the switch moves no traffic */
+            CALL(wait_if_forgiven(t));
         if (watch_is_due(t))
             RETURN(begin_watch(t));
         if (switch_is_due(t))
@@ -153,6 +173,8 @@ static flow_t raise_weight(struct tick *t)
     const struct rollout *r = t->r;
 
     RESUMABLE(t) {
+        if (pace_next_weight(t->s, r->canary) >= WEIGHT_TOTAL)
+            CALL(wait_if_forgiven(t));
         CALL(wait_for_others(t, ADVANCE_STEP));
         CALL(route_next_weight(t));
         if (failed(t))

@@ -68,7 +68,7 @@ flow_t end_incomplete_check(struct tick *t)
         if (is_cold)
             drop_cold_requests(t);
         if (others == 0) {
-            note_wait(t, FOR_WARM_UP);
+            wait_for_warm_up(t);
             return END;
         }
         note_wait(t, unread ? FOR_METRICS : FOR_REQUESTS);

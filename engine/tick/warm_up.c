@@ -20,6 +20,18 @@ void count_warm_up(struct tick *t)
 
     if (memory(t)->warm_up == 0)
         return;
-    memory(t)->warm_up = (uint16_t)(memory(t)->warm_up > checks ? checks : memory(t)->warm_up - 1);
     t->r->pending |= PENDING_MEMORY;
+    /* In in-place mode, a step starts its pods after it is stored. The count begins with them. */
+    if (t->s->in_place && t->r->canary_short && checks > 0 && memory(t)->warm_up > checks)
+        return;
+    memory(t)->warm_up = (uint16_t)(memory(t)->warm_up > checks ? checks : memory(t)->warm_up - 1);
+}
+
+void wait_for_warm_up(struct tick *t)
+{
+    if (t->s->in_place && t->r->canary_short)
+        note_blocker(t, FOR_MISSING_PODS);
+    else if (t->s->in_place && t->r->release.unjudged >= spec_unjudged_checks(t->s))
+        tick_does_not_count(t); /* pods that came just in time still get their warm-up */
+    note_wait(t, FOR_WARM_UP);
 }

@@ -24,10 +24,12 @@ static bool waits_with_pods(unsigned wait)
 
 void note_waiting_worker(struct tick *t)
 {
-    if (!worker_awaits_first_step(t))
+    if (!worker_awaits_first_step(t)) {
         memory(t)->worker_waits = false;
-    else if (waits_with_pods(t->r->release.waiting.what))
+    } else if (waits_with_pods(t->r->release.waiting.what) && !memory(t)->worker_waits) {
         memory(t)->worker_waits = true;
+        begin_warm_up(t, true); /* the checks of these pods begin now */
+    }
 }
 
 int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec)

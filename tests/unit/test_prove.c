@@ -75,7 +75,7 @@ static const struct {
     {CANARY(STEPS, ""), "max-weight", CLAIM_BROKEN, 100},
     {ANNOTATED("judge.request-success-rate: consecutive k=2"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* three failed checks, and the rollback */
     {CANARY(STEPS METRIC, "skipAnalysis: true"), "max-weight", CLAIM_BROKEN, 100},
-    {ANNOTATED("judge.request-success-rate: consecutive k=4"), "max-weight", CLAIM_BROKEN, 100}, /* in 3 checks */
+    {ANNOTATED("judge.request-success-rate: consecutive k=4"), "max-weight", CLAIM_HOLDS, 30}, /* it waits at the last step */
     {ANNOTATED("observe-only: request-success-rate"), "promotion", CLAIM_BROKEN, 0},
     {USUAL, "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* two more checks, and the tick that rolls back */
     {ANNOTATED("rollback: at-once"), "gone-within", CLAIM_HOLDS, MINUTES(2)},
