@@ -67,6 +67,15 @@ init 0 --gateway infra/public
 monitor 'selector: {matchLabels: {app: web}}, endpoints: [{port: metrics}]'
 init 0 && finds 'finds no port metrics in Service web' canary.yaml
 
+# The Service's own label goes with the hand-over, and the operator's has another value.
+service eu-web 'labels: {app: web}' >service.yaml
+monitor 'selector: {matchLabels: {app: web}}'
+init 1 && { grep -q 'eu-web as a fresh install creates it.*CM727' said || fail "no CM727 before the hand-over: $(cat said)"; }
+init 0 --in-place
+monitor 'selector: {matchExpressions: [{key: app, operator: In, values: [web, eu-web]}]}'
+init 0
+service web 'labels: {app: web, team: a, chart: v1}' >service.yaml
+
 # A second Service keeps leading to the new pods.
 monitor 'selector: {matchLabels: {team: a}}'
 service web-metrics 'labels: {team: a}' metrics >second.yaml

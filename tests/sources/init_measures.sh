@@ -26,9 +26,11 @@ route() {
 {
     pods=web route first /cart 20 2:0.1:39
     route routes /cart 20 2:0.1:39 && route routes '/events, live' 1 2:50:4000
+    route tail /cart 20 2:0.1:39 && route tail /report 0.14 2:0.1:3000
     route quiet /cart 20 2:0.1:39 && route quiet /pay 0.3 2:0.1:39
     more=',cluster="eu"' route clusters /cart 20 2:0.1:39 && more=',cluster="us"' route clusters /cart 40 2:0.1:39
     route outage /cart 20 60:0.1:39 30:20:200
+    route monday /cart 20 200:0.1:39 163:3:39
     route refusing /cart 20 60:0.1:39:1 30:0.1:39:30
     route reverted /cart 20 84:0.1:39 58:0.1:120 8:0.1:39
     route broken /cart 20 60:2:39 30:6:39
@@ -77,6 +79,66 @@ test_filters_are_read_as_the_operator_reads_them() {
     init 0 routes --queries
     grep -w 'max: 80' "$out"
     says 'path!~"/metrics|/events.*"'
+    cp "$out" deploy/canary.yaml
+    init 0 routes
+    diff deploy/canary.yaml "$out"
+}
+test_the_queries_keep_their_cluster() {
+    canary only.cluster=eu
+    init 0 clusters --queries
+    cp "$out" deploy/canary.yaml
+    init 0 clusters
+    diff deploy/canary.yaml "$out"
+    init 0 clusters --metrics-label cluster=us
+    equals "$(grep -c 'cluster="eu"' "$out")" 0
+}
+test_every_provider_is_refitted_after_the_hand_over() {
+    local provider route service='{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{name: http, port: 80}]}}'
+    for provider in kubernetes istio linkerd kuma contour traefik gloo nginx skipper apisix gatewayapi:v1; do
+        deployment 'ports: [{name: http, containerPort: 8080}]'
+        echo "$service" >deploy/service.yaml
+        case $provider in
+        nginx | skipper) route='{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: site}, spec: {rules: [{host: a.example.com,
+            http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]}}' ;;
+        apisix) route='{apiVersion: apisix.apache.org/v2, kind: ApisixRoute, metadata: {name: site},
+            spec: {http: [{name: all, match: {paths: [/*]}, backends: [{serviceName: web, servicePort: 80}]}]}}' ;;
+        *) route='' ;;
+        esac
+        echo "$route" >deploy/route.yaml
+        set -- --provider $provider
+        [ $provider != gatewayapi:v1 ] || set -- --gateway infra/public
+        "$coalmine" init deploy -n first --prometheus "http://$address" "$@" | sed '/namespace: first/d' >canary.yaml
+        mv canary.yaml deploy
+        "$coalmine" init deploy -n routes --prometheus "http://$address" >before.yaml || [ $? = 1 ]
+        grep 'min: 95' before.yaml
+        rm deploy/service.yaml
+        sed -i 's/replicas: 10, //' deploy/app.yaml
+        "$coalmine" init deploy -n routes --prometheus "http://$address" | diff before.yaml -
+    done
+}
+test_a_canary_from_flagger_gets_no_number_of_pods_and_no_forecast() {
+    deployment 'ports: [{name: http, containerPort: 8080}]'
+    echo '{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web}, spec: {service: {port: 8080},
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 2, maxWeight: 50, stepWeight: 10,
+      metrics: [{name: request-success-rate, thresholdRange: {min: 99}}, {name: request-duration, thresholdRange: {max: 500}}]}}}' >deploy/canary.yaml
+    init 0 routes --provider kubernetes
+    does_not_say coalmine.dev/replicas
+    init 0 routes
+    does_not_say coalmine.dev/replicas
+    equals "$(grep -cE '^  (mode|stops|duration) ' "$err")" 0
+    sed -i 's/interval: 1m/interval: 10s/' deploy/canary.yaml
+    init 1 routes
+    says 'before its pods are scraped twice'
+    says 'Run `coalmine test`'
+}
+test_a_lower_percentile_is_looser() {
+    canary 'ignore.path=/metrics'
+    sed -i 's/ *percentile=[0-9]*//' deploy/canary.yaml
+    init 0 tail
+    grep -E 'request-duration: P99 → P9[0-8] \(looser\)' "$err"
+    cp "$out" deploy/canary.yaml
+    init 0 tail
+    does_not_say looser
 }
 test_one_quiet_route_gets_its_own_steps() {
     canary only.path=/pay
@@ -120,6 +182,11 @@ test_an_outage_gives_a_warning_and_saves_no_series() {
     cp "$out" deploy/canary.yaml # the team accepts it
     init 0 outage --save-series series.yaml
     [ -s series.yaml ]
+}
+test_an_outage_since_the_first_day_is_compared_with_the_day_before() {
+    canary ''
+    init 1 monday
+    says 'the error rate from 0.10% to 3.00%'
 }
 test_each_kind_of_bound_is_guarded() {
     canary ''

@@ -297,6 +297,16 @@ test_a_gateway_is_asked_about_the_primary() {
     refit 0 routed -n routed
     says 'coalmine.dev/series: contour'
 }
+test_a_gateway_is_still_asked_once_its_route_has_left_the_files() {
+    mkdir deploy
+    echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
+      template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: "app:1", ports: [{containerPort: 80}]}]}}}}' >deploy/app.yaml
+    echo '{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, annotations: {coalmine.dev/series: contour}}, spec: {provider: "gatewayapi:v1",
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, gatewayRefs: [{name: public}]},
+      analysis: {interval: 1m, threshold: 3, stepWeights: [50], metrics: [{name: request-success-rate, thresholdRange: {min: 90}}]}}}' >deploy/canary.yaml
+    refit 0 routed -n routed
+    says 'min: 90 → 99'
+}
 test_json_and_aliases_keep_their_meaning() {
     first
     sed -i 's/{min: 99}/\&slo {min: 99}/; $a\      - {name: uptime, query: "avg(uptime_percent)", thresholdRange: *slo}' deploy/canary.yaml

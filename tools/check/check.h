@@ -29,6 +29,7 @@ struct check_options {
     bool whole_cluster; /* everything there is has been given: a missing reference is an error */
     bool argo;          /* check the objects of Argo Rollouts, too */
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
+    bool hands_over;    /* the Canaries' Services will leave the files, so CM727 looks ahead */
     const char *default_ns;    /* of the objects that name none; or NULL */
     const char *verb;          /* that reads the files, if it is not `check` */
     struct named_paths *paths; /* what the caller's scenarios have named, or NULL */

@@ -66,6 +66,7 @@ enum { COUNTERS_MAX = 12 };
 struct counters {
     struct requests items[COUNTERS_MAX]; /* the most promising first */
     size_t count;
+    size_t own_count; /* the items after these come from sidecars and recording rules */
     struct requests without_status; /* the first that has no label for the status, if any */
 };
 void counters_find(struct search *s, struct counters *ret_counters);

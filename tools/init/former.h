@@ -5,14 +5,13 @@
 #include "tools/init/app.h"
 
 /*
- * Parse the Deployment's existing Canary, app->former, into app->former_spec and app->filters. Drop
- * the series filters that --metrics-label overrides.
+ * Parse the Deployment's existing Canary, app->former, into app->former_spec, app->former_counter
+ * and app->filters. Drop the series filters that --metrics-label overrides.
  */
 void former_read(struct app *app);
-/*
- * Return a copy of `found` whose matchers include the label filters from the existing Canary's
- * annotation coalmine.dev/series.
- */
+/* Does the existing Canary count its requests in these series? */
+bool former_reads(const struct app *app, const struct requests *r);
+/* Return a copy of `found` whose matchers include the existing Canary's label filters. */
 struct requests former_filtered(const struct app *app, const struct requests *found);
 /*
  * Do the existing Canary's label filters count a request whose `label` has this value? For an empty

@@ -104,42 +104,72 @@ static struct day day_from(const struct judging *j, const double *slots, size_t 
 }
 
 /*
- * Detect an outage: the oldest day met the bound `b`, and a later day was at least twice as bad and
- * above b->harmless. Returns a text with both days' figures, or NULL if there was no outage.
+ * Detect an outage: the day `before` met the bound `b`, and a day that begins at the slot `first`
+ * or later was at least twice as bad and above b->harmless. Returns a text with both days' figures,
+ * or NULL if there was no outage.
  */
-static const char *compare_days(const struct app *app, const struct bound *b, const double *slots)
+static const char *compare_days(const struct app *app, const struct bound *b, struct day before,
+                                const double *slots, size_t first)
 {
     const char *unit = b->is_percent ? "%" : " ms";
     const int decimals = b->is_percent ? 2 : 0;
-    struct day oldest;
     double worst = 0;
-    size_t first = 0;
 
-    while (first < WEEK_SLOTS - SLOTS_A_DAY && slots[first] < 0)
-        first++;
-    oldest = day_from(&app->judging, slots, first);
-    for (size_t i = WEEK_SLOTS - SLOTS_A_DAY; i >= first + SLOTS_A_DAY; i -= SLOTS_AN_HOUR) {
-        const struct day d = day_from(&app->judging, slots, i);
+    for (size_t back = SLOTS_A_DAY; first + back <= WEEK_SLOTS; back += SLOTS_AN_HOUR) {
+        const struct day d = day_from(&app->judging, slots, WEEK_SLOTS - back);
 
         if (d.figure > worst &&
             (!b->is_percent || recurrence_is_beyond_chance(d.requests * d.figure / 100, d.requests,
-                                                           oldest.figure / 100)))
+                                                           before.figure / 100)))
             worst = d.figure;
     }
-    if (oldest.requests <= 0 || oldest.figure > b->max || worst < TWICE * oldest.figure ||
+    if (before.requests <= 0 || before.figure > b->max || worst < TWICE * before.figure ||
         worst <= b->harmless)
         return NULL;
     return arena_printf(app->all->arena, "the %s from %.*f%s to %.*f%s", b->figure, decimals,
-                        oldest.figure, unit, decimals, worst, unit);
+                        before.figure, unit, decimals, worst, unit);
 }
 
+/*
+ * Measure the bound's figure on the day before the week. The result has no requests if the server
+ * lacks that day or refuses it. Neither is an error, so `s` is a copy.
+ */
+static struct day ask_day_before(struct search s, const struct bound *b)
+{
+    const struct requests r = search_trial_of(&s.app->judging.requests);
+    const char *rate = traffic_rate_query(s.app->all->arena, &r, r.matchers, "{{ interval }}");
+    struct metric_range day = prometheus_last(s.server, SLOTS_A_DAY, RECURRENCE_SLOT_MS);
+    double figures[SLOTS_A_DAY], rates[SLOTS_A_DAY], sum = 0, requests = 0;
+
+    day.start_ms -= WEEK_SLOTS * RECURRENCE_SLOT_MS;
+    day.end_ms -= WEEK_SLOTS * RECURRENCE_SLOT_MS;
+    if (!search_week(&s, b->query, &day, figures) || !search_week(&s, rate, &day, rates))
+        return (struct day){0};
+    for (size_t i = 0; i < SLOTS_A_DAY; i++) {
+        const double count = rates[i] * RECURRENCE_SLOT_MS / 1000;
+
+        if (figures[i] >= 0 && count > 0) {
+            sum += figures[i] * count;
+            requests += count;
+        }
+    }
+    return (struct day){requests > 0 ? sum / requests : 0, requests};
+}
+
+/* Compare the week with its oldest day, and then with the day before it. */
 static const char *ask_about(struct search *s, const struct bound *b)
 {
     const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
     double slots[WEEK_SLOTS];
+    const char *outage;
+    size_t first = 0;
 
     (void)search_week(s, b->query, &week, slots);
-    return compare_days(s->app, b, slots);
+    while (first < WEEK_SLOTS - SLOTS_A_DAY && slots[first] < 0)
+        first++;
+    outage = compare_days(s->app, b, day_from(&s->app->judging, slots, first), slots,
+                          first + SLOTS_A_DAY);
+    return outage ? outage : compare_days(s->app, b, ask_day_before(*s, b), slots, first);
 }
 
 const char *outage_ask(struct search *s)

@@ -6,8 +6,8 @@
 
 /*
  * Check whether an outage makes init loosen a bound of the existing Canary: the service met the
- * bound on the oldest day of the week, and was at least twice as bad on a later day. Returns a text
- * with the figures that rose, or NULL.
+ * bound on the oldest day of the week or on the day before, and was at least twice as bad on a later
+ * day. Returns a text with the figures that rose, or NULL.
  */
 const char *outage_ask(struct search *s);
 

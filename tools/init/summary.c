@@ -91,13 +91,15 @@ void app_summary(const struct app *app, struct strbuf *out)
 {
     const struct object *route = app->route.object;
 
-    strbuf_addf(out, "A Canary for Deployment %s:\n  mode        %s", app->deployment->name,
-                mode_name(app));
-    if (route)
-        strbuf_addf(out, ", behind %s %s", route->kind, route->name);
-    strbuf_addc(out, '\n');
-    if (app->by_pods)
-        add_shares(app, out);
+    strbuf_addf(out, "A Canary for Deployment %s:\n", app->deployment->name);
+    if (!app->former) { /* the mode of an existing Canary may differ from the draft's */
+        strbuf_addf(out, "  mode        %s", mode_name(app));
+        if (route)
+            strbuf_addf(out, ", behind %s %s", route->kind, route->name);
+        strbuf_addc(out, '\n');
+        if (app->by_pods)
+            add_shares(app, out);
+    }
     if (app->port && !app->service && !app->former)
         add_missing_service(app, out);
     if (app->former && !app->judging.tried) { /* the old metrics stay */

@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# `init`, `audit` and `metric` in a Prometheus that also holds sidecars, recording rules, other clusters and second scrapes.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/serve_past.sh
+. "$root/tests/support/serve_past.sh"
+export KUBECONFIG=$work/none
+now=$(date +%s)
+
+counter() { # SERIES RPS [HOURS]: a rate of 0 gives the constant 1
+    awk -v series="$1" -v rps="$2" -v from=$((now - ${3-2} * 3600)) -v now="$now" 'BEGIN {
+        for (t = from; t < now + 900; t += t < now - 3600 ? 30 : 15) printf "%s %.2f %d\n", series, 1 + (t - from) * rps, t }'
+}
+pod() { echo "namespace=\"$1\",pod=\"${2-web}-5d4f8b7c9-x2k4p\""; } # NAMESPACE [DEPLOYMENT]
+timed() { # STEM LABELS
+    counter "$1_count{$2}" 20 && counter "$1_sum{$2}" 0.8
+}
+spring=http_server_requests_seconds usual=http_request_duration_seconds
+{
+    for ns in container policy dapr rule; do timed $spring "$(pod $ns),container=\"app\",uri=\"/cart\",status=\"200\""; done
+    timed $usual "$(pod container),container=\"auth\",path=\"/check\",code=\"200\""
+    timed $usual "$(pod policy),handler=\"v1/data\",code=\"200\""
+    counter "dapr_http_server_request_count{$(pod dapr),path=\"/v1.0/state\",status=\"200\"}" 15
+    counter "app:http_server_requests:rate5m{$(pod rule),uri=\"/cart\",status=\"200\"}" 0.01
+    counter "http_requests_total{$(pod untimed),container=\"app\",path=\"/cart\",code=\"200\"}" 20
+    for ns in untimed exporter; do timed $usual "$(pod $ns),container=\"auth\",path=\"/check\",code=\"200\""; done
+    for name in http_requests_total shop_responses_total checkouts_total; do counter "$name{$(pod several web-primary),path=\"/cart\",status=\"200\"}" 20; done
+    echo '# EOF'
+} >"$work/history"
+serve_past "$work/history"
+
+application() { # The sidecar comes first.
+    cat >app.yaml <<END
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 4, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}},
+  spec: {containers: [{name: auth, image: 'auth:1'}, {name: app, image: 'app:1', ports: [{name: http, containerPort: 8080}]}]}}}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}}
+END
+}
+canary() { # NAMESPACE SERIES
+    cat >canary.yaml <<END
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: web
+  namespace: $1
+  annotations:
+    coalmine.dev/series: $2
+    coalmine.dev/weight-by: pods
+    coalmine.dev/replicas: "4"
+    coalmine.dev/judge.request-success-rate: threshold gather=100 max-wait=30m
+spec:
+  provider: kubernetes
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}
+  service: {port: 80, targetPort: http}
+  analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50], metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}
+END
+}
+init() { exits 0 "$coalmine" init app.yaml -n "$1" --prometheus "http://$address" "${@:2}"; } # NAMESPACE [FILE]
+
+test_init_takes_the_counter_of_the_application() {
+    application
+    for ns in container policy dapr rule; do
+        init $ns
+        says "${spring}_count of the application"
+    done
+}
+test_init_does_not_time_the_requests_with_a_histogram_of_a_sidecar() {
+    application
+    init untimed
+    says 'http_requests_total of the application'
+    does_not_say $usual
+}
+test_init_takes_the_counter_of_a_sidecar_if_there_is_no_other() {
+    application
+    init exporter
+    says "${usual}_count of a sidecar"
+}
+test_a_refit_keeps_its_counter_while_that_has_data() {
+    application
+    for name in shop_responses_total checkouts_total; do
+        canary several $name
+        init several canary.yaml
+        grep "coalmine.dev/series: $name" "$out"
+    done
+    canary several old_requests_total
+    init several canary.yaml
+    grep 'coalmine.dev/series: http_requests_total' "$out"
+}
+
+run_cases
