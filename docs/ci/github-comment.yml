@@ -1,11 +1,10 @@
 # .github/workflows/canary-comment.yml: comments on a pull request with the effect of its Canary changes, and updates the comment at each push.
 # It shows how long a release takes, what a bad version costs, and which recorded releases would have ended differently.
-# Fill in COALMINE_REPOSITORY below. If they exist, the job also uses tests/
+# It is for plain files; github-chart.yml is for Helm and Kustomize. Fill in COALMINE_REPOSITORY below. If they exist, the job also uses tests/
 # (scenarios and series) and flight.db (a copy of production's flight record, from coalmine replay --copy-to).
 name: canary comment
 on:
   pull_request:
-    paths: ["deploy/**", "tests/**"]
 permissions:
   contents: read
   pull-requests: write
@@ -19,9 +18,20 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 2 # the merge, and the branch that it goes to
+      - name: Find changes # with a filter of paths instead, this could not be a required check
+        id: find
+        run: |
+          if git diff --quiet HEAD^1 HEAD -- deploy tests .github/workflows/canary-comment.yml; then
+            echo 'This pull request changes no manifest.' > diff.md
+          else
+            printf '%s\n\n' "✗ **No verdict:** \`diff\` or an earlier step fails." "See the job's log." > diff.md
+            echo changed=true >> "${GITHUB_OUTPUT:-/dev/stdout}"
+          fi
       - name: Install coalmine
+        if: steps.find.outputs.changed
         env:
           VERSION: 0.14.0
+          TOKEN: ${{ secrets.COALMINE_TOKEN }} # only a private copy needs it
         run: |
           : "${COALMINE_REPOSITORY:?fill in the address of your copy of Coalmine at the top of this workflow}"
           cd "$RUNNER_TEMP"
@@ -30,22 +40,28 @@ jobs:
             sudo apt-get install -y --no-install-recommends ./coalmine.deb
           else
             echo "::warning::no package of coalmine $VERSION, building the newest source"
-            git clone --depth 1 "$COALMINE_REPOSITORY" coalmine
+            git -c credential.helper='!printf "username=x-access-token\npassword="; printenv TOKEN; true' clone --depth 1 "$COALMINE_REPOSITORY" coalmine
             make -j4 -C coalmine install PREFIX="$HOME/.local"
             echo "$HOME/.local/bin" >> "$GITHUB_PATH"
           fi
       - name: Compare
+        if: steps.find.outputs.changed
         run: |
-          git worktree add --detach before HEAD^1
+          git worktree add --force --detach before HEAD^1
           mkdir -p before/deploy
           set --
           if [ -d tests ]; then set -- "$@" tests; fi
           if [ -f flight.db ]; then set -- "$@" --record flight.db; fi
-          coalmine diff before/deploy deploy "$@" > diff.md
+          # Exit 3 may mean that the pull request repairs an invalid Canary, which then counts as new.
+          coalmine diff before/deploy deploy "$@" > diff.new || { [ $? = 3 ] && coalmine diff /dev/null deploy "$@" > diff.new; } || exit
+          mv diff.new diff.md
+      - name: Describe
+        if: ${{ !cancelled() }}
+        run: |
           echo '<!-- coalmine diff -->' | cat - diff.md > comment.md
           cat comment.md >> "$GITHUB_STEP_SUMMARY"
       - name: Comment # a fork's run may not write, so it has only the job's summary
-        if: github.event.pull_request.head.repo.full_name == github.repository
+        if: ${{ !cancelled() && github.event.pull_request.head.repo.full_name == github.repository }}
         env:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}

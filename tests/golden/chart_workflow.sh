@@ -3,31 +3,27 @@
 # The steps of docs/ci/github-chart.yml, as GitHub runs them in the merge of a pull request, on a chart from `helm create`.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/workflow.sh
+. "$root/tests/support/workflow.sh"
 tools=$("$root/tests/cluster/tools") || skip "$tools"
 export PATH=${coalmine%/*}:$tools:$root/tests/support:$PATH GIT_CONFIG_GLOBAL=/dev/null KUBECONFIG=/dev/null
 command -v helm >/dev/null || skip 'no helm'
 workflow=$root/docs/ci/github-chart.yml
 
-step() { # CODE NAME
-    local script
-    script=$(awk -v name="- name: $2" 'index($0, name) { on = 1 } on == 1 && /run: \|/ { on = 2; next }
-        on == 2 { if ($0 !~ /^          / && NF) exit; print substr($0, 11) }' "$workflow")
-    [ -n "$script" ] || fail "the workflow has no step $2"
-    exits "$1" bash --noprofile --norc -e -c "$script"
-}
-# A new runner, with the variables of that line of the workflow's matrix.
-begin_job() { # ENVIRONMENT
+# A new runner, with the variables of that entry of the workflow's matrix.
+begin_job() { # ENVIRONMENT [EXIT CODE OF THE FIRST STEP]
     local key
-    for key in name release namespace values tests; do
+    for key in name render namespace tests; do
         grep -qF "${key^^}: \${{ matrix.$key }}" "$workflow" || fail "the job lacks the variable ${key^^}"
-        export "${key^^}=$(sed -n "/- {name: $1,/ s/.*[{ ]$key: \"*\([^,}\"]*\).*/\1/p" "$workflow")"
+        export "${key^^}=$(sed -n "/- name: $1/,+3 { s/^ *[# -]*$key: //p }" "$workflow" | sed 's/ #.*//')"
     done
-    CHART=$(sed -n 's/^  CHART: //p' "$workflow") RUNNER_TEMP=$(mktemp -d -p "$work")
-    export CHART RUNNER_TEMP GITHUB_STEP_SUMMARY=$RUNNER_TEMP/summary.md GITHUB_REPOSITORY=me/shop NUMBER=7
-    step 0 Render
+    rm -rf "$work/runner" && mkdir "$work/runner" # a runner that is kept empties this folder, and leaves .git as it is
+    export RUNNER_TEMP=$work/runner GITHUB_STEP_SUMMARY=$work/runner/summary.md GITHUB_OUTPUT=$work/runner/output GITHUB_REPOSITORY=me/shop NUMBER=7
+    RENDER=${render-$RENDER} step "${2-0}" Render
 }
-post() {
-    step 0 Compare
+post() { # [EXIT CODE OF DIFF]
+    [ ! -s "$GITHUB_OUTPUT" ] || step "${1-0}" Compare
+    step 0 Describe
     step 0 Comment
 }
 comment() { jq -r ".[$1].body" "$GH_STORE" | sed 1d; } # INDEX
@@ -89,7 +85,7 @@ test_a_loosened_bound_fails_a_saved_incident_and_each_environment_has_one_commen
     done
     equals "$(comment 0 | sed -n 3p)" '`shop/web-chart`: `min: 99 → 80` in `request-success-rate`'
     comment 0 | sed '/^<details>/,$d' | grep -qF '`tests/january.yaml` ends differently: Failed → **Succeeded**'
-    begin_job staging
+    render='helm template web chart -n staging -f chart/values-staging.yaml' begin_job staging
     step 0 Check
     step 0 Test
     post
@@ -142,7 +138,77 @@ test_the_report_of_a_download_is_skipped_but_its_lines_count() {
 }
 
 test_no_workflow_for_pull_requests_reads_what_a_fork_lacks() {
-    exits 1 grep -E '\b(vars|secrets)\.' "$root"/docs/ci/github-*.yml
+    exits 1 grep -P '\b(vars|secrets)\.(?!COALMINE_TOKEN)' "$root"/docs/ci/github-*.yml
+}
+
+test_no_workflow_filters_by_paths_because_its_check_would_stay_pending() {
+    exits 1 grep -E '^ +paths(-ignore)?:' "$root"/docs/ci/github-*.yml
+}
+
+test_the_clone_of_a_private_copy_gets_the_token() {
+    local file helper
+    for file in "$root"/docs/ci/github-{chart,comment,refit,services,workflow}.yml; do
+        helper=$(sed -n "s/.*credential.helper='\(.*\)' clone.*/\1/p" "$file")
+        TOKEN=abc GIT_TERMINAL_PROMPT=0 git -c credential.helper="$helper" credential fill <<<url=https://git.test | grep -x password=abc
+    done
+}
+
+test_a_pull_request_without_manifests_needs_no_coalmine() {
+    new_repository
+    add_chart
+    commit chart
+    pull_request touch README.md
+    begin_job production
+    [ ! -s "$GITHUB_OUTPUT" ]
+    post
+    equals "$(jq length "$GH_STORE")" 0
+}
+
+test_a_failure_replaces_the_earlier_verdict_and_its_repair_passes() {
+    new_repository
+    add_chart
+    commit chart
+    echo '[{"id": 1, "body": "<!-- coalmine diff: production --> Safe"}]' >"$GH_STORE"
+    pull_request sed -i 's/threshold:/treshold:/' chart/templates/canary.yaml
+    begin_job production
+    post 3
+    comment 0 | grep -F '**No verdict:** `diff`'
+    sed -i 's/treshold:/threshold:/' chart/templates/canary.yaml
+    commit repair
+    begin_job production
+    post
+    comment 0 | grep -F 'is new'
+    render=false begin_job production 1
+    post
+    comment 0 | grep -F '**No verdict:**'
+}
+
+test_a_canary_that_is_switched_off_is_removed() {
+    new_repository
+    add_chart
+    sed -i -e '1i {{- if .Values.canary }}' -e '$a {{- end }}' chart/templates/canary.yaml
+    echo 'canary: true' >>chart/values.yaml
+    commit chart
+    pull_request sed -i 's/^canary: true/canary: false/' chart/values.yaml
+    begin_job production
+    post
+    comment 0 | grep -F '`shop/web-chart` is removed'
+}
+
+test_a_patch_of_a_kustomize_layer_is_compared() {
+    new_repository
+    mkdir -p app/base app/staging-layer
+    sed '/namespace: test/d' "$root/docs/checks/base.yaml" >app/base/canary.yaml
+    echo 'resources: [canary.yaml]' >app/base/kustomization.yaml
+    echo '{resources: [../base], patches: [{target: {kind: Canary}, patch: "- {op: replace, path: /spec/analysis/metrics/0/thresholdRange/min, value: 99}"}]}' \
+        >app/staging-layer/kustomization.yaml
+    commit layer
+    pull_request sed -i 's/value: 99/value: 80/' app/staging-layer/kustomization.yaml
+    begin_job staging
+    step 0 Test
+    post
+    comment 0 | grep -F '`min: 99 → 80`'
+    equals "$(comment 0 | grep -c 'Not compared')" 0
 }
 
 test_a_mistake_in_the_canary_fails_the_check() {

@@ -93,8 +93,8 @@ git checkout -qb change && rm -r deploy && cp -r ../repo/deploy . && git add -A 
 git checkout -q - && git merge -q --no-ff -m merge change
 cp ../flight.db .
 for push in 1 2; do
-    git worktree remove --force before 2>/dev/null
-    for shell in Compare Comment; do
+    rm -rf before # as actions/checkout does on a runner that is kept
+    for shell in Find Compare Describe Comment; do
         bash --noprofile --norc -eo pipefail -c "$(step $shell)" >../out 2>&1 || fail "push $push, step $shell: exit $?: $(tail -n 3 ../out)"
     done
     jq -e 'length == 2 and .[0].body == "looks good" and (.[1].body | startswith("<!-- coalmine diff -->\n`test/old` is removed") and contains("`test/cart`: `treshold: 5 → (unset)`")
@@ -102,5 +102,8 @@ for push in 1 2; do
         and contains("1 of 3 recorded releases would have ended differently"))' "$GH_STORE" >/dev/null || fail "push $push: $(jq -c . "$GH_STORE" | head -c 600)"
 done
 git worktree remove --force before && git commit -q --allow-empty -m 'no edit' && echo '[]' >"$GH_STORE"
-bash -ec "$(step Compare; step Comment)" >../out 2>&1 && [ "$(jq length "$GH_STORE")" = 0 ] || fail "a comment without an edit: $(cat ../out "$GH_STORE")"
+bash -ec "$(step Find; step Describe; step Comment)" >../out 2>&1 && [ ! -s ../out ] && [ "$(jq length "$GH_STORE")" = 0 ] || fail "a comment without an edit: $(cat ../out "$GH_STORE")"
+sed 's/stepWeight: 10/stepWeight: many/' "$root/docs/checks/base.yaml" >deploy/broken.yaml && git add deploy && git commit -qm broken
+bash -ec "$(step Find; step Compare)" >../out 2>&1 && fail 'diff fails, and its step does not'
+bash -ec "$(step Describe; step Comment)" && grep -q 'No verdict' "$GH_STORE" || fail "no comment on a failure: $(cat "$GH_STORE")"
 exit $failed

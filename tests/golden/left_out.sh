@@ -41,7 +41,8 @@ is_named_everywhere() { # TEXT: for the folder deploy
     equals "$(jq -c '[.passed, (.cases, .omitted | length)]' "$out")" '[1,1,1]'
     exits 1 "$coalmine" test --require-expect deploy
     exits 0 "$coalmine" diff deploy deploy --runs 1
-    grep -q '^> Not compared: .*deploy/' "$out"
+    equals "$(grep -c '^> Not compared: .*deploy/' "$out")" 1
+    does_not_say unchanged
     for verb in check explain render simulate; do
         exits 0 "$coalmine" $verb deploy
         equals "$(cat "$out" "$err" | grep -cF "$1")" 1
@@ -52,6 +53,18 @@ test_a_canary_in_a_chart_is_named() {
     canary deploy/api.yaml
     chart deploy/web
     is_named_everywhere 'helm template deploy/web | coalmine'
+}
+
+test_diff_names_a_patch_once_even_if_only_the_old_side_has_it() {
+    patched before
+    patched after
+    tail -n 1 after/kustomization.yaml >patch && cat patch >>after/kustomization.yaml
+    exits 0 "$coalmine" diff before after
+    equals "$(grep 'Not compared' "$out" | cut -d: -f2)" ' `after/kustomization.yaml`'
+    rm after/kustomization.yaml
+    exits 0 "$coalmine" diff before after
+    says 'Not compared: `before/kustomization.yaml`'
+    does_not_say unchanged
 }
 
 test_an_inline_patch_is_named() {

@@ -50,14 +50,14 @@ repository() {
 }
 new_runner() {
     commit
-    RUNNER_TEMP=$(mktemp -d -p "$work")
-    export RUNNER_TEMP GITHUB_STEP_SUMMARY=$RUNNER_TEMP/summary.md
+    rm -rf "$work/runner" && mkdir "$work/runner" # a runner that is kept empties this folder, and leaves .git as it is
+    export RUNNER_TEMP=$work/runner GITHUB_STEP_SUMMARY=$work/runner/summary.md GITHUB_OUTPUT=$work/runner/output
     step 0 'Find the changed services'
     changed=$(paste -sd' ' "$out")
 }
 run_workflow() { # CODE
     new_runner
-    step 0 'Check, test and compare'
+    [ ! -s "$GITHUB_OUTPUT" ] || step 0 'Check, test and compare'
     cat "$out" "$err"
     step 0 Describe
     step 0 Comment
@@ -79,6 +79,32 @@ test_a_shared_file_affects_every_service_that_has_a_canary() {
     touch README.md
     run_workflow 0
     equals "$changed$(cat "$comment")" ''
+    [ ! -s "$GITHUB_OUTPUT" ]
+}
+test_switching_a_canary_on_or_off_is_a_change() {
+    repository
+    echo 'canary: {enabled: true, handedOver: false}' >>prod/shop/web/values.yaml
+    run_workflow 0
+    row_has "$comment" prod/shop/web 'is new'
+    sed -i 's/enabled: true/enabled: false/' prod/shop/web/values.yaml
+    run_workflow 0
+    row_has "$comment" prod/shop/web 'is removed | ✗'
+}
+test_a_scenario_for_another_canary_does_not_hide_later_services() {
+    repository
+    mkdir prod/shop/cart/tests
+    echo '{canary: {from: "-", name: web}, expect: {phase: Succeeded}}' >prod/shop/cart/tests/good.yaml
+    sed -i 's/min: 99/min: 90/' prod/shop/web/canary.yaml
+    run_workflow 1
+    row_has "$comment" prod/shop/cart '`test` fails'
+    row_has "$comment" prod/shop/web 'min: 99 → 90'
+}
+test_a_failed_installation_leaves_no_earlier_verdict() {
+    repository
+    sed -i 's/min: 99/min: 90/' prod/shop/web/canary.yaml
+    new_runner
+    step 0 Describe
+    row_has "$GITHUB_STEP_SUMMARY" prod/shop/web 'No verdict'
 }
 test_one_comment_has_a_row_for_each_edited_canary_and_the_next_push_updates_it() {
     repository

@@ -105,7 +105,7 @@ def check(rng):
     new = output[len(head):len(output) - len(tail)]
     assert new.count('\n') == new.count(newline), 'the line ends are mixed'
 
-    rows = re.findall(r'^  (changed|added|removed) +(?!the comment| )(.*?): (.*?)(?: \(looser\))?$', said, re.M)
+    rows = re.findall(r'^  (changed|added|removed) +(?!the comment| |request-duration: P)(.*?): (.*?)(?: \(looser\))?$', said, re.M)
     before, after = values(old), values(new)
     assert before - after == {(name, v.split(' → ')[0]) for verb, name, v in rows if verb != 'added'}, said
     assert after - before == {(name, v.split(' → ')[-1]) for verb, name, v in rows if verb != 'removed'}, said

@@ -1,0 +1,78 @@
+#include "tools/compare/diff_omissions.h"
+
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/quote.h"
+#include "adapters/base/words.h"
+
+enum { ROOM = 2000, KEPT_MAX = 100 }; /* in bytes; of each side, and more than fit into the room */
+
+struct omission {
+    enum diff_side side;
+    const char *file, *what;
+    const char *inner; /* the file's path below the side's folder */
+    struct omission *next;
+};
+
+static const char *path_below(const char *folder, const char *file)
+{
+    const char *rest = starts_with(file, folder) ? file + strlen(folder) : file;
+
+    return rest + strspn(rest, "/");
+}
+
+void diff_omissions_note(void *ctx, const struct finding *f)
+{
+    struct diff_omissions *all = ctx;
+    struct arena *arena = all->inputs->arena;
+    struct omission **end = &all->first;
+    struct strbuf talk = STRBUF_INIT;
+    size_t count = 0;
+
+    check_write_finding(f, color_wanted(stderr), &talk);
+    fputs(strbuf_str(&talk), stderr);
+    strbuf_release(&talk);
+    if (all->side == DIFF_BEFORE && f->rule == CM021) /* an unused object hides no edit */
+        return;
+    for (; *end; end = &(*end)->next) {
+        if ((*end)->side != all->side)
+            continue;
+        if (++count == KEPT_MAX ||
+            (is_same_text((*end)->file, f->file) && is_same_text((*end)->what, f->what)))
+            return;
+    }
+    *end = or_abort(arena_alloc(arena, sizeof **end));
+    **end = (struct omission){.side = all->side,
+                              .file = or_abort(arena_strdup(arena, f->file)),
+                              .what = or_abort(arena_strdup(arena, f->what))};
+    (*end)->inner = path_below(all->inputs->args->values[all->side], (*end)->file);
+}
+
+static bool is_repeated_after(const struct omission *o)
+{
+    for (const struct omission *later = o->next; o->side == DIFF_BEFORE && later;
+         later = later->next)
+        if (later->side == DIFF_AFTER && is_same_text(later->inner, o->inner))
+            return true;
+    return false;
+}
+
+void diff_omissions_write(const struct diff_omissions *all, struct strbuf *out)
+{
+    const size_t start = out->len;
+
+    for (const struct omission *o = all->first; o; o = o->next) {
+        if (is_repeated_after(o))
+            continue;
+        if (out->len - start > ROOM) {
+            strbuf_adds(out, "> `coalmine check` lists everything that is left out.\n\n");
+            return;
+        }
+        strbuf_adds(out, "> Not compared: ");
+        quote_markdown_code(out, o->file);
+        strbuf_adds(out, ": ");
+        quote_markdown(out, o->what);
+        strbuf_adds(out, "\n\n");
+    }
+}
