@@ -4,7 +4,7 @@
  *
  * Private to adapters/router. Two annotations carry what the next call has to know:
  * coalmine.dev/found   what an update took from an object that had been there before the Canary,
- *                      and a checksum of spec.service at that time
+ *                      and checksums of spec.service and of kubectl's record at that time
  * coalmine.dev/given   what comes from the Canary, so that it can go (given.h)
  */
 #ifndef COALMINE_ROUTER_FOUND_H
@@ -52,6 +52,8 @@ void found_note_ports(const struct call *c, const cJSON *live, cJSON *annotation
 cJSON *found_restore(cJSON *live, cJSON *spec, bool merges);
 /* What the note on an object says about its spec, the caller's; NULL where there is none. */
 cJSON *found_spec(const cJSON *live);
+/* The spec that kubectl last applied, the caller's; NULL if that was before the takeover. */
+cJSON *found_applied_spec(const cJSON *live);
 
 /* Has spec.service changed since the takeover? Flagger and Coalmine 0.10 did not note that. */
 enum service_change { SERVICE_SAME, SERVICE_CHANGED, SERVICE_UNKNOWN };

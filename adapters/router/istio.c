@@ -749,7 +749,11 @@ static void update_virtual_service(struct call *c, const cJSON *live, cJSON *spe
                     testers_are_astray(c, json_get(live_spec, "http"), now.canary));
     object = spec_differs ? NULL : given_record_alone(live, labels, annotations);
     if (object == NULL && (spec_differs || metadata_differs(live, labels, annotations))) {
-        found_note(c, live, NULL, true, annotations);
+        /* store_original() saves nothing beside kubectl's record, which may be stale. */
+        found_note(c, live,
+                   json_get(annotations, KUBECTL_ANNOTATION) ? build_copy(json_get(live, "spec"))
+                                                             : NULL,
+                   true, annotations);
         if (spec_differs)
             store_original(c, live, live_spec, annotations);
         carry_routing(c, live_spec, spec);

@@ -106,8 +106,8 @@ void live_route_lead_to_service(const struct call *c, cJSON *spec)
     }
 }
 
-static bool has_more(const struct call *c, const struct resource *r, const cJSON *route,
-                     const cJSON *other)
+bool live_route_has_more(const struct call *c, const struct resource *r, const cJSON *route,
+                         const cJSON *other)
 {
     struct arena *arena = or_abort(arena_new(SIZE_MAX));
     struct settings had = {.arena = arena};
@@ -128,5 +128,5 @@ static bool has_more(const struct call *c, const struct resource *r, const cJSON
 bool live_route_differs(const struct call *c, const struct resource *r, const cJSON *a,
                         const cJSON *b)
 {
-    return has_more(c, r, a, b) || has_more(c, r, b, a);
+    return live_route_has_more(c, r, a, b) || live_route_has_more(c, r, b, a);
 }

@@ -497,10 +497,8 @@ static bool keeps_ports(const struct call *c, const cJSON *live, const cJSON *sa
  * over `live`. */
 static void give_apex_back(struct call *c, cJSON *live)
 {
-    const char *text =
-        json_text(json_at(live, "metadata", "annotations", NULL), KUBECTL_ANNOTATION);
-    cJSON *applied = json_parse(text, strlen(text), NULL), *spec = found_spec(live);
-    const cJSON *selector = json_at(applied, "spec", "selector", NULL);
+    cJSON *applied = found_applied_spec(live), *spec = found_spec(live);
+    const cJSON *selector = json_get(applied, "selector");
 
     if (spec == NULL)
         spec = build_object("selector", make_selector(c, false), NULL);

@@ -98,8 +98,16 @@ static void on_write(void *ctx, const struct simkube_write *write)
 
 /* ---- deletions ---- */
 
+/* Give the route this spec, and make kubectl's record say `applied`. */
+static void apply_route(const char *spec, const char *applied)
+{
+    apply("{apiVersion: %s/%s, kind: %s, metadata: {name: podinfo, namespace: test, annotations: "
+          "{kubectl.kubernetes.io/last-applied-configuration: '{\"spec\": %s}'}}, spec: %s}",
+          router->kind->group, router->kind->version, router->kind->kind, applied, spec);
+}
+
 /* kubectl's record of the route outlives the Canary, so it must not be restored on a second try. */
-static void take_over(const struct router_case *which)
+static void take_over_with(const struct router_case *which, const char *applied)
 {
     router = which;
     writes_until_kill = 0;
@@ -107,13 +115,15 @@ static void take_over(const struct router_case *which)
     service("podinfo", "app: podinfo", "{port: 80, targetPort: 80}");
     apply("{apiVersion: %s/%s, kind: %s, " OWN "%s}", router->kind->group, router->kind->version,
           router->kind->kind, router->route);
-    apply("{apiVersion: %s/%s, kind: %s, metadata: {name: podinfo, namespace: test, annotations: "
-          "{kubectl.kubernetes.io/last-applied-configuration: '{\"spec\": %s}'}}, spec: %s}",
-          router->kind->group, router->kind->version, router->kind->kind, shown(route_spec()),
-          router->route);
+    apply_route(router->route, applied ? applied : shown(route_spec()));
     canary(router->provider, "hosts: [old.test], gatewayRefs: [{name: web}], targetPort: http",
            REVERTS);
     run_until("Initialized");
+}
+
+static void take_over(const struct router_case *which)
+{
+    take_over_with(which, NULL);
 }
 
 static void edit_service(void)
@@ -186,6 +196,7 @@ static void use_old_note(const struct resource *r, const char *path)
 
     ck_assert_ptr_nonnull(json_get(note, "service"));
     json_remove(note, "service");
+    json_remove(note, "applied");
     build_set(build_child(build_child(patch, "metadata"), "annotations"), "coalmine.dev/found",
               build_str(shown(note)));
     opworld_patch(&w, path, shown(patch));
@@ -220,6 +231,44 @@ START_TEST(without_an_edit_the_saved_route_returns)
         use_old_notes();
     delete_canary();
     ck_assert_msg(!strstr(shown(route_spec()), "\"weight\""), "%s", shown(route_spec()));
+}
+END_TEST
+
+/* ---- kubectl's record ---- */
+
+/* The routes of the first two routers with another host. */
+static const char *const other_hosts[] = {
+    "{\"parentRefs\": [{\"name\": \"web\"}], \"hostnames\": [\"other.test\"], \"rules\": "
+    "[{\"backendRefs\": [{\"name\": \"podinfo\", \"port\": 80}]}]}",
+    "{\"hosts\": [\"other.test\"], \"http\": [{\"route\": [{\"destination\": {\"host\": "
+    "\"podinfo\"}}]}]}",
+};
+
+static void expect_host_after_deletion(const char *host, const char *not_host)
+{
+    const char *text;
+
+    delete_canary();
+    text = shown(route_spec());
+    ck_assert_msg(strstr(text, host) && !strstr(text, not_host), "%s", text);
+}
+
+START_TEST(a_stale_record_does_not_overrule_the_route_that_was_found)
+{
+    take_over_with(&routers[_i / 2], other_hosts[_i / 2]);
+    if (_i % 2)
+        use_old_notes();
+    expect_host_after_deletion("old.test", "other.test");
+}
+END_TEST
+
+/* In every second case, the applied manifest is the one that the record had all along. */
+START_TEST(what_is_applied_after_the_takeover_counts)
+{
+    take_over_with(&routers[_i / 2], _i % 2 ? other_hosts[_i / 2] : NULL);
+    apply_route(other_hosts[_i / 2], other_hosts[_i / 2]);
+    run_until("Initialized");
+    expect_host_after_deletion("other.test", "old.test");
 }
 END_TEST
 
@@ -363,6 +412,8 @@ static const struct test tests[] = {
     TEST_TIMES(the_live_route_stays_if_the_operator_dies_after_any_write, 9),
     TEST_EACH(an_edit_after_a_takeover_by_an_earlier_version_stays_too, routers),
     TEST_TIMES(without_an_edit_the_saved_route_returns, 2 * COUNT(routers)),
+    TEST_TIMES(a_stale_record_does_not_overrule_the_route_that_was_found, 2 * COUNT(other_hosts)),
+    TEST_TIMES(what_is_applied_after_the_takeover_counts, 2 * COUNT(other_hosts)),
     GROUP("settings", .setup = setup, .teardown = teardown),
     TEST(an_upgrade_records_the_canarys_settings_in_metadata_only),
     TEST(a_removed_target_port_waits_for_pods_that_have_the_new_one),
