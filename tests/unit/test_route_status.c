@@ -66,6 +66,11 @@ static const struct gateway gateways[] = {
 
 static const struct gateway *gateway;
 static bool names_generation;
+static const char *other_entry = ""; /* of another controller for the same parent, and a comma */
+
+#define PARENT                                                                                     \
+    "\"parentRef\":{\"group\":\"core\",\"kind\":\"Service\",\"name\":\"podinfo\","                 \
+    "\"namespace\":\"test\",\"port\":80}"
 
 static int64_t canary_weight(struct opworld *world)
 {
@@ -84,9 +89,8 @@ static void answer(struct opworld *world)
 
     if (route == NULL)
         return;
-    strbuf_adds(&text, "{\"status\":{\"parents\":[{\"controllerName\":\"x\",\"parentRef\":{"
-                       "\"group\":\"core\",\"kind\":\"Service\",\"name\":\"podinfo\","
-                       "\"namespace\":\"test\",\"port\":80},\"conditions\":[");
+    strbuf_addf(&text, "{\"status\":{\"parents\":[%s{\"controllerName\":\"x\"," PARENT
+                       ",\"conditions\":[", other_entry);
     for (const char *s = canary_weight(world) > 0 ? gateway->split : gateway->at_rest; *s; s++) {
         if (strncmp(s, "%G", 2) != 0) {
             strbuf_addc(&text, *s);
@@ -136,8 +140,39 @@ START_TEST(a_release_ends_as_the_gateway_says)
 }
 END_TEST
 
+#define OLD_ENTRY(status, generation)                                                              \
+    "{\"controllerName\":\"old\"," PARENT ",\"conditions\":[{\"type\":\"Accepted\","               \
+    "\"status\":\"" status "\",\"observedGeneration\":" generation "}]},"
+
+static const struct two_controllers {
+    const char *old_entry;
+    int gateway;
+    const char *phase, *event;
+} two_controllers[] = {
+    {OLD_ENTRY("True", "1"), 0, "Succeeded", "Promotion completed"},
+    {OLD_ENTRY("False", "0"), 0, "Succeeded", "Promotion completed"},
+    {OLD_ENTRY("True", "1"), 1, "Failed", QUOTE " (controller x)"},
+    /* This controller has seen the current route, so it may be live. */
+    {OLD_ENTRY("False", "1"), 0, "Initialized", "Accepted is False (controller old)"},
+};
+
+START_TEST(only_a_live_controller_holds_a_release)
+{
+    const struct two_controllers *c = &two_controllers[_i / 2];
+
+    gateway = &gateways[c->gateway];
+    other_entry = c->old_entry;
+    names_generation = _i % 2 == 0;
+    release();
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), c->phase);
+    ck_assert_msg(opworld_events_hold(&w, c->event), "no Event says %s", c->event);
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_TIMES(a_release_ends_as_the_gateway_says, 2 * COUNT(gateways)),
+    TEST_TIMES(only_a_live_controller_holds_a_release, 2 * COUNT(two_controllers)),
 };
 
 int main(void)
