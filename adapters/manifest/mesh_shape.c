@@ -55,7 +55,7 @@ static const struct shape failover_list = {SHAPE_LIST, &failover, NULL};
 STRUCT_SHAPE(locality, {"distribute", &distribute_list, FIELD_OMIT},
              {"failover", &failover_list, FIELD_OMIT},
              {"failover_priority", &SHAPE_OF_STRINGS, FIELD_OMIT},
-             {"enabled", &SHAPE_OF_BOOL, FIELD_OMIT});
+             {"enabled", &SHAPE_OF_BOOL, FIELD_POINTER});
 STRUCT_SHAPE(http_cookie, {"name", &SHAPE_OF_STRING, FIELD_KEEP},
              {"path", &SHAPE_OF_STRING, FIELD_OMIT}, {"ttl", &SHAPE_OF_STRING, FIELD_KEEP});
 STRUCT_SHAPE(consistent_hash, {"httpHeaderName", &SHAPE_OF_STRING, FIELD_OMIT},

@@ -103,14 +103,29 @@ static const struct shape rule_shape = {SHAPE_STRUCT, NULL, rule_fields};
 
 /* ---- DestinationRules ---- */
 
-/* Flagger does not know sessions by a query parameter, neither in the Canary nor in the rule. */
+static void forget_in_balancer(cJSON *policy)
+{
+    cJSON *locality = json_at(policy, "loadBalancer", "localityLbSetting", NULL);
+
+    json_remove(json_at(policy, "loadBalancer", "consistentHash", NULL), "httpQueryParameterName");
+    if (cJSON_IsFalse(json_get(locality, "enabled")))
+        json_remove(locality, "enabled");
+}
+
+/*
+ * Flagger's types lose sessions by a query parameter, and a locality setting that is turned off,
+ * both in the Canary and in the rule.
+ */
 static cJSON *policy_as_known(const struct call *c, cJSON *spec)
 {
-    if (!deviates(c->options, HASH_QUERY)) {
-        strip_path(spec, (const char *const[]){"trafficPolicy", "loadBalancer", "consistentHash",
-                                               "httpQueryParameterName", NULL});
-        strip_path(spec, (const char *const[]){"trafficPolicy", "portLevelSettings", "loadBalancer",
-                                               "consistentHash", "httpQueryParameterName", NULL});
+    cJSON *port;
+
+    if (deviates(c->options, HASH_QUERY))
+        return spec;
+    forget_in_balancer(json_get(spec, "trafficPolicy"));
+    cJSON_ArrayForEach(port, json_at(spec, "trafficPolicy", "portLevelSettings", NULL))
+    {
+        forget_in_balancer(port);
     }
     return spec;
 }
