@@ -131,6 +131,8 @@ static int follow(struct verifying *v, enum chain c)
     sqlite3_finalize(s);
     if (rc != 0 || step != SQLITE_DONE)
         return -EIO;
+    if (last.row == 0 && strcmp(last.seal, end.seal) == 0)
+        last.row = end.row; /* every row has expired, so the chain begins at its end */
     if (last.row < end.row)
         missing(v, c, last.row + 1, end.row);
     else if (last.row > end.row || strcmp(last.seal, end.seal) != 0)
