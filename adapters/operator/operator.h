@@ -151,7 +151,10 @@ struct command_order {
     int64_t now_ms;
     const char *target; /* its revision, if the sender has read it; "" = it cannot be read */
 };
-/* Give the operator a command by an annotation of the Canary. 0, or -Exxx with reterr. */
+/*
+ * Give the operator a command by an annotation of the Canary. Returns 0, or -Exxx with reterr.
+ * -EALREADY means that a pause, resume or approve was not sent, because an abort is unanswered.
+ */
 int operator_command(struct kube_client *kube, const char *ns, const char *name,
                      const struct command_order *order, struct kube_error *reterr);
 

@@ -4,7 +4,7 @@
 
 #include "adapters/operator/operator.h"
 
-/* Marks a Canary that was paused with all others. Any other command removes the mark. */
+/* Marks a Canary that was paused with all others. Each command but approve removes the mark. */
 #define PAUSED_WITH_ALL "pause.coalmine.dev/all"
 
 enum pause_result {

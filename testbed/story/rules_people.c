@@ -80,6 +80,17 @@ static void undo_command(struct watched *w)
     before->command = NULL;
 }
 
+void rules_unsent(struct watched *w, const char *command)
+{
+    struct steering *before = &w->before_command;
+
+    if (before->command == NULL || strcmp(before->command, command) != 0)
+        return;
+    w->paused_ms = before->paused_ms;
+    w->pause_may_last = true; /* the abort may still be refused, and leave an older pause */
+    before->command = NULL;
+}
+
 void rules_said(struct watched *w, const char *text)
 {
     struct steering *before = &w->before_command;

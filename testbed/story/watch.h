@@ -309,6 +309,8 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
                   const struct simkube_write *write);
 void rules_event(struct stage *s, struct watched *w, const struct story_event *e);
 void rules_said(struct watched *w, const char *text);
+/* The sender has not given `command`, because it would have replaced an abort. */
+void rules_unsent(struct watched *w, const char *command);
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r);
 
 /* traffic.c: w->seen has changed; the requests that a side has got in the last `window_ms`. */

@@ -1,4 +1,5 @@
 /* promote, abort, retry, pause, resume, approve: a person's word in a rollout. */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -56,15 +57,20 @@ static const char *outcome_of(const struct command_answer *a)
         return "asked for";
     if (a->refused)
         return "was refused";
+    if (a->is_done)
+        return "was carried out";
+    if (a->answered && a->lacks_events)
+        return "is no longer pending, but only an Event says whether it was carried out; that "
+               "needs permission to list events";
     if (a->answered)
-        return *a->said ? "was carried out" : "was answered";
+        return "is no longer pending, but nothing says that it was carried out";
     if (a->rolls_back)
         return "has begun";
     if (a->taken)
         return "has begun, but is not carried out yet";
     if (a->lacks_events)
         return "asked for, and is not carried out yet; only an Event says whether it has begun, "
-               "and they cannot be listed";
+               "and they cannot be listed; that needs permission to list events";
     return "asked for, but no operator has answered; it waits in the Canary until one does";
 }
 
@@ -73,7 +79,7 @@ static bool add_result(struct strbuf *line, const char *command, const struct co
 {
     const char *images = a->images && *a->images ? a->images : NULL;
 
-    if (!a->answered || a->refused || !*a->said)
+    if (!a->is_done || !*a->said)
         return false;
     if (a->promotes && images) {
         strbuf_adds(line, "promote was carried out: promoting ");
@@ -125,6 +131,15 @@ static void print_text(const struct args *args, const char *ns, const char *name
     strbuf_release(&line);
 }
 
+static void print_answer(const struct args *args, const char *ns, const char *name,
+                         const char *command, const struct command_answer *a)
+{
+    if (strcmp(args_get(args, "output", "text"), "json") == 0)
+        print_json(args, ns, name, command, a);
+    else
+        print_text(args, ns, name, command, a);
+}
+
 static void advise_if_unanswered(const struct command_sent *sent, const struct args *args,
                                  const struct command_answer *a)
 {
@@ -144,7 +159,7 @@ static int exit_code_of(const struct command_answer *a)
         return EXIT_WORLD;
     if (a->refused)
         return EXIT_NO;
-    return a->answered || a->taken ? EXIT_YES : EXIT_WORLD;
+    return a->is_done || (a->taken && !a->answered) ? EXIT_YES : EXIT_WORLD;
 }
 
 /* The first wait is short, so that a user soon learns if the operator is down. */
@@ -175,6 +190,7 @@ static int send_command(const struct args *args, struct arena *arena, const char
     struct kube_error error;
     int64_t patience_ms;
     cJSON *last_answer;
+    int code;
 
     if (!command_patience(args, &patience_ms))
         return EXIT_USAGE;
@@ -184,7 +200,14 @@ static int send_command(const struct args *args, struct arena *arena, const char
     if (*target.revision && order.release == NULL)
         order.target = target.revision;
     sent.last_answer = last_answer = command_last_answer(kube, arena, ns, name);
-    if (operator_command(kube, ns, name, &order, &error) != 0) {
+    code = operator_command(kube, ns, name, &order, &error);
+    if (code == -EALREADY) {
+        json_free(last_answer);
+        print_answer(args, ns, name, order.command,
+                     &(struct command_answer){.refused = true, .phase = "", .said = error.message});
+        return EXIT_NO;
+    }
+    if (code != 0) {
         fprintf(stderr, "coalmine: %s/%s: %s\n", ns, name, error.message);
         if (error.reason == KUBE_NOT_FOUND)
             (void)rollout_hint_at_nearest(kube, arena, &(struct rollout_name){ns, name});
@@ -197,10 +220,7 @@ static int send_command(const struct args *args, struct arena *arena, const char
         answer.images = target.images;
     else if (strcmp(order.command, "promote") != 0)
         answer.images = NULL;
-    if (strcmp(args_get(args, "output", "text"), "json") == 0)
-        print_json(args, ns, name, order.command, &answer);
-    else
-        print_text(args, ns, name, order.command, &answer);
+    print_answer(args, ns, name, order.command, &answer);
     advise_if_unanswered(&sent, args, &answer);
     if (outlook == COMMAND_MAY_FIT && answer.refused)
         return EXIT_NO; /* there was nothing to do */

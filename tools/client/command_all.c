@@ -11,6 +11,7 @@
 #include "adapters/http/poller.h"
 #include "tools/client/command_answer.h"
 #include "adapters/operator/pause_all.h"
+#include "adapters/operator/stored.h"
 
 /* This is an emergency stop. The API server slows it down if it has to. */
 #define LOOK_MS 500
@@ -27,6 +28,8 @@ struct tally {
     bool listed;
     int64_t patience_ms;
     bool all_answered;
+    bool verifies;        /* --wait: see that each command has had its effect */
+    size_t without_effect; /* for how many Canaries it has not */
 };
 
 static void on_result(void *ctx, const char *ns, const char *name, enum pause_result result,
@@ -69,6 +72,35 @@ static void await_answers(struct tally *o)
     } while (!o->all_answered && clock->mono_ms(clock->self) < end_ms);
 }
 
+/* Report a Canary that was sent the command, and is not in the state that it asked for. */
+static bool note_without_effect(void *ctx, cJSON *canary)
+{
+    struct tally *o = ctx;
+    const cJSON *metadata = json_get(canary, "metadata");
+    const bool pauses = strcmp(o->request.order.command, "pause") == 0;
+    char *name = build_text("%s/%s", json_text(metadata, "namespace"), json_text(metadata, "name"));
+
+    /* The profile flagger-1.44 stores no pause. */
+    if (state_annotation_text(canary) != NULL && memory_read(canary).paused != pauses &&
+        json_list_holds(json_get(o->report, lists[PAUSE_SENT]), name)) {
+        fprintf(stderr, "coalmine: %s is %s: the command was refused or replaced\n", name,
+                pauses ? "not paused" : "still paused");
+        o->without_effect++;
+    }
+    free(name);
+    json_free(canary);
+    return true;
+}
+
+static void verify_effects(struct tally *o)
+{
+    const struct kube_list_options options = {.page_size = 500};
+    struct kube_error unused;
+
+    o->all_answered = kube_list(o->request.kube, &RESOURCE_CANARY, o->request.ns, &options,
+                                note_without_effect, o, NULL, &unused) == 0;
+}
+
 static void run_request(void *arg)
 {
     struct tally *o = arg;
@@ -81,6 +113,8 @@ static void run_request(void *arg)
         o->all_answered = true;
     else
         await_answers(o);
+    if (o->verifies && o->all_answered && !json_is_empty(json_get(o->report, lists[PAUSE_SENT])))
+        verify_effects(o);
 }
 
 static size_t count_of(const struct tally *o, enum pause_result result)
@@ -113,7 +147,7 @@ static int print_tally(const struct args *args, const struct tally *o)
     }
     if (!o->listed || count_of(o, PAUSE_FAILED) > 0 || (args_has(args, "wait") && !o->all_answered))
         return EXIT_WORLD;
-    return sent > 0 ? EXIT_YES : EXIT_NO;
+    return sent > 0 && o->without_effect == 0 ? EXIT_YES : EXIT_NO;
 }
 
 /*
@@ -153,7 +187,8 @@ int command_all(const struct args *args, struct arena *arena, const struct comma
     struct tally o = {.request = {.ns = args_get(args, "namespace", NULL),
                                   .order = *order,
                                   .on_result = on_result,
-                                  .ctx = &o}};
+                                  .ctx = &o},
+                      .verifies = args_has(args, "wait")};
     int rc;
 
     if (!command_patience(args, &o.patience_ms))

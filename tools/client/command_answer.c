@@ -1,6 +1,6 @@
 /*
- * The operator answers a command in Events, and then removes its annotation. So wait for the
- * annotation to go, and read the Events once.
+ * The operator answers a command in the status and in Events, and then removes its annotation. So
+ * wait for the annotation to go. Events are read only if the status lacks the answer.
  */
 #include "tools/client/command_answer.h"
 
@@ -11,7 +11,9 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/base/time.h"
+#include "adapters/base/words.h"
 #include "adapters/manifest/group.h"
+#include "adapters/operator/command_result.h"
 #include "adapters/operator/stored.h"
 #include "tools/ui/outlook.h"
 
@@ -202,6 +204,37 @@ static int share_of(const cJSON *canary, int64_t now_ms)
     return share;
 }
 
+static struct command_report report_of(const cJSON *canary, const struct command_order *order)
+{
+    return command_report_read(json_get(canary, "status"), order->command, order->now_ms);
+}
+
+/* Can an answer still come? The operator finishes an accepted command that a manifest removed. */
+static bool is_pending(const cJSON *canary, const struct command_order *order)
+{
+    return has_command(canary) ? command_is_open(canary, order)
+                               : report_of(canary, order).result == RESULT_ACCEPTED;
+}
+
+/* Fill in `a` from the condition Command, or else from the Events. */
+static void read_answer(const struct command_sent *sent, const cJSON *canary,
+                        struct command_answer *a)
+{
+    const struct command_report report = report_of(canary, sent->order);
+
+    a->answered = !has_command(canary) || report.result > RESULT_ACCEPTED;
+    if (report.result == RESULT_UNKNOWN) {
+        read_events(sent, a);
+        a->is_done = a->answered && a->taken && *a->said && !a->refused &&
+                     !event_text_is_deferral(a->said);
+        return;
+    }
+    a->taken = true;
+    a->refused = report.result == RESULT_REFUSED;
+    a->is_done = report.result == RESULT_CARRIED_OUT;
+    a->said = or_no_memory(arena_strdup(sent->arena, report.words));
+}
+
 struct command_answer command_await(const struct command_sent *sent, int64_t patience_ms)
 {
     struct kube_client *kube = sent->kube;
@@ -221,7 +254,7 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
         (void)kube_get(kube, &RESOURCE_CANARY, sent->ns, sent->name, &canary, &error);
         left_ms = end_ms - clock->mono_ms(clock->self);
         if (left_ms <= 0 ||
-            (canary ? !command_is_open(canary, order)
+            (canary ? !is_pending(canary, order)
                     : error.reason == KUBE_FORBIDDEN || error.reason == KUBE_NOT_FOUND))
             break;
         clock->sleep_ms(clock->self, pause_ms < left_ms ? pause_ms : left_ms);
@@ -231,13 +264,12 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
         a.said = arena_strdup(arena, error.message);
         return a;
     }
-    a.answered = !has_command(canary);
     a.phase = arena_strdup(arena, json_text(json_get(canary, "status"), "phase"));
     a.group = group_name_of(arena, canary);
-    read_events(sent, &a);
+    read_answer(sent, canary, &a);
     a.is_replaced = !a.answered && !command_is_open(canary, order);
     a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
-    a.promotes = a.answered && event_text_is_promotion_by_person(a.said);
+    a.promotes = a.is_done && event_text_is_promotion_by_person(a.said);
     if (a.is_replaced)
         a.said = "another command has replaced it";
     if (a.taken && !a.refused && !event_text_is_deferral(a.said))

@@ -8,11 +8,12 @@
 
 struct command_answer {
     bool answered, refused;
+    bool is_done;       /* it is known to be carried out */
     bool taken;         /* the operator has begun, however long the pods will take */
     bool rolls_back;    /* an abort has begun its rollback, which has not ended */
     bool promotes;      /* a promotion has begun, and skips the rest of the analysis */
     bool is_replaced;   /* by another command */
-    bool lacks_events;  /* the user may not list Events, so `taken` is not known */
+    bool lacks_events;  /* the status says nothing about it, and Events cannot be listed */
     const char *images; /* of the release that the operator obeys it for; NULL = not known */
     const char *old_images; /* of the version before that release; NULL = not known */
     int share;              /* of the new version, in percent; -1 = no release is under way */

@@ -12,6 +12,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/operator/command_result.h"
 #include "adapters/operator/keep/state.h"
 
 #define ANSWERED "Commands answered:"
@@ -84,6 +85,45 @@ static bool is_wanted(const struct op_tick *t, const struct release_memory *memo
             (memory->paused || memory->aborted || t->job->keep->answered[0] || anyway));
 }
 
+bool command_result_put(const struct op_tick *t, cJSON *status)
+{
+    const struct clock *clock = t->op->o.clock;
+    const struct queued_command *w = t->job->commands;
+    struct command_report report;
+    cJSON *parsed;
+
+    if (w == NULL || w->state == QUEUED_WAITS || w->command == COMMAND_NONE || w->uid != t->uid ||
+        !deviates(&t->op->o, KEEP_WORD) || !state_is_kept(t) ||
+        json_is_empty(json_get(status, "conditions"))) /* Promoted comes first */
+        return false;
+    parsed = json_parse(w->text, strlen(w->text), NULL);
+    report = (struct command_report){command_name(w->command), json_int(parsed, "id", 0),
+                                     w->is_refused              ? RESULT_REFUSED
+                                     : w->state == QUEUED_TAKEN ? RESULT_ACCEPTED
+                                                                : RESULT_CARRIED_OUT,
+                                     w->answer};
+    json_free(parsed);
+    /* Nobody waits for a command without an id, but it must end an older one's Accepted. */
+    return (report.id != 0 || condition_find(status, COMMAND_TYPE) != NULL) &&
+           command_report_put(status, &report, clock->wall_ms(clock->self));
+}
+
+static bool put_result(struct op_tick *t, cJSON *status, const void *unused)
+{
+    (void)unused;
+    return command_result_put(t, status);
+}
+
+void command_result_keep(struct op_tick *t)
+{
+    cJSON *status = build_copy(json_get(newest(t), "status"));
+
+    /* If this fails, the next try of the command writes it. */
+    if (t->job->keep->end == END_NONE && command_result_put(t, status))
+        (void)canary_store(t, &(struct canary_change){.edit = put_result}, NULL);
+    json_free(status);
+}
+
 bool steered_put(const struct op_tick *t, cJSON *status, const struct release_memory *memory,
                  bool anyway)
 {
@@ -118,7 +158,9 @@ bool steered_put(const struct op_tick *t, cJSON *status, const struct release_me
 
 static bool put_steering(struct op_tick *t, cJSON *status, const void *memory)
 {
-    return steered_put(t, status, memory, false);
+    const bool has_changed = steered_put(t, status, memory, false);
+
+    return command_result_put(t, status) || has_changed;
 }
 
 int steered_keep(struct op_tick *t)

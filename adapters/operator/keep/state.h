@@ -93,6 +93,8 @@ char *held_recall(const cJSON *canary);
  */
 bool steered_put(const struct op_tick *t, cJSON *status, const struct release_memory *memory,
                  bool anyway);
+/* Put the result of the current command into `status`. Returns whether that changed it. */
+bool command_result_put(const struct op_tick *t, cJSON *status);
 /* The new member `waits` of the state; `before` is the old one. NULL = no release waits. */
 cJSON *waiting_json(struct op_tick *t, const cJSON *before);
 

@@ -463,6 +463,33 @@ static struct note as_it_ended(const struct op_tick *t, struct note n)
     return n;
 }
 
+void tell_keep_answer(struct op_tick *t, struct queued_command *w, bool is_refusal,
+                      const char *message)
+{
+    struct strbuf clean = STRBUF_INIT;
+    size_t len;
+
+    if (w == NULL || w->is_refused)
+        return;
+    strbuf_adds(&clean, message);
+    secrets_hide(tick_secrets(t), &clean);
+    len = clean.len < sizeof w->answer ? clean.len : sizeof w->answer - 1;
+    while (len > 0 && ((unsigned char)strbuf_str(&clean)[len] & 0xC0) == 0x80)
+        len--; /* do not cut within a character */
+    memcpy(w->answer, strbuf_str(&clean), len);
+    w->answer[len] = '\0';
+    w->is_refused = is_refusal;
+    strbuf_release(&clean);
+}
+
+/* Return the command that the engine has been given, or NULL. */
+static struct queued_command *taken_command(const struct op_tick *t)
+{
+    struct queued_command *w = t->job->commands;
+
+    return w && w->state == QUEUED_TAKEN ? w : NULL;
+}
+
 void tell_notes(struct op_tick *t, const struct step *step)
 {
     /* Every tick begins with this ask, even if the Canary is paused and sets no gauge. */
@@ -480,6 +507,9 @@ void tell_notes(struct op_tick *t, const struct step *step)
             t->tell->skips_checks |= n->id == EVENT_PROMOTED_NOW || n->id == EVENT_QUICK_REVERT;
             t->tell->person_promotes |= n->id == EVENT_PROMOTED_NOW;
             message = message_of(t, n);
+            if (answers_command(n))
+                tell_keep_answer(t, taken_command(t), n->id == EVENT_COMMAND_REFUSED,
+                                 message ? message : "");
             if (message)
                 tell_event_for(t, reason_for(n), event_level((enum event_id)n->id),
                                phase_name((enum phase)n->phase), message);

@@ -79,6 +79,9 @@ void tell_tick_release(struct op_tick *t);
 /* ---- the engine's notes, and the operator's own Events: notes.c ---- */
 
 void tell_notes(struct op_tick *t, const struct step *step);
+/* Keep `message` as the answer to the command `w`, for the condition Command. `w` may be NULL. */
+void tell_keep_answer(struct op_tick *t, struct queued_command *w, bool is_refusal,
+                      const char *message);
 void tell_event(struct op_tick *t, enum event_level level, const char *phase, const char *message);
 /* Log `message`, and send it as an Event with a specific `reason`, by which it can be found. */
 void tell_event_for(struct op_tick *t, const char *reason, enum event_level level,
