@@ -40,6 +40,8 @@ void hook_body(const struct hook_payload *p, struct strbuf *out)
     add_member(out, ",", "namespace", p->name_space);
     add_member(out, ",", "phase", p->phase);
     add_member(out, ",", "checksum", p->checksum);
+    if (p->revision != NULL)
+        add_member(out, ",", "revision", p->revision);
     for (m = next_pair(p, NULL); m; m = next_pair(p, m->key))
         add_member(out, m == next_pair(p, NULL) ? ",\"metadata\":{" : ",", m->key, m->value);
     strbuf_adds(out, p->metadata_count ? "}}" : "}");

@@ -32,6 +32,7 @@ struct hook_payload {
     const char *checksum;             /* engine/checksum.h */
     const struct hook_pair *metadata; /* in any order; of equal keys the last wins */
     size_t metadata_count;
+    const char *revision; /* that the webhook is asked about; "" = unreadable, NULL = not sent */
 };
 /* The body, as encoding/json prints it: keys of metadata sorted, < > & escaped, no newline. */
 void hook_body(const struct hook_payload *p, struct strbuf *out);

@@ -13,7 +13,7 @@
 
 /*
  * All gates of a Canary share one entry, and the start of a release has the checksum of the one
- * before. So an approval may also name the part of a release that it is for.
+ * before. So an approval may also name the part of a release that it is for, and its version.
  */
 enum gate_part { PART_ANY, PART_START, PART_ANALYSIS };
 
@@ -22,6 +22,7 @@ struct gate_entry {
     bool rollback, open;
     char *only_for; /* the checksum of the release that it was opened for; NULL = of all */
     enum gate_part only_at;
+    char *only_revision; /* the version that it was opened for; NULL = not known yet */
     char name[];    /* "canary.namespace" */
 };
 
@@ -43,6 +44,7 @@ struct payload {
     const char *name, *name_space;
     const char *checksum; /* of the release that a hook asks for */
     const char *only_for; /* the one that a gate is opened for; NULL = all */
+    const char *revision, *only_revision; /* of a question and of an approval; NULL = not sent */
     enum gate_part only_at, asked_at; /* of an approval; of a question, by its phase */
     const struct answer_json *metadata;
     char canary[600];

@@ -70,7 +70,7 @@ static bool read_payload(struct arena *arena, const char *body, size_t len, stru
 {
     const char *why = NULL;
     const struct answer_json *v = answer_json_parse(arena, body, len, &why), *name, *name_space;
-    const struct answer_json *checksum, *only_for;
+    const struct answer_json *checksum, *only_for, *revision, *only_revision;
 
     memset(p, 0, sizeof *p);
     if (!v || (v->kind != JSON_OBJECT && v->kind != JSON_NULL))
@@ -79,10 +79,12 @@ static bool read_payload(struct arena *arena, const char *body, size_t len, stru
     name_space = answer_json_get(v, "namespace");
     checksum = answer_json_get(v, "checksum");
     only_for = answer_json_get(v, "onlyFor");
+    revision = answer_json_get(v, "revision");
+    only_revision = answer_json_get(v, "onlyRevision");
     p->metadata = answer_json_get(v, "metadata");
     if (!is_text(name) || !is_text(name_space) || !is_text(answer_json_get(v, "phase")) ||
-        !is_text(checksum) || !is_text(only_for) || !read_parts(v, p) ||
-        (p->metadata && p->metadata->kind != JSON_OBJECT))
+        !is_text(checksum) || !is_text(only_for) || !is_text(revision) || !is_text(only_revision) ||
+        !read_parts(v, p) || (p->metadata && p->metadata->kind != JSON_OBJECT))
         return false;
     for (const struct answer_json *m = p->metadata ? p->metadata->first : NULL; m; m = m->next) {
         if (m->kind != JSON_NULL && !is_text(m))
@@ -92,6 +94,10 @@ static bool read_payload(struct arena *arena, const char *body, size_t len, stru
     p->name_space = name_space ? name_space->text : "";
     p->checksum = checksum ? checksum->text : "";
     p->only_for = only_for && *only_for->text ? only_for->text : NULL;
+    p->revision = revision ? revision->text : NULL;
+    p->only_revision = only_revision && *only_revision->text ? only_revision->text : NULL;
+    if (p->only_revision && !p->only_for)
+        return false; /* it would open the gate for every release */
     snprintf(p->canary, sizeof p->canary, "%s.%s", p->name, p->name_space);
     return true;
 }
@@ -118,15 +124,28 @@ static struct gate_entry *find_gate(struct loadtester *l, bool rollback, const c
     return NULL;
 }
 
+/*
+ * Does the approval in `g` cover the version that a webhook asks about? An approval of the next
+ * start names none, and is bound here to the first version that asks.
+ */
+static bool covers_revision(struct gate_entry *g, const char *revision)
+{
+    if (revision == NULL || (g->only_revision == NULL && g->only_at != PART_START))
+        return true;
+    if (g->only_revision == NULL && *revision != '\0')
+        g->only_revision = strdup(revision);
+    return g->only_revision != NULL && strcmp(g->only_revision, revision) == 0;
+}
+
 static bool is_open(struct loadtester *l, bool rollback, const struct payload *p)
 {
-    const struct gate_entry *g;
+    struct gate_entry *g;
     bool open;
 
     pthread_mutex_lock(&l->lock);
     g = find_gate(l, rollback, p->canary);
     open = g && g->open && (!g->only_for || strcmp(g->only_for, p->checksum) == 0) &&
-           (g->only_at == PART_ANY || g->only_at == p->asked_at);
+           (g->only_at == PART_ANY || g->only_at == p->asked_at) && covers_revision(g, p->revision);
     pthread_mutex_unlock(&l->lock);
     return open;
 }
@@ -136,10 +155,13 @@ static bool set_gate(struct loadtester *l, bool rollback, const struct payload *
 {
     size_t len = strlen(p->canary) + 1;
     char *only_for = open && p->only_for ? strdup(p->only_for) : NULL;
+    char *only_revision = only_for && p->only_revision ? strdup(p->only_revision) : NULL;
     struct gate_entry *g;
 
-    if (open && p->only_for && !only_for)
+    if (open && ((p->only_for && !only_for) || (p->only_revision && !only_revision))) {
+        free(only_for);
         return false;
+    }
     pthread_mutex_lock(&l->lock);
     g = find_gate(l, rollback, p->canary);
     if (!g && open) {
@@ -156,8 +178,11 @@ static bool set_gate(struct loadtester *l, bool rollback, const struct payload *
         free(g->only_for);
         g->only_for = only_for;
         g->only_at = only_for ? p->only_at : PART_ANY;
+        free(g->only_revision);
+        g->only_revision = only_revision;
     } else {
         free(only_for);
+        free(only_revision);
     }
     pthread_mutex_unlock(&l->lock);
     return g || !open;
@@ -180,6 +205,12 @@ static void tell_state(struct loadtester *l, struct server_call *c, const struct
     }
     if (g && g->only_at != PART_ANY)
         strbuf_addf(&json, ",\"onlyAt\":\"%s\"", part_names[g->only_at]);
+    if (g && g->only_revision) {
+        strbuf_adds(&json, ",\"onlyRevision\":");
+        strbuf_add_json(&json, g->only_revision, strlen(g->only_revision));
+    }
+    if (p->revision) /* an older load tester lacks this */
+        strbuf_adds(&json, ",\"comparesRevision\":true");
     pthread_mutex_unlock(&l->lock);
     strbuf_addc(&json, '}');
     call_answer(c, 200, "application/json", strbuf_str(&json), json.len);
@@ -420,6 +451,7 @@ void loadtester_free(struct loadtester *l)
 
         l->gates = g->next;
         free(g->only_for);
+        free(g->only_revision);
         free(g);
     }
     pattern_free(l->namespaces);

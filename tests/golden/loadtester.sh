@@ -64,6 +64,17 @@ expect 'the next start is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start
 expect 'the state tells the part' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"start"}' /gate/state "$who"
 expect 'the release under way is not promoted by that' 403 Forbidden /gate/check "{$asks,\"phase\":\"Progressing\"}"
 expect 'and the next one starts' 200 Approved /gate/check "{$asks,\"phase\":\"Waiting\"}"
+at_start() { echo "{$asks,\"phase\":\"Waiting\",\"revision\":\"$1\"}"; }
+expect 'an approval of the next start passes no unreadable version' 403 Forbidden /gate/check "$(at_start '')"
+expect 'it passes the first version that asks' 200 Approved /gate/check "$(at_start v2)"
+expect 'and no later one' 403 Forbidden /gate/check "$(at_start v3)"
+expect 'a check does not use it up' 200 Approved /gate/check "$(at_start v2)"
+expect 'a version is approved' 202 '' /gate/open "{$once,\"onlyAt\":\"start\",\"onlyRevision\":\"v4\"}"
+expect 'the version that replaces it does not pass' 403 Forbidden /gate/check "$(at_start v5)"
+expect 'the approved one does' 200 Approved /gate/check "$(at_start v4)"
+expect 'and so does a check without a version' 200 Approved /gate/check "{$asks,\"phase\":\"Waiting\"}"
+expect 'the state tells the version' 200 '{"open":true,"onlyFor":"5d9f","onlyAt":"start","onlyRevision":"v4","comparesRevision":true}' /gate/state "$(at_start v4)"
+expect 'a version without a checksum opens nothing' 400 '' /gate/open '{"name":"podinfo","namespace":"test","onlyRevision":"v4"}'
 expect 'a gate opens for one release' 202 '' /gate/open '{"name":"podinfo","namespace":"test","onlyFor":"5d9f"}'
 expect 'it passes that release' 200 Approved /gate/check "$(of 5d9f)"
 expect 'and not the next one' 403 Forbidden /gate/check "$(of 77aa)"

@@ -172,6 +172,12 @@ is 'and finds nothing by its name' '"there is no such Canary"' "$(as eve rollout
 is 'who may list a namespace sees it' '["web"]' "$(as bob rollouts | jq -c '[.rollouts[].name]')"
 is 'but has no buttons' '[false]' "$(as bob rollouts/shop/web | jq -c '[.actions[].allowed] | unique')"
 is 'and is refused' '"you do not have permission to do this"' "$(as bob rollouts/shop/web/resume '{}' | jq .error)"
+create namespaces/shop/roles '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "gates"},
+    "rules": [{"apiGroups": ["flagger.app"], "resources": ["canaries"], "verbs": ["list"]}, {"apiGroups": [""], "resources": ["services/proxy"], "verbs": ["create"]}]}'
+create namespaces/shop/rolebindings '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "cleo"},
+    "subjects": [{"kind": "User", "name": "cleo"}], "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": "gates"}}'
+as cleo rollouts/shop/web/open '{"gate": "release", "reason": "CHG-1"}' >/dev/null
+until_true told 'open gate release asked for by cleo: CHG-1' && ok 'a user who may not create Events is recorded too' || fail 'nobody is recorded'
 is 'who has the right may act' '"resume asked for; the operator acts within a second"' "$(as admin rollouts/shop/web/resume "{\"version\": \"$seen\"}" | jq .said)"
 until_true grep -q 'shop/web  *Initialized .* -  *gates release' "$dir/watched" && ok 'status --watch follows' || fail "watched: $(cat "$dir/watched")"
 until_true told 'resume asked for by admin' && ok 'under their own name' || fail 'somebody else resumed it'

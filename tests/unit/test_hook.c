@@ -14,7 +14,7 @@ static const struct hook_pair pairs[] = {
 
 START_TEST(payload_is_flaggers_bytes)
 {
-    struct hook_payload p = {"podinfo", "test", "Progressing", "569bdb7cb9", pairs, 3};
+    struct hook_payload p = {"podinfo", "test", "Progressing", "569bdb7cb9", pairs, 3, NULL};
     struct strbuf b = STRBUF_INIT;
 
     hook_body(&p, &b);
@@ -28,7 +28,7 @@ END_TEST
 
 START_TEST(empty_metadata_is_left_out)
 {
-    struct hook_payload p = {"podinfo", "test", "", "569bdb7cb9", NULL, 0};
+    struct hook_payload p = {"podinfo", "test", "", "569bdb7cb9", NULL, 0, NULL};
     struct strbuf b = STRBUF_INIT;
 
     hook_body(&p, &b);
@@ -46,7 +46,7 @@ START_TEST(event_payload_keeps_its_three_keys)
                                            {"environment", "e"},
                                            {"eventX", "x"},
                                            {"timestamp", "0"}};
-    struct hook_payload p = {"podinfo", "test", "Progressing", "c", own, 5};
+    struct hook_payload p = {"podinfo", "test", "Progressing", "c", own, 5, NULL};
     struct strbuf b = STRBUF_INIT;
 
     hook_event_body(&p, "New revision detected! Scaling up podinfo.test", "Normal", 1578607635167,

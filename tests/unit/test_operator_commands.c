@@ -507,6 +507,33 @@ START_TEST(an_abort_that_had_to_wait_is_not_for_a_later_release)
 }
 END_TEST
 
+/* ---- a gate approves the version that it was asked about ---- */
+
+static void deploy_and_close_the_gate(struct opworld *v)
+{
+    if (v->hook_calls++ == 0)
+        opworld_set_image(v, "podinfo", "podinfo:3");
+    else
+        v->hooks_allow = false;
+    cond_notify(v->tasks, &v->moved);
+}
+
+START_TEST(a_deploy_during_the_gate_is_asked_about_again)
+{
+    opworld_install(&w, "istio", OPWORLD_STEPS);
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"analysis\":{\"webhooks\":[{\"name\":\"start\","
+                  "\"type\":\"confirm-rollout\",\"url\":\"http://hook/\"}]}}}");
+    opworld_run_for(&w, 60000);
+    release(&w);
+    w.hook_calls = 0;
+    w.hook_ms = 2000;
+    w.on_hook = deploy_and_close_the_gate;
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(phase(), "Waiting");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("operator commands", .setup = setup, .teardown = teardown),
     TEST_EACH(an_abort_is_obeyed_within_a_second, abort_cases),
@@ -524,6 +551,7 @@ static const struct test tests[] = {
     TEST(a_command_for_a_spec_that_was_refused_is_refused),
     TEST(a_promotion_that_had_to_wait_is_not_for_a_later_release),
     TEST(an_abort_that_had_to_wait_is_not_for_a_later_release),
+    TEST(a_deploy_during_the_gate_is_asked_about_again),
     TEST(commands_do_not_speed_a_rollout_up),
     TEST(restarts_do_not_speed_a_rollout_up),
 };

@@ -48,8 +48,14 @@ const char *gate_once_for(const struct outlook *o, uint32_t gate);
 uint32_t gate_by_name(const struct outlook *o, const char *name);
 /* The state of a gate. It is unknown with Flagger's load tester, which does not report it. */
 enum gate_state { GATE_UNKNOWN, GATE_CLOSED, GATE_OPEN_ONCE, GATE_OPEN };
+struct gate_answer {
+    enum gate_state state;
+    const char *warning; /* why an approval for one release may cover more, or NULL */
+};
 /* Ask the load tester for the state of a gate, and wait for the answer. */
-enum gate_state gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);
+struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);
+/* Describe all that opening or closing a gate does. A load tester keeps one gate for a Canary. */
+const char *gate_effect(const struct outlook *o, uint32_t gate, bool open);
 /*
  * Open or close a gate, as a POST to the load tester's /gate/open or /gate/close would inside the
  * cluster. With `once`, the gate opens for one release only. Returns 0 or -Exxx.
@@ -66,6 +72,14 @@ struct gate_place {
  * or if its URL leads elsewhere; such a gate must be opened in its own service.
  */
 bool gate_find(struct arena *arena, const struct hook_spec *hook, struct gate_place *ret_place);
+/*
+ * Is the webhook a gate of a load tester whose URL has a token? The API server's proxy does not
+ * pass credentials on, so the dashboard cannot open it.
+ */
+bool gate_has_token(struct arena *arena, const struct hook_spec *hook);
+#define GATE_TOKEN_TEXT                                                                            \
+    "its load tester needs a token, which the dashboard cannot send: post to /gate/open with "     \
+    "that token from inside the cluster (docs/reference/load-tester.md)"
 /*
  * Return the API server's proxy path to /gate/VERB of the webhook's load tester. Returns NULL if
  * the webhook is not a gate at a load tester in the cluster.

@@ -131,6 +131,11 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
       {(rollout.rollingBack || possible.some(({ gate }) => gate === null)) && places.map(place)}
       <WhatIf rollout={rollout} />
       {possible.filter(({ gate }) => gate !== null).map(button)}
+      {rollout.gateNotes?.map((note) => (
+        <p class="soft" key={note}>
+          {sentence(note)}
+        </p>
+      ))}
       <p role="status" class="said" ref={status} tabIndex={-1}>
         {said}
       </p>
@@ -165,6 +170,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
                 {!chosen.once && <small>To approve only one release, wait until it has started.</small>}
               </fieldset>
             )}
+            {chosen.action === "open" && chosen.warning && <p class="problem">{sentence(chosen.warning)}</p>}
             <label>
               Reason (required), kept with the release
               <textarea

@@ -169,8 +169,12 @@ export interface Action {
   state?: string | null;
   /** The release that passes if the gate is opened once; null = it opens only for all. */
   once?: "this" | "next" | null;
+  /** Why an approval for one release may cover more. */
+  warning?: string | null;
 }
 export interface Rollout extends Row {
+  /** Why a gate has no button. */
+  gateNotes?: string[];
   now: string;
   /** The start of a kubectl command for this cluster. */
   kubectl: string;

@@ -30,7 +30,7 @@ static void call_event_hook(struct op_tick *t, const struct hook_spec *h, const 
     const struct clock *clock = t->op->o.clock;
     struct hook_pair *pairs =
         arena_alloc(t->arena, (h->metadata_count + 1) * sizeof(struct hook_pair));
-    struct hook_payload payload = {t->job->name, t->job->ns, phase, t->checksum, pairs, 0};
+    struct hook_payload payload = {t->job->name, t->job->ns, phase, t->checksum, pairs, 0, NULL};
     struct strbuf body = STRBUF_INIT;
     struct hook_answer answer;
     struct hook_call call;
