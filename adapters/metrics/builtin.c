@@ -521,6 +521,16 @@ const char *builtin_error(const struct builtin *b, bool duration, struct arena *
     return text ? text : "out of memory";
 }
 
+double builtin_duration_value(const struct spec *spec, double answer)
+{
+    const struct builtin *b = builtin_of(spec);
+    const double ms = b->seconds ? answer * 1000 : answer, most_ms = (double)(INT64_MAX / 1000000);
+
+    if (deviates(spec, FINITE_VALUES) && !(ms > -most_ms && ms < most_ms))
+        return ms;
+    return (double)builtin_duration_ms(b, answer);
+}
+
 int64_t builtin_duration_ms(const struct builtin *b, double answer)
 {
     double ms = b->seconds ? answer * 1000 : answer;

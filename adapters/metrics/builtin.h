@@ -73,5 +73,10 @@ const char *builtin_error(const struct builtin *b, bool duration, struct arena *
                           const char *cause);
 /* An answer as a duration in whole milliseconds: truncated; the http family answers in seconds. */
 int64_t builtin_duration_ms(const struct builtin *b, double answer);
+/*
+ * The same for a check of this Canary. With `finite-values`, an answer that is too large for a
+ * duration stays as large, and does not become 0.
+ */
+double builtin_duration_value(const struct spec *spec, double answer);
 
 #endif

@@ -47,7 +47,7 @@ const char *promql_count_of_old(struct arena *arena, const char *selector, const
         arena_printf(arena,
                      "or (last_over_time(%s[%s])\n"
                      "- min_over_time(%s[%s])\n"
-                     "unless on (instance) last_over_time(up[5m] offset %s))\n",
+                     "unless on (instance) max_over_time(up[5m] offset %s) > 0)\n",
                      selector, window, selector, window, window);
 
     return without_past ? count_text(arena, selector, window, without_past) : NULL;
@@ -95,8 +95,21 @@ static bool is_same_selector(const struct promql_tree *a, const struct promql_tr
 }
 
 /*
- * Is `t` the term `last_over_time(NOW) - min_over_time(NOW) unless last_over_time(up)` for the
- * selector `now`? promql_count_of_old() writes it for a target without an earlier scrape.
+ * Return the selector in `max_over_time(SELECTOR) > 0`, or NULL. Queries that older releases wrote
+ * into users' files have last_over_time(SELECTOR) instead.
+ */
+static const struct promql_tree *scrapes_in(const struct promql_tree *t)
+{
+    if (!is_plain(t, ">"))
+        return last_of(t);
+    return t->first->next->kind == PROMQL_NUMBER && t->first->next->number <= 0
+               ? selector_in(t->first, "max_over_time")
+               : NULL;
+}
+
+/*
+ * Is `t` the term `last_over_time(NOW) - min_over_time(NOW) unless max_over_time(up) > 0` for the
+ * selector `now`? promql_count_of_old() writes it for a target without an earlier good scrape.
  */
 static bool is_gain_without_past(const struct promql_tree *t, const struct promql_tree *now)
 {
@@ -104,7 +117,7 @@ static bool is_gain_without_past(const struct promql_tree *t, const struct promq
 
     if (t->kind != PROMQL_BINARY || !promql_is(t, "unless") || !is_plain(t->first, "-"))
         return false;
-    up = last_of(t->first->next);
+    up = scrapes_in(t->first->next);
     least = selector_in(t->first->first->next, "min_over_time");
     return up && strcmp(up->name, "up") == 0 && !up->matchers && is_same_selector(least, now) &&
            is_same_selector(last_of(t->first->first), now);

@@ -46,7 +46,7 @@ static const struct series {
      "code=\"200\"", "code=\"502\""},
     {"gRPC through Traefik", "traefik", TARGET_DEPLOYMENT, "e", "e", "traefik_service_request_duration_seconds_count", "traefik_service_request_duration_seconds", BUCKETS_S,
      "service=\"prod-e-canary-80@kubernetescrd\"", "service=\"prod-e-primary-80@kubernetescrd\"",
-     "code=\"0\"", "code=\"13\""},
+     "code=\"2\"", "code=\"13\""},
     {"Gloo, with another name of the Service", "gloo", TARGET_DEPLOYMENT, "f", "shop-f", "envoy_cluster_upstream_rq", "envoy_cluster_upstream_rq_time", BUCKETS_MS,
      "envoy_cluster_name=\"prod-shop-f-canaryupstream-80_prod\"", "envoy_cluster_name=\"prod-shop-f-primaryupstream-80_prod\"",
      "envoy_response_code=\"200\"", "envoy_response_code=\"503\""},

@@ -49,6 +49,28 @@ bool latency_bounds_are_loose(const struct latency_bounds *all)
     return all->count > 0 && !all->has_other_test;
 }
 
+void latency_bounds_note_unreachable(struct whatif_setup *s)
+{
+    const struct history *h = s->plan.model.history;
+    const struct latency_bounds all = latency_bounds_of(s, &s->source.canary.spec, h);
+    const double top_ms = h->bound_count > 0 ? h->bounds_ms[h->bound_count - 1] : 0;
+
+    for (const struct latency_bound *b = all.items; b < all.items + all.count; b++) {
+        const char *text;
+        struct whatif_note *note;
+
+        if (b->is_mean || top_ms > b->max_ms * (1 + 1e-9)) /* 1.2 s times 1000 is not exact */
+            continue;
+        text = arena_printf(s->arena,
+                            "the highest bucket ends at %g ms, so %s can never exceed its bound of "
+                            "%g ms; lower the bound, or add a higher bucket",
+                            top_ms, b->name, b->max_ms);
+        note = text ? whatif_note(&s->plan.notes, s->arena, text, NULL) : NULL;
+        if (note)
+            note->is_flaw = true;
+    }
+}
+
 bool latency_bounds_are_broken(const struct latency_bounds *all)
 {
     for (size_t i = 0; i < all->count; i++)

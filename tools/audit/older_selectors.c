@@ -5,6 +5,7 @@
 #include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/model.h"
+#include "adapters/metrics/requests.h"
 
 enum { UNCUT_NAME_MAX = 38 }; /* a pod's prefix had room for "-primary" and the whole hash */
 
@@ -62,17 +63,31 @@ static const char *with_older_nginx(struct arena *arena, const struct spec *spec
         "canary!=\"\"");
 }
 
+/* List the gRPC codes that fail, and not those that succeed. */
+static const char *with_older_grpc(struct arena *arena, const struct spec *spec, const char *text)
+{
+    const struct requests *named = builtin_named_series(spec);
+
+    if (!named)
+        return text;
+    return text_replaced(arena, text, GRPC_GOOD(""),
+                         arena_printf(arena, EXCEPT("", GRPC_FAILURE_NUMBERS "|%s%s"),
+                                      GRPC_FAILURE_NAMES, named->counts_missing_status ? "|" : ""));
+}
+
 const char *older_selector(struct arena *arena, const struct spec *spec,
                            const struct metric_spec *m, const char *selector)
 {
     static const char *const changes[][2] = {
         {"-([0-9a-z]+)@kubernetescrd", "-[0-9a-zA-Z-]+@kubernetescrd"},
         {"-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway", "-[0-9a-z-]+@kubernetesgateway"},
+        {TRAEFIK_SERVED, "code!~\"5..|2|4|12|13|14|15\""},
     };
 
     if (!m || !selector)
         return selector;
     for (size_t i = 0; i < sizeof changes / sizeof *changes; i++)
         selector = text_replaced(arena, selector, changes[i][0], changes[i][1]);
+    selector = with_older_grpc(arena, spec, selector);
     return with_older_nginx(arena, spec, m, with_older_pods(arena, spec, m, selector));
 }

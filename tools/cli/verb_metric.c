@@ -16,6 +16,7 @@
 #include "adapters/base/time.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/metric_ask.h"
+#include "tools/init/unseen.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -313,7 +314,14 @@ static const char *one_line(const struct metric_job *j, struct arena *arena, con
     return line + strspn(line, " ");
 }
 
-static void print_text(const struct metric_job *j, struct arena *arena, const struct asked *q)
+/* What a metric cannot see. */
+struct warnings {
+    const char *texts[UNSEEN_WARNINGS_MAX];
+    size_t count;
+};
+
+static void print_text(const struct metric_job *j, struct arena *arena, const struct asked *q,
+                       const struct warnings *w)
 {
     const char *unit = unit_of(q->metric);
     char time[KUBE_TIME_MAX];
@@ -333,13 +341,15 @@ static void print_text(const struct metric_job *j, struct arena *arena, const st
     }
     printf("bounds   %s\n", bounds_text(arena, q, unit));
     printf("verdict  %s\n", verdict_text(q));
+    for (size_t i = 0; i < w->count; i++)
+        printf("warning  %s\n", w->texts[i]);
     if (args_has(j->args, "watch"))
         printf("failed   %lld of %d checks that roll back\n", (long long)j->failed,
                j->canary.spec.analysis.threshold);
 }
 
 /* Print the result of one metric as a JSON object on one line. */
-static void print_json(const struct asked *q)
+static void print_json(const struct asked *q, const struct warnings *w)
 {
     bool valued = q->verdict <= ASKED_FAILS;
     const struct threshold_range *b = &q->bounds;
@@ -359,6 +369,8 @@ static void print_json(const struct asked *q)
         b->has_min ? cJSON_CreateNumber(b->min) : cJSON_CreateNull(), "max",
         b->has_max ? cJSON_CreateNumber(b->max) : cJSON_CreateNull(), "verdict",
         build_str(asked_verdict_name(q->verdict)), "text", build_str(valued ? "" : q->text), NULL);
+    if (w->count > 0)
+        build_set(line, "warnings", cJSON_CreateStringArray(w->texts, (int)w->count));
     text = json_print(line);
     puts(text ? text : "");
     free(text);
@@ -385,8 +397,10 @@ static int check_once(struct metric_job *j)
     j->asking.arena = arena;
     for (size_t i = 0; i < j->count; i++) {
         struct asked q;
+        struct warnings warnings;
 
         metric_ask(&j->asking, j->metrics[i], &q);
+        warnings.count = unseen_warnings(&j->asking, &q, warnings.texts);
         if (codes[q.verdict] > code)
             code = codes[q.verdict];
         if (first == ASKED_PASSES)
@@ -394,10 +408,10 @@ static int check_once(struct metric_job *j)
         if (i + 1 == j->count && (first == ASKED_FAILS || first == ASKED_NO_VALUE))
             j->failed++; /* what cannot be read counts for nothing */
         if (json) {
-            print_json(&q);
+            print_json(&q, &warnings);
         } else {
             printf("%s", i > 0 || j->checks > 0 ? "\n" : "");
-            print_text(j, arena, &q);
+            print_text(j, arena, &q, &warnings);
         }
     }
     j->checks++;

@@ -227,7 +227,7 @@ static struct metric_answer ask_value(struct op_tick *t, const struct measure *m
 
     metric_provider_query(m->provider, &t->web, t->op->o.clock, query, t->arena, &got);
     if (got.outcome == ANSWER_VALUE && m->builtin && m->duration)
-        got.value = (double)builtin_duration_ms(m->builtin, got.value);
+        got.value = builtin_duration_value(t->spec, got.value);
     return got;
 }
 

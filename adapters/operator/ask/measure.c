@@ -159,7 +159,7 @@ static void measure_builtin(struct op_tick *t, const struct metric_spec *m, cons
         got.text = builtin_error(b, duration, t->arena, got.text);
     set_answer(t, &got, answer);
     if (got.outcome == ANSWER_VALUE && duration)
-        answer->value = (double)builtin_duration_ms(b, got.value);
+        answer->value = builtin_duration_value(t->spec, got.value);
     measure = (struct measure){m, ask, p, b, duration, NULL, model};
     judge_feed(t, &measure, answer);
     if (answer->outcome == OUTCOME_NO_VALUE && deviates(t->spec, CURRENT_SERIES) &&

@@ -8,7 +8,7 @@ spec:
   query: |
     100 * (sum(rate(traefik_service_request_duration_seconds_count{
       service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway",
-      code!~"5..|2|4|12|13|14|15"}[{{ interval }}])) or vector(0))
+      code!~"5..|4|12|13|14|15"}[{{ interval }}])) or vector(0))
     / sum(rate(traefik_service_request_duration_seconds_count{
       service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-|grpc-)?[0-9]+(-grpc)?@kubernetesgateway"}[{{ interval }}]))
 ---

@@ -1,0 +1,24 @@
+# The percentage of the canary's requests that ended without an answer, because the client or a route gave up.
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: traefik-hangs}
+spec:
+  provider: {type: prometheus, address: "http://prometheus.monitoring:9090"}
+  query: |
+    100 * (sum(rate(traefik_service_request_duration_seconds_count{
+      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-)?[0-9]+@kubernetes(crd|gateway)",
+      code="499"}[{{ interval }}])) or vector(0))
+    / sum(rate(traefik_service_request_duration_seconds_count{
+      service=~"(.*-svc-)?{{ namespace }}-{{ service }}-canary-(http-)?[0-9]+@kubernetes(crd|gateway)"}[{{ interval }}]))
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: istio-hangs}
+spec:
+  provider: {type: prometheus, address: "http://prometheus.monitoring:9090"}
+  query: |
+    100 * (sum(rate(istio_requests_total{reporter=~"destination|waypoint",
+      destination_workload_namespace="{{ namespace }}", destination_workload="{{ target }}",
+      response_code="0"}[{{ interval }}])) or vector(0))
+    / sum(rate(istio_requests_total{reporter=~"destination|waypoint",
+      destination_workload_namespace="{{ namespace }}", destination_workload="{{ target }}"}[{{ interval }}]))
