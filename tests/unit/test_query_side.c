@@ -1,4 +1,5 @@
 /* The question about the primary that follows from a query about the new version. */
+#include "adapters/metrics/gateways.h"
 #include "adapters/metrics/query_side.h"
 #include "tests/support/suite.h"
 
@@ -15,6 +16,8 @@ static const struct {
     {"shop", "up{pod=~\"{{ target }}" PODS "\"}", "up{pod=~\"shop-primary" PODS "\"}"},
     {"shop", "up{pod=~\"shop" PODS "\"}", "up{pod=~\"shop-primary" PODS "\"}"},
     {"shop", "up{track=\"canary\"}", "up{track=\"primary\"}"},
+    {"shop", "nginx_ingress_controller_requests{canary!=\"\"}",
+     "nginx_ingress_controller_requests{canary=\"\", " NGINX_BACKEND("shop") "}"},
     {"shop", "up{ingress=\"{{ target }}\", canary!=\"\"}", "up{ingress=\"shop\", canary=\"\"}"},
     {"shop", "up{pod=~\"{{ target }}-.*\", pod!~\"{{ target }}-primary-.*\"}",
      "up{pod=~\"shop-.*\", pod=~\"shop-primary-.*\"}"},
