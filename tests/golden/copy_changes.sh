@@ -342,4 +342,21 @@ END
     does_not_say CM726
 }
 
+test_check_and_init_name_what_stops_a_takeover() {
+    application
+    virtual_service web "$(http /web 'mirror: {host: audit}')"
+    canary istio 'gateways: [public], hosts: [shop.test], match: [{uri: {prefix: /web}}]'
+    check
+    says CM722
+    says 'applies mirror to /web'
+    init
+    says CM722
+    application
+    route web public shop.test /api
+    sed -i 's|{value: /api}|&, headers: [{name: x-staff, value: a}]|' app.yaml
+    canary gatewayapi:v1 "$public"
+    check
+    says 'has a match condition (header x-staff) for /api'
+}
+
 run_cases

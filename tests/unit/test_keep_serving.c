@@ -103,6 +103,41 @@ static const struct takeover {
      CONTOUR OWN "{routes: [{conditions: [{prefix: /ws}], enableWebsockets: true, services: "
                  "[{name: podinfo, port: 80}]}, {services: [{name: podinfo, port: 80}]}]}}",
      "", "treats / differently from /ws", NULL},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{matches: [{path: {value: /admin}, headers: "
+                 "[{name: X-Staff, value: a}], method: GET}], " BACKEND "}]}}",
+     AT_WEB ", match: [{uri: {prefix: /admin}, method: {exact: GET}}]",
+     "has a match condition (header x-staff) for /admin",
+     AT_WEB ", match: [{uri: {prefix: /admin}, method: {exact: GET}, headers: {x-staff: {exact: "
+            "a}}}]"},
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], http: [{match: [{queryParams: {key: {exact: a}}}], " TO_APP "}]}}",
+     "match: [{queryParams: {key: {prefix: a}}}]", "(query parameter key) for /",
+     "match: [{queryParams: {key: {exact: a}}}]"},
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], gateways: [mesh, web], http: [{match: [{uri: {prefix: /admin}, "
+               "gateways: [mesh]}], " TO_APP "}]}}",
+     "gateways: [mesh, web], match: [{uri: {prefix: /admin}}]", "(gateways) for /admin",
+     "match: [{uri: {prefix: /admin}, gateways: [mesh]}]"},
+    {"contour",
+     CONTOUR OWN "{routes: [{conditions: [{prefix: /admin}, {header: {name: x-staff, present: "
+                 "true}}], services: [{name: podinfo, port: 80}]}]}}",
+     "match: [{uri: {prefix: /admin}}]", "move it to the HTTPProxy that includes", NULL},
+    {"istio", ISTIO OWN "{hosts: [podinfo], http: [{mirror: {host: audit}, " TO_APP "}]}}", "",
+     "applies mirror to /", NULL},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{filters: [{type: RequestMirror, "
+                 "requestMirror: {backendRef: {name: audit, port: 80}}}], " BACKEND "}]}}",
+     AT_WEB ", mirror: [{backendRef: {name: other, port: 80}}]", "mirrors / to audit",
+     "mirror: [{backendRef: {name: audit, port: 80}}]"},
+    {"istio",
+     ISTIO OWN "{hosts: [podinfo], http: [{route: [{destination: {host: podinfo}, headers: "
+               "{request: {remove: [x-user]}}}]}]}}",
+     "", "a destination's headers (request remove x-user)", "headers: {request: {remove: [x-user]}}"},
+    {"gatewayapi:v1",
+     GATEWAY OWN "{parentRefs: [{name: web}], rules: [{timeouts: {backendRequest: 2s}, " BACKEND
+                 "}]}}",
+     AT_WEB, "applies timeouts.backendRequest to /", "backendTimeout: 2s"},
     {"kubernetes",
      "{apiVersion: v1, kind: Service, " NAMED("public") "{selector: {app: podinfo}, ports: [{port: "
                                                         "80}]}}",
@@ -124,6 +159,35 @@ START_TEST(a_takeover_that_would_lose_users_stops_before_its_first_write)
         return;
     canary(c->provider, c->corrected, "");
     run_until("Initialized");
+}
+END_TEST
+
+static const char *const harmless_routes[] = {
+    /* The second rule serves what the condition of the first keeps out. */
+    ISTIO OWN "{hosts: [podinfo], http: [{match: [{headers: {a: {exact: b}}}], " TO_APP "}, {" TO_APP
+              "}]}}",
+    ISTIO OWN "{hosts: [podinfo], http: [{mirror: {host: audit}, route: [{destination: {host: "
+              "podinfo-primary}}]}]}}",
+};
+
+START_TEST(a_redundant_condition_or_a_route_to_the_primary_stops_nothing)
+{
+    deploy(1, HTTP(80));
+    opworld_apply(&w, harmless_routes[_i]);
+    canary("istio", "", "");
+    run_until("Initialized");
+}
+END_TEST
+
+START_TEST(an_installed_canary_is_not_stopped)
+{
+    deploy(1, HTTP(80));
+    canary("istio", "", "");
+    run_until("Initialized");
+    opworld_delete(&w, "/apis/networking.istio.io/v1beta1/namespaces/test/virtualservices/podinfo");
+    apply(ISTIO OWN "{hosts: [podinfo], http: [{mirror: {host: audit}, " TO_APP "}]}}");
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
 }
 END_TEST
 
@@ -764,6 +828,8 @@ END_TEST
 static const struct test tests[] = {
     GROUP("takeovers", .setup = setup, .teardown = teardown),
     TEST_EACH(a_takeover_that_would_lose_users_stops_before_its_first_write, takeovers),
+    TEST_EACH(a_redundant_condition_or_a_route_to_the_primary_stops_nothing, harmless_routes),
+    TEST(an_installed_canary_is_not_stopped),
     TEST(a_service_that_keeps_some_pods_stops_nothing),
     TEST_EACH(a_takeover_keeps_a_port_that_is_not_the_canarys, other_ports),
     TEST_TIMES(a_route_table_that_only_leads_to_the_app_is_taken_over, 3),
