@@ -210,12 +210,6 @@ static bool port_record_differs(const struct edit *e)
     return differs;
 }
 
-/* Do the ports of a user's Service change because of an edit of the Canary, or of its revert? */
-static bool follows_edit(const struct call *c, const struct edit *e)
-{
-    return port_record_differs(e) || found_service_change(c, e->live) == SERVICE_CHANGED;
-}
-
 static void update_spec(const struct call *c, const struct wanted_service *w, struct edit *e)
 {
     cJSON *selector = wanted_selector(c, w), *ports = wanted_ports(c, w);
@@ -238,11 +232,12 @@ static void update_spec(const struct call *c, const struct wanted_service *w, st
         set_note(e, PORT_HISTORY_ANNOTATION,
                  port_history_next(e->live, ports, c->options->pods->primary));
     same_ports = service_ports_equal(ports, live_ports);
+    if ((!same_ports || port_record_differs(e)) &&
+        found_service_change(c, e->live) == SERVICE_CHANGED)
+        found_note_ports(c, e->live, build_child(changed_child(e, "metadata"), "annotations"));
     if (!same_ports || !same_selector) {
         if (!same_selector && w->to_primary && !has_canary_owner(e->live))
             note_as_found(c, e, !same_ports);
-        if (!same_ports && follows_edit(c, e))
-            found_note_ports(c, e->live, build_child(changed_child(e, "metadata"), "annotations"));
         build_set(changed_child(e, "spec"), "ports", ports);
         build_set(changed_child(e, "spec"), "selector", selector);
     } else {

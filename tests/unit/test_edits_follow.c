@@ -497,8 +497,16 @@ START_TEST(edited_objects_equal_those_of_a_new_installation)
 }
 END_TEST
 
+/* The Canary names the team's own targetPort, and a revert removes it again. */
+START_TEST(a_reverted_edit_gives_the_teams_ports_back)
+{
+    live(&providers[501 % COUNT(providers)], 501);
+}
+END_TEST
+
 static const struct test tests[] = {
     TEST_EACH(edited_objects_equal_those_of_a_new_installation, providers),
+    TEST(a_reverted_edit_gives_the_teams_ports_back),
 };
 
 int main(void)
