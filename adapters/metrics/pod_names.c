@@ -4,7 +4,7 @@
 
 enum { HASH_MIN = 5, HASH_MAX = 10 }; /* as in POD_ANY_HASH */
 
-/* Return how many characters of a pod's prefix may follow "NAME-". It is negative if NAME is cut. */
+/* Return how many characters of a pod's prefix may follow "NAME-", or -1 if that is cut. */
 static int room_after(size_t name_len)
 {
     return name_len < POD_PREFIX_MAX ? POD_PREFIX_MAX - (int)name_len - 1 : -1;

@@ -123,7 +123,7 @@ struct crowd {
 };
 
 /* clang-format off */
-#define OTHER_PODS "web-postgresql-0", "web-migrate-x2k4q", "web-mysql-x2k4q", "web-29012345-x2k4q", "web-api-" NEW_HASH "-x2k4q", \
+#define OTHER_PODS "web-postgresql-0", "web-migrate-x2k4q", "web-mysql-x2k4q", "web-29012345-x2k4q", "web-api-7d5f8c7b9d-x2k4q", \
                    "web-primary-db-0", "web-primary-rsync-x2k4q"
 static const struct crowd
     pods = {"web-" NEW_HASH "-x2k4q", "web-primary-" OLD_HASH "-zq8wn", {OTHER_PODS}},

@@ -36,7 +36,8 @@ static const char *with_older_pods(struct arena *arena, const struct spec *spec,
         return text_replaced(arena, text, POD_NAME_END, "-[0-9a-z]+-[0-9a-z]+");
     with_pods.lacks_pods = false; /* built-in queries assume a Deployment behind a Service */
     for (int primary = 0; primary <= 1; primary++) {
-        const char *name = arena_printf(arena, "%s%s", spec->target_name, primary ? "-primary" : "");
+        const char *name =
+            arena_printf(arena, "%s%s", spec->target_name, primary ? "-primary" : "");
         const char *pattern = metric_pods_pattern(arena, &with_pods, primary);
 
         if (name && pattern)

@@ -132,14 +132,14 @@ static size_t warn_of_statuses(const struct probe *p, const char **ret_texts)
     struct arena *arena = p->asking->arena;
     const struct promql_tree *part = p->meaning.failed ? p->meaning.failed : p->meaning.succeeded;
     const struct exporter *proxy = part ? exporter_of_series(part->name) : NULL;
+    const char *selector;
     struct unseen found;
     size_t count = 0;
 
     if (!proxy || !proxy->no_answer || !selector_telling(p->query, proxy, "500"))
         return 0;
-    found = unseen_in(part->name,
-                      ask(p, unseen_query(arena, part->name,
-                                          selector_without(arena, part, proxy->status), p->window)));
+    selector = selector_without(arena, part, proxy->status);
+    found = unseen_in(part->name, ask(p, unseen_query(arena, part->name, selector, p->window)));
     if (found.unanswered > 0 && !selector_telling(p->query, proxy, proxy->no_answer) &&
         !has_metric_for_hangs(p->asking, proxy))
         ret_texts[count++] = or_no_memory(unseen_hangs_text(arena, &found, false));
@@ -176,14 +176,14 @@ static size_t warn_of_buckets(const struct probe *p, const char **ret_texts)
 {
     struct arena *arena = p->asking->arena;
     const struct threshold_range *bounds = &p->asked->bounds;
-    const char *unit = metric_is_duration(p->asked->metric) ? "ms" : "", *selector;
+    const char *unit = metric_is_duration(p->asked->metric) ? "ms" : "", *selector, *query;
     double top;
 
     if (!bounds->has_max || p->meaning.is_summary || p->meaning.is_native || !p->meaning.all)
         return 0;
     selector = or_default(selector_without(arena, p->meaning.all, NULL), "");
-    top = scale_of(p) * top_bucket(ask(p, arena_printf(arena, "count by (le) (last_over_time(%s[%s]))",
-                                                       selector, p->window)));
+    query = arena_printf(arena, "count by (le) (last_over_time(%s[%s]))", selector, p->window);
+    top = scale_of(p) * top_bucket(ask(p, query));
     if (top <= 0 || top > bounds->max * (1 + 1e-9)) /* 1.2 s times 1000 is not exact */
         return 0;
     ret_texts[0] = or_no_memory(arena_printf(
