@@ -201,6 +201,9 @@ grep -q 'note: .*the prefix /api/ now takes /api too' "$work/said" || fail 'no n
 compares "$web" 'rewrite: {type: ReplacePrefixMatch, uri: /v2/}' < <(by_istio 'rewrite: {uri: /v2/}')
 compares "$web" 'rewrite: {uri: /}' < <(by_istio "$(under 'exact: /api' 'uri: /')")
 compares "$web" ReplacePrefixMatch 'changed: the rewrite of /api/ to /v2 now joins the rest of the path differently' < <(by_istio "$(under 'prefix: /api/' 'uri: /v2')")
+compares "$web" ReplacePrefixMatch < <(by_istio 'match: [{uri: {exact: /up}}, {uri: {prefix: /a/}}, {uri: {prefix: /b/}}], rewrite: {uri: /}')
+compares "$web" ReplacePrefixMatch 'lost: no release can start: HTTPRoute shop.prod: rewrite.type ReplacePrefixMatch needs matches by prefix, and spec.service.match has one by regex' \
+    < <(by_istio 'match: [{uri: {prefix: /a/}}, {uri: {regex: /b.*}}], rewrite: {uri: /}')
 compares "$istio" 'rewrite: {uri: /v2/}' < <(by_gateway 'rewrite: {type: ReplacePrefixMatch, uri: /v2/}')
 compares "$istio" 'rewrite: {uri: /v2}' 'changed: the rewrite replaced the whole path, and now only /' < <(by_gateway 'rewrite: {uri: /v2}')
 compares "$istio" 'provider: istio' 'lost: a.test/api led to shop:80, and has no route now' < <(by_gateway 'match: [{uri: {prefix: /api/}}]')

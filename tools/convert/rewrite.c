@@ -10,16 +10,23 @@
 
 #define PREFIX_TYPE "ReplacePrefixMatch"
 
-/* Return the first path prefix of spec.service.match, or NULL. No path means "/". */
+/* Return the path prefix of an entry of spec.service.match, or NULL. No path means "/". */
+static const char *prefix_of(const struct node *entry)
+{
+    const struct node *uri = node_get(entry, "uri");
+
+    if (node_get(uri, "exact") || node_get(uri, "regex"))
+        return NULL;
+    return or_default(convert_text(node_get(uri, "prefix")), "/");
+}
+
 static const char *first_prefix(const struct node *match)
 {
-    for (size_t i = 0; i == 0 || i < node_length(match); i++) {
-        const struct node *uri = node_get(node_item(match, i), "uri");
+    const char *prefix = prefix_of(node_item(match, 0));
 
-        if (!node_get(uri, "exact") && !node_get(uri, "regex"))
-            return or_default(convert_text(node_get(uri, "prefix")), "/");
-    }
-    return NULL;
+    for (size_t i = 1; prefix == NULL && i < node_length(match); i++)
+        prefix = prefix_of(node_item(match, i));
+    return prefix;
 }
 
 static void set_type(struct rewriting *r, const struct node *rewrite)
@@ -44,6 +51,20 @@ static bool ends_with_slash(const char *path)
     return path[strlen(path) - 1] == '/';
 }
 
+/* Report an entry of spec.service.match whose requests a prefix rewrite to `uri` changes. */
+static void compare_entry(const struct rewriting *r, const struct node *entry, const char *uri)
+{
+    const char *prefix = prefix_of(entry);
+
+    if (prefix != NULL && ends_with_slash(prefix) != ends_with_slash(uri))
+        report(r,
+               arena_printf(r->arena,
+                            "the rewrite of %s to %s now joins the rest of the path differently",
+                            prefix, uri),
+               "Istio replaces text, and the Gateway API whole segments: "
+               "end both or neither with /");
+}
+
 void rewrite_translate(struct rewriting *r)
 {
     const struct node *rewrite = node_get(r->service, "rewrite");
@@ -60,19 +81,13 @@ void rewrite_translate(struct rewriting *r)
         set_type(r, rewrite);
     if (prefix == NULL)
         return;
-    if (r->old->rewrite_prefix && !has_type)
+    if (r->old->rewrite_prefix && !has_type) {
         report(r,
                arena_printf(r->arena, "the rewrite replaced the whole path, and now only %s",
                             prefix),
                "Istio replaces the whole path if spec.service.match has exact or regex");
-    else if (r->new->rewrite_prefix && node_length(match) > 1)
-        report(r, "an HTTPRoute can rewrite a prefix only in a rule with one match",
-               "keep one entry of spec.service.match, and give the others a route of their own");
-    else if (ends_with_slash(prefix) != ends_with_slash(uri))
-        report(r,
-               arena_printf(r->arena,
-                            "the rewrite of %s to %s now joins the rest of the path differently",
-                            prefix, uri),
-               "Istio replaces text, and the Gateway API whole segments: "
-               "end both or neither with /");
+        return;
+    }
+    for (size_t i = 0; i == 0 || i < node_length(match); i++)
+        compare_entry(r, node_item(match, i), uri);
 }
