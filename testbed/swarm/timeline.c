@@ -100,7 +100,9 @@ static void note_state(const struct follower *f, struct track *t, const struct s
     snprintf(t->phase, sizeof t->phase, "%s", m->phase);
     t->lost = m->lost;
     t->share = m->share;
-    t->highest = m->share > t->highest ? m->share : t->highest;
+    /* Until the Canary is installed, the target serves because it is not a canary yet. */
+    if (*m->phase != '\0' && strcmp(m->phase, "Initializing") != 0 && m->share > t->highest)
+        t->highest = m->share;
 }
 
 static void on_moment(void *ctx, const struct story_moment *m)

@@ -241,6 +241,19 @@ test_only_an_error_in_the_policy_withholds_the_verdict() {
     does_not_say promotes
 }
 
+test_a_canary_with_an_error_is_not_called_ok() {
+    canary api.yaml
+    put app.yaml '{apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo, namespace: test}, spec: {selector: {matchLabels: {service: a}},' \
+        ' template: {metadata: {labels: {service: a}}, spec: {containers: [{name: app, image: "app:1"}]}}}}'
+    exits 3 "$coalmine" test .
+    says CM713
+    says 'but only once its error is fixed'
+    equals "$(grep -c '^ok' "$out")" 0
+    sed -i 's/service: a/app: a/g' app.yaml
+    exits 0 "$coalmine" test .
+    equals "$(grep -c '^ok' "$out")" 1
+}
+
 test_a_wrong_template_is_not_called_missing() {
     with_template api.yaml
     template t.yaml

@@ -25,4 +25,16 @@ printf 'life: v1\ntimeline: [{at: 1m, deplyo: v2}]\n' >"$work/typo.yaml"
 shows 3 'typo.yaml:2:21: error' "$work/typo.yaml"
 printf 'life: v1\ntimeline: [{at: 1m, delete: Secret/none}]\n' >"$work/refused.yaml"
 shows 3 'refused.yaml:2: the API server refuses this' "$work/refused.yaml"
+# Until the takeover, the user's own Service sends all traffic to the target, which is no canary yet.
+cat >"$work/takeover.yaml" <<END
+life: v1
+timeline: [{at: 10m, deploy: v2}]
+until: 20m
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
+    template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: "web:1"}]}}}}
+--- {apiVersion: v1, kind: Service, metadata: {name: web}, spec: {selector: {app: web}, ports: [{name: http, port: 80}]}}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web}, spec: {provider: istio, service: {port: 80},
+    targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 2, stepWeights: [10, 30]}}}
+END
+shows 0 'Succeeded at .*; the canary got at most 30%' "$work/takeover.yaml"
 exit $failed
