@@ -23,7 +23,9 @@ enum release_stage {
 };
 const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unknown */
 
-/* X(enumerator, name, what it waits for, what a person can do). Flight records store the numbers.
+/*
+ * X(enumerator, name, what it waits for, advice). Flight records store the numbers. The advice
+ * names the action that ends the wait and keeps the checks; tests/unit/test_advice.c follows it.
  */
 /* clang-format off */
 #define WAITS(X) \
@@ -38,15 +40,15 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(MISSING_PODS, "missing-pods", "the missing pods of the canary", "find out why they are not ready") \
     X(TARGET,      "target",     "its target, which is deleted", "create the target again, or abort") \
     X(SPEC,        "spec",       "a spec that can be run", "correct the Canary") \
-    X(GATE,        "gate",       "an approval", "open the gate, or run coalmine promote") \
-    X(WINDOW,      "window",     "its release window", "coalmine promote skips the window") \
-    X(TURN,        "turn",       "its turn", "coalmine promote skips the queue") \
+    X(GATE,        "gate",       "an approval", "have the gate opened, or remove it from the Canary's manifest") \
+    X(WINDOW,      "window",     "its release window", "to start sooner, change coalmine.dev/window in the Canary's manifest") \
+    X(TURN,        "turn",       "its turn", "it starts when a release ahead of it ends or is paused") \
     X(GROUP,       "group",      "its group", "look at the member that is named") \
     X(RESUME,      "resume",     "the end of a pause", "run coalmine resume") \
     X(UNSUSPEND,   "unsuspend",  "the end of spec.suspend", "remove spec.suspend") \
-    X(RETRY,       "retry",      "a retry, because its version was aborted", "run coalmine retry, or push another version") \
+    X(RETRY,       "retry",      "a retry, because its version was aborted", "deploy a fix, or revert the deploy; run coalmine retry only to release the aborted version") \
     X(APPROVAL,    "approval",   "an approval of its step", "run coalmine approve") \
-    X(OLD_ERRORS,  "old-errors", "the last version's requests to leave the window of its metrics", "coalmine promote skips the analysis") \
+    X(OLD_ERRORS,  "old-errors", "the last version's requests to leave the window of its metrics", "that ends by itself") \
     X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again") \
     X(UNPAUSE,     "unpause",    "its Deployment, which is paused", "run kubectl rollout resume, or coalmine abort") \
     X(WARM_UP,     "warm-up",    "its new pods, which are warming up", "") \
@@ -62,7 +64,7 @@ enum release_wait {
 };
 const char *release_wait_name(enum release_wait wait);   /* "gate" */
 const char *release_wait_text(enum release_wait wait);   /* "an approval" */
-const char *release_wait_advice(enum release_wait wait); /* "open the gate, or ..." */
+const char *release_wait_advice(enum release_wait wait); /* "run coalmine resume" */
 /*
  * Does the progress deadline apply to this wait? Other waits end through a person, the clock or
  * other releases.

@@ -113,11 +113,12 @@ static void say_unread(const struct why *w, struct strbuf *out)
 
 /*
  * Suggest a retry if the old version failed too. The rollback is still right, because the new
- * version may have caused the trouble of both.
+ * version may have caused the trouble of both. A member that went back with its group gets no such
+ * advice, because a retry would release it alone.
  */
 static void say_retry(const struct why *w, struct strbuf *out)
 {
-    if (w->is_shared && w->ending == ENDING_ROLLED_BACK)
+    if (w->is_shared && w->ending == ENDING_ROLLED_BACK && w->cause != WHY_GROUP)
         strbuf_addf(out,
                     "; if that was an incident of both versions, run coalmine retry %s/%s when it "
                     "is over",

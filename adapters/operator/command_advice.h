@@ -4,7 +4,14 @@
 
 #include "engine/engine.h"
 
-/* Suggest what to do instead of a refused command, as a sentence without a full stop. */
-const char *command_advice(enum command command, enum refusal why, enum phase phase);
+/* For a member that went back with its group. A retry would release it alone. */
+#define TAKEN_BACK_ADVICE "fix or retry the member that failed; this one follows it"
+
+/*
+ * Suggest what to do instead of a refused command, as a sentence without a full stop. It offers
+ * `promote` only for a revert or in answer to `promote`, and then says that no check follows.
+ */
+const char *command_advice(enum command command, enum refusal why, enum phase phase,
+                           const struct release_memory *memory);
 
 #endif

@@ -2,7 +2,7 @@
 # promote and abort as a person types them: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start aborted config fix idle narrow replaced slow
+playground_start aborted config fix idle narrow replaced slow gated
 
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
@@ -37,12 +37,32 @@ test_without_a_deploy_the_refusal_says_what_works() {
     says 'revert the deploy'
 }
 
+test_why_and_status_name_a_gate_that_is_down_and_a_refusal_is_one_answer() {
+    local command
+    # The simulated cluster speaks no TLS, so this gate never answers.
+    edit_canary gated "{\"spec\": {\"analysis\": {\"webhooks\": [{\"name\": \"board\", \"type\": \"confirm-rollout\", \"url\": \"${api/http/https}\"}]}}}"
+    deploy gated shop:2
+    until_true has_phase gated Waiting
+    until_true eval 'canary_of gated | grep -q GateDown'
+    for command in status why; do
+        exits 0 "$coalmine" $command gated
+        says 'gate board does not answer: '
+        says 'repair the gate or its URL'
+        does_not_say promote
+        does_not_say approval
+    done
+    edit_canary gated '{"metadata": {"annotations": {"coalmine.dev/watch": "10"}}}'
+    exits 1 "$coalmine" promote gated --wait
+    says 'promote was refused'
+    does_not_say 'applies to'
+}
+
 test_promote_needs_the_revision_of_a_push_that_replaces_a_release() {
     deploy replaced shop:2
     until_true has_phase replaced Progressing
     deploy replaced shop:3
     exits 1 "$coalmine" promote replaced
-    says 'To promote shop:3, add --revision'
+    says 'To promote shop:3 without any check, add --revision'
     exits 0 "$coalmine" promote replaced --wait --revision "$(sed -n 's/.*--revision //p' "$err")"
     says 'promote was carried out'
     curl -sf "$api/apis/apps/v1/namespaces/default/deployments/replaced-primary" | grep -q shop:3

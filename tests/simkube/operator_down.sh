@@ -135,9 +135,9 @@ test_7_with_an_operator_an_abort_shows_at_once_and_reports_its_result() {
     exits 0 "$coalmine" abort later/web
     says ', and rolled back to '
     exits 0 sed -n '/Progressing, rolling back/,$p' screens
-    says 'rolling back, the new version gets 0%'
+    says 'rolling back, no traffic'
     says 'rolling back after an abort'
-    does_not_say 'Next,'
+    does_not_say 'Nothing blocks it'
 }
 
 run_cases

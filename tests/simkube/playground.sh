@@ -86,7 +86,7 @@ echo 'ok - why explains the failed Canaries without a record, and a wrong name g
 in_terminal() { TERM=xterm SHELL=/bin/sh script -qec "stty cols 80 rows 50; $1 --kubeconfig $kubeconfig" /dev/null >answer; }
 if in_terminal true </dev/null 2>/dev/null; then
     in_terminal 'coalmine status shop' </dev/null
-    grep -q $'\e\\[31m  fail   request-duration is 900ms' answer || fail "status has no colour: $(cat answer)"
+    grep -q $'\e\\[31m✗ request-duration  *900ms' answer || fail "status has no colour: $(cat answer)"
     in_terminal 'NO_COLOR=1 coalmine status shop' </dev/null
     ! grep -q $'\e' answer || fail "status ignores NO_COLOR: $(cat answer)"
     : >answer

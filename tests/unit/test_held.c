@@ -121,7 +121,7 @@ START_TEST(a_dead_gate_is_no_closed_gate)
     w.hooks_allow = false;
     opworld_run_for(&w, MINUTE_MS);
     ck_assert_uint_eq(held().reason, FOR_GATE);
-    expect_in(status(), "\nthe gate answers: no\n");
+    expect_in(status(), " the gate answers: no\n");
     w.hooks_allow = true;
     opworld_run_for(&w, 3 * MINUTE_MS);
     ck_assert_str_eq(in_sync("reason"), "Promoted");

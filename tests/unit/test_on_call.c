@@ -275,10 +275,9 @@ START_TEST(a_long_step_tells_its_checks_from_the_next_step)
     run_until("canaryWeight", 25);
     opworld_run_for(&w, 12000);
     ask(status);
-    expect_text("the new version gets one of four pods (25%)\n");
-    expect_text("\nnext check in ");
-    expect_text("; next: two of four pods (50%), in 29m\n");
-    expect_text("1 metric (178 checks)\n");
+    expect_text("Progressing, step 2 of 3, one of four pods (25%)\n");
+    expect_text("\nNothing blocks it; next check in ");
+    expect_text("; next: two of four pods (50%), in 29m.\nIf all goes well, it succeeds in 30m.\n");
     refuse_text(" steps");
 }
 END_TEST
@@ -290,13 +289,111 @@ START_TEST(a_rollback_that_is_due_is_not_called_well)
     opworld_set_image(&w, "podinfo", "podinfo:2");
     run_until("failedChecks", 2);
     ask(status);
-    expect_text("\nNext, the rollback\n");
-    refuse_text("if all goes well");
+    expect_text("\n2 checks have failed.\nNext comes the rollback in ");
+    refuse_text("all goes well");
     ck_assert_uint_eq(json_count(json_get(detail, "steps")), 1);
 }
 END_TEST
 
+/* ---- failing checks ---- */
+
+static void fail_twice(void)
+{
+    settle(false);
+    opworld_patch(&w, CANARY, "{\"spec\":{\"analysis\":{\"threshold\":12}}}");
+    w.metric = 98;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    run_until("failedChecks", 2);
+}
+
+static const char *promote_button(void)
+{
+    return json_text(json_get(detail, "actions")->child, "effect");
+}
+
+START_TEST(failing_checks_come_first_and_no_promotion_is_forecast)
+{
+    fail_twice();
+    ask(status);
+    expect_text("test/podinfo  podinfo:1 → podinfo:2  Progressing, step 1 of 3, 10% of the traffic\n"
+                "\n✗ request-success-rate  98%, must be at least 99% (for ");
+    expect_text("s)\n\n2 checks have failed; it is rolled back at 12 at the latest.\n"
+                "To roll back now: coalmine abort test/podinfo\n\nPods ");
+    refuse_text("98.00");
+    refuse_text("goes well");
+    ck_assert_str_eq(promote_button(), "promotes it although its checks fail: 10% → 100%");
+}
+END_TEST
+
+START_TEST(while_no_check_runs_no_rollback_is_promised)
+{
+    const bool is_suspended = _i == 1;
+
+    fail_twice();
+    if (is_suspended)
+        opworld_patch(&w, CANARY, "{\"spec\":{\"suspend\":true}}");
+    else
+        opworld_command(&w, "pause");
+    opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+    expect_text("✗ request-success-rate  98%");
+    expect_text(" checks have failed.\n");
+    refuse_text("at the latest");
+    if (is_suspended) {
+        refuse_text("coalmine abort");
+        return;
+    }
+    expect_text("To roll back now: coalmine abort");
+    ck_assert_str_eq(promote_button(), "promotes it although its checks fail: 10% → 100%");
+}
+END_TEST
+
+START_TEST(a_check_that_passes_again_is_not_called_failing)
+{
+    fail_twice();
+    w.metric = 100;
+    run_until("canaryWeight", 25);
+    ask(status);
+    expect_text("✓ request-success-rate  100%");
+    expect_text("If all goes well");
+    ck_assert_str_eq(promote_button(), "skips 2 checks: 25% → 100%");
+}
+END_TEST
+
 /* ---- the pods ---- */
+
+#define SCALE_COMMAND "kubectl -n test scale deployment/podinfo-primary --replicas="
+
+START_TEST(a_primary_at_zero_does_not_serve)
+{
+    static const char event[] = "podinfo-primary.test has no pods, and those of Deployment podinfo";
+    const char *told;
+
+    settle(false);
+    opworld_patch(&w, TARGET "-primary", "{\"spec\":{\"replicas\":0}}");
+    opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+    refuse_text("serves now");
+    expect_text(SCALE_COMMAND "4\n");
+    ck_assert(!opworld_said(&w, event));
+    opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":3}}");
+    opworld_run_for(&w, 5 * MINUTE_MS);
+    opworld_run_for(&w, 5 * MINUTE_MS); /* another operator */
+    told = strstr(strbuf_str(&w.log), event);
+    ck_assert_ptr_nonnull(told);
+    ck_assert_ptr_null(strstr(told + 1, event));
+    ck_assert(opworld_events_hold(&w, SCALE_COMMAND "3"));
+    ask(status);
+    refuse_text("serves now");
+    expect_text(SCALE_COMMAND "3\n");
+    opworld_patch(&w, TARGET "-primary", "{\"spec\":{\"replicas\":3}}");
+    opworld_run_for(&w, MINUTE_MS);
+    ask(status);
+    expect_text("this version serves now");
+    expect_text("podinfo-primary (podinfo:1): 3 of 3 ready, 3 with traffic");
+    refuse_text("kubectl");
+}
+END_TEST
 
 static void release_until_25(bool by_pods)
 {
@@ -352,7 +449,7 @@ START_TEST(without_the_right_to_list_pods_the_rest_is_shown)
     ask(status);
     expect_text("podinfo-primary (podinfo:1): 4 of 4 ready\n");
     expect_text("this account may not list them");
-    expect_text("request-success-rate is 100");
+    expect_text("✓ request-success-rate  100%");
 }
 END_TEST
 
@@ -377,7 +474,9 @@ START_TEST(the_value_that_rolls_back_at_once_is_no_pass)
     opworld_annotate(&w, "rollback", "at-once");
     fail_a_release();
     ask(status);
-    expect_text("  fail   request-success-rate is 98%, must be at least 99%");
+    expect_text("request-success-rate was 98% where at least 99% is required");
+    refuse_text("✓");
+    ck_assert_str_eq(json_text(json_get(detail, "checks")->child, "verdict"), "fail");
 }
 END_TEST
 
@@ -410,7 +509,8 @@ START_TEST(a_quick_revert_is_called_by_that_name)
     opworld_set_image(&w, "podinfo", "podinfo:1");
     opworld_run_for(&w, 3000);
     ask(status);
-    expect_text("podinfo:2 → podinfo:1 is a quick revert, and needs no analysis\n");
+    expect_text("podinfo:2 → podinfo:1  Progressing, quick revert, ");
+    expect_text("this is a quick revert, and needs no analysis\n");
     ck_assert(json_bool(detail, "quickRevert", false));
     opworld_run_for(&w, 5 * MINUTE_MS);
     ask(status);
@@ -475,7 +575,7 @@ START_TEST(a_primary_that_was_changed_by_hand_is_no_success)
     opworld_set_image(&w, "podinfo-primary", "podinfo:1");
     opworld_run_for(&w, MINUTE_MS);
     ask(status);
-    expect_text("Succeeded, the new version gets 0");
+    ck_assert_int_eq(json_int(detail, "weight", -1), 0);
     expect_text("the primary was changed without a release");
     expect_text("another version serves now: podinfo:1, in Deployment podinfo-primary\n");
     expect_text("Deployment podinfo still names podinfo:2");
@@ -534,22 +634,30 @@ static void hold_before_the_first_step(void)
     ck_assert_int_eq(canary_status("canaryWeight"), 0);
 }
 
+static int64_t last_weight_of_course(void)
+{
+    const cJSON *course = json_get(detail, "course");
+
+    return json_int(cJSON_GetArrayItem(course, (int)json_count(course) - 1), "weight", -1);
+}
+
 START_TEST(in_place_the_first_pods_have_users_at_weight_0)
 {
     start_recording((struct flight_options){0});
     hold_before_the_first_step();
     forbidden = "/replicasets";
     ask_in_place();
-    expect_text("the new version gets one of four pods (25%)");
-    expect_text("\n  stable   podinfo-");
-    expect_text(" (podinfo:1): 3 of 3 ready, 3 with traffic\n  new      podinfo-");
+    expect_text("Progressing, one of four pods (25%)");
+    expect_text("\nPods     stable   podinfo-");
+    expect_text(" (podinfo:1): 3 of 3 ready, 3 with traffic\n         new      podinfo-");
     expect_text(" (podinfo:2): 1 of 1 ready, 1 with traffic\n");
-    expect_text("Steps so far: 25%\n");
-    refuse_text("\nNow\n");
+    ck_assert_int_eq(last_weight_of_course(), 25);
+    refuse_text("\nNow ");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
     expect_text("rolled back at one of four pods (25 %): ");
-    expect_text("Steps so far: 25, 0%\n");
+    ck_assert_int_eq(json_int(json_get(detail, "course")->child, "weight", 0), 25);
+    ck_assert_int_eq(last_weight_of_course(), 0);
     read_the_record();
     expect_text("rolled back at one of four pods (25 %): ");
 }
@@ -560,7 +668,42 @@ START_TEST(in_place_the_versions_are_one_row_without_the_right_to_list_pods)
     hold_before_the_first_step();
     forbidden = "/pods";
     ask_in_place();
-    expect_text("\nPods\n  all      podinfo: 4 of 4 ready\n  the pods are not shown");
+    expect_text("\nPods     all      podinfo: 4 of 4 ready\n         the pods are not shown");
+}
+END_TEST
+
+static void pause_deployment(struct opworld *v)
+{
+    opworld_patch(v, TARGET, "{\"spec\":{\"paused\":true}}");
+}
+
+static void send_promote(struct opworld *v)
+{
+    opworld_command(v, "promote");
+}
+
+static void resume_deployment(struct opworld *v)
+{
+    v->metric = 98;
+    opworld_patch(v, TARGET, "{\"spec\":{\"paused\":false}}");
+}
+
+START_TEST(in_place_a_refused_promote_is_not_blamed_for_a_rollback)
+{
+    static struct opworld_act acts[] = {
+        {15000, pause_deployment}, {45000, send_promote}, {60000, resume_deployment}, {0, NULL}};
+
+    settle_in_place();
+    opworld_annotate(&w, "step-lengths", "25=5m");
+    for (struct opworld_act *a = acts; a->act; a++)
+        a->at_ms += w.now_ms;
+    w.acts = acts;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 5 * MINUTE_MS);
+    ck_assert(opworld_events_hold(&w, "Cannot promote podinfo.test while its Deployment is paused"));
+    ask_in_place();
+    expect_text("(25 %): request-success-rate was 98%");
+    ck_assert(!opworld_events_hold(&w, "a person asked for it"));
 }
 END_TEST
 
@@ -592,10 +735,10 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
          i++)
         opworld_run_for(&w, 100);
     ask_in_place();
-    expect_text("Promoting, the new version gets all pods, by a rolling update\n");
+    expect_text("Promoting, all pods, by a rolling update\n");
     expect_text("at the moment, the new version serves on two of three pods (67%)\n");
     expect_text(" (podinfo:2): 2 of 4 ready, 2 with traffic\n");
-    expect_text("\n  old      podinfo-");
+    expect_text("\n         old      podinfo-");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
     expect_text("this version serves now: podinfo:2, in Deployment podinfo\n");
@@ -811,6 +954,11 @@ static const struct test tests[] = {
     TEST_TIMES(a_metric_without_series_is_named_instead_of_the_traffic, 2),
     TEST(without_a_sign_of_traffic_no_series_is_called_missing),
     TEST(a_rollback_that_is_due_is_not_called_well),
+    TEST(failing_checks_come_first_and_no_promotion_is_forecast),
+    TEST_TIMES(while_no_check_runs_no_rollback_is_promised, 2),
+    TEST(a_check_that_passes_again_is_not_called_failing),
+    TEST(a_primary_at_zero_does_not_serve),
+    TEST(in_place_a_refused_promote_is_not_blamed_for_a_rollback),
     TEST(by_pods_only_the_selected_pods_have_users),
     TEST(a_restart_is_shown_with_its_cause),
     TEST(a_foreign_pod_with_the_label_is_not_counted),

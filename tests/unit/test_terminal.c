@@ -38,25 +38,26 @@ END_TEST
 #define STEP(second, weight, what)                                                                 \
     "{\"at\":\"1970-01-01T00:00:" second "Z\",\"weight\":" weight ",\"what\":\"" what "\"}"
 
-START_TEST(one_rollout_shows_its_past_and_folds_equal_steps)
+START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
 {
     /* clang-format off */
     static const char json[] =
         "{\"namespace\":\"prod\",\"name\":\"shop\",\"phase\":\"Progressing\",\"weight\":10,"
-        "\"course\":[{\"weight\":0},{\"weight\":5},{\"weight\":5},{\"weight\":10}],\"steps\":["
-        STEP("05", "15", "1 metric") "," STEP("15", "20", "1 metric") ","
-        STEP("25", "25", "1 metric") "," STEP("35", "100", "done") "]}";
+        "\"change\":\"shop:2 → shop:3\",\"progress\":{\"step\":2,\"of\":5},"
+        "\"promotionAt\":\"1970-01-01T00:00:45Z\",\"next\":" STEP("15", "15", "1 metric") ","
+        "\"earlier\":[{\"change\":\"shop:1 → shop:2\",\"result\":\"Succeeded\","
+        "\"began\":\"1970-01-01T00:00:01Z\"},{\"change\":\"configmap/a changed\","
+        "\"result\":\"Failed\",\"began\":\"1970-01-01T00:00:00Z\"}]}";
     /* clang-format on */
     cJSON *detail = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_one(&out, detail, &(struct status_form){.columns = 80});
-    ck_assert_str_eq(strbuf_str(&out), "prod/shop: Progressing, the new version gets 10%\n"
-                                       "nothing blocks it\n"
-                                       "\nSteps so far: 0, 5, 10%\n"
-                                       "\nNext, if all goes well\n"
-                                       "  in 5s             15%  1 metric (3 steps, to 25%)\n"
-                                       "  in 35s           100%  done\n");
+    status_print_one(&out, detail, &(struct status_form){.columns = 80, .now_ms = 10000});
+    ck_assert_str_eq(strbuf_str(&out),
+                     "prod/shop  shop:2 → shop:3  Progressing, step 2 of 5, 10% of the traffic\n"
+                     "\nNothing blocks it; next: 15%, in 5s.\n"
+                     "If all goes well, it succeeds in 35s.\n"
+                     "\nEarlier  shop:2 promoted 9s ago; configmap/a changed: rolled back 10s ago\n");
     strbuf_release(&out);
     json_free(detail);
 }
@@ -160,10 +161,8 @@ START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
     struct strbuf out = STRBUF_INIT;
 
     status_print_one(&out, detail, &(struct status_form){.columns = 80});
-    ck_assert_pstr_eq(strstr(strbuf_str(&out), "Metrics"),
-                      "Metrics\n"
-                      "  fail   rate is 90, must be at least 99\n"
-                      "  -      time was 230, must be at most 500\n");
+    ck_assert_pstr_eq(strstr(strbuf_str(&out), "✗"), "✗ rate  90, must be at least 99\n"
+                                                     "- time  was 230, must be at most 500\n");
     strbuf_release(&out);
     json_free(detail);
 }
@@ -177,7 +176,7 @@ START_TEST(a_metric_that_cannot_be_read_shows_the_error)
     struct strbuf out = STRBUF_INIT;
 
     status_print_one(&out, detail, &(struct status_form){.columns = 80});
-    ck_assert_pstr_eq(strstr(strbuf_str(&out), "Metrics"), "Metrics\n  error  rate: bad gateway\n");
+    ck_assert_pstr_eq(strstr(strbuf_str(&out), "✗"), "✗ rate  no answer: bad gateway\n");
     strbuf_release(&out);
     json_free(detail);
 }
@@ -193,7 +192,7 @@ static const struct test tests[] = {
     TEST(a_failure_stands_above_a_pause_at_rest),
     TEST(a_metric_that_was_not_asked_again_has_no_verdict),
     TEST(a_metric_that_cannot_be_read_shows_the_error),
-    TEST(one_rollout_shows_its_past_and_folds_equal_steps),
+    TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases),
 };
 
 int main(void)

@@ -234,8 +234,8 @@ START_TEST(a_quick_revert_is_foreseen)
 END_TEST
 
 static const char *const slow_reverts[][2] = {
-    {NULL, "because the Canary has no coalmine.dev/quick-revert. To skip that, run coalmine "
-           "promote test/podinfo."},
+    {NULL, "because the Canary has no coalmine.dev/quick-revert. To release it without any check, "
+           "run coalmine promote test/podinfo."},
     {"1m", "because the version was replaced longer ago than coalmine.dev/quick-revert allows"},
     {"1h", NULL},
 };
@@ -392,7 +392,7 @@ static const struct held {
     {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the release yet", true,
      "skips 2 checks: 0% → 100%"},
     {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00%, less than 99%", false,
-     "skips 2 checks: 20% → 100%"},
+     "promotes it although its checks fail: 20% → 100%"},
     {fail_checks, 60000, HOLDER_NONE,
      "podinfo.test was rolled back at 20% of the traffic: request-success-rate was 50%", true,
      NULL},

@@ -85,9 +85,9 @@ static void set_gate(const char *type)
 /* ---- waits ---- */
 
 static const char *const gates[][2] = {
-    {"confirm-rollout", "gate boss has not approved the release yet\nfor "},
-    {"confirm-traffic-increase", "gate boss has not approved more traffic yet\nfor "},
-    {"confirm-promotion", "gate boss has not approved the promotion yet\nfor "},
+    {"confirm-rollout", "gate boss has not approved the release yet (for "},
+    {"confirm-traffic-increase", "gate boss has not approved more traffic yet (for "},
+    {"confirm-promotion", "gate boss has not approved the promotion yet (for "},
 };
 
 START_TEST(a_gate_is_named_however_long_it_holds)
@@ -98,7 +98,7 @@ START_TEST(a_gate_is_named_however_long_it_holds)
     release("podinfo:2", 30 * MINUTE_MS);
     look();
     expect_text(gates[_i][1]);
-    expect_text("\npodinfo:1 → podinfo:2\n");
+    expect_text("test/podinfo  podinfo:1 → podinfo:2  ");
     ck_assert(json_bool(detail, "needsPerson", false));
 }
 END_TEST
@@ -114,8 +114,8 @@ START_TEST(the_approver_sees_the_newest_value)
     w.metric = 99.2;
     opworld_run_for(&w, 15000);
     look();
-    expect_text("pass   request-success-rate is 99.2%, must be at least 99% (");
-    expect_text("Steps so far: 0, 10, 20");
+    expect_text("✓ request-success-rate  99.2%, must be at least 99% (");
+    expect_text(_i == 0 ? ", step 3 of 4, 30% of the traffic\n" : ", step 4 of 4, 40% of");
     ck_assert_uint_eq(json_count(json_get(detail, "course")), COURSE_POINTS_MAX);
 }
 END_TEST
@@ -128,8 +128,9 @@ START_TEST(a_wait_for_pods_has_a_deadline_and_advice)
         "{\"spec\":{\"template\":{\"metadata\":{\"labels\":{\"test/ready\":\"never\"}}}}}");
     opworld_run_for(&w, 45000);
     look();
-    expect_text("the pod template changed\ncanary deployment podinfo.test not ready");
-    expect_text(", deadline in ");
+    expect_text("  the pod template changed  Progressing");
+    expect_text("\nHeld     canary deployment podinfo.test not ready");
+    expect_text("; deadline in ");
     expect_text("find out why they are not ready");
 }
 END_TEST
@@ -157,7 +158,7 @@ START_TEST(a_window_is_named_with_its_day)
     opworld_annotate(&w, "window", "Mon 09:00-16:00");
     release("podinfo:2", 30 * MINUTE_MS);
     look();
-    expect_text("it waits for its window on Mon 09:00 UTC\nfor 30m, opens in 4d");
+    expect_text("the release window opens on Mon 09:00 UTC, in 4d\n");
     ck_assert_str_eq(json_text(json_get(detail, "holder"), "until"), "2026-01-05T09:00:00Z");
 }
 END_TEST
@@ -167,10 +168,10 @@ START_TEST(a_late_step_is_not_called_fine)
     settle(STEPS);
     release("podinfo:2", 25000);
     look();
-    expect_text("nothing blocks it");
+    expect_text("Nothing blocks it");
     w.now_ms += 2 * MINUTE_MS;
     look();
-    expect_text("its next step is late");
+    expect_text("Its next step is late");
 }
 END_TEST
 
@@ -275,10 +276,10 @@ START_TEST(a_release_that_was_taken_back_is_not_called_promoted)
     release("podinfo:2", 25000);
     release("podinfo:1", MINUTE_MS);
     look();
-    expect_text("Succeeded, the new version gets 0%\npodinfo:1 → podinfo:2 was cancelled");
+    expect_text("podinfo:1 → podinfo:2  Succeeded\n\nNote     that release was cancelled");
     release("podinfo:3", 25000);
     look();
-    expect_text("podinfo:1 → podinfo:2: Cancelled\n");
+    expect_text("Earlier  podinfo:2 cancelled ");
 }
 END_TEST
 
@@ -299,8 +300,8 @@ START_TEST(past_releases_name_their_versions_and_book_their_waits)
     release("podinfo:4", 2 * MINUTE_MS);
     stop_recording();
     look();
-    expect_text("podinfo:2 → podinfo:3: Replaced\n");
-    expect_text("podinfo:1 → podinfo:2: Succeeded\n");
+    expect_text("Earlier  podinfo:3 replaced ");
+    expect_text(" ago; podinfo:2 promoted ");
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &why), 0);
     past = json_parse(list.data, list.len, NULL);
     ck_assert_uint_eq(json_count(past), COUNT(changes));

@@ -316,7 +316,7 @@ START_TEST(a_rotated_secret_is_named_until_it_arrives)
     opworld_patch(&w, "/api/v1/namespaces/test/secrets/db", "{\"data\":{\"a\":\"bmV3\"}}");
     opworld_run_for(&w, 15000);
     expect_named("Secret db has changed");
-    expect_named("run coalmine promote");
+    expect_named("wait for this release, or revert its other changes and keep the new value");
     opworld_run_for(&w, 120000);
     expect_named("push a fix, or revert the target and keep the new value");
     w.metric = 100;

@@ -111,7 +111,7 @@ static void add_answer(struct strbuf *line, const char *command, const struct co
         strbuf_adds(line, "\nthe release is ");
         quote_line(line, a->rolls_back ? "rolling back" : a->phase);
     }
-    if (a->images && *a->images) {
+    if (a->images && *a->images && !a->refused) {
         strbuf_addf(line, "\n%s applies to the version ", command);
         quote_line(line, a->images);
     }

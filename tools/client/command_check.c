@@ -87,7 +87,7 @@ static bool must_name_revision(const struct outlook *o, const struct command_ord
     quote_line(&images, *target->images ? target->images : "the new version");
     fprintf(stderr,
             "coalmine: %s/%s: promote was refused: a deploy has just replaced the running release\n"
-            "To promote %s, add --revision %s\n",
+            "To promote %s without any check, add --revision %s\n",
             o->canary.spec.ns, o->canary.spec.name, strbuf_str(&images),
             shell_word(target->revision).text);
     strbuf_release(&images);

@@ -1,18 +1,7 @@
 /* The part of `coalmine status NAME` that shows the pods of both versions. */
-#include "tools/client/status_print.h"
-
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
-#include "adapters/base/terminal.h"
-
-#define INDENT 8u
-
-static void add_line(struct strbuf *out, struct strbuf *line, const struct status_form *form)
-{
-    terminal_wrap(out, strbuf_str(line), form->columns, INDENT);
-    strbuf_addc(out, '\n');
-    strbuf_release(line);
-}
+#include "tools/client/status_words.h"
 
 static void add_restarts(struct strbuf *line, const cJSON *of)
 {
@@ -22,11 +11,11 @@ static void add_restarts(struct strbuf *line, const cJSON *of)
         strbuf_addf(line, ", %lld restart%s", (long long)restarts, restarts == 1 ? "" : "s");
 }
 
-static void add_pod(struct strbuf *out, const cJSON *pod, const struct status_form *form)
+static void add_pod(struct status_rows *rows, const cJSON *pod)
 {
     struct strbuf line = STRBUF_INIT;
 
-    strbuf_adds(&line, "    ");
+    strbuf_adds(&line, "  ");
     quote_line(&line, json_text(pod, "name"));
     strbuf_adds(&line, json_bool(pod, "ready", false) ? "  ready" : "  not ready");
     strbuf_adds(&line, json_bool(pod, "hasUsers", false) ? ", has traffic" : ", no traffic");
@@ -40,7 +29,7 @@ static void add_pod(struct strbuf *out, const cJSON *pod, const struct status_fo
         strbuf_adds(&line, "; ");
         quote_line(&line, json_text(pod, "trouble"));
     }
-    add_line(out, &line, form);
+    status_add_row(rows, &line);
 }
 
 /*
@@ -55,8 +44,7 @@ static bool stands_out(const cJSON *pod, const cJSON *side)
            (with_users > 0 && with_users < json_int(side, "ready", 0));
 }
 
-static void add_side(struct strbuf *out, const char *role, const cJSON *side,
-                     const struct status_form *form)
+static void add_side(struct status_rows *rows, const char *role, const cJSON *side)
 {
     struct strbuf line = STRBUF_INIT;
     const cJSON *images = json_get(side, "images"), *pod;
@@ -64,7 +52,7 @@ static void add_side(struct strbuf *out, const char *role, const cJSON *side,
 
     if (!cJSON_IsObject(side))
         return;
-    strbuf_addf(&line, "  %-7s  ", json_str_or(side, "role", role));
+    strbuf_addf(&line, "%-7s  ", json_str_or(side, "role", role));
     quote_line(&line, json_text(side, "workload"));
     for (const cJSON *image = build_members(images); image; image = image->next) {
         strbuf_adds(&line, image == images->child ? " (" : ", ");
@@ -79,27 +67,20 @@ static void add_side(struct strbuf *out, const char *role, const cJSON *side,
     if (count > 0 && cJSON_IsNumber(json_get(side, "withUsers")))
         strbuf_addf(&line, ", %lld with traffic", (long long)json_int(side, "withUsers", 0));
     add_restarts(&line, side);
-    add_line(out, &line, form);
+    status_add_row(rows, &line);
     cJSON_ArrayForEach(pod, json_get(side, "pods"))
     {
         if (stands_out(pod, side))
-            add_pod(out, pod, form);
+            add_pod(rows, pod);
     }
 }
 
-void status_print_pods(struct strbuf *out, const cJSON *pods, const struct status_form *form)
+void status_add_pods(struct status_rows *rows, const cJSON *pods)
 {
     struct strbuf line = STRBUF_INIT;
 
-    if (!cJSON_IsObject(json_get(pods, "primary")) && !cJSON_IsObject(json_get(pods, "canary")) &&
-        !json_str(pods, "problem"))
-        return;
-    strbuf_adds(out, "\nPods\n");
-    add_side(out, "primary", json_get(pods, "primary"), form);
-    add_side(out, "canary", json_get(pods, "canary"), form);
-    if (json_str(pods, "problem")) {
-        strbuf_adds(&line, "  ");
-        quote_line(&line, json_text(pods, "problem"));
-        add_line(out, &line, form);
-    }
+    add_side(rows, "primary", json_get(pods, "primary"));
+    add_side(rows, "canary", json_get(pods, "canary"));
+    quote_line(&line, json_text(pods, "problem"));
+    status_add_row(rows, &line);
 }

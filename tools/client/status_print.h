@@ -16,10 +16,8 @@ struct status_form {
  * docs/reference/ui.md.
  */
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form);
-/* Append the status of one Canary, with its checks and what comes next. */
+/* Append the status of one Canary: what serves, what fails or holds it, and what comes next. */
 void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form);
-/* Append the Pods section of one Canary's status, from the member "pods" of its JSON form. */
-void status_print_pods(struct strbuf *out, const cJSON *pods, const struct status_form *form);
 /*
  * Append a check's value and bounds, as in "request-duration is 900ms, must be at most 500ms". With
  * `is_past`, the text says "was".

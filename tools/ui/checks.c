@@ -6,6 +6,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why.h"
+#include "engine/facts.h"
 #include "engine/pod_split.h"
 
 /* ---- which values belong to the newest release ---- */
@@ -132,6 +133,29 @@ bool checks_never_ran(const struct outlook *o)
             if (last_check_value(&o->last_check, a->metrics[i].name, point, &unused))
                 return false;
     return a->metric_count > 0 && o->last_check.point_count > 0;
+}
+
+bool checks_are_failing(const struct outlook *o)
+{
+    const unsigned wait = o->waiting.what;
+    struct event_text last;
+
+    if (wait == FOR_NEXT_CHECK) /* its last value was bad, although it did not count */
+        return true;
+    if (!(phase_facts[o->status.phase] & F_ANALYSING) ||
+        (o->status.failed_checks == 0 && o->memory.unread_checks == 0) || wait == FOR_WARM_UP ||
+        (wait == FOR_REQUESTS && o->memory.unread_checks == 0))
+        return false;
+    /* A version that crashes loses its pods, and the release then waits for them. */
+    if (o->holder.failed_check || wait == FOR_CANARY)
+        return true;
+    /* A pause or a command hides the failed check as what blocks the release. */
+    if (o->last_check.message == NULL ||
+        !(o->memory.paused || o->canary.spec.suspend || wait == FOR_UNPAUSE ||
+          o->holder.kind == HOLDER_COMMAND || o->holder.kind == HOLDER_SPEC))
+        return false;
+    last = event_text_read(&o->canary.spec, o->last_check.message);
+    return holder_of_event(o, &last).failed_check;
 }
 
 /* ---- the last check of each metric ---- */

@@ -265,6 +265,9 @@ static cJSON *build_side(struct side *s, struct kube_client *kube, const char **
     }
     if (o->canary.spec.in_place)
         set_version_in_place(side, s);
+    else if (target_traits(o->canary.spec.target_kind)->has_replicas)
+        build_set(side, "replicas",
+                  build_int(json_int(json_get(s->workload, "spec"), "replicas", 1)));
     json_free(s->first_pod);
     json_free(s->troubled);
     json_free(s->well);

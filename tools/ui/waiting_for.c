@@ -267,13 +267,19 @@ const struct canary_event *outlook_last_told(const struct outlook *o)
     return NULL;
 }
 
+static const char *advice_if_under_way(const struct outlook *o, enum release_wait wait)
+{
+    return phase_moves(o->status.phase) ? release_wait_advice(wait) : NULL;
+}
+
 /* Describe a release's pause, with who paused it and why if known: "paused by ann: lunch". */
 static struct holder by_person(const struct outlook *o)
 {
     struct holder h = {.kind = HOLDER_PERSON,
                        .needs_person = true,
                        .since_ms = o->waiting.since_ms,
-                       .sentence = "paused"};
+                       .sentence = "paused",
+                       .advice = advice_if_under_way(o, FOR_RESUME)};
 
     if (o->held.reason == FOR_RESUME && held_has_words(&o->held)) {
         h.sentence = o->held.message;
@@ -557,7 +563,8 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
         return (struct holder){.kind = HOLDER_PERSON,
                                .needs_person = phase_moves(o->status.phase) || o->is_pending,
                                .since_ms = o->waiting.since_ms,
-                               .sentence = "its spec says suspend"};
+                               .sentence = "its spec says suspend",
+                               .advice = advice_if_under_way(o, FOR_UNSUSPEND)};
     if (o->record && (o->last_check.message || o->waiting.what != FOR_NOTHING))
         return unless_silent(o, holder_of_record(o), record_due_ms(o), now_ms);
     return by_events(o, now_ms);

@@ -158,7 +158,6 @@ export interface Holder {
   until: string | null;
   advice: string | null;
   /** The advice is to promote. */
-  promoteSkips?: boolean;
 }
 export interface Action {
   action: string;

@@ -190,6 +190,8 @@ test("a queued release names the one ahead of it, until that one ends", limit, a
   await page.getByText("It waits for its turn, behind prod/web").waitFor();
   await setRecord("web", "Succeeded", { began: at, result: "Succeeded" });
   await page.getByText(/^It waits for its turn\.?$/).waitFor();
+  await page.getByRole("link", { name: "pay", exact: true }).click();
+  await page.getByText("It starts when a release ahead of it ends or is paused.").waitFor();
 });
 
 test("a release whose first Event was dropped lists none of the release before", limit, async () => {

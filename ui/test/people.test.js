@@ -199,7 +199,7 @@ test("open the gate that holds a release", async () => {
 test("approve the next step on the command line", async () => {
   const status = async () => (await world.verb("status", "prod/search")).said;
   await until("the button has let it reach three of eleven pods", async () =>
-    /gets three of eleven pods \(27%\)\n[^]*Steps so far: 0, 9, 27%/.test(await status()),
+    /, step 2 of \d+, three of eleven pods \(27%\)\n/.test(await status()),
   );
   assert.equal((await world.verb("approve", "prod/cart")).code, 1, "a release that has ended has nothing to approve");
   assert.equal((await world.verb("resume", "prod/search")).code, 1, "resume approves nothing");

@@ -1,11 +1,21 @@
 #include "adapters/operator/command_advice.h"
 
 #define REVERT "To go back, revert the deploy, so that the target has the previous version again"
-#define RETRY                                                                                      \
-    "To release the rejected version after all, run coalmine retry, and then promote. If you "     \
-    "mean a fix or a revert, do not retry: send the command again once it has reached the target"
+#define TOO_EARLY                                                                                  \
+    "If you mean a fix or a revert, do not retry: send the command again once it has reached the " \
+    "target. "
+#define SEE_STATUS "coalmine status says what the release waits for"
 
-static const char *advice_in_phase(enum command command, enum phase phase)
+static const char *advice_on_promote_after_rollback(const struct release_memory *memory)
+{
+    if (memory->taken_back)
+        return TOO_EARLY "This version went back with its group: " TAKEN_BACK_ADVICE;
+    return TOO_EARLY "To release the rejected version after all, run coalmine retry, and then "
+                     "promote, which gives it all traffic without any check";
+}
+
+static const char *advice_in_phase(enum command command, enum phase phase,
+                                   const struct release_memory *memory)
 {
     const bool promotes = phase == PHASE_PROMOTING || phase == PHASE_FINALISING;
 
@@ -18,13 +28,16 @@ static const char *advice_in_phase(enum command command, enum phase phase)
         return "It has been rolled back already; deploy a fix, or revert the deploy";
     if (command == COMMAND_ABORT)
         return promotes ? REVERT : REVERT "; coalmine promote then skips its checks";
+    if (command != COMMAND_PROMOTE)
+        return SEE_STATUS;
     if (phase == PHASE_FAILED)
-        return RETRY;
+        return advice_on_promote_after_rollback(memory);
     return promotes ? "It is being promoted already; coalmine status shows how far it is"
                     : "Deploy the new version first";
 }
 
-const char *command_advice(enum command command, enum refusal why, enum phase phase)
+const char *command_advice(enum command command, enum refusal why, enum phase phase,
+                           const struct release_memory *memory)
 {
     switch (why) {
     case REFUSED_IN_PHASE:
@@ -34,9 +47,14 @@ const char *command_advice(enum command command, enum refusal why, enum phase ph
     case REFUSED_NOT_PAUSED:
         return "If something else holds the release, coalmine status names it";
     case REFUSED_SUSPENDED:
-        return "Remove spec.suspend, and send the command again";
+        /* An abort after that would race with the next tick, which may promote. */
+        return command == COMMAND_ABORT ? "Revert the deploy first, and then remove spec.suspend"
+                                        : "Remove spec.suspend, and send the command again";
     case REFUSED_ROLLBACK:
-        return command == COMMAND_PAUSE ? "Send the command again once the phase is Failed" : RETRY;
+        if (command == COMMAND_PROMOTE)
+            return advice_on_promote_after_rollback(memory);
+        return command == COMMAND_PAUSE ? "Send the command again once the phase is Failed"
+                                        : "Once the phase is Failed, coalmine status says what to do";
     case REFUSED_PROMOTED:
         return REVERT;
     case REFUSED_CHANGED:
@@ -44,13 +62,14 @@ const char *command_advice(enum command command, enum refusal why, enum phase ph
             return "The target no longer has the failed version; to release it, deploy it again";
         return "If you mean the version that coalmine status shows now, send the command again";
     case REFUSED_AT_REST:
-        return command == COMMAND_ABORT
+        return command != COMMAND_PROMOTE
                    ? "The pause keeps a new version from users; revert it before you resume"
-                   : "Run coalmine resume, and then promote";
+                   : "Run coalmine resume, and then promote, which gives the new version all "
+                     "traffic without any check";
     case REFUSED_NO_MANUAL_STEP:
-        return "Approve when it has reached one, or run coalmine promote to skip all steps";
+        return SEE_STATUS;
     case REFUSED_TARGET_PAUSED:
         return "Then send the command again";
     }
-    return advice_in_phase(command, phase);
+    return advice_in_phase(command, phase, memory);
 }

@@ -181,7 +181,8 @@ static char *message_of(struct op_tick *t, const struct note *n)
         return message;
     return arena_printf(t->arena, "%s. %s", message,
                         command_advice((enum command)n->a, (enum refusal)n->detail,
-                                       (enum phase)t->job->rollout->stored.phase));
+                                       (enum phase)t->job->rollout->stored.phase,
+                                       &t->job->rollout->release.memory));
 }
 
 /* ---- alerts ---- */

@@ -1,0 +1,674 @@
+/*
+ * A user who does what `status` advises never ships a version unchecked. Each kind of wait in the
+ * engine's table is brought about with the failing version podinfo:2, and ended as advised.
+ */
+#include <check.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/release_record.h"
+#include "adapters/operator/command_advice.h"
+#include "testbed/simkube/controllers.h"
+#include "tests/support/suite.h"
+#include "tests/support/user.h"
+
+#define MINUTE_MS INT64_C(60000)
+#define SPEC(members) "{\"spec\":{" members "}}"
+#define WITHOUT(note) "{\"metadata\":{\"annotations\":{\"coalmine.dev/" note "\":null}}}"
+#define GATE_AT(url)                                                                               \
+    SPEC("\"analysis\":{\"webhooks\":[{\"name\":\"gate\",\"type\":\"confirm-rollout\","            \
+         "\"url\":\"" url "\"}]}")
+#define ROUTE "/apis/gateway.networking.k8s.io/v1/namespaces/test/httproutes/podinfo"
+#define STEPS "    stepWeights: [25, 50]\n"
+
+static struct opworld w;
+static enum release_wait tried;
+static bool is_bad_promoted;
+static bool are_new_pods_stuck;
+static cJSON *stuck_pods, *primary_pods; /* a list of names, and an object with them as keys */
+
+static void setup(void)
+{
+    opworld_init(&w, 3);
+    w.primary_metric = 100;
+    is_bad_promoted = false;
+    are_new_pods_stuck = false;
+    stuck_pods = build_list(NULL);
+    primary_pods = build_object(NULL);
+}
+
+static void teardown(void)
+{
+    json_free(stuck_pods);
+    json_free(primary_pods);
+    opworld_release(&w);
+}
+
+static const char *image_of(const cJSON *pod)
+{
+    return json_text(cJSON_GetArrayItem(json_at(pod, "spec", "containers", NULL), 0), "image");
+}
+
+static bool see_pod(const cJSON *pod)
+{
+    const cJSON *metadata = json_get(pod, "metadata");
+    const char *app = json_text(json_get(metadata, "labels"), "app");
+
+    if (strcmp(app, "podinfo-primary") == 0) {
+        is_bad_promoted |= strcmp(image_of(pod), "podinfo:2") == 0;
+        build_set(primary_pods, json_text(metadata, "name"), build_bool(true));
+    }
+    if (!are_new_pods_stuck || strcmp(app, "podinfo") != 0)
+        return true;
+    build_append(stuck_pods, build_str(json_text(metadata, "name")));
+    return false;
+}
+
+static const cJSON *status_of_canary(void)
+{
+    return json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status");
+}
+
+static unsigned recorded_wait(void)
+{
+    cJSON *record = release_record_parse(status_of_canary());
+    const unsigned wait = release_record_waiting(record).what;
+
+    json_free(record);
+    return wait;
+}
+
+static void deploy_bad(void)
+{
+    w.metric = 50;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void deploy_bad_until_its_first_step(void)
+{
+    deploy_bad();
+    user_awaits("step 1 of");
+}
+
+/* ---- a way into each wait, and the way out that its advice names ---- */
+
+static void do_nothing(void)
+{
+}
+
+static void break_service(void)
+{
+    deploy_bad_until_its_first_step();
+    w.refuses_owners = true;
+    opworld_patch(&w, "/api/v1/namespaces/test/services/podinfo-canary",
+                  SPEC("\"selector\":{\"app\":\"other\"}"));
+}
+
+static void correct_service(void)
+{
+    ck_assert(opworld_events_hold(&w, "podinfo-canary"));
+    w.refuses_owners = false;
+}
+
+static void answer_route(const char *status, int64_t generation)
+{
+    struct strbuf patch = STRBUF_INIT;
+
+    strbuf_addf(&patch,
+                "{\"status\":{\"parents\":[{\"controllerName\":\"x\",\"parentRef\":{\"name\":"
+                "\"public\"},\"conditions\":[{\"type\":\"Accepted\",\"status\":\"%s\","
+                "\"reason\":\"Accepted\",\"observedGeneration\":%lld}]}]}}",
+                status, (long long)generation);
+    opworld_patch(&w, ROUTE "/status", strbuf_str(&patch));
+    strbuf_release(&patch);
+}
+
+/* Play a gateway that follows the route for so long. */
+static void accept_route_for(int64_t ms)
+{
+    for (; ms > 0; ms -= 2000) {
+        const cJSON *route =
+            simkube_get(w.k, "gateway.networking.k8s.io", "httproutes", "test", "podinfo");
+
+        answer_route("True", json_int(json_get(route, "metadata"), "generation", 0));
+        user_waits(2000);
+    }
+}
+
+static void stop_the_gateway(void)
+{
+    accept_route_for(MINUTE_MS);
+    deploy_bad();
+}
+
+static void start_the_gateway(void)
+{
+    accept_route_for(3 * MINUTE_MS);
+}
+
+static void stick_primary(void)
+{
+    opworld_annotate(&w, "step-lengths", "25=1m");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 1 of");
+    for (const cJSON *pod = primary_pods->child; pod; pod = pod->next) {
+        ck_assert_int_eq(simkube_set_pod_ready(w.k, "test", pod->string, false), 0);
+        build_append(stuck_pods, build_str(pod->string));
+    }
+}
+
+static void stick_canary(void)
+{
+    are_new_pods_stuck = true;
+    deploy_bad();
+    user_waits(MINUTE_MS);
+}
+
+static void stick_pods_of_second_step(void)
+{
+    opworld_annotate(&w, "step-lengths", "25=1m");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    are_new_pods_stuck = true;
+    user_awaits("(podinfo:2): 0 of 1 ready");
+    ck_assert_int_eq(simkube_set_pod_ready(w.k, "test", stuck_pods->child->valuestring, true), 0);
+}
+
+/* A version that has passed its first step fails from here on. */
+static void repair_pods(void)
+{
+    are_new_pods_stuck = false;
+    w.metric = 50;
+    for (const cJSON *pod = stuck_pods->child; pod; pod = pod->next)
+        (void)simkube_set_pod_ready(w.k, "test", pod->valuestring, true); /* some are gone */
+}
+
+static void break_metric_server(void)
+{
+    deploy_bad_until_its_first_step();
+    opworld_patch(&w, USER_CANARY, SPEC("\"metricsServer\":\"http://chat\""));
+}
+
+static void repair_metric_server(void)
+{
+    opworld_patch(&w, USER_CANARY, SPEC("\"metricsServer\":null"));
+}
+
+static void reach_bake_time(void)
+{
+    opworld_annotate(&w, "watch", "5m");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("100% of the traffic");
+    w.metric = 50;
+}
+
+/* This server has no series, as if neither version got requests. */
+static void stop_traffic(void)
+{
+    opworld_patch(&w, USER_CANARY, SPEC("\"metricsServer\":\"http://empty\""));
+    deploy_bad();
+}
+
+static void send_traffic(void)
+{
+    repair_metric_server();
+}
+
+static void delete_target(void)
+{
+    deploy_bad_until_its_first_step();
+    opworld_delete(&w, USER_TARGET);
+}
+
+static void create_target(void)
+{
+    opworld_apply(&w, opworld_podinfo);
+    deploy_bad();
+}
+
+static void break_spec(void)
+{
+    opworld_annotate(&w, "step-lengths", "25=2h");
+    opworld_annotate(&w, "window", "Mon 9-10"); /* too short for the release */
+    deploy_bad();
+}
+
+static void correct_spec(void)
+{
+    opworld_patch(&w, USER_CANARY, WITHOUT("window"));
+}
+
+static void close_gate(void)
+{
+    w.hooks_allow = false;
+    deploy_bad();
+}
+
+static void open_gate(void)
+{
+    w.hooks_allow = true;
+}
+
+static void close_window(void)
+{
+    opworld_annotate(&w, "window", "Mon 9-10");
+    deploy_bad();
+}
+
+static void remove_window(void)
+{
+    opworld_patch(&w, USER_CANARY, WITHOUT("window"));
+}
+
+static void add_other(const char *annotations, const char *analysis)
+{
+    struct strbuf yaml = STRBUF_INIT;
+
+    strbuf_addf(&yaml,
+                "{apiVersion: apps/v1, kind: Deployment, metadata: {name: api, namespace: test},"
+                " spec: {selector: {matchLabels: {app: api}}, template: {metadata: {labels:"
+                " {app: api}}, spec: {containers: [{name: api, image: 'api:1'}]}}}}\n---\n"
+                "{apiVersion: flagger.app/v1beta1, kind: Canary,"
+                " metadata: {name: api, namespace: test, annotations: {%s}},"
+                " spec: {provider: istio, service: {port: 80},"
+                " targetRef: {apiVersion: apps/v1, kind: Deployment, name: api},"
+                " analysis: {interval: 10s, threshold: 2, %s}}}\n",
+                annotations, analysis);
+    opworld_apply(&w, strbuf_str(&yaml));
+    strbuf_release(&yaml);
+    user_waits(MINUTE_MS);
+}
+
+static void fill_queue(void)
+{
+    add_other("", "maxWeight: 99, stepWeight: 1");
+    opworld_set_image(&w, "api", "api:2");
+    user_waits(MINUTE_MS);
+    deploy_bad();
+}
+
+static void pause_other(void)
+{
+    user_sends("api", "pause");
+}
+
+static void join_group(const char *analysis)
+{
+    opworld_annotate(&w, "group", "shop");
+    add_other("coalmine.dev/group: shop", analysis);
+    opworld_set_image(&w, "api", "api:2");
+}
+
+static void hold_group(void)
+{
+    join_group("stepWeights: [25, 50]");
+    user_sends("api", "pause");
+    deploy_bad();
+}
+
+static void resume_other(void)
+{
+    ck_assert_ptr_nonnull(strstr(user_status(), "api.test"));
+    user_sends("api", "resume");
+}
+
+static void pause_release(void)
+{
+    deploy_bad_until_its_first_step();
+    user_sends("podinfo", "pause");
+}
+
+static void resume_release(void)
+{
+    user_sends("podinfo", "resume");
+}
+
+static void suspend(void)
+{
+    deploy_bad_until_its_first_step();
+    opworld_patch(&w, USER_CANARY, SPEC("\"suspend\":true"));
+}
+
+static void unsuspend(void)
+{
+    opworld_patch(&w, USER_CANARY, SPEC("\"suspend\":null"));
+}
+
+/* This version passes its checks, so only the person's abort keeps it back. */
+static void edit_config_after_abort(void)
+{
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 1 of");
+    user_sends("podinfo", "abort");
+    opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"b\"}}");
+}
+
+static void revert(void)
+{
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+}
+
+static void reach_manual_step(void)
+{
+    opworld_annotate(&w, "step-lengths", "25=manual");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+}
+
+static void approve(void)
+{
+    user_sends("podinfo", "approve");
+    user_awaits("step 2 of");
+    w.metric = 50;
+}
+
+static void deploy_after_rollback(void)
+{
+    w.metric = 50;
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    user_awaits("Failed");
+    deploy_bad();
+}
+
+static void deploy_at_zero(void)
+{
+    opworld_patch(&w, USER_TARGET, SPEC("\"replicas\":0"));
+    user_waits(MINUTE_MS);
+    deploy_bad();
+}
+
+static void scale_up(void)
+{
+    opworld_patch(&w, USER_TARGET, SPEC("\"replicas\":4"));
+}
+
+static void pause_deployment(void)
+{
+    deploy_bad_until_its_first_step();
+    opworld_patch(&w, USER_TARGET, SPEC("\"paused\":true"));
+}
+
+static void resume_deployment(void)
+{
+    opworld_patch(&w, USER_TARGET, SPEC("\"paused\":false"));
+}
+
+static void deploy_slow_version(void)
+{
+    opworld_annotate(&w, "warm-up", "1m");
+    opworld_patch(&w, USER_CANARY,
+                  SPEC("\"analysis\":{\"metrics\":[{\"name\":\"request-duration\","
+                       "\"thresholdRange\":{\"max\":10}}]}"));
+    deploy_bad();
+}
+
+static void forgive_one_check(void)
+{
+    opworld_patch(&w, USER_CANARY,
+                  SPEC("\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\","
+                       "\"thresholdRange\":{\"min\":99},\"interval\":\"10s\"}]}"));
+    opworld_annotate(&w, "judge.request-success-rate", "consecutive k=2");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 2 of");
+    w.metric = 50;
+}
+
+enum mode { BY_ISTIO, BY_GATEWAY, BY_PODS, IN_PLACE };
+
+/* clang-format off */
+static const struct way_out {
+    void (*bring_about)(void);
+    const char *advice; /* what `status` says then, and `follow` does */
+    void (*follow)(void);
+    enum mode mode;
+} ways_out[FOR_COUNT] = {
+    [FOR_OBJECTS]      = {break_service, "its Events name the object", correct_service},
+    [FOR_ROUTES]       = {stop_the_gateway, "the status of its route", start_the_gateway, BY_GATEWAY},
+    [FOR_PRIMARY]      = {stick_primary, "find out why they are not ready", repair_pods},
+    [FOR_CANARY]       = {stick_canary, "find out why they are not ready", repair_pods},
+    [FOR_METRICS]      = {break_metric_server, "look at the metric source", repair_metric_server},
+    [FOR_WATCH_USERS]  = {reach_bake_time, "", do_nothing},
+    [FOR_REQUESTS]     = {stop_traffic, "send traffic", send_traffic},
+    [FOR_MISSING_PODS] = {stick_pods_of_second_step, "find out why they are not", repair_pods, BY_PODS},
+    [FOR_TARGET]       = {delete_target, "create the target again", create_target},
+    [FOR_SPEC]         = {break_spec, "correct the Canary", correct_spec},
+    [FOR_GATE]         = {close_gate, "have the gate opened", open_gate},
+    [FOR_WINDOW]       = {close_window, "change coalmine.dev/window", remove_window},
+    [FOR_TURN]         = {fill_queue, "when a release ahead of it ends or is paused", pause_other},
+    [FOR_GROUP]        = {hold_group, "look at the member that is named", resume_other},
+    [FOR_RESUME]       = {pause_release, "run coalmine resume", resume_release},
+    [FOR_UNSUSPEND]    = {suspend, "remove spec.suspend", unsuspend},
+    [FOR_RETRY]        = {edit_config_after_abort, "deploy a fix, or revert", revert},
+    [FOR_APPROVAL]     = {reach_manual_step, "run coalmine approve", approve},
+    [FOR_OLD_ERRORS]   = {deploy_after_rollback, "that ends by itself", do_nothing},
+    [FOR_REPLICAS]     = {deploy_at_zero, "when the Deployment has pods again", scale_up, IN_PLACE},
+    [FOR_UNPAUSE]      = {pause_deployment, "run kubectl rollout resume", resume_deployment, IN_PLACE},
+    [FOR_WARM_UP]      = {deploy_slow_version, "warming up", do_nothing},
+    [FOR_NEXT_CHECK]   = {forgive_one_check, "its next check", do_nothing},
+};
+/* clang-format on */
+
+static void install(enum mode mode)
+{
+    static const char *const providers[] = {"istio", "gatewayapi:v1", "kubernetes", "kubernetes"};
+
+    opworld_install(&w, providers[mode], STEPS);
+    opworld_patch(&w, USER_TARGET, SPEC("\"replicas\":4"));
+    if (mode == BY_PODS)
+        opworld_annotate(&w, "weight-by", "pods");
+    if (mode == IN_PLACE)
+        opworld_annotate(&w, "in-place", "true");
+    if (mode != BY_GATEWAY)
+        return;
+    opworld_apply(&w, "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition,"
+                      " metadata: {name: httproutes.gateway.networking.k8s.io},"
+                      " spec: {group: gateway.networking.k8s.io, scope: Namespaced,"
+                      " names: {plural: httproutes, singular: httproute, kind: HTTPRoute},"
+                      " versions: [{name: v1, served: true, storage: true,"
+                      " subresources: {status: {}}, schema: {openAPIV3Schema: {type: object,"
+                      " x-kubernetes-preserve-unknown-fields: true}}}]}}\n");
+    opworld_patch(&w, USER_CANARY, SPEC("\"service\":{\"gatewayRefs\":[{\"name\":\"public\"}]}"));
+}
+
+static void settle(void)
+{
+    user_watches_pods(see_pod);
+    user_waits(2 * MINUTE_MS);
+}
+
+static void expect_on_screen(const char *words)
+{
+    const char *screen = user_status();
+
+    ck_assert_msg(strstr(screen, words), "no '%s' in:\n%s", words, screen);
+}
+
+static void refuse_on_screen(const char *words)
+{
+    const char *screen = user_status();
+
+    ck_assert_msg(!strstr(screen, words), "'%s' in:\n%s", words, screen);
+}
+
+static void expect_no_offer_of_promote(void)
+{
+    char *conditions = json_print(status_of_canary());
+
+    refuse_on_screen("coalmine promote");
+    ck_assert_msg(!strstr(conditions, "coalmine promote"), "%s", conditions);
+    ck_assert(!opworld_events_hold(&w, "coalmine promote"));
+    free(conditions);
+}
+
+static void expect_rollback_by_checks(void)
+{
+    user_awaits("→ podinfo:2  Failed");
+    expect_on_screen("is required");
+    user_awaits("(podinfo:1): 4 of 4 ready, 4 with traffic");
+    ck_assert(!is_bad_promoted);
+}
+
+static void follow_advice(void)
+{
+    const struct way_out *way = &ways_out[tried];
+
+    settle();
+    way->bring_about();
+    /* The bake time's wait for traffic ends within its tick, so it is never recorded. */
+    for (int i = 0; tried != FOR_WATCH_USERS && recorded_wait() != tried; i++) {
+        ck_assert_msg(i < 300, "no wait for %s:\n%s", release_wait_name(tried), user_status());
+        user_waits(1000);
+    }
+    expect_on_screen(way->advice);
+    expect_no_offer_of_promote();
+    way->follow();
+    if (tried != FOR_RETRY) {
+        expect_rollback_by_checks();
+        return;
+    }
+    user_awaits("Succeeded");
+    expect_on_screen("this version serves now: podinfo:1");
+    ck_assert(!is_bad_promoted);
+}
+
+START_TEST(the_advice_for_each_wait_stops_a_bad_version)
+{
+    tried = (enum release_wait)_i;
+    ck_assert_msg(ways_out[tried].follow, "add a way out of '%s'", release_wait_name(tried));
+    ck_assert_ptr_null(strstr(release_wait_advice(tried), "promote"));
+    w.options.limits.all = tried == FOR_TURN;
+    install(ways_out[tried].mode);
+    user_acts(&w, follow_advice);
+}
+END_TEST
+
+/* ---- advice that belongs to no wait of the table ---- */
+
+static void remove_gate_that_is_down(void)
+{
+    settle();
+    opworld_patch(&w, USER_CANARY, GATE_AT("http://chat/"));
+    deploy_bad();
+    user_awaits("repair the gate or its URL, or remove it from the Canary's manifest");
+    expect_no_offer_of_promote();
+    opworld_patch(&w, USER_CANARY, SPEC("\"analysis\":{\"webhooks\":null}"));
+    expect_rollback_by_checks();
+}
+
+static void approve_while_checks_fail(void)
+{
+    settle();
+    deploy_bad_until_its_first_step();
+    user_sends("podinfo", "approve");
+    ck_assert(opworld_events_hold(&w, "coalmine status says what the release waits for"));
+    expect_no_offer_of_promote();
+    expect_rollback_by_checks();
+}
+
+static void promote_and_await(const char *image, const char *serving)
+{
+    opworld_set_image(&w, "podinfo", image);
+    user_sends("podinfo", "promote");
+    user_awaits(serving);
+}
+
+static void deploy_reverted_version_again(void)
+{
+    settle();
+    promote_and_await("podinfo:2", "this version serves now: podinfo:2");
+    opworld_set_image(&w, "podinfo", "podinfo:1");
+    user_awaits("To release it without any check, run coalmine promote test/podinfo");
+    promote_and_await("podinfo:1", "this version serves now: podinfo:1");
+    is_bad_promoted = false;
+    deploy_bad_until_its_first_step();
+    expect_no_offer_of_promote();
+    expect_rollback_by_checks();
+}
+
+static void edit_after_abort(void)
+{
+    settle();
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 1 of");
+    user_sends("podinfo", "abort");
+    opworld_patch(&w, USER_TARGET, SPEC("\"minReadySeconds\":1"));
+    user_awaits("with the next promotion");
+    refuse_on_screen("change the pod template");
+    ck_assert(!opworld_events_hold(&w, "change the pod template"));
+}
+
+static void abort_while_suspended(void)
+{
+    settle();
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 2 of 2");
+    opworld_patch(&w, USER_CANARY, SPEC("\"suspend\":true"));
+    user_sends("podinfo", "abort");
+    ck_assert(opworld_events_hold(&w, "Revert the deploy first, and then remove spec.suspend"));
+    revert();
+    unsuspend();
+    user_awaits("that release was cancelled");
+    ck_assert(!is_bad_promoted);
+}
+
+static void go_back_with_group(void)
+{
+    settle();
+    join_group("stepWeights: [25, 50]");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    user_awaits("step 1 of");
+    user_sends("api", "abort");
+    user_awaits(TAKEN_BACK_ADVICE);
+    user_sends("podinfo", "promote");
+    ck_assert(opworld_events_hold(&w, "went back with its group: " TAKEN_BACK_ADVICE));
+    ck_assert(!opworld_events_hold(&w, "coalmine retry"));
+    refuse_on_screen("coalmine retry");
+    user_sends("api", "retry");
+    user_awaits("Succeeded");
+    user_waits(MINUTE_MS);
+    ck_assert_str_eq(opworld_status(&w, "api", "phase"), "Succeeded");
+}
+
+static void (*const situations[])(void) = {remove_gate_that_is_down,      approve_while_checks_fail,
+                                           deploy_reverted_version_again, edit_after_abort,
+                                           abort_while_suspended,         go_back_with_group};
+
+START_TEST(other_advice_releases_nothing_unchecked_or_alone)
+{
+    install(BY_ISTIO);
+    user_acts(&w, situations[_i]);
+}
+END_TEST
+
+START_TEST(a_refusal_offers_promote_only_for_a_revert_or_to_promote)
+{
+    const enum command command = (enum command)_i;
+
+    for (unsigned why = REFUSED_IN_PHASE; why <= REFUSED_NO_MANUAL_STEP; why++) {
+        for (unsigned phase = 0; phase < PHASE_COUNT; phase++) {
+            const char *advice = command_advice(command, (enum refusal)why, (enum phase)phase,
+                                                &(struct release_memory){0});
+
+            if (!strstr(advice, "coalmine promote") && !strstr(advice, "then promote"))
+                continue;
+            ck_assert_msg(command == COMMAND_PROMOTE || strstr(advice, "revert the deploy"), "%s",
+                          advice);
+            ck_assert_msg(strstr(advice, "without any check") || strstr(advice, "skips its checks"),
+                          "%s", advice);
+        }
+    }
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("advice", .setup = setup, .teardown = teardown),
+    TEST_RANGE(the_advice_for_each_wait_stops_a_bad_version, FOR_NOTHING + 1, FOR_COUNT),
+    TEST_EACH(other_advice_releases_nothing_unchecked_or_alone, situations),
+    GROUP("refusals"),
+    TEST_RANGE(a_refusal_offers_promote_only_for_a_revert_or_to_promote, COMMAND_PROMOTE,
+               COMMAND_LAST + 1),
+};
+
+int main(void)
+{
+    return suite_run("advice", tests, COUNT(tests));
+}
