@@ -15,6 +15,7 @@
 #define ANNOTATION_PREFIX "coalmine.dev/"
 #define ANNOTATION_BLANKS " \n" /* all that annotation_take_text() leaves */
 #define FILTERS_ANNOTATION ANNOTATION_PREFIX "route-filters"
+#define ROUTE_KIND_ANNOTATION ANNOTATION_PREFIX "route-kind"
 #define TESTERS_ANNOTATION ANNOTATION_PREFIX "testers"
 
 /* clang-format off */

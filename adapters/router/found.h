@@ -28,6 +28,8 @@ void given_note_setting(struct call *c, const char *setting);
  */
 cJSON *given_record_alone(const cJSON *live, const cJSON *labels, const cJSON *annotations);
 
+/* Has the operator left no note or mark on this object? So it is after it has been given back. */
+bool found_has_no_marks(const cJSON *live);
 /* Is this object still as somebody else made it? */
 bool found_is_untouched(const struct call *c, const cJSON *live);
 

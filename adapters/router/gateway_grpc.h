@@ -5,10 +5,8 @@
 #ifndef COALMINE_ROUTER_GATEWAY_GRPC_H
 #define COALMINE_ROUTER_GATEWAY_GRPC_H
 
+#include "adapters/manifest/annotations.h"
 #include "adapters/router/build.h"
-
-/* The annotation of a Canary whose value GRPCRoute asks for it. */
-#define ROUTE_KIND_ANNOTATION "coalmine.dev/route-kind"
 
 /* Choose the kind of route, HTTPRoute or GRPCRoute, by the provider and the Canary's annotation. */
 const struct resource *gateway_route_kind(const char *provider, const cJSON *canary);

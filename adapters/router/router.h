@@ -98,6 +98,8 @@ int router_set(const struct router_request *q, const struct routing *routing,
 /* Give the canary this weight, and change nothing else of what is there: lead_back.c. */
 int router_set_weight(const struct router_request *q, int64_t canary, struct object_plan *ret_plan);
 int router_finalize(const struct router_request *q, struct object_plan *ret_plan);
+/* Delete the canary Ingress that the operator has made for the Canary's ingressRef, if any. */
+int router_drop_ingress(const struct router_request *q, struct object_plan *ret_plan);
 /*
  * If the plan of router_reconcile() or router_finalize() moves users to another Service, turn it
  * into the next stage of that move (stages.c) and return true. Then write it, give the proxies time

@@ -527,6 +527,15 @@ bool service_has_found_selector(const cJSON *live)
     return has;
 }
 
+/* A second try must not replace the selector that the first one has restored. */
+static bool is_given_back(struct call *c, const cJSON *live)
+{
+    const cJSON *selector = json_at(live, "spec", "selector", NULL);
+
+    return found_has_no_marks(live) && !json_is_empty(selector) && !selects_primary(c, selector) &&
+           !misses_target(c, selector);
+}
+
 static void finalize_apex(struct call *c, const cJSON *ports)
 {
     struct wanted_service apex = {c->names.apex, NULL, false, ports, NULL};
@@ -542,6 +551,8 @@ static void finalize_apex(struct call *c, const cJSON *ports)
     text = json_str(json_at(live, "metadata", "annotations", NULL), KUBECTL_ANNOTATION);
     if (has_canary_owner(live)) {
         json_free(live); /* goes with the Canary */
+    } else if (deviates(c->options, GIVE_BACK) && is_given_back(c, live)) {
+        json_free(live);
     } else if (deviates(c->options, GIVE_BACK)) {
         give_apex_back(c, live);
     } else if (text != NULL) {

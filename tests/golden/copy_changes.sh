@@ -349,7 +349,7 @@ test_check_and_init_name_what_stops_a_takeover() {
     check
     says CM722
     says 'applies mirror to /web'
-    init
+    exits 1 "$coalmine" init app.yaml --name web
     says CM722
     application
     route web public shop.test /api

@@ -13,6 +13,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/release_record.h"
 #include "adapters/operator/target_version.h"
+#include "adapters/router/reach.h"
 #include "engine/enough_pods.h"
 #include "engine/facts.h"
 
@@ -86,17 +87,27 @@ static const char *left_name(const cJSON *state, const char *member, const char 
     return strcmp(noted, now) != 0 ? noted : "";
 }
 
-#define SERVICES_MAX 16
-
-/*
- * The names that the Service had before edits of service.name, or NULL. Clients still use them, so
- * these Services select the primary until the Canary is deleted.
- */
-static cJSON *services_left(const struct op_tick *t, const cJSON *before)
+/* The value of coalmine.dev/route-kind that is in effect, or "" for the default. */
+static const char *route_kind_now(const struct op_tick *t)
 {
-    const char *noted = json_text(before, "service"), *now = t->decoded->objects.apex;
+    return reach_resource(t->decoded, t->canary) == &RESOURCE_GATEWAY_V1_GRPCROUTE ? "GRPCRoute"
+                                                                                   : "";
+}
+
+/* The Ingress that has a canary Ingress beside it, or "". */
+static const char *ingress_of(const struct op_tick *t)
+{
+    return reach_weighted_resource(t->decoded, t->canary) == &RESOURCE_INGRESS
+               ? t->decoded->objects.ingress.name
+               : "";
+}
+
+#define NAMES_MAX 16
+
+/* List the `noted` name and the `known` earlier ones, except the current one. NULL if none is left. */
+static cJSON *names_left(const char *noted, const cJSON *known, const char *now)
+{
     cJSON *names = build_list(NULL);
-    const cJSON *known = json_get(before, "services");
 
     for (const cJSON *n = known ? known->child : NULL; n; n = n->next) {
         if (cJSON_IsString(n) && strcmp(n->valuestring, now) != 0 &&
@@ -105,12 +116,28 @@ static cJSON *services_left(const struct op_tick *t, const cJSON *before)
     }
     if (*noted != '\0' && strcmp(noted, now) != 0)
         build_append(names, build_str(noted));
-    while (cJSON_GetArraySize(names) > SERVICES_MAX)
+    while (cJSON_GetArraySize(names) > NAMES_MAX)
         cJSON_DeleteItemFromArray(names, 0);
     if (cJSON_GetArraySize(names) > 0)
         return names;
     json_free(names);
     return NULL;
+}
+
+/*
+ * The names that the Service had before edits of service.name, or NULL. Clients still use them, so
+ * these Services select the primary until the Canary is deleted.
+ */
+static cJSON *services_left(const struct op_tick *t, const cJSON *before)
+{
+    return names_left(json_text(before, "service"), json_get(before, "services"),
+                      t->decoded->objects.apex);
+}
+
+/* The Ingresses that the Canary referred to before, and whose canary Ingress may remain; or NULL. */
+static cJSON *ingresses_left(const struct op_tick *t, const cJSON *before)
+{
+    return names_left(json_text(before, "ingress"), json_get(before, "ingresses"), ingress_of(t));
 }
 
 static void note_services(struct op_tick *t, cJSON *state, const cJSON *before)
@@ -135,38 +162,47 @@ static void note_text(cJSON *state, const char *name, const char *text)
 
 /* Note what the Canary has now. What it had before stays noted until it has been given back. */
 static void note_managed_objects(struct op_tick *t, cJSON *state, const cJSON *before,
-                                 bool left_scaler, bool left_provider)
+                                 struct given_back back)
 {
-    const char *scaler = left_scaler ? "" : json_text(before, "scaler"),
-               *provider = left_provider ? "" : json_text(before, "provider");
+    const char *scaler = back.scaler ? "" : json_text(before, "scaler"),
+               *provider = back.provider ? "" : json_text(before, "provider");
 
     note_text(state, "scaler", *scaler ? scaler : scaler_of(t));
     note_text(state, "provider", *provider ? provider : t->decoded->spec.provider);
+    note_text(state, "routeKind", *provider ? json_text(before, "routeKind") : route_kind_now(t));
     note_services(t, state, before);
+    note_text(state, "ingress", ingress_of(t));
+    build_set_or_remove(state, "ingresses", back.ingresses ? NULL : ingresses_left(t, before));
     if (t->job->keep->served_all > 0)
         build_set(state, "pods", build_int(t->job->keep->served_all));
 }
 
-static bool has_left_service(const struct op_tick *t, const cJSON *before)
+/* Does the state lack the current name of the Service or of the Ingress? */
+static bool has_old_names(const struct op_tick *t, const cJSON *before)
 {
-    const char *noted = json_text(before, "service");
-
-    return *noted != '\0' && strcmp(noted, t->decoded->objects.apex) != 0;
+    return *left_name(before, "service", t->decoded->objects.apex) != '\0' ||
+           (before && strcmp(json_text(before, "ingress"), ingress_of(t)) != 0);
 }
 
 void left_behind_read(struct op_tick *t, struct left_behind *ret)
 {
     cJSON *state = state_now(t);
+    const char *kind = json_text(state, "routeKind");
 
     *ret = (struct left_behind){.state = state,
                                 .scaler = left_name(state, "scaler", scaler_of(t)),
                                 .provider = left_name(state, "provider", t->decoded->spec.provider),
-                                .services = services_left(t, state)};
+                                .route_kind = kind,
+                                .services = services_left(t, state),
+                                .ingresses = ingresses_left(t, state)};
+    if (strcmp(kind, route_kind_now(t)) != 0)
+        ret->provider = json_text(state, "provider");
 }
 
 void left_behind_release(struct left_behind *left)
 {
     json_free(left->services);
+    json_free(left->ingresses);
     json_free(left->state);
 }
 
@@ -197,7 +233,7 @@ cJSON *state_build(struct op_tick *t, const struct release_memory *memory)
 {
     cJSON *state = release_json(t, memory), *before = state_now(t);
 
-    note_managed_objects(t, state, before, false, false);
+    note_managed_objects(t, state, before, (struct given_back){0});
     if (t->job->rollout->stored.phase == PHASE_WAITING)
         build_set(state, "waits", build_copy(json_get(before, "waits")));
     json_free(before);
@@ -387,7 +423,7 @@ static bool annotation_misleads(struct op_tick *t, const cJSON *state)
     return state && (text == NULL || has.paused != is.paused || has.aborted != is.aborted);
 }
 
-void state_keep(struct op_tick *t, bool scaler_is_back, bool provider_is_back)
+void state_keep(struct op_tick *t, struct given_back back)
 {
     const char *applied;
     cJSON *before, *seen, *held, *failed, *waits;
@@ -400,7 +436,7 @@ void state_keep(struct op_tick *t, bool scaler_is_back, bool provider_is_back)
     held = held_json(t);
     failed = failures_json(t);
     waits = waiting_json(t, json_get(before, "waits"));
-    if (!scaler_is_back && !provider_is_back && !has_left_service(t, before) &&
+    if (!back.scaler && !back.provider && !back.ingresses && !has_old_names(t, before) &&
         is_kept(before, "target", seen) && is_kept(before, "held", held) &&
         is_kept(before, "failed", failed) && json_equal(json_get(before, "waits"), waits) &&
         !annotation_misleads(t, before)) {
@@ -416,7 +452,7 @@ void state_keep(struct op_tick *t, bool scaler_is_back, bool provider_is_back)
         build_set(state, "failed", failed);
         json_remove(state, "waits");
         build_set(state, "waits", waits);
-        note_managed_objects(t, state, before, scaler_is_back, provider_is_back);
+        note_managed_objects(t, state, before, back);
         (void)state_store(t, state); /* if this fails, the next tick writes it */
     }
     json_free(before);

@@ -103,7 +103,7 @@
 {{- if or (contains ",nginx," $providers) (contains ",skipper," $providers) }}
 - apiGroups: [networking.k8s.io]
   resources: [ingresses]
-  verbs: [get, list, watch, create, update{{ if contains ",skipper," $providers }}, delete{{ end }}]
+  verbs: [get, list, watch, create, update, delete]
 {{- end }}
 {{- if contains ",traefik," $providers }}
 - apiGroups: [traefik.io]

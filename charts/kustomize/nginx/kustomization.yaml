@@ -11,4 +11,4 @@ patches:
   patch: |
     - op: add
       path: /rules/-
-      value: {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [get, list, watch, create, update]}
+      value: {apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [get, list, watch, create, update, delete]}
