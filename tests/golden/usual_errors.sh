@@ -198,10 +198,11 @@ test_a_new_canary_says_what_it_stops() {
     verdict_is "? *$stops*are assumed)*--save-series*"
     service 200 0.1%
     compare 0 series.yaml
-    verdict_is "? *$stops latency; the saved series lack the values of request-4xx-rate."
-    sed -i /4xx/d new.yaml
-    compare 0 series.yaml
     verdict_is "✓ *$stops latency. This verdict knows only one moment*"
+    echo '      - {name: queue, query: sum(queue), thresholdRange: {max: 9}}' >>new.yaml
+    compare 0 series.yaml
+    verdict_is '? *the saved series lack the values of queue.'
+    sed -i '$d' new.yaml
     service 200 3%
     compare 0 series.yaml
     verdict_is '✗ *rolls back * healthy releases, because metric request-success-rate is usually 97*'

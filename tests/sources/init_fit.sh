@@ -98,14 +98,6 @@ test_office_hours_get_the_canary_of_their_days() {
     says 'Not covered: a quick revert'
 }
 
-test_the_saved_week_has_the_rate_of_the_nights() {
-    init office --save-series series.yaml
-    grep -E 'T03:00:00Z, +0.05,' series.yaml
-    exits 1 grep requestsAtNight series.yaml
-    init closed --save-series series.yaml
-    grep -E 'T03:00:00Z, +0]' series.yaml
-}
-
 test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
     init closed
     says 'max-wait=24h'

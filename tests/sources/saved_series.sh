@@ -49,6 +49,11 @@ for name in "${servers[@]}"; do
     init --prometheus "$address" --queries --save-series "$dir/series.yaml" >"$dir/$name.yaml"
     init --prometheus "$address" >"$dir/named.yaml"
     "$coalmine" test --require-expect "$dir/named.yaml" "$dir/series.yaml" >"$dir/out" 2>&1 || fail "$name with named series: $(cat "$dir/out")"
+    for canary in named "$name"; do # the pull request that adds it
+        { cat "$dir/app.yaml"; echo ---; cat "$dir/$canary.yaml"; } >"$dir/added.yaml"
+        "$coalmine" diff "$dir/app.yaml" "$dir/added.yaml" "$dir/series.yaml" >"$dir/out" 2>&1
+        grep -q '^✓' "$dir/out" || fail "$name, $canary.yaml: $(head -n 3 "$dir/out")"
+    done
     try_edits "$dir/$name.yaml" "$dir/series.yaml" "$dir/$name"
     # A mean has no quantile and no buckets to lose.
     [ "$applied" = "$(grep -q histogram_quantile "$dir/$name.yaml" && echo 10 || echo 8)" ] || fail "$name: $applied edits apply"
@@ -56,7 +61,7 @@ done
 
 write_app quiet
 init --prometheus "$address" --save-series "$dir/series.yaml" >/dev/null
-grep -q '^  latency: .*p50: 101ms,' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
+grep -q '^  latency: {mean: 101ms}' "$dir/series.yaml" || fail "a quiet service is measured over all six hours: $(cat "$dir/said" "$dir/series.yaml")"
 
 # Users made 100 requests in 30 seconds.
 write_app flask

@@ -6,7 +6,7 @@ command -v promtool >/dev/null || skip 'no promtool'
 command -v prometheus >/dev/null || skip 'no prometheus'
 now=$(($(date +%s) / 60 * 60))
 
-# service NAME DAYS BUCKETS ERRORS [IS-SCRAPED]: 100 requests a second. The last two are expressions of awk, in `minute` (of the day) and `ago` (hours).
+# service NAME DAYS BUCKETS ERRORS [IS-SCRAPED [RPS]]: the last three are expressions of awk, in `minute` (of the day) and `ago` (hours).
 # 88% take up to 100ms and the others up to 250ms, so Prometheus puts the p90 at 125ms. Without BUCKETS, it has a summary.
 service() {
     awk -v name="$1" -v first=$((now - $2 * 86400)) -v now="$now" -v last="$((4 + $3))" 'BEGIN {
@@ -21,7 +21,7 @@ service() {
                 ago = (now - t) / 3600; minute = int(t % 86400 / 60); errors = '"$4"'
                 if ('"${5:-1}"')
                     printf "%s{namespace=\"shop\",pod=\"%s-5d4f8b7c9-x2k4p\"%s} %d %d\n", metric, name, label, n, t + 7
-                n += step * 100 * (i == 1 ? 1 - errors : i == 2 ? errors : part[i])
+                n += step * ('"${6:-100}"') * (i == 1 ? 1 - errors : i == 2 ? errors : part[i])
             }
         }
     }'
@@ -30,6 +30,7 @@ service() {
     service bursts 3 6 'minute % 120 >= 17 && minute % 120 < 20 && ago > 1 ? 0.03 : 0.0005'
     service restless 7 0 'minute % 20 < 2 && ago > 1 ? 0.02 : 0'
     service gap 2 0 0.001 'ago < 20 || ago > 30'
+    service office 2 0 0 1 'minute >= 480 || ago < 1 ? 5 : minute >= 240 ? 0.5 : 0'
     echo '# EOF'
 } >"$work/history"
 exits 0 promtool tsdb create-blocks-from openmetrics --max-block-duration=1000h "$work/history" "$work/data"
@@ -75,7 +76,7 @@ rows() { grep -c '^      - \[' series.yaml; }
 test_a_bake_time_loses_as_many_releases_as_in_the_history() {
     local truth
     save bursts
-    grep -E 'T[0-9]{2}:1[78]:00Z, +100, +3%' series.yaml
+    grep -E 'T[0-9]{2}:1[78]:00Z, +[0-9.]+, +3%' series.yaml
     policy 400 >old.yaml
     policy 400 'coalmine.dev/watch: 20m' >new.yaml
     exits 0 "$coalmine" audit old.yaml app.yaml --prometheus "http://$address" --since 3d --runs 100 --max-false-rollbacks 50% --history history.db
@@ -106,6 +107,24 @@ test_hours_without_scrapes_are_one_row_without_data() {
     save gap
     equals "$(grep -c 'Z, *no data]' series.yaml)" 1
     [ "$(rows)" -le 42 ]
+}
+
+test_the_nights_are_rows_of_the_table() {
+    save office
+    grep -E 'T06:00:00Z, +0.5,' series.yaml
+    grep -E 'T02:00:00Z, +0]' series.yaml
+    exits 1 grep requestsAtNight series.yaml
+}
+
+test_the_pull_request_that_adds_the_canary_of_init_gets_a_check_mark() {
+    local queries
+    for queries in '' --queries; do
+        save gap $queries
+        { cat app.yaml; echo ---; cat canary.yaml; } >added.yaml
+        grep 4xx-rate canary.yaml
+        exits 0 "$coalmine" diff app.yaml added.yaml series.yaml
+        says '✓ **Test:**'
+    done
 }
 
 run_cases

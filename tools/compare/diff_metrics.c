@@ -58,7 +58,8 @@ const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *bef
         const struct metric_spec *m = &a->metrics[i];
         const struct metric_spec *old = before ? metrics_counterpart(after, i, before) : NULL;
 
-        if (m->observe_only || usual_is_known(after, i))
+        if (m->observe_only || usual_is_known(after, i) ||
+            (!before && usual_counts_only_4xx(after, m->name)))
             continue;
         if (!old || metrics_allows_more(m, old) || !has_same_test(&old->judge, &m->judge))
             return m;

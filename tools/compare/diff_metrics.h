@@ -21,7 +21,8 @@ const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
                                                 const struct whatif_setup *other);
 /*
  * Find the first new or stricter metric of `after` that can fail a release, and whose usual values
- * are not known, or return NULL. A changed statistical test counts too. `before` may be NULL.
+ * are not known, or return NULL. A changed statistical test counts too. `before` is NULL for a new
+ * Canary, whose share of 4xx is then skipped, because nobody could supply its values.
  */
 const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *before,
                                                   const struct whatif_setup *after);

@@ -82,6 +82,13 @@ static bool counts_4xx_as_error(const struct promql_matcher *m)
              (promql_lets_through(m, "4xx") && !promql_lets_through(m, "2xx"))));
 }
 
+static bool selects_only_4xx(const struct promql_matcher *m)
+{
+    return status_needs_trouble(m) && (promql_lets_through(m, "404") || promql_lets_through(m, "4xx")) &&
+           !promql_lets_through(m, "500") && !promql_lets_through(m, "5xx") &&
+           !promql_lets_through(m, "200") && !promql_lets_through(m, "2xx");
+}
+
 static bool selector_has(const struct promql_tree *selector, matcher_test *test)
 {
     for (const struct promql_matcher *m = selector ? selector->matchers : NULL; m; m = m->next)
@@ -103,6 +110,30 @@ static bool query_has(const struct whatif_setup *s, uint32_t metric, matcher_tes
     q = query_meaning(promql_tree(s->arena, model->query, strlen(model->query)));
     return selector_has(q.succeeded, test) || selector_has(q.failed, test) ||
            selector_has(q.all, test);
+}
+
+static bool tree_has(const struct promql_tree *tree, matcher_test *test)
+{
+    for (const struct promql_tree *t = tree; t; t = t->next)
+        if (selector_has(t, test) || tree_has(t->first, test))
+            return true;
+    return false;
+}
+
+bool usual_counts_only_4xx(const struct whatif_setup *s, const char *name)
+{
+    const struct spec *spec = &s->source.canary.spec;
+    const struct whatif_metric *model = whatif_find_metric(&s->metrics, spec, name);
+    const struct promql_tree *tree;
+
+    for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
+        if (spec->analysis.metrics[i].is_refusal_rate &&
+            strcmp(spec->analysis.metrics[i].name, name) == 0)
+            return true;
+    if (!model || !model->query)
+        return false;
+    tree = promql_tree(s->arena, model->query, strlen(model->query));
+    return tree_has(tree, selects_only_4xx) && !tree_has(tree, status_tells_http_failures);
 }
 
 /* ---- the values of a metric ---- */
@@ -159,7 +190,7 @@ const char *usual_assumed_metric(const struct whatif_setup *s)
     for (uint32_t i = 0; i < a->metric_count; i++) {
         const struct metric_spec *m = &a->metrics[i];
 
-        if (!m->observe_only && !m->is_refusal_rate && !usual_is_known(s, i) &&
+        if (!m->observe_only && !usual_counts_only_4xx(s, m->name) && !usual_is_known(s, i) &&
             (s->healthy.latency_from || !policy_sees_latency(kind_of(s, i))))
             return or_abort(
                 arena_printf(s->arena, "; the values of metric %s are assumed", m->name));

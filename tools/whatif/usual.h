@@ -17,6 +17,8 @@ void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
 void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args);
 /* Check whether a history, a MetricSeries or an option gives the values of this metric. */
 bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
+/* Check whether the metric `name` is a share of 4xx, which no MetricSeries can hold. */
+bool usual_counts_only_4xx(const struct whatif_setup *s, const char *name);
 /* Check whether this metric gets made-up values that can fail a healthy release. */
 bool usual_may_fail_wrongly(const struct whatif_setup *s, uint32_t metric);
 /*

@@ -1,0 +1,426 @@
+#include "tools/compare/diff_pace.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "engine/num.h"
+#include "engine/pace.h"
+#include "engine/pod_split.h"
+#include "tools/compare/diff_edits.h"
+#include "tools/compare/diff_healthy.h"
+#include "tools/compare/diff_metrics.h"
+#include "tools/whatif/faults.h"
+#include "tools/whatif/usual.h"
+
+#define COST_MORE 1.1 /* a bad release may cost up to so many times as much as before */
+
+enum { OLD, NEW };
+enum { FAULT_RUNS = 400, TEXT_MAX = 32 };
+
+static const struct side *side_of(const struct diff_pair *p, int side)
+{
+    return side == OLD ? &p->a : &p->b;
+}
+
+static const struct spec *spec_of(const struct diff_pair *p, int side)
+{
+    return &side_of(p, side)->setup.source.canary.spec;
+}
+
+/* ---- the other edits ---- */
+
+static bool has_edits(const struct exposure_side *a, const struct exposure_side *b)
+{
+    cJSON *edits = edits_between(a->files, a->doc, b->files, b->doc, EDITS_BESIDE_PACE);
+    const bool has_some = edits->child != NULL;
+
+    json_free(edits);
+    return has_some;
+}
+
+/* Find a metric of the old policy that allows more now, or that is removed and not replaced. */
+static const struct metric_spec *find_loosened(const struct diff_pair *p)
+{
+    const struct analysis_spec *was = &spec_of(p, OLD)->analysis;
+
+    for (uint32_t i = 0; i < was->metric_count; i++) {
+        const struct metric_spec *is = metrics_counterpart(&p->a.setup, i, &p->b.setup);
+
+        if (!was->metrics[i].observe_only &&
+            (is ? metrics_allows_more(&was->metrics[i], is)
+                : !metrics_find_unpaired(&p->b.setup, &p->a.setup)))
+            return &was->metrics[i];
+    }
+    return NULL;
+}
+
+/*
+ * Compare the old policy with the new one at the old pace, and store the claim in p->pace.rest. If
+ * that mix is no valid Canary, the claim about the whole edit stands.
+ */
+static void prove_rest(struct diff_pair *p, const struct exposure_side *a,
+                       const struct exposure_side *b)
+{
+    struct arena *arena = p->b.setup.arena;
+    cJSON *object = build_copy(b->source->object);
+    struct canary_options options = b->source->options;
+    struct whatif_source mix = {0};
+    const struct document *doc;
+    struct diags unsaid;
+
+    edits_copy_pace(object, a->source->object);
+    options.pods = a->source->options.pods;
+    diags_init(&unsaid, arena);
+    p->pace.rest = p->exposure;
+    doc = document_of_json(arena, b->doc->file, object);
+    if (doc && whatif_source_make(&mix, arena, &unsaid, doc, &options) == 0)
+        exposure_compare(*a, (struct exposure_side){&mix, b->files, b->doc}, &p->pace.rest);
+    whatif_source_release(&mix);
+    diags_release(&unsaid);
+    json_free(object);
+}
+
+static void judge_rest(struct diff_pair *p, const struct exposure_side *a,
+                       const struct exposure_side *b)
+{
+    const struct metric_spec *loosened = find_loosened(p);
+
+    if (loosened) {
+        losses_add(&p->losses, true,
+                   arena_printf(p->b.setup.arena, "metric %s allows more than before",
+                                loosened->name));
+        return;
+    }
+    prove_rest(p, a, b);
+    if (p->pace.rest.verdict == CLAIM_BROKEN)
+        losses_add(&p->losses, true,
+                   arena_printf(p->b.setup.arena, "even at the old pace, %s", p->pace.rest.text));
+}
+
+/* ---- the cost of a bad release ---- */
+
+static bool is_stopped(const struct whatif_result *r)
+{
+    return 2 * r->rolled_back > r->runs;
+}
+
+static bool costs_more(const struct bad_release *bad)
+{
+    return bad->cost[NEW] > COST_MORE * bad->cost[OLD];
+}
+
+/*
+ * Keep a simulated fault in p->pace.bad if the old policy stops it, and it is the first one or the
+ * first that costs more. `errors` is 0 for a slow version.
+ */
+static void consider(struct diff_pair *p, const char *fault, double errors, size_t rate,
+                     const struct whatif_result *was, const struct whatif_result *is)
+{
+    const struct whatif_grid *grid = &p->b.setup.grid;
+    const struct whatif_result *results[] = {was, is};
+    struct bad_release bad = {.fault = fault,
+                              .unit = errors > 0 ? COST_FAILED_REQUESTS : COST_SLOW_REQUESTS,
+                              .rps = grid->rps_count > 1 ? grid->rps[rate] : 0};
+
+    for (int side = OLD; side <= NEW; side++) {
+        const struct whatif_result *r = results[side];
+
+        bad.runs_s[side] = is_stopped(r) ? r->detection.median_s : (double)NAN;
+        /* The failures of a saved week are not the version's. */
+        bad.cost[side] = errors <= 0 ? r->requests_mean
+                         : p->b.week ? errors * r->requests_mean
+                                     : r->bad_mean;
+    }
+    if (is_stopped(was) && (!p->pace.bad.fault || (costs_more(&bad) && !costs_more(&p->pace.bad))))
+        p->pace.bad = bad;
+}
+
+static void consider_table(struct diff_pair *p, size_t rate)
+{
+    const struct whatif_grid *grid = &p->b.setup.grid;
+
+    for (size_t i = grid->error_count > 1 ? 1 : 0; i < grid->error_count; i++) {
+        const size_t cell = rate * grid->error_count + i;
+
+        if (p->a.results[cell].bad)
+            consider(p, arena_printf(p->b.setup.arena, "with %g%% errors", 100 * grid->errors[i]),
+                     grid->errors[i], rate, &p->a.results[cell], &p->b.results[cell]);
+    }
+}
+
+/* Simulate a grave fault under both policies, which may let the table's milder one through. */
+static int consider_fault(struct diff_pair *p, size_t rate, const struct fault *fault)
+{
+    struct whatif_result results[2];
+
+    for (int side = OLD; side <= NEW; side++) {
+        struct whatif_plan plan = side_of(p, side)->setup.plan;
+        int rc;
+
+        plan.runs = plan.runs < FAULT_RUNS ? plan.runs : FAULT_RUNS;
+        rc = fault_play(&plan, 0, rate, fault, &results[side]);
+        if (rc != 0)
+            return rc;
+    }
+    consider(p, fault->what, fault->errors, rate, &results[OLD], &results[NEW]);
+    return 0;
+}
+
+static size_t busiest_rate(const struct whatif_grid *grid)
+{
+    size_t busiest = 0;
+
+    for (size_t rate = 1; rate < grid->rps_count; rate++)
+        busiest = grid->rps[rate] > grid->rps[busiest] ? rate : busiest;
+    return busiest;
+}
+
+static int simulate_costs(struct diff_pair *p)
+{
+    static const struct fault half = {.what = "with 50% errors", .errors = 0.5, .slowdown = 1};
+    static const struct fault slow = {.what = "with 10x latency", .slowdown = 10};
+    const struct whatif_grid *grid = &p->b.setup.grid;
+    const size_t busiest = busiest_rate(grid);
+    int rc;
+
+    consider_table(p, busiest);
+    for (size_t rate = 0; rate < grid->rps_count; rate++)
+        consider_table(p, rate);
+    rc = consider_fault(p, busiest, &half);
+    return rc == 0 ? consider_fault(p, busiest, &slow) : rc;
+}
+
+/*
+ * Return the percentage of the traffic that the new version has at a weight of the analysis. In an
+ * A/B test, that is all of the traffic that matches.
+ */
+static int32_t share_at(const struct spec *spec, int32_t weight)
+{
+    if (pace_has_weights(spec))
+        return spec_share(spec, weight);
+    return spec_strategy(spec) == STRATEGY_AB && spec_has_routes(spec) ? WEIGHT_TOTAL : 0;
+}
+
+static int32_t first_share(const struct diff_pair *p, int side)
+{
+    return share_at(spec_of(p, side), pace_next_weight(spec_of(p, side), 0));
+}
+
+static int32_t highest_share(const struct diff_pair *p, int side)
+{
+    return share_at(spec_of(p, side), pace_last_weight(spec_of(p, side)));
+}
+
+/*
+ * Compute the cost of a version that fails every check at the first step. That needs no model of
+ * the metrics, so it serves where no fault can be simulated.
+ */
+static void compute_cost(struct diff_pair *p)
+{
+    struct bad_release bad = {.fault = "that fails every check", .unit = COST_TRAFFIC};
+
+    for (int side = OLD; side <= NEW; side++) {
+        const struct spec *spec = spec_of(p, side);
+        const double checks = (double)spec->analysis.threshold + !spec->rolls_back_at_once;
+
+        bad.runs_s[side] = checks * (double)spec->analysis.interval_ms / 1000;
+        bad.cost[side] = bad.runs_s[side] * first_share(p, side);
+    }
+    p->pace.bad = bad;
+}
+
+/* ---- words ---- */
+
+static const char *time_text(char *out, double seconds)
+{
+    return num_is_finite(seconds) ? whatif_duration(out, TEXT_MAX, seconds) : "never";
+}
+
+static const char *cost_text(char *out, const struct bad_release *bad, int side)
+{
+    (void)snprintf(out, TEXT_MAX, "%.*f", bad->cost[side] < 10, bad->cost[side]);
+    return out;
+}
+
+static const char *verb_of(const struct bad_release *bad)
+{
+    return bad->unit == COST_SLOW_REQUESTS ? "slows" : "fails";
+}
+
+static const char *describe_cost(const struct diff_pair *p)
+{
+    const struct bad_release *bad = &p->pace.bad;
+    struct strbuf text = STRBUF_INIT;
+    char was[TEXT_MAX], is[TEXT_MAX];
+    const char *sentence;
+
+    if (bad->unit == COST_TRAFFIC)
+        return arena_printf(p->b.setup.arena,
+                            "a version %s has %d%% of the traffic for %s, instead of %d%% for %s",
+                            bad->fault, (int)first_share(p, NEW), time_text(is, bad->runs_s[NEW]),
+                            (int)first_share(p, OLD), time_text(was, bad->runs_s[OLD]));
+    if (bad->rps > 0)
+        strbuf_addf(&text, "at %g requests/s, ", bad->rps);
+    strbuf_addf(&text, "a version %s ", bad->fault);
+    if (!num_is_finite(bad->runs_s[NEW]))
+        strbuf_adds(&text, "is no longer stopped, and ");
+    else if (fabs(bad->runs_s[NEW] - bad->runs_s[OLD]) >= 1)
+        strbuf_addf(&text, "is stopped after %s instead of %s, and ",
+                    time_text(is, bad->runs_s[NEW]), time_text(was, bad->runs_s[OLD]));
+    strbuf_addf(&text, "%s %s requests instead of %s", verb_of(bad), cost_text(is, bad, NEW),
+                cost_text(was, bad, OLD));
+    sentence = arena_strdup(p->b.setup.arena, strbuf_str(&text));
+    strbuf_release(&text);
+    return sentence;
+}
+
+/* ---- the verdict ---- */
+
+static bool has_figures(const struct diff_pair *p)
+{
+    return !p->a.unknown && !p->b.unknown;
+}
+
+/* A person's approval is a check and no pace, although coalmine.dev/step-lengths asks for it. */
+static bool is_pace_edited(const struct diff_pair *p)
+{
+    const struct spec *was = spec_of(p, OLD), *is = spec_of(p, NEW);
+
+    return edits_change_pace(p->a.setup.source.object, p->b.setup.source.object) &&
+           (was->manual_steps[0] & ~is->manual_steps[0]) == 0 &&
+           (was->manual_steps[1] & ~is->manual_steps[1]) == 0 && !was->skip_analysis &&
+           !is->skip_analysis;
+}
+
+int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struct exposure_side *b)
+{
+    int rc = 0;
+
+    p->pace.is_edited = is_pace_edited(p);
+    if (!p->pace.is_edited)
+        return 0;
+    if (has_figures(p))
+        rc = simulate_costs(p);
+    if (!p->pace.bad.fault)
+        compute_cost(p);
+    if (rc != 0 || p->exposure.verdict == CLAIM_HOLDS)
+        return rc;
+    if (has_edits(a, b))
+        judge_rest(p, a, b);
+    if (costs_more(&p->pace.bad))
+        losses_insert(&p->losses,
+                      (struct loss){.sentence = describe_cost(p),
+                                    .is_shown = true,
+                                    .assumptions = p->pace.bad.unit == COST_TRAFFIC
+                                                       ? 0
+                                                       : p->b.assumptions & ASSUMES_RATE});
+    if (highest_share(p, NEW) > highest_share(p, OLD))
+        losses_add(&p->losses, true,
+                   arena_printf(p->b.setup.arena,
+                                "the last step gets %d%% of the traffic instead of %d%%",
+                                (int)highest_share(p, NEW), (int)highest_share(p, OLD)));
+    return 0;
+}
+
+/* ---- the figures ---- */
+
+/* Return the table's cell of good releases at the highest request rate. */
+static size_t good_cell(const struct diff_pair *p)
+{
+    return busiest_rate(&p->b.setup.grid) * p->b.setup.grid.error_count;
+}
+
+/* Return how long a good release takes: as simulated, or else if nothing delays it. */
+static double good_seconds(const struct diff_pair *p, int side)
+{
+    const struct spec *spec = spec_of(p, side);
+
+    if (has_figures(p) && p->a.results[good_cell(p)].promoted > 0 &&
+        p->b.results[good_cell(p)].promoted > 0)
+        return side_of(p, side)->results[good_cell(p)].promotion.median_s;
+    return (double)pace_release_ms(spec) / 1000;
+}
+
+void pace_say_duration(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    const double was_s = good_seconds(p, OLD), is_s = good_seconds(p, NEW);
+    const char *bold = markdown ? "**" : "";
+    char was[TEXT_MAX], is[TEXT_MAX];
+
+    if (strcmp(time_text(was, was_s), time_text(is, is_s)) == 0)
+        strbuf_addf(out, "A good release still takes %s.", is);
+    else
+        strbuf_addf(out, "%s%s:%s a good release takes %s instead of %s.", bold,
+                    is_s < was_s ? "Faster" : "Slower", bold, is, was);
+}
+
+struct table {
+    struct strbuf *out;
+    bool markdown;
+};
+
+static void add_row(struct table t, const char *label, const char *was, const char *is)
+{
+    const bool is_same = strcmp(was, is) == 0;
+    const char *bold = is_same ? "" : "**";
+
+    if (t.markdown)
+        strbuf_addf(t.out, "| %s | %s | %s%s%s |\n", label, was, bold, is, bold);
+    else
+        strbuf_addf(t.out, "  %s: %s%s%s\n", label, was, is_same ? "" : " → ", is_same ? "" : is);
+}
+
+static void add_good_rows(struct table t, const struct diff_pair *p)
+{
+    const size_t cell = good_cell(p);
+    char was[TEXT_MAX], is[TEXT_MAX];
+
+    add_row(t, "A good release takes", time_text(was, good_seconds(p, OLD)),
+            time_text(is, good_seconds(p, NEW)));
+    if (has_figures(p) && p->b.has_usual_row)
+        add_row(t, "Good releases lost",
+                whatif_percent(was, sizeof was, diff_lost_share(&p->a.results[cell])),
+                whatif_percent(is, sizeof is, diff_lost_share(&p->b.results[cell])));
+}
+
+static void add_bad_rows(struct table t, const struct diff_pair *p)
+{
+    const struct bad_release *bad = &p->pace.bad;
+    struct strbuf label = STRBUF_INIT;
+    char was[TEXT_MAX], is[TEXT_MAX];
+
+    strbuf_addf(&label, "A version %s is stopped after", bad->fault);
+    add_row(t, strbuf_str(&label), time_text(was, bad->runs_s[OLD]), time_text(is, bad->runs_s[NEW]));
+    strbuf_clear(&label);
+    strbuf_addf(&label, "Requests that it %s", verb_of(bad));
+    if (bad->rps > 0)
+        strbuf_addf(&label, " at %g requests/s", bad->rps);
+    strbuf_adds(&label, p->b.assumptions & ASSUMES_RATE ? " (assumed)" : "");
+    if (bad->unit != COST_TRAFFIC)
+        add_row(t, strbuf_str(&label), cost_text(was, bad, OLD), cost_text(is, bad, NEW));
+    strbuf_release(&label);
+}
+
+static void add_share_if_changed(struct table t, const char *label, int32_t before, int32_t after)
+{
+    char was[TEXT_MAX], is[TEXT_MAX];
+
+    (void)snprintf(was, sizeof was, "%d%%", (int)before);
+    (void)snprintf(is, sizeof is, "%d%%", (int)after);
+    if (before != after)
+        add_row(t, label, was, is);
+}
+
+void pace_write_table(struct strbuf *out, const struct diff_pair *p, bool markdown)
+{
+    const struct table t = {out, markdown};
+
+    strbuf_adds(out, markdown ? "| | before | after |\n| --- | ---: | ---: |\n" : "");
+    add_good_rows(t, p);
+    add_bad_rows(t, p);
+    add_share_if_changed(t, "Traffic at the first step", first_share(p, OLD), first_share(p, NEW));
+    add_share_if_changed(t, "Traffic at the last step", highest_share(p, OLD),
+                         highest_share(p, NEW));
+    strbuf_adds(out, markdown ? "\n" : "");
+}

@@ -1,0 +1,40 @@
+/*
+ * tools/compare/diff_pace.h — what a change of a release's pace buys and costs. The pace is the
+ * interval, the steps, `threshold`, the bake time and coalmine.dev/replicas.
+ *
+ * The proof compares two policies at the same second, so it calls both a faster and a slower
+ * release worse. A change of pace is judged by what a bad release costs instead.
+ */
+#ifndef COALMINE_COMPARE_DIFF_PACE_H
+#define COALMINE_COMPARE_DIFF_PACE_H
+
+#include "tools/compare/diff_proof.h"
+
+struct diff_pair;
+
+/* What a kind of bad release costs under the old and the new policy. */
+struct bad_release {
+    const char *fault; /* "with 5% errors"; NULL = none is known to be stopped */
+    enum cost_unit { COST_FAILED_REQUESTS, COST_SLOW_REQUESTS, COST_TRAFFIC } unit;
+    double rps; /* at which it was simulated, if the table has several rates; else 0 */
+    double runs_s[2], cost[2]; /* before and after; COST_TRAFFIC is in percent times seconds */
+};
+
+struct pace_change {
+    bool is_edited;
+    struct claim rest; /* what is proved about the other edits; it holds if there are none */
+    struct bad_release bad; /* the one whose cost rises over a tenth; or else the mildest one */
+};
+
+/*
+ * Find out whether the pace is edited, and fill p->pace. Add to p->losses a check that the same
+ * edit loosens, a bad release that costs more, and a higher weight. Call it after both sides are
+ * simulated and p->exposure is known. Returns 0 or an error of whatif_run.
+ */
+int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struct exposure_side *b);
+/* Append a sentence on how long a good release takes, such as "Faster: ... 3m instead of 6m." */
+void pace_say_duration(struct strbuf *out, const struct diff_pair *p, bool markdown);
+/* Append the figures of a good and a bad release, before and after the edit. */
+void pace_write_table(struct strbuf *out, const struct diff_pair *p, bool markdown);
+
+#endif
