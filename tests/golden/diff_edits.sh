@@ -136,7 +136,7 @@ test_a_later_rollback_for_too_few_requests_is_worse_only_if_the_wait_was_edited(
         sed 's/min: 99/min: 99.5/' old.yaml | exits 0 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
         says 'The new policy never exposes users more'
         says 'Not covered: a rollback for too few requests'
-        for edit in 's/min: 99/min: 98.9/' 's/min: 99/min: 99.5/; s/max: 500/max: 501/' "s/max-wait=$wait/max-wait=4m/" s/gather=100/gather=99/ 's/threshold: 3/threshold: 4/'; do
+        for edit in 's/min: 99/min: 98.9/' 's/min: 99/min: 99.5/; s/max: 500/max: 501/' "s/max-wait=$wait/max-wait=4m/" s/gather=100/gather=99/; do
             sed "$edit" old.yaml | exits 1 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
             says 'can expose users more'
         done

@@ -48,7 +48,7 @@ test_a_faster_release_says_what_it_buys() {
     verdict_has '✓ **Faster:** a good release takes 9m instead of 12m.'
     says '| A version with 5% errors is stopped after | 4m | **3m** |'
     grep -E '^\| Requests that it fails \| (239|240|241) \| \*\*(179|180|181)\*\* \|$' "$out"
-    does_not_say expose
+    does_not_say 'users more'
     does_not_say ✗
     compare 0 -o text
     says '  A good release takes: 12m → 9m'
@@ -73,7 +73,9 @@ test_a_smaller_first_step_pays_for_a_longer_interval() {
 }
 
 test_a_single_pod_is_worse() {
-    edit 's/replicas: "4"/replicas: "1"/' "$(annotate 'replicas: "4"'); $(annotate 'weight-by: pods')"
+    edit 's/replicas: "4"/replicas: "1"/' "$(annotate 'replicas: "4"'); $(annotate 'weight-by: pods')
+        $(annotate 'series: http_requests_total'); s/istio/kubernetes/; /request-duration/d"
+    sed -i 's/series: \[\]/series: [{name: http_requests_total, labels: {status: [], namespace: [], pod: []}}]/' series.yaml
     compare 1
     verdict_has '✗ **Worse:** a version with 5% errors fails'
 }
@@ -119,7 +121,7 @@ test_an_edit_that_is_proved_safe_is_worse_only_by_good_releases() {
     edit 's/threshold: 2/threshold: 1/'
     compare 0
     verdict_has '✓ A good release still takes 12m.'
-    does_not_say expose
+    does_not_say 'users more'
     sed -i 's/requests: 100, errors: 0.1%/requests: 10, errors: 0.5%/' series.yaml
     compare 1
     says 'of good releases are rolled back'

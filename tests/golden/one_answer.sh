@@ -300,7 +300,7 @@ test_diff_tells_doubt_from_harm() {
         # A larger step is worse whatever the changed part answers.
         sed -i 's/20, 50/30, 50/' new.yaml
         exits 1 "$coalmine" diff --exit-code --runs 200 old.yaml new.yaml
-        says '✗ **Worse:** the new policy can expose users more'
+        says '✗ **Worse:** at 20 requests/s, a version with 5% errors fails'
     done
 }
 

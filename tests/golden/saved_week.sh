@@ -107,6 +107,20 @@ test_an_incident_that_loses_over_a_tenth_gives_a_question_mark() {
     says 'mostly from 2026-03-05 00:00 to 2026-03-06 00:00 and from 2026-03-07 00:00 to 03:00 UTC'
 }
 
+test_only_a_close_call_gets_4000_good_releases() {
+    local hours runs
+    edit "$stricter"
+    while read -r hours runs; do
+        week "day * 24 + hour < $hours ? failing : good"
+        exits 0 "$coalmine" diff old.yaml new.yaml series.yaml -o json
+        equals "$(jq '.b.sweep.cells[0].runs' "$out")" "$runs"
+    done <<'END'
+2 1000
+8 4000
+80 1000
+END
+}
+
 test_no_data_is_not_zero_requests() {
     edit 's/max: 1000/max: 900/'
     week 'day < 3 ? "no data" : good'

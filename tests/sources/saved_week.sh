@@ -109,6 +109,24 @@ test_hours_without_scrapes_are_one_row_without_data() {
     [ "$(rows)" -le 42 ]
 }
 
+# Its p99 is 250ms. It needs a server of its own, because Prometheus takes no samples that are older than its blocks.
+test_a_native_histogram_has_its_shares_too() {
+    local address
+    ! prometheus --version 2>&1 | grep -qE ', version 2\.[1-3]?[0-9]\.' || return 0
+    address=127.0.0.1:$("$root/tests/cluster/free_port")
+    prometheus --web.enable-remote-write-receiver --enable-feature=native-histograms --config.file=/dev/null \
+        --storage.tsdb.path=data --web.listen-address="$address" >server.log 2>&1 &
+    # shellcheck disable=SC2064 # it is this server
+    trap "kill $!; wait" EXIT
+    exits 0 curl -fs --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors "http://$address/-/ready"
+    SAMPLES=3200 perl "$root/tests/sources/native.pl" $(($(date +%s) + 540)) namespace shop pod native-5d4f8b7c9-x2k4p path /items |
+        curl -fsS --noproxy '*' -H 'Content-Type: application/x-protobuf' -H 'Content-Encoding: snappy' --data-binary @- "http://$address/api/v1/write"
+    save native
+    grep -E 'T06:00:00Z, +10, +0%, +60ms, .* 96.67%, .* 99.67%, .* 100%]' series.yaml
+    exits 0 "$coalmine" test canary.yaml app.yaml series.yaml
+    does_not_say 'rolled back'
+}
+
 test_the_nights_are_rows_of_the_table() {
     save office
     grep -E 'T06:00:00Z, +0.5,' series.yaml

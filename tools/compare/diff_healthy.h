@@ -8,6 +8,8 @@
 #include "tools/compare/diff_pair.h"
 
 #define DIFF_MEASURING "`coalmine init --save-series`"
+#define DIFF_LOST_LEAST 0.05 /* a Canary that loses fewer good releases gets no ✗ for it */
+#define DIFF_LOST_MANY 0.1   /* a Canary that loses more gets no ✓ */
 
 /*
  * Make the old and the new policy simulate the same request rate, errors and latency. The table's

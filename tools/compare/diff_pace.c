@@ -16,7 +16,7 @@
 #define COST_MORE 1.1 /* a bad release may cost up to so many times as much as before */
 
 enum { OLD, NEW };
-enum { FAULT_RUNS = 400, TEXT_MAX = 32 };
+enum { FAULT_RUNS = 200, TEXT_MAX = 32 };
 
 static const struct side *side_of(const struct diff_pair *p, int side)
 {
@@ -154,6 +154,8 @@ static int consider_fault(struct diff_pair *p, size_t rate, const struct fault *
 {
     struct whatif_result results[2];
 
+    if (p->pace.bad.fault && (costs_more(&p->pace.bad) || p->exposure.verdict == CLAIM_HOLDS))
+        return 0; /* it could not change the verdict */
     for (int side = OLD; side <= NEW; side++) {
         struct whatif_plan plan = side_of(p, side)->setup.plan;
         int rc;

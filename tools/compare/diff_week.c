@@ -4,8 +4,16 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "sim/stat.h"
+#include "tools/compare/diff_healthy.h"
 #include "tools/whatif/lost_hours.h"
 #include "tools/whatif/week.h"
+
+#define SURE_Z 3.0
+#define CLEARLY_MORE 0.05 /* of the good releases */
+
+/* A release takes longer to simulate in a history, so WEEK_RUNS are spent only on a close call. */
+enum { FIRST_RUNS = 1000, BAD_RUNS = 400 };
 
 /* Check whether an option describes traffic or pods in a way that a history cannot have. */
 static bool options_replace_week(const struct args *args)
@@ -27,7 +35,7 @@ void diff_week_share(struct diff_pair *p, const struct args *args)
         return;
     p->a.week = p->b.week = week_expand(&p->b.setup, week);
     if (!args_has(args, "runs"))
-        p->a.setup.plan.runs = p->b.setup.plan.runs = WEEK_RUNS;
+        p->a.week_runs = p->b.week_runs = FIRST_RUNS;
 }
 
 int diff_week_simulate(struct side *side)
@@ -35,10 +43,15 @@ int diff_week_simulate(struct side *side)
     struct whatif_setup *s = &side->setup;
 
     if (side->week) {
+        struct whatif_plan plan = s->plan;
         int rc;
 
-        side->ends = or_abort(arena_alloc(s->arena, s->plan.runs * sizeof *side->ends));
-        rc = week_run(s, &s->plan, side->week, side->ends, &side->results, &side->count);
+        if (side->week_runs > 0) {
+            plan.runs = side->week_runs;
+            plan.later_runs = BAD_RUNS;
+        }
+        side->ends = or_abort(arena_alloc(s->arena, plan.runs * sizeof *side->ends));
+        rc = week_run(s, &plan, side->week, side->ends, &side->results, &side->count);
         if (rc != -ENODATA)
             return rc;
         side->week = NULL;
@@ -46,19 +59,54 @@ int diff_week_simulate(struct side *side)
     return whatif_run(&s->plan, &side->results, &side->count);
 }
 
-int diff_week_agree(struct diff_pair *p)
+static int simulate_again(struct side *side)
 {
-    struct side *side = p->a.week ? &p->a : &p->b;
-
-    if (p->a.week == p->b.week)
-        return 0;
-    side->week = NULL;
     if (side->unknown)
         return 0;
     whatif_results_free(side->results, side->count);
     side->results = NULL;
     side->count = 0;
     return diff_week_simulate(side);
+}
+
+/* The share of good releases that a policy loses, give or take three standard deviations. */
+struct range {
+    double low, high;
+};
+
+static struct range lost_range(const struct side *side)
+{
+    const struct whatif_result *r = &side->results[0];
+    struct range lost;
+
+    stat_wilson(r->runs - r->promoted, r->runs, SURE_Z, &lost.low, &lost.high);
+    return lost;
+}
+
+/* Check whether the good releases so far leave the mark open, or are too few to name the hours. */
+static bool needs_more_runs(const struct diff_pair *p)
+{
+    const struct range was = lost_range(&p->a), is = lost_range(&p->b);
+
+    return is.high >= DIFF_LOST_LEAST && is.low - was.high < CLEARLY_MORE &&
+           (p->a.results[0].promoted != p->b.results[0].promoted ||
+            (is.low <= DIFF_LOST_MANY && is.high >= DIFF_LOST_MANY));
+}
+
+int diff_week_settle(struct diff_pair *p)
+{
+    struct side *with_week = p->a.week ? &p->a : &p->b;
+    int rc;
+
+    if (p->a.week != p->b.week) {
+        with_week->week = NULL;
+        return simulate_again(with_week);
+    }
+    if (!p->b.week || p->b.week_runs == 0 || p->a.unknown || p->b.unknown || !needs_more_runs(p))
+        return 0;
+    p->a.week_runs = p->b.week_runs = WEEK_RUNS;
+    rc = simulate_again(&p->a);
+    return rc == 0 ? simulate_again(&p->b) : rc;
 }
 
 static struct release_ends ends_of(const struct side *side)

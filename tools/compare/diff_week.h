@@ -18,10 +18,10 @@ void diff_week_share(struct diff_pair *p, const struct args *args);
  */
 int diff_week_simulate(struct side *side);
 /*
- * If only one side could use the week, simulate it again without, so that both can be compared.
- * Returns 0 or an error of whatif_run.
+ * Simulate again where the first results do not settle the verdict: without the week if only one
+ * side could use it, or with more good releases. Returns 0 or an error of whatif_run.
  */
-int diff_week_agree(struct diff_pair *p);
+int diff_week_settle(struct diff_pair *p);
 /* Append the hours in which the edit loses good releases; or else those in which both policies do. */
 void diff_week_say_hours(struct strbuf *out, const struct diff_pair *p, bool is_worse);
 /* Return the metric that rolls back the most good releases in the week, or NULL. */

@@ -116,7 +116,7 @@ static void say_times_of_day(struct strbuf *out, const double *losses, int first
         best = by_clock[hour] < by_clock[best] ? hour : best;
     for (int hour = 0; hour < 24; hour++) /* so that midnight cuts no period */
         from_best[hour] = by_clock[(best + hour) % 24];
-    if (!find_periods(from_best, 24, &p) || p.hours > 21) {
+    if (!find_periods(from_best, 24, &p) || p.hours > (p.count > 1 ? 18 : 21)) {
         strbuf_adds(out, ", at all hours of the day");
         return;
     }

@@ -194,7 +194,7 @@ static void play_round(struct worker *workers, uint32_t threads)
         work(&workers[i]);
 }
 
-static int play_cell(const struct whatif_plan *plan, const struct whatif_case *cases,
+static int play_cell(const struct whatif_plan *plan, const struct whatif_case *cases, uint32_t runs,
                      uint32_t threads, struct whatif_tally *tally)
 {
     struct worker *workers = calloc(threads, sizeof *workers);
@@ -209,10 +209,10 @@ static int play_cell(const struct whatif_plan *plan, const struct whatif_case *c
                                tally->weights != NULL);
         workers[ready].tally.ends = tally->ends;
     }
-    while (rc == 0 && !done && next < plan->runs) {
+    while (rc == 0 && !done && next < runs) {
         for (uint32_t i = 0; i < threads; i++) {
             workers[i].first = next;
-            workers[i].count = plan->runs - next < BATCH ? plan->runs - next : BATCH;
+            workers[i].count = runs - next < BATCH ? runs - next : BATCH;
             next += workers[i].count;
         }
         play_round(workers, threads);
@@ -277,6 +277,7 @@ static int keep_fan(struct whatif_tally *t, struct whatif_result *out)
 static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t threads,
                     struct last_table *last, struct whatif_result *ret_result)
 {
+    const uint32_t runs = cell > 0 && plan->later_runs > 0 ? plan->later_runs : plan->runs;
     struct whatif_tally tally = {0};
     struct ready r;
     int rc = cell_make_ready(plan, cell, last, &r);
@@ -290,9 +291,9 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
     rc = whatif_tally_init(&tally, whatif_ticks_max(r.cases), plan->fan);
     tally.ends = cell == 0 ? plan->ends : NULL;
     if (window_common_start(r.specs, r.member_count, SIM_EPOCH_MS) == MS_NEVER)
-        tally.runs = tally.unfinished = plan->runs;
+        tally.runs = tally.unfinished = runs;
     else if (rc == 0)
-        rc = play_cell(plan, r.cases, threads, &tally);
+        rc = play_cell(plan, r.cases, runs, threads, &tally);
     if (rc == 0)
         rc = conclude(plan, cell, &r, &tally, ret_result);
     if (rc == 0)
@@ -371,7 +372,8 @@ int whatif_run(const struct whatif_plan *plan, struct whatif_result **ret_result
         return -ENOMEM;
     }
     if (!plan->left_out && plan->best_s_max <= 0 && plan->precision <= 0)
-        screen_expect_releases(s.count * plan->runs);
+        screen_expect_releases(plan->later_runs > 0 ? plan->runs + (s.count - 1) * plan->later_runs
+                                                    : s.count * plan->runs);
     if (s.count < threads) { /* few cells: the threads share each */
         s.threads_per_cell = threads;
         threads = 1;

@@ -232,6 +232,7 @@ struct whatif_plan {
     const double *other_errors;
     uint64_t seed;
     uint32_t runs, threads;
+    uint32_t later_runs; /* of each cell after the first; 0 = `runs` */
     double precision; /* stop when the 95 % interval is narrower on each side; 0 = never */
     double slo;       /* share of requests that must succeed, for the budget */
     /* For those who wait for the answer: no closed form beside the runs, and no policy of more
