@@ -584,6 +584,31 @@ static void deploy_reverted_version_again(void)
     expect_rollback_by_checks();
 }
 
+static void rotate_secret_after_rollback(void)
+{
+    static const char secret[] = "/api/v1/namespaces/test/secrets/db";
+
+    opworld_apply(&w, "{apiVersion: v1, kind: Secret, metadata: {name: db, namespace: test},"
+                      " data: {password: b25l}}\n");
+    opworld_patch(&w, USER_TARGET,
+                  SPEC("\"template\":{\"spec\":{\"volumes\":[{\"name\":\"db\","
+                       "\"secret\":{\"secretName\":\"db\"}}]}}"));
+    settle();
+    deploy_bad();
+    user_awaits("  Failed");
+    opworld_patch(&w, secret, "{\"data\":{\"password\":\"dHdv\"}}");
+    user_awaits("revert its other changes and keep the new value");
+    expect_no_offer_of_promote();
+    w.metric = 100;
+    revert();
+    user_awaits("  Succeeded");
+    ck_assert(!is_bad_promoted);
+    ck_assert_str_eq(
+        json_text(json_get(simkube_get(w.k, "", "secrets", "test", "db-primary"), "data"),
+                  "password"),
+        "dHdv");
+}
+
 static void edit_after_abort(void)
 {
     settle();
@@ -628,9 +653,15 @@ static void go_back_with_group(void)
     ck_assert_str_eq(opworld_status(&w, "api", "phase"), "Succeeded");
 }
 
-static void (*const situations[])(void) = {remove_gate_that_is_down,      approve_while_checks_fail,
-                                           deploy_reverted_version_again, edit_after_abort,
-                                           abort_while_suspended,         go_back_with_group};
+static void (*const situations[])(void) = {
+    remove_gate_that_is_down,
+    approve_while_checks_fail,
+    deploy_reverted_version_again,
+    rotate_secret_after_rollback,
+    edit_after_abort,
+    abort_while_suspended,
+    go_back_with_group,
+};
 
 START_TEST(other_advice_releases_nothing_unchecked_or_alone)
 {

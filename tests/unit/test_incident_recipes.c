@@ -168,6 +168,34 @@ START_TEST(an_urgent_fix_that_is_late_does_not_promote_the_bad_version)
 }
 END_TEST
 
+/* The fix changes only a config, and at first the target keeps the aborted image. */
+static void ship_config_fix(void)
+{
+    start_bad_release();
+    has_stopped = true;
+    user_sends("podinfo", "abort");
+    deploy("podinfo:bad", "", "green");
+    user_sends("podinfo", "promote");
+    user_waits(3 * MINUTE_MS);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Failed");
+    deploy("podinfo:1", "", "green");
+    user_awaits("configmap/settings changed  Progressing");
+    w.metric = 50;
+    user_sends("podinfo", "promote");
+    expect_only("(podinfo:1): 4 of 4 ready, 4 with traffic");
+    ck_assert_str_eq(color_of("settings-primary"), "green");
+}
+
+START_TEST(a_fix_of_a_config_does_not_promote_the_aborted_image)
+{
+    expect_in_page("docs/operations/troubleshooting.md",
+                   "If the fix changes only a ConfigMap or Secret, revert the bad image with it.");
+    change = OF_IMAGE;
+    is_in_place = false;
+    follow(ship_config_fix);
+}
+END_TEST
+
 static void restart_after_rollback(void)
 {
     w.metric = 50;
@@ -226,6 +254,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("recipes", .setup = setup, .teardown = teardown),
     TEST_EACH(an_urgent_fix_that_is_late_does_not_promote_the_bad_version, variants),
+    TEST(a_fix_of_a_config_does_not_promote_the_aborted_image),
     TEST_TIMES(in_place_a_restart_after_a_rollback_restarts_the_old_version, 2),
     TEST_EACH(a_restart_after_an_abort_does_not_release_the_aborted_version, variants),
 };

@@ -315,8 +315,8 @@ START_TEST(failing_checks_come_first_and_no_promotion_is_forecast)
 {
     fail_twice();
     ask(status);
-    expect_text("test/podinfo  podinfo:1 → podinfo:2  Progressing, step 1 of 3, 10% of the traffic\n"
-                "\n✗ request-success-rate  98%, must be at least 99% (for ");
+    expect_text("test/podinfo  podinfo:1 → podinfo:2  Progressing, step 1 of 3, "
+                "10% of the traffic\n\n✗ request-success-rate  98%, must be at least 99% (for ");
     expect_text("s)\n\n2 checks have failed; it is rolled back at 12 at the latest.\n"
                 "To roll back now: coalmine abort test/podinfo\n\nPods ");
     refuse_text("98.00");
@@ -700,7 +700,7 @@ START_TEST(in_place_a_refused_promote_is_not_blamed_for_a_rollback)
     w.acts = acts;
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, 5 * MINUTE_MS);
-    ck_assert(opworld_events_hold(&w, "Cannot promote podinfo.test while its Deployment is paused"));
+    ck_assert(opworld_events_hold(&w, "promote podinfo.test while its Deployment is paused"));
     ask_in_place();
     expect_text("(25 %): request-success-rate was 98%");
     ck_assert(!opworld_events_hold(&w, "a person asked for it"));

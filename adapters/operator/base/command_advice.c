@@ -53,8 +53,9 @@ const char *command_advice(enum command command, enum refusal why, enum phase ph
     case REFUSED_ROLLBACK:
         if (command == COMMAND_PROMOTE)
             return advice_on_promote_after_rollback(memory);
-        return command == COMMAND_PAUSE ? "Send the command again once the phase is Failed"
-                                        : "Once the phase is Failed, coalmine status says what to do";
+        return command == COMMAND_PAUSE
+                   ? "Send the command again once the phase is Failed"
+                   : "Once the phase is Failed, coalmine status says what to do";
     case REFUSED_PROMOTED:
         return REVERT;
     case REFUSED_CHANGED:
