@@ -196,18 +196,6 @@ static cJSON *made_of(const struct workload *p, const cJSON *target, const cJSON
     return out;
 }
 
-/*
- * The pods of a primary that is gone, for a target that has none, or only those of a step.
- * 0 = the target has its own number, or nobody knows.
- */
-static int64_t replicas_lost(const struct workload *p, const cJSON *target)
-{
-    if (p->q->served == NULL || !deviates(p->o, REVERT_TO_ONE) ||
-        (json_int(json_get(target, "spec"), "replicas", 1) > 0 && !p->told->weight_by_pods))
-        return 0;
-    return p->q->served[0];
-}
-
 static cJSON *primary_object(const struct workload *p, const cJSON *target, const cJSON *refs)
 {
     const cJSON *metadata = json_get(target, "metadata"), *spec = json_get(target, "spec");
@@ -235,7 +223,7 @@ static cJSON *primary_object(const struct workload *p, const cJSON *target, cons
                            "metadata", metadata, "spec", new_spec, NULL);
     settings_note_primary(p, target, primary);
     if (p->traits->has_replicas)
-        replicas_create(p, target, replicas_lost(p, target), primary);
+        replicas_create(p, target, primary);
     return primary;
 }
 
@@ -629,8 +617,11 @@ int pods_revert(struct workload *p)
         json_free(target);
         return pods_scale_up(p);
     }
-    if (replicas > 0)
+    if (replicas > 0) {
         code = 0;
+        replicas = p->q->size.is_idle ? 1 : replicas;
+        replicas = replicas > replicas_of(target) ? replicas : replicas_of(target);
+    }
     if (code != 0) {
         plan_fail(p->plan, code, "%s %s.%s get query error: %s",
                   deviates(p->o, PLAIN_TEXTS) ? p->traits->noun : "deplyoment", p->primary, p->ns,

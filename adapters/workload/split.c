@@ -439,6 +439,14 @@ bool split_promote(const struct workload *p, const cJSON *target, const cJSON *l
     return true;
 }
 
+void split_begin_again(const cJSON *target, cJSON *primary)
+{
+    struct split_notes n = {.split = {.noted = true, .total = replicas_of(primary)}};
+
+    split_notes_ask(&n, target, replicas_of(target));
+    split_notes_put(&n, replicas_of(primary), primary);
+}
+
 void split_set_total(const struct workload *p, const cJSON *live, int64_t total, cJSON *patch)
 {
     struct split_notes n = split_notes_read(p->q->object, live);

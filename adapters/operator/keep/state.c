@@ -175,6 +175,8 @@ static void note_managed_objects(struct op_tick *t, cJSON *state, const cJSON *b
     build_set_or_remove(state, "ingresses", back.ingresses ? NULL : ingresses_left(t, before));
     if (t->job->keep->served_all > 0)
         build_set(state, "pods", build_int(t->job->keep->served_all));
+    if (deviates(&t->op->o, STATE_ANNOTATION))
+        production_size_put(t, state);
 }
 
 /* Does the state lack the current name of the Service or of the Ingress? */
@@ -263,7 +265,8 @@ static cJSON *state_if_any(struct op_tick *t, const struct release_memory *memor
 {
     bool has_seen = t->job->keep->seen.applied != 0 && deviates(&t->op->o, STATE_ANNOTATION);
 
-    if (has_seen || t->spec->git_secret || hold_is_wanted(t) || !has_release(t, NULL, memory))
+    if (has_seen || t->spec->git_secret || hold_is_wanted(t) || !has_release(t, NULL, memory) ||
+        (!production_size_is_in(t, NULL) && deviates(&t->op->o, STATE_ANNOTATION)))
         return state_build(t, memory);
     return NULL;
 }
@@ -283,17 +286,19 @@ cJSON *state_copy(struct op_tick *t)
 cJSON *state_of_save(struct op_tick *t, const struct save *save)
 {
     const enum job_end end = t->job->keep->end;
-    cJSON *state = end_note(t, save), *before;
+    cJSON *state, *before;
     const cJSON *redo;
     bool is_outdated;
 
+    production_size_follow_save(t, save);
+    state = end_note(t, save);
     if (state)
         return state;
     before = state_now(t);
     if (!deviates(&t->op->o, STATE_ANNOTATION))
         return before;
     redo = json_get(before, "redo");
-    is_outdated = !has_release(t, before, &save->memory) ||
+    is_outdated = !has_release(t, before, &save->memory) || !production_size_is_in(t, before) ||
                   (redo ? end == END_NONE : rollout_wants_git_revert(t->job->rollout, t->spec));
     if (redo && end == END_REPEATED)
         state = end_note_kept(t, save, redo);
@@ -439,7 +444,7 @@ void state_keep(struct op_tick *t, struct given_back back)
     if (!back.scaler && !back.provider && !back.ingresses && !has_old_names(t, before) &&
         is_kept(before, "target", seen) && is_kept(before, "held", held) &&
         is_kept(before, "failed", failed) && json_equal(json_get(before, "waits"), waits) &&
-        !annotation_misleads(t, before)) {
+        production_size_is_in(t, before) && !annotation_misleads(t, before)) {
         json_free(waits);
         json_free(seen);
         json_free(held);
@@ -477,6 +482,7 @@ void state_recall(struct op_tick *t)
         release->memory = memory_read(t->canary);
         j->keep->served_all = pods > 0 && pods <= INT32_MAX ? pods : 0;
         j->keep->seen = target_seen_read(state);
+        production_size_recall(t, state);
     }
     if (deviates(&t->op->o, TELL_THE_END) && end_undo(&t->canary)) {
         j->keep->end = END_REPEATED;

@@ -85,6 +85,16 @@ int state_follow_engine(struct op_tick *t);
 /* Where this rollout began, as an earlier process noted it, or NULL. The caller frees it. */
 char *held_recall(const cJSON *canary);
 
+/* ---- production_size.c ---- */
+
+/* Set keep_job.size from a stored state, if that has a size. */
+void production_size_recall(struct op_tick *t, const cJSON *state);
+/* Note that `save` begins or ends a release, so that the same write stores it. */
+void production_size_follow_save(struct op_tick *t, const struct save *save);
+/* Does `state` agree with keep_job.size? */
+bool production_size_is_in(const struct op_tick *t, const cJSON *state);
+void production_size_put(const struct op_tick *t, cJSON *state);
+
 /* ---- steered.c, waiting.c ---- */
 
 /*

@@ -106,7 +106,7 @@ void on_canary_change(void *ctx, enum watch_event type, const struct kube_entry 
         if (j) {
             job_changed(j, canary);
             if (comes && o->loop->queue.leaving > 0)
-                served_hand_on(j);
+                size_hand_on(j);
             job_place(j);
         }
     }
