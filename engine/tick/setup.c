@@ -99,6 +99,18 @@ static flow_t end_with_prefixed_error(struct tick *t, enum raw_prefix prefix)
     return END;
 }
 
+/* The driver has stored phase Failed, because a backup says that the target was aborted. */
+static flow_t keep_restored_abort(struct tick *t)
+{
+    memory(t)->aborted = true;
+    t->r->status = t->r->stored;
+    set_facts(t);
+    gauge_status(t, PHASE_FAILED);
+    event(t, EVENT_INIT);
+    alert(t, ALERT_INITIALIZED);
+    return END;
+}
+
 static flow_t store_initialised(struct tick *t)
 {
     struct rollout *r = t->r;
@@ -115,6 +127,8 @@ static flow_t store_initialised(struct tick *t)
             return end_with_prefixed_error(t, RAW_GET_FAILED);
         if (t->a->status)
             r->stored = *t->a->status;
+        if (r->stored.phase == PHASE_FAILED)
+            return keep_restored_abort(t);
         r->status.phase = PHASE_INITIALIZED;
         r->status.applied = r->stored.applied;
         r->status.configs = r->stored.configs;
@@ -138,6 +152,19 @@ static flow_t stop_target(struct tick *t)
     return NEXT;
 }
 
+/* During the installation, the answer says whether a route from a backup leads to the target. */
+static flow_t reconcile_routes(struct tick *t)
+{
+    RESUMABLE(t) {
+        MUST(ASK_ROUTES_RECONCILE);
+        if (has(t, F_INITIALISING)) {
+            t->r->canary = t->a->canary;
+            t->r->mirrored = t->a->mirrored;
+        }
+    }
+    return NEXT;
+}
+
 flow_t set_up(struct tick *t)
 {
     const struct spec *s = t->s;
@@ -156,7 +183,7 @@ flow_t set_up(struct tick *t)
                 event(t, EVENT_PROV_OK);
         }
         if (s->provider_is_appmesh) /* its pods need their routes to become ready */
-            MUST(ASK_ROUTES_RECONCILE);
+            CALL(reconcile_routes(t));
         prepare(t, ASK_PRIMARY_INIT)->flag = has(t, F_INITIALISING) && !skips_blindly(t);
         ASK(ASK_PRIMARY_INIT);
         if (failed(t))
@@ -171,7 +198,9 @@ flow_t set_up(struct tick *t)
         if (has(t, F_INITIALISING) && !users_first)
             CALL(stop_target(t));
         if (!s->provider_is_appmesh)
-            MUST(ASK_ROUTES_RECONCILE);
+            CALL(reconcile_routes(t));
+        if (has(t, F_INITIALISING) && users_first && (t->r->canary > 0 || t->r->mirrored))
+            CALL(move_users(t, USERS_LEAVE, 0));
         if (has(t, F_INITIALISING) && users_first && s->has_autoscaler)
             MUST(ASK_SCALER_PAUSE);
         if (has(t, F_INITIALISING) && users_first)

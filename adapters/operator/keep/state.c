@@ -238,6 +238,7 @@ cJSON *state_build(struct op_tick *t, const struct release_memory *memory)
     note_managed_objects(t, state, before, (struct given_back){0});
     if (t->job->rollout->stored.phase == PHASE_WAITING)
         build_set(state, "waits", build_copy(json_get(before, "waits")));
+    build_set(state, "restored", backup_note_kept(t, before));
     json_free(before);
     build_set(state, "revert", revert_note(t));
     build_set(state, "target", seen_json(t));
@@ -266,7 +267,8 @@ static cJSON *state_if_any(struct op_tick *t, const struct release_memory *memor
     bool has_seen = t->job->keep->seen.applied != 0 && deviates(&t->op->o, STATE_ANNOTATION);
 
     if (has_seen || t->spec->git_secret || hold_is_wanted(t) || !has_release(t, NULL, memory) ||
-        (!production_size_is_in(t, NULL) && deviates(&t->op->o, STATE_ANNOTATION)))
+        (!production_size_is_in(t, NULL) && deviates(&t->op->o, STATE_ANNOTATION)) ||
+        backup_is_restored(t))
         return state_build(t, memory);
     return NULL;
 }

@@ -30,6 +30,7 @@ cJSON *state_now(struct op_tick *t);
 /* What a SAVE_SYNC has to know of the target. */
 struct sync_facts {
     char applied[WORKLOAD_HASH_SIZE];
+    char promoted[WORKLOAD_HASH_SIZE]; /* what an installation has found in the primary, or "" */
     cJSON *configs; /* NULL = configs are not tracked */
     struct target_seen seen;
 };
@@ -84,6 +85,15 @@ cJSON *state_of_save(struct op_tick *t, const struct save *save);
 int state_follow_engine(struct op_tick *t);
 /* Where this rollout began, as an earlier process noted it, or NULL. The caller frees it. */
 char *held_recall(const cJSON *canary);
+
+/* ---- backup.c ---- */
+
+/* The state with which a Canary begins if it brings an annotation along; NULL = none. */
+cJSON *backup_first_state(struct op_tick *t);
+/* A copy of the member `restored` of the state `before`, or NULL after the installation. */
+cJSON *backup_note_kept(const struct op_tick *t, const cJSON *before);
+/* Had a person aborted the target's version, which has the revision `applied`? */
+bool backup_has_aborted(struct op_tick *t, const char *applied);
 
 /* ---- production_size.c ---- */
 
