@@ -551,6 +551,36 @@ int configs_copy(struct workload *p, const cJSON *refs)
     return code;
 }
 
+int workload_copy_again(const struct workload_request *q, const cJSON *copy, const cJSON *others,
+                        struct object_plan *ret_plan)
+{
+    const struct resource *r = configs_resource(copy->string);
+    const char *name = json_text(copy, "copy");
+    struct config_facts facts;
+    cJSON *source = NULL;
+    struct workload p;
+    int code;
+
+    workload_open(&p, q, ret_plan);
+    code = plan_get(p.plan, r, name_in(copy->string), &source);
+    config_facts_of(source, r == &RESOURCE_SECRET, deviates(p.o, BINARY_DATA), &facts);
+    if (code != 0 || strcmp(facts.checksum, json_text(copy, "checksum")) != 0) {
+        plan_fail(p.plan, code ? code : -EAGAIN, "%s %s.%s has changed or cannot be read", r->kind,
+                  name_in(copy->string), p.ns);
+    } else {
+        cJSON *object = copy_of(&p, r, name, source, NULL);
+        cJSON *shared = build_object(
+            "metadata", build_object("ownerReferences", build_copy(others), NULL), NULL);
+
+        build_set(json_get(object, "metadata"), "ownerReferences", owners_of_copy(&p, shared));
+        plan_write(p.plan, WRITE_POST, r, name, object, "creating %s %s.%s failed: ", r->kind, name,
+                   p.ns);
+        json_free(shared);
+    }
+    json_free(source);
+    return workload_close(&p);
+}
+
 static void rewrite_one(void *copies, bool secret, cJSON *holder, const char *member)
 {
     char *key = build_text("%s/%s", secret ? "secret" : "configmap", json_str(holder, member));

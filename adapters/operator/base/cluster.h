@@ -208,6 +208,11 @@ int cluster_look(struct op_tick *t, const struct feed *f, const char *ns, const 
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
                    struct config_facts *ret_facts, struct strbuf *reterr_text);
 /*
+ * Is the primary's copy of a config missing? This makes no request while the watch shows the copy,
+ * and returns false without a watch.
+ */
+bool cluster_lacks_copy(struct op_tick *t, const struct resource *r, const char *name);
+/*
  * configs_trim() frees the cached checksums of ConfigMaps and Secrets that were not used for an
  * hour. configs_free() frees all.
  */

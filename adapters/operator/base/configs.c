@@ -1,6 +1,7 @@
 /*
  * Checksums of the ConfigMaps and Secrets that Canaries use. An object is read once, and again when
- * a watch shows another version. Nothing is stored about objects that no Canary has read.
+ * a watch shows another version. Of objects that no Canary has read, only the names of the
+ * primaries' copies are stored.
  */
 #include <errno.h>
 #include <stdlib.h>
@@ -15,6 +16,7 @@ struct config_memo {
     char *ns, *name;
     char *version; /* the resourceVersion of `facts`; NULL = it is absent, or must be read again */
     bool absent;
+    bool is_shown_copy; /* its name ends in -primary, and the watch shows that it exists */
     uint32_t list; /* the last list that had it; see feed.list */
     int64_t used_ms;
     struct config_facts facts;
@@ -116,7 +118,7 @@ void configs_trim(struct controller *o)
     for (size_t i = 0; i < o->cluster.memo_count; i++) {
         struct config_memo *m = &o->cluster.memos[i];
 
-        if (m->used_ms >= since_ms)
+        if (m->used_ms >= since_ms || (m->is_shown_copy && jobs_any_in(&o->jobs, m->ns)))
             o->cluster.memos[kept++] = *m;
         else
             memo_release(m);
@@ -144,12 +146,27 @@ static bool has_version(const struct config_memo *m, const cJSON *metadata)
     return m->version != NULL && strcmp(m->version, json_text(metadata, "resourceVersion")) == 0;
 }
 
+/* Find the memo of an object that a watch shows, and add one if it is named like a copy. */
+static struct config_memo *memo_of_shown(const struct feed *f, const char *ns, const char *name,
+                                         bool exists)
+{
+    const char *end = strrchr(name, '-');
+    const bool is_copy = exists && end && strcmp(end, "-primary") == 0;
+    struct config_memo *m = memo_find(f, ns, name);
+
+    if (m == NULL && is_copy)
+        m = memo_add(f, ns, name);
+    if (m != NULL)
+        m->is_shown_copy = is_copy;
+    return m;
+}
+
 void configs_changed(void *feed, enum watch_event type, cJSON *object)
 {
     const cJSON *metadata = json_get(object, "metadata");
     const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
     struct feed *f = feed;
-    struct config_memo *m = memo_find(f, ns, name);
+    struct config_memo *m = memo_of_shown(f, ns, name, type != WATCH_DELETED);
 
     f->failing = false;
     if (m != NULL && (type == WATCH_DELETED || !has_version(m, metadata)))
@@ -171,7 +188,7 @@ void configs_list_item(void *feed, cJSON *object)
     const cJSON *metadata = json_get(object, "metadata");
     const char *ns = json_text(metadata, "namespace"), *name = json_text(metadata, "name");
     struct feed *f = feed;
-    struct config_memo *m = memo_find(f, ns, name);
+    struct config_memo *m = memo_of_shown(f, ns, name, true);
 
     if (m != NULL)
         m->list = f->list;
@@ -209,6 +226,8 @@ static void forget_feed(struct feed *f, bool only_unlisted)
             break;
         if (only_unlisted && (m->absent || m->list == f->list))
             continue;
+        if (only_unlisted)
+            m->is_shown_copy = false;
         memo_forget(m);
         wake_readers(f, m->ns, m->name);
     }
@@ -262,6 +281,28 @@ static int read_config(struct op_tick *t, const struct feed *f, const char *ns, 
 static bool is_watched(struct feed *f)
 {
     return f->ns != NULL ? feed_is_usable(f) : f->listed && !f->ended;
+}
+
+bool cluster_lacks_copy(struct op_tick *t, const struct resource *r, const char *name)
+{
+    struct feed *f = feed_find(t->op, r, true, t->job->ns);
+    const struct config_memo *m;
+    struct strbuf unused = STRBUF_INIT;
+    struct config_facts facts;
+    int code;
+
+    if (f == NULL)
+        return false;
+    cluster_depend(t, f, t->job->ns, name);
+    cluster_depend(t, f, t->job->ns, ANY_CONFIG);
+    if (!is_watched(f))
+        return false;
+    m = memo_find(f, t->job->ns, name);
+    if (m != NULL && m->is_shown_copy)
+        return false;
+    code = cluster_config(t, r, t->job->ns, name, &facts, &unused); /* the watch may be behind */
+    strbuf_release(&unused);
+    return code == -ENOENT;
 }
 
 int cluster_config(void *self, const struct resource *r, const char *ns, const char *name,
