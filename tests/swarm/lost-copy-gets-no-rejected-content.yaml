@@ -3,7 +3,7 @@ title: a deleted copy is not filled with rejected content, and comes back when t
 world: {replicas: 4}
 rules: []
 until: 700s
-expect: {states: [{at: 450s, serving: 3}], never: {config: blue}, event: new pods of podinfo-primary cannot start, config: red}
+expect: {states: [{at: 450s, serving: 3}], never: {config: {color: blue}}, event: new pods of podinfo-primary cannot start, config: {color: red}}
 timeline:
 - {at: 100s, metrics: {request-success-rate: 50}}
 - {at: 100s, apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {color: blue}}}
