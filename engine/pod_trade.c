@@ -302,7 +302,7 @@ bool pod_split_need(const struct split *s, bool is_worker, bool hands_back, stru
         m->needed = b.surge > 0 ? s->total : m->fewest;
     } else if (is_worker || (!m->to_canary && s->mode == SPLIT_NO_SURGE)) {
         /* The move itself trades the pods. But it must not stop the only ones that work. */
-        m->needed = !m->to_canary && m->from == 0 ? least(s->total, 1) : 0;
+        m->needed = !m->to_canary && m->from == 0 ? s->total : 0;
     } else if (m->to_canary) {
         m->needed = canary_needs(s, m);
     } else if (s->mode == SPLIT_AUTOSCALED) {

@@ -145,6 +145,26 @@ START_TEST(a_config_that_was_put_back_is_not_called_changed)
 }
 END_TEST
 
+START_TEST(a_waiting_release_names_the_config_that_is_changed_now)
+{
+    opworld_apply(&w, "{apiVersion: v1, kind: ConfigMap, metadata: {name: flags, namespace: test}}");
+    opworld_patch(&w, "/apis/apps/v1/namespaces/test/deployments/podinfo",
+                  "{\"spec\":{\"template\":{\"spec\":{\"volumes\":[{\"name\":\"flags\","
+                  "\"configMap\":{\"name\":\"flags\"}}]}}}}");
+    run(120000);
+    ck_assert_str_eq(json_text(record, "result"), "Succeeded");
+    w.hooks_allow = false;
+    opworld_patch(&w, SETTINGS, "{\"data\":{\"new\":\"x\"}}");
+    run(25000);
+    assert_change(record, "configmap/settings changed");
+
+    opworld_patch(&w, SETTINGS, "{\"data\":{\"new\":null}}");
+    opworld_patch(&w, "/api/v1/namespaces/test/configmaps/flags", "{\"data\":{\"new\":\"x\"}}");
+    run(25000);
+    assert_change(record, "configmap/flags changed");
+}
+END_TEST
+
 /* ---- the state ---- */
 
 #define JUDGE "judge.request-success-rate"
@@ -217,6 +237,7 @@ static const struct test tests[] = {
     TEST(a_wait_past_its_deadline_alerts_once),
     TEST(a_release_that_an_older_version_has_written_goes_on),
     TEST(a_config_that_was_put_back_is_not_called_changed),
+    TEST(a_waiting_release_names_the_config_that_is_changed_now),
     TEST(an_old_annotation_does_not_overrule_the_record),
     TEST_EACH(a_judge_counts_on_from_what_an_older_version_has_stored, older_versions),
     TEST_EACH(a_release_that_an_older_version_has_paused_stays_so_and_then_goes_on, older_versions),
