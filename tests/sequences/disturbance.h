@@ -13,6 +13,7 @@ enum setting_flag {
     WITH_MIN_READY = 1 << 2,
     WITH_BAKE_TIME = 1 << 3,
     WITH_LONG_INTERVAL = 1 << 4,
+    WITH_CONFIGS = 1 << 5,
 };
 
 struct setting {
@@ -30,6 +31,7 @@ enum disturbance_kind {
     DOUBLED_LOAD,
     SECOND_DEPLOY,
     TURNS_BAD,
+    OWN_OBJECTS, /* one of the operator's objects is deleted, its writes are refused, or both */
 };
 
 struct disturbance {
@@ -40,6 +42,10 @@ struct disturbance {
     int outage_s;
     const char *version; /* of a second deploy */
     bool follows_restart;
+    /* With OWN_OBJECTS: */
+    const char *deleted, *refused; /* as `delete` and `fail` of a life name them; or NULL */
+    unsigned modes;                /* a bit for each mode that has this object or write */
+    bool edits_configs;            /* the deploy changes the configs too */
 };
 
 /* Everything that makes one run. */
@@ -83,6 +89,9 @@ struct harm {
     double bad_share;    /* its highest share that lasts ten seconds in all, in percent */
     const char *version; /* at the end; borrowed from the log */
     bool is_stuck, starts_over;
+    bool has_shrunk;   /* fewer pods serve at the end than the setting asks for */
+    bool lacks_object; /* a deleted object has not come back */
+    bool was_warned;   /* an Event has said that a lost primary came back with another version */
     int took_s; /* from the deploy to the last change of phase, pods or traffic */
 };
 

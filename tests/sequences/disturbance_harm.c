@@ -27,7 +27,7 @@ static void measure_capacity(const struct trial *t, const struct traffic_log *lo
 {
     const struct routing_state *last = &log->routings[log->routing_count - 1];
     const ms_t event_ms = t->at_s * 1000LL, until_ms = t->until_s * 1000LL;
-    ms_t now_ms = trial_deploy_s(t) * 1000LL;
+    ms_t now_ms = (t->at_s > 0 ? least(t->at_s, trial_deploy_s(t)) : trial_deploy_s(t)) * 1000LL;
     double lowest = 0;
 
     for (const struct routing_state *r = log->routings; r <= last; r++) {
@@ -92,6 +92,23 @@ static bool starts_over(const struct traffic_log *log)
     return starts > 1;
 }
 
+/* An autoscaler may end with other pods than it began with, but they must carry the load. */
+static bool has_shrunk(const struct trial *t, const struct traffic_log *log)
+{
+    const bool is_autoscaled = t->setting.flags & WITH_AUTOSCALER;
+    const double wanted = is_autoscaled ? trial_load(t, t->until_s * 1000LL) : t->setting.pods;
+
+    return traffic_log_last(log)->capacity < wanted;
+}
+
+static bool has_said(const struct traffic_log *log, const char *text)
+{
+    for (int i = 0; i < log->message_count; i++)
+        if (strstr(log->messages[i].text, text))
+            return true;
+    return false;
+}
+
 struct harm harm_of(const struct trial *t, const struct traffic_log *log)
 {
     const char *failing = t->disturbance->kind == TURNS_BAD ? GOOD_VERSION : BAD_VERSION;
@@ -105,6 +122,12 @@ struct harm harm_of(const struct trial *t, const struct traffic_log *log)
             measure_bad_version(t, log, i, &h);
         if (last->share[i] == 100)
             h.version = log->versions[i];
+    }
+    if (t->disturbance->kind == OWN_OBJECTS) {
+        h.has_shrunk = has_shrunk(t, log);
+        h.lacks_object = log->missing_count > 0;
+        h.was_warned =
+            has_said(log, "before its checks are over") || has_said(log, "without an analysis");
     }
     h.is_stuck = h.version == NULL || !phase_is_at_rest(last->phase);
     if (h.version == NULL)

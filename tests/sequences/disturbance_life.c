@@ -5,7 +5,7 @@
 #include "tests/sequences/disturbance.h"
 
 enum { BUSY_PERCENT = 70 }; /* of each pod, at rest */
-enum { MIN_READY_S = 120, RESTART_LEAD_S = 5 };
+enum { MIN_READY_S = 120, RESTART_LEAD_S = 5, REFUSAL_S = 300 };
 /* A run gets this long if it has not ended in the expected time. */
 enum { PATIENCE_S = 9000 };
 /* The cluster shows an event within this time. */
@@ -52,7 +52,8 @@ bool trial_acts_at(const struct trial *t, ms_t at_ms)
 {
     const struct disturbance *d = t->disturbance;
 
-    if (d->kind == UNDISTURBED || d->kind == SECOND_DEPLOY || d->kind == TURNS_BAD)
+    if (d->kind == UNDISTURBED || d->kind == SECOND_DEPLOY || d->kind == TURNS_BAD ||
+        (d->kind == OWN_OBJECTS && d->deleted == NULL))
         return false;
     return is_near(at_ms, t->at_s) ||
            (d->kind == SHARED_OUTAGE && (is_near(at_ms, t->at_s + d->outage_s) ||
@@ -81,6 +82,8 @@ bool trial_is_possible(const struct trial *t)
 
     if (kind == EVICTION || kind == DEAD_NODE)
         return lost_pods(t, SIDE_PRIMARY) + lost_pods(t, SIDE_CANARY) > 0;
+    if (kind == OWN_OBJECTS)
+        return t->disturbance->modes >> t->mode & 1;
     return kind != DOUBLED_LOAD || has(t, WITH_AUTOSCALER);
 }
 
@@ -124,7 +127,34 @@ static void add_disturbance(const struct trial *t, struct strbuf *out)
                     ": 50, default: 100}}}}\n",
                     t->at_s);
         break;
+    case OWN_OBJECTS:
+        if (d->refused)
+            strbuf_addf(out, "- {at: %ds, fail: %s, status: 403, for: %ds}\n", t->at_s, d->refused,
+                        REFUSAL_S);
+        if (d->deleted)
+            strbuf_addf(out, "- {at: %ds, delete: %s}\n", t->at_s, d->deleted);
+        break;
     }
+}
+
+static void add_configs(const char *before, const char *value, const char *after, struct strbuf *out)
+{
+    strbuf_addf(out,
+                "%s{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: %s}}%s\n"
+                "%s{apiVersion: v1, kind: Secret, metadata: {name: key}, type: Opaque, data: {a: "
+                "%s}}%s\n",
+                before, value, after, before, value, after);
+}
+
+static void add_deploy(const struct trial *t, struct strbuf *out)
+{
+    struct strbuf apply = STRBUF_INIT;
+
+    strbuf_addf(out, "- {at: %ds, deploy: %s}\n", trial_deploy_s(t), t->version);
+    strbuf_addf(&apply, "- {at: %ds, apply: ", trial_deploy_s(t));
+    if (t->disturbance->edits_configs)
+        add_configs(strbuf_str(&apply), "dHdv", "}", out);
+    strbuf_release(&apply);
 }
 
 static void add_objects(const struct trial *t, struct strbuf *out)
@@ -139,8 +169,13 @@ static void add_objects(const struct trial *t, struct strbuf *out)
                     BUSY_PERCENT);
     if (t->mode == MODE_IN_PLACE)
         life_add_service(out, STORY_NAME);
+    if (has(t, WITH_CONFIGS))
+        add_configs("--- ", "b25l", "", out);
     strbuf_adds(out,
                 "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {");
+    if (has(t, WITH_CONFIGS))
+        strbuf_adds(out, "template: {spec: {containers: [{name: podinfo, image: 'podinfo:v1', "
+                         "envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: key}}]}]}}, ");
     if (has(t, WITH_MIN_READY))
         strbuf_addf(out, "minReadySeconds: %d, ", MIN_READY_S);
     if (has(t, WITH_SURGE_OF_ONE))
@@ -173,7 +208,7 @@ void trial_write(const struct trial *t, struct strbuf *out)
         strbuf_addf(out, "- {at: %ds, away: 9h}\n- {at: %ds, guard: gone}\n", deploy_s - 20,
                     deploy_s - 15);
     if (t->version)
-        strbuf_addf(out, "- {at: %ds, deploy: %s}\n", deploy_s, t->version);
+        add_deploy(t, out);
     add_disturbance(t, out);
     add_objects(t, out);
 }

@@ -7,7 +7,23 @@
 
 #define COUNT(array) ((int)(sizeof(array) / sizeof(array)[0]))
 
+enum {
+    ROUTER = 1 << MODE_ROUTER,
+    PODS = 1 << MODE_PODS,
+    IN_PLACE = 1 << MODE_IN_PLACE,
+    COPY = ROUTER | PODS,
+    ANY = COPY | IN_PLACE,
+};
+
 /* clang-format off */
+/* The object is deleted. In the second disturbance, it cannot be created for five minutes. */
+#define DELETED(word, kind_name, object, in) \
+    {.name = "delete-" word, .kind = OWN_OBJECTS, .deleted = kind_name "/" object, .modes = (in)}, \
+    {.name = "refuse-create-" word, .kind = OWN_OBJECTS, .deleted = kind_name "/" object, \
+     .refused = "create " kind_name, .modes = (in)}
+#define REFUSED(word, write, in, edits) \
+    {.name = "refuse-" word, .kind = OWN_OBJECTS, .refused = (write), .modes = (in), .edits_configs = (edits)}
+
 static const struct disturbance disturbances[] = {
     {.name = "none",              .kind = UNDISTURBED},
     {.name = "blip-new",          .kind = SHARED_OUTAGE, .side = SIDE_CANARY,  .outage_s = 30},
@@ -23,9 +39,36 @@ static const struct disturbance disturbances[] = {
     {.name = "turns-bad",         .kind = TURNS_BAD},
     {.name = "restart+deploy-bad", .kind = SECOND_DEPLOY, .version = BAD_VERSION, .follows_restart = true},
     {.name = "restart+evict-new", .kind = EVICTION,      .side = SIDE_CANARY, .follows_restart = true},
+    DELETED("primary",         "Deployment",              "podinfo-primary",  COPY),
+    DELETED("service",         "Service",                 "podinfo",          COPY),
+    DELETED("primary-service", "Service",                 "podinfo-primary",  COPY),
+    DELETED("canary-service",  "Service",                 "podinfo-canary",   COPY),
+    DELETED("route",           "VirtualService",          "podinfo",          ROUTER),
+    DELETED("primary-rule",    "DestinationRule",         "podinfo-primary",  ROUTER),
+    DELETED("canary-rule",     "DestinationRule",         "podinfo-canary",   ROUTER),
+    DELETED("configmap",       "ConfigMap",               "settings-primary", COPY),
+    DELETED("secret",          "Secret",                  "key-primary",      COPY),
+    DELETED("hpa",             "HorizontalPodAutoscaler", "podinfo-primary",  COPY),
+    DELETED("template",        "PodTemplate",             "podinfo-stable",   IN_PLACE),
+    DELETED("stable-set",      "ReplicaSet",              "primary",          IN_PLACE),
+    REFUSED("canary",     "update Canary",                     ANY,             false),
+    REFUSED("event",      "create Event",                      ANY,             false),
+    REFUSED("target",     "update Deployment/podinfo",         ANY,             false),
+    REFUSED("primary",    "update Deployment/podinfo-primary", COPY,            false),
+    REFUSED("service",    "update Service",                    COPY,            false),
+    REFUSED("route",      "update VirtualService",             ROUTER,          false),
+    REFUSED("pod",        "update Pod",                        PODS,            false),
+    REFUSED("configmap",  "update ConfigMap",                  COPY,            true),
+    REFUSED("secret",     "update Secret",                     COPY,            true),
+    REFUSED("hpa",        "update HorizontalPodAutoscaler",    ANY,             false),
+    REFUSED("replicaset", "update ReplicaSet",                 IN_PLACE,        false),
+    REFUSED("template",   "update PodTemplate",                IN_PLACE,        false),
 };
 
-/* The first setting meets every disturbance. The others meet those that they can change. */
+/*
+ * The first setting meets every disturbance of pods, load and deploys, and the last two meet those of
+ * the operator's objects. The others meet those that they can change.
+ */
 static const struct setting settings[] = {
     {"10x60", 10, 60, 0,
      "blip-new blip-old outage evict-old drain dead-old dead-node deploy deploy-bad turns-bad "
@@ -50,12 +93,26 @@ static const struct setting settings[] = {
      "double deploy"},
     {"10x90+long+hpa+bake", 10, 90, WITH_LONG_INTERVAL | WITH_AUTOSCALER | WITH_BAKE_TIME,
      "turns-bad restart+deploy-bad"},
+    {"6x30+configs", 6, 30, WITH_CONFIGS,
+     "delete-primary refuse-create-primary delete-service refuse-create-service "
+     "delete-primary-service refuse-create-primary-service delete-canary-service "
+     "refuse-create-canary-service delete-route refuse-create-route delete-primary-rule "
+     "refuse-create-primary-rule delete-canary-rule delete-configmap refuse-create-configmap "
+     "delete-secret refuse-create-secret delete-template refuse-create-template delete-stable-set "
+     "refuse-create-stable-set refuse-canary refuse-event refuse-target refuse-primary "
+     "refuse-service refuse-route refuse-pod refuse-configmap refuse-secret refuse-replicaset "
+     "refuse-template"},
+    {"6x30+hpa", 6, 30, WITH_AUTOSCALER,
+     "delete-primary delete-hpa refuse-create-hpa refuse-hpa refuse-target refuse-primary"},
 };
 
 /* X(enumerator, its word in a row, is it a fault?) */
 #define MARKS(X)                  \
     X(STUCK,    "stuck",    true) \
     X(KEPT,     "kept",     true) \
+    X(SHRUNK,   "shrunk",   true) \
+    X(MISSING,  "missing",  true) \
+    X(WARNED,   "warned",   false) \
     X(CAPACITY, "capacity", false) \
     X(RELAPSE,  "relapse",  false) \
     X(LOST,     "lost",     false) \
@@ -88,9 +145,26 @@ enum { RELEASE_S = 3600 };
 /* A dead node delays a release by up to this time. */
 enum { DELAY_S = 420 };
 
-enum moment { START, STEP1, STEP2, FULL, BAKE, PROMOTION, LATE, END, ROLLBACK, MOMENTS };
-static const char *const moment_names[MOMENTS] = {"start",     "step1", "step2", "full",    "bake",
-                                                  "promotion", "late",  "end",   "rollback"};
+/* The moments at rest are this far from the release. */
+enum { REST_S = 150 };
+
+enum moment {
+    START,
+    STEP1,
+    STEP2,
+    FULL,
+    BAKE,
+    PROMOTION,
+    LATE,
+    END,
+    ROLLBACK,
+    BEFORE,
+    AFTER,
+    MOMENTS
+};
+static const char *const moment_names[MOMENTS] = {"start",    "step1",     "step2", "full",
+                                                  "bake",     "promotion", "late",  "end",
+                                                  "rollback", "before",    "after"};
 
 /* A run without a disturbance. It tells the moments, and how many pods there are at each. */
 struct calm_run {
@@ -165,8 +239,11 @@ static int moment_s(const struct calm_run *c, enum moment moment)
         [LATE] = seconds_after(promotion_ms, c->trial.setting.startup_s + 15),
         [END] = seconds_after(traffic_log_enters(log, PHASE_FINALISING, deploy_ms), 8),
         [ROLLBACK] = seconds_after(rollback_begins_ms(log, deploy_ms), 10),
+        [BEFORE] = trial_deploy_s(&c->trial) - REST_S,
     };
 
+    if (moment == AFTER)
+        return seconds_after(end_ms, REST_S);
     return at_s[moment] < seconds_after(end_ms, 12) ? at_s[moment] : 0;
 }
 
@@ -208,8 +285,11 @@ static const struct baseline *baseline_of(struct table *t, const struct disturba
 {
     const struct trial *update = &t->plain_update.trial;
     const int deploy_s = trial_deploy_s(update);
-    struct baseline *b = &t->baselines[d - disturbances];
+    struct baseline *b;
 
+    if (d->kind == OWN_OBJECTS) /* a plain Deployment has none */
+        d = &disturbances[0];
+    b = &t->baselines[d - disturbances];
     if (b->is_known)
         return b;
     add_to_baseline(t, run_calm(t, &t->plain_at_rest), d, deploy_s, b);
@@ -250,7 +330,10 @@ static void print_row(struct table *t, const char *key, const struct trial *tria
     const char *wanted = wanted_version(trial);
     const bool is_marked[MARK_COUNT] = {
         [MARK_STUCK] = h->is_stuck,
-        [MARK_KEPT] = is_same(h->version, BAD_VERSION),
+        [MARK_KEPT] = is_same(h->version, BAD_VERSION) && !h->was_warned,
+        [MARK_SHRUNK] = h->has_shrunk,
+        [MARK_MISSING] = h->lacks_object,
+        [MARK_WARNED] = h->was_warned,
         [MARK_CAPACITY] = h->unserved_s > plain->unserved_s + UNSERVED_NOISE_S,
         [MARK_RELAPSE] = h->relapse_s > plain->relapse_s + RELAPSE_NOISE_S,
         [MARK_LOST] = wanted && !is_same(h->version, wanted),
@@ -290,7 +373,7 @@ static void print_routing(const struct routing_state *r)
 
 static void print_run(const struct trial *trial, const struct traffic_log *log)
 {
-    for (int now_s = trial_deploy_s(trial); now_s <= trial->until_s; now_s++) {
+    for (int now_s = (int)least(trial->at_s, trial_deploy_s(trial)); now_s <= trial->until_s; now_s++) {
         if (now_s == trial->at_s)
             printf("%6d >>> %s\n", now_s, trial->disturbance->name);
         for (int i = 0; i < log->message_count; i++)
@@ -362,7 +445,8 @@ static void walk_release(struct table *t, struct calm_run *c)
     visit(t, c, &disturbances[0], START);
     for (const struct disturbance *d = disturbances; d < disturbances + COUNT(disturbances); d++)
         for (enum moment moment = 0; moment < MOMENTS && meets(d, &c->trial); moment++)
-            visit(t, c, d, moment);
+            if (moment < BEFORE || d->kind == OWN_OBJECTS)
+                visit(t, c, d, moment);
 }
 
 static void walk_mode(struct table *t, const struct setting *s, enum mode mode)

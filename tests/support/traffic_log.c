@@ -10,7 +10,7 @@
 #include "adapters/operator/stored.h"
 #include "testbed/story/users.h"
 
-enum { PODS_MAX = 128 };
+enum { PODS_MAX = 128, MISSING_MAX = 32 };
 /* Writes that follow each other this quickly are one change. */
 enum { SAME_CHANGE_MS = 300 };
 
@@ -131,6 +131,7 @@ struct recorder {
         cJSON *labels; /* NULL unless the pod is ready */
     } pods[PODS_MAX];
     int pod_count;
+    const char *missing[MISSING_MAX]; /* "RESOURCE/NAME" of each of log->missing_count */
 };
 
 static int version_of_new_pod(const struct recorder *r, const cJSON *pod)
@@ -259,8 +260,25 @@ static void record_state(struct recorder *r, ms_t at_ms)
     traffic_log_add_state(r->log, &state);
 }
 
+static void follow_deletions(struct recorder *r, const struct simkube_write *w)
+{
+    int *count = &r->log->missing_count;
+    const char *key;
+
+    if ((w->before && w->after) || (w->after && *count == 0) || strcmp(w->resource, "pods") == 0 ||
+        strcmp(w->resource, "replicasets") == 0 || strcmp(w->resource, "events") == 0)
+        return;
+    key = arena_printf(r->log->arena, "%s/%s", w->resource, w->name);
+    for (int i = 0; i < *count; i++)
+        if (strcmp(r->missing[i], key) == 0)
+            r->missing[i] = r->missing[--*count];
+    if (w->after == NULL && *count < MISSING_MAX)
+        r->missing[(*count)++] = key;
+}
+
 static void follow_write(struct recorder *r, const struct simkube_write *w, ms_t at_ms)
 {
+    follow_deletions(r, w);
     if (strcmp(w->resource, "pods") == 0 && w->after)
         (void)update_pod(r, w->after);
     else if (strcmp(w->resource, "pods") == 0)

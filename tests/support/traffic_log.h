@@ -44,6 +44,7 @@ struct traffic_log {
         const char *text;
     } messages[LOG_MESSAGES_MAX]; /* what the operator says about the Canary */
     int version_count, state_count, routing_count, message_count;
+    int missing_count; /* deleted objects that have not come back, except pods and ReplicaSets */
 };
 
 /* The documents of a life that make podinfo read the ConfigMap "settings", whose color is c0. */
