@@ -23,8 +23,8 @@ void marks_keep(const struct call *c, const cJSON *live, cJSON *labels, cJSON *a
 /* Record that this setting of the route comes from the Canary. call_annotations() writes that. */
 void given_note_setting(struct call *c, const char *setting);
 /*
- * If the record is all that `live` lacks of `labels` and `annotations`, return a copy of `live` with
- * that record. Otherwise return NULL.
+ * If the record is all that `live` lacks of `labels` and `annotations`, return a copy of `live`
+ * with that record. Otherwise return NULL.
  */
 cJSON *given_record_alone(const cJSON *live, const cJSON *labels, const cJSON *annotations);
 

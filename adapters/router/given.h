@@ -27,7 +27,7 @@ void given_keep_others(const cJSON *live, cJSON *labels, cJSON *annotations);
 
 /* Read one member of the record of `live`. Returns NULL if there is none. The caller frees it. */
 cJSON *given_read(const cJSON *live, const char *member);
-/* Set one member of the record in `annotations`; an empty `value` removes it. Takes over `value`. */
+/* Set one member of the record in `annotations`; an empty `value` removes it. Takes it over. */
 void given_write(cJSON *annotations, const char *member, cJSON *value);
 /* Does the record of `live` list this setting of its spec? */
 bool given_has_setting(const cJSON *live, const char *setting);

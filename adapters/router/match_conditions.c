@@ -17,7 +17,8 @@ static const struct named_conditions {
     {"queryParams",    "query parameter", false},
     {"sourceLabels",   "source label",    false},
 };
-static const char *const single[] = {"method", "scheme", "authority", "sourceNamespace", "port", NULL};
+static const char *const single[] = {
+    "method", "scheme", "authority", "sourceNamespace", "port", NULL};
 /* clang-format on */
 
 /* Hash a text, one of Istio's string matches, or a Gateway API match with a type and a value. */

@@ -1,6 +1,6 @@
 /*
- * adapters/router/port_owners.h — the ports of a Service that the user made, which the user and the
- * Canary share. Private to adapters/router.
+ * adapters/router/port_owners.h — the ports of a Service that the user made, which the user and
+ * the Canary share. Private to adapters/router.
  *
  * The member "ports" of the Service's record (given.h) says what is the Canary's:
  *

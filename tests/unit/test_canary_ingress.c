@@ -19,7 +19,8 @@ static void install(const char *provider, const char *annotations, const char *m
 {
     deploy(1, HTTP(80));
     ingress("web", annotations, more);
-    canary(provider, "", "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web},");
+    canary(provider, "",
+           "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web},");
     run_until("Initialized");
 }
 
@@ -144,7 +145,8 @@ static void expect_weight(void *ctx, const struct simkube_write *write)
 
     (void)ctx;
     (void)write;
-    ck_assert_str_ne(json_str_or(json_get(metadata, "annotations"), NGINX "canary-weight", "0"), "0");
+    ck_assert_str_ne(json_str_or(json_get(metadata, "annotations"), NGINX "canary-weight", "0"),
+                     "0");
 }
 
 static void begin_release(void)

@@ -1,6 +1,7 @@
 /*
  * A property of every provider: after any edits, the objects are those of a new installation, plus
- * the team's settings that the Canary has never named. A deletion then leaves what takeover.md says.
+ * the team's settings that the Canary has never named. A deletion then leaves what takeover.md
+ * says.
  *
  * EDIT_SEEDS=N tries N seeds for each provider.
  */
@@ -61,6 +62,7 @@ static const struct provider {
      "routes", {"timeoutPolicy", "retryPolicy"}},
     {"gatewayapi:v1", "gatewayRefs: [{name: web}]", "", .kind = &RESOURCE_GATEWAY_V1_HTTPROUTE,
      "{hostnames: [shop.test], parentRefs: [{name: web}], rules: [{backendRefs: [" TO_APP "}]}]}"},
+    {"gatewayapi:v1beta1", "gatewayRefs: [{name: web}]", "", .more = {&RESOURCE_GATEWAY_V1BETA1_HTTPROUTE}},
     {"traefik", "", "", .kind = &RESOURCE_TRAEFIK_SERVICE, "{weighted: {services: [" TO_APP "}]}}"},
     {"gloo", "", "upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: own},",
      .kind = &RESOURCE_GLOO_ROUTE_TABLE,
@@ -127,7 +129,8 @@ static cJSON *json_of_yaml(const char *text)
     cJSON *json;
 
     diags_init(&diags, arena);
-    ck_assert_int_eq(node_parse_all(arena, &diags, "text", text, strlen(text), NULL, &documents), 0);
+    ck_assert_int_eq(node_parse_all(arena, &diags, "text", text, strlen(text), NULL, &documents),
+                     0);
     json = node_to_json(documents.items[0].root);
     diags_release(&diags);
     arena_free(arena);
@@ -138,7 +141,8 @@ static cJSON *json_of_yaml(const char *text)
 static void put(const struct resource *r, const char *name, const char *annotations,
                 const char *spec)
 {
-    char *path = build_text("/apis/%s/%s/namespaces/test/%s/%s", r->group, r->version, r->plural, name);
+    char *path =
+        build_text("/apis/%s/%s/namespaces/test/%s/%s", r->group, r->version, r->plural, name);
     char *text = build_text("{metadata: {annotations: {%s}}, spec: %s}", annotations, spec);
     cJSON *wanted = json_of_yaml(text);
     cJSON *object = build_copy(get(r, name));
@@ -172,7 +176,8 @@ static void apply_sources(struct life *l)
     char *upstream = build_text("{%s static: {}}", settings);
     char *spec = build_text(
         "{provider: '%s', revertOnDeletion: true, %s targetRef: {apiVersion: apps/v1, kind: "
-        "Deployment, name: podinfo}, service: {%s %s}, analysis: {interval: 10s, threshold: 2, %s}}",
+        "Deployment, name: podinfo}, service: {%s %s}, analysis: {interval: 10s, threshold: 2, "
+        "%s}}",
         l->provider->name, l->provider->refs, service, l->provider->service, analysis);
 
     if (starts_with(l->provider->refs, "ingressRef"))
@@ -341,7 +346,7 @@ static void expect_equal(const struct life *l, const char *what, const cJSON *is
     free(text);
 }
 
-/* Add the team's timeout and retries to the route in `objects`, unless the Canary has named them. */
+/* Add the team's timeout and retries to the route in `objects`, unless the Canary named them. */
 static void add_teams_settings(const struct life *l, const cJSON *teams, cJSON *objects)
 {
     const struct provider *p = l->provider;
@@ -500,7 +505,7 @@ END_TEST
 /* The Canary names the team's own targetPort, and a revert removes it again. */
 START_TEST(a_reverted_edit_gives_the_teams_ports_back)
 {
-    live(&providers[501 % COUNT(providers)], 501);
+    live(&providers[COUNT(providers) - 1], 501);
 }
 END_TEST
 

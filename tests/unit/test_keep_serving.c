@@ -123,6 +123,12 @@ static const struct takeover {
      CONTOUR OWN "{routes: [{conditions: [{prefix: /admin}, {header: {name: x-staff, present: "
                  "true}}], services: [{name: podinfo, port: 80}]}]}}",
      "match: [{uri: {prefix: /admin}}]", "move it to the HTTPProxy that includes", NULL},
+    {"istio", ISTIO OWN "{hosts: [podinfo], tcp: [{match: [{sourceLabels: {a: b}}], " TO_APP "}]}}",
+     "appProtocol: TCP", "applies sourceLabels to TCP", NULL},
+    {"gloo",
+     GLOO OWN "{routes: [{routeAction: {multi: {destinations: [{options: {headerManipulation: {}}, "
+              "destination: {upstream: {name: test-podinfo-80}}}]}}}]}}",
+     "", "applies options to /", NULL},
     {"istio", ISTIO OWN "{hosts: [podinfo], http: [{mirror: {host: audit}, " TO_APP "}]}}", "",
      "applies mirror to /", NULL},
     {"gatewayapi:v1",

@@ -284,7 +284,8 @@ static bool spec_has(const struct resource *r, const char *name, const char *tex
 
 static void note_spec_write(void *changed, const struct simkube_write *write)
 {
-    *(bool *)changed |= !json_equal(json_get(write->before, "spec"), json_get(write->after, "spec"));
+    *(bool *)changed |=
+        !json_equal(json_get(write->before, "spec"), json_get(write->after, "spec"));
 }
 
 START_TEST(an_upgrade_records_the_canarys_settings_in_metadata_only)

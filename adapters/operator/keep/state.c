@@ -104,7 +104,7 @@ static const char *ingress_of(const struct op_tick *t)
 
 #define NAMES_MAX 16
 
-/* List the `noted` name and the `known` earlier ones, except the current one. NULL if none is left. */
+/* List the `noted` name and the `known` earlier ones, except the current one; or NULL. */
 static cJSON *names_left(const char *noted, const cJSON *known, const char *now)
 {
     cJSON *names = build_list(NULL);
@@ -134,7 +134,7 @@ static cJSON *services_left(const struct op_tick *t, const cJSON *before)
                       t->decoded->objects.apex);
 }
 
-/* The Ingresses that the Canary referred to before, and whose canary Ingress may remain; or NULL. */
+/* The Ingresses that the Canary referred to before, whose canary Ingress may remain; or NULL. */
 static cJSON *ingresses_left(const struct op_tick *t, const cJSON *before)
 {
     return names_left(json_text(before, "ingress"), json_get(before, "ingresses"), ingress_of(t));
