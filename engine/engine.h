@@ -191,6 +191,9 @@ struct answer {
     uint16_t healed_ticks;
     uint8_t likeness;       /* ASK_METRIC: enum likeness, see evidence_compare() */
     bool is_certain;        /* ASK_METRIC: see evidence_best_quantile() */
+    /* ASK_METRIC with RETRY: the data are on their way. The driver limits how long it says so. */
+    bool is_pending;
+    bool is_late; /* ASK_METRIC with NO_VALUE, for explanations: `text` has an older value's age */
     /* ASK_SAVE, whatever its outcome: it records configs that the target's pods have not read. */
     bool stale_pods;
     bool forbidden; /* OUTCOME_UNREAD or a failed ASK_SAVE: the API server answered, and refused */
@@ -296,6 +299,8 @@ bool rollout_ran_lately(const struct rollout *r, const struct spec *spec, revisi
 bool rollout_is_quick_revert(const struct rollout *r, const struct spec *spec);
 /* The weight that the checks see. Pods that work while the first step waits have that step's. */
 int32_t rollout_checked_weight(const struct rollout *r, const struct spec *spec);
+/* Is the open ASK_METRIC part of a check whose pass promotes, once the gates are open? */
+bool rollout_check_promotes(const struct rollout *r, const struct spec *spec);
 /* May the driver give up the open ask? Not if the tick has begun something that it must finish. */
 bool rollout_yields(const struct rollout *r);
 /* Does the open ask move users away from harm? Then the driver must let nothing slow delay it. */

@@ -52,7 +52,8 @@ const char *release_stage_name(enum release_stage stage); /* "Steps"; "" if unkn
     X(REPLICAS,    "replicas",   "its Deployment, which is scaled to zero", "the version is judged when the Deployment has pods again") \
     X(UNPAUSE,     "unpause",    "its Deployment, which is paused", "run kubectl rollout resume, or coalmine abort") \
     X(WARM_UP,     "warm-up",    "its new pods, which are warming up", "") \
-    X(NEXT_CHECK,  "next-check", "its next check, because a bad value was only forgiven", "")
+    X(NEXT_CHECK,  "next-check", "its next check, because a bad value was only forgiven", "") \
+    X(LATE_DATA,   "late-data",  "the newest data of a metric to arrive", "")
 /* clang-format on */
 
 enum release_wait {

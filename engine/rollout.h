@@ -139,6 +139,7 @@ enum check_gap {
     GAP_GATHERING = 1 << 3,
     GAP_SILENT_TOO_LONG = 1 << 4, /* so long that the users must leave it */
     GAP_WARMING_UP = 1 << 5,
+    GAP_PENDING = 1 << 6, /* answer.is_pending */
 };
 
 /* Why routes are written. rollout_yields() and rollout_is_urgent() tell the driver what follows. */

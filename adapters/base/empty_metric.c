@@ -17,11 +17,14 @@ void empty_metric_add(struct empty_metric *e, const struct metric_spec *m, const
     }
     /* Before a second try, a primary with too few requests counts as quiet too. */
     if (e->name == NULL && a->outcome == OUTCOME_NO_VALUE && a->primary_is_quiet &&
-        a->primary_requests == 0)
+        a->primary_requests == 0) {
         e->name = m->name;
+        e->late = a->is_late ? a->text : NULL;
+        e->late_len = a->text_len;
+    }
 }
 
 const char *empty_metric_without_series(const struct empty_metric *e)
 {
-    return e->has_requests ? e->name : NULL;
+    return e->has_requests && !e->late ? e->name : NULL;
 }

@@ -14,6 +14,8 @@
 /* What the answers of one check show about metrics without values. Initialise it to zero. */
 struct empty_metric {
     const char *name; /* of the first such metric, in the spec's memory; or NULL */
+    const char *late; /* its answer's text, if that gives an older value's age; borrowed, or NULL */
+    uint32_t late_len;
     bool has_answers;
     bool has_requests, lacks_requests; /* some metric of requests had values; some had none */
 };

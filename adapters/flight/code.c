@@ -266,6 +266,8 @@ static const struct field answer_fields[] = {
     FIELD(struct answer, primary_value),
     FIELD(struct answer, is_certain),
     FIELD(struct answer, likeness),
+    FIELD(struct answer, is_pending),
+    FIELD(struct answer, is_late),
     FIELD(struct answer, ends_outage),
     FIELD(struct answer, healed_ticks),
     FIELD(struct answer, measured_from_ms),

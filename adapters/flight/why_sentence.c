@@ -167,7 +167,9 @@ static void say_empty_metric(const struct release *r, struct strbuf *out)
 
     for (uint32_t t = r->tick_count; t > 0 && !empty.has_answers; t--)
         empty = why_empty_metric(r, &r->ticks[t - 1]);
-    if (empty_metric_without_series(&empty))
+    if (empty.late)
+        strbuf_addf(out, "; metric %s: %.*s", empty.name, (int)empty.late_len, empty.late);
+    else if (empty_metric_without_series(&empty))
         strbuf_addf(out, "; metric %s had no series", empty.name);
     else if (empty.name)
         strbuf_addf(out, "; metric %s had no values for either version", empty.name);

@@ -56,6 +56,8 @@ struct metric_answer {
     int64_t from_ms, to_ms; /* the window that the value covers, [from, to) in wall time */
     uint32_t points;        /* how many values the source gave to choose from */
     bool says_no;           /* the value stands for the source's own verdict: see metric_keep_no */
+    bool is_pending;        /* ANSWER_ERROR: the data of the window are on their way (settling.h) */
+    bool is_late;           /* ANSWER_NONE: there is an older value, and `text` gives its age */
 };
 
 /* For an arena that lives while one query is read. Its trees are far larger than its text. */

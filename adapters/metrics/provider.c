@@ -438,6 +438,11 @@ static const char *shorten(const char *text, struct arena *arena)
                          text + tail);
 }
 
+void metric_provider_settle(struct metric_provider *p, struct settling settling)
+{
+    p->settling = settling;
+}
+
 void provider_choose(const struct metric_provider *p, const struct evidence *e,
                      struct metric_answer *ret_answer)
 {
@@ -448,7 +453,10 @@ void provider_choose(const struct metric_provider *p, const struct evidence *e,
                                        .flagger = p->ops->flagger,
                                        .since_ms = p->spec.since_ms};
 
-    evidence_choose(e, &rule, ret_answer);
+    if (e->settles && !rule.any_window)
+        settling_choose(e, &rule, &p->settling, ret_answer);
+    else
+        evidence_choose(e, &rule, ret_answer);
     if (ret_answer->outcome != ANSWER_VALUE)
         ret_answer->text = provider_hide(p, ret_answer->text, e->arena);
     if (!p->spec.as_flagger)

@@ -19,6 +19,7 @@
 #include "adapters/base/clock.h"
 #include "adapters/http/http.h"
 #include "adapters/metrics/metric.h"
+#include "adapters/metrics/settling.h"
 #include "adapters/metrics/tokens.h"
 #include "engine/deviation.h"
 
@@ -67,6 +68,8 @@ struct metric_provider;
 
 /* Read answers as these deviations say. */
 void metric_reading(struct metric_provider_spec *spec, const struct deviations *set);
+/* Tell the provider what its next queries are for. Only sources that settle use that. */
+void metric_provider_settle(struct metric_provider *p, struct settling settling);
 /* Is this key of the provider's Secret an account or a user name, which texts may show? */
 bool metric_secret_is_public(const char *type, const char *key);
 /* NULL with *reterr when the spec or the secret is wrong: "datadog credentials does not contain

@@ -9,9 +9,11 @@
 #include "adapters/base/time.h"
 #include "adapters/metrics/answer_json.h"
 #include "adapters/metrics/aws.h"
+#include "engine/least.h"
 #include "engine/num.h"
 
 #define SERVICE "monitoring"
+#define PERIOD_MAX_MS ((int64_t)455 * 24 * 3600 * 1000) /* CloudWatch keeps nothing older */
 
 /* The members of a MetricDataQuery, as they are spelt in a request. */
 struct param {
@@ -101,6 +103,24 @@ static void add_params(struct url_query *q, const struct answer_json *value, con
     }
 }
 
+/* The longest period that the query names, in ms; 0 = it names none. */
+static int64_t period_of(const char *query, struct arena *arena)
+{
+    const char *why;
+    const struct answer_json *list = answer_json_parse(arena, query, strlen(query), &why);
+    int64_t longest = 0;
+
+    for (const struct answer_json *q = list ? list->first : NULL; q; q = q->next) {
+        const struct answer_json *stat = answer_json_get(q, "MetricStat");
+        int64_t own = answer_json_ms(answer_json_get(q, "Period"), 1000),
+                inner = answer_json_ms(answer_json_get(stat, "Period"), 1000);
+
+        own = own > inner ? own : inner;
+        longest = own > longest ? own : longest;
+    }
+    return least(longest, PERIOD_MAX_MS);
+}
+
 static int request(const struct metric_provider *p, const char *query, int64_t now_ms,
                    struct arena *arena, struct http_request *ret_request, const char **reterr)
 {
@@ -118,6 +138,8 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
         *reterr = provider_text(arena, "error unmarshaling query: %s", *reterr);
         return -EINVAL;
     }
+    if (!p->spec.any_window)
+        window = most(window, settling_reach_ms(p->interval_ms, period_of(query, arena)));
     kube_time_format(start, now_ms - window);
     kube_time_format(end, now_ms);
     url_query_add(arena, &q, "Action", "GetMetricData");
@@ -143,24 +165,6 @@ static const char *result_of(const struct http_response *r, struct arena *arena)
     return aws_xml_child(arena, response, "GetMetricDataResult");
 }
 
-/* The longest period that the query names, in ms; 0 = it names none. */
-static int64_t period_of(const char *query, struct arena *arena)
-{
-    const char *why;
-    const struct answer_json *list = answer_json_parse(arena, query, strlen(query), &why);
-    int64_t longest = 0;
-
-    for (const struct answer_json *q = list ? list->first : NULL; q; q = q->next) {
-        const struct answer_json *stat = answer_json_get(q, "MetricStat");
-        int64_t own = answer_json_ms(answer_json_get(q, "Period"), 1000),
-                inner = answer_json_ms(answer_json_get(stat, "Period"), 1000);
-
-        own = own > inner ? own : inner;
-        longest = own > longest ? own : longest;
-    }
-    return longest;
-}
-
 static const char *behind_member(const char *list)
 {
     const char *end = strstr(list, "</member>");
@@ -182,6 +186,8 @@ static void read_result(const char *result, int64_t period_ms, struct evidence *
         time = aws_xml_child(e->arena, times, "member");
         if (time)
             (void)kube_time_parse(time, &from_ms);
+        else
+            e->settles = false; /* a value without a time would never be old enough */
         if (!num_parse(value, strlen(value), &number)) {
             e->error =
                 provider_text(e->arena, "invalid response: the value %s is not a number", value);
@@ -241,6 +247,8 @@ static void read(const struct metric_provider *p, const struct http_response *r,
             provider_text(e->arena, "error requesting cloudwatch: %s", aws_error_text(r, e->arena));
         return;
     }
+    e->settles = true;
+    e->period_ms = period_ms;
     results = aws_xml_child(e->arena, result_of(r, e->arena), "MetricDataResults");
     next = aws_xml_child(e->arena, result_of(r, e->arena), "NextToken");
     while (results && (result = aws_xml_child(e->arena, results, "member")) != NULL) {

@@ -3,6 +3,8 @@
 #include "adapters/metrics/answer_json.h"
 #include "adapters/base/gotext.h"
 #include "adapters/metrics/provider_int.h"
+#include "adapters/metrics/query_tags.h"
+#include "engine/least.h"
 #include "engine/num.h"
 
 #define SERIES_TYPE "struct { Pointlist [][]float64 \"json:\\\"pointlist\\\"\" }"
@@ -61,6 +63,8 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
     /* NOLINTEND(bugprone-integer-division) */
     struct url_query q = {0};
 
+    if (!p->spec.any_window && query_tags_fill_gaps(query))
+        window = most(window, settling_reach_ms(p->interval_ms, query_tags_rollup_ms(query)) / 1000);
     url_query_add(arena, &q, "query", query);
     url_query_add(arena, &q, "from", provider_text(arena, "%lld", (long long)(now - window)));
     url_query_add(arena, &q, "to", provider_text(arena, "%lld", (long long)now));
@@ -94,10 +98,12 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     json = provider_read_json(r, &response_type, e->arena, &e->error);
     e->none = provider_text(e->arena, "invalid response: %s: " NO_VALUES, r->body);
     e->empty_is_final = true;
+    e->settles = p->query && query_tags_fill_gaps(p->query);
     series = answer_json_get(json, "series");
     for (series = series ? series->first : NULL; series; series = series->next) {
         int64_t length_ms = answer_json_ms(answer_json_get(series, "interval"), 1000);
 
+        e->period_ms = least(length_ms, ROLLUP_MAX_MS);
         evidence_series(e, answer_json_text(answer_json_get(series, "scope")));
         point = answer_json_get(series, "pointlist");
         for (point = point ? point->first : NULL; point; point = point->next)

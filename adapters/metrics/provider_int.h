@@ -85,6 +85,7 @@ struct metric_provider {
     const char *query;      /* the one that is being asked; NULL before */
     int64_t window_ns;      /* the metric's interval, of sources that are asked for it */
     int64_t interval_ms;    /* the same, for all of them; a minute where it is no duration */
+    struct settling settling;
     struct http_tls tls;
 };
 

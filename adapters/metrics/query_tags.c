@@ -1,8 +1,10 @@
 #include "adapters/metrics/query_tags.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/words.h"
+#include "engine/least.h"
 
 #define TAG_ENDS "{},() \t\n"
 
@@ -81,4 +83,85 @@ bool query_tags_select_both(const char *query, const char *target)
     }
     /* Traces are of requests. Another series without the name may be of a database. */
     return names_target || strstr(query, ":trace.") != NULL;
+}
+
+/* ---- series ---- */
+
+#define BLANKS " \t\r\n"
+
+/* One AGGREGATOR:NAME{TAGS} by {GROUPS} of a query. Start with only `next` set, to the query. */
+struct series {
+    const char *name, *tags, *groups; /* each list ends at '}'; groups is NULL without "by" */
+    size_t name_len;
+    bool is_filled;          /* default_zero encloses it */
+    const char *next;        /* where the search goes on */
+    size_t depth, filled_at; /* open parentheses, and which of them is default_zero's; 0 = none */
+};
+
+static const char *behind_braces(const char *at)
+{
+    at += strcspn(at, "}");
+    return at + (*at != '\0');
+}
+
+static void read_series(struct series *s, const char *word, size_t len)
+{
+    const char *colon = memchr(word, ':', len), *by;
+
+    s->name = colon ? colon + 1 : word;
+    s->name_len = (size_t)(word + len - s->name);
+    s->tags = strchr(word, '{') + 1;
+    s->is_filled = s->filled_at > 0;
+    s->next = behind_braces(s->tags);
+    s->groups = NULL;
+    by = s->next + strspn(s->next, BLANKS);
+    if (starts_with(by, "by") && by[2 + strspn(by + 2, BLANKS)] == '{') {
+        s->groups = strchr(by, '{') + 1;
+        s->next = behind_braces(s->groups);
+    }
+}
+
+/* Move `s` to the query's next series. Returns false if there is none. */
+static bool next_series(struct series *s)
+{
+    for (const char *at = s->next; *at;) {
+        const size_t len = strcspn(at, "{}(),+-*/" BLANKS);
+        const char *after = at + len + strspn(at + len, BLANKS);
+
+        if (*after == '{' && part_is(at, len, "by")) { /* it may follow a function, too */
+            at = behind_braces(after);
+            continue;
+        }
+        if (*after == '{') {
+            read_series(s, at, len);
+            return true;
+        }
+        if (*after == '(' && ++s->depth && s->filled_at == 0 && part_is(at, len, "default_zero"))
+            s->filled_at = s->depth;
+        if (*after == ')' && s->depth > 0 && s->depth-- == s->filled_at)
+            s->filled_at = 0;
+        at = *after && strchr("}(),+-*/", *after) ? after + 1 : after;
+    }
+    return false;
+}
+
+bool query_tags_fill_gaps(const char *query)
+{
+    struct series s = {.next = query};
+
+    while (next_series(&s))
+        if (!s.is_filled)
+            return false;
+    return strstr(query, "default_zero") != NULL;
+}
+
+int64_t query_tags_rollup_ms(const char *query)
+{
+    int64_t longest_s = 0;
+
+    for (const char *at = query; (at = strstr(at, "rollup(")) != NULL;) {
+        at += strcspn(at, "0123456789)");
+        longest_s = most(longest_s, strtoll(at, NULL, 10));
+    }
+    return least(longest_s, ROLLUP_MAX_MS / 1000) * 1000;
 }

@@ -1,13 +1,24 @@
-/* adapters/metrics/query_tags.h — which versions the tags of a Datadog query select. */
+/* adapters/metrics/query_tags.h — what a Datadog query selects, groups by and fills in. */
 #ifndef COALMINE_METRICS_QUERY_TAGS_H
 #define COALMINE_METRICS_QUERY_TAGS_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /*
  * Does this rendered Datadog query count the pods of TARGET-primary together with those of TARGET?
  * Returns false when in doubt, and for other query languages.
  */
 bool query_tags_select_both(const char *query, const char *target);
+
+/*
+ * Does default_zero enclose every series of this Datadog query? Then the query has a value even
+ * where no data have arrived. A ratio with an unfilled divisor has none.
+ */
+bool query_tags_fill_gaps(const char *query);
+
+#define ROLLUP_MAX_MS ((int64_t)31 * 24 * 3600 * 1000)
+/* The longest bucket that a rollup of the query asks for, or 0. */
+int64_t query_tags_rollup_ms(const char *query);
 
 #endif

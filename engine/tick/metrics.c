@@ -183,6 +183,12 @@ static flow_t check_metric(struct tick *t)
         }
         if (judge_gathers(judge))
             note_gathered(t, judge);
+        if (failed(t) && t->a->is_pending) {
+            if (t->r->release.waiting.what != FOR_LATE_DATA) /* a Canary may send few Events */
+                metric_event(t, EVENT_M_PENDING);
+            t->r->gaps |= GAP_PENDING;
+            return NEXT;
+        }
         if (failed(t) && t->a->outcome != OUTCOME_NO_VALUE) {
             metric_event(t, error_event(query_at_cursor(t), t->a->cause));
             CALL(source_is_unread(t));

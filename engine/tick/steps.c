@@ -267,6 +267,20 @@ static void fall_back_to_blue_green(struct tick *t)
 
 /* ---- all strategies ---- */
 
+bool rollout_check_promotes(const struct rollout *r, const struct spec *spec)
+{
+    struct rollout copy = *r;
+    const struct tick t = {.r = &copy, .s = spec};
+
+    if (!has(&t, F_ANALYSING) || stays_for_more_checks(&t) || watch_is_due(&t))
+        return false;
+    if (!has_routes(&t)) /* its switch is one more iteration */
+        return r->status.iterations > pace_iterations(spec);
+    if (has_weights(&t))
+        return r->canary >= spec_max_weight(spec);
+    return r->status.iterations >= r->iterations && !switch_is_due(&t);
+}
+
 flow_t advance(struct tick *t)
 {
     RESUMABLE(t) {

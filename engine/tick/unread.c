@@ -53,10 +53,22 @@ static flow_t leave_silent_canary(struct tick *t)
     return END;
 }
 
+/* The driver ends this wait after a few minutes, so it needs no deadline of the release. */
+static flow_t wait_for_late_data(struct tick *t)
+{
+    if (t->r->canary_overdue)
+        note_blocker(t, FOR_MISSING_PODS); /* the pods' deadline keeps running */
+    else
+        tick_does_not_count(t);
+    note_wait(t, FOR_LATE_DATA);
+    return END;
+}
+
 flow_t end_incomplete_check(struct tick *t)
 {
     const bool unread = t->r->gaps & GAP_UNREAD, is_cold = t->r->gaps & GAP_WARMING_UP;
-    const unsigned others = t->r->gaps & ~(unsigned)GAP_WARMING_UP;
+    const bool is_pending = t->r->gaps & GAP_PENDING;
+    const unsigned others = t->r->gaps & ~(unsigned)(GAP_WARMING_UP | GAP_PENDING);
     const bool gathers = others == GAP_GATHERING;
 
     RESUMABLE(t) {
@@ -67,6 +79,8 @@ flow_t end_incomplete_check(struct tick *t)
         t->r->gaps = 0;
         if (is_cold)
             drop_cold_requests(t);
+        if (others == 0 && is_pending)
+            return wait_for_late_data(t);
         if (others == 0) {
             wait_for_warm_up(t);
             return END;

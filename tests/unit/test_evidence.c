@@ -299,6 +299,8 @@ static struct metric_answer answer_of(const char *type, const struct source *sou
     spec.as_flagger = spec.any_window = spec.any_part = as_flagger;
     p = metric_provider_new(arena, &spec, &why);
     ck_assert_msg(p != NULL, "%s: %s", type, why);
+    /* These are the rules that all sources share. test_late_data.c has those of settling.h. */
+    metric_provider_settle(p, (struct settling){.until_ms = NOW_MS});
     will_say_pages(source->token ? arena_printf(arena, "%s" PAGE "%s", source->token, body) : body);
     metric_provider_query(p, &at_home, &still, source->query, arena, &a);
     kube_client_free(kube);

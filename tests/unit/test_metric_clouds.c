@@ -70,8 +70,8 @@ START_TEST(cloudwatch_is_asked_with_a_signature)
                                         .secret_count = 2};
 
     now_ms = 1767323045000;
-    will_say(200, RESULTS("<member><Id>e1</Id><Timestamps><member>2026-01-02T03:03:00Z"
-                          "</member><member>2026-01-02T03:02:00Z</member></Timestamps><Values>"
+    will_say(200, RESULTS("<member><Id>e1</Id><Timestamps><member>2026-01-02T03:01:00Z"
+                          "</member><member>2026-01-02T03:00:00Z</member></Timestamps><Values>"
                           "<member>2.5</member><member>9</member></Values></member>"));
     ck_assert_str_eq(ask(&spec, CLOUDWATCH_QUERY), "2.5");
     ck_assert_str_eq(heard[0].line, "POST /");

@@ -67,10 +67,12 @@ static void set_answer(struct op_tick *t, const struct metric_answer *m, struct 
         return;
     case ANSWER_NONE:
         answer->outcome = OUTCOME_NO_VALUE;
+        answer->is_late = m->is_late;
         break;
     case ANSWER_MULTIPLE:
     case ANSWER_ERROR:
-        answer->outcome = OUTCOME_FAILED;
+        answer->outcome = m->is_pending ? OUTCOME_RETRY : OUTCOME_FAILED;
+        answer->is_pending = m->is_pending;
         break;
     }
     strbuf_adds(&t->text, m->text ? m->text : "");
@@ -364,6 +366,33 @@ static const char *gather_refusal(const struct metric_spec *m, const char *type,
                                      : "a judge with gather needs [{{ interval }}] in the query";
 }
 
+/*
+ * Run a template's query, and tell a source that settles what the check needs. The judge's further
+ * queries then read the same window. Queries after the tick decide nothing, and leave no trace.
+ */
+static struct metric_answer ask_template(struct op_tick *t, const struct metric_spec *m,
+                                         const struct ask *ask, struct metric_provider *p,
+                                         const char *query)
+{
+    const struct clock *clock = t->op->o.clock;
+    const bool decides = !t->until_ms && !m->observe_only && !ask->flag;
+    int64_t *counted_ms =
+        decides && ask->index < JUDGED_METRICS_MAX ? &t->job->ask->counted_ms[ask->index] : NULL;
+    struct settling s = {.counted_ms = counted_ms ? *counted_ms : 0};
+    struct metric_answer got;
+
+    metric_bounds(m, &s.bounds);
+    if (decides && rollout_check_promotes(t->job->rollout, t->spec))
+        s.step_ms = step_time_newest_ms(t);
+    metric_provider_settle(p, s);
+    metric_provider_query(p, &t->web, clock, query, t->arena, &got);
+    if (counted_ms && got.outcome == ANSWER_VALUE && s.bounds.has_max && got.value > s.bounds.max)
+        *counted_ms = got.to_ms;
+    s.until_ms = got.outcome == ANSWER_VALUE ? got.to_ms : clock->wall_ms(clock->self);
+    metric_provider_settle(p, s);
+    return got;
+}
+
 static void measure_template(struct op_tick *t, const struct metric_spec *m, const struct ask *ask,
                              struct answer *answer)
 {
@@ -388,7 +417,7 @@ static void measure_template(struct op_tick *t, const struct metric_spec *m, con
     if (query == NULL) {
         fail(t, answer, CAUSE_TEMPLATE_RENDER, why);
     } else {
-        metric_provider_query(s.provider, &t->web, t->op->o.clock, query, t->arena, &got);
+        got = ask_template(t, m, ask, s.provider, query);
         metric_keep_no(m, &got);
         set_answer(t, &got, answer);
         judge_feed(t, &(struct measure){m, ask, s.provider, NULL, false, s.query, model}, answer);

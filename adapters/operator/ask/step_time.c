@@ -5,6 +5,7 @@
  * tick waits an interval from then. A step that only the routes show counts from when it is found.
  */
 #include "adapters/operator/ask/perform.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/plant.h"
 
@@ -75,8 +76,22 @@ static bool is_too_soon(const struct op_tick *t)
            pace_is_too_soon(t->spec->analysis.interval_ms, step->began_ms, op_now_ms(t->op));
 }
 
+/* The checks of a long step or a bake time are counted as iterations too, but are no steps. */
+static bool begins_iteration(const struct op_tick *t, const struct ask *ask)
+{
+    const struct status *s = &t->job->rollout->stored;
+
+    return ask->kind == ASK_SAVE && ask->save.op == SAVE_ITERATIONS &&
+           s->phase == PHASE_PROGRESSING && !pace_has_weights(t->spec) &&
+           ask->save.iterations > s->iterations && ask->save.iterations <= pace_iterations(t->spec);
+}
+
 void step_time_hear(struct op_tick *t, const struct ask *ask, struct answer *answer)
 {
+    const struct clock *clock = t->op->o.clock;
+
+    if (rollout_begins_step(t->job->rollout, ask) || begins_iteration(t, ask))
+        t->job->ask->step.newest_ms = clock->wall_ms(clock->self);
     if (!deviates(t->spec, SERIAL_TICKS))
         return;
     if (rollout_begins_step(t->job->rollout, ask))
@@ -97,6 +112,15 @@ static int64_t wall_ahead_ms(const struct op_tick *t)
     const struct clock *clock = t->op->o.clock;
 
     return clock->wall_ms(clock->self) - op_now_ms(t->op);
+}
+
+int64_t step_time_newest_ms(struct op_tick *t)
+{
+    struct step_time *step = &t->job->ask->step;
+
+    if (step->newest_ms == 0) /* keep it, because every save moves the time of the status */
+        step->newest_ms = t->job->rollout->stored.transition_ms;
+    return most(step->newest_ms, step->is_known ? step->began_ms + wall_ahead_ms(t) : 0);
 }
 
 void step_time_keep(struct op_tick *t)

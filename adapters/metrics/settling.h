@@ -1,0 +1,33 @@
+/*
+ * adapters/metrics/settling.h — chooses a value from a source that shows a window before all of its
+ * data have arrived. CloudWatch's newest sums keep growing, and its FILL and Datadog's default_zero
+ * put zeros where data are still on their way.
+ *
+ * A window is settled SETTLED_MS after its end. Only a settled window can pass a check, but any
+ * complete window above the metric's maximum fails it.
+ */
+#ifndef COALMINE_METRICS_SETTLING_H
+#define COALMINE_METRICS_SETTLING_H
+
+#include "adapters/metrics/metric.h"
+#include "engine/spec.h"
+
+struct evidence;
+struct evidence_rule;
+
+/* What the check that asks knows. Times are wall times, and 0 = none. */
+struct settling {
+    struct threshold_range bounds;
+    int64_t step_ms;    /* the check may promote, so its window must end after this step began */
+    int64_t counted_ms; /* windows until this time have already been found above the maximum */
+    int64_t until_ms;   /* the query supports a value of this time, and needs no settled window */
+};
+
+/* Like evidence_choose(), for an answer with `settles`. It may set metric_answer.is_pending. */
+void settling_choose(const struct evidence *e, const struct evidence_rule *rule,
+                     const struct settling *s, struct metric_answer *ret_answer);
+
+/* How far a request must reach back to hold a settled window, or to show how late the source is. */
+int64_t settling_reach_ms(int64_t interval_ms, int64_t period_ms);
+
+#endif
