@@ -155,6 +155,14 @@ bool query_tags_fill_gaps(const char *query)
     return strstr(query, "default_zero") != NULL;
 }
 
+bool query_tags_have_groups(const char *query)
+{
+    for (const char *at = query; (at = strstr(at, "by")) != NULL; at++)
+        if (at > query && strchr("})" BLANKS, at[-1]) && at[2 + strspn(at + 2, BLANKS)] == '{')
+            return true;
+    return false;
+}
+
 int64_t query_tags_rollup_ms(const char *query)
 {
     int64_t longest_s = 0;
@@ -164,4 +172,124 @@ int64_t query_tags_rollup_ms(const char *query)
         longest_s = most(longest_s, strtoll(at, NULL, 10));
     }
     return least(longest_s, ROLLUP_MAX_MS / 1000) * 1000;
+}
+
+/* ---- mistakes ---- */
+
+/* Move `t` to the next tag of a list that ends at '}'. A word without a colon has no value. */
+static bool next_tag(const char **at, struct tag *t)
+{
+    const char *colon;
+    size_t len;
+
+    *at += strspn(*at, "{,()" BLANKS);
+    len = strcspn(*at, "{},()" BLANKS);
+    colon = memchr(*at, ':', len);
+    *t = colon ? (struct tag){*at, colon + 1, (size_t)(colon - *at), (size_t)(*at + len - colon - 1)}
+               : (struct tag){*at, NULL, len, 0};
+    *at += len;
+    return len > 0;
+}
+
+/* Is the series' filter more than a list of tags that must all match? */
+static bool has_logic(const struct series *s)
+{
+    static const char *const words[] = {"OR", "or", "NOT", "not", "IN", "in", NULL};
+    struct tag t;
+
+    for (const char *at = s->tags; next_tag(&at, &t);)
+        if (part_is_one_of(t.key, t.key_len, words) || *t.key == QUERY_TAGS_UNKNOWN)
+            return true;
+    return false;
+}
+
+static bool counts_errors(const struct series *s)
+{
+    static const char *const names[] = {"errors", "5xx", NULL};
+    static const char *const keys[] = {"http.status_class", "http.status_code", "status_class",
+                                       "status_code", "response_code", "status", "code", NULL};
+    struct tag t;
+
+    for (size_t at = 0, len; at < s->name_len; at += len + 1) {
+        len = strcspn(s->name + at, ".{" BLANKS);
+        if (part_is_one_of(s->name + at, len, names))
+            return true;
+    }
+    for (const char *at = s->tags; next_tag(&at, &t);)
+        if (t.value && *t.value == '5' && part_is_one_of(t.key, t.key_len, keys))
+            return !has_logic(s);
+    return false;
+}
+
+const char *query_tags_unfilled_errors(const char *query)
+{
+    for (struct series s = {.next = query}; next_series(&s);)
+        if (!s.is_filled && counts_errors(&s))
+            return s.name;
+    return NULL;
+}
+
+static bool fixes_tag(const struct series *s, const struct tag *group)
+{
+    struct tag t;
+
+    for (const char *at = s->tags; next_tag(&at, &t);)
+        if (t.value && t.key_len == group->key_len && memcmp(t.key, group->key, t.key_len) == 0 &&
+            !memchr(t.value, '*', t.value_len))
+            return true;
+    return false;
+}
+
+/* May a function make one series of the groups? */
+static bool may_combine_groups(const char *query)
+{
+    static const char *const functions[] = {"top",  "count_nonzero(", "count_not_null(", "sum(",
+                                            "avg(", "max(",           "min(",            NULL};
+
+    for (const char *const *f = functions; *f; f++)
+        for (const char *at = query; (at = strstr(at, *f)) != NULL; at++)
+            if ((at == query || strchr("(+-*/" BLANKS, at[-1])) && at[strcspn(at, "({")] == '(')
+                return true;
+    return false;
+}
+
+const char *query_tags_splitting_group(const char *query, size_t *ret_len)
+{
+    struct tag group;
+
+    if (may_combine_groups(query))
+        return NULL;
+    for (struct series s = {.next = query}; next_series(&s);) {
+        if (!s.groups || has_logic(&s))
+            continue;
+        for (const char *at = s.groups; next_tag(&at, &group);) {
+            if (*group.key == QUERY_TAGS_UNKNOWN || fixes_tag(&s, &group))
+                continue;
+            *ret_len = group.key_len;
+            return group.key;
+        }
+    }
+    return NULL;
+}
+
+static bool selects_primary(const struct series *s, const char *target)
+{
+    const size_t len = strlen(target);
+    struct tag t;
+
+    for (const char *at = s->tags; next_tag(&at, &t);)
+        if (*t.key != '!' && *t.key != '-' && t.value_len > len &&
+            memcmp(t.value, target, len) == 0 && starts_with(t.value + len, "-primary"))
+            return !has_logic(s);
+    return false;
+}
+
+bool query_tags_select_primary(const char *query, const char *target)
+{
+    bool has_series = false;
+
+    for (struct series s = {.next = query}; next_series(&s); has_series = true)
+        if (!selects_primary(&s, target))
+            return false;
+    return has_series && *target && is_datadog(query);
 }

@@ -227,3 +227,34 @@ struct argo_slip argo_slip_of(const char *condition, bool is_numeric)
         return (struct argo_slip){SLIP_UNFINISHED, r.before.at, r.before.len};
     return has_truth ? none : (struct argo_slip){SLIP_NO_TRUTH, condition, strlen(condition)};
 }
+
+/* ---- answers that are no numbers ---- */
+
+/* Does this operator need a number on its other side? */
+static bool compares_numbers(struct token sign, struct token operand)
+{
+    return is_among(sign, " < > <= >= ") ||
+           (is_among(sign, " == != ") && operand.kind == TOKEN_NUMBER);
+}
+
+bool argo_compares_whole(const char *condition, bool or_item)
+{
+    struct token earlier = {TOKEN_END, condition, 0}, before = earlier;
+
+    for (struct token t = token_at(condition); t.kind != TOKEN_END; t = after(t)) {
+        struct token next = after(t);
+
+        if (is_among(t, unread))
+            return false;
+        if (is_among(t, " result ") && !is_among(before, " . ?. ")) {
+            if (or_item && is_among(next, " [ ") && is_among(after(after(next)), " ] "))
+                next = after(after(after(next)));
+            if (compares_numbers(next, after(next)) ||
+                (compares_numbers(before, earlier) && !is_among(next, " [ . ?. ?? | ")))
+                return true;
+        }
+        earlier = before;
+        before = t;
+    }
+    return false;
+}

@@ -27,5 +27,10 @@ struct argo_slip {
  * `is_numeric` says that the metric's answer is a number or a list of numbers.
  */
 struct argo_slip argo_slip_of(const char *condition, bool is_numeric);
+/*
+ * Does the condition compare `result` itself with a number? With `or_item`, an item such as
+ * result[0] counts too. That is an error where the answer or its items are no numbers.
+ */
+bool argo_compares_whole(const char *condition, bool or_item);
 
 #endif

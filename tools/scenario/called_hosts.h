@@ -27,6 +27,11 @@ const char *host_next(const char *at, struct host *ret);
 bool host_is_own(struct callee to, const struct host *h, const char *suffix);
 /* Check whether an address in `text` names the Canary's Service with this suffix. */
 bool host_is_called(struct callee to, const char *text, const char *suffix);
+/*
+ * Check whether `text` may send requests straight to the new version: it calls its Service, or has
+ * "-canary" in another word, such as a Host header. A namespace or the Canary's name proves nothing.
+ */
+bool host_may_be_canary(struct callee to, const char *text);
 /* Check whether a host is written with this namespace. */
 bool host_is_in(const struct host *h, const char *ns);
 /*

@@ -6,6 +6,7 @@
 #include "adapters/metrics/promql_lint.h"
 #include "adapters/metrics/promql_tree.h"
 #include "adapters/metrics/query_meaning.h"
+#include "adapters/metrics/query_tags.h"
 
 /* The form of a metric's result (a list or one value), if known, and its parsed query. */
 struct answers {
@@ -13,13 +14,24 @@ struct answers {
     const struct promql_tree *tree; /* NULL for Datadog */
 };
 
+static bool is_grouped(const struct argo_metric *m)
+{
+    const struct node *queries = node_get(m->settings, "queries");
+
+    for (size_t i = 0; queries && queries->kind == NODE_MAP && i < queries->u.map.count; i++)
+        if (query_tags_have_groups(node_text(queries->u.map.members[i].value)))
+            return true;
+    return query_tags_have_groups(m->query);
+}
+
 static struct answers answers_of(struct check *c, const struct argo_metric *m)
 {
     const size_t len = strlen(m->query);
     const struct promql_tree *t;
 
+    /* Only newer versions of Argo answer a grouped query with a list. */
     if (strcmp(m->provider, "datadog") == 0)
-        return (struct answers){true, false, NULL};
+        return (struct answers){!is_grouped(m), false, NULL};
     /* A query that is an argument as a whole may be a scalar. */
     if (strcmp(m->provider, "prometheus") != 0 || strcmp(m->query, ARGO_UNKNOWN) == 0 ||
         !promql_lint(check_scratch(c), m->query, len, NULL, NULL) ||
@@ -114,6 +126,32 @@ static bool has_slip(struct check *c, struct argo_at at, const char *condition, 
     return true;
 }
 
+/* Report a condition that takes a provider's list or record for a number. */
+static bool compares_no_number(struct check *c, const struct argo_metric *m, struct argo_at at,
+                               const char *condition)
+{
+    /* clang-format off */
+    static const struct {
+        const char *provider, *answer, *hint;
+        bool has_records; /* its items are no numbers either */
+    } shapes[] = {
+        {"cloudWatch", "a list of records",     "write all(result[0].Values, {# < 5}), with your bound", true},
+        {"graphite",   "a list",                "write result[0], or all(result, {# < 5}) with your bound", false},
+        {"newRelic",   "a record, or a list of them", "write result.NAME, with the name that the query gives its value", false},
+    };
+    /* clang-format on */
+
+    for (size_t i = 0; i < sizeof shapes / sizeof *shapes; i++) {
+        if (strcmp(m->provider, shapes[i].provider) != 0 ||
+            !argo_compares_whole(condition, shapes[i].has_records))
+            continue;
+        argo_find_at(c, CM903, at, shapes[i].hint,
+                     "the answer is %s, and this takes it for a number" ABORTS, shapes[i].answer);
+        return true;
+    }
+    return false;
+}
+
 static bool has_flaw(struct check *c, const struct argo_metric *m, const char *field,
                      const char *condition, struct answers a)
 {
@@ -121,7 +159,7 @@ static bool has_flaw(struct check *c, const struct argo_metric *m, const char *f
     const bool is_list = a.is_list;
 
     if (!a.known)
-        return has_slip(c, at, condition, false);
+        return has_slip(c, at, condition, false) || compares_no_number(c, m, at, condition);
     switch (argo_flaw_of(condition, is_list)) {
     case FLAW_NONE:
         return false;

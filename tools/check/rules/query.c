@@ -391,8 +391,10 @@ void rules_query(struct check *c, const struct node *query, const char *path, co
             return; /* what PromQL would say of it follows from that */
         }
     }
-    if (!prometheus)
+    if (!prometheus) {
+        rules_vendor_query(c, query, path, provider);
         return;
+    }
     judge_comments(c, query, path);
     judge_promql(c, query, path, address);
 }
