@@ -193,6 +193,8 @@ compares "$istio" 'provider: istio' 'changed: provider gatewayapi:v1 ignored por
 compares "$web" 'name: web' 'lost: convert does not know this field' < <(by_istio 'fault: {abort: 500}')
 compares "$web" 'name: web' 'lost: the route had several gateways, and only one is replaced' < <(canary istio 'gateways: [web, vpn], hosts: [a.test]')
 compares "$web" 'name: web' 'changed: Istio passed connections on, and an HTTPRoute carries only HTTP' < <(by_istio 'appProtocol: tcp')
+compares "$web" 'name: web' 'lost: provider gatewayapi:v1 cannot use this uri' \
+    < <(by_istio 'timeout: 5s' | sed 's#stepWeight: 10, maxWeight: 30#iterations: 3, match: [{uri: {prefix: /beta/}, headers: {a: {exact: b}}}]#')
 
 # Istio rewrites the prefix that matched.
 under() { echo "match: [{uri: {$1}}], rewrite: {$2}"; }

@@ -98,7 +98,7 @@ static bool have_forms(const struct node *matchers, unsigned forms)
 /* Does the provider apply the condition `m` of an entry of spec.service.match? */
 static bool reads_service_condition(const struct provider_features *f, const struct member *m)
 {
-    if (f == &features_istio)
+    if (f == &features_istio || strcmp(m->key, "uri") == 0) /* ways_compare() covers paths */
         return true;
     if (strcmp(m->key, "headers") == 0)
         return have_forms(m->value, f->service_headers);
@@ -127,7 +127,7 @@ static void compare_conditions(const struct rewriting *r, const struct node *lis
         for (size_t k = 0; k < node_member_count(entry); k++) {
             const struct member *m = &entry->u.map.members[k];
 
-            if (!is_listed(m->key, "name uri"))
+            if (strcmp(m->key, "name") != 0)
                 compare(r, arena_printf(r->arena, "%s[%zu]", path, i), m, reads(r->old, m),
                         reads(r->new, m));
         }
