@@ -568,8 +568,10 @@ static void set_common(struct transfer *t)
     bool http2 = t->options->http2;
 
     SET(t, CURLOPT_NOSIGNAL, 1L);
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
     /* Without this, a request that ends during its DNS lookup waits for the resolver's thread. */
     SET(t, CURLOPT_QUICK_EXIT, 1L);
+#endif
     SET(t, CURLOPT_UPLOAD_BUFFERSIZE, 16384L); /* the smallest there is: bodies here are small */
     SET(t, CURLOPT_PRIVATE, t);
     SET(t, CURLOPT_ERRORBUFFER, t->curl_text);
