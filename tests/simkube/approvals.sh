@@ -43,6 +43,7 @@ add_gates() { # NAME USER-INFO TYPE...
 checks() { grep -c 'gated.default gate check' "$work/tester.log" || :; }
 checks_exceed() { [ "$(checks)" -gt "$1" ]; } # COUNT
 command_of() { canary_of "$1" | jq -r '.metadata.annotations["coalmine.dev/command"] | fromjson.command'; }
+has_command() { [ "$(command_of "$1")" = "$2" ]; } # NAME COMMAND
 stop_operator() {
     kill "$operator"
     until_true bash -c "! kill -0 $operator 2>/dev/null || grep -q '^State:.Z' /proc/$operator/status"
@@ -58,6 +59,7 @@ test_1_an_approval_does_not_pass_to_the_version_that_replaces_it() {
     exits 0 page gated/open '{"gate": "confirm-rollout", "once": true, "version": "'"$seen"'"}'
     says 'could not be recorded in an Event'
     shows gated '.actions[] | select(.gate) | .state == "open for this release" and .warning == null'
+    shows gated '.actions[] | select(.gate) | .effect | endswith("deployed during an analysis skips this gate")'
     deploy gated shop:3
     exits 0 "$coalmine" resume gated --wait
     until_true shows gated '.phase == "Progressing" or .version != "'"$seen"'"'
@@ -95,7 +97,21 @@ test_3_the_status_tells_the_result_without_events() {
     says 'promote has begun'
 }
 
-test_4_nothing_mild_replaces_an_unanswered_abort() {
+test_4_pause_all_fails_if_a_pause_does_not_last() {
+    local sender
+    kill -STOP "$operator"
+    "$coalmine" pause --all --wait --timeout 10m >"$work/all" 2>&1 &
+    sender=$!
+    until_true has_command several pause || :
+    # Someone takes this pause back before the operator has answered it.
+    edit_canary several '{"metadata": {"annotations": {"coalmine.dev/command": "{\"command\": \"resume\"}"}}}'
+    kill -CONT "$operator"
+    exits 1 wait "$sender"
+    equals "$(grep 'not paused' "$work/all")" 'coalmine: default/several is not paused: the command was refused or replaced'
+    exits 0 "$coalmine" resume --all --wait
+}
+
+test_5_nothing_mild_replaces_an_unanswered_abort() {
     local command
     deploy down shop:2
     deploy older shop:2
@@ -111,7 +127,7 @@ test_4_nothing_mild_replaces_an_unanswered_abort() {
     equals "$(command_of down)" abort
 }
 
-test_5_approve_keeps_the_mark_of_pause_all() {
+test_6_approve_keeps_the_mark_of_pause_all() {
     edit_canary gated '{"metadata": {"annotations": {"pause.coalmine.dev/all": "true", "coalmine.dev/command": "{\"command\": \"pause\"}"}}}'
     exits 0 "$coalmine" approve gated --timeout 0s
     equals "$(command_of gated)" approve
@@ -119,7 +135,7 @@ test_5_approve_keeps_the_mark_of_pause_all() {
 }
 
 # Like an older operator, the profile flagger-1.44 answers only in Events.
-test_6_without_the_condition_the_result_needs_events() {
+test_7_without_the_condition_the_result_needs_events() {
     "$coalmine" operator --port 0 --profile flagger-1.44 2>>"$work/operator.log" &
     operator=$!
     trap 'kill "$operator"' EXIT

@@ -223,10 +223,13 @@ const char *gate_effect(const struct outlook *o, uint32_t gate, bool open)
     const unsigned own =
         o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT ? AT_START : IN_ANALYSIS;
     const char *others = list_subjects(o, gate, all & ~own);
+    /* Such a deploy restarts the analysis, which does not call confirm-rollout again. */
+    const char *limit =
+        own == AT_START ? ". A version that is deployed during an analysis skips this gate" : "";
 
     if (!open || !*others || gate_once_for(o, gate) == NULL)
-        return arena_printf(o->arena, "%s %s", open ? "approves" : "blocks",
-                            list_subjects(o, gate, all));
-    return arena_printf(o->arena, "approves %s; if opened for every release, also %s",
-                        list_subjects(o, gate, own), others);
+        return arena_printf(o->arena, "%s %s%s", open ? "approves" : "blocks",
+                            list_subjects(o, gate, all), limit);
+    return arena_printf(o->arena, "approves %s; if opened for every release, also %s%s",
+                        list_subjects(o, gate, own), others, limit);
 }
