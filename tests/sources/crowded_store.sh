@@ -25,6 +25,12 @@ spring=http_server_requests_seconds usual=http_request_duration_seconds
     counter "http_requests_total{$(pod untimed),container=\"app\",path=\"/cart\",code=\"200\"}" 20
     for ns in untimed exporter; do timed $usual "$(pod $ns),container=\"auth\",path=\"/check\",code=\"200\""; done
     for name in http_requests_total shop_responses_total checkouts_total; do counter "$name{$(pod several web-primary),path=\"/cart\",status=\"200\"}" 20; done
+    requests() { counter "http_requests_total{$1,status=\"200\"}" "$2" "${3-26}"; } # LABELS RPS [HOURS]
+    scraped() { requests "$1" 2 && counter "up{$1}" 0 26; }                        # LABELS
+    requests "$(pod clusters web-primary),cluster=\"prod\"" 2 && requests "$(pod clusters),cluster=\"staging\"" 30 2
+    for name in web web-primary; do scraped "$(pod services web-primary),job=\"$name\",service=\"$name\",instance=\"a\""; done
+    for name in 0 1; do scraped "$(pod replicas web-primary),job=\"pods\",prometheus_replica=\"$name\",instance=\"b\""; done
+    for name in p q; do scraped "$(pod two-pods web-primary | sed "s/p\"$/$name\"/"),job=\"pods\",instance=\"$name\""; done
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -86,6 +92,49 @@ test_a_refit_keeps_its_counter_while_that_has_data() {
     canary several old_requests_total
     init several canary.yaml
     grep 'coalmine.dev/series: http_requests_total' "$out"
+}
+
+audit() { exits "$1" "$coalmine" audit canary.yaml --prometheus "http://$address" --since 2d --runs 100 --max-false-rollbacks 100% "${@:2}"; } # CODE [OPTION]...
+metric() { exits "$1" "$coalmine" metric --canary canary.yaml --prometheus "http://$address"; }                                             # CODE
+requests_a_second() { jq '.canaries[0].history | .requests / .secondsWithData | round' "$out"; }
+
+test_a_query_that_mixes_clusters_is_not_fine_until_it_selects_one() {
+    canary clusters http_requests_total
+    metric 0
+    says 'mixes several clusters of this store (cluster: prod, staging)'
+    audit 1
+    says 'only.cluster=NAME'
+    exits 0 "$coalmine" audit canary.yaml --history history.db --runs 100 -o json
+    jq -e '.canaries[0].fine == false' "$out"
+    audit 0 --metrics-label 'cluster=*' --refresh
+    canary clusters 'http_requests_total only.cluster=prod'
+    metric 1 # no release is running
+    does_not_say mixes
+    audit 0
+    does_not_say mixes
+}
+test_an_own_query_is_told_to_select_a_cluster() {
+    canary clusters http_requests_total
+    sed -i "s/{name: request-success-rate,/{name: rate, query: 'sum(rate(http_requests_total{namespace=\"clusters\"}[1m]))',/; /judge/d" canary.yaml
+    metric 1
+    says 'add cluster="NAME" to each of its selectors'
+}
+test_requests_that_are_scraped_twice_count_once() {
+    for ns in services replicas; do
+        canary $ns http_requests_total
+        audit 0
+        says 'its pods are scraped twice'
+        audit 0 -o json
+        equals "$(requests_a_second)" 2
+        metric 1
+        says 'its pods are scraped twice'
+    done
+}
+test_two_pods_are_no_double_scrape() {
+    canary two-pods http_requests_total
+    audit 0 -o json
+    does_not_say twice
+    equals "$(requests_a_second)" 4
 }
 
 run_cases

@@ -3,6 +3,7 @@
 #define COALMINE_AUDIT_FETCHING_H
 
 #include "tools/audit/fetch.h"
+#include "tools/init/double_scrapes.h"
 
 #define MINUTE_MS 60000
 #define PROBE_MS 600000 /* samples are counted over so long a time, to find the scrape interval */
@@ -14,6 +15,7 @@ struct fetching {
     struct arena *arena;
     const struct metric_provider *provider;
     const char *error;
+    const char *scrape_labels; /* series that differ only in these are one series; or NULL */
     /* the moments that are asked for: first_ms, first_ms + step_ms, … */
     ms_t first_ms, step_ms;
     uint32_t count;
@@ -76,6 +78,13 @@ struct origin {
  */
 int survey_ask(struct fetching *f, const struct fetch_request *request, const struct origin *origin,
                const struct history *h);
+
+/*
+ * Ask whether the series of `selector` come from several clusters, or from two scrapes of a pod, and
+ * record that in request->survey (store_faults.c). Returns 0 or -Exxx.
+ */
+int store_faults_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
+                     struct double_scrapes *ret_scrapes);
 
 struct replica_sets {
     uint32_t count;

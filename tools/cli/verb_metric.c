@@ -16,6 +16,7 @@
 #include "adapters/base/time.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/metric_ask.h"
+#include "tools/init/store_warnings.h"
 #include "tools/init/unseen.h"
 #include "engine/duration.h"
 #include "engine/num.h"
@@ -316,7 +317,7 @@ static const char *one_line(const struct metric_job *j, struct arena *arena, con
 
 /* What a metric cannot see. */
 struct warnings {
-    const char *texts[UNSEEN_WARNINGS_MAX];
+    const char *texts[UNSEEN_WARNINGS_MAX + STORE_WARNINGS_MAX];
     size_t count;
 };
 
@@ -401,6 +402,8 @@ static int check_once(struct metric_job *j)
 
         metric_ask(&j->asking, j->metrics[i], &q);
         warnings.count = unseen_warnings(&j->asking, &q, warnings.texts);
+        if (j->checks == 0) /* these queries may read much */
+            warnings.count += store_warnings(&j->asking, &q, warnings.texts + warnings.count);
         if (codes[q.verdict] > code)
             code = codes[q.verdict];
         if (first == ASKED_PASSES)

@@ -13,4 +13,21 @@ bool clusters_option_read(const struct args *args);
  */
 const char *clusters_choose(struct search *s, const struct requests *r, const char **ret_question);
 
+struct mixed_clusters {
+    const char *label;  /* that tells them apart; NULL = there is only one */
+    const char *values; /* "prod, staging" */
+};
+
+/*
+ * Ask whether the expression `series` has several clusters. It has the series of a Canary's
+ * `selector`, which mixes none if it names its clusters.
+ */
+struct mixed_clusters clusters_find_mixed(const struct series_source *from, const char *selector,
+                                          const char *series);
+/* Return a sentence that says which clusters the metric `m` mixes, and how to select one. */
+const char *clusters_describe(struct arena *arena, struct mixed_clusters mixed,
+                              const struct spec *spec, const struct metric_spec *m);
+/* May a label with this name tell clusters apart? */
+bool clusters_have_label(const char *name);
+
 #endif
