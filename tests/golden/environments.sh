@@ -206,7 +206,7 @@ test_an_overlay_that_patches_other_objects_is_read() {
     overlay 0 'patches: [{patch: "{kind: Service, metadata: {name: cart}}"}]'
     says 'Leave the base and other shared files alone'
     says 'patch these out in the layer'
-    ! sed -n '/^When you are ready/,$p' "$err" | grep 'base/' || fail 'the steps name a file of the base'
+    ! sed -n '/^Follow these steps/,$p' "$err" | grep 'base/' || fail 'the steps name a file of the base'
 }
 test_a_route_with_another_name_leaves_in_the_layer() {
     overlay 0 'namespace: shop'
@@ -235,7 +235,7 @@ test_all_input_but_a_chart_links_to_the_layer() {
             sed "s|^metadata:|&\n  labels: {$tool}|" built.yaml >marked.yaml
             exits 0 coalmine init "$mode" - <marked.yaml
             says 'such as a Kustomize base, leave those alone'
-            says 'deploy-tools.md#add-a-layer-for-the-canary'
+            says 'kustomize.md#2-add-a-layer-for-the-canary'
         done
         [[ $tool = argocd* ]] || does_not_say ignoreDifferences
         [[ $tool = argocd* ]] || continue

@@ -91,4 +91,12 @@ test_a_kind_before_the_name_is_taken_as_a_namespace() {
     does_not_say 'taken as the namespace'
 }
 
+test_an_annotation_does_not_recommend_the_typo_of_a_built_in_metric() {
+    sed 's/- name: request-success-rate/- name: request-sucess-rate/; s|^  name: podinfo|&\n  annotations: {coalmine.dev/judge.request-success-rate: threshold gather=100}|' \
+        "$root/docs/checks/base.yaml" >canary.yaml
+    exits 1 "$coalmine" check canary.yaml
+    says 'rename the metric request-sucess-rate to request-success-rate'
+    does_not_say 'did you mean request-sucess-rate'
+}
+
 run_cases

@@ -60,10 +60,10 @@ expect 2 "--prometheus: 'thanos' is not an address" plain.yaml --prometheus than
 expect 4 'cannot ask Prometheus' plain.yaml --prometheus "http://127.0.0.1:$(../../cluster/free_port)"
 ! grep -E '^ *(address|metricsServer|url):' "$work"/*.yaml || fail 'an address that nobody gave'
 
-# A Canary that judges no answer says so in its last line.
-last() { "$coalmine" init "$@" 2>&1 | tail -n 1; }
-[[ $(last plain.yaml) == 'This Canary has no metric or test for errors'*'--prometheus URL'* ]] || fail "without a check: $(last plain.yaml)"
-[[ $(last plain.yaml --load-tester http://tester.ci/) != 'This Canary has no metric'* ]] || fail 'a smoke test judges answers'
+# A Canary that judges no answer says so right below the first line.
+third() { "$coalmine" init "$@" 2>&1 >/dev/null | sed -n 3,4p; }
+[[ $(third plain.yaml) == 'warning: this Canary has no metric or test for errors'*'--prometheus URL'* ]] || fail "without a check: $(third plain.yaml)"
+[[ $(third plain.yaml --load-tester http://tester.ci/) != warning* ]] || fail 'a smoke test judges answers'
 "$coalmine" check "$work/plain.yaml" | grep -q 'warning: .*CM317' || fail 'check does not say that nothing judges the answers'
 "$coalmine" explain "$work/plain.yaml" | grep -q 'no check can see a wrong answer' || fail 'explain does not say that nothing judges the answers'
 ! "$coalmine" explain "$work/gateway.yaml" | grep 'wrong answer' || fail 'a success rate sees wrong answers'
@@ -95,7 +95,7 @@ cp plain.yaml "$work/chart/templates/"
 expect 3 "helm template RELEASE $work/chart | coalmine init -" "$work/chart"
 { echo '---' && cat tangled.yaml; } | sed 's|^---$|&\n# Source: shop/templates/all.yaml|' >"$work/rendered"
 said=$("$coalmine" init - --name web <"$work/rendered" 2>&1 >/dev/null)
-[[ $said == *'Prepare the chart'*$'\nshop/templates/all.yaml: warning: .spec.selector'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
+[[ $said == *$'\nshop/templates/all.yaml: warning: .spec.selector'*'Prepare the chart'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
 { echo '# Source: shop/templates/all.yaml' && cat plain.yaml; } >"$work/rendered"
 expect 0 'With Helm 4, add --force-conflicts' "$work/rendered"
 if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result to the Canary of the plain files
@@ -209,6 +209,6 @@ cluster=$!
 while kill -0 $cluster && [ ! -s "$work/url" ]; do sleep 0.1; done
 KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster prod/web 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "from a cluster: $(cat "$work/said")"
 KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster web.prod 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "web.prod: $(cat "$work/said")"
-expect 0 'A Canary for Deployment web:' plain.yaml --name web.prod
+expect 0 'Wrote a Canary for Deployment prod/web:' plain.yaml --name web.prod
 expect 3 'no Deployment in namespace default' --kubeconfig "$work/kubeconfig" web
 exit $failed

@@ -65,7 +65,7 @@ test_a_grpc_service_with_http_statuses_gets_no_promise() {
         port=grpc init 1 dotnet $options
         says 'a failed gRPC call has the HTTP status 200'
         says 'export a counter with the gRPC status'
-        says 'This Canary has no metric or test for errors'
+        says 'this Canary has no metric or test for errors'
         does_not_say '95% of the versions'
         exits 1 "$coalmine" check --fail-on warning canary.yaml
         says CM313

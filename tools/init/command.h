@@ -35,6 +35,8 @@ struct init {
 /* What `init` prints. */
 struct result {
     struct strbuf canary, changes, notes, warnings;
+    const char *series_path;    /* where the series were saved; or NULL */
+    const char *series_refusal; /* why they may be incomplete; or NULL */
     bool is_blind; /* `check` finds nothing in the Canary that sees a wrong answer */
     bool needs_a_person; /* a warning gives exit 1 even with --save-series */
 };

@@ -1,6 +1,7 @@
-/* The first rows of the summary: the mode, and where the checks get their data. */
+/* The first line of the output, and the first rows of the summary. */
 #include "adapters/base/words.h"
-#include "tools/init/app.h"
+#include "engine/duration.h"
+#include "tools/init/forecast.h"
 #include "tools/init/skews.h"
 
 #define INDENT "              "
@@ -12,9 +13,65 @@ static const char *mode_name(const struct app *app)
         return "in-place mode";
     if (app->by_pods)
         return "copy mode with replica-based steps";
-    return app_has_weights(app)
-               ? "copy mode with a router"
-               : "copy mode, blue/green: traffic moves once the checks have passed";
+    return app_has_weights(app) ? "copy mode with a router" : "copy mode, blue/green";
+}
+
+/* Append the new version's share at each step, as in " (20%, 25% and 50%)". */
+static void add_steps(const struct app *app, struct strbuf *out)
+{
+    const size_t first = app->analysis.first_step;
+    /* In place, the shares depend on how far an autoscaler has scaled. */
+    const bool knows_pods =
+        app->by_pods && app->pods > 0 && !(app->wishes->in_place && app->autoscaler);
+
+    if (!app->by_pods && !app_has_weights(app))
+        return;
+    for (size_t i = first; i < app->step_count; i++) {
+        const int32_t weight = app->steps[i];
+
+        strbuf_adds(out, i == first ? " (" : i + 1 == app->step_count ? " and " : ", ");
+        strbuf_addf(out, "%d%%",
+                    (int)(knows_pods ? pod_split_percent(pod_split_of(app->pods, app->split, weight))
+                                     : weight));
+    }
+    strbuf_addc(out, ')');
+}
+
+void app_headline(const struct app *app, struct strbuf *out)
+{
+    const struct object *route = app->route.object;
+    const struct judging *j = &app->judging;
+
+    strbuf_addf(out, "%s Deployment %s%s%s",
+                app->former ? "Refitted the Canary of" : "Wrote a Canary for",
+                or_default(app->ns, ""), app->ns ? "/" : "", app->deployment->name);
+    if (app->former) /* its mode and steps may differ from the draft's */
+        return;
+    strbuf_addf(out, ": %s", mode_name(app));
+    add_steps(app, out);
+    if (route)
+        strbuf_addf(out, ", behind %s %s", route->kind, route->name);
+    if (j->metrics == METRICS_NONE) /* otherwise the summary has the duration */
+        strbuf_addf(out, ", usually %s; at most %s",
+                    duration_text(forecast_release_ms(app, &app->analysis, j->traffic.usual)).text,
+                    duration_text(forecast_longest_ms(app, &app->analysis)).text);
+}
+
+/* Return what limits the new version's share of the requests under replica-based steps, or NULL. */
+static const char *limit_of_shares(const struct app *app)
+{
+    const bool is_http = app->port && !app->not_http;
+
+    if (!app_has_even_shares(app))
+        return "the steps set the new version's share of the pods; your routing decides its share "
+               "of the requests, which may be none or all of them";
+    if (app->wishes->in_place && is_http && (app->route.object || app->mesh != MESH_NONE))
+        return "new pods get their share if your proxy balances requests over the pods, but less "
+               "with sticky sessions, a cluster IP or a node port";
+    if (app->grpc)
+        return "gRPC clients keep their connections, and may never reach new pods; let the server "
+               "close connections within a step";
+    return is_http ? "if callers keep their connections, new pods need a load test" : NULL;
 }
 
 /* Append the summary's lines on the new version's share of requests under replica-based steps. */
@@ -22,24 +79,16 @@ static void add_shares(const struct app *app, struct strbuf *out)
 {
     const int percent = (int)pod_split_percent(pod_split_of(app->pods, app->split, app->steps[0]));
     const bool is_coarse = app->wishes->in_place && percent >= 2 * app->steps[0];
-    const bool is_http = app->port && !app->not_http;
+    const char *head = "  steps       ", *limit = limit_of_shares(app);
 
-    if (app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse))
-        strbuf_addf(out, INDENT "with %d pod%s, the smallest step has %d%% of the %s\n",
+    if (app->pods > 0 && (app->step_count < APP_STEPS_MAX || is_coarse)) {
+        strbuf_addf(out, "%swith %d pod%s, the smallest step has %d%% of the %s\n", head,
                     (int)app->pods, app->pods == 1 ? "" : "s", percent,
                     app_has_even_shares(app) && app->port ? "traffic" : "pods");
-    if (!app_has_even_shares(app))
-        strbuf_adds(out, INDENT "the steps set the new version's share of the pods; your routing "
-                                "decides its share of the requests, which may be none or all of "
-                                "them\n");
-    else if (app->wishes->in_place && is_http && (app->route.object || app->mesh != MESH_NONE))
-        strbuf_adds(out, INDENT "new pods get their share if your proxy balances requests over the "
-                                "pods, but less with sticky sessions, a cluster IP or a node port\n");
-    else if (app->grpc)
-        strbuf_adds(out, INDENT "gRPC clients keep their connections, and may never reach new pods; "
-                                "let the server close connections within a step\n");
-    else if (is_http)
-        strbuf_adds(out, INDENT "if callers keep their connections, new pods need a load test\n");
+        head = INDENT;
+    }
+    if (limit)
+        strbuf_addf(out, "%s%s\n", head, limit);
 }
 
 static void add_missing_service(const struct app *app, struct strbuf *out)
@@ -68,14 +117,12 @@ static void add_checks(const struct app *app, struct strbuf *out)
 {
     const struct judging *j = &app->judging;
 
-    strbuf_adds(out, "  metrics     ");
-    if (j->metrics == METRICS_NONE)
-        strbuf_addf(out, "none%s%s\n", j->why_none.text ? "; " : "",
-                    or_default(j->why_none.text, ""));
+    if (j->metrics == METRICS_NONE && j->why_none.text)
+        strbuf_addf(out, "  metrics     none; %s\n", j->why_none.text);
     else if (j->tried)
-        strbuf_addf(out, "%s of %s\n", j->requests.counter, j->requests.counted_by);
-    else
-        strbuf_addf(out, "%s, not tried\n",
+        strbuf_addf(out, "  metrics     %s of %s\n", j->requests.counter, j->requests.counted_by);
+    else if (j->metrics != METRICS_NONE)
+        strbuf_addf(out, "  metrics     %s, not tried\n",
                     j->metrics == METRICS_BUILT_IN ? "the provider's built-in ones"
                                                    : "the success rate of the mesh or gateway");
     if (j->tried && j->cluster)
@@ -89,17 +136,10 @@ static void add_checks(const struct app *app, struct strbuf *out)
 
 void app_summary(const struct app *app, struct strbuf *out)
 {
-    const struct object *route = app->route.object;
-
-    strbuf_addf(out, "A Canary for Deployment %s:\n", app->deployment->name);
-    if (!app->former) { /* the mode of an existing Canary may differ from the draft's */
-        strbuf_addf(out, "  mode        %s", mode_name(app));
-        if (route)
-            strbuf_addf(out, ", behind %s %s", route->kind, route->name);
-        strbuf_addc(out, '\n');
-        if (app->by_pods)
-            add_shares(app, out);
-    }
+    if (app->by_pods && !app->former)
+        add_shares(app, out);
+    else if (!app_has_weights(app) && !app->former)
+        strbuf_adds(out, "  steps       none: traffic moves once the checks have passed\n");
     if (app->port && !app->service && !app->former)
         add_missing_service(app, out);
     if (app->former && !app->judging.tried) { /* the old metrics stay */
@@ -121,22 +161,24 @@ void app_warn_if_blind(const struct app *app, struct strbuf *out)
 
     if (app->load_tester || (j->metrics != METRICS_NONE && !misses_grpc))
         return;
-    strbuf_adds(out, "This Canary has no metric or test for errors: a version that returns only "
-                     "errors would be promoted. ");
+    strbuf_adds(out, "warning: this Canary has no metric or test for errors, so a version that "
+                     "returns only errors would be promoted\n  ");
     if (!app->port || app->not_http)
         strbuf_adds(out, "Add a metric of its failures (docs/guides/metrics.md).\n");
     else if (j->blind_spots.misses_grpc)
-        strbuf_adds(out, "See `verdict` above.\n");
+        strbuf_adds(out, "See `verdict` below.\n");
     else if (app->wishes->prometheus && app->wishes->in_place)
         strbuf_addf(out,
-                    "See `metrics` above. A gateway or waypoint counts both versions together. If "
+                    "See `metrics` below. A gateway or waypoint counts both versions together. If "
                     "nothing else counts your requests, export a counter from the application, "
                     "%sor leave out --in-place for copy mode.\n",
                     app->grpc ? "" : "add a smoke test with --load-tester URL, ");
     else if (app->wishes->prometheus)
-        strbuf_addf(out, "See `metrics` above%s.\n",
+        strbuf_addf(out, "See `metrics` below%s.\n",
                     app->grpc ? "" : ", or run init again with --load-tester URL");
     else
-        strbuf_addf(out, "Run init again with --prometheus URL%s.\n",
+        strbuf_addf(out,
+                    "Run init again with --prometheus URL%s, or add a metric "
+                    "(docs/guides/metrics.md). Until then, `check` warns too.\n",
                     app->grpc ? "" : " or --load-tester URL");
 }

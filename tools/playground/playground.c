@@ -214,7 +214,7 @@ static void print_invitation(const struct playground *p, bool has_time_to_abort)
            "    coalmine playground --api-port %u --push shop:6 --errors 2%%\n",
            p->shop.port, p->shop.port, p->shop.port);
     if (has_time_to_abort)
-        printf("A bad version now has two minutes until its rollback, so you can stop it first:\n"
+        printf("A bad version now has 100 seconds until its rollback, so you can stop it first:\n"
                "    coalmine abort --kubeconfig %s shop\n",
                shell_word(p->kubeconfig).text);
     printf("Ask what has happened:\n"

@@ -73,7 +73,7 @@ bool shop_push(const struct shop *s, const struct shop_version *version)
 
 bool shop_slow_rollbacks(const struct shop *s)
 {
-    return succeeds(s, CANARY, "{\"spec\":{\"analysis\":{\"threshold\":12}}}");
+    return succeeds(s, CANARY, "{\"spec\":{\"analysis\":{\"threshold\":10}}}");
 }
 
 static int64_t version_of(const cJSON *event)

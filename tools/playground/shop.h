@@ -29,7 +29,7 @@ enum shop_outcome { SHOP_NO_NEWS, SHOP_INITIALIZED, SHOP_PROMOTED, SHOP_ROLLED_B
  */
 bool shop_push(const struct shop *s, const struct shop_version *version);
 /*
- * Raise the Canary's threshold, so that a bad version keeps its traffic for two minutes. Returns
+ * Raise the Canary's threshold, so that a bad version keeps its traffic for 100 seconds. Returns
  * false if the request fails.
  */
 bool shop_slow_rollbacks(const struct shop *s);
