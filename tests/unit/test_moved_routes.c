@@ -159,6 +159,26 @@ START_TEST(a_new_name_and_provider_leave_no_route_in_silence)
 }
 END_TEST
 
+static void forbid_reading(const char *path)
+{
+    w.failing.for_good = true;
+    w.failing.how = FAIL_403;
+    (void)snprintf(w.failing.path, sizeof w.failing.path, "%s", path);
+}
+
+START_TEST(lost_permissions_for_the_old_provider_hold_no_deletion)
+{
+    deploy(1, HTTP(80));
+    canary("istio", "", REVERTS);
+    run_until("Initialized");
+    forbid_reading("/apis/networking.istio.io/v1beta1/namespaces/test/virtualservices/podinfo");
+    canary("gatewayapi:v1", AT_WEB, REVERTS);
+    opworld_delete(&w, CANARY);
+    opworld_run_for(&w, 2 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+}
+END_TEST
+
 static const char *selector_of(const char *name)
 {
     return shown(json_at(get(&RESOURCE_SERVICE, name), "spec", "selector", NULL));
@@ -205,6 +225,7 @@ static const struct test tests[] = {
     TEST_TIMES(another_route_kind_waits_for_the_release, 2),
     TEST(an_upgrade_during_a_release_keeps_the_grpc_route),
     TEST_TIMES(a_new_name_and_provider_leave_no_route_in_silence, 2),
+    TEST(lost_permissions_for_the_old_provider_hold_no_deletion),
     TEST(a_deletion_waits_until_the_earlier_service_is_given_back),
 };
 
