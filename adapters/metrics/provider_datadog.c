@@ -64,7 +64,8 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
     struct url_query q = {0};
 
     if (!p->spec.any_window && query_tags_fill_gaps(query))
-        window = most(window, settling_reach_ms(p->interval_ms, query_tags_rollup_ms(query)) / 1000);
+        window =
+            most(window, settling_reach_ms(p->interval_ms, query_tags_rollup_ms(query)) / 1000);
     url_query_add(arena, &q, "query", query);
     url_query_add(arena, &q, "from", provider_text(arena, "%lld", (long long)(now - window)));
     url_query_add(arena, &q, "to", provider_text(arena, "%lld", (long long)now));

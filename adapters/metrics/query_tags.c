@@ -185,8 +185,9 @@ static bool next_tag(const char **at, struct tag *t)
     *at += strspn(*at, "{,()" BLANKS);
     len = strcspn(*at, "{},()" BLANKS);
     colon = memchr(*at, ':', len);
-    *t = colon ? (struct tag){*at, colon + 1, (size_t)(colon - *at), (size_t)(*at + len - colon - 1)}
-               : (struct tag){*at, NULL, len, 0};
+    *t = (struct tag){*at, NULL, len, 0};
+    if (colon)
+        *t = (struct tag){*at, colon + 1, (size_t)(colon - *at), (size_t)(*at + len - colon - 1)};
     *at += len;
     return len > 0;
 }

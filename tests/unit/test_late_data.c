@@ -16,7 +16,9 @@
 #define MINUTE (60 * SECOND)
 #define NEVER INT64_MAX
 
-#define STAT(name) "{\"Id\":\"m\",\"MetricStat\":{\"Metric\":{\"MetricName\":\"" name "\"},\"Period\":60,\"Stat\":\"Sum\"}}"
+#define STAT(name)                                                                                 \
+    "{\"Id\":\"m\",\"MetricStat\":{\"Metric\":{\"MetricName\":\"" name "\"},"                      \
+    "\"Period\":60,\"Stat\":\"Sum\"}}"
 #define ERRORS "sum:web.errors{env:prod}.as_count().rollup(sum, 60)"
 
 struct query {
@@ -100,7 +102,8 @@ static void write_answer(int64_t start_ms, struct strbuf *out)
         strbuf_addf(&points, "%s[%lld,%d]", points.len > 0 ? "," : "", (long long)at, (int)value);
     }
     if (strcmp(release.query->type, "datadog") == 0)
-        strbuf_addf(out, "{\"series\":[{\"interval\":60,\"pointlist\":[%s]}]}", strbuf_str(&points));
+        strbuf_addf(out, "{\"series\":[{\"interval\":60,\"pointlist\":[%s]}]}",
+                    strbuf_str(&points));
     else
         strbuf_addf(out,
                     "<GetMetricDataResponse><GetMetricDataResult><MetricDataResults><member>"
@@ -290,7 +293,8 @@ START_TEST(the_reason_of_a_rollback_gives_a_late_value_s_age_and_a_cure_that_wor
     run(r, "Failed");
     json_add_to(&text, json_get(status(), "conditions"));
     reason = strbuf_str(&text);
-    ck_assert_msg(strstr(reason, "the newest value is ") && !strstr(reason, "Values"), "%s", reason);
+    ck_assert_msg(strstr(reason, "the newest value is ") && !strstr(reason, "Values"), "%s",
+                  reason);
     cure = strstr(reason, "write interval: ");
     ck_assert_msg(cure != NULL, "%s", reason);
     window[0] = cure[strlen("write interval: ")];

@@ -29,7 +29,8 @@ bool host_is_own(struct callee to, const struct host *h, const char *suffix);
 bool host_is_called(struct callee to, const char *text, const char *suffix);
 /*
  * Check whether `text` may send requests straight to the new version: it calls its Service, or has
- * "-canary" in another word, such as a Host header. A namespace or the Canary's name proves nothing.
+ * "-canary" in another word, such as a Host header. The name of a namespace or of the Canary's own
+ * Service does not count.
  */
 bool host_may_be_canary(struct callee to, const char *text);
 /* Check whether a host is written with this namespace. */
