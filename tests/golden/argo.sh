@@ -189,6 +189,11 @@ names 'now runs before the approval' 's/^\( *\)- setWeight: 10/&\n\1- pause: {}/
 names 'needs no second approval' 's/^\( *\)- pause: {duration: 5m}/\1- pause: {}\n\1- pause: {}/'
 names 'still names shop-shop-canary' 's/{service=/{ingress="shop-shop-canary",service=/'
 names 'Service without these labels' 's/name: shop-canary,/& labels: {metrics: scraped},/'
+canary_service() { printf '/name: shop-canary,/{n;s/$/%s/;}' "$(printf '\\n  %s' "$@")"; } # FIELD...: print the edit that adds them
+names 'without this sessionAffinity' "$(canary_service 'sessionAffinity: ClientIP')"
+names 'without this clusterIP' "$(canary_service 'clusterIP: None')"
+sed "$(canary_service 'type: ClusterIP' 'clusterIP: 10.0.0.1' 'sessionAffinity: None' 'internalTrafficPolicy: Cluster')" plain.yaml >case.yaml
+run 0 convert case.yaml
 names 'no longer have the label rollouts-pod' 's/^\( *\)containers:/\1topologySpreadConstraints: [{matchLabelKeys: [rollouts-pod-template-hash]}]\n&/'
 names 'other Rollouts may need it' 's/kind: AnalysisTemplate/kind: ClusterAnalysisTemplate/; s/templateName: success/&, clusterScope: true/'
 sed 's/startingStep: 1/dryRun: [{metricName: cces}]/' plain.yaml >case.yaml # a pattern for a part of the name

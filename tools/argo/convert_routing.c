@@ -80,12 +80,22 @@ static void name_if_emptied(struct converting *v, const struct object *o)
             o->name);
 }
 
+/* Is `m`, a member of a Service's spec, at its default, or filled in by the Canary or the server? */
+static bool is_plain_service_field(const struct member *m)
+{
+    if (strcmp(m->key, "clusterIP") == 0)
+        return !node_is(m->value, "None");
+    return argo_find_word("selector ports clusterIPs ipFamilies ipFamilyPolicy", m->key) ||
+           m->value->kind == NODE_NULL || !argo_bool(m->value, true) ||
+           node_is(m->value, "ClusterIP") || node_is(m->value, "Cluster") ||
+           node_is(m->value, "None");
+}
+
 /* Report the settings of the new version's Service, which the Canary writes anew without them. */
 static void lose_retired_service(struct converting *v)
 {
     static const char *const parts[] = {"labels", "annotations"};
     const struct object *o = v->retired;
-    const struct node *type = argo_get(o->spec, "type");
     cJSON *written = node_to_json(o->root);
 
     convert_remove_live_parts(written);
@@ -95,9 +105,13 @@ static void lose_retired_service(struct converting *v)
                          "if a ServiceMonitor reads them, copy them to spec.service.canary",
                          "the Canary writes the new version's Service without these %s", parts[i]);
     json_free(written);
-    if (type && !node_is(type, "ClusterIP"))
-        convert_tell(v, LOST, (struct argo_at){o, type}, NULL,
-                     "the new version's Service is now of type ClusterIP");
+    for (size_t i = 0; i < node_member_count(o->spec); i++) {
+        const struct member *m = &o->spec->u.map.members[i];
+
+        if (!is_plain_service_field(m))
+            convert_tell(v, LOST, (struct argo_at){o, m->value}, NULL,
+                         "the Canary writes the new version's Service without this %.60s", m->key);
+    }
 }
 
 static void name_other_services(struct converting *v)
