@@ -38,7 +38,7 @@ compare() { # EXIT-CODE [ARGUMENT]...
 verdict_has() { # BEGINNING
     [[ $(grep -m 1 '^✗\|^✓\|^?' "$out") == "$1"* ]] || fail "expected the verdict '$1' in:"$'\n'"$(cat "$out")"
 }
-annotate() { echo "s|^  annotations:|&\\n    coalmine.dev/$1|"; }
+annotate() { printf 's|^  annotations:|&\\n    coalmine.dev/%s|' "$1"; }
 slower='s/interval: 2m/interval: 4m/'
 faster='s/interval: 2m/interval: 90s/'
 

@@ -126,7 +126,7 @@ static void consider(struct diff_pair *p, const char *fault, double errors, size
     for (int side = OLD; side <= NEW; side++) {
         const struct whatif_result *r = results[side];
 
-        bad.runs_s[side] = is_stopped(r) ? r->detection.median_s : (double)NAN;
+        bad.runs_s[side] = r->detection.median_s;
         /* The failures of a saved week are not the version's. */
         bad.cost[side] = errors <= 0 ? r->requests_mean
                          : p->b.week ? errors * r->requests_mean
@@ -393,7 +393,8 @@ static void add_bad_rows(struct table t, const struct diff_pair *p)
     char was[TEXT_MAX], is[TEXT_MAX];
 
     strbuf_addf(&label, "A version %s is stopped after", bad->fault);
-    add_row(t, strbuf_str(&label), time_text(was, bad->runs_s[OLD]), time_text(is, bad->runs_s[NEW]));
+    add_row(t, strbuf_str(&label), time_text(was, bad->runs_s[OLD]),
+            time_text(is, bad->runs_s[NEW]));
     strbuf_clear(&label);
     strbuf_addf(&label, "Requests that it %s", verb_of(bad));
     if (bad->rps > 0)

@@ -22,7 +22,9 @@ int diff_week_simulate(struct side *side);
  * side could use it, or with more good releases. Returns 0 or an error of whatif_run.
  */
 int diff_week_settle(struct diff_pair *p);
-/* Append the hours in which the edit loses good releases; or else those in which both policies do. */
+/*
+ * Append the hours in which the edit loses good releases; or else those in which both policies do.
+ */
 void diff_week_say_hours(struct strbuf *out, const struct diff_pair *p, bool is_worse);
 /* Return the metric that rolls back the most good releases in the week, or NULL. */
 const char *diff_week_failing_metric(const struct side *side);

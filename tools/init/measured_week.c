@@ -77,7 +77,10 @@ static bool has_requests(const double *counts)
     return false;
 }
 
-/* Add up the buckets whose bounds differ only in spelling, such as 1 and 1.0. Returns how many stay. */
+/*
+ * Add up the buckets whose bounds differ only in spelling, such as 1 and 1.0. Returns how many
+ * stay.
+ */
 static size_t merge_equal_bounds(struct tail_bucket *buckets, size_t count)
 {
     size_t kept = 0;

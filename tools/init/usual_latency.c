@@ -57,7 +57,9 @@ static int by_latency(const void *a, const void *b)
     return (x->first > y->first) - (x->first < y->first);
 }
 
-/* Cut `slots` into periods, and list the slots of those that have the middle half of the latency. */
+/*
+ * Cut `slots` into periods, and list the slots of those that have the middle half of the latency.
+ */
 static size_t list_middle_half(const struct measured_week *w, const size_t *slots, size_t count,
                                size_t *ret_slots)
 {

@@ -43,7 +43,9 @@ static size_t next_data(const struct measured_week *w, size_t minute)
     return minute;
 }
 
-/* Cut rows at each hour, and around gaps of `gap_min` minutes or more. False if they are too many. */
+/*
+ * Cut rows at each hour, and around gaps of `gap_min` minutes or more. False if they are too many.
+ */
 static bool cut_hours(const struct measured_week *w, size_t gap_min, struct week_rows *rows)
 {
     size_t minute = next_data(w, 0);
@@ -78,7 +80,9 @@ static double likelihood(double failed, double requests)
     return failed > 0 && requests > 0 ? failed * real_log(failed / requests) : 0;
 }
 
-/* Compute how clearly `part` has a higher share of errors than the rest of `row`; 0 = it has not. */
+/*
+ * Compute how clearly `part` has a higher share of errors than the rest of `row`; 0 = it has not.
+ */
 static double evidence_of(struct week_traffic part, struct week_traffic row)
 {
     const double failed = row.failed - part.failed, requests = row.requests - part.requests;

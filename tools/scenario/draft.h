@@ -146,7 +146,8 @@ void assume_healthy(struct loader *l, struct canary_draft *c);
 void read_model(struct loader *l, struct canary_draft *c, const struct node *n);
 /* Leaves `out` alone unless `n` gives a distribution. */
 /* Read a latency. Without `keeps_fractions`, its percentiles are cut to whole milliseconds. */
-void read_latency(struct loader *l, struct latency *out, const struct node *n, bool keeps_fractions);
+void read_latency(struct loader *l, struct latency *out, const struct node *n,
+                  bool keeps_fractions);
 void read_metrics(struct loader *l, struct canary_draft *c, const struct node *n);
 void bind_source(struct loader *l, struct canary_draft *c, const char *name,
                  const struct metric_source *source);

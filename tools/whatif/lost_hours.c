@@ -33,7 +33,9 @@ void lost_hours_name_period(struct strbuf *out, const struct history *h)
         strbuf_adds(out, "the saved hour");
 }
 
-/* Add `weight` times each hour's share of all releases that start in it and are lost to `losses`. */
+/*
+ * Add `weight` times each hour's share of all releases that start in it and are lost to `losses`.
+ */
 static void count_losses(const struct history *h, struct release_ends ends, double weight,
                          double *losses)
 {

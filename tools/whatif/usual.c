@@ -84,7 +84,8 @@ static bool counts_4xx_as_error(const struct promql_matcher *m)
 
 static bool selects_only_4xx(const struct promql_matcher *m)
 {
-    return status_needs_trouble(m) && (promql_lets_through(m, "404") || promql_lets_through(m, "4xx")) &&
+    return status_needs_trouble(m) &&
+           (promql_lets_through(m, "404") || promql_lets_through(m, "4xx")) &&
            !promql_lets_through(m, "500") && !promql_lets_through(m, "5xx") &&
            !promql_lets_through(m, "200") && !promql_lets_through(m, "2xx");
 }

@@ -99,7 +99,8 @@ static void expand_row(struct expansion *e, const struct week_row *row, uint32_t
 
     for (uint32_t slot = first; slot < end; slot++) {
         const uint64_t n = stat_binomial(&e->rng, requests, 1.0 / (end - slot));
-        uint64_t failed = n > 0 ? stat_binomial(&e->rng, failures, (double)n / (double)requests) : 0;
+        uint64_t failed =
+            n > 0 ? stat_binomial(&e->rng, failures, (double)n / (double)requests) : 0;
         double factor;
 
         failed = failed < n ? failed : n;
