@@ -43,7 +43,8 @@ void trouble_config_under_pods(struct draft *d)
 
 /*
  * Turn a primary that has lost its pods into a crash loop. One of its pods is ready now and then,
- * but never for its minReadySeconds.
+ * but never for its minReadySeconds. Half of the Deployments with several pods have none, so their
+ * pod counts as available at once.
  */
 void draw_crash_loop(struct draft *d)
 {
@@ -52,10 +53,6 @@ void draw_crash_loop(struct draft *d)
 
     if (at == 0 || d->in_place || draft_chance(d, 30))
         return;
-    strbuf_addf(&d->documents,
-                "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
-                "{minReadySeconds: %d}}\n",
-                (int)min_ready_s);
     for (int64_t times = draft_between(d, 2, 6); times > 0; times--) {
         at += draft_between(d, 10000, 160000);
         draft_happen(d, at, "pods: {primary: up}");
@@ -63,4 +60,9 @@ void draw_crash_loop(struct draft *d)
         at += draft_between(d, 2000, (min_ready_s - 1) * 1000);
         draft_happen(d, at, "pods: {primary: down}");
     }
+    if (d->replicas < 2 || draft_chance(d, 50))
+        strbuf_addf(&d->documents,
+                    "--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: "
+                    "{minReadySeconds: %d}}\n",
+                    (int)min_ready_s);
 }
