@@ -47,6 +47,18 @@ START_TEST(the_old_canary_ingress_is_deleted)
 }
 END_TEST
 
+/* docs/migrate/leave-ingress-nginx.md leaves only the user's Ingress to delete. */
+START_TEST(another_provider_needs_no_canary_ingress)
+{
+    install_with_ingress("nginx");
+    canary("gatewayapi:v1", AT_WEB, "");
+    run_until("Initialized");
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
+    ck_assert_ptr_nonnull(get(&RESOURCE_INGRESS, "web"));
+    ck_assert(!opworld_events_hold(&w, LEFT));
+}
+END_TEST
+
 START_TEST(a_users_ingress_with_that_name_stays)
 {
     install_with_ingress("nginx");
@@ -220,6 +232,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("moves", .setup = setup, .teardown = teardown),
     TEST_TIMES(the_old_canary_ingress_is_deleted, 4),
+    TEST(another_provider_needs_no_canary_ingress),
     TEST(a_users_ingress_with_that_name_stays),
     TEST(a_refused_deletion_warns_holds_no_release_and_is_tried_again),
     TEST_TIMES(another_route_kind_waits_for_the_release, 2),
