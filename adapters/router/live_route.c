@@ -106,21 +106,29 @@ void live_route_lead_to_service(const struct call *c, cJSON *spec)
     }
 }
 
+bool live_route_serves_more(const struct call *c, const struct resource *r, const cJSON *route,
+                            const cJSON *other)
+{
+    cJSON *reach = reach_of_object(route, r, c->ns);
+    cJSON *others = build_list(reach_of_object(other, r, c->ns), NULL);
+    const bool more = reach_exceeds(reach, others, NULL);
+
+    json_free(reach);
+    json_free(others);
+    return more;
+}
+
 bool live_route_has_more(const struct call *c, const struct resource *r, const cJSON *route,
                          const cJSON *other)
 {
     struct arena *arena = or_abort(arena_new(SIZE_MAX));
     struct settings had = {.arena = arena};
     struct settings has = {.arena = arena};
-    cJSON *reach = reach_of_object(route, r, c->ns);
-    cJSON *others = build_list(reach_of_object(other, r, c->ns), NULL);
     bool more;
 
     settings_of_route(&had, node_from_json(arena, NULL, route), c->names.apex);
     settings_of_route(&has, node_from_json(arena, NULL, other), c->names.apex);
-    more = settings_lost(&had, &has).count > 0 || reach_exceeds(reach, others, NULL);
-    json_free(reach);
-    json_free(others);
+    more = settings_lost(&had, &has).count > 0 || live_route_serves_more(c, r, route, other);
     arena_free(arena);
     return more;
 }

@@ -17,6 +17,9 @@ bool live_route_can_stay(const struct call *c);
  * This works at any step of a release.
  */
 void live_route_lead_to_service(const struct call *c, cJSON *spec);
+/* Does `route` have a gateway, a host or a path that `other` lacks? */
+bool live_route_serves_more(const struct call *c, const struct resource *r, const cJSON *route,
+                            const cJSON *other);
 /* Does `route` have a gateway, a host, a path or a setting that `other` lacks? */
 bool live_route_has_more(const struct call *c, const struct resource *r, const cJSON *route,
                          const cJSON *other);

@@ -19,6 +19,7 @@
 #   history-0.11.1.db      coalmine audit tests/golden/stored/history-0.11.1.yaml --prometheus URL --since 1h
 # Of 0.14.0 (commit 10a38b52), whose selectors also matched neighbours; each service has 10 requests a second:
 #   history-0.14.0.db      coalmine audit tests/golden/stored/history-0.14.0.yaml --prometheus URL --since 1h; and --name nginx --incident
+#   routes-0.14.0.jsonl    what its operator left in `coalmine cluster`, for tests/unit/test_route_upgrade.c
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u

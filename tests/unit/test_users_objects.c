@@ -12,6 +12,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/resource.h"
 #include "tests/support/opworld.h"
+#include "tests/support/stored_objects.h"
 #include "tests/support/suite.h"
 
 #define AT_REST "tests/unit/at-rest.json"
@@ -461,54 +462,6 @@ START_TEST(write_at_rest)
 }
 END_TEST
 
-/* ids[i] of the file is now the uid of the i-th Canary. */
-struct uids {
-    size_t count;
-    char was[8][64], is[8][64];
-};
-
-static void renew_owner(const struct uids *u, cJSON *object)
-{
-    cJSON *owner = json_at(object, "metadata", "ownerReferences", NULL);
-
-    for (owner = owner ? owner->child : NULL; owner; owner = owner->next) {
-        for (size_t i = 0; i < u->count; i++) {
-            if (strcmp(json_text(owner, "uid"), u->was[i]) == 0)
-                json_set_str(owner, "uid", u->is[i]);
-        }
-    }
-}
-
-static void load(struct uids *u, cJSON *object)
-{
-    const struct resource *r =
-        resource_find(json_text(object, "apiVersion"), json_text(object, "kind"));
-    const char *name = json_text(json_get(object, "metadata"), "name");
-    bool is_canary = r == &RESOURCE_CANARY;
-    char path[300], *text;
-    cJSON *status;
-
-    snprintf(path, sizeof(path), "%s/%s%s%s/namespaces/test/%s", *r->group ? "/apis" : "/api",
-             r->group, *r->group ? "/" : "", r->version, r->plural);
-    renew_owner(u, object);
-    json_remove(json_get(object, "metadata"), "resourceVersion");
-    text = json_print(object);
-    ck_assert_msg(opworld_try(&w, "POST", path, text) == 201, "%s %s", path, text);
-    free(text);
-    if (!is_canary)
-        return;
-    snprintf(u->was[u->count], 64, "%s", json_text(json_get(object, "metadata"), "uid"));
-    snprintf(u->is[u->count++], 64, "%s",
-             json_text(json_get(simkube_get(w.k, r->group, r->plural, "test", name), "metadata"),
-                       "uid"));
-    snprintf(path + strlen(path), sizeof(path) - strlen(path), "/%s/status", name);
-    status = build_object("status", build_copy(json_get(object, "status")), NULL);
-    text = json_print(status);
-    opworld_patch(&w, path, text);
-    free(text);
-    json_free(status);
-}
-
 static bool only_lists_given_keys(const struct simkube_write *write)
 {
     cJSON *annotations = build_copy(json_at(write->after, "metadata", "annotations", NULL));
@@ -554,7 +507,7 @@ START_TEST(an_upgrade_writes_only_the_list_of_given_keys)
         cJSON *object = json_parse(line, strlen(line), NULL);
 
         ck_assert_ptr_nonnull(object);
-        load(&uids, object);
+        load_stored(&w, &uids, object);
         json_free(object);
     }
     fclose(file);

@@ -87,11 +87,12 @@ static const char *left_name(const cJSON *state, const char *member, const char 
     return strcmp(noted, now) != 0 ? noted : "";
 }
 
-/* The value of coalmine.dev/route-kind that is in effect, or "" for the default. */
+/* The kind of the Canary's route in the Gateway API, or "" with another provider. */
 static const char *route_kind_now(const struct op_tick *t)
 {
-    return reach_resource(t->decoded, t->canary) == &RESOURCE_GATEWAY_V1_GRPCROUTE ? "GRPCRoute"
-                                                                                   : "";
+    const struct resource *r = reach_resource(t->decoded, t->canary);
+
+    return r && strcmp(r->group, RESOURCE_GATEWAY_V1_HTTPROUTE.group) == 0 ? r->kind : "";
 }
 
 /* The Ingress that has a canary Ingress beside it, or "". */
@@ -165,11 +166,12 @@ static void note_managed_objects(struct op_tick *t, cJSON *state, const cJSON *b
                                  struct given_back back)
 {
     const char *scaler = back.scaler ? "" : json_text(before, "scaler"),
-               *provider = back.provider ? "" : json_text(before, "provider");
+               *provider = back.provider ? "" : json_text(before, "provider"),
+               *kind = back.provider ? "" : json_text(before, "routeKind");
 
     note_text(state, "scaler", *scaler ? scaler : scaler_of(t));
     note_text(state, "provider", *provider ? provider : t->decoded->spec.provider);
-    note_text(state, "routeKind", *provider ? json_text(before, "routeKind") : route_kind_now(t));
+    note_text(state, "routeKind", *kind ? kind : route_kind_now(t));
     note_services(t, state, before);
     note_text(state, "ingress", ingress_of(t));
     build_set_or_remove(state, "ingresses", back.ingresses ? NULL : ingresses_left(t, before));
@@ -179,11 +181,12 @@ static void note_managed_objects(struct op_tick *t, cJSON *state, const cJSON *b
         production_size_put(t, state);
 }
 
-/* Does the state lack the current name of the Service or of the Ingress? */
+/* Does the state lack the current name of the Service or of the Ingress, or the route's kind? */
 static bool has_old_names(const struct op_tick *t, const cJSON *before)
 {
     return *left_name(before, "service", t->decoded->objects.apex) != '\0' ||
-           (before && strcmp(json_text(before, "ingress"), ingress_of(t)) != 0);
+           (before && strcmp(json_text(before, "ingress"), ingress_of(t)) != 0) ||
+           (before && !json_get(before, "routeKind") && *route_kind_now(t) != '\0');
 }
 
 void left_behind_read(struct op_tick *t, struct left_behind *ret)
@@ -197,7 +200,7 @@ void left_behind_read(struct op_tick *t, struct left_behind *ret)
                                 .route_kind = kind,
                                 .services = services_left(t, state),
                                 .ingresses = ingresses_left(t, state)};
-    if (strcmp(kind, route_kind_now(t)) != 0)
+    if (*left_name(state, "routeKind", route_kind_now(t)) != '\0')
         ret->provider = json_text(state, "provider");
 }
 
