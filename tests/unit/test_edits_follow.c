@@ -6,6 +6,7 @@
  * EDIT_SEEDS=N tries N seeds for each provider.
  */
 #include "adapters/base/words.h"
+#include "adapters/router/features.h"
 #include "adapters/yaml/node.h"
 #include "sim/rng.h"
 #include "tests/support/serving_world.h"
@@ -16,9 +17,10 @@
 #define NGINX "nginx.ingress.kubernetes.io/"
 #define INGRESS_REF "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web},"
 
-enum { SEEDS = 5, EDITS = 4, VALUES = 3 };
+enum { SEEDS = 5, EDITS = 4, VALUES = 3, COOKIE_LENGTH = 10 };
 
 enum place { IN_SERVICE, IN_ANALYSIS, IN_INGRESS, IN_UPSTREAM };
+enum variant { PLAIN, AB_TEST, AFFINITY, MIRROR, STRATEGIES };
 enum field_id { PORT, TARGET_PORT, PORT_NAME, APP_PROTOCOL, TIMEOUT, RETRIES, HOSTS, MATCH };
 
 /* clang-format off */
@@ -97,6 +99,8 @@ struct life {
     const struct provider *provider;
     uint32_t first[COUNT(choices)], now[COUNT(choices)]; /* indexes into the values */
     bool was_named[COUNT(choices)];
+    enum variant strategy;
+    struct rng strategies; /* draws `strategy` */
     bool has_service, has_route; /* the team had them before the Canary */
     struct team_port port;       /* what is still the team's */
     struct strbuf story;         /* for a failure's message */
@@ -119,6 +123,20 @@ static char *values_in(const struct life *l, const uint32_t *chosen, enum place 
             strbuf_adds(&text, value);
     }
     return strbuf_detach(&text);
+}
+
+/* Return the analysis of the current strategy, if the provider has it. The caller frees it. */
+static char *analysis_of(const struct life *l)
+{
+    const struct provider_features *has = provider_features_find(l->provider->name);
+
+    if (l->strategy == AB_TEST && has->ab_headers != 0)
+        return build_dup("iterations: 2, match: [{headers: {x-beta: {exact: a}}}]");
+    if (l->strategy == AFFINITY && has->affinity != AFFINITY_NONE)
+        return build_dup("stepWeight: 20, maxWeight: 40, sessionAffinity: {cookieName: side}");
+    if (l->strategy == MIRROR && has->mirror != MIRROR_NONE)
+        return build_dup("iterations: 2, mirror: true");
+    return values_in(l, l->now, IN_ANALYSIS);
 }
 
 static cJSON *json_of_yaml(const char *text)
@@ -170,7 +188,7 @@ static void put(const struct resource *r, const char *name, const char *annotati
 static void apply_sources(struct life *l)
 {
     char *service = values_in(l, l->now, IN_SERVICE);
-    char *analysis = values_in(l, l->now, IN_ANALYSIS);
+    char *analysis = analysis_of(l);
     char *annotations = values_in(l, l->now, IN_INGRESS);
     char *settings = values_in(l, l->now, IN_UPSTREAM);
     char *upstream = build_text("{%s static: {}}", settings);
@@ -191,7 +209,7 @@ static void apply_sources(struct life *l)
             "{http: [{name: all, match: {paths: [/*]}, backends: [{serviceName: podinfo, "
             "servicePort: 80}]}]}");
     put(&RESOURCE_CANARY, "podinfo", "", spec);
-    strbuf_addf(&l->story, "\n%s |%s |%s", service, annotations, settings);
+    strbuf_addf(&l->story, "\n%s |%s |%s |%s", service, analysis, annotations, settings);
     free(service);
     free(analysis);
     free(annotations);
@@ -244,6 +262,7 @@ static void choose_first(struct life *l, struct rng *rng)
         l->now[i] = (uint32_t)rng_below(rng, VALUES);
     if (l->has_route) /* or the takeover would stop */
         l->now[PORT] = l->now[HOSTS] = l->now[MATCH] = 0;
+    l->strategy = (enum variant)rng_below(&l->strategies, STRATEGIES);
     memcpy(l->first, l->now, sizeof l->now);
 }
 
@@ -260,6 +279,7 @@ static void edit(struct life *l, struct rng *rng, bool is_last)
         else if (rng_below(rng, 3) == 0)
             l->now[i] = (uint32_t)rng_below(rng, VALUES);
     }
+    l->strategy = (enum variant)rng_below(&l->strategies, STRATEGIES);
     note_names(l, before);
     apply_sources(l);
     opworld_run_for(&w, 25000);
@@ -302,10 +322,28 @@ static cJSON *marks_of(const cJSON *object)
     return marks;
 }
 
+/* Copy a spec, with the random value of the cookie `side` masked. */
+static cJSON *without_cookie(const cJSON *spec)
+{
+    char *text = json_print(spec);
+    const char *cookie = strstr(text, "\"side=");
+    char value[COOKIE_LENGTH + 1] = "";
+    cJSON *copy;
+
+    if (cookie != NULL)
+        (void)snprintf(value, sizeof value, "%s", strchr(cookie, '=') + 1);
+    for (char *at = text; cookie != NULL && (at = strstr(at, value)) != NULL; at += COOKIE_LENGTH)
+        memset(at, 'x', COOKIE_LENGTH);
+    copy = json_parse(text, strlen(text), NULL);
+    ck_assert_ptr_nonnull(copy);
+    free(text);
+    return copy;
+}
+
 static bool add_object(void *ctx, const cJSON *object)
 {
     const char *name = json_text(json_get(object, "metadata"), "name");
-    cJSON *spec = build_copy(json_get(object, "spec"));
+    cJSON *spec = without_cookie(json_get(object, "spec"));
     char *key = build_text("%s %s", json_text(object, "kind"), name);
 
     json_remove(spec, "clusterIP");
@@ -451,7 +489,8 @@ static void rest_and_release(const struct life *l, cJSON *ret_objects[2])
 
 static void live(const struct provider *provider, uint64_t seed)
 {
-    struct life l = {.provider = provider, .story = STRBUF_INIT};
+    struct life l = {
+        .provider = provider, .strategies = rng_init(seed, 1, 0), .story = STRBUF_INIT};
     struct rng rng = rng_init(seed, 0, 0);
     cJSON *teams, *edited[2], *fresh[2], *left;
 
