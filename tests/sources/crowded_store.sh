@@ -122,13 +122,27 @@ test_an_own_query_is_told_to_select_a_cluster() {
 test_requests_that_are_scraped_twice_count_once() {
     for ns in services replicas; do
         canary $ns http_requests_total
-        audit 0
+        audit 1
         says 'its pods are scraped twice'
-        audit 0 -o json
+        says 'request-success-rate counts each request twice'
+        audit 1 -o json
         equals "$(requests_a_second)" 2
         metric 1
         says 'its pods are scraped twice'
     done
+}
+test_a_ratio_without_gather_is_fine_under_a_double_scrape() {
+    canary services http_requests_total
+    sed -i '/judge/d; s/threshold: 3/threshold: 2/' canary.yaml
+    audit 0
+    says 'its pods are scraped twice'
+}
+test_a_selector_that_picks_one_scrape_has_no_double_scrape() {
+    canary replicas 'http_requests_total only.prometheus_replica=0'
+    audit 0
+    does_not_say twice
+    metric 1
+    does_not_say twice
 }
 test_two_pods_are_no_double_scrape() {
     canary two-pods http_requests_total

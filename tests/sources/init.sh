@@ -119,7 +119,7 @@ judges_users_only() {
     measures success-rate 97.99 98.01
     measures duration 20 10000
     never_says 'count as requests'
-    never_says 'This Canary has no metric'
+    never_says 'this Canary has no metric'
     never_says '{{'
 }
 

@@ -74,6 +74,16 @@ static struct double_scrapes describe(struct arena *arena, const cJSON *names, b
     return found;
 }
 
+/* Does `series` select only one of the scrapes, which differ in `labels`? */
+static bool selects_one_scrape(const struct series_source *from, const char *series,
+                               const char *labels)
+{
+    const cJSON *doubles = from->ask(
+        from->self, arena_printf(from->arena, "count without (%s) (%s) > 1", labels, series));
+
+    return doubles && json_count(doubles) == 0;
+}
+
 struct double_scrapes double_scrapes_find(const struct series_source *from, const char *series)
 {
     const cJSON *ups =
@@ -98,5 +108,7 @@ struct double_scrapes double_scrapes_find(const struct series_source *from, cons
     }
     found = describe(from->arena, names, all_name_pods);
     json_free(names);
+    if (found.labels && selects_one_scrape(from, series, found.labels))
+        return (struct double_scrapes){0};
     return found;
 }
