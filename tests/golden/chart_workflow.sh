@@ -164,6 +164,38 @@ test_a_pull_request_without_manifests_needs_no_coalmine() {
     equals "$(jq length "$GH_STORE")" 0
 }
 
+test_a_random_password_is_no_change_and_hides_none() {
+    new_repository
+    add_chart
+    echo '{apiVersion: v1, kind: Secret, metadata: {name: web}, stringData: {key: {{ randAlphaNum 20 | quote }} }}' >chart/templates/secret.yaml
+    commit chart
+    pull_request touch README.md
+    begin_job production
+    [ ! -s "$GITHUB_OUTPUT" ]
+    sed -i 's/min: 99/min: 80/' chart/templates/canary.yaml
+    commit looser
+    begin_job production
+    [ -s "$GITHUB_OUTPUT" ]
+}
+
+test_a_chart_that_was_broken_before_stops_only_changes_of_manifests() {
+    new_repository
+    add_chart
+    echo '{{ fail "broken" }}' >chart/templates/broken.yaml
+    commit chart
+    pull_request touch README.md
+    begin_job production
+    says 'production cannot be rendered'
+    [ ! -s "$GITHUB_OUTPUT" ]
+    sed -i 's/min: 99/min: 80/' chart/templates/canary.yaml
+    commit looser
+    begin_job production 1
+    rm chart/templates/broken.yaml
+    commit repair
+    begin_job production
+    [ -s "$GITHUB_OUTPUT" ]
+}
+
 test_a_failure_replaces_the_earlier_verdict_and_its_repair_passes() {
     new_repository
     add_chart
