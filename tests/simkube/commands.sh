@@ -2,7 +2,7 @@
 # promote and abort as a person types them: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start aborted config fix idle narrow replaced slow gated
+playground_start aborted config fix idle narrow replaced slow gated paused
 
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
@@ -55,6 +55,24 @@ test_why_and_status_name_a_gate_that_is_down_and_a_refusal_is_one_answer() {
     exits 1 "$coalmine" promote gated --wait
     says 'promote was refused'
     does_not_say 'applies to'
+}
+
+test_why_and_status_name_a_pause_that_keeps_a_deploy_waiting() {
+    local command
+    exits 0 "$coalmine" pause paused --wait --who ann
+    deploy paused shop:2
+    until_true eval 'canary_of paused | grep -q Pending'
+    for command in status why; do
+        exits 0 "$coalmine" $command paused
+        says 'paused by ann; a new version waits until you run coalmine resume'
+    done
+    exits 0 "$coalmine" resume paused --wait
+    exits 0 "$coalmine" abort paused --wait
+    exits 0 "$coalmine" pause paused --wait --who bob
+    merge api/v1/namespaces/default/configmaps/paused '{"data": {"mode": "b"}}'
+    until_true eval 'canary_of paused | grep -q Pending'
+    exits 0 "$coalmine" why paused
+    says 'now paused by bob; a new version waits until you run coalmine resume, but revert first'
 }
 
 test_promote_needs_the_revision_of_a_push_that_replaces_a_release() {

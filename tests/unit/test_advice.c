@@ -12,6 +12,7 @@
 #include "testbed/simkube/controllers.h"
 #include "tests/support/suite.h"
 #include "tests/support/user.h"
+#include "tools/ui/actions.h"
 
 #define MINUTE_MS INT64_C(60000)
 #define SPEC(members) "{\"spec\":{" members "}}"
@@ -412,6 +413,32 @@ static void forgive_one_check(void)
     w.metric = 50;
 }
 
+/* Read a metric from Datadog, whose newest minute is always 40, and whose settled one is 0. */
+static void read_late_source(const char *bounds)
+{
+    struct strbuf patch = STRBUF_INIT;
+
+    opworld_apply(&w, "{apiVersion: v1, kind: Secret, metadata: {name: keys, namespace: test},"
+                      " stringData: {datadog_api_key: made-up-1,"
+                      " datadog_application_key: made-up-2}}\n---\n"
+                      "{apiVersion: flagger.app/v1beta1, kind: MetricTemplate,"
+                      " metadata: {name: late, namespace: test},"
+                      " spec: {query: 'default_zero(sum:web.count{env:prod}.as_count())', provider:"
+                      " {type: datadog, address: 'http://rising', secretRef: {name: keys}}}}\n");
+    strbuf_addf(&patch,
+                SPEC("\"analysis\":{\"metrics\":[{\"name\":\"late\",\"interval\":\"1m\","
+                     "\"thresholdRange\":{%s},\"templateRef\":{\"name\":\"late\"}}]}"),
+                bounds);
+    opworld_patch(&w, USER_CANARY, strbuf_str(&patch));
+    strbuf_release(&patch);
+}
+
+static void deploy_with_late_data(void)
+{
+    read_late_source("\"min\":99");
+    deploy_bad();
+}
+
 enum mode { BY_ISTIO, BY_GATEWAY, BY_PODS, IN_PLACE };
 
 /* clang-format off */
@@ -444,6 +471,7 @@ static const struct way_out {
     [FOR_UNPAUSE]      = {pause_deployment, "run kubectl rollout resume", resume_deployment, IN_PLACE},
     [FOR_WARM_UP]      = {deploy_slow_version, "warming up", do_nothing},
     [FOR_NEXT_CHECK]   = {forgive_one_check, "its next check", do_nothing},
+    [FOR_LATE_DATA]    = {deploy_with_late_data, "the newest data", do_nothing},
 };
 /* clang-format on */
 
@@ -497,6 +525,20 @@ static void expect_no_offer_of_promote(void)
     ck_assert_msg(!strstr(conditions, "coalmine promote"), "%s", conditions);
     ck_assert(!opworld_events_hold(&w, "coalmine promote"));
     free(conditions);
+}
+
+static void expect_of_promote_button(const char *words)
+{
+    const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
+                                            .now_ms = w.start_ms + w.now_ms};
+    const cJSON *canary = simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo");
+    const char *effect;
+    struct outlook o;
+
+    ck_assert_int_eq(outlook_read(&o, &options, canary, NULL), 0);
+    effect = action_effect(&o, ACTION_PROMOTE, 0);
+    ck_assert_msg(strstr(effect, words), "%s", effect);
+    outlook_release(&o);
 }
 
 static void expect_rollback_by_checks(void)
@@ -653,6 +695,49 @@ static void go_back_with_group(void)
     ck_assert_str_eq(opworld_status(&w, "api", "phase"), "Succeeded");
 }
 
+static void promote_while_paused_after_rollback(void)
+{
+    settle();
+    deploy_bad();
+    user_awaits("  Failed");
+    user_sends("podinfo", "pause");
+    opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"b\"}}");
+    user_awaits("run coalmine resume, but revert first");
+    user_sends("podinfo", "promote");
+    ck_assert(opworld_events_hold(&w, "rolled back, revert it first. Run coalmine resume"));
+    revert();
+    user_sends("podinfo", "resume");
+    user_sends("podinfo", "promote");
+    user_awaits("  Succeeded");
+    ck_assert(!is_bad_promoted);
+}
+
+static void forgive_before_the_last_step(void)
+{
+    settle();
+    opworld_annotate(&w, "judge.request-success-rate", "consecutive k=4");
+    deploy_bad();
+    user_awaits("its statistical test has forgiven that");
+    ck_assert_uint_eq(recorded_wait(), FOR_NOTHING);
+    refuse_on_screen("✓");
+    refuse_on_screen("it succeeds");
+    expect_on_screen("To roll back now");
+    expect_of_promote_button("although its checks fail");
+    expect_rollback_by_checks();
+}
+
+static void wait_for_data_after_a_failed_check(void)
+{
+    settle();
+    read_late_source("\"max\":5");
+    deploy_bad();
+    user_awaits("1 check has failed");
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/metrictemplates/late",
+                  SPEC("\"provider\":{\"address\":\"http://nulls\"}"));
+    user_awaits("the newest data of a metric");
+    expect_of_promote_button("although its checks fail");
+}
+
 static void (*const situations[])(void) = {
     remove_gate_that_is_down,
     approve_while_checks_fail,
@@ -661,6 +746,9 @@ static void (*const situations[])(void) = {
     edit_after_abort,
     abort_while_suspended,
     go_back_with_group,
+    promote_while_paused_after_rollback,
+    forgive_before_the_last_step,
+    wait_for_data_after_a_failed_check,
 };
 
 START_TEST(other_advice_releases_nothing_unchecked_or_alone)

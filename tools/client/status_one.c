@@ -274,6 +274,14 @@ static bool is_within_bounds(const cJSON *check)
            !(value > cJSON_GetNumberValue(json_get(check, "max")));
 }
 
+/* Has the metric passed with a bad value, which its statistical test does not count yet? */
+static bool is_forgiven(const struct screen *s, const cJSON *check)
+{
+    return json_bool(s->detail, "checksFail", false) &&
+           is_same_text(json_text(check, "verdict"), "pass") &&
+           cJSON_IsNumber(json_get(check, "value")) && !is_within_bounds(check);
+}
+
 static void add_result(struct strbuf *line, const struct screen *s, const cJSON *check, bool is_old)
 {
     const char *verdict = json_text(check, "verdict");
@@ -291,6 +299,8 @@ static void add_result(struct strbuf *line, const struct screen *s, const cJSON 
     }
     if (is_same_text(verdict, "fail") && is_within_bounds(check))
         strbuf_adds(line, "; it failed its statistical test");
+    if (is_forgiven(s, check))
+        strbuf_adds(line, "; its statistical test has forgiven that");
     if (json_bool(check, "observeOnly", false))
         strbuf_adds(line, "; only observed, it decides nothing");
     if (is_same_text(verdict, "error") && json_str(check, "error") && !is_held_by(s, "metric")) {
@@ -302,7 +312,9 @@ static void add_result(struct strbuf *line, const struct screen *s, const cJSON 
 static void add_check(struct screen *s, const cJSON *check, int name_columns)
 {
     const bool is_old = is_old_pass(check, json_get(s->detail, "checks"));
-    const char *verdict = is_old ? "" : json_text(check, "verdict");
+    const char *verdict = is_old                  ? ""
+                          : is_forgiven(s, check) ? "wait"
+                                                  : json_text(check, "verdict");
     const bool passes = is_same_text(verdict, "pass"), waits = is_same_text(verdict, "wait");
     const char *color = passes ? STATUS_GREEN : waits ? STATUS_YELLOW : STATUS_RED;
     struct strbuf line = STRBUF_INIT, name = STRBUF_INIT;

@@ -135,29 +135,6 @@ bool checks_never_ran(const struct outlook *o)
     return a->metric_count > 0 && o->last_check.point_count > 0;
 }
 
-bool checks_are_failing(const struct outlook *o)
-{
-    const unsigned wait = o->waiting.what;
-    struct event_text last;
-
-    if (wait == FOR_NEXT_CHECK) /* its last value was bad, although it did not count */
-        return true;
-    if (!(phase_facts[o->status.phase] & F_ANALYSING) ||
-        (o->status.failed_checks == 0 && o->memory.unread_checks == 0) || wait == FOR_WARM_UP ||
-        (wait == FOR_REQUESTS && o->memory.unread_checks == 0))
-        return false;
-    /* A version that crashes loses its pods, and the release then waits for them. */
-    if (o->holder.failed_check || wait == FOR_CANARY)
-        return true;
-    /* A pause or a command hides the failed check as what blocks the release. */
-    if (o->last_check.message == NULL ||
-        !(o->memory.paused || o->canary.spec.suspend || wait == FOR_UNPAUSE ||
-          o->holder.kind == HOLDER_COMMAND || o->holder.kind == HOLDER_SPEC))
-        return false;
-    last = event_text_read(&o->canary.spec, o->last_check.message);
-    return holder_of_event(o, &last).failed_check;
-}
-
 /* ---- the last check of each metric ---- */
 
 /* The result of one metric's last check. */
@@ -185,17 +162,21 @@ static bool failed_in(struct metric_check *c, const struct canary_event *t,
     return true;
 }
 
+static bool is_outside_bounds(const struct metric_spec *m, double value)
+{
+    struct threshold_range bounds;
+
+    metric_bounds(m, &bounds);
+    return (bounds.has_min && value < bounds.min) || (bounds.has_max && value > bounds.max);
+}
+
 /*
  * Check whether the value is outside the metric's bounds. Returns false for a metric with a
  * statistical test, which considers more than one value.
  */
 static bool is_beyond(const struct metric_spec *m, double value)
 {
-    struct threshold_range bounds;
-
-    metric_bounds(m, &bounds);
-    return m->judge.kind == JUDGE_THRESHOLD &&
-           ((bounds.has_min && value < bounds.min) || (bounds.has_max && value > bounds.max));
+    return m->judge.kind == JUDGE_THRESHOLD && is_outside_bounds(m, value);
 }
 
 /*
@@ -281,6 +262,53 @@ static bool is_excused(const struct outlook *o, const struct metric_spec *m)
 {
     return m->warms_up && o->memory.warm_up > 0 && phase_moves(o->status.phase) &&
            o->waiting.what != FOR_NOTHING;
+}
+
+/*
+ * Is a metric's newest value outside its bounds, although the last check has not failed? Its
+ * statistical test has forgiven the value, or the release now waits for that value to settle.
+ */
+static bool has_uncounted_bad_value(const struct outlook *o)
+{
+    const struct analysis_spec *a = &o->canary.spec.analysis;
+
+    for (uint32_t i = 0; i < a->metric_count; i++) {
+        const struct metric_spec *m = &a->metrics[i];
+        const struct metric_check c = check_in_course(o, i);
+        const bool forgives = m->judge.kind == JUDGE_CONSECUTIVE || m->judge.kind == JUDGE_K_OF_N;
+
+        if (!c.valued || m->observe_only || is_excused(o, m))
+            continue;
+        if (forgives && is_outside_bounds(m, c.value))
+            return true;
+        if (o->waiting.what == FOR_LATE_DATA && is_beyond(m, c.value))
+            return true;
+    }
+    return false;
+}
+
+bool checks_are_failing(const struct outlook *o)
+{
+    const unsigned wait = o->waiting.what;
+    struct event_text last;
+
+    if (!(phase_facts[o->status.phase] & F_ANALYSING) || wait == FOR_WARM_UP ||
+        (wait == FOR_REQUESTS && o->memory.unread_checks == 0))
+        return false;
+    if (wait == FOR_NEXT_CHECK || has_uncounted_bad_value(o))
+        return true;
+    if (o->status.failed_checks == 0 && o->memory.unread_checks == 0)
+        return false;
+    /* A version that crashes loses its pods, and the release then waits for them. */
+    if (o->holder.failed_check || wait == FOR_CANARY)
+        return true;
+    /* A pause or a command hides the failed check as what blocks the release. */
+    if (o->last_check.message == NULL ||
+        !(o->memory.paused || o->canary.spec.suspend || wait == FOR_UNPAUSE ||
+          o->holder.kind == HOLDER_COMMAND || o->holder.kind == HOLDER_SPEC))
+        return false;
+    last = event_text_read(&o->canary.spec, o->last_check.message);
+    return holder_of_event(o, &last).failed_check;
 }
 
 static cJSON *build_check(const struct telling *tell, uint32_t index)

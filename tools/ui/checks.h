@@ -17,7 +17,7 @@ struct telling {
 bool checks_read_events(struct telling *tell);
 /* Does the status show that no metric of the newest release was measured? */
 bool checks_never_ran(const struct outlook *o);
-/* Did the last check of the running release fail, or get no answer? */
+/* Did the last check of the running release fail, get no answer, or only forgive a value? */
 bool checks_are_failing(const struct outlook *o);
 
 cJSON *build_checks(const struct telling *tell);

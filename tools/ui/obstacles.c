@@ -105,9 +105,12 @@ static void find_uncheckable(struct outlook *o)
 static void find_waiting_push(struct outlook *o)
 {
     if (o->is_pending && (o->memory.paused || o->canary.spec.suspend) && o->holder.sentence)
-        o->holder.sentence =
-            arena_printf(o->arena, "%s; a new version waits until you %s", o->holder.sentence,
-                         o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume");
+        o->holder.sentence = arena_printf(
+            o->arena, "%s; a new version waits until you %s%s", o->holder.sentence,
+            o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume",
+            o->status.phase == PHASE_FAILED
+                ? ", but revert first if the target still has the version that was rolled back"
+                : "");
 }
 
 /*

@@ -157,7 +157,6 @@ export interface Holder {
   /** Its deadline, or when its window opens. */
   until: string | null;
   advice: string | null;
-  /** The advice is to promote. */
 }
 export interface Action {
   action: string;

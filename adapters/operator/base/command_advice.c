@@ -4,6 +4,10 @@
 #define TOO_EARLY                                                                                  \
     "If you mean a fix or a revert, do not retry: send the command again once it has reached the " \
     "target. "
+#define RESUME_AND_PROMOTE                                                                         \
+    "Run coalmine resume, and then promote, which gives the new version all traffic without any "  \
+    "check"
+#define REVERT_FIRST "If the target still has the version that was rolled back, revert it first. "
 #define SEE_STATUS "coalmine status says what the release waits for"
 
 static const char *advice_on_promote_after_rollback(const struct release_memory *memory)
@@ -11,7 +15,7 @@ static const char *advice_on_promote_after_rollback(const struct release_memory 
     if (memory->taken_back)
         return TOO_EARLY "This version went back with its group: " TAKEN_BACK_ADVICE;
     return TOO_EARLY "To release the rejected version after all, run coalmine retry, and then "
-                     "promote, which gives it all traffic without any check";
+                     "promote. That gives it all traffic without any check";
 }
 
 static const char *advice_in_phase(enum command command, enum phase phase,
@@ -63,10 +67,10 @@ const char *command_advice(enum command command, enum refusal why, enum phase ph
             return "The target no longer has the failed version; to release it, deploy it again";
         return "If you mean the version that coalmine status shows now, send the command again";
     case REFUSED_AT_REST:
-        return command != COMMAND_PROMOTE
-                   ? "The pause keeps a new version from users; revert it before you resume"
-                   : "Run coalmine resume, and then promote, which gives the new version all "
-                     "traffic without any check";
+        if (command != COMMAND_PROMOTE)
+            return "The pause keeps a new version from users; revert it before you resume";
+        /* A changed config also counts as a new version, and has the rejected image. */
+        return phase == PHASE_FAILED ? REVERT_FIRST RESUME_AND_PROMOTE : RESUME_AND_PROMOTE;
     case REFUSED_NO_MANUAL_STEP:
         return SEE_STATUS;
     case REFUSED_TARGET_PAUSED:
