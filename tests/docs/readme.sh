@@ -10,7 +10,7 @@ export PATH=${coalmine%/*}:$tools:$PATH KUBECONFIG=$work/kubeconfig KUBECACHEDIR
 command -v helm >/dev/null || skip 'no helm'
 
 tutorial=docs/guides/first-canary.md
-section() { cat "$root/README.md" "$root/$tutorial" | sed -n "/^###* $1/,/^##/p"; }
+section() { cat "$root/README.md" "$root/$tutorial" "$root/docs/reference/hand-over.md" | sed -n "/^###* $1/,/^##/p"; }
 step() { # HEADING: run the commands of its console block
     exits 0 bash -ec "$(section "$1" | sed -n 's/^\$ //p')"
 }
@@ -110,12 +110,12 @@ test_the_example_exports_the_series_of_the_quick_start() {
 }
 test_a_new_helm_chart_is_tested_and_checked() {
     helm create chart
-    exits 0 eval "$(block 'From a Helm chart' 1)"
+    exits 0 eval "$(block 'Simulate and test a chart' 1)"
     exits 0 eval 'render | coalmine simulate -n shop - --errors 5%'
     says 'shop/web-chart: Succeeded'
     add_the_metric chart/templates/canary.yaml
     export -f render
-    exits 0 bash -eo pipefail -c "$(block 'From a Helm chart' 2)"
+    exits 0 bash -eo pipefail -c "$(block 'Simulate and test a chart' 2)"
     says 'shop/web-chart: Failed'
     says 'stops 50% errors and 5% errors'
 }

@@ -363,7 +363,7 @@ test_the_summary_of_a_chart_fits_on_one_screen() {
 }
 test_the_guide_replaces_the_file_only_after_exit_0() {
     first
-    page_commands "$root/docs/guides/metrics.md" 'Refit a Canary' | sed "s/localhost:9090/$address/" >commands
+    page_commands "$root/docs/guides/refit.md" '1. Run `init` again' | sed "s/localhost:9090/$address/" >commands
     move_to untimed
     exits 1 bash commands
     grep -F '{min: 99}' deploy/canary.yaml

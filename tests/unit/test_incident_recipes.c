@@ -216,7 +216,8 @@ START_TEST(in_place_a_restart_after_a_rollback_restarts_the_old_version)
 {
     expect_in_page("docs/guides/in-place.md",
                    "If `coalmine status` says that nothing is pending, restart, and run `coalmine "
-                   "promote`, which skips every check. Otherwise [revert](#revert) first.");
+                   "promote`, which skips every check. Otherwise "
+                   "[revert](../operations/in-place.md#revert) first.");
     change = _i == 0 ? OF_IMAGE : OF_VARIABLE;
     is_in_place = true;
     follow(restart_after_rollback);

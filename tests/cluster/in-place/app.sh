@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# shellcheck disable=SC2317,SC2119,SC2120 # await calls what it is given; the situations pass the optional arguments
+# shellcheck disable=SC2154,SC2317,SC2119,SC2120 # await calls what it is given; the situations pass the optional arguments, and set $guides
 # What the situations share: Coalmine's chart, the example chart as application `web`, and a count of its pods at all times.
 # The pods run nothing, so a webhook judges them: it fails while the file `bad` exists.
 # shellcheck source=../drive.sh
@@ -19,7 +19,7 @@ refused() { # WORDS COMMAND...
 follow() { # HEADING [VERSION]
     local commands
     commands=$(awk -v heading="$1" '/^#/ { here = substr($0, index($0, " ") + 1) == heading } /^```/ { inside = $0 == "```sh"; next } here && inside' \
-        "$root/${guide:?}" | sed "s/shop\|coalmine-system/$ns/g; s/3\.12-slim/${2:-}/")
+        "${guides[@]/#/$root/}" | sed "s/shop\|coalmine-system/$ns/g; s/3\.12-slim/${2:-}/")
     [ -n "$commands" ] || fail "the guide has no commands under '$1'"
     timeout 600 bash -e -o pipefail -c "$commands"
 }

@@ -65,6 +65,8 @@ docs/ci/README.md)
     tee overlays/prod/canary.yaml app/templates/canary.yaml <"$ROOT/docs/checks/base.yaml" >/dev/null
     echo 'resources: [canary.yaml]' >overlays/prod/kustomization.yaml
     echo '{apiVersion: v2, name: app, version: 1.0.0}' >app/Chart.yaml
+    ;;
+docs/operations/verdict.md)
     another web
     set_phase web Progressing
     sh() { # the release ends once wait.sh has seen it begin
