@@ -184,6 +184,8 @@ static void write_pod(FILE *f, const struct series *s, const char *suffix, doubl
     }
 }
 
+#define OTHER_BACKEND "namespace=\"prod\",ingress=\"in-q\",service=\"api\""
+
 static void write_history(FILE *f)
 {
     written_ms = (int64_t)time(NULL) * 1000;
@@ -192,6 +194,11 @@ static void write_history(FILE *f)
         write_side(f, &cases[i], cases[i].primary, 0, 1000);
         write_pod(f, &cases[i], "", 1);
         write_pod(f, &cases[i], "-primary", 2);
+        write_pod(f, &cases[i], "-db", 5);
+        if (strcmp(cases[i].provider, "nginx") == 0) { /* another backend of the Ingress */
+            write_side(f, &cases[i], OTHER_BACKEND, 500, 500);
+            write_side(f, &cases[i], OTHER_BACKEND ",canary=\"prod-api-canary-80\"", 500, 500);
+        }
     }
     for (size_t i = 0; i < COUNT(gateways); i++) {
         write_side(f, &gateways[i], gateways[i].canary, 97, 3);
