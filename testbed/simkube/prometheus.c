@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/pod_names.h"
 #include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 
@@ -148,21 +150,34 @@ static const cJSON *workload_of(const struct simkube *k, const char *ns, const c
     return deployment ? deployment : simkube_get(k, "apps", "replicasets", ns, name);
 }
 
+/* Return the name of the workload whose pods the regex selects (pod_names.h). */
+static const char *name_in_pattern(struct arena *arena, const char *pattern)
+{
+    const char *name = arena_strndup(arena, pattern, strcspn(pattern, "["));
+    const char *dash = name ? strrchr(name, '-') : NULL;
+
+    if (!dash || !strchr(pattern, '['))
+        return name;
+    /* Kubernetes may have cut the name within "-primary". */
+    if (strlen(name) == POD_PREFIX_MAX && dash[1] && starts_with("-primary", dash))
+        return arena_printf(arena, "%.*s-primary", (int)(dash - name), name);
+    return dash[1] ? name : arena_strndup(arena, name, (size_t)(dash - name));
+}
+
 /* Returns false unless the query is about the requests of a workload or of its pods. */
 static bool answer_builtin(const struct simkube *k, struct server_call *call, struct arena *arena,
                            const char *query)
 {
     const struct promql_tree *tree = promql_tree(arena, query, strlen(query));
     const struct promql_tree *series = first_series(tree);
-    const char *ns, *name, *pattern;
+    const char *ns, *name;
 
     if (!series || query_name_is_about_resources(series->name))
         return false;
     ns = value_of(series, "namespace", "=");
     name = value_of(series, "pod", "=~");
     name = name ? name : value_of(series, ISTIO_WORKLOAD, "=~");
-    if (name && (pattern = strstr(name, "-[")) != NULL)
-        name = arena_strndup(arena, name, (size_t)(pattern - name));
+    name = name ? name_in_pattern(arena, name) : NULL;
     if (ns && name)
         answer_workload(k, call, tree, workload_of(k, ns, name));
     return ns && name;

@@ -33,6 +33,14 @@ rate_of() { # SELECTOR of a ReplicaSet
 rates="$(rate_of '!new') $(rate_of new)"
 [ "$rates" = "100 93" ] || { echo "FAILED - the old and the new version have the rates $rates, not 100 and 93"; exit 1; }
 
+# Kubernetes cuts the names of this primary's pods within "-primary".
+long=payments-reconciliation-gateway-eu-central-production
+kubectl create deployment "$long-primary" --image=web
+kubectl rollout status "deployment/$long-primary" --timeout=2m
+found=$(curl -sk "$(kubectl config view -o 'jsonpath={..server}')/prometheus/api/v1/query" -G --data-urlencode \
+    "query=sum(rate(requests_total{namespace=\"default\", pod=~\"$long-prim[0-9a-z]{5}\"}[1m]))" | jq '.data.result | length')
+[ "$found" = 1 ] || { echo "FAILED - a primary with a long name has no value"; exit 1; }
+
 # Series that an annotation names are answered too.
 cat >"$dir/named.yaml" <<'Y'
 apiVersion: flagger.app/v1beta1
