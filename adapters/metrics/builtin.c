@@ -122,7 +122,7 @@ static const struct builtin builtins[] = {
 #define GLOO_CURRENT                                                                               \
     ENVOY_CLUSTER "=~\"(kube-upstream_)?{{ namespace }}-{{ service "                               \
                   "}}-canaryupstream-[0-9a-zA-Z-]+_[0-9a-zA-Z_-]+\","
-#define TRAEFIK_CURRENT TRAEFIK_SERVICE(CANARY_SERVICE, "")
+#define TRAEFIK_CURRENT TRAEFIK_SERVICE(CANARY_SERVICE)
 /* All Services of a pod, each between commas; the label `service` is gone since Kuma 2.9. */
 #define KUMA_CURRENT                                                                               \
     "kuma_io_services=~\".*,{{ service }}-canary_{{ namespace }}_svc_[0-9a-zA-Z-]+,.*\","

@@ -13,9 +13,14 @@
 
 #define CONTOUR_SERVICE(service) ENVOY_CLUSTER "=~\"{{ namespace }}_" service "_[0-9a-zA-Z-]+\""
 
-/* An IngressRoute may refer to a port by its name. `more_ports` is "", or begins with |. */
-#define TRAEFIK_SERVICE(service, more_ports)                                                       \
-    "service=~\"{{ namespace }}-" service "-([0-9a-z]+" more_ports ")@kubernetescrd\""
+#define TRAEFIK_SERVICE(service)                                                                   \
+    "service=~\"{{ namespace }}-" service "-([0-9a-z]+)@kubernetescrd\""
+/*
+ * Without a Canary, an IngressRoute may refer to a port by its name. And if a rule has only one
+ * backend, Traefik names the series after the rule. `rules` is "", or begins with |.
+ */
+#define TRAEFIK_BACKEND(service, port, rules)                                                      \
+    "service=~\"{{ namespace }}-(" service "-([0-9]+|" port ")" rules ")@kubernetescrd\""
 /* Depending on its version, Traefik adds the route's name or the protocol. */
 #define TRAEFIK_GATEWAY_SERVICE(service)                                                           \
     "service=~\"(.*-svc-)?{{ namespace }}-" service "-(http-|grpc-)?[0-9]+(-grpc)?"                \

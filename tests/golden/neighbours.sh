@@ -12,6 +12,8 @@ traffic() { # COUNTER LABELS STATUS_LABEL GOOD BAD: requests in each 30 seconds
 }
 own() { traffic "$@" 600 0; }
 other() { traffic "$@" 9000 3000; }
+match() { printf 'PathPrefix("%s")' "$1"; }
+rule_hash() { match "$1" | sha256sum | cut -c1-20; }
 traefik=traefik_service_request_duration_seconds_count nginx=nginx_ingress_controller_requests
 {
     own http_requests_total 'namespace="pods",pod="web-6d5f8c7b9d-x2k4q"' status
@@ -20,6 +22,10 @@ traefik=traefik_service_request_duration_seconds_count nginx=nginx_ingress_contr
     own http_requests_total "namespace=\"cut\",pod=\"${long:0:49}-6d5f8c7bx2k4q\"" status
     own $traefik 'service="traefik-web-http-web@kubernetescrd"' code
     other $traefik 'service="traefik-web-api-80@kubernetescrd"' code
+    own $traefik "service=\"rule-web-route-$(rule_hash /old)@kubernetescrd\"" code
+    other $traefik "service=\"rule-web-api-$(rule_hash /)@kubernetescrd\"" code
+    own $traefik "service=\"rules-web-$(rule_hash /)@kubernetescrd\"" code
+    other $traefik "service=\"rules-web-$(rule_hash /api)@kubernetescrd\"" code
     own $nginx 'namespace="nginx",ingress="site",service="web"' status
     other $nginx 'namespace="nginx",ingress="site",service="api"' status
     traffic $nginx 'namespace="nginx",ingress="site",service="web",canary="nginx-web-canary-80"' status 48 12
@@ -61,6 +67,22 @@ test_traefik_counts_no_service_with_a_longer_name() {
     # shellcheck disable=SC2016 # Traefik's own quotes
     echo '{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: web, namespace: traefik},
       spec: {routes: [{kind: Rule, match: "Host(`a.example.com`)", services: [{name: web, port: http-web}]}]}}' >>app.yaml
+    fits_its_own_traffic
+}
+
+rule() { echo "{kind: Rule, match: '$(match "$1")', services: [{name: $2, port: 80}]}"; }
+ingress_route() { # NAMESPACE NAME RULES
+    application "$1"
+    echo "{apiVersion: traefik.io/v1alpha1, kind: IngressRoute, metadata: {name: $2, namespace: $1}, spec: {routes: [$3]}}"
+}
+
+test_traefik_names_the_only_backend_after_its_rule() {
+    ingress_route rule web-route "$(rule / web)" >app.yaml
+    fits_its_own_traffic
+}
+
+test_traefik_counts_no_other_rule() {
+    ingress_route rules web "$(rule / web), $(rule /api api)" >app.yaml
     fits_its_own_traffic
 }
 

@@ -1,5 +1,7 @@
 #include "tools/init/routes.h"
 
+#include <openssl/sha.h>
+
 #include "adapters/base/json_build.h"
 #include "adapters/yaml/node.h"
 
@@ -83,6 +85,39 @@ bool route_read(const struct object *o, const struct object *service, struct rou
         ret_route->provider = ingress_provider(o, view.ingress_class);
     arena_free(arena);
     return ret_route->rule_count > 0;
+}
+
+/* ---- Traefik's names of rules ---- */
+
+enum { RULE_HASH_BYTES = 10 };
+#define ANY_RULE "|%s-[0-9a-f]{20}"
+
+/* Traefik calls a rule ROUTE-HASH, where the hash is the start of the SHA-256 of its `match`. */
+static void add_rule_name(struct strbuf *out, const char *route, const struct node *rule)
+{
+    const char *match = node_text(node_get(rule, "match"));
+    unsigned char digest[SHA256_DIGEST_LENGTH];
+
+    SHA256((const unsigned char *)match, strlen(match), digest);
+    strbuf_addf(out, "|%s-", route);
+    for (size_t i = 0; i < RULE_HASH_BYTES; i++)
+        strbuf_addf(out, "%02x", digest[i]);
+}
+
+const char *route_traefik_rules(struct arena *arena, const struct route *r, const char *service)
+{
+    const char *route = r->object && r->kind == ROUTE_TRAEFIK ? r->object->name : NULL, *text;
+    struct strbuf out = STRBUF_INIT;
+
+    if (service && !text_is(route, service)) /* the usual name of a route that we were not given */
+        strbuf_addf(&out, ANY_RULE, service);
+    if (route && !r->shared) /* this also finds a rule from before an edit */
+        strbuf_addf(&out, ANY_RULE, route);
+    for (size_t i = 0; route && r->shared && i < r->rule_count; i++)
+        add_rule_name(&out, route, r->rules[i]);
+    text = arena_strdup(arena, strbuf_str(&out));
+    strbuf_release(&out);
+    return text ? text : "";
 }
 
 /* ---- a route as spec.service ---- */

@@ -27,6 +27,11 @@ struct route_losses {
 };
 
 /*
+ * Return a regex for the names that Traefik gives the rules that lead to `service`. Each of its
+ * alternatives begins with |.
+ */
+const char *route_traefik_rules(struct arena *arena, const struct route *r, const char *service);
+/*
  * Read the rules of `o` that lead to `service` into *ret_route. Returns false if `o` is no route,
  * or has no such rule.
  */
