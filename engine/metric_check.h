@@ -23,6 +23,7 @@ struct metric_check {
     /* A metric may have several queries, which share the state of its judge. */
     bool has_later_query;
     bool was_forgiven; /* the judge has forgiven an earlier query of this check */
+    bool waits_again;  /* the release waits for a clean check, and this one is already not clean */
 };
 
 /* The check that the open ASK_METRIC belongs to. `window_ms` is the window of its query. */

@@ -94,7 +94,8 @@ static bool canary_has_all_users(const struct metric_check *c)
 
 /*
  * Give an answer to the judge. A judge that counts bad checks counts each check once, however many
- * queries the metric has: at its first bad answer, or else at its last answer.
+ * queries the metric has: at its first bad answer, or else at its last answer. It ignores a good
+ * answer if the release waits again anyway. Otherwise, metrics could be forgiven in turn for ever.
  */
 static enum verdict look_once(const struct metric_check *c, struct judge_state *state, bool is_bad,
                               const struct answer *a, struct metric_verdict *v)
@@ -104,7 +105,7 @@ static enum verdict look_once(const struct metric_check *c, struct judge_state *
 
     if (!judge_remembers_checks(judge) || !deviates(c->spec, STRICT_JUDGES))
         return judge_look(state, judge, is_bad, a);
-    if (c->was_forgiven || (!is_bad && c->has_later_query))
+    if (c->was_forgiven || (!is_bad && (c->has_later_query || c->waits_again)))
         return judge_look(NULL, judge, false, a); /* it may still lack requests */
     verdict = judge_look(state, judge, is_bad, a);
     v->is_forgiven = is_bad && verdict == VERDICT_PASS;

@@ -113,6 +113,7 @@ static struct metric_verdict judge_answer(struct tick *t)
         .is_warming_up = memory(t)->warm_up > 0,
         .has_later_query = (metric_checks(m) & METRIC_CHECKS) >> query_at_cursor(t) > 1,
         .was_forgiven = t->r->forgiven & bit_at_cursor(t),
+        .waits_again = t->r->forgiven != 0 && t->r->release.waiting.what == FOR_NEXT_CHECK,
         .audience = {rollout_checked_weight(t->r, t->s), is_watching(t),
                      failed(t) || judge_gathers(&m->judge) ? checked_window_ms(t, m) : 0}};
     const struct metric_verdict v = metric_judge(&check, judge_at_cursor(t), t->a);

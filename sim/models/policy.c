@@ -155,7 +155,7 @@ struct answer policy_answer(const struct policy_metric *m, enum check_digit digi
 struct key {
     int32_t failed, weight, iterations, primary, canary;
     struct release_memory memory;
-    uint32_t phase;
+    uint16_t phase, waits_for_check;
     uint16_t mirrored, loaded;
     uint16_t unjudged, stage;
     uint32_t step;
@@ -195,6 +195,7 @@ static void make_key(struct key *k, const struct policy_walker *w)
     k->stage = w->rollout.membership.state;
     k->step = w->rollout.membership.step;
     k->phase = s->phase;
+    k->waits_for_check = w->rollout.release.waiting.what == FOR_NEXT_CHECK;
     k->mirrored = w->mirrored;
     k->loaded = w->loaded;
     k->applied = s->applied;

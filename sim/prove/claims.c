@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "engine/judge.h"
 #include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
@@ -441,23 +440,10 @@ static void claim_healthy(struct claiming *c)
     }
 }
 
-/* Can several metrics be forgiven in turn, so that no check is clean and none fails? */
-static bool may_forgive_in_turn(const struct analysis_spec *an)
-{
-    uint32_t forgiving = 0;
-
-    for (uint32_t i = 0; i < an->metric_count; i++)
-        forgiving += judge_remembers_checks(&an->metrics[i].judge) && an->metrics[i].judge.k > 1 &&
-                     !an->metrics[i].observe_only;
-    return forgiving > 1;
-}
-
 static void claim_ends(struct claiming *c)
 {
-    const bool in_turn = may_forgive_in_turn(&c->spec->analysis);
     const struct question q = {
-        .then = {.need = MOVE_WAS_UNDER_WAY,
-                 .never = MOVE_HINDERED | MOVE_GATE_CLOSED | (in_turn ? MOVE_FORGIVEN : 0)}};
+        .then = {.need = MOVE_WAS_UNDER_WAY, .never = MOVE_HINDERED | MOVE_GATE_CLOSED}};
 
     claim_release_time(
         c, &q,
@@ -465,8 +451,6 @@ static void claim_ends(struct claiming *c)
             "every release ends within %t once its gates are open and the cluster answers", "",
             "a release can come to a standstill although its gates are open and the cluster "
             "answers"});
-    if (in_turn && c->text.len > 0 && c->claim->verdict == CLAIM_HOLDS)
-        claim_say(c, "; it takes longer while its statistical tests forgive a value at each check");
 }
 
 static const struct hook_spec *last_closed_gate(const struct claiming *c)

@@ -459,8 +459,6 @@ static uint64_t fact_of_event(unsigned id)
         return MOVE_FAILED;
     if (id == EVENT_M_WARMING_UP)
         return MOVE_WARMS_UP;
-    if (id == EVENT_M_FORGIVEN)
-        return MOVE_FORGIVEN;
     if (id == EVENT_START || id == EVENT_NO_STEPS)
         return MOVE_STARTED;
     return id == EVENT_COMMAND_REFUSED ? MOVE_COMMAND_REFUSED : 0;

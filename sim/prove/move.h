@@ -143,7 +143,6 @@ struct prove_reply {
 #define MOVE_FAILED          MOVE_FACT(23) /* a check has failed */
 #define MOVE_WARMS_UP        MOVE_FACT(60) /* the warm-up excuses a bad value; the step waits */
 #define MOVE_SAW_FAULT       MOVE_FACT(61) /* MOVE_FAILED or MOVE_WARMS_UP */
-#define MOVE_FORGIVEN        MOVE_FACT(62) /* a forgiven value delays the end of the analysis */
 #define MOVE_PROMOTED        MOVE_FACT(24) /* the primary gets another version */
 #define MOVE_COMMAND_REFUSED MOVE_FACT(25)
 #define MOVE_HAS_USERS       MOVE_FACT(26) /* the canary has traffic afterwards */

@@ -17,6 +17,11 @@
 #define USUAL CANARY(STEPS METRIC, "")
 #define GATED(type) CANARY(STEPS METRIC "webhooks: [" HOOK(type) "]", "")
 #define ANNOTATED(text) CANARY(STEPS METRIC, "annotations: {coalmine.dev/" text "}")
+#define TWO_METRICS(more)                                                                          \
+    CANARY("threshold: 1, stepWeights: [10, 30], metrics: [" RATE(99) ", " DURATION "]", more)
+#define IN_TURN                                                                                    \
+    "annotations: {coalmine.dev/judge.request-success-rate: consecutive k=2, "                     \
+    "coalmine.dev/judge.request-duration: consecutive k=2}"
 #define TIMED(type, more)                                                                          \
     CANARY(STEPS METRIC "webhooks: [{name: h, type: " type ", url: \"http://h.test/\", " more      \
                         "}]",                                                                      \
@@ -76,6 +81,8 @@ static const struct {
     {ANNOTATED("judge.request-success-rate: consecutive k=2"), "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* three failed checks, and the rollback */
     {CANARY(STEPS METRIC, "skipAnalysis: true"), "max-weight", CLAIM_BROKEN, 100},
     {ANNOTATED("judge.request-success-rate: consecutive k=4"), "max-weight", CLAIM_HOLDS, 30}, /* it waits at the last step */
+    {TWO_METRICS(""), "ends", CLAIM_HOLDS, MINUTES(6)},
+    {TWO_METRICS(IN_TURN), "ends", CLAIM_HOLDS, MINUTES(6 + 3)}, /* forgiven: the rate, the duration, the rate */
     {ANNOTATED("observe-only: request-success-rate"), "promotion", CLAIM_BROKEN, 0},
     {USUAL, "gone-within", CLAIM_HOLDS, MINUTES(3)}, /* two more checks, and the tick that rolls back */
     {ANNOTATED("rollback: at-once"), "gone-within", CLAIM_HOLDS, MINUTES(2)},
