@@ -57,6 +57,7 @@ struct metric_answer {
     uint32_t points;        /* how many values the source gave to choose from */
     bool says_no;           /* the value stands for the source's own verdict: see metric_keep_no */
     bool is_pending;        /* ANSWER_ERROR: the data of the window are on their way (settling.h) */
+    bool is_early;          /* the value is too high, and must pass no check (settling.h) */
     bool is_late;           /* ANSWER_NONE: there is an older value, and `text` gives its age */
 };
 

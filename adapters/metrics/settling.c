@@ -28,6 +28,18 @@ static bool is_too_high(const struct settling *s, const struct metric_answer *a)
     return a->outcome == ANSWER_VALUE && s->bounds.has_max && a->value > s->bounds.max;
 }
 
+/* Windows overlap if they are averaged from shorter points, so their ends do not tell. */
+static bool is_uncounted(const struct settling *s, const struct metric_answer *a)
+{
+    return a->from_ms >= s->counted_ms && a->to_ms > s->counted_ms;
+}
+
+static struct metric_answer early(struct metric_answer a)
+{
+    a.is_early = true;
+    return a;
+}
+
 /* May the first window that ends after `began_ms` still be unsettled? */
 static bool is_on_its_way(const struct evidence *e, int64_t began_ms)
 {
@@ -77,17 +89,19 @@ static struct metric_answer choose(const struct evidence *e, const struct eviden
     struct metric_answer older = newest;
     bool was_too_high = false;
 
-    if (e->error || e->partial || newest.outcome == ANSWER_MULTIPLE || is_too_high(s, &newest))
+    if (e->error || e->partial || newest.outcome == ANSWER_MULTIPLE)
         return newest;
+    if (is_too_high(s, &newest))
+        return early(newest);
     if (newest.outcome != ANSWER_VALUE)
         return is_on_its_way(e, rule->since_ms) ? pending(AWAITS_FIRST) : newest;
-    /* Walk back to the settled window. Each window on the way fails one check at most. */
+    /* Walk back to the settled window. Data that have failed a check fail no other one here. */
     for (int64_t until_ms = least(newest.to_ms, e->now_ms); until_ms > settled_ms;) {
         until_ms = older.outcome == ANSWER_VALUE ? least(until_ms, older.to_ms) : until_ms;
         until_ms = most(until_ms - SECOND_MS, settled_ms);
         older = answer_until(e, rule, until_ms);
-        if (is_too_high(s, &older) && older.to_ms > s->counted_ms)
-            return older;
+        if (is_too_high(s, &older) && is_uncounted(s, &older))
+            return early(older);
         was_too_high = was_too_high || is_too_high(s, &older);
     }
     return was_too_high ? pending(AWAITS_GOOD) : weigh_settled(e, rule, s, &newest, &older);

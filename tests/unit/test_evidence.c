@@ -28,6 +28,7 @@ struct source {
     const char *empty;          /* nothing was measured */
     const char *paged;          /* 40 on one page, and nothing or older values on the others */
     const char *wrong_unit;     /* something that is not a number */
+    int64_t settles_ms;         /* its windows count so much later, so its cases are that old */
 };
 
 /* ---- the answers, as the documentation of each service shows them ---- */
@@ -121,16 +122,18 @@ static const struct source source_influxdb = {
 #define RESULT(id, status, times, values) "<member><Id>" id "</Id><StatusCode>" status "</StatusCode><Timestamps>" times "</Timestamps><Values>" values "</Values></member>"
 #define M(text) "<member>" text "</member>"
 #define T(time) M("2026-01-02T" time "Z")
+#define LAST_FIVE T("03:04:00") T("03:03:00") T("03:02:00") T("03:01:00") T("03:00:00")
 static const struct source source_cloudwatch = {
+    .settles_ms = 120000,
     .query = "[{\"Id\":\"a\",\"MetricStat\":{\"Metric\":{\"Namespace\":\"Web\",\"MetricName\":\"Errors\"},\"Period\":60,\"Stat\":\"Sum\"}}]",
-    .quiet_then_bad = CLOUDWATCH(RESULT("a", "Complete", T("03:04:00") T("03:03:00") T("03:02:00"), M("1") M("40") M("1")), ""),
-    .bad_then_quiet = CLOUDWATCH(RESULT("a", "Complete", T("03:04:00") T("03:03:00") T("03:02:00"), M("40") M("1") M("40")), ""),
+    .quiet_then_bad = CLOUDWATCH(RESULT("a", "Complete", LAST_FIVE, M("1") M("1") M("1") M("40") M("1")), ""),
+    .bad_then_quiet = CLOUDWATCH(RESULT("a", "Complete", LAST_FIVE, M("40") M("40") M("40") M("1") M("40")), ""),
     .partial = CLOUDWATCH(RESULT("a", "PartialData", T("03:03:00"), M("1")), ""),
     .several = CLOUDWATCH(RESULT("a", "Complete", T("03:03:00"), M("1")) RESULT("b", "Complete", T("03:03:00"), M("40")), ""),
     .stale = CLOUDWATCH(RESULT("a", "Complete", T("02:34:00"), M("1")), ""),
     .empty = CLOUDWATCH(RESULT("a", "Complete", "", ""), ""),
-    .paged = CLOUDWATCH(RESULT("a", "PartialData", T("03:02:00"), M("1")), "<NextToken>n</NextToken>")
-        PAGE CLOUDWATCH(RESULT("a", "Complete", T("03:03:00"), M("40")), ""),
+    .paged = CLOUDWATCH(RESULT("a", "PartialData", T("03:00:00"), M("1")), "<NextToken>n</NextToken>")
+        PAGE CLOUDWATCH(RESULT("a", "Complete", T("03:01:00"), M("40")), ""),
     .wrong_unit = CLOUDWATCH(RESULT("a", "Complete", T("03:03:00"), M("fast")), ""),
 };
 
@@ -233,6 +236,7 @@ static const struct {
 #define CASES (int)(sizeof cases / sizeof *cases)
 
 static int64_t since_ms;
+static struct settling settling;
 
 static struct metric_provider_spec spec_of(const char *type, struct kube_client *kube)
 {
@@ -299,8 +303,7 @@ static struct metric_answer answer_of(const char *type, const struct source *sou
     spec.as_flagger = spec.any_window = spec.any_part = as_flagger;
     p = metric_provider_new(arena, &spec, &why);
     ck_assert_msg(p != NULL, "%s: %s", type, why);
-    /* These are the rules that all sources share. test_late_data.c has those of settling.h. */
-    metric_provider_settle(p, (struct settling){.until_ms = NOW_MS});
+    metric_provider_settle(p, settling);
     will_say_pages(source->token ? arena_printf(arena, "%s" PAGE "%s", source->token, body) : body);
     metric_provider_query(p, &at_home, &still, source->query, arena, &a);
     kube_client_free(kube);
@@ -313,6 +316,7 @@ START_TEST(the_same_evidence_decides_whatever_the_source)
     const char *type = sources[_i / CASES].name, *name = cases[_i % CASES].name, *body;
     const struct source *source = sources[_i / CASES].source;
     struct metric_answer a;
+    int64_t age_ms;
 
     memcpy(&body, (const char *)source + cases[_i % CASES].offset, sizeof body);
     ck_assert_msg(source->query && body, "%s has no answer for the case %s", type, name);
@@ -328,9 +332,10 @@ START_TEST(the_same_evidence_decides_whatever_the_source)
     }
     ck_assert_msg(a.value >= cases[_i % CASES].value && a.value <= cases[_i % CASES].value,
                   "%s, %s: %g", type, name, a.value);
-    ck_assert_msg(
-        a.to_ms <= NOW_MS && a.to_ms > NOW_MS - 120000 && a.from_ms <= a.to_ms && a.points > 0,
-        "%s, %s: from %lld to %lld", type, name, (long long)a.from_ms, (long long)a.to_ms);
+    age_ms = NOW_MS - source->settles_ms - a.to_ms;
+    ck_assert_msg(age_ms >= 0 && age_ms < 120000 && a.from_ms <= a.to_ms && a.points > 0,
+                  "%s, %s: from %lld to %lld", type, name, (long long)a.from_ms,
+                  (long long)a.to_ms);
 }
 END_TEST
 
@@ -447,8 +452,13 @@ static const struct {
     {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:00:00", "1"), ""), 0, ANSWER_NONE, 0, "no values"},
     {FROM(datadog), DATADOG(POINTS("a", "[1767322800000,1]")), 0, ANSWER_NONE, 0, "no values"},
     {FROM(splunk), JOB DATA("1767322800000", OF("a", "1")), 0, ANSWER_NONE, 0, "no values"},
-    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:02:00", "1"), ""), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
-    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), ""), 30000, ANSWER_VALUE, 1, ""},
+    {FROM(datadog), DATADOG(POINTS("a", "[1767322920000,1]")), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
+    {FROM(datadog), DATADOG(POINTS("a", "[1767322980000,1]")), 30000, ANSWER_VALUE, 1, ""},
+    /* CloudWatch's first window must also have settled */
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:01:00", "1"), ""), 120000, ANSWER_ERROR, 0, "its first window counts"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), ""), 30000, ANSWER_ERROR, 0, "its first window counts"},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:01:00", "1"), ""), 150000, ANSWER_VALUE, 1, ""},
+    {FROM(cloudwatch), CLOUDWATCH(POD("x", "03:03:00", "1"), ""), 181000, ANSWER_ERROR, 0, "may still be arriving"},
     {FROM(keptn), METRIC("\"value\":\"1\",\"lastUpdated\":\"2026-01-02T03:03:00Z\""), 30000, ANSWER_ERROR, 0, "had no traffic yet"},
     {FROM(datadog), QUARTERS("40", "40", "40", "0"), 0, ANSWER_VALUE, 30, ""},
     /* a bucket from before the interval is not the value, nor a part of it */
@@ -474,6 +484,25 @@ START_TEST(only_the_whole_recent_interval_of_one_series_is_evidence)
     ck_assert_msg(a.outcome == doubtful[_i].outcome && strstr(a.text, doubtful[_i].text) &&
                       a.value >= doubtful[_i].value && a.value <= doubtful[_i].value,
                   "outcome %d, %g, '%s'", (int)a.outcome, a.value, a.text);
+}
+END_TEST
+
+/* Windows of two buckets overlap. The one that ends at 03:03:30 has half of the bad minute. */
+START_TEST(errors_that_have_failed_a_check_fail_no_other_in_a_later_window)
+{
+    const struct source filled = {.query = "default_zero(sum:errors{service:web}.as_count())"};
+    const char *body =
+        DATADOG("{\"interval\":30,\"pointlist\":[[1767322860000,0],[1767322890000,0],"
+                "[1767322920000,40],[1767322950000,40],[1767322980000,0],[1767323010000,0]]}");
+    struct metric_answer uncounted, counted;
+
+    settling.bounds = (struct threshold_range){.has_max = true, .max = 5};
+    uncounted = answer_of("datadog", &filled, body, false);
+    settling.counted_ms = 1767322980000;
+    counted = answer_of("datadog", &filled, body, false);
+    settling = (struct settling){0};
+    ck_assert_int_eq((int)uncounted.value, 20);
+    ck_assert_msg(counted.is_pending, "%g, '%s'", counted.value, counted.text);
 }
 END_TEST
 
@@ -507,6 +536,7 @@ static const struct test tests[] = {
     TEST_TIMES(an_analysis_that_takes_seconds_says_no_or_yes, 2),
     TEST_EACH(a_canary_whose_traffic_has_ended_has_no_value, silences),
     TEST_EACH(only_the_whole_recent_interval_of_one_series_is_evidence, doubtful),
+    TEST(errors_that_have_failed_a_check_fail_no_other_in_a_later_window),
     TEST_EACH(a_large_answer_is_unread_and_takes_no_memory_of_the_caller, large),
 };
 

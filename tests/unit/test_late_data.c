@@ -41,6 +41,8 @@ struct release {
     const char *interval, *window;   /* of the analysis and of the metric; NULL = 1m */
     const char *bounds;              /* NULL = a maximum of 5 */
     const char *bake_time;           /* or NULL */
+    const char *judge;               /* or NULL */
+    double usual_errors;             /* of both versions, in each minute */
     int64_t late_ms, grows_ms;       /* a minute shows so long after its end, and then grows */
     const char *member, *breaks_at;  /* the version breaks when this member of the status is so */
     bool is_bad, has_one_bad_minute; /* from the start; or only in its first whole minute */
@@ -85,14 +87,15 @@ static int64_t start_of(const struct http_request *req)
     return ms;
 }
 
-static void write_answer(int64_t start_ms, struct strbuf *out)
+static void write_answer(int64_t start_ms, bool of_primary, struct strbuf *out)
 {
     struct strbuf times = STRBUF_INIT, values = STRBUF_INIT, points = STRBUF_INIT;
     char time[KUBE_TIME_MAX];
 
     for (int64_t at = (start_ms + MINUTE - 1) / MINUTE * MINUTE; at < wall_ms(); at += MINUTE) {
         const bool has_arrived = at + MINUTE + release.late_ms <= wall_ms();
-        const double value = has_arrived ? errors_in(at) : 0;
+        const double value =
+            has_arrived ? release.usual_errors + (of_primary ? 0 : errors_in(at)) : 0;
 
         if (!has_arrived && !release.query->fills)
             continue;
@@ -141,7 +144,7 @@ static int source(void *self, const struct http_request *req, struct http_respon
         last_query_ms = wall_ms();
     }
     if (!strstr(req->url, "/validate"))
-        write_answer(start_of(req), &body);
+        write_answer(start_of(req), req->body && strstr(req->body, "-primary"), &body);
     memset(ret, 0, sizeof *ret);
     rc = http_response_fill(ret, 200, NULL, 0, strbuf_str(&body), body.len);
     strbuf_release(&body);
@@ -177,6 +180,8 @@ static void install(void)
     opworld_annotate(&w, "metric-error-budget", "2");
     if (release.bake_time)
         opworld_annotate(&w, "watch", release.bake_time);
+    if (release.judge)
+        opworld_annotate(&w, "judge.m", release.judge);
 }
 
 /* Run a release to its end. Returns the seconds from its first query to its last. */
@@ -272,6 +277,23 @@ START_TEST(one_bad_minute_fails_one_check)
 }
 END_TEST
 
+/* Both versions are above the maximum, so each of the newest windows is, and is excused. */
+START_TEST(a_value_that_the_primary_excuses_must_have_settled_too)
+{
+    struct release r = {.query = &cloudwatch_by_side,
+                        .judge = "threshold if-primary-fails=pass",
+                        .usual_errors = 6,
+                        .late_ms = 70 * SECOND};
+
+    run(r, "Succeeded");
+    ck_assert(status_is("failedChecks", "0"));
+    r.member = "canaryWeight";
+    r.breaks_at = "50";
+    run(r, "Failed");
+    end();
+}
+END_TEST
+
 /* Here the count stands for requests. */
 START_TEST(a_sum_that_still_grows_breaks_no_minimum)
 {
@@ -313,6 +335,7 @@ static const struct test tests[] = {
     TEST_TIMES(other_queries_do_not_wait, 2),
     TEST_EACH(a_value_above_the_maximum_fails_at_once, settling),
     TEST_EACH(one_bad_minute_fails_one_check, settling),
+    TEST(a_value_that_the_primary_excuses_must_have_settled_too),
     TEST(a_sum_that_still_grows_breaks_no_minimum),
     TEST_TIMES(the_reason_of_a_rollback_gives_a_late_value_s_age_and_a_cure_that_works, 2),
 };

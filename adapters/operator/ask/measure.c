@@ -12,6 +12,7 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/types.h"
 #include "adapters/operator/ask/in_place.h"
+#include "engine/evidence.h"
 #include "engine/judge.h"
 #include "engine/pace.h"
 
@@ -369,10 +370,11 @@ static const char *gather_refusal(const struct metric_spec *m, const char *type,
 /*
  * Run a template's query, and tell a source that settles what the check needs. The judge's further
  * queries then read the same window. Queries after the tick decide nothing, and leave no trace.
+ * With `max_decides`, a value above the maximum is returned before its window has settled.
  */
 static struct metric_answer ask_template(struct op_tick *t, const struct metric_spec *m,
                                          const struct ask *ask, struct metric_provider *p,
-                                         const char *query)
+                                         const char *query, bool max_decides)
 {
     const struct clock *clock = t->op->o.clock;
     const bool decides = !t->until_ms && !m->observe_only && !ask->flag;
@@ -382,6 +384,7 @@ static struct metric_answer ask_template(struct op_tick *t, const struct metric_
     struct metric_answer got;
 
     metric_bounds(m, &s.bounds);
+    s.bounds.has_max = s.bounds.has_max && max_decides;
     if (decides && rollout_check_promotes(t->job->rollout, t->spec))
         s.step_ms = step_time_newest_ms(t);
     metric_provider_settle(p, s);
@@ -393,10 +396,26 @@ static struct metric_answer ask_template(struct op_tick *t, const struct metric_
     return got;
 }
 
+/* Read a template's value, and what its judge needs. Returns whether the value may not pass. */
+static bool read_template(struct op_tick *t, const struct measure *m, const char *query,
+                          bool max_decides, struct answer *answer)
+{
+    struct metric_answer got = ask_template(t, m->spec, m->ask, m->provider, query, max_decides);
+
+    metric_keep_no(m->spec, &got);
+    set_answer(t, &got, answer);
+    judge_feed(t, m, answer);
+    return got.is_early;
+}
+
+static bool is_excused(const struct metric_spec *m, const struct answer *a)
+{
+    return m->judge.excused_by_primary && a->outcome == OUTCOME_OK && evidence_excuses(m, a);
+}
+
 static void measure_template(struct op_tick *t, const struct metric_spec *m, const struct ask *ask,
                              struct answer *answer)
 {
-    struct metric_answer got;
     struct metric_model model;
     struct source s;
     const char *query, *why = "";
@@ -417,10 +436,15 @@ static void measure_template(struct op_tick *t, const struct metric_spec *m, con
     if (query == NULL) {
         fail(t, answer, CAUSE_TEMPLATE_RENDER, why);
     } else {
-        got = ask_template(t, m, ask, s.provider, query);
-        metric_keep_no(m, &got);
-        set_answer(t, &got, answer);
-        judge_feed(t, &(struct measure){m, ask, s.provider, NULL, false, s.query, model}, answer);
+        const struct measure measure = {m, ask, s.provider, NULL, false, s.query, model};
+        const struct answer blank = *answer;
+
+        /* An excused value would pass, and only a settled window may. */
+        if (read_template(t, &measure, query, !m->judge.ignores_bounds, answer) &&
+            is_excused(m, answer)) {
+            *answer = blank;
+            (void)read_template(t, &measure, query, false, answer);
+        }
     }
     source_close(&s);
 }
