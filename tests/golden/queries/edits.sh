@@ -2,14 +2,14 @@
 # Ten kinds of harmful edits of a query. Whoever sources this file sets $coalmine and defines fail.
 # The expressions cover the queries of this folder, and those that init writes.
 edits=(
-    'the wrong status@s/!~"5\.\./!~"4../; s/"\[1-4\]\.\./"[1235]../; s/!~"[0-9|]*Unknown[^"]*"/!~"NotFound"/'
-    'the opposite status@s/!~"(5\.\.|[0-9|]*Unknown)/=~"\1/; s/=~"\[1-4/!~"[1-4/'
+    'the wrong status@s/!~"5\.\./!~"4../; s/"\[1-4\]\.\./"[1235]../; s/(!~"[0-9|]*Unknown|=~"\(\?i\)0)[^"]*"/!~"NotFound"/'
+    'the opposite status@s/!~"(5\.\.|[0-9|]*Unknown)/=~"\1/; s/=~"(\[1-4|\(\?i\)0)/!~"\1/'
     'asks the primary@s/(pod[a-z_]*|workload)(=~?)"\{\{ target \}\}/\1\2"{{ target }}-primary/; s/canary!=""/canary=""/'
     'takes the primary too@s/(pod[a-z_]*|workload)=~?"\{\{ target \}\}[^"]*"/\1=~"{{ target }}.*"/; s/, canary!=""//'
     'the wrong unit@s/1000 \* //; s| / 1000||'
     'the median@s/quantile\(0\.9[0-9]?/quantile(0.5/'
     'no by (le)@s/ by \(le\)//'
-    'a misspelt status label@s/(!~"(5\.\.|[0-9|]*Unknown)|=~"\[1-4)/x\1/'
+    'a misspelt status label@s/(!~"(5\.\.|[0-9|]*Unknown)|=~"(\[1-4|\(\?i\)0))/x\1/'
     'a misspelt label for the workload@s/(pod[a-z_]*|workload)(=~?"\{\{ target)/\1x\2/; s/canary!=/canery!=/'
     'a misspelt series@/grpc_server_handling/!s/(_total|_count|_requests)\{/x\1{/'
 )
