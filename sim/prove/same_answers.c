@@ -207,23 +207,42 @@ static enum reply_kind bad_reply(struct moment *now, const struct metric_spec *c
                                                                               : REPLY_NO;
 }
 
+/* Return the twin and the telling values of the query that `m` asks for. */
+static const struct moment_query *query_of(struct moment *now, int policy, const struct move *m)
+{
+    const struct analysis_spec *other = &now->specs[!policy]->analysis;
+    const struct metric_spec *own = &m->spec->analysis.metrics[m->ask.index], *both[2] = {own, own};
+    struct moment_query *q = &now->queries[policy][m->ask.index][m->ask.metric];
+
+    if (q->is_computed)
+        return q;
+    q->is_computed = true;
+    q->twin = find_twin(m, other);
+    if (q->twin != NO_TWIN)
+        both[!policy] = &other->metrics[q->twin];
+    q->value_count = metric_is_compared(own)
+                         ? 2
+                         : telling_values(both, (enum metric_ask)m->ask.metric, q->values);
+    return q;
+}
+
 static struct prove_reply metric_reply(struct moment *now, int policy, const struct move *m,
                                        const uint32_t at[2])
 {
     const struct metric_spec *own = &m->spec->analysis.metrics[m->ask.index], *both[2] = {own, own};
     enum metric_ask what = (enum metric_ask)m->ask.metric;
     struct threshold_range bounds = metric_bounds_for(own, what);
+    const struct moment_query *q = query_of(now, policy, m);
+    const double *values = q->values;
     struct prove_reply reply;
-    uint32_t count, chosen;
-    double values[4] = {0};
+    uint32_t chosen;
 
     if (at[!policy] != NO_TWIN)
         both[!policy] = &now->specs[!policy]->analysis.metrics[at[!policy]];
     if (both[POLICY_NEW]->observe_only && both[POLICY_OLD]->observe_only)
         return move_reply_of(m, REPLY_YES);
-    count = metric_is_compared(own) ? 2 : telling_values(both, what, values);
-    chosen = decide(now, what, at, count + 1);
-    if (chosen == count)
+    chosen = decide(now, what, at, q->value_count + 1);
+    if (chosen == q->value_count)
         return move_reply_of(m, REPLY_NO_VALUE);
     if (has_too_few(now, both, at, policy, chosen == 0))
         return move_reply_of(m, REPLY_TOO_FEW);
@@ -242,7 +261,8 @@ struct prove_reply moment_reply(struct moment *now, int policy, const struct mov
 
     if (m->ask.kind != ASK_HOOK && m->ask.kind != ASK_METRIC)
         return move_reply_of(m, REPLY_YES);
-    at[!policy] = find_twin(m, &now->specs[!policy]->analysis);
+    at[!policy] = m->ask.kind == ASK_HOOK ? find_twin(m, &now->specs[!policy]->analysis)
+                                          : query_of(now, policy, m)->twin;
     if (m->ask.kind == ASK_METRIC && at[!policy] == NO_TWIN && now->has_replaced_metric)
         return move_reply_of(m, REPLY_YES);
     return m->ask.kind == ASK_HOOK ? move_reply_of(m, hook_reply(now, m, at))

@@ -6,6 +6,14 @@
 
 enum { POLICY_NEW, POLICY_OLD };
 
+/* What all moments share about a query of a metric. It is computed at the first ask. */
+struct moment_query {
+    bool is_computed;
+    uint32_t twin;        /* the metric's index in the other policy */
+    uint32_t value_count; /* of the values that tell the two policies apart */
+    double values[4];
+};
+
 /* The results of metrics and webhooks at one moment. Each is chosen when a policy first asks. */
 struct moment {
     const struct spec *specs[2];
@@ -16,6 +24,7 @@ struct moment {
     uint32_t count; /* decisions made; start with 0, the case in which everything passes */
     bool has_replaced_metric;
     uint32_t replaced_hooks; /* a bit for each type */
+    struct moment_query queries[2][PROVE_CALLS_MAX][METRIC_TEMPLATE + 1]; /* start with zeros */
 };
 
 /*
