@@ -72,6 +72,24 @@ test_a_smaller_first_step_pays_for_a_longer_interval() {
     says '| Traffic at the first step | 20% | **10%** |'
 }
 
+test_a_larger_first_step_can_cost_more_than_a_shorter_interval_saves() {
+    edit "$faster; s/20, 30/30/"
+    compare 1
+    verdict_has '✗ **Worse:** a version with 5% errors is stopped sooner, but fails 2'
+}
+
+# At a low rate, a shorter release has fewer requests in which to see the errors.
+test_a_bad_release_may_be_stopped_a_tenth_less_often() {
+    edit 's/interval: 1m/interval: 30s/' 's/interval: 2m/interval: 1m/; s/threshold: 2/threshold: 3/; s/20, 30/10, 25/'
+    sed -i 's/errors: 0.1%/errors: 0%/' series.yaml
+    compare 0 --rps 3 --runs 10000 -o json
+    jq -e '.a.sweep.cells[1].rollback.low > .b.sweep.cells[1].rollback.high and .losses == []' "$out"
+    compare 1 --rps 1 --runs 10000
+    verdict_has '✗ **Worse:** at 1 requests/s, a bad release with 5% errors is rolled back in'
+    exits 1 "$coalmine" diff --exit-code old.yaml new.yaml
+    verdict_has '? **May be worse:** at 1 requests/s, a bad release with 5% errors is rolled back in'
+}
+
 test_a_single_pod_is_worse() {
     edit 's/replicas: "4"/replicas: "1"/' "$(annotate 'replicas: "4"'); $(annotate 'weight-by: pods')
         $(annotate 'series: http_requests_total'); s/istio/kubernetes/; /request-duration/d"

@@ -1,6 +1,5 @@
 #include "tools/compare/diff_pace.h"
 
-#include <math.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -100,9 +99,14 @@ static void judge_rest(struct diff_pair *p, const struct exposure_side *a,
 
 /* ---- the cost of a bad release ---- */
 
-static bool is_stopped(const struct whatif_result *r)
+bool pace_is_stopped(const struct whatif_result *r)
 {
     return 2 * r->rolled_back > r->runs;
+}
+
+bool pace_still_stops(const struct whatif_result *was, const struct whatif_result *is)
+{
+    return 10 * is->rolled_back * was->runs >= 9 * was->rolled_back * is->runs;
 }
 
 static bool costs_more(const struct bad_release *bad)
@@ -132,7 +136,8 @@ static void consider(struct diff_pair *p, const char *fault, double errors, size
                          : p->b.week ? errors * r->requests_mean
                                      : r->bad_mean;
     }
-    if (is_stopped(was) && (!p->pace.bad.fault || (costs_more(&bad) && !costs_more(&p->pace.bad))))
+    if (pace_is_stopped(was) &&
+        (!p->pace.bad.fault || (costs_more(&bad) && !costs_more(&p->pace.bad))))
         p->pace.bad = bad;
 }
 
@@ -267,7 +272,9 @@ static const char *describe_cost(const struct diff_pair *p)
     strbuf_addf(&text, "a version %s ", bad->fault);
     if (!num_is_finite(bad->runs_s[NEW]))
         strbuf_adds(&text, "is no longer stopped, and ");
-    else if (fabs(bad->runs_s[NEW] - bad->runs_s[OLD]) >= 1)
+    else if (bad->runs_s[NEW] <= bad->runs_s[OLD] - 1)
+        strbuf_adds(&text, "is stopped sooner, but ");
+    else if (bad->runs_s[NEW] >= bad->runs_s[OLD] + 1)
         strbuf_addf(&text, "is stopped after %s instead of %s, and ",
                     time_text(is, bad->runs_s[NEW]), time_text(was, bad->runs_s[OLD]));
     strbuf_addf(&text, "%s %s requests instead of %s", verb_of(bad), cost_text(is, bad, NEW),

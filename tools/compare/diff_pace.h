@@ -11,6 +11,7 @@
 #include "tools/compare/diff_proof.h"
 
 struct diff_pair;
+struct whatif_result;
 
 /* What a kind of bad release costs under the old and the new policy. */
 struct bad_release {
@@ -32,6 +33,10 @@ struct pace_change {
  * simulated and p->exposure is known. Returns 0 or an error of whatif_run.
  */
 int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struct exposure_side *b);
+/* Check whether most of these bad releases are rolled back. */
+bool pace_is_stopped(const struct whatif_result *r);
+/* Check whether the new pace stops at least nine tenths as many bad releases as the old one. */
+bool pace_still_stops(const struct whatif_result *was, const struct whatif_result *is);
 /* Append a sentence on how long a good release takes, such as "Faster: ... 3m instead of 6m." */
 void pace_say_duration(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* Append the figures of a good and a bad release, before and after the edit. */
