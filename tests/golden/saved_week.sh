@@ -127,6 +127,8 @@ test_no_data_is_not_zero_requests() {
     loses 0
     week 'day < 3 ? 0 : good'
     loses 0.43
+    week 'day < 3 ? "0, no data, no data, no data, no data, no data, no data" : good'
+    loses 0.43
 }
 
 test_a_test_fails_only_if_the_week_and_its_last_day_lose_over_half() {
@@ -160,6 +162,16 @@ test_a_table_of_means_judges_a_bound_on_the_mean() {
     compare 1
     verdict_has ✗ 'mostly from 00:00 to 06:00 UTC'
     loses 0.25
+}
+
+test_requests_beyond_the_last_column_can_break_a_bound() {
+    week 'hour < 6 ? "200, 0%, 90%" : "200, 0%, 100%"' # p99 is 570ms at night
+    sed -i 's/mean, 50ms.*/300ms]/' series.yaml
+    edit 's/max: 1000/max: 400/'
+    compare 1
+    loses 0.25
+    sed -i 's/^  series: .*/  series: [{name: d_seconds_bucket, labels: {le: ["0.3", +Inf]}}]/' series.yaml
+    loses 0
 }
 
 test_a_check_mark_without_the_week_says_so() {
@@ -199,6 +211,7 @@ test_each_mistake_in_the_table_has_its_line() {
         says "$message"
     done <<'END'
 11|11s/requests, errors/errors, requests/|expected the column requests
+11|11s/250ms/p99/|expected a bucket bound such as 100ms, got p99
 11|11s/250ms/75ms/|bucket bounds must be above 0, and grow
 14|14s/, 100%]/]/|expected 8 values, one for each column, got 7
 14|14s/T01/T00/|a row must start after the row above it

@@ -109,6 +109,13 @@ test_hours_without_scrapes_are_one_row_without_data() {
     [ "$(rows)" -le 42 ]
 }
 
+test_a_table_that_is_cut_short_is_refused() {
+    save gap
+    head -n -5 series.yaml >short.yaml
+    exits 3 "$coalmine" test canary.yaml app.yaml short.yaml
+    says 'is missing'
+}
+
 # Its p99 is 250ms. It needs a server of its own, because Prometheus takes no samples that are older than its blocks.
 test_a_native_histogram_has_its_shares_too() {
     local address

@@ -156,12 +156,13 @@ bool week_table_write(const struct measured_week *w, const struct traffic *traff
     week_rows_cut(w, &t->rows);
     measure_latencies(w, t);
     choose_bounds(w, t);
-    strbuf_addf(out, "  week:\n    # A row lasts until the next one. %s\n    end: %s\n",
-                about_latency(t), kube_time_format(end, w->slots.end_ms));
+    strbuf_addf(out, "  week:\n    # A row lasts until the next one. %s\n", about_latency(t));
     write_columns(w, t, out);
     strbuf_adds(out, "    rows:\n");
     for (size_t i = 0; i < t->rows.count; i++)
         write_row(w, traffic, t, i, out);
+    /* The end comes last, so that a table that is cut short is refused. */
+    strbuf_addf(out, "    end: %s\n", kube_time_format(end, w->slots.end_ms));
     free(t);
     return true;
 }

@@ -32,6 +32,10 @@ static void read_bound(struct field_reader *r, const struct node *n, struct save
 {
     double ms;
 
+    if (n->text && !(*n->text >= '0' && *n->text <= '9')) { /* such as p99 or +Inf */
+        field_error(r, n, COLUMNS_HINT, "expected a bucket bound such as 100ms, got %s", n->text);
+        return;
+    }
     if (!field_latency(r, n, &ms))
         return;
     if (ms <= (w->bound_count > 0 ? w->bounds_ms[w->bound_count - 1] : 0))
@@ -101,7 +105,7 @@ static void read_figures(struct field_reader *r, const struct node *n, const str
                     "expected %zu values, one for each column, got %zu", columns, count);
         return;
     }
-    if (!row->has_data)
+    if (row->rps <= 0) /* without requests, the other figures mean nothing */
         return;
     (void)field_share(r, n->u.list.items[COLUMN_ERRORS], &row->errors);
     if (w->has_means && !node_is(n->u.list.items[COLUMN_MEAN], WEEK_NO_DATA))
@@ -169,7 +173,8 @@ static void read_table(struct field_reader *r, const struct node *n, struct save
     field_leave(r);
 }
 
-const struct saved_week *saved_week_read(struct field_reader *r, const struct node *n)
+const struct saved_week *saved_week_read(struct field_reader *r, const struct node *n,
+                                         bool has_real_bounds)
 {
     static const char *const fields[] = {"columns", "rows", "end", NULL};
     const size_t errors = r->diags->errors;
@@ -179,6 +184,7 @@ const struct saved_week *saved_week_read(struct field_reader *r, const struct no
     if (!n)
         return NULL;
     w = or_abort(arena_alloc(r->arena, sizeof *w));
+    w->has_real_bounds = has_real_bounds;
     field_enter(r, "week");
     is_complete = field_map(r, n, fields);
     for (size_t i = 0; n->kind == NODE_MAP && fields[i]; i++)

@@ -28,10 +28,13 @@ struct saved_week {
     double *bounds_ms; /* ascending */
     uint32_t bound_count;
     bool has_means;
+    /* The bounds are the histogram's own, so no query gives a percentile above the last one. */
+    bool has_real_bounds;
 };
 
 /* Parse the field `week`. Returns NULL if `n` is NULL, or after reporting its mistakes. */
-const struct saved_week *saved_week_read(struct field_reader *r, const struct node *n);
+const struct saved_week *saved_week_read(struct field_reader *r, const struct node *n,
+                                         bool has_real_bounds);
 /*
  * Return the latency of the row that is slower than the share `rank` of the week's time. A table
  * without shares gives `usual`, stretched to the row's mean.

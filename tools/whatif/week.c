@@ -22,12 +22,26 @@ const struct saved_week *week_of(const struct healthy_service *h)
     return has_own_rate && (h->is_measured || !h->latency_from) ? h->week : NULL;
 }
 
+/*
+ * Check whether some requests are slower than the table's last column, although the service's
+ * histogram may go on. Without a further bound, no percentile could exceed that column.
+ */
+static bool ends_early(const struct saved_week *w)
+{
+    for (size_t i = 0; !w->has_real_bounds && i < w->row_count; i++)
+        if (w->rows[i].shares && w->rows[i].shares[w->bound_count - 1] < 1)
+            return w->bound_count < HISTORY_BOUNDS_MAX;
+    return false;
+}
+
 static void choose_bounds(const struct expansion *e)
 {
     struct history *h = e->history;
 
     for (; h->bound_count < e->week->bound_count; h->bound_count++)
         h->bounds_ms[h->bound_count] = e->week->bounds_ms[h->bound_count];
+    if (ends_early(e->week))
+        h->bounds_ms[h->bound_count++] = 2 * e->week->bounds_ms[e->week->bound_count - 1];
     if (h->bound_count > 0 || !e->usual.latency)
         return;
     for (; h->bound_count < MADE_BOUNDS; h->bound_count++)
@@ -51,7 +65,7 @@ static double find_latency(const struct expansion *e, const struct week_row *row
 
     for (uint32_t b = 0; b < h->bound_count; b++) {
         if (row->shares)
-            ret_slower[b] = 1 - row->shares[b];
+            ret_slower[b] = b < e->week->bound_count ? 1 - row->shares[b] : 0;
         else if (e->usual.latency)
             ret_slower[b] = 1 - model_latency_cdf(&e->usual, h->bounds_ms[b] / stretch);
     }
