@@ -221,6 +221,25 @@ static int64_t time_of(const struct table *t, const char *column)
 }
 
 /*
+ * Does the query give each row the time at which its window begins, as timeSrc: "_start" does? A
+ * list of columns, as in drop(columns: ["_start", "_stop"]), does not.
+ */
+static bool stamps_with_start(const char *query)
+{
+    bool is_in_list = false;
+
+    for (const char *s = query; *s; s++) {
+        if (*s == ':' && s[1 + strspn(s + 1, " \t\r\n")] == '[')
+            is_in_list = true;
+        else if (*s == ']')
+            is_in_list = false;
+        else if (!is_in_list && starts_with(s, "\"_start\""))
+            return true;
+    }
+    return false;
+}
+
+/*
  * The window of a row. aggregateWindow() gives each the time of its end, or of its beginning where
  * the query says so; its windows are whole multiples of their length, and the last one is cut off
  * where the range ends. Without a time, what counts is the whole range.
@@ -236,7 +255,7 @@ static void window_of(const char *query, const struct table *t, const struct evi
         *ret_from_ms = *ret_to_ms ? time_of(t, "_start") : e->now_ms;
         if (*ret_to_ms == 0)
             *ret_to_ms = e->now_ms;
-    } else if (step_ms > 0 && strstr(query, "\"_start\"")) {
+    } else if (step_ms > 0 && stamps_with_start(query)) {
         *ret_to_ms = at_ms + step_ms;
     } else if (step_ms > 0) {
         if (!strstr(query, "offset:"))

@@ -381,6 +381,32 @@ START_TEST(a_range_until_now_is_over)
 }
 END_TEST
 
+/* The row of 03:04 is the newest whole minute, unless its time is the start of its window. */
+static const struct {
+    const char *end_of_query, *value;
+} flux_stamps[] = {
+    {")", "40"},
+    {") |> drop(columns: [\"_start\", \"_stop\"])", "40"},
+    {") |> keep(columns:[\"_time\", \"_start\", \"_value\"])", "40"},
+    {", timeSrc: \"_start\") |> drop(columns: [\"_stop\"])", "1"},
+    {") |> group(columns: [\"app\"]) |> duplicate(column: \"_start\", as: \"_time\")", "1"},
+    {") |> map(fn: (r) => ({r with _time: r[\"_start\"]}))", "1"},
+};
+
+START_TEST(a_list_of_columns_moves_no_window)
+{
+    struct metric_provider_spec spec = {.type = "influxdb", .address = address};
+    char query[200];
+
+    now_ms = 1767323045000; /* 03:04:05 */
+    will_say(200, "#datatype,string,long,dateTime:RFC3339,double\r\n,result,table,_time,_value\r\n"
+                  ",,0,2026-01-02T03:03:00Z,1\r\n,,0,2026-01-02T03:04:00Z,40\r\n");
+    snprintf(query, sizeof query, "from(bucket: \"b\") |> aggregateWindow(every: 1m, fn: mean%s",
+             flux_stamps[_i].end_of_query);
+    ck_assert_str_eq(ask(&spec, query), flux_stamps[_i].value);
+}
+END_TEST
+
 START_TEST(influxdb_one_is_asked_in_influxql)
 {
     static const struct metric_secret secret[] = {
@@ -594,6 +620,7 @@ static const struct test tests[] = {
     TEST(influxdb_is_asked_in_flux),
     TEST(influxdb_one_is_asked_in_influxql),
     TEST(a_range_until_now_is_over),
+    TEST_EACH(a_list_of_columns_moves_no_window, flux_stamps),
     TEST(splunk_is_asked_in_signalflow),
     GROUP("kubernetes", .setup = kube_setup, .teardown = kube_teardown),
     TEST(external_metrics_are_asked_with_the_credential_that_belongs_there),
