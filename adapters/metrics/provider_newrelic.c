@@ -73,6 +73,15 @@ static void ask_nerdgraph(const struct metric_provider *p, const char *nrql, str
     provider_add_header(req, arena, "API-Key", p->key2);
 }
 
+/* Could the query's last line end in a comment, which would hide what is appended to it? */
+static bool may_end_in_comment(const char *query)
+{
+    const char *line = strrchr(query, '\n');
+
+    line = line ? line : query;
+    return strstr(line, "--") || strstr(line, "//");
+}
+
 static int request(const struct metric_provider *p, const char *query, int64_t now_ms,
                    struct arena *arena, struct http_request *ret_request, const char **reterr)
 {
@@ -81,6 +90,8 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
     const char *text;
     int rc;
 
+    if (!p->spec.as_flagger && may_end_in_comment(query))
+        query = provider_text(arena, "%s\n", query);
     /* NRQL takes a number without a unit for milliseconds */
     text = p->spec.at_ms ? provider_text(arena, "%s SINCE %lld UNTIL %lld", query,
                                          (long long)now_ms - window_s * 1000, (long long)now_ms)

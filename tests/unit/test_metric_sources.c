@@ -225,6 +225,26 @@ START_TEST(a_server_that_is_asked_too_often_is_asked_later)
 }
 END_TEST
 
+/* Without SINCE, New Relic would answer for the last hour. */
+START_TEST(a_comment_in_nrql_does_not_hide_the_interval)
+{
+    static const struct metric_secret secret[] = {{"newrelic_account_id", "12"},
+                                                  {"newrelic_user_key", "NRAK-1"}};
+    struct metric_provider_spec spec = {.type = "newrelic",
+                                        .address = address,
+                                        .interval = "1m",
+                                        .has_secret = true,
+                                        .secret = secret,
+                                        .secret_count = 2};
+
+    will_say(200, "{\"data\":{\"actor\":{\"account\":{\"nrql\":{\"results\":[{\"count\":3}]}}}}}");
+    ck_assert_str_eq(ask(&spec, "SELECT count(*) FROM T -- errors"), "3");
+    heard_is(0, "POST /graphql", "Content-Type: application/json\n",
+             "{\"query\":\"{actor{account(id: 12){nrql(query: \\\"SELECT count(*) FROM T -- errors"
+             "\\\\n SINCE 60 seconds ago\\\"){results}}}}\"}");
+}
+END_TEST
+
 START_TEST(new_relic_is_asked_through_nerdgraph)
 {
     static const struct metric_secret secret[] = {{"newrelic_account_id", "12"},
@@ -614,6 +634,7 @@ static const struct test tests[] = {
     TEST(a_server_that_is_asked_too_often_is_asked_later),
     TEST_TIMES(a_refusal_is_told_with_its_status, 3),
     TEST(new_relic_is_asked_through_nerdgraph),
+    TEST(a_comment_in_nrql_does_not_hide_the_interval),
     TEST(graphite_divides_by_zero),
     TEST(an_error_page_does_not_fill_an_event),
     TEST(what_an_address_asks_for_is_asked),
