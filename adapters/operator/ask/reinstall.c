@@ -2,6 +2,7 @@
  * Installing a Canary over objects from a backup, and creating a lost primary again. The routes may
  * still lead to the target, and the target may name a version that was never promoted.
  */
+#include "adapters/base/json_build.h"
 #include "adapters/operator/ask/perform.h"
 
 #define STOP_WAIT_MS 60000
@@ -54,13 +55,30 @@ void reinstall_await_stop(struct op_tick *t, struct answer *answer)
     }
 }
 
-static bool target_has_promoted_revision(struct op_tick *t)
+/*
+ * Does the status prove that the target's template and configs have passed an analysis? After a
+ * rollback it has the rejected release's configs, so it proves nothing about a target with configs.
+ */
+static bool target_has_passed(struct op_tick *t)
 {
+    const struct status *stored = &t->job->rollout->stored;
+    const enum phase phase = (enum phase)stored->phase;
+    const bool has_failed = phase == PHASE_FAILED;
     struct answer target = {0};
+    cJSON *configs = NULL;
+    struct requests r;
+    bool has_passed;
 
     perform_target(t, NULL, &target);
+    has_passed = target.target == (phase_is_at_rest(phase) ? stored->promoted : stored->applied);
+    requests_init(t, &r);
+    if (has_passed && t->spec->tracks_configs)
+        has_passed =
+            workload_configs(&r.workload, &configs, &t->text) == 0 &&
+            (has_failed ? json_is_empty(configs) : configs_revision(configs) == stored->configs);
+    json_free(configs);
     strbuf_clear(&t->text);
-    return target.outcome != OUTCOME_OK || target.target == t->status.promoted;
+    return has_passed;
 }
 
 /* Describe what production runs after its primary was created again; NULL = nothing has changed. */
@@ -74,7 +92,7 @@ static const char *describe_new_primary(struct op_tick *t)
                             "%s-primary.%s was gone and is made again from %s.%s as it is now: "
                             "users get the new version before its checks are over",
                             name, ns, name, ns);
-    if (!backup_is_restored(t) && (!phase_is_at_rest(phase) || target_has_promoted_revision(t)))
+    if (!backup_is_restored(t) && (phase <= PHASE_INITIALIZING || target_has_passed(t)))
         return NULL;
     return arena_printf(t->arena,
                         "%s-primary.%s is lost, and was created again from %s: production now runs "
