@@ -139,6 +139,8 @@ void simkube_each(const struct simkube *k, const char *group, const char *resour
 uint64_t simkube_version(const struct simkube *k);
 /* The garbage collector comes so much later than other controllers, as in a busy cluster. */
 void simkube_delay_collector(struct simkube *k, int64_t ms);
+/* Let all controllers see a write only so much later, as a busy controller manager does. */
+void simkube_delay_controllers(struct simkube *k, int64_t ms);
 /* Ready pods in a namespace whose labels match all members of the object `selector`. */
 size_t simkube_ready_pods(const struct simkube *k, const char *namespace_name,
                           const cJSON *selector);

@@ -110,6 +110,11 @@ void simkube_delay_collector(struct simkube *k, int64_t ms)
     k->collector_late_ms = ms;
 }
 
+void simkube_delay_controllers(struct simkube *k, int64_t ms)
+{
+    k->config.controller_delay_ms = ms;
+}
+
 static void collect_later(struct simkube *k, struct sk_kind *kind, const char *key)
 {
     if (!k->config.no_controllers)
