@@ -90,6 +90,13 @@ test_switching_a_canary_on_or_off_is_a_change() {
     run_workflow 0
     row_has "$comment" prod/shop/web 'is removed | ✗'
 }
+test_the_fold_has_what_a_change_of_pace_costs() {
+    repository
+    sed -i 's/threshold: 3/threshold: 4/' prod/shop/web/canary.yaml
+    run_workflow 0
+    row_has "$comment" prod/shop/web 'threshold: 3 → 4'
+    sed -n '/^<details>/,$p' "$comment" | grep '^| A good release takes '
+}
 test_a_scenario_for_another_canary_does_not_hide_later_services() {
     repository
     mkdir prod/shop/cart/tests
