@@ -8,7 +8,7 @@
 
 #include "adapters/router/apisix_upstream.h"
 
-#define PRIORITY_MAX 10000
+#define PRIORITY_RAISE 10000
 
 static const struct field timeout_fields[] = {{"connect", &SHAPE_OF_DURATION, FIELD_KEEP},
                                               {"send", &SHAPE_OF_DURATION, FIELD_KEEP},
@@ -149,12 +149,75 @@ static int no_backend(struct call *c, const char *service)
                      source_name(c), c->ns);
 }
 
+static int64_t priority(const cJSON *route)
+{
+    const int64_t given = json_int(route, "priority", 0);
+
+    return given < INT32_MIN ? INT32_MIN : given > INT32_MAX ? INT32_MAX : given;
+}
+
+/* Keep in the list `key` of `match` only what `own` lists too. Returns false if nothing is left. */
+static bool narrow(cJSON *match, const cJSON *own, const char *key)
+{
+    cJSON *list = json_get(match, key), *next;
+
+    if (json_is_empty(list))
+        return json_is_empty(json_get(own, key));
+    for (cJSON *item = list->child; item != NULL; item = next) {
+        const cJSON *same = cJSON_GetArrayItem(json_get(own, key), 0);
+
+        next = item->next;
+        while (same != NULL && !json_equal(same, item))
+            same = same->next;
+        if (same == NULL)
+            json_free(cJSON_DetachItemViaPointer(list, item));
+    }
+    return list->child != NULL;
+}
+
+/*
+ * Narrow `match` to the hosts, paths and methods of `own`. Returns false if they have none in
+ * common. APISIX picks the host and the path first, so priorities count only where those are equal.
+ */
+static bool narrow_match(cJSON *match, const cJSON *own)
+{
+    if (match == NULL || !narrow(match, own, "hosts") || !narrow(match, own, "paths"))
+        return false;
+    if (json_is_empty(json_get(own, "methods")))
+        return true;
+    if (json_is_empty(json_get(match, "methods")))
+        build_set(match, "methods", build_copy(json_get(own, "methods")));
+    return narrow(match, own, "methods");
+}
+
+/*
+ * Append to `routes` a raised copy of `other` if it wins over `own` in the source, and would lose
+ * to the copy of `own`. Another Canary raises its route itself.
+ */
+static void keep_in_front(const struct call *c, cJSON *routes, const cJSON *own, const cJSON *other)
+{
+    const int64_t lead = priority(other) - priority(own);
+    const cJSON *backend = cJSON_GetArrayItem(json_get(other, "backends"), 0);
+    cJSON *copy;
+
+    if (lead <= 0 || lead > PRIORITY_RAISE)
+        return;
+    copy = build_copy(other);
+    build_set(copy, "priority", build_int(PRIORITY_RAISE + priority(other)));
+    if (narrow_match(json_get(copy, "match"), json_get(own, "match")) &&
+        !call_has_other_canary(c, json_text(backend, "serviceName")))
+        build_append(routes, copy);
+    else
+        json_free(copy);
+}
+
 /* Give the one backend of `route` to the primary and add the canary beside it. */
 static void split_route(const struct call *c, cJSON *route)
 {
     cJSON *backends = json_get(route, "backends"), *primary = backends->child;
+    const int64_t base = deviates(c->options, WHOLE_ROUTE) ? priority(route) : 0;
 
-    build_set(route, "priority", build_int(PRIORITY_MAX));
+    build_set(route, "priority", build_int(PRIORITY_RAISE + base));
     build_set(primary, "serviceName", build_str(c->names.primary));
     build_set(primary, "weight", build_int(100));
     build_append(backends,
@@ -169,7 +232,7 @@ static void split_route(const struct call *c, cJSON *route)
 static int make_spec(struct call *c, const cJSON *source, cJSON **ret_spec)
 {
     const char *ref = source_name(c);
-    cJSON *spec = read_spec(c, source), *route;
+    cJSON *spec = read_spec(c, source), *route, *routes;
     int code = 0;
 
     route = find_route(spec, c->names.apex);
@@ -185,8 +248,13 @@ static int make_spec(struct call *c, const cJSON *source, cJSON **ret_spec)
         json_free(spec);
         return code;
     }
-    split_route(c, route);
-    build_set(spec, "http", build_list(build_copy(route), NULL));
+    routes = build_list(build_copy(route), NULL);
+    split_route(c, routes->child);
+    if (deviates(c->options, WHOLE_ROUTE)) {
+        for (const cJSON *r = json_get(spec, "http")->child; r != NULL; r = r->next)
+            keep_in_front(c, routes, route, r);
+    }
+    build_set(spec, "http", routes);
     if (deviates(c->options, OMIT_STREAMS))
         json_remove(spec, "stream");
     *ret_spec = spec;
@@ -197,7 +265,8 @@ static cJSON *comparable(const cJSON *spec)
 {
     cJSON *copy = build_copy(spec);
 
-    strip_path(copy, (const char *const[]){"http", "backends", "weight", NULL});
+    strip_path(cJSON_GetArrayItem(json_get(copy, "http"), 0),
+               (const char *const[]){"backends", "weight", NULL});
     return copy;
 }
 

@@ -24,6 +24,19 @@ const char *call_label(struct call *c, const char *format, ...)
     return strbuf_str(&c->label);
 }
 
+bool call_has_other_canary(const struct call *c, const char *service)
+{
+    char *name = build_join(service, "-canary");
+    cJSON *found = NULL;
+    bool has = *service && strcmp(service, c->names.apex) != 0 &&
+               strcmp(service, c->names.primary) != 0 && strcmp(service, c->names.canary) != 0 &&
+               plan_get(c->plan, &RESOURCE_SERVICE, name, &found) == 0;
+
+    json_free(found);
+    free(name);
+    return has;
+}
+
 cJSON *call_new_object(struct call *c, const struct resource *r, const char *name, cJSON *labels,
                        cJSON *annotations, cJSON *spec)
 {

@@ -62,6 +62,8 @@ int call_end(struct call *c);
 /* Name of the object in error texts; lives until the end of the call or the next call_label. */
 const char *call_label(struct call *c, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+/* Does another Canary release `service`? Its Service `<service>-canary` tells. */
+bool call_has_other_canary(const struct call *c, const char *service);
 /* A new object: apiVersion, kind, metadata (with the owner reference where wanted), spec. Takes all
  * over. */
 cJSON *call_new_object(struct call *c, const struct resource *r, const char *name, cJSON *labels,
