@@ -169,12 +169,27 @@ START_TEST(an_edit_of_the_ingress_keeps_the_weight_of_a_release)
 }
 END_TEST
 
+#define WEIGHTS "zalando.org/backend-weights"
+
+START_TEST(other_services_keep_their_weights)
+{
+    install("skipper", WEIGHTS ": '{\"api-1\": 100, \"api-2\": 0}'", "");
+    expect_annotation(WEIGHTS,
+                      "{\"podinfo-canary\":0,\"podinfo-primary\":100,\"api-1\":100,\"api-2\":0}");
+    annotate("web", WEIGHTS, "{\"podinfo\": 80, \"old\": 20}");
+    run_until("Initialized");
+    expect_annotation(WEIGHTS, "{\"podinfo-canary\":0,\"podinfo-primary\":100,\"old\":25}");
+    expect_no_writes();
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ingress", .setup = setup, .teardown = teardown),
     TEST(the_canary_ingress_has_no_default_backend),
     TEST(the_default_backend_of_an_earlier_version_goes_at_the_first_tick),
     TEST_EACH(only_the_class_and_the_controllers_annotations_are_followed, controllers),
     TEST_EACH(an_upgrade_records_what_equals_the_source_and_leaves_the_rest, controllers),
+    TEST(other_services_keep_their_weights),
     TEST(a_new_predicate_does_not_turn_the_canary_ingress_on),
     TEST(an_edit_of_the_ingress_keeps_the_weight_of_a_release),
 };
