@@ -15,11 +15,23 @@ static int get_service(struct workload *p, cJSON **ret_service)
     return code;
 }
 
-/* Remember the latest revision as the primary's, and pin all traffic to it where `pin`. */
+/* Return the revision with the largest share of spec.traffic, where `latest` is the default. */
+static const char *serving_revision(const cJSON *service, const char *latest)
+{
+    const cJSON *traffic = json_at(service, "spec", "traffic", NULL), *largest = NULL;
+
+    for (const cJSON *t = traffic ? traffic->child : NULL; t != NULL; t = t->next) {
+        if (json_int(t, "percent", 0) > json_int(largest, "percent", 0))
+            largest = t;
+    }
+    return *json_text(largest, "revisionName") ? json_text(largest, "revisionName") : latest;
+}
+
+/* Remember the latest revision as the primary's. Where `pin`, pin the one that serves instead. */
 static int set_primary(struct workload *p, bool pin)
 {
     cJSON *service = NULL;
-    const char *latest;
+    const char *latest, *primary;
     int code = get_service(p, &service);
 
     if (code != 0)
@@ -31,14 +43,15 @@ static int set_primary(struct workload *p, bool pin)
         return plan_fail(p->plan, -EAGAIN, "Knative Service %s.%s has no revision yet", p->target,
                          p->ns);
     }
+    primary = pin && deviates(p->o, MADE_OF) ? serving_revision(service, latest) : latest;
     build_set(build_child(build_child(service, "metadata"), "annotations"),
-              "flagger.app/primary-revision", build_str(latest));
+              "flagger.app/primary-revision", build_str(primary));
     if (pin)
         build_set(
             build_child(service, "spec"), "traffic",
             build_list(
                 build_object("latestRevision", build_bool(true), "percent", build_int(0), NULL),
-                build_object("revisionName", build_str(latest), "percent", build_int(100), NULL),
+                build_object("revisionName", build_str(primary), "percent", build_int(100), NULL),
                 NULL));
     plan_write(p->plan, WRITE_PUT, &RESOURCE_KNATIVE_SERVICE, p->target, service,
                "Knative Service %s.%s update query error ", p->target, p->ns);

@@ -1,0 +1,17 @@
+life: v1
+# The team went back to web-1 by hand. The timeline writes the status that Knative would.
+title: a newer Knative revision that had no traffic before the Canary is analysed
+rules: []
+canary: {provider: knative, targetRef: {apiVersion: serving.knative.dev/v1, kind: Service, name: web}, analysis: {stepWeights: [20]}}
+until: 300s
+expect: {phase: Failed, statusWeight: 0, never: {phase: Promoting}}
+timeline:
+- {at: 1s, apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web}, status: {traffic: [{latestRevision: true, revisionName: web-2, percent: 0}, {revisionName: web-1, percent: 100}]}}}
+- {at: 1s, metrics: {request-success-rate: 50}}
+- {at: 21s, apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web}, status: {traffic: [{latestRevision: true, revisionName: web-2, percent: 20}, {revisionName: web-1, percent: 80}]}}}
+- {at: 51s, apply: {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web}, status: {traffic: [{latestRevision: true, revisionName: web-2, percent: 0}, {revisionName: web-1, percent: 100}]}}}
+--- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: services.serving.knative.dev}, spec: {group: serving.knative.dev, scope: Namespaced, names: {plural: services, kind: Service}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
+--- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: revisions.serving.knative.dev}, spec: {group: serving.knative.dev, scope: Namespaced, names: {plural: revisions, kind: Revision}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
+--- {apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web}, spec: {traffic: [{revisionName: web-1, percent: 100}], template: {spec: {containers: [{image: "web:1"}]}}}, status: {latestCreatedRevisionName: web-2, traffic: [{revisionName: web-1, percent: 100}]}}
+--- {apiVersion: serving.knative.dev/v1, kind: Revision, metadata: {name: web-1}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True"}]}}
+--- {apiVersion: serving.knative.dev/v1, kind: Revision, metadata: {name: web-2}, status: {observedGeneration: 1, conditions: [{type: Ready, status: "True"}]}}
