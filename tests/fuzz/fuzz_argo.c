@@ -4,15 +4,17 @@
 
 #include "tools/argo/convert.h"
 #include "tools/check/check.h"
+#include "tools/convert/convert.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct check *check = check_new(&(struct check_options){.argo = true});
-    struct argo_conversion c = {.provider = size % 2 ? "istio" : NULL};
     struct arena *arena = arena_new(0);
     struct objects all = {.arena = arena};
+    struct strbuf out = STRBUF_INIT, talk = STRBUF_INIT;
+    struct conversion c = {.provider = size % 2 ? "istio" : NULL, .all = &all, .talk = &talk};
     struct documents docs;
     struct diags diags;
 
@@ -23,12 +25,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (node_parse_all(arena, &diags, "fuzz.yaml", (const char *)data, size, NULL, &docs) == 0)
         for (size_t i = 0; i < docs.count; i++)
             (void)objects_add_document(&all, &docs.items[i], (struct object){0});
-    if (argo_has_rollout(&all) && argo_convert(&all, &c) == 0 &&
-        node_parse_all(arena, &diags, "out", strbuf_str(&c.out), c.out.len, NULL, &docs) != 0)
+    if (objects_index(&all) && argo_has_rollout(&all) && convert_rollouts(&c, &out) == 0 &&
+        node_parse_all(arena, &diags, "out", strbuf_str(&out), out.len, NULL, &docs) != 0)
         abort();
     diags_release(&diags);
-    strbuf_release(&c.out);
-    strbuf_release(&c.talk);
+    strbuf_release(&out);
+    strbuf_release(&talk);
     arena_free(arena);
     return 0;
 }
