@@ -119,7 +119,7 @@ void convert_name_hash_label(struct converting *v, struct argo_at at)
                      "the pods no longer have the label " ARGO_HASH_LABEL);
     for (size_t i = 0; i < node_length(n); i++)
         convert_name_hash_label(v, (struct argo_at){at.object, node_item(n, i)});
-    for (size_t i = 0; i < node_member_count(n); i++)
+    for (size_t i = 0; n != NULL && i < node_member_count(n); i++)
         convert_name_hash_label(v, (struct argo_at){at.object, n->u.map.members[i].value});
 }
 
