@@ -3,12 +3,14 @@
 # of 10%. It is restored as the page says, and once more without its primaries.
 # shellcheck source=tests/cluster/drive.sh
 . "$(dirname "$0")/../drive.sh"
+# shellcheck source=tests/support/page.sh
+. "$root/tests/support/page.sh"
 rights backup --set 'providers={}'
 operator first
 
-run_block() { # NUMBER: types that block of the page, for the namespace $ns
-    awk -v n="$1" '/^```sh/ { on = ++seen == n; next } /^```/ { on = 0 } on' "$root/docs/operations/backup.md" | sed "s/-n shop/-n $ns/" |
-        (cd "$dir" && KUBECONFIG=$config bash -eo pipefail) >>"$dir/typed.log" 2>&1 || fail "block $1 of the page"
+follow() { # HEADING: types the commands under it, for the namespace $ns
+    page_commands "$root/docs/operations/backup.md" "$1" | sed "s/-n shop/-n $ns/" |
+        (cd "$dir" && KUBECONFIG=$config bash -eo pipefail) >>"$dir/typed.log" 2>&1 || fail "'$1' of the page"
 }
 serving() { # NAME: the images of the ready pods that its Service selects, with their number
     kn get pods -l "$(get service "$1" '{.spec.selector}' | jq -r 'to_entries | map("\(.key)=\(.value)") | join(",")')" -o json |
@@ -37,11 +39,11 @@ done
 for name in aborted stepped; do await 300 "$name is at its first step" is "app:1=9 app:2=1" serving $name; done
 "$build/coalmine" abort --kubeconfig "$config" "$ns/aborted" >"$dir/abort.log" 2>&1 || fail "abort"
 phase_of 100 aborted Failed
-run_block 1
+follow 'Back up'
 
 first=$ns
 move_to "$first-whole"
-run_block 2
+follow 'Restore'
 phase_of 300 aborted Failed
 phase_of 300 stepped Progressing
 await 300 "the release is at its first step again" is "app:1=9 app:2=1" serving stepped
@@ -56,7 +58,7 @@ ok "an aborted version stays off, and a release starts again"
 move_to "$first-lost"
 jq 'del(.items[] | select(.kind == "Deployment" and (.metadata.name | endswith("-primary"))))' "$dir/objects.json" >"$dir/fewer.json"
 mv "$dir/fewer.json" "$dir/objects.json"
-run_block 2
+follow 'Restore'
 for name in aborted stepped; do
     phase_of 300 $name Initialized
     await 100 "$name has all its pods" is app:2=10 serving $name
