@@ -41,6 +41,6 @@ got=$(make BUILD="$work/build" CC=false NO_APT=1 "$work/build/.deps-build" 2>&1)
     { echo "with NO_APT, make must name what is missing, go on, and write no stamp: $got"; failed=1; }
 ! got=$(make -n BUILD="$work/build" SYSTEM=Darwin check 2>&1) && [[ $got == *'needs Linux'*'coalmine test scenarios'* ]] ||
     { echo "make check on another system: $got"; failed=1; }
-[ "$(grep -cE '`(dnf install|apk add|brew install) [^`]*gnuplot' XX ] ||
+[ "$(grep -cE '`(dnf install|apk add|brew install) [^`]*gnuplot' docs/reference/install.md)" = 3 ] ||
     { echo "a line of install.md lacks gnuplot, which make demo needs"; failed=1; }
 exit $failed

@@ -58,7 +58,7 @@ test_a_canary_in_a_chart_is_named() {
 test_diff_names_a_patch_once_even_if_only_the_old_side_has_it() {
     patched before
     patched after
-    tail -n 1 after/kustomization.yaml >patch && cat patch >>after/kustomization.yaml
+    tail -n 1 after/kustomization.yaml >last-line && cat last-line >>after/kustomization.yaml
     exits 0 "$coalmine" diff before after
     equals "$(grep 'Not compared' "$out" | cut -d: -f2)" ' `after/kustomization.yaml`'
     rm after/kustomization.yaml
