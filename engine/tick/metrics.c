@@ -82,7 +82,7 @@ _Static_assert(JUDGED_METRICS_MAX <= 8, "rollout.forgiven has a bit for each");
 /* The metric's bit in rollout.forgiven, or 0 if it cannot have a judge. */
 static uint8_t bit_at_cursor(const struct tick *t)
 {
-    return judge_at_cursor(t) ? (uint8_t)(1u << t->r->cursor / QUERY_KINDS) : 0;
+    return (uint8_t)(judge_at_cursor(t) ? 1u << t->r->cursor / QUERY_KINDS : 0u);
 }
 
 /* Convert as Go's Duration.Seconds does: add whole seconds and the rest as two floats. */
