@@ -315,7 +315,7 @@ static void add_check(struct screen *s, const cJSON *check, int name_columns)
     const char *verdict = is_old                  ? ""
                           : is_forgiven(s, check) ? "wait"
                                                   : json_text(check, "verdict");
-    const bool passes = is_same_text(verdict, "pass"), waits = is_same_text(verdict, "wait");
+    const bool passes = strcmp(verdict, "pass") == 0, waits = strcmp(verdict, "wait") == 0;
     const char *color = passes ? STATUS_GREEN : waits ? STATUS_YELLOW : STATUS_RED;
     struct strbuf line = STRBUF_INIT, name = STRBUF_INIT;
 
