@@ -154,8 +154,9 @@ static void from_nginx(struct rewriting *r, const struct node *match)
     for (size_t i = 0; keeps_shape && i < node_length(match); i++) {
         const struct node *headers = node_get(node_item(match, i), "headers");
 
-        replace_matcher(r, headers, headers->u.map.members,
-                        matcher_from_nginx(headers->u.map.members));
+        if (headers != NULL)
+            replace_matcher(r, headers, headers->u.map.members,
+                            matcher_from_nginx(headers->u.map.members));
     }
     if (keeps_shape || (!c.header && !c.cookie)) /* an empty match would select everybody */
         return;
