@@ -40,6 +40,7 @@ void plan_release(struct object_plan *p)
     strbuf_release(&p->error);
     strbuf_release(&p->log);
     strbuf_release(&p->event);
+    strbuf_release(&p->warning);
     strbuf_release(&p->prefix);
     strbuf_release(&p->api_error);
     free(p->cookies.session);

@@ -59,6 +59,7 @@ struct object_plan {
     bool cookies_changed;
     struct strbuf log; /* warnings without effect on the outcome, one a line */
     struct strbuf event; /* to announce once all writes have landed */
+    struct strbuf warning; /* the same, as a Warning */
 
     /* for the builder */
     const struct object_reader *reader;

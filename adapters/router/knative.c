@@ -5,9 +5,13 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
 #include "adapters/router/build.h"
 
 #define PRIMARY_ANNOTATION "flagger.app/primary-revision"
+#define ROUTING_STATE "serving.knative.dev/routingState"
+#define IDLE_MS_MAX 3600000 /* a revision that has been out of the route for longer is outdated */
 
 static const char *target_name(const struct call *c)
 {
@@ -37,6 +41,86 @@ static void put_target(struct call *c, cJSON *service, const char *error)
                "Knative Service %s.%s %s", target_name(c), c->ns, error);
 }
 
+/* Split spec.traffic between the latest revision and the annotated primary. */
+static void set_traffic(cJSON *service, const struct routing *routing)
+{
+    cJSON *latest = build_object("latestRevision", build_bool(true), "percent",
+                                 build_int(routing->canary), NULL);
+    cJSON *primary = build_object("revisionName", build_str(primary_revision(service)), "percent",
+                                  build_int(routing->primary), NULL);
+
+    build_set(build_child(service, "spec"), "traffic", build_list(latest, primary, NULL));
+}
+
+/* ---- traffic that somebody else has given to the newest revision ---- */
+
+static const char *newest_revision(const cJSON *service)
+{
+    return json_text(json_get(service, "status"), "latestCreatedRevisionName");
+}
+
+/*
+ * Has the primary lost its place in spec.traffic to the newest revision, or will it at the next
+ * deploy? Traffic that a person has pinned to older revisions alone is a revert, and must stay.
+ */
+static bool primary_is_displaced(const struct call *c, const cJSON *service)
+{
+    const char *primary = primary_revision(service), *newest = newest_revision(service);
+    const cJSON *traffic = json_at(service, "spec", "traffic", NULL);
+    bool newest_serves = json_is_empty(traffic); /* Knative's default */
+    bool older_is_pinned = false;
+
+    for (const cJSON *t = traffic ? traffic->child : NULL; t != NULL; t = t->next) {
+        const char *name = json_text(t, "revisionName");
+
+        if (strcmp(name, primary) == 0)
+            return false;
+        if (*name != '\0' && strcmp(name, newest) != 0)
+            older_is_pinned = true;
+        else if (json_int(t, "percent", 0) > 0)
+            newest_serves = true;
+    }
+    if (strcmp(primary, newest) == 0) /* a promotion leaves the old primary pinned for a tick */
+        return newest_serves && !older_is_pinned;
+    return newest_serves || strcmp(c->phase, "Promoting") == 0;
+}
+
+/* Is this revision ready, and was it in Knative's route until a short while ago? */
+static bool can_serve_again(struct call *c, const char *name)
+{
+    cJSON *revision = NULL;
+    const cJSON *metadata, *ready;
+    const char *state, *since;
+    int64_t since_ms = 0;
+    bool is_recent, can_serve;
+
+    if (*name == '\0' || plan_get(c->plan, &RESOURCE_KNATIVE_REVISION, name, &revision) != 0)
+        return false;
+    metadata = json_get(revision, "metadata");
+    ready = condition_find(json_get(revision, "status"), "Ready");
+    state = json_text(json_get(metadata, "labels"), ROUTING_STATE);
+    since = json_text(json_get(metadata, "annotations"), ROUTING_STATE "Modified");
+    is_recent = strcmp(state, "reserve") != 0 ||
+                (kube_time_parse(since, &since_ms) && c->options->now_ms - since_ms < IDLE_MS_MAX);
+    can_serve = is_recent && strcmp(json_text(ready, "status"), "True") == 0;
+    json_free(revision);
+    return can_serve;
+}
+
+/* Give all traffic back to the primary, so that the newest revision is analysed from the start. */
+static void pin_primary_again(struct call *c, cJSON *service)
+{
+    service = build_own(service);
+    set_traffic(service, &(struct routing){100, 0, false});
+    strbuf_addf(&c->plan->warning,
+                "spec.traffic of Knative Service %s.%s bypassed the analysis, so all traffic "
+                "returns to %s; keep spec.traffic out of your manifests",
+                target_name(c), c->ns, primary_revision(service));
+    put_target(c, service, "update query error: ");
+}
+
+/* ---- the calls ---- */
+
 static int knative_reconcile(struct call *c)
 {
     cJSON *service = NULL, *annotations;
@@ -45,13 +129,16 @@ static int knative_reconcile(struct call *c)
     if (code != 0)
         return code;
     if (primary_revision(service) != NULL) {
-        json_free(service);
+        if (deviates(c->options, PINNED_IS_PRIMARY) && primary_is_displaced(c, service) &&
+            can_serve_again(c, primary_revision(service)))
+            pin_primary_again(c, service);
+        else
+            json_free(service);
         return 0;
     }
     service = build_own(service);
     annotations = build_child(build_child(service, "metadata"), "annotations");
-    build_set(annotations, PRIMARY_ANNOTATION,
-              build_str(json_text(json_get(service, "status"), "latestCreatedRevisionName")));
+    build_set(annotations, PRIMARY_ANNOTATION, build_str(newest_revision(service)));
     put_target(c, service, "update query error: ");
     return 0;
 }
@@ -97,6 +184,13 @@ static int read_traffic(struct call *c, const cJSON *service, struct routing *re
         *ret_routing = (struct routing){100 - weight, weight, false};
         return 0;
     }
+    if (primary == NULL && deviates(c->options, PINNED_IS_PRIMARY))
+        return plan_fail(c->plan, -ENODATA,
+                         "Knative Service %s.%s traffic spec invalid: the primary %s has no "
+                         "traffic, and no revision is analysed. If this lasts, name the revision "
+                         "that should serve in the annotation " PRIMARY_ANNOTATION
+                         ", and give it 100%% and the latest revision 0%% in spec.traffic",
+                         target, c->ns, revision);
     if (canary == NULL || primary == NULL)
         return plan_fail(c->plan, -ENODATA, "Knative Service %s.%s traffic spec invalid", target,
                          c->ns);
@@ -126,26 +220,18 @@ static int knative_get(struct call *c, struct routing *ret_routing)
 
 static int knative_set(struct call *c, const struct routing *routing)
 {
-    cJSON *service = NULL, *traffic;
+    cJSON *service = NULL;
     int code = read_target(c, "Knative Service", &service);
-    const char *revision;
 
     if (code != 0)
         return code;
-    revision = primary_revision(service);
-    if (revision == NULL) {
+    if (primary_revision(service) == NULL) {
         json_free(service);
         return plan_fail(c->plan, -ENODATA, "Knative Service %s.%s annotation not found",
                          target_name(c), c->ns);
     }
     service = build_own(service);
-    revision = primary_revision(service);
-    traffic = build_list(build_object("latestRevision", build_bool(true), "percent",
-                                      build_int(routing->canary), NULL),
-                         build_object("revisionName", build_str(revision), "percent",
-                                      build_int(routing->primary), NULL),
-                         NULL);
-    build_set(build_child(service, "spec"), "traffic", traffic);
+    set_traffic(service, routing);
     put_target(c, service, "update query error ");
     return 0;
 }

@@ -2,7 +2,7 @@
  * adapters/router/router.h — what a Canary means for a mesh, an ingress or a gateway.
  *
  * A router is a set of pure object builders. It reads the objects it needs and answers with a plan
- * of writes (base/object_plan.h); it performs nothing, knows no clock, and draws random letters
+ * of writes (base/object_plan.h); it performs nothing, reads no clock, and draws random letters
  * (session cookies) only from the source it is handed. The operator, the renderer and the tests
  * drive the same builders.
  *
@@ -44,6 +44,7 @@ struct router_options {
     bool old_kuma; /* it takes no routes in a Canary's namespace: TrafficRoutes are written */
     /* The route may have changed less than an interval ago, so what is said of it may be old. */
     bool just_written;
+    int64_t now_ms;      /* Knative: the wall time, to tell how long a revision has been idle */
     bool keep_selectors; /* no pod of the primary serves yet: existing Services stay with theirs */
     /* {labels, annotations} to use in place of spec.service.apex (service.h says why); NULL = as in
      * the spec */
