@@ -6,11 +6,14 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/knative_hash.h"
 #include "adapters/base/time.h"
 #include "adapters/router/build.h"
+#include "engine/num.h"
 
 #define PRIMARY_ANNOTATION "flagger.app/primary-revision"
 #define ROUTING_STATE "serving.knative.dev/routingState"
+#define REVISIONS_BACK 1000 /* how many numbered revisions are searched */
 #define IDLE_MS_MAX 3600000 /* a revision that has been out of the route for longer is outdated */
 
 static const char *target_name(const struct call *c)
@@ -110,35 +113,85 @@ static bool can_serve_again(struct call *c, const char *name)
 /* Give all traffic back to the primary, so that the newest revision is analysed from the start. */
 static void pin_primary_again(struct call *c, cJSON *service)
 {
-    service = build_own(service);
     set_traffic(service, &(struct routing){100, 0, false});
     strbuf_addf(&c->plan->warning,
                 "spec.traffic of Knative Service %s.%s bypassed the analysis, so all traffic "
                 "returns to %s; keep spec.traffic out of your manifests",
                 target_name(c), c->ns, primary_revision(service));
-    put_target(c, service, "update query error: ");
+}
+
+static bool must_pin_again(struct call *c, const cJSON *service)
+{
+    return deviates(c->options, PINNED_IS_PRIMARY) && primary_is_displaced(c, service) &&
+           can_serve_again(c, primary_revision(service));
+}
+
+/* ---- a Service that was replaced, and has lost the annotation ---- */
+
+/* Does the Canary's status name this revision as the promoted one? It has only a hash. */
+static bool is_promoted(const struct call *c, const char *revision)
+{
+    const bool is_copied =
+        strcmp(c->phase, "Promoting") == 0 || strcmp(c->phase, "Finalising") == 0;
+    char hash[CHECKSUM_SIZE];
+
+    knative_hash(revision, hash);
+    return strcmp(hash, json_text(json_get(c->request->object, "status"),
+                                  is_copied ? "lastAppliedSpec" : "lastPromotedSpec")) == 0;
+}
+
+/*
+ * Find the name of the promoted revision, among those that still serve and those that Knative has
+ * numbered before the newest. Returns NULL if none fits. The caller frees it.
+ */
+static cJSON *find_promoted(const struct call *c, const cJSON *service)
+{
+    const cJSON *traffic = json_at(service, "status", "traffic", NULL);
+    const char *newest = newest_revision(service), *dash = strrchr(newest, '-');
+    int64_t number = 0;
+
+    for (const cJSON *t = traffic ? traffic->child : NULL; t != NULL; t = t->next) {
+        if (is_promoted(c, json_text(t, "revisionName")))
+            return build_str(json_text(t, "revisionName"));
+    }
+    if (dash == NULL || !num_parse_int(dash + 1, strlen(dash + 1), &number))
+        return NULL;
+    for (int64_t n = number; n > 0 && n > number - REVISIONS_BACK; n--) {
+        cJSON *name = build_strf("%.*s-%05lld", (int)(dash - newest), newest, (long long)n);
+
+        if (is_promoted(c, name->valuestring))
+            return name;
+        json_free(name);
+    }
+    return NULL;
+}
+
+static void annotate_primary(const struct call *c, cJSON *service)
+{
+    cJSON *name = deviates(c->options, PINNED_IS_PRIMARY) ? find_promoted(c, service) : NULL;
+
+    build_set(build_child(build_child(service, "metadata"), "annotations"), PRIMARY_ANNOTATION,
+              name ? name : build_str(newest_revision(service)));
 }
 
 /* ---- the calls ---- */
 
 static int knative_reconcile(struct call *c)
 {
-    cJSON *service = NULL, *annotations;
+    cJSON *service = NULL;
     int code = read_target(c, "Knative Service", &service);
 
     if (code != 0)
         return code;
-    if (primary_revision(service) != NULL) {
-        if (deviates(c->options, PINNED_IS_PRIMARY) && primary_is_displaced(c, service) &&
-            can_serve_again(c, primary_revision(service)))
-            pin_primary_again(c, service);
-        else
-            json_free(service);
+    if (primary_revision(service) != NULL && !must_pin_again(c, service)) {
+        json_free(service);
         return 0;
     }
     service = build_own(service);
-    annotations = build_child(build_child(service, "metadata"), "annotations");
-    build_set(annotations, PRIMARY_ANNOTATION, build_str(newest_revision(service)));
+    if (primary_revision(service) == NULL)
+        annotate_primary(c, service);
+    if (must_pin_again(c, service))
+        pin_primary_again(c, service);
     put_target(c, service, "update query error: ");
     return 0;
 }

@@ -4,9 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/knative_hash.h"
 #include "adapters/workload/build.h"
-#include "engine/checksum.h"
-#include "engine/hash.h"
 
 typedef int step(struct workload *p);
 struct steps {
@@ -125,13 +124,6 @@ int workload_metadata(const struct workload_request *q, struct workload_metadata
 
 /* ---- what makes a revision ---- */
 
-static void hash_knative(const char *revision, char out[WORKLOAD_HASH_SIZE])
-{
-    uint32_t hash = fnv1a_32_text(FNV1A_32_INIT, "(string)");
-
-    checksum_encode(fnv1a_32_text(hash, revision), out);
-}
-
 int workload_revision(const struct workload_request *q, char ret_hash[WORKLOAD_HASH_SIZE],
                       struct strbuf *reterr_text)
 {
@@ -152,7 +144,7 @@ int workload_revision(const struct workload_request *q, char ret_hash[WORKLOAD_H
             strbuf_addf(reterr_text, "Knative Service %s.%s has no revision yet", p.target, p.ns);
             code = -EAGAIN;
         }
-        hash_knative(latest, ret_hash);
+        knative_hash(latest, ret_hash);
     } else {
         revision_name(&p, target, ret_hash);
     }
@@ -277,7 +269,7 @@ static int knative_made_of(struct workload *p, char ret_hash[WORKLOAD_HASH_SIZE]
     if (code == 0 && *primary == '\0')
         code = -ENOENT;
     if (code == 0)
-        hash_knative(primary, ret_hash);
+        knative_hash(primary, ret_hash);
     json_free(service);
     return code;
 }

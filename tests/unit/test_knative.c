@@ -154,6 +154,17 @@ START_TEST(a_bad_revision_that_is_given_all_traffic_is_analysed)
 }
 END_TEST
 
+/* `kubectl replace` drops the annotation, and Knative gives the latest revision all traffic. */
+START_TEST(a_replaced_service_keeps_its_primary)
+{
+    begin();
+    w.metric = 50;
+    opworld_patch(&w, SERVICE, "{\"metadata\":{\"annotations\":null}}");
+    deploy("web-00003", ALL_TO_LATEST);
+    expect_end("Failed", "web-00002");
+}
+END_TEST
+
 START_TEST(a_sync_during_the_analysis_neither_stops_nor_promotes_it)
 {
     begin();
@@ -219,6 +230,7 @@ END_TEST
 
 static const struct test tests[] = {
     TEST_EACH(a_bad_revision_that_is_given_all_traffic_is_analysed, bypasses),
+    TEST(a_replaced_service_keeps_its_primary),
     TEST_TIMES(a_sync_during_the_analysis_neither_stops_nor_promotes_it, 2),
     TEST(a_sync_does_not_bring_a_failed_revision_back),
     TEST(a_deploy_right_after_a_promotion_is_analysed),
