@@ -206,29 +206,29 @@ static int traffic_route_set(struct call *c, const struct routing *routing)
 
 /* ---- either way ---- */
 
-static bool has_mesh_routes(const struct call *c)
+bool kuma_has_mesh_routes(const struct call *c)
 {
     return deviates(c->options, MESH_ROUTES) && !c->options->old_kuma;
 }
 
 static int kuma_reconcile(struct call *c)
 {
-    return has_mesh_routes(c) ? kuma_mesh_reconcile(c) : traffic_route_reconcile(c);
+    return kuma_has_mesh_routes(c) ? kuma_mesh_reconcile(c) : traffic_route_reconcile(c);
 }
 
 static int kuma_get(struct call *c, struct routing *ret_routing)
 {
-    return has_mesh_routes(c) ? kuma_mesh_get(c, ret_routing) : get_simple(c, ret_routing);
+    return kuma_has_mesh_routes(c) ? kuma_mesh_get(c, ret_routing) : get_simple(c, ret_routing);
 }
 
 static int kuma_set(struct call *c, const struct routing *routing)
 {
-    return has_mesh_routes(c) ? kuma_mesh_set(c, routing) : traffic_route_set(c, routing);
+    return kuma_has_mesh_routes(c) ? kuma_mesh_set(c, routing) : traffic_route_set(c, routing);
 }
 
 static int kuma_finalize(struct call *c)
 {
-    return has_mesh_routes(c) ? kuma_mesh_finalize(c) : finalize_simple(c);
+    return kuma_has_mesh_routes(c) ? kuma_mesh_finalize(c) : finalize_simple(c);
 }
 
 const struct router router_kuma = {"kuma", kuma_reconcile, kuma_get, kuma_set, kuma_finalize,

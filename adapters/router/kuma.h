@@ -31,5 +31,9 @@ int kuma_mesh_reconcile(struct call *c);
 int kuma_mesh_get(struct call *c, struct routing *ret_routing);
 int kuma_mesh_set(struct call *c, const struct routing *routing);
 int kuma_mesh_finalize(struct call *c);
+/* Fail with -EEXIST if a user's route of that name does more than lead to the Service. */
+int kuma_mesh_may_take_over(struct call *c);
+/* Does the Canary get these routes, and not a TrafficRoute? */
+bool kuma_has_mesh_routes(const struct call *c);
 
 #endif

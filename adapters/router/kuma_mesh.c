@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adapters/router/destination.h"
 #include "adapters/router/found.h"
 #include "adapters/router/kuma.h"
 #include "adapters/router/service_found.h"
@@ -188,6 +189,65 @@ int kuma_mesh_reconcile(struct call *c)
     json_free(old);
     return code;
 }
+
+/* ---- a user's route of the same name ---- */
+
+/* Does this reference mean all pods of the apex Service? */
+static bool names_apex(const struct call *c, const cJSON *ref)
+{
+    const char *by_label = json_text(json_get(ref, "labels"), "kuma.io/display-name");
+
+    return destination_is_service(json_str_or(ref, "name", by_label), c->ns, c->names.apex) &&
+           json_is_empty(json_get(ref, "tags"));
+}
+
+/*
+ * Describe the first thing that these rules do and the Canary's would not, or return NULL. Matches
+ * alone lose nothing, because Kuma sends the requests that match no rule to the Service too.
+ */
+static const char *loss_in(const struct call *c, const cJSON *rules)
+{
+    for (const cJSON *rule = rules ? rules->child : NULL; rule != NULL; rule = rule->next) {
+        const cJSON *refs = json_at(rule, "default", "backendRefs", NULL);
+
+        if (!json_is_empty(json_at(rule, "default", "filters", NULL)))
+            return "has a filter";
+        for (const cJSON *ref = refs ? refs->child : NULL; ref != NULL; ref = ref->next) {
+            if (!names_apex(c, ref) && json_int(ref, "weight", 1) > 0)
+                return "leads to another Service or to a subset";
+        }
+    }
+    return NULL;
+}
+
+static void refuse_loss(struct call *c, const struct resource *r)
+{
+    const char *loss = NULL;
+    const cJSON *list = NULL;
+    cJSON *live = NULL;
+
+    if (plan_get(c->plan, r, c->names.apex, &live) == 0 && found_is_untouched(c, live))
+        list = json_at(live, "spec", "to", NULL);
+    for (const cJSON *to = list ? list->child : NULL; to != NULL && !loss; to = to->next)
+        loss = names_apex(c, json_get(to, "targetRef")) ? loss_in(c, json_get(to, "rules"))
+                                                        : "has rules for another Service";
+    if (loss != NULL)
+        (void)plan_fail(c->plan, -EEXIST,
+                        "%s %s.%s %s, and the Canary would replace it without that: move those "
+                        "rules into a route with another name",
+                        r->kind, c->names.apex, c->ns, loss);
+    json_free(live);
+}
+
+int kuma_mesh_may_take_over(struct call *c)
+{
+    refuse_loss(c, &RESOURCE_KUMA_MESH_HTTP_ROUTE);
+    if (c->plan->code == 0)
+        refuse_loss(c, &RESOURCE_KUMA_MESH_TCP_ROUTE);
+    return c->plan->code;
+}
+
+/* ---- weights ---- */
 
 int kuma_mesh_get(struct call *c, struct routing *ret_routing)
 {

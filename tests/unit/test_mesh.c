@@ -204,6 +204,42 @@ START_TEST(kuma_without_traffic_routes_is_there)
 }
 END_TEST
 
+#define TO(name) "to: [{targetRef: {kind: MeshService, name: " name "}, rules: ["
+#define PREFIX(path) "{matches: [{path: {type: PathPrefix, value: " path "}}], default: "
+#define BACKEND(name) "{backendRefs: [{kind: MeshService, name: " name "}]}}"
+static const struct {
+    const char *kind, *spec, *loss; /* NULL = the Canary takes the route over */
+} users_routes[] = {
+    {"MeshHTTPRoute", TO("podinfo") PREFIX("/") BACKEND("podinfo") "]}]", NULL},
+    {"MeshTCPRoute", TO("podinfo_test_svc_80") "{default: " BACKEND("podinfo_test_svc_80") "]}]",
+     NULL},
+    {"MeshHTTPRoute", TO("podinfo") PREFIX("/cart") BACKEND("cart") "]}]", "another Service"},
+    {"MeshHTTPRoute", TO("podinfo") PREFIX("/") "{filters: [{type: URLRewrite}]}}]}]", "a filter"},
+    {"MeshHTTPRoute", TO("cart") PREFIX("/") BACKEND("podinfo") "]}]", "for another Service"},
+    {"MeshTCPRoute", TO("podinfo") "{default: " BACKEND("legacy") "]}]", "another Service"},
+};
+
+START_TEST(a_canary_in_kuma_replaces_no_route_that_does_more)
+{
+    const char *loss = users_routes[_i].loss;
+    char route[600];
+
+    opworld_add_kind(&w, &RESOURCE_KUMA_MESH_HTTP_ROUTE);
+    opworld_add_kind(&w, &RESOURCE_KUMA_MESH_TCP_ROUTE);
+    snprintf(route, sizeof(route),
+             "{apiVersion: kuma.io/v1alpha1, kind: %s, metadata: {name: podinfo, namespace: test},"
+             " spec: {targetRef: {kind: Mesh}, %s}}",
+             users_routes[_i].kind, users_routes[_i].spec);
+    opworld_apply(&w, route);
+    opworld_apply(&w, opworld_podinfo);
+    opworld_apply(&w, in_kuma);
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), loss ? "Initializing" : "Initialized");
+    ck_assert(!loss || opworld_events_hold(&w, loss));
+    ck_assert(opworld_has(&w, "apps", "deployments", "podinfo-primary") == !loss);
+}
+END_TEST
+
 static const char *mesh_of_route(void)
 {
     const cJSON *route = simkube_get(w.k, "kuma.io", "meshhttproutes", "test", "podinfo");
@@ -264,6 +300,7 @@ static const struct test tests[] = {
     TEST(what_the_mesh_refuses_is_named_once),
     TEST(another_field_that_the_mesh_does_not_know_is_named_once),
     TEST(kuma_without_traffic_routes_is_there),
+    TEST_EACH(a_canary_in_kuma_replaces_no_route_that_does_more, users_routes),
     TEST(routes_in_kuma_follow_their_canary_to_another_mesh),
     TEST(an_old_kuma_gets_traffic_routes_until_it_is_upgraded),
 };
