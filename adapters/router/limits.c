@@ -84,7 +84,13 @@ static void impossible_strategy(const struct search *s)
 static void bypassed(const struct search *s, bool tls, bool headless)
 {
     const struct service_spec *v = s->service;
+    const char *root = cJSON_GetStringValue(cJSON_GetArrayItem(v->hosts, 0));
 
+    /* Linkerd appends the namespace and the cluster's domain to a TrafficSplit's root Service. */
+    if (s->features == &features_linkerd && root != NULL && strpbrk(root, ".*") != NULL)
+        say(s, LIMIT_BYPASSED, false, ".spec.service.hosts", "remove hosts",
+            "Linkerd takes the first host for the name of a Service, so '%.80s' splits no traffic",
+            root);
     if (s->features->tcp && (tls || istio_is_tls(v->app_protocol, v->port_name)) &&
         !v->delegation && istio_serves(v->gateways, true))
         say(s, LIMIT_BYPASSED, false,

@@ -47,7 +47,7 @@ void provider_faults(const struct canary *canary, bool opaque, limit_found *foun
 /*
  * Call `found` if Istio's sidecars would ignore the route's weights, because the port is TLS or the
  * Service is headless. `tls` and `headless` describe the actual Service, and count in addition to
- * what the Canary declares.
+ * what the Canary declares. Also call it if Linkerd's TrafficSplit would name no Service.
  */
 void provider_bypasses(const struct canary *canary, bool tls, bool headless, limit_found *found,
                        void *ctx);
