@@ -277,9 +277,25 @@ static cJSON *with_record(const struct call *c, const cJSON *live, const cJSON *
     return annotations;
 }
 
+/*
+ * Should the `live` Upstream lose its selector? Gloo uses only those pods of the Service that match
+ * it too, so it finds none once the Service selects others. A selector that an earlier version
+ * wrote stays until it is outdated or a release runs, because an upgrade changes no route at rest.
+ */
+static bool drops_selector(const struct call *c, const cJSON *live, const cJSON *service)
+{
+    const cJSON *selector = json_at(live, "spec", "kube", "selector", NULL);
+
+    return !json_is_empty(selector) &&
+           (strcmp(c->phase, "Progressing") == 0 ||
+            !json_equal(selector, json_at(service, "spec", "selector", NULL)));
+}
+
 static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *config,
                             const char *name)
 {
+    const cJSON *selector =
+        deviates(c->options, ALL_SETTINGS) ? NULL : json_at(service, "spec", "selector", NULL);
     cJSON *spec = build_object(NULL);
 
     for (const cJSON *m = build_members(json_get(config, "spec")); m != NULL; m = m->next) {
@@ -290,7 +306,7 @@ static cJSON *make_upstream(struct call *c, const cJSON *service, const cJSON *c
         spec, "kube",
         build_object("serviceName", build_str(json_text(json_get(service, "metadata"), "name")),
                      "serviceNamespace", build_str(c->ns), "servicePort", build_int(c->port),
-                     "selector", build_copy(json_at(service, "spec", "selector", NULL)), NULL));
+                     "selector", build_copy(selector), NULL));
     return call_new_object(c, &RESOURCE_GLOO_UPSTREAM, name, NULL, with_record(c, NULL, config),
                            spec);
 }
@@ -321,7 +337,8 @@ static cJSON *replacement(const cJSON *had, const cJSON *wanted)
 }
 
 /* All settings follow the user's Upstream, not only how the load is balanced. */
-static void sync_settings(struct call *c, const cJSON *live, const cJSON *config, const char *name)
+static void sync_settings(struct call *c, const cJSON *live, const cJSON *config,
+                          const cJSON *service, const char *name)
 {
     const cJSON *had = json_at(live, "metadata", "annotations", NULL);
     cJSON *changed = build_object(NULL);
@@ -341,6 +358,8 @@ static void sync_settings(struct call *c, const cJSON *live, const cJSON *config
         if (is_given && json_at(config, "spec", m->string, NULL) == NULL)
             build_set(changed, m->string, cJSON_CreateNull());
     }
+    if (drops_selector(c, live, service))
+        build_set(changed, "kube", build_object("selector", or_abort(cJSON_CreateNull()), NULL));
     if (!maps_equal(had, annotations))
         patch_upstream(c, live, name, changed, replacement(had, annotations));
     else if (changed->child != NULL)
@@ -391,8 +410,10 @@ static int reconcile_upstream(struct call *c, const char *role, const char *serv
         plan_write(c->plan, WRITE_POST, &RESOURCE_GLOO_UPSTREAM, name,
                    make_upstream(c, service, config, name),
                    "upstream %s.%s create query error: ", name, c->ns);
+    else if (deviates(c->options, ALL_SETTINGS))
+        sync_settings(c, live, config, service, name);
     else
-        (deviates(c->options, ALL_SETTINGS) ? sync_settings : sync_upstream)(c, live, config, name);
+        sync_upstream(c, live, config, name);
 out:
     json_free(service);
     json_free(live);

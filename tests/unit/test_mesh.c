@@ -1,5 +1,7 @@
 /* What the operator says of a mesh that is not there, or is older than a field. */
 #include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json.h"
@@ -293,6 +295,116 @@ START_TEST(an_old_kuma_gets_traffic_routes_until_it_is_upgraded)
 }
 END_TEST
 
+/* Gloo takes only those pods of a Service that the Upstream's own selector matches too. */
+static void expect_upstreams_to_reach_pods(struct opworld *world)
+{
+    static const char *const pairs[][2] = {{"test-web-primaryupstream-80", "web-primary"},
+                                           {"test-web-canaryupstream-80", "web-canary"}};
+
+    for (size_t i = 0; i < COUNT(pairs); i++) {
+        const cJSON *upstream =
+            simkube_get(world->k, "gloo.solo.io", "upstreams", "test", pairs[i][0]);
+        const cJSON *service = simkube_get(world->k, "", "services", "test", pairs[i][1]);
+        const cJSON *selector = json_at(upstream, "spec", "kube", "selector", NULL);
+
+        ck_assert_ptr_nonnull(upstream);
+        ck_assert_msg(!selector || json_equal(selector, json_at(service, "spec", "selector", NULL)),
+                      "%s selects other pods than its Service", pairs[i][0]);
+    }
+}
+
+static void install_with_gloo(const char *target)
+{
+    char text[500];
+
+    opworld_add_kind(&w, &RESOURCE_GLOO_UPSTREAM);
+    opworld_add_kind(&w, &RESOURCE_GLOO_ROUTE_TABLE);
+    snprintf(text, sizeof(text),
+             "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, namespace: "
+             "test}, spec: {provider: gloo, targetRef: %s, service: {name: web, port: 80}, "
+             "analysis: {interval: 10s, threshold: 2, maxWeight: 40, stepWeight: 20}}}",
+             target);
+    opworld_apply(&w, text);
+    opworld_run_for(&w, 60000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Initialized");
+}
+
+/* Give an Upstream the selector of its Service, as Flagger and earlier versions do. */
+static void copy_selector(const char *side)
+{
+    char name[40], path[120], patch[200];
+    char *selector;
+
+    snprintf(name, sizeof(name), "web-%s", side);
+    selector = json_print(
+        json_at(simkube_get(w.k, "", "services", "test", name), "spec", "selector", NULL));
+    snprintf(path, sizeof(path),
+             "/apis/gloo.solo.io/v1/namespaces/test/upstreams/test-%supstream-80", name);
+    snprintf(patch, sizeof(patch), "{\"spec\":{\"kube\":{\"selector\":%s}}}", selector);
+    opworld_patch(&w, path, patch);
+    free(selector);
+}
+
+static void install_new_or_upgrade(const char *target, bool upgrades)
+{
+    install_with_gloo(target);
+    if (upgrades) {
+        copy_selector("primary");
+        copy_selector("canary");
+    }
+}
+
+START_TEST(upstreams_of_gloo_reach_the_pods_of_a_released_service)
+{
+    static struct opworld_act seconds[121];
+
+    opworld_apply(&w, "{apiVersion: v1, kind: Service, metadata: {name: web, namespace: test}, "
+                      "spec: {selector: {app: v1}, ports: [{port: 80}]}}");
+    install_new_or_upgrade("{apiVersion: v1, kind: Service, name: web}", _i);
+    opworld_patch(&w, "/api/v1/namespaces/test/services/web",
+                  "{\"spec\":{\"selector\":{\"app\":\"v2\"}}}");
+    for (size_t i = 0; i + 1 < COUNT(seconds); i++)
+        seconds[i] =
+            (struct opworld_act){w.now_ms + (int64_t)i * 1000, expect_upstreams_to_reach_pods};
+    w.acts = seconds;
+    opworld_run_for(&w, 120000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+}
+END_TEST
+
+START_TEST(upstreams_of_gloo_follow_another_target)
+{
+    opworld_apply(&w, opworld_podinfo);
+    opworld_apply(&w, "{apiVersion: apps/v1, kind: Deployment, metadata: {name: next, namespace: "
+                      "test}, spec: {selector: {matchLabels: {app: next}}, template: {metadata: "
+                      "{labels: {app: next}}, spec: {containers: [{name: a, image: a}]}}}}");
+    install_new_or_upgrade("{apiVersion: apps/v1, kind: Deployment, name: podinfo}", _i);
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  "{\"spec\":{\"targetRef\":{\"name\":\"next\"}}}");
+    opworld_run_for(&w, 120000);
+    ck_assert(opworld_has(&w, "apps", "deployments", "next-primary"));
+    expect_upstreams_to_reach_pods(&w);
+}
+END_TEST
+
+/* This edit is what `coalmine abort` advises while the operator is down. */
+START_TEST(upstreams_of_gloo_follow_a_rollback_by_hand)
+{
+    opworld_apply(&w, opworld_podinfo);
+    install_new_or_upgrade("{apiVersion: apps/v1, kind: Deployment, name: podinfo}", _i);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    while (json_int(json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"),
+                             "status"),
+                    "canaryWeight", 0) == 0) {
+        ck_assert_int_lt(w.now_ms, 200000);
+        opworld_run_for(&w, 6000);
+    }
+    opworld_patch(&w, "/api/v1/namespaces/test/services/web-canary",
+                  "{\"spec\":{\"selector\":{\"app\":\"podinfo-primary\"}}}");
+    expect_upstreams_to_reach_pods(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("mesh", .setup = setup, .teardown = teardown),
     TEST(a_mesh_that_is_not_there_is_named_once_and_waited_for),
@@ -303,6 +415,9 @@ static const struct test tests[] = {
     TEST_EACH(a_canary_in_kuma_replaces_no_route_that_does_more, users_routes),
     TEST(routes_in_kuma_follow_their_canary_to_another_mesh),
     TEST(an_old_kuma_gets_traffic_routes_until_it_is_upgraded),
+    TEST_TIMES(upstreams_of_gloo_reach_the_pods_of_a_released_service, 2),
+    TEST_TIMES(upstreams_of_gloo_follow_another_target, 2),
+    TEST_TIMES(upstreams_of_gloo_follow_a_rollback_by_hand, 2),
 };
 
 int main(void)
