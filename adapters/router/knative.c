@@ -166,6 +166,12 @@ static cJSON *find_promoted(const struct call *c, const cJSON *service)
     return NULL;
 }
 
+/* Is the Service too new to have a revision? An empty annotation would stay for ever. */
+static bool waits_for_revision(const struct call *c, const cJSON *service)
+{
+    return deviates(c->options, REVISION_FIRST) && *newest_revision(service) == '\0';
+}
+
 static void annotate_primary(const struct call *c, cJSON *service)
 {
     cJSON *name = deviates(c->options, PINNED_IS_PRIMARY) ? find_promoted(c, service) : NULL;
@@ -183,7 +189,8 @@ static int knative_reconcile(struct call *c)
 
     if (code != 0)
         return code;
-    if (primary_revision(service) != NULL && !must_pin_again(c, service)) {
+    if (primary_revision(service) != NULL ? !must_pin_again(c, service)
+                                          : waits_for_revision(c, service)) {
         json_free(service);
         return 0;
     }

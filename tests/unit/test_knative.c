@@ -83,7 +83,7 @@ static const char *phase(void)
     return opworld_status(&w, "podinfo", "phase");
 }
 
-static void begin(void)
+static void create_world(void)
 {
     static struct opworld_act seconds[601];
 
@@ -95,6 +95,11 @@ static void begin(void)
         seconds[i] = (struct opworld_act){(int64_t)i * 1000 + 300, follow_traffic};
     w.acts = seconds;
     w.metric = 100;
+}
+
+static void begin(void)
+{
+    create_world();
     opworld_run_for(&w, 30000);
     ck_assert_str_eq(phase(), "Initialized");
 }
@@ -165,6 +170,21 @@ START_TEST(a_replaced_service_keeps_its_primary)
 }
 END_TEST
 
+START_TEST(a_recreated_service_gets_its_first_revision_as_the_primary)
+{
+    begin();
+    opworld_delete(&w, SERVICE);
+    opworld_apply(&w, "{apiVersion: serving.knative.dev/v1, kind: Service, metadata: {name: web, "
+                      "namespace: test}, spec: {traffic: " ALL_TO_LATEST "}}");
+    opworld_run_for(&w, 15000);
+    deploy("web-00001", NULL);
+    run_until("Succeeded");
+    w.metric = 50;
+    deploy("web-00003", NULL);
+    expect_end("Failed", "web-00001");
+}
+END_TEST
+
 START_TEST(a_sync_during_the_analysis_neither_stops_nor_promotes_it)
 {
     begin();
@@ -231,6 +251,7 @@ END_TEST
 static const struct test tests[] = {
     TEST_EACH(a_bad_revision_that_is_given_all_traffic_is_analysed, bypasses),
     TEST(a_replaced_service_keeps_its_primary),
+    TEST(a_recreated_service_gets_its_first_revision_as_the_primary),
     TEST_TIMES(a_sync_during_the_analysis_neither_stops_nor_promotes_it, 2),
     TEST(a_sync_does_not_bring_a_failed_revision_back),
     TEST(a_deploy_right_after_a_promotion_is_analysed),
