@@ -15,16 +15,22 @@ static int get_service(struct workload *p, cJSON **ret_service)
     return code;
 }
 
-/* Return the revision with the largest share of spec.traffic, where `latest` is the default. */
+/*
+ * Return the revision with the largest share of spec.traffic. Knative gives a share without a name
+ * to the latest ready revision. If none is ready yet, `latest` stands in.
+ */
 static const char *serving_revision(const cJSON *service, const char *latest)
 {
     const cJSON *traffic = json_at(service, "spec", "traffic", NULL), *largest = NULL;
+    const char *ready = json_text(json_get(service, "status"), "latestReadyRevisionName");
 
     for (const cJSON *t = traffic ? traffic->child : NULL; t != NULL; t = t->next) {
         if (json_int(t, "percent", 0) > json_int(largest, "percent", 0))
             largest = t;
     }
-    return *json_text(largest, "revisionName") ? json_text(largest, "revisionName") : latest;
+    if (*json_text(largest, "revisionName") != '\0')
+        return json_text(largest, "revisionName");
+    return *ready != '\0' ? ready : latest;
 }
 
 /* Remember the latest revision as the primary's. Where `pin`, pin the one that serves instead. */

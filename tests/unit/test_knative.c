@@ -185,6 +185,18 @@ START_TEST(a_recreated_service_gets_its_first_revision_as_the_primary)
 }
 END_TEST
 
+START_TEST(a_revision_that_never_started_does_not_become_the_primary)
+{
+    create_world();
+    opworld_patch(&w, SERVICE, "{\"status\":{\"latestReadyRevisionName\":\"web-00001\"}}");
+    opworld_patch(&w, IN_TEST "revisions/web-00002", "{\"status\":{\"conditions\":null}}");
+    opworld_run_for(&w, 30000);
+    ck_assert_int_eq(share_of("web-00001"), 100);
+    deploy("web-00003", NULL);
+    expect_end("Succeeded", "web-00003");
+}
+END_TEST
+
 START_TEST(a_sync_during_the_analysis_neither_stops_nor_promotes_it)
 {
     begin();
@@ -252,6 +264,7 @@ static const struct test tests[] = {
     TEST_EACH(a_bad_revision_that_is_given_all_traffic_is_analysed, bypasses),
     TEST(a_replaced_service_keeps_its_primary),
     TEST(a_recreated_service_gets_its_first_revision_as_the_primary),
+    TEST(a_revision_that_never_started_does_not_become_the_primary),
     TEST_TIMES(a_sync_during_the_analysis_neither_stops_nor_promotes_it, 2),
     TEST(a_sync_does_not_bring_a_failed_revision_back),
     TEST(a_deploy_right_after_a_promotion_is_analysed),
