@@ -172,6 +172,11 @@ void check_expected_name(struct loader *l, uint16_t canary, enum name_kind kind,
                          uint32_t line, uint32_t col);
 void check_expected_text(struct loader *l, uint16_t canary, enum note_kind kind,
                          const struct matcher *matcher, const struct node *n);
+/*
+ * Check whether `text` is a whole Event that ends in the name of a webhook or metric. Another name
+ * may begin with the same words, as "gate 2" begins with "gate".
+ */
+bool is_event_that_ends_in_name(struct loader *l, uint16_t canary, const char *text);
 /* reading.c: a source for each metric that has none, or an error where the model gives none. */
 void bind_metrics(struct loader *l, struct canary_draft *c);
 /* The sources for a run whose profile may send the queries differently. */

@@ -1,6 +1,7 @@
 /* Expectations against what happened. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/strbuf.h"
 #include "tools/scenario/scenario.h"
@@ -50,11 +51,23 @@ static bool mine(const struct judging *j, const struct row *row)
     return row->canary == j->e->canary;
 }
 
+/* Check whether `text` contains `words`, and not as part of a longer word, name or number. */
+static bool has_words(const char *text, const char *words)
+{
+    const size_t len = strlen(words);
+
+    for (const char *at = text; len > 0 && (at = strstr(at, words)) != NULL; at++)
+        if ((at == text || !is_name_char(at[-1]) || !is_name_char(at[0])) &&
+            (!is_name_char(at[len - 1]) || !is_name_char(at[len])))
+            return true;
+    return false;
+}
+
 static bool matched(const struct matcher *m, const char *text)
 {
     if (m->is_regex)
         return pattern_is_in(m->regex, text);
-    return strcmp(m->text, text) == 0;
+    return m->may_be_part ? has_words(text, m->text) : strcmp(m->text, text) == 0;
 }
 
 /* Does an Event or alert match, as it is worded today or as it once was? */

@@ -365,6 +365,8 @@ static void read_never_one(struct expecting *x, const char *key, const struct no
         e->state.phases = (uint32_t)1 << phase;
     } else if (strcmp(key, "event") == 0 && read_matcher(l, n, &e->never.matcher)) {
         e->state.fields = STATE_EVENT;
+        e->never.matcher.may_be_part =
+            !is_event_that_ends_in_name(l, x->canary, e->never.matcher.text);
         check_expected_text(l, x->canary, NOTE_EVENT, &e->never.matcher, n);
     } else if (strcmp(key, "alert") == 0 && read_matcher(l, n, &e->never.matcher)) {
         e->state.fields = STATE_ALERT;

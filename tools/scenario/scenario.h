@@ -51,6 +51,7 @@ struct scenario_options {
 struct matcher {
     const char *text; /* as written, slashes included */
     bool is_regex;
+    bool may_be_part;      /* a plain text also matches some whole words of a message */
     struct pattern *regex; /* of is_regex; freed by scenario_free */
 };
 
