@@ -37,4 +37,11 @@ test_a_forbidden_event_does_not_match_a_webhook_with_a_longer_name() {
     exits 1 "$coalmine" test s.yaml
 }
 
+test_a_slow_canary_without_a_scenario_is_simulated_to_its_end() {
+    echo '{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: shop}, spec: {provider: istio, service: {port: 80},
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}, analysis: {interval: 30m, threshold: 2, maxWeight: 50, stepWeight: 10}}}' >c.yaml
+    exits 0 "$coalmine" simulate c.yaml
+    says 'Promotion completed!'
+}
+
 run_cases

@@ -11,9 +11,11 @@
 #include "tools/scenario/objects.h"
 #include "tools/scenario/typed_date.h"
 #include "engine/calendar.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 
 #define DEFAULT_LIMIT_MS (2 * 3600 * 1000)
+#define SLOW_TICKS_MAX 1000 /* the most ticks that a slow release gets instead */
 
 const char *const profile_names[] = {"default", "flagger-1.44", NULL};
 
@@ -318,6 +320,21 @@ static ms_t annotated_ms(const struct spec *spec, ms_t at_ms)
            (start_ms == MS_NEVER ? 0 : start_ms - at_ms);
 }
 
+/*
+ * Return how long a run allows for the ordinary ticks of a release. Plain manifests get twice the
+ * time of those ticks if that is more than the default. A user's scenario keeps the default,
+ * because the trace and the counts of a blocked release depend on it.
+ */
+static ms_t allowed_ms(const struct loader *l, const struct spec *spec)
+{
+    const ms_t interval_ms = spec->analysis.interval_ms;
+    const ms_t ordinary_ms = pace_release_ms(spec) - pace_long_checks(spec) * interval_ms;
+
+    if (!l->scenario->manifest_only && !l->options->healthy)
+        return DEFAULT_LIMIT_MS;
+    return most(DEFAULT_LIMIT_MS, 2 * least(ordinary_ms, SLOW_TICKS_MAX / 2 * interval_ms));
+}
+
 static ms_t epoch_of(const struct loader *l)
 {
     return l->clock_ms > 0 ? l->clock_ms : SIM_EPOCH_MS;
@@ -326,7 +343,7 @@ static ms_t epoch_of(const struct loader *l)
 /* A time that the file names lies within the run, unless `limit` says otherwise. */
 static ms_t limit_of(struct loader *l)
 {
-    ms_t last = l->last_change_ms, longer_ms = 0;
+    ms_t last = l->last_change_ms, longer_ms = DEFAULT_LIMIT_MS;
 
     if (l->limit_ms != MS_NEVER)
         return l->limit_ms;
@@ -344,11 +361,11 @@ static ms_t limit_of(struct loader *l)
     }
     for (size_t i = 0; i < l->canaries.count; i++) {
         const struct spec *spec = draft_at(l, i)->spec;
-        ms_t ms = spec ? annotated_ms(spec, epoch_of(l) + last) : 0;
+        ms_t ms = spec ? annotated_ms(spec, epoch_of(l) + last) + allowed_ms(l, spec) : 0;
 
         longer_ms = ms > longer_ms ? ms : longer_ms;
     }
-    return last + longer_ms + DEFAULT_LIMIT_MS;
+    return last + longer_ms;
 }
 
 static void make_run(struct loader *l, const struct run_draft *draft, struct scenario_run *out)
