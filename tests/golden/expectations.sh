@@ -44,4 +44,48 @@ test_a_slow_canary_without_a_scenario_is_simulated_to_its_end() {
     says 'Promotion completed!'
 }
 
+reported() { # TEXT: the scenario passes with this note, and fails --require-expect
+    exits 0 "$coalmine" test s.yaml
+    says "$1"
+    exits 1 "$coalmine" test --require-expect s.yaml
+    says "$1"
+}
+passes() { # LINE...
+    scenario "$@"
+    exits 0 "$coalmine" test --require-expect s.yaml
+}
+
+test_a_release_that_the_limit_cuts_off_is_reported() {
+    interval=30m scenario 'expect: {never: {phase: Succeeded}}'
+    reported 'the run ended while the release was still advancing'
+    echo 'limit: 6h' >>s.yaml
+    exits 1 "$coalmine" test s.yaml
+    says 'phase was Succeeded'
+    interval=30m passes 'until: 2h' 'expect: {never: {phase: Succeeded}}'
+    interval=30m passes 'expect: {states: [{at: 1h, phase: Progressing}]}'
+    interval=15m passes 'hooks: {gate: closed}' 'expect: {never: {phase: Succeeded}}'
+    interval=15m passes 'timeline: [{at: 0s, deploy: v2}, {at: 20m, command: pause}]' 'expect: {promoted: v1}'
+}
+
+test_a_deadline_that_a_hanging_release_meets_is_reported() {
+    local stated
+    scenario 'hooks: {gate: closed}' 'expect: {finished: {before: 10m}}'
+    reported 'the release has not ended'
+    for stated in 'phase: WaitingPromotion' 'canaryWeight: 50' 'states: [{at: 1h, phase: WaitingPromotion}]' 'events: [/promotion approval/]'; do
+        passes 'hooks: {gate: closed}' "expect: {finished: {before: 10m}, $stated}"
+    done
+    passes 'expect: {finished: {before: 10m}}'
+}
+
+test_a_timeline_without_a_deploy_is_reported() {
+    local down='timeline: [{at: 3m, pods: {canary: down}}]'
+    scenario "$down" 'expect: {promoted: v1, never: {phase: Succeeded}}'
+    reported 'the timeline has no deploy'
+    passes "$down" 'expect: {rollouts: 0}'
+    passes "$down" 'expect: {phase: Initialized}'
+    passes 'timeline: []' 'expect: {never: {phase: Progressing}}'
+    passes 'timeline: [{at: 3m, scale: 5}]' 'expect: {promoted: v1}'
+    passes 'timeline: [{at: 3m, pods: {primary: down}}]' 'until: 5m' 'expect: {outage: 2m}'
+}
+
 run_cases

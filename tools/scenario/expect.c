@@ -684,28 +684,3 @@ bool scenario_expects_event(const struct scenario_run *run, const struct row *ev
     }
     return false;
 }
-
-const char *scenario_idle(const struct scenario_run *run, const struct record *record)
-{
-    bool deploys = false;
-
-    if (run->expect_count == 0)
-        return "it expects nothing";
-    for (uint32_t i = 0; i < run->plan.change_count; i++)
-        deploys = deploys || run->plan.changes[i].kind == CHANGE_DEPLOY;
-    if (!deploys)
-        return NULL;
-    for (uint32_t i = 0; i < run->expect_count; i++)
-        if (run->expects[i].kind == EXPECT_COUNTS && run->expects[i].counted == COUNT_ROLLOUTS)
-            return NULL;
-    for (size_t i = 0; i < record->count; i++) {
-        const struct row *row = &record->rows[i];
-        bool initialized = run->plan.canaries[row->canary].world.initialized;
-
-        if (row->kind == ROW_ROLLOUT ||
-            (row->kind == ROW_STATUS &&
-             row->u.status.after.phase != (initialized ? PHASE_INITIALIZED : PHASE_INITIALIZING)))
-            return NULL;
-    }
-    return "no rollout took place";
-}

@@ -378,6 +378,7 @@ static void make_run(struct loader *l, const struct run_draft *draft, struct sce
         make_canary_plan(l, draft_at(l, i), draft, &plans[i]);
     out->label = draft->label;
     out->line = draft->line;
+    out->states_end = l->until_ms != MS_NEVER || l->limit_ms != MS_NEVER;
     out->expects = draft->expects.items;
     out->expect_count = (uint32_t)draft->expects.count;
     out->options.seed = draft->seed;

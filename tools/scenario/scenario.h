@@ -140,7 +140,8 @@ struct scenario_run {
     struct sim_options options;
     const struct expectation *expects;
     uint32_t expect_count;
-    uint32_t line; /* where the run stands in the file */
+    uint32_t line;   /* where the run stands in the file */
+    bool states_end; /* the file has `until` or `limit` */
 };
 
 struct scenario {
@@ -199,10 +200,11 @@ void scenario_judge(const struct scenario_run *run, const struct record *record,
 bool scenario_expects_event(const struct scenario_run *run, const struct row *event);
 
 /*
- * Why a run that met its expectations says little: it has none, or nothing came of what it deployed
- * (unless it expects `rollouts: 0`). NULL = it says something.
+ * Why a run that met its expectations says little: it has none, no release took place (unless it
+ * expects that), or the run ended before the release did. NULL = it says something.
  */
-const char *scenario_idle(const struct scenario_run *run, const struct record *record);
+const char *scenario_idle(const struct scenario_run *run, const struct record *record,
+                          const struct canary_result *results);
 
 /*
  * A scenario of the user's has a service of its own. If it assumes another scrape interval than
