@@ -88,4 +88,12 @@ test_a_timeline_without_a_deploy_is_reported() {
     passes 'timeline: [{at: 3m, pods: {primary: down}}]' 'until: 5m' 'expect: {outage: 2m}'
 }
 
+test_a_metric_that_an_edit_adds_reads_the_model() {
+    scenario 'model: {requests: 100, versions: {v2: {latency: {p50: 900ms, p99: 2s}}}}' 'timeline:' \
+        '  - {at: 0s, edit: {analysis: {metrics: [{name: request-duration, thresholdRange: {max: 500}, interval: 1m}]}}}' \
+        '  - {at: 1m, deploy: v2}' 'expect: {phase: Failed}'
+    exits 0 "$coalmine" test --require-expect s.yaml
+    says 'rolled back because request-duration was 2s'
+}
+
 run_cases
