@@ -96,4 +96,20 @@ test_a_metric_that_an_edit_adds_reads_the_model() {
     says 'rolled back because request-duration was 2s'
 }
 
+test_fields_without_effect_are_reported() {
+    scenario 'timeline: [{at: 0s, deploy: v2}, {at: 3m, close: gate, for: 30s}, {at: 3m, fail: save, for: 1m}]' \
+        'model: {requests: 100, versions: {v2: {warmup: {errors: 50%}, coldPods: {for: 1m, errors: 0.1%}}}}' 'expect: {rollouts: 1}'
+    exits 0 "$coalmine" test s.yaml
+    says "timeline[1]: \`for\` has no effect without \`fail\`"
+    says "warmup: \`errors\` has no effect without \`for\`"
+    equals "$(cat "$out" "$err" | grep -c 'warning: ')" 2
+}
+
+test_an_expectation_for_the_first_of_several_canaries_is_reported() {
+    printf '%s\n' 'canary: [{name: a, skipAnalysis: true, analysis: {}}, {name: b, skipAnalysis: true, analysis: {}}]' \
+        'expect: {never: {phase: Failed}, canaries: {b: {promoted: v2}}}' >s.yaml
+    exits 0 "$coalmine" test s.yaml
+    says 'are checked only for Canary a'
+}
+
 run_cases

@@ -40,6 +40,9 @@ void field_key_error(struct field_reader *r, const struct member *m, const char 
  * the nearest name. False when it is no map at all.
  */
 bool field_map(struct field_reader *r, const struct node *n, const char *const *names);
+/* Warn about each of `names` (NULL-terminated) that the map `n` has without the field `needed`. */
+void field_needs(struct field_reader *r, const struct node *n, const char *const *names,
+                 const char *needed, const char *hint);
 bool field_is_map(struct field_reader *r, const struct node *n);
 bool field_is_list(struct field_reader *r, const struct node *n);
 

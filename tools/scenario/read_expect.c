@@ -524,6 +524,10 @@ void read_expect(struct loader *l, const struct node *n, struct grow *expectatio
                         "there are several Canaries: say which one is meant");
         else if (l->canaries.count > 0)
             read_block(&x, n);
+        if (canaries && l->canaries.count > 1 && n->u.map.count > 1)
+            field_warning(&l->r, n, "write them under each Canary that they are meant for",
+                          "the expectations beside `canaries` are checked only for Canary %s",
+                          draft_at(l, 0)->name);
         field_enter(&l->r, "canaries");
         for (size_t i = 0; canaries && field_is_map(&l->r, canaries) && i < canaries->u.map.count;
              i++) {

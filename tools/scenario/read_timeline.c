@@ -400,6 +400,8 @@ static bool read_entry(struct loader *l, const struct node *n, struct entry *e)
     e->canary = UINT16_MAX;
     if (!field_map(&l->r, n, names))
         return false;
+    field_needs(&l->r, n, (const char *const[]){"for", "calls", "chance", NULL}, "fail",
+                "other actions last until a later entry undoes them");
     field_enter(&l->r, "at");
     if (!node_get(n, "at"))
         field_error(&l->r, n, "add `at: 5m`", "the entry has no time");
