@@ -112,4 +112,16 @@ test_an_expectation_for_the_first_of_several_canaries_is_reported() {
     says 'are checked only for Canary a'
 }
 
+test_a_forbidden_event_in_the_wrong_case_gets_a_warning() {
+    local text
+    for text in '/rolling back/' 'rolling back' '/rolling back/i'; do
+        scenario "expect: {never: {event: '$text'}}"
+        exits 0 "$coalmine" test s.yaml
+        says 'write /(?i)TEXT/'
+    done
+    scenario "expect: {never: {event: ['/(?i)rolling back/', /Rolling back/, /connection refused/, Rolling back]}}"
+    exits 0 "$coalmine" test s.yaml
+    does_not_say 'warning'
+}
+
 run_cases

@@ -172,6 +172,9 @@ void check_expected_name(struct loader *l, uint16_t canary, enum name_kind kind,
                          uint32_t line, uint32_t col);
 void check_expected_text(struct loader *l, uint16_t canary, enum note_kind kind,
                          const struct matcher *matcher, const struct node *n);
+/* Warn if a text under never.event misses its Event only by upper and lower case. */
+void check_forbidden_event(struct loader *l, uint16_t canary, const struct matcher *matcher,
+                           const struct node *n);
 /*
  * Check whether `text` is a whole Event that ends in the name of a webhook or metric. Another name
  * may begin with the same words, as "gate 2" begins with "gate".

@@ -368,6 +368,7 @@ static void read_never_one(struct expecting *x, const char *key, const struct no
         e->never.matcher.may_be_part =
             !is_event_that_ends_in_name(l, x->canary, e->never.matcher.text);
         check_expected_text(l, x->canary, NOTE_EVENT, &e->never.matcher, n);
+        check_forbidden_event(l, x->canary, &e->never.matcher, n);
     } else if (strcmp(key, "alert") == 0 && read_matcher(l, n, &e->never.matcher)) {
         e->state.fields = STATE_ALERT;
         check_expected_text(l, x->canary, NOTE_ALERT, &e->never.matcher, n);
