@@ -145,6 +145,24 @@ test_with_require_expect_a_scenario_settles_a_doubt() {
     echo '{canary: {from: app, name: shop}, metrics: {errors: bad}, expect: {phase: Failed}}' >a.yaml
     tested 0 'not tested' a.yaml --require-expect
 }
+test_with_require_expect_a_promotion_settles_nothing() {
+    policy errors 'max: 1' 'workload:errors:ratio1m'
+    echo '{canary: {from: app, name: shop}, metrics: {errors: good}, expect: {phase: Succeeded}}' >a.yaml
+    tested 0 '1 passed' a.yaml
+    tested 1 'none of its scenarios rolls a release back' a.yaml --require-expect
+    policy errors 'max: 1' 'workload:errors:ratio1m' latency 'max: 0.5' "$(latency "$new")"
+    sed -i 's/errors: good/&, latency: good/' a.yaml
+    tested 1 'none of its scenarios rolls a release back' a.yaml --require-expect
+    sed 's/errors: good/errors: bad/; s/Succeeded/Failed/' a.yaml >b.yaml
+    tested 0 '3 passed' a.yaml b.yaml --require-expect
+}
+test_with_require_expect_a_suspended_canary_needs_no_rollback() {
+    policy errors 'max: 1' "$(errors "$new")"
+    sed -i 's/provider: istio/&, suspend: true/' app/canary.yaml
+    tested 1 'because it is suspended' --require-expect
+    echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {rollouts: 0}}' >a.yaml
+    tested 0 'because it is suspended' a.yaml --require-expect
+}
 test_a_metric_of_both_versions_stops_nothing() {
     for both in 'namespace="prod"' 'service="shop"' 'pod=~"shop-.*"'; do
         policy errors 'max: 1' "$(errors "$both")"
