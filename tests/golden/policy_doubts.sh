@@ -129,6 +129,12 @@ test_scenarios_replace_the_four_releases_and_say_so_once() {
     tested 0 '2 passed' a.yaml b.yaml
     equals "$(grep -c 'not with the standard releases' "$out")" 1
 }
+test_a_scenario_hides_no_misspelt_name() {
+    policy errors 'max: 1' "$(errors "$new")"
+    echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
+    tested 0 '2 passed' a.yaml --require-expect --name prod/shop
+    tested 3 'no Canary shpo in the files' a.yaml --require-expect --name shpo
+}
 test_with_require_expect_a_scenario_hides_no_failure() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
     policy errors 'max: 90' "$(errors "$new")"
