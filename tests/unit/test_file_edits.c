@@ -30,6 +30,37 @@ START_TEST(advice_fills_an_empty_map)
 }
 END_TEST
 
+#define LIST(first, second) "items:\n- spec: {analysis: " first "}\n- spec: {analysis: " second "}\n"
+
+static const struct {
+    const char *text;
+    size_t item;
+    bool is_edited;
+} lists[] = {
+    {LIST("&a {threshold: 2}", "*a"), 0, false},
+    {LIST("&a {threshold: 2}", "*a"), 1, false},
+    {LIST("&a {interval: 1m}", "{<<: *a}"), 0, false},
+    {LIST("&a {threshold: 2}", "{<<: *a, threshold: 4}"), 0, true},
+    {LIST("{threshold: 2}", "{threshold: 2}"), 1, true},
+};
+
+START_TEST(advice_changes_no_other_object_of_a_list)
+{
+    static const struct advice advice = {
+        .count = 1, .changes = {{.field_count = 1, .fields = {{"analysis.threshold", "3"}}}}};
+    struct arena *arena = arena_new(0);
+    const char *text = lists[_i].text;
+    const struct node *items = node_get(yaml_read_map(arena, text, NULL), "items");
+    const struct document canary = {
+        .source = text, .source_len = strlen(text), .root = items->u.list.items[lists[_i].item]};
+    struct strbuf out = STRBUF_INIT;
+
+    ck_assert(file_change_apply(&out, arena, &canary, &advice) == lists[_i].is_edited);
+    strbuf_release(&out);
+    arena_free(arena);
+}
+END_TEST
+
 static const char *const line_ends[] = {"\n", "\r\n", "\r", "\xc2\x85", "\u2028", "\u2029"};
 
 START_TEST(edits_count_lines_as_the_parser_does)
@@ -55,6 +86,7 @@ END_TEST
 
 static const struct test tests[] = {
     TEST_EACH(advice_fills_an_empty_map, without_annotations),
+    TEST_EACH(advice_changes_no_other_object_of_a_list, lists),
     TEST_EACH(edits_count_lines_as_the_parser_does, line_ends),
 };
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/yaml/yaml_edit.h"
 
 #define CONTEXT 3
@@ -48,6 +49,48 @@ static void edit(struct yaml_edits *e, const struct node *n, const cJSON *wanted
     }
 }
 
+/* Check whether the trees `a` and `b` are equal, apart from the map that begins at `place`. */
+static bool is_same_elsewhere(const struct node *a, const struct node *b, const struct node *place)
+{
+    bool same = a->kind == b->kind;
+
+    if (same && a->kind == NODE_MAP) {
+        if (a->line == place->line && a->col == place->col)
+            return true;
+        same = a->u.map.count == b->u.map.count;
+        for (size_t i = 0; same && i < a->u.map.count; i++)
+            same = is_same_elsewhere(a->u.map.members[i].value, b->u.map.members[i].value, place);
+    } else if (same && a->kind == NODE_LIST) {
+        same = a->u.list.count == b->u.list.count;
+        for (size_t i = 0; same && i < a->u.list.count; i++)
+            same = is_same_elsewhere(a->u.list.items[i], b->u.list.items[i], place);
+    } else if (same) {
+        same = part_is(a->text, a->text_len, b->text);
+    }
+    return same;
+}
+
+/*
+ * Check whether the text `after` leaves the other objects of the Canary's file as they are. Those
+ * of one List may share an anchor with the Canary.
+ */
+static bool spares_others(struct arena *arena, const struct document *canary,
+                          const struct node *place, const char *after)
+{
+    struct documents was = {0}, is = {0};
+    struct diags ignored;
+    bool ok;
+
+    diags_init(&ignored, arena);
+    ok = node_parse_all(arena, &ignored, "", canary->source, canary->source_len, NULL, &was) == 0 &&
+         node_parse_all(arena, &ignored, "", after, strlen(after), NULL, &is) == 0 &&
+         was.count == is.count;
+    for (size_t i = 0; ok && i < was.count; i++)
+        ok = is_same_elsewhere(was.items[i].root, is.items[i].root, place);
+    diags_release(&ignored);
+    return ok;
+}
+
 bool file_change_apply(struct strbuf *out, struct arena *arena, const struct document *canary,
                        const struct advice *advice)
 {
@@ -66,7 +109,8 @@ bool file_change_apply(struct strbuf *out, struct arena *arena, const struct doc
     yaml_edits_release(&e);
     after = ok ? yaml_read_map(arena, strbuf_str(out), canary->root) : NULL;
     got = after ? node_to_json(after) : NULL;
-    ok = got && json_equal(got, wanted) && !out->failed;
+    ok = got && json_equal(got, wanted) && !out->failed &&
+         spares_others(arena, canary, before, strbuf_str(out));
     json_free(got);
     json_free(wanted);
     return ok;
