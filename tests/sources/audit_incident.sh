@@ -56,6 +56,7 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b last=9b7d6c5f4
     service stormed "$during ? 60000 : 6000" "$during ? 0.3 : 0.001" 0
     service unending 6000 'm > 0 ? 0.3 : 0.001' 0
     service late 6000 'm > 10 && m < 50 ? 0.08 : 0.001' 0
+    service creeping 6000 'm > 12 && m < 40 ? 0.3 : 0.001' 'm > 0 && m < 0.5 ? 0.5 : 0' # a cold start, and then a leak
     # A Canary has rolled one release back, and promoted its fix.
     service caught 6000 0.001 0
     service caught 'm > 0 && m < 6 ? 600 : -1' 0.3 0 $new-aaaaa
@@ -566,6 +567,16 @@ test_a_saved_slowdown_begins_when_the_real_one_did() {
     # Half of the requests take 1 to 2.5 s, so the 99th percentile is 2.47 s.
     after_edit 0 's/stepWeight: 10/stepWeight: 2/; s/max: 500/max: 2400/'
     after_edit 1 's/stepWeight: 10/stepWeight: 2/; s/max: 500/max: 2500/'
+}
+
+test_a_mild_start_does_not_move_a_saved_fault_into_the_analysis() {
+    canary creeping
+    replay 1 "${fetch[@]}" --save tests/creeping.yaml
+    says 'a failing test'
+    does_not_say disagrees
+    # The fault begins after 12 minutes, and the last check is after 5.
+    after_edit 1 's|namespace: shop|&, annotations: {coalmine.dev/watch: 5m}|'
+    after_edit 0 's|namespace: shop|&, annotations: {coalmine.dev/watch: 15m}|'
 }
 
 test_a_saved_incident_has_the_errors_of_the_new_version() {

@@ -160,11 +160,40 @@ static int choose_slowdown(const struct incident *x, const struct incident_figur
                      factor_between(usual.mean_ms, f->mean_ms, x->allowed_mean_ms));
 }
 
+static bool breaks_a_bound(const struct incident *x, uint32_t slot)
+{
+    const struct incident_figures f =
+        incident_measure(x, x->history, (struct slots){slot, slot + 1});
+
+    return f.errors > x->allowed_errors || f.latency_ms > x->allowed_latency_ms ||
+           f.mean_ms > x->allowed_mean_ms;
+}
+
+/*
+ * Return the slots of the fault. With saved->skips_mild_start, they begin when the version first
+ * breaks a bound for as long as a rollback takes, if it ever does.
+ */
+static struct slots find_fault(const struct saved_incident *saved)
+{
+    const struct incident *x = saved->x;
+    const struct analysis_spec *a = &saved->setup->source.canary.spec.analysis;
+    const struct slots worse = incident_period_worse(x->history, &x->period);
+    uint32_t first = worse.first;
+
+    for (uint32_t i = worse.first; saved->skips_mild_start && i < worse.end; i++) {
+        if (!breaks_a_bound(x, i))
+            first = i + 1;
+        else if ((i + 1 - first) * x->history->step_ms >= a->threshold * a->interval_ms)
+            return (struct slots){first, worse.end};
+    }
+    return worse;
+}
+
 void incident_add_bad_version(struct strbuf *out, const struct saved_incident *saved)
 {
     const struct incident *x = saved->x;
     const struct spec *spec = &saved->setup->source.canary.spec;
-    const struct slots worse = incident_period_worse(x->history, &x->period);
+    const struct slots worse = find_fault(saved);
     const struct incident_figures f = incident_measure(x, x->history, worse);
     const ms_t healthy_ms = (worse.first - x->period.during.first) * x->history->step_ms;
     /* An onset counts from the start of the pods, and the replay from their first request. */

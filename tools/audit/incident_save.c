@@ -242,6 +242,11 @@ static int run_both(struct saving *v)
     if (!v->control.passes)
         find_unrelated_metrics(&v->saved, &v->record);
     rc = run_scenario(v, &v->incident);
+    if (rc == 0 && v->incident.passes && v->saved.x->promoted > 0.5) {
+        /* The average has moved a late fault into the analysis, which the real version passed. */
+        v->saved.skips_mild_start = true;
+        rc = run_scenario(v, &v->incident);
+    }
     if (rc != 0 || !v->incident.passes)
         return rc;
     find_weights(&v->saved, &v->record);

@@ -23,6 +23,7 @@ struct saved_incident {
     const char *folder;                       /* of both files; it exists */
     const char *series;                       /* the file of the MetricSeries, or NULL */
     const char *why_good[POLICY_METRICS_MAX]; /* by metric: why it always passes; or NULL */
+    bool skips_mild_start;                    /* the fault begins when it breaks a bound */
     bool limits_weight;                       /* a trial run was rolled back, with these steps: */
     int32_t first_weight, top_weight;
 };
