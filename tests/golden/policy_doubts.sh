@@ -55,6 +55,30 @@ test_the_selector_of_the_deployment_removes_a_doubt() {
       spec: {selector: {matchLabels: {app: store}}, template: {metadata: {labels: {app: store}}}}}' >app/deployment.yaml
     tested 0 'stops 50% errors'
 }
+deployment() { # SELECTOR OTHER_LABELS
+    echo "{apiVersion: apps/v1, kind: Deployment, metadata: {name: shop, namespace: prod},
+      spec: {selector: {matchLabels: {$1}}, template: {metadata: {labels: {$1, $2}}}}}" >app/deployment.yaml
+}
+test_a_label_that_the_primary_copies_is_doubted() {
+    local matchers
+    for matchers in 'app="shop"' 'destination_app="shop"' 'track="canary"' 'app="shop", track="canary"'; do
+        policy errors 'max: 1' "$(errors "$matchers")"
+        deployment 'app.kubernetes.io/name: shop' 'app: shop, track: canary'
+        tested 1 "is a label that the primary's pods get too" --require-expect
+    done
+    policy errors 'max: 1' "$(errors 'app_kubernetes_io_name="shop"')"
+    deployment 'app.kubernetes.io/name: shop, app: shop' 'track: canary'
+    tested 1 "is a label that the primary's pods get too" --require-expect
+    for matchers in 'app_kubernetes_io_name="shop"' "app=\"shop\", $new" 'version="v2"' 'app="shop", version="v2"'; do
+        policy errors 'max: 1' "$(errors "$matchers")"
+        deployment 'app.kubernetes.io/name: shop' 'app: shop, version: v2'
+        tested 0 'stops 50% errors' --require-expect
+    done
+    policy errors 'max: 1' "$(errors 'app="shop"')"
+    deployment 'app.kubernetes.io/name: shop' 'app: shop'
+    series 'app: [shop, shop-primary], code: []' # the scrape fills app from the other label
+    tested 0 'stops 50% errors' --require-expect
+}
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
     tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'

@@ -119,6 +119,7 @@ const char *own_query_select(struct own_query *q, struct arena *arena, const str
         q->spec,
         q->known,
         .pod_labels = node_at(q->workload, "spec", "selector", "matchLabels", NULL),
+        .pod_template = node_at(q->workload, "spec", "template", NULL),
         .has_namespace =
             node_at(canary, "metadata", "namespace", NULL) && !q->has_made_up_namespace,
         .is_generated = m->series != NULL,

@@ -65,6 +65,7 @@ struct selection_context {
     const struct spec *spec;
     const struct known_series *known; /* or NULL */
     const struct node *pod_labels;    /* the selector of the target, or NULL */
+    const struct node *pod_template;  /* of the target, or NULL */
     bool has_namespace;               /* the files say in which namespace the Canary is */
     bool is_grpc;                     /* requests fail by their gRPC status */
     bool is_generated;                /* coalmine.dev/series has written the query */
