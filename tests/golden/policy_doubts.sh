@@ -79,6 +79,21 @@ test_a_label_that_the_primary_copies_is_doubted() {
     series 'app: [shop, shop-primary], code: []' # the scrape fills app from the other label
     tested 0 'stops 50% errors' --require-expect
 }
+test_a_total_of_any_service_is_doubted() {
+    local failures query
+    failures="100 * ($(requests "$new, code=~\"5..\"") or vector(0))"
+    policy errors 'max: 1' "$failures / $(requests 'namespace="prod"')"
+    tested 1 'the total of http_requests_total may count other services too' --require-expect
+    for query in "$failures / $(requests 'pod=~"shop-.*"')" \
+        "$(errors 'namespace="prod", pod!~".*-primary-.*"')" \
+        "$(errors "$new") - $(errors 'namespace="prod"')"; do
+        policy errors 'max: 1' "$query"
+        tested 0 'stops 50% errors' --require-expect
+    done
+    policy errors 'max: 1' "$failures / $(requests 'namespace="prod"')"
+    sed -i s/prod/shop/g app/*.yaml
+    tested 0 'stops 50% errors' --require-expect
+}
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
     tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'
