@@ -94,6 +94,16 @@ test_a_total_of_any_service_is_doubted() {
     sed -i s/prod/shop/g app/*.yaml
     tested 0 'stops 50% errors' --require-expect
 }
+test_a_namespace_that_the_scrape_renamed_selects_nothing() {
+    policy errors 'max: 1' "$(errors 'namespace="prod", ingress="shop", canary!=""')"
+    series 'namespace: [ingress-nginx], exported_namespace: [prod], ingress: [shop], code: []'
+    tested 1 'namespace="prod", which app/series.yaml does not list'
+    series 'namespace: [staging], ingress: [shop], code: []'
+    tested 0 'stops 50% errors'
+    policy errors 'max: 1' "$(errors 'exported_namespace="prod", ingress="shop", canary!=""')"
+    series 'namespace: [ingress-nginx], exported_namespace: [prod], ingress: [shop], code: []'
+    tested 0 'stops 50% errors'
+}
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
     tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'
