@@ -463,6 +463,8 @@ static const struct {
      "a series without a bound: its label le is missing or no number"},
     {"{", "not valid JSON"},
     {"le,count\n0.05,900\n0.1,950\n", "the bounds, 0.05 to 0.1, can be seconds or milliseconds"},
+    {"duration_bucket{le=\"0.5\"} 9\nduration_bucket{le=\"2.5\"} 10\n",
+     "the bounds, 0.5 to 2.5, can be seconds or milliseconds"},
 };
 START_TEST(what_is_no_histogram_is_said)
 {

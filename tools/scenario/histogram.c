@@ -6,6 +6,8 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/decode.h"
 #include "adapters/base/json.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/query_meaning.h"
 #include "adapters/spreadsheet/table.h"
 #include "engine/num.h"
 
@@ -224,7 +226,7 @@ static int finish(struct buckets *b, double unit_ms, struct model_histogram *out
     if (unit_ms <= 0)
         unit_ms = b->unit_ms;
     if (unit_ms <= 0 && b->name)
-        unit_ms = part_ends_with(b->name, b->name_len, "_seconds_bucket") ? 1000 : 1;
+        unit_ms = query_name_unit_ms(or_default(arena_strndup(b->arena, b->name, b->name_len), ""));
     if (unit_ms <= 0 && b->bounds[0] < 1 && b->bounds[b->count - 1] <= SECONDS_MOST)
         return wrong(
             b, 0,
