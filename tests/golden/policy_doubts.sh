@@ -104,6 +104,19 @@ test_a_namespace_that_the_scrape_renamed_selects_nothing() {
     series 'namespace: [ingress-nginx], exported_namespace: [prod], ingress: [shop], code: []'
     tested 0 'stops 50% errors'
 }
+test_a_query_of_probes_is_doubted() {
+    local matcher
+    for matcher in 'path="/healthz"' 'path=~"/healthz|/actuator/.*"'; do
+        policy errors 'max: 1' "$(errors "$new, $matcher")"
+        tested 1 "$matcher selects only probes" --require-expect
+    done
+    for matcher in 'path!="/healthz"' 'path=~"/healthz|/cart"' 'path="/health/plans"' 'endpoint="metrics"' 'metrics_path="/metrics"'; do
+        policy errors 'max: 1' "$(errors "$new, $matcher")"
+        tested 0 'stops 50% errors' --require-expect
+    done
+    policy errors 'max: 1' "$(errors "$new")" probe-errors 'max: 1' "$(errors "$new, path=\"/healthz\"")"
+    tested 0 'stops 50% errors' --require-expect
+}
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
     tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'
