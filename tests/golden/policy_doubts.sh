@@ -117,6 +117,22 @@ test_a_query_of_probes_is_doubted() {
     policy errors 'max: 1' "$(errors "$new")" probe-errors 'max: 1' "$(errors "$new, path=\"/healthz\"")"
     tested 0 'stops 50% errors' --require-expect
 }
+loaded() { # STRATEGY COMMAND
+    policy errors 'max: 1' "$(errors "$new, path!=\"/healthz\"")"
+    sed -i "s|stepWeights: .10, 50.|$1, webhooks: [{name: load, url: 'http://tester.prod/', metadata: {cmd: '$2'}}]|" app/canary.yaml
+}
+test_a_load_test_of_a_probe_tests_nothing_in_blue_green() {
+    local hey='hey -z 1m -q 10 -c 2 http://shop-canary.prod'
+    loaded 'iterations: 5' "$hey/healthz"
+    tested 0 'not tested, because its load test calls only a probe'
+    tested 1 'calls only a probe' --require-expect
+    loaded 'iterations: 5' "$hey"
+    tested 0 'stops 50% errors' --require-expect
+    loaded 'iterations: 5' "$hey/healthz ; $hey/cart"
+    tested 0 'stops 50% errors' --require-expect
+    loaded 'stepWeights: [10, 50]' "$hey/healthz"
+    tested 0 'stops 50% errors' --require-expect
+}
 test_a_doubt_does_not_hide_a_certain_mistake() {
     policy errors 'max: 1' "$(errors 'job="shop"' 'code=~"4.."')"
     tested 1 'app/errors.yaml:3: metric errors: code=~"4.." selects neither'
