@@ -141,25 +141,28 @@ static void overnight_window(struct check *c, const struct calendar *calendar,
 }
 
 /*
- * Report a line break between the days and their hours in coalmine.dev/window (CM222). A line break
- * ends a window, as a semicolon does.
+ * Report hours in coalmine.dev/window that a semicolon or a line break cuts off from the days
+ * before them (CM222). Such hours count on every day.
  */
 static void broken_window(struct check *c, const struct member *m)
 {
-    const char *line = node_text(m->value);
+    static const char gaps[] = ";\n\r\t ,";
+    const char *part = node_text(m->value);
+    bool follows_days = false;
 
-    for (const char *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
-        const size_t len = (size_t)(end - line);
+    while (*(part += strspn(part, gaps))) {
+        const size_t len = strcspn(part, ";\r\n");
 
-        if (strcspn(line, "0123456789;/") < len || strspn(line, " \t\r") == len ||
-            spelling_day(line + strspn(line, " "), strlen("Mon")) < 0 ||
-            !is_digit(end[strspn(end, " \t\n")]))
-            continue;
-        check_find(c, CM222, m->value, path_of(c, m), "write the days and their hours on one line",
-                   "a line break ends a window: %.*s is open all day, and the hours below it count "
-                   "on every day",
-                   (int)(len < 40 ? len : 40), line);
-        return;
+        if (follows_days && is_digit(*part)) {
+            check_find(c, CM222, m->value, path_of(c, m),
+                       "write the days and their hours on one line, as in Mon-Fri 9-12, 13-17; "
+                       "for every day, write Mon-Sun",
+                       "a semicolon or a line break ends a window, so %.*s counts on every day",
+                       (int)(len < 40 ? len : 40), part);
+            return;
+        }
+        follows_days |= len >= strlen("Mon") && spelling_day(part, strlen("Mon")) >= 0;
+        part += len;
     }
 }
 
