@@ -70,6 +70,8 @@ deletes() { helm template coalmine $chart -s templates/rbac.yaml "$@" 2>/dev/nul
 for less in dropCopies=false configTracking=false; do
     [ "$(deletes --set $less)" = '[horizontalpodautoscalers] ' ] || fail "$less: it may delete $(deletes --set $less)"
 done
+render --set-json 'configTracking={}'
+! grep -q -- --enable-config-tracking=false "$dir/all.yaml" || fail "configTracking: {} switches the tracking off"
 [ -z "$(deletes --set profile=flagger-1.44)" ] || fail "profile flagger-1.44: it may delete $(deletes --set profile=flagger-1.44)"
 helm template coalmine $chart -s templates/rbac.yaml 2>/dev/null | grep -A1 'resources: \[canaries/finalizers\]' | grep -q 'update' ||
     fail "objects that block the deletion of their Canary could not be made under the plugin"

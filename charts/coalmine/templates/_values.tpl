@@ -3,7 +3,7 @@
 {{- /* A switch that is written `true` or `{enabled: true}`: (list VALUE DEFAULT). Prints true or nothing. */ -}}
 {{- define "coalmine.on" -}}
 {{- $value := index . 0 -}}
-{{- if kindIs "map" $value }}{{ $value = get $value "enabled" }}{{ end -}}
+{{- if kindIs "map" $value }}{{ $value = dig "enabled" (index $ 1) $value }}{{ end -}}
 {{- if kindIs "invalid" $value }}{{ $value = index . 1 }}{{ end -}}
 {{- if and $value (ne (toString $value) "") }}true{{ end -}}
 {{- end -}}
