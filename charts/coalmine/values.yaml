@@ -102,7 +102,7 @@ ui:
     container: {}
     userHeader: X-Forwarded-User
     groupsHeader: X-Forwarded-Groups
-    # The only users and groups that the dashboard may impersonate. Empty = any, system:masters too.
+    # With `container`, the only users and groups that the dashboard may impersonate. An empty list = any, system:masters too.
     users: []
     groups: []
 
@@ -211,7 +211,8 @@ additionalVolumeMounts: []
 podDisruptionBudget:
   enabled: false
   minAvailable: 1
-# Restrict access to the operator's port for metrics and probes, and close all others. `from` lists NetworkPolicy peers; empty = all.
+# Restrict access to the port for metrics and probes and to the dashboard, and close all other ports of the operator.
+# `from` lists the NetworkPolicy peers that may reach both; empty = all.
 networkPolicy:
   enabled: false
   from: []

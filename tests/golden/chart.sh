@@ -75,6 +75,16 @@ render --set-json 'configTracking={}'
 [ -z "$(deletes --set profile=flagger-1.44)" ] || fail "profile flagger-1.44: it may delete $(deletes --set profile=flagger-1.44)"
 helm template coalmine $chart -s templates/rbac.yaml 2>/dev/null | grep -A1 'resources: \[canaries/finalizers\]' | grep -q 'update' ||
     fail "objects that block the deletion of their Canary could not be made under the plugin"
+# warns TEXT VALUES...: do the chart's notes have this warning?
+warns() {
+    helm install coalmine $chart --kubeconfig "$dir/kubeconfig" --dry-run=client --disable-openapi-validation "${@:2}" >"$dir/notes" 2>&1 ||
+        fail "helm install ${*:2}: $(cat "$dir/notes")"
+    grep -q "^WARNING: .*$1" "$dir/notes"
+}
+for list in users groups; do
+    warns 'keep nobody out' --set ui.enabled=true --set "ui.login.$list={ann}" || fail "ui.login.$list without a proxy: no warning"
+done
+! warns '' --set ui.enabled=true --set 'ui.login.users={ann}' --set ui.login.container.name=login || fail "ui.login with a proxy: a warning"
 # The other charts: the API server takes them, and coalmine has nothing to say against the demo's Canary.
 apply() { kubectl --kubeconfig "$dir/kubeconfig" --cache-dir "$dir/cache" apply "$@" >"$dir/applied" 2>&1 || fail "$(cat "$dir/applied")"; }
 apply -f crds
