@@ -85,6 +85,7 @@ for list in users groups; do
     warns 'keep nobody out' --set ui.enabled=true --set "ui.login.$list={ann}" || fail "ui.login.$list without a proxy: no warning"
 done
 ! warns '' --set ui.enabled=true --set 'ui.login.users={ann}' --set ui.login.container.name=login || fail "ui.login with a proxy: a warning"
+warns 'service account default' --set serviceAccount.create=false || fail "the service account default: no warning"
 # The other charts: the API server takes them, and coalmine has nothing to say against the demo's Canary.
 apply() { kubectl --kubeconfig "$dir/kubeconfig" --cache-dir "$dir/cache" apply "$@" >"$dir/applied" 2>&1 || fail "$(cat "$dir/applied")"; }
 apply -f crds
