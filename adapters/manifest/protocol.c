@@ -1,5 +1,7 @@
 #include "adapters/manifest/protocol.h"
 
+#include <string.h>
+
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 
@@ -12,4 +14,19 @@ bool canary_serves_grpc(const struct node *canary)
 
     named = named ? named : node_get(service, "portName");
     return (named && named->text && starts_with(named->text, "grpc")) || node_is(kind, "GRPCRoute");
+}
+
+bool port_speaks_h2c(const char *protocol, const char *name)
+{
+    static const char *const names[] = {"grpc", "h2c", "http2", "kubernetes.io/h2c"};
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        size_t len = strlen(names[i]);
+
+        if (strcmp(protocol, names[i]) == 0 ||
+            (*protocol == '\0' && strncmp(name, names[i], len) == 0 &&
+             (name[len] == '\0' || name[len] == '-')))
+            return true;
+    }
+    return false;
 }

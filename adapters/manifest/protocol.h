@@ -10,4 +10,10 @@
  */
 bool canary_serves_grpc(const struct node *canary);
 
+/*
+ * Does a port use HTTP/2 without TLS, which includes gRPC? If `protocol`, its appProtocol, is "",
+ * its name decides.
+ */
+bool port_speaks_h2c(const char *protocol, const char *name);
+
 #endif

@@ -354,3 +354,60 @@ void route_add_prefix(cJSON *service, const struct route *r)
         json_set(service, "match", build_list(gateway_match(rule->matches), NULL));
     arena_free(arena);
 }
+
+/* ---- a rule that will lead to the operator's route ---- */
+
+static void add_name(struct strbuf *list, const char *name)
+{
+    strbuf_addf(list, "%s%s", list->len > 0 ? ", " : "", name);
+}
+
+/* Return the path prefix of a Contour rule, or NULL if the rule has any other condition. */
+static const char *only_prefix(const struct node *rule)
+{
+    const struct node *conditions = node_get(rule, "conditions");
+
+    if (node_length(conditions) == 0)
+        return "/";
+    return node_length(conditions) == 1 ? text_of(node_item(conditions, 0), "prefix") : NULL;
+}
+
+/* Does this setting of a rule or backend only say what the operator's route does anyway? */
+static bool changes_nothing(const struct member *m, const char *scheme)
+{
+    const char *value = node_scalar(m->value);
+
+    if (text_is(m->key, "scheme") || text_is(m->key, "protocol"))
+        return text_is(value, scheme);
+    if (text_is(m->key, "strategy"))
+        return text_is(value, "RoundRobin") || text_is(value, "wrr");
+    return m->value->kind == NODE_NULL ||
+           text_is(value, text_is(m->key, "passHostHeader") ? "true" : "false");
+}
+
+void route_add_dropped(const struct route *r, const struct route *model, const char *scheme,
+                       struct strbuf *out)
+{
+    static const char *const of_backend[] = {"name", "namespace", "kind", "port", "weight", NULL};
+    const struct node *rule = r->rules[0];
+
+    for (size_t i = 0; i < node_member_count(r->backend); i++) {
+        const struct member *m = &r->backend->u.map.members[i];
+
+        if (!is_one_of(m->key, of_backend) && !changes_nothing(m, scheme))
+            add_name(out, m->key);
+    }
+    if (r->kind != ROUTE_CONTOUR) /* Traefik's rule stays, but an include replaces Contour's */
+        return;
+    if (!text_is(only_prefix(rule), only_prefix(model->rules[0])))
+        add_name(out, "conditions");
+    if (node_length(node_get(rule, "services")) > 1)
+        add_name(out, "other services");
+    for (size_t i = 0; i < node_member_count(rule); i++) {
+        const struct member *m = &rule->u.map.members[i];
+
+        if (!text_is(m->key, "conditions") && !text_is(m->key, "services") &&
+            !changes_nothing(m, scheme))
+            add_name(out, m->key);
+    }
+}

@@ -50,5 +50,12 @@ void route_losses_release(struct route_losses *lost);
 bool route_filters(const struct route *r, struct strbuf *out);
 /* Give spec.service the path prefix of this HTTPProxy, if it has one. */
 void route_add_prefix(cJSON *service, const struct route *r);
+/*
+ * Append the names of the settings that the first rule of this HTTPProxy or IngressRoute loses when
+ * it leads to the operator's route. `model` is the route that the Canary was made from, and
+ * `scheme` is the protocol of the operator's route: http, https or h2c.
+ */
+void route_add_dropped(const struct route *r, const struct route *model, const char *scheme,
+                       struct strbuf *out);
 
 #endif
