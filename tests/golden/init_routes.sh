@@ -13,6 +13,8 @@ route() { # API_VERSION KIND SPEC [NAMESPACE]
     echo "--- {apiVersion: $1, kind: $2, metadata: {name: site, namespace: ${4:-shop}}, spec: {$3}}" >>app.yaml
 }
 proxy() { route projectcontour.io/v1 HTTPProxy "virtualhost: {fqdn: a.test}, routes: [{$1}]"; }
+http_route() { route gateway.networking.k8s.io/v1 HTTPRoute "parentRefs: [{name: public}], rules: [$1]" "${2-}"; }
+virtual_service() { route networking.istio.io/v1 VirtualService "$@"; }
 init() { exits "$1" "$coalmine" init app.yaml "${@:2}"; } # EXIT_CODE OPTION...
 
 test_an_included_proxy_serves_only_the_path_of_the_route() {
@@ -41,6 +43,29 @@ test_a_step_that_drops_a_setting_is_a_warning() {
     init 1 && says 'lose its scheme;' && does_not_say 'kind: TraefikService'
     sed -i 's/name: http/name: grpc/' app.yaml
     init 1 && says CM313 && says 'kind: TraefikService' && does_not_say 'lose its'
+}
+test_rules_that_the_canary_cannot_replace_are_not_deleted() {
+    local rules='http: [{match: [{uri: {prefix: /old}}], route: [{destination: {host: old}}]}, {route: [{destination: {host: web}}]}]'
+    app && http_route '{backendRefs: [{name: web, port: 80, weight: 10}, {name: old, port: 80, weight: 90}]}'
+    init 1 && says 'also leads to another backend' && does_not_say 'Initialized, delete'
+    sed -i 's/weight: 90/weight: 0/' app.yaml
+    init 0 && says 'Initialized, delete'
+    app && virtual_service 'hosts: [web], http: [{route: [{destination: {host: web}, weight: 100}, {destination: {host: old}, weight: 0}]}]'
+    init 0 && says 'Initialized, delete'
+    app && virtual_service "hosts: [web], $rules"
+    init 1 && says 'sidecars follow only one' && does_not_say 'Initialized, delete'
+    init 0 --provider kubernetes
+    app && virtual_service "hosts: [a.test], gateways: [public], $rules" # a gateway merges them
+    init 0 && says "delete this Service's rules from"
+    app '{name: http, port: 80}, {name: ws, port: 81}'
+    http_route '{backendRefs: [{name: web, port: 80}]}, {matches: [{path: {value: /ws}}], backendRefs: [{name: web, port: 81}]}'
+    init 0 && says "delete this Service's rules for port 80 from"
+}
+test_a_route_is_deleted_only_once_its_parent_uses_the_new_one() {
+    app && virtual_service 'http: [{route: [{destination: {host: web}}]}]'
+    init 0 && says 'and the root VirtualService also delegates to web, delete'
+    app && http_route '{backendRefs: [{name: web, namespace: shop, port: 80}]}' infra
+    init 0 && says 'accepted its route from namespace shop (allowedRoutes), delete'
 }
 
 run_cases

@@ -33,12 +33,28 @@ static bool fits(const struct route *r, const struct route_rule *rule, const cha
                                   (!r->port || text_is(r->port, port)));
 }
 
+/* Does this backend have the weight 0? Istio writes the weight beside the destination. */
+static bool is_drained(const struct route_rule *rule, const struct route_backend *to)
+{
+    const struct node *entry = to->node, *item;
+
+    for (size_t i = 0; (item = node_item(node_get(rule->node, "route"), i)) != NULL; i++)
+        if (node_get(item, "destination") == to->node)
+            entry = item;
+    return text_is(node_scalar(node_get(entry, "weight")), "0");
+}
+
 static void meet_rule(struct route *r, const struct route_rule *rule, const struct object *service)
 {
+    const size_t before = r->rule_count;
+    bool leads_elsewhere = false;
+
     r->shared |= rule->backends == NULL; /* a redirect, for instance */
     for (const struct route_backend *to = rule->backends; to != NULL; to = to->next) {
         if (!leads_to(r, to, service) || !fits(r, rule, to->port)) {
             r->shared = true;
+            leads_elsewhere |= !is_drained(rule, to);
+            r->has_other_port |= leads_to(r, to, service) && r->port && !text_is(r->port, to->port);
             continue;
         }
         if (r->rule_count == 0) {
@@ -50,6 +66,8 @@ static void meet_rule(struct route *r, const struct route_rule *rule, const stru
         if (r->rule_count == 0 || r->rules[r->rule_count - 1] != rule->node)
             r->rules[r->rule_count++] = rule->node;
     }
+    r->splits |= leads_elsewhere && r->rule_count > before;
+    r->has_other_rule |= r->rule_count == before;
 }
 
 static const char *ingress_provider(const struct object *ingress, const char *class)

@@ -18,6 +18,9 @@ struct route {
     const struct node *backend; /* where the first of them names the Service */
     const char *port;           /* the Service's port, as a number or a name; or NULL */
     bool shared;                /* it also leads somewhere else */
+    bool splits;                /* even one of these rules does */
+    bool has_other_rule;        /* it has a rule that is not among these */
+    bool has_other_port;        /* it also leads to another port of the Service */
 };
 
 /* The names of the rules' settings that a Canary does not get, with commas. */
