@@ -67,5 +67,10 @@ test_a_route_is_deleted_only_once_its_parent_uses_the_new_one() {
     app && http_route '{backendRefs: [{name: web, namespace: shop, port: 80}]}' infra
     init 0 && says 'accepted its route from namespace shop (allowedRoutes), delete'
 }
+test_a_gateway_keeps_the_namespace_of_its_virtual_service() {
+    app && virtual_service 'hosts: [a.test], gateways: [public, ./staff, infra/other],
+      http: [{match: [{gateways: [public]}], route: [{destination: {host: web.shop.svc.cluster.local}}]}]' istio-system
+    init 0 && says '- istio-system/staff' && says '- infra/other' && does_not_say '- public'
+}
 
 run_cases

@@ -333,6 +333,22 @@ static void complete_parents(cJSON *service, const struct object *route, const c
     }
 }
 
+/* Add the namespace `ns` to the short names in `gateways` of an Istio route or match. */
+static void complete_gateways(struct arena *arena, cJSON *holder, const char *ns)
+{
+    cJSON *gateways = json_get(holder, "gateways");
+
+    for (int i = 0; cJSON_IsArray(gateways) && i < cJSON_GetArraySize(gateways); i++) {
+        const char *name = cJSON_GetStringValue(cJSON_GetArrayItem(gateways, i));
+
+        if (text_starts(name, "./"))
+            name += strlen("./");
+        if (name && !strpbrk(name, "./") && !text_is(name, "mesh"))
+            cJSON_ReplaceItemInArray(gateways, i,
+                                     build_str(arena_printf(arena, "%s/%s", ns, name)));
+    }
+}
+
 cJSON *route_as_service(const struct route *r, const char *canary_ns, struct route_losses *ret_lost)
 {
     struct arena *arena = arena_new(0);
@@ -346,6 +362,11 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns, struct rou
     if (r->kind == ROUTE_ISTIO && node_length(view.hosts) == 0)
         json_set_bool(service, "delegation", true);
     add_matches(service, r, view.rules);
+    if (!namespaces_fit(r->object->ns, canary_ns)) {
+        complete_gateways(arena, service, r->object->ns);
+        for (cJSON *m = cJSON_GetArrayItem(json_get(service, "match"), 0); m; m = m->next)
+            complete_gateways(arena, m, r->object->ns);
+    }
     add_settings(service, r, &lost);
     if (ret_lost != NULL)
         *ret_lost = lost;
