@@ -5,15 +5,23 @@
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 
+bool port_serves_grpc(const char *app_protocol, const char *name)
+{
+    static const char *const http2[] = {"kubernetes.io/h2c", "h2c", "http2", NULL};
+    const char *said = !app_protocol || is_one_of(app_protocol, http2) ? name : app_protocol;
+
+    return said && starts_with(said, "grpc");
+}
+
 bool canary_serves_grpc(const struct node *canary)
 {
     const struct node *service = node_at(canary, "spec", "service", NULL);
-    const struct node *named = node_get(service, "appProtocol");
     const struct node *kind =
         node_at(canary, "metadata", "annotations", ANNOTATION_PREFIX "route-kind", NULL);
 
-    named = named ? named : node_get(service, "portName");
-    return (named && named->text && starts_with(named->text, "grpc")) || node_is(kind, "GRPCRoute");
+    return port_serves_grpc(node_str(node_get(service, "appProtocol")),
+                            node_str(node_get(service, "portName"))) ||
+           node_is(kind, "GRPCRoute");
 }
 
 bool port_speaks_h2c(const char *protocol, const char *name)

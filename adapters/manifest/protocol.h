@@ -5,9 +5,11 @@
 #include "adapters/yaml/node.h"
 
 /*
- * Does the Canary serve gRPC? It does if its appProtocol (or else its portName) starts with "grpc",
- * or if it asks for a GRPCRoute.
+ * Does a port serve gRPC? It does if its appProtocol starts with "grpc". If the appProtocol is
+ * absent or only says HTTP/2, the port's name decides. Either may be NULL.
  */
+bool port_serves_grpc(const char *app_protocol, const char *name);
+/* Does the Canary's port serve gRPC, or does the Canary ask for a GRPCRoute? */
 bool canary_serves_grpc(const struct node *canary);
 
 /*

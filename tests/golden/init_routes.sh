@@ -72,5 +72,13 @@ test_a_gateway_keeps_the_namespace_of_its_virtual_service() {
       http: [{match: [{gateways: [public]}], route: [{destination: {host: web.shop.svc.cluster.local}}]}]' istio-system
     init 0 && says '- istio-system/staff' && says '- infra/other' && does_not_say '- public'
 }
+test_h2c_does_not_hide_that_a_port_serves_grpc() {
+    app '{name: web, appProtocol: kubernetes.io/h2c, port: 80}' && proxy 'services: [{name: web, port: 80}]'
+    init 0 && says 'name: request-success-rate'
+    sed 's/portName: web/portName: grpc/' "$out" >canary.yaml
+    sed -i 's/name: web, appProtocol/name: grpc, appProtocol/' app.yaml
+    init 0 && says 'no metric or test for errors' && does_not_say 'name: request-success-rate'
+    exits 1 "$coalmine" check --fail-on warning canary.yaml && says CM313
+}
 
 run_cases
