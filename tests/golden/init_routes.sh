@@ -80,5 +80,11 @@ test_h2c_does_not_hide_that_a_port_serves_grpc() {
     init 0 && says 'no metric or test for errors' && does_not_say 'name: request-success-rate'
     exits 1 "$coalmine" check --fail-on warning canary.yaml && says CM313
 }
+test_a_tls_port_gets_no_smoke_test_in_plain_http() {
+    app '{name: https, port: 443}'
+    route networking.k8s.io/v1 Ingress 'defaultBackend: {service: {name: web, port: {number: 443}}}'
+    init 0 --load-tester http://tester.ci/
+    says 'no metric or test for errors' && does_not_say smoke-test && does_not_say --load-tester
+}
 
 run_cases

@@ -158,6 +158,7 @@ void app_warn_if_blind(const struct app *app, struct strbuf *out)
     const struct judging *j = &app->judging;
     const bool misses_grpc = j->blind_spots.misses_grpc ||
                              (j->metrics == METRICS_BUILT_IN && !app_has_built_in_success_rate(app));
+    const bool lacks_test = !app_suits_smoke_test(app);
 
     if (app->load_tester || (j->metrics != METRICS_NONE && !misses_grpc))
         return;
@@ -172,13 +173,13 @@ void app_warn_if_blind(const struct app *app, struct strbuf *out)
                     "See `metrics` below. A gateway or waypoint counts both versions together. If "
                     "nothing else counts your requests, export a counter from the application, "
                     "%sor leave out --in-place for copy mode.\n",
-                    app->grpc ? "" : "add a smoke test with --load-tester URL, ");
+                    lacks_test ? "" : "add a smoke test with --load-tester URL, ");
     else if (app->wishes->prometheus)
         strbuf_addf(out, "See `metrics` below%s.\n",
-                    app->grpc ? "" : ", or run init again with --load-tester URL");
+                    lacks_test ? "" : ", or run init again with --load-tester URL");
     else
         strbuf_addf(out,
                     "Run init again with --prometheus URL%s, or add a metric "
                     "(docs/guides/metrics.md). Until then, `check` warns too.\n",
-                    app->grpc ? "" : " or --load-tester URL");
+                    lacks_test ? "" : " or --load-tester URL");
 }
