@@ -86,5 +86,20 @@ test_a_tls_port_gets_no_smoke_test_in_plain_http() {
     init 0 --load-tester http://tester.ci/
     says 'no metric or test for errors' && does_not_say smoke-test && does_not_say --load-tester
 }
+test_istio_needs_the_name_of_a_port_that_is_not_http() {
+    app '{port: 50051}' 'sidecar.istio.io/inject: "true"'
+    init 0 && says 'Istio will treat it as HTTP/1.1'
+    sed -i 's/port: 50051/name: grpc, &/' app.yaml
+    init 0 && does_not_say HTTP/1.1
+    app '{port: 50051}'
+    init 0 && does_not_say HTTP/1.1
+    for sign in 'ports: [{name: http, containerPort: 8080}]' 'readinessProbe: {httpGet: {port: 8080}}'; do
+        app '{port: 80, targetPort: 8080}' 'sidecar.istio.io/inject: "true"'
+        sed -i "s/name: app,/& $sign,/" app.yaml
+        init 0 && does_not_say HTTP/1.1
+        sed -i 's/targetPort: 8080/targetPort: 50051/' app.yaml
+        init 0 && says HTTP/1.1
+    done
+}
 
 run_cases
