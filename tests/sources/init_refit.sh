@@ -29,6 +29,11 @@ service() { # NAMESPACE DEPLOYMENT COUNTER ERRORS_OF_1000 [SLOWDOWN]
     service worse web-primary http_requests_total 35 3
     service renamed web-primary http_responses_total 1 1
     service untimed web-primary http_requests_total 35
+    service own web-primary http_requests_total 1
+    own='namespace="own",pod="web-primary-5d4f8b7c9-x2k4p",path="/cart"'
+    series orders_total "$own,result=\"paid\"" 1000
+    series jobs_total "$own,status=\"ok\"" 800 && series jobs_total "$own,status=\"skipped\"" 200
+    series calls_total "$own,code=\"200\",rc=\"200\",answer=\"OK\"" 1000
     series envoy_cluster_upstream_rq 'envoy_cluster_name="routed_web-primary_80",envoy_response_code="200"' 1000
     echo '# EOF'
 } >"$work/history"
@@ -244,6 +249,23 @@ test_a_renamed_counter_replaces_the_old_one() {
     refit 0 renamed
     grep 'web-success-rate query: .*http_requests_total.* → .*http_responses_total' "$err"
     equals "$(grep http_requests_total "$out")" ''
+}
+series_after_refit() { # WORDS: refit a success rate with these series, and print the new ones
+    first
+    sed -i '/warm-up/d; /judge.request-[dm4]/d; /series:/,/^spec/{/^spec/!d}; /name: request-duration/,$d' deploy/canary.yaml
+    sed -i "/^  annotations:/a\    coalmine.dev/series: $1" deploy/canary.yaml
+    refit 0 own
+    as_json "$out" | jq -r '.metadata.annotations["coalmine.dev/series"]'
+}
+test_the_status_that_a_team_has_named_stays() {
+    for words in 'orders_total status=result good=paid' 'jobs_total good=ok,skipped' 'calls_total status=rc' 'calls_total status=answer codes=grpc'; do
+        series_after_refit "$words" | grep "^$words missing-status=failed"
+        does_not_say looser
+    done
+}
+test_a_status_that_no_longer_fits_is_replaced() {
+    series_after_refit 'calls_total status=gone good=paid' | grep '^calls_total status=code missing'
+    series_after_refit 'calls_total status=code good=paid' | grep '^calls_total status=code missing'
 }
 test_the_option_queries_converts_the_metrics() {
     first --queries

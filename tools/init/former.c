@@ -105,6 +105,34 @@ bool former_reads(const struct app *app, const struct requests *r)
            (!named || is_same_text(named->proxy, r->proxy));
 }
 
+bool former_has_status_in(const struct app *app, const char *counter, const char *label)
+{
+    const struct requests *named = builtin_named_series(&app->former_spec);
+
+    return named && text_is(counter, named->counter) && text_is(label, named->status_label);
+}
+
+const struct status_form *former_status_form(const struct app *app, const char *value)
+{
+    struct arena *arena = app->all->arena;
+    const struct requests *named = builtin_named_series(&app->former_spec);
+    const char *word = node_text(
+        node_at(app->former->root, "metadata", "annotations", "coalmine.dev/series", NULL));
+    const char *selector = or_abort(arena_printf(arena, "x{%s}", named->good));
+    const struct promql_tree *tree = promql_tree(arena, selector, strlen(selector));
+    struct status_form *form;
+
+    if (named->refused || !tree || !promql_lets_through(tree->matchers, value))
+        return NULL;
+    while (*word && !text_starts(word, "good=") && !text_starts(word, "codes="))
+        word += strcspn(word, BLANKS) + strspn(word + strcspn(word, BLANKS), BLANKS);
+    form = or_abort(arena_alloc(arena, sizeof *form));
+    *form = (struct status_form){text_starts(word, "good=") ? STATUS_WORDS : STATUS_GRPC,
+                                 arena_strndup(arena, word, strcspn(word, BLANKS)),
+                                 strstr(named->good, "=~"), NULL};
+    return form;
+}
+
 struct requests former_filtered(const struct app *app, const struct requests *found)
 {
     struct requests r = *found;
