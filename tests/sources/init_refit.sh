@@ -34,6 +34,7 @@ service() { # NAMESPACE DEPLOYMENT COUNTER ERRORS_OF_1000 [SLOWDOWN]
     series orders_total "$own,result=\"paid\"" 1000
     series jobs_total "$own,status=\"ok\"" 800 && series jobs_total "$own,status=\"skipped\"" 200
     series calls_total "$own,code=\"200\",rc=\"200\",answer=\"OK\"" 1000
+    series invoices_total "$own,status=\"ok\"" 1000 | awk 'NR > 120 { $2 = last } { last = $2; print }' # idle for 90 minutes
     series envoy_cluster_upstream_rq 'envoy_cluster_name="routed_web-primary_80",envoy_response_code="200"' 1000
     echo '# EOF'
 } >"$work/history"
@@ -262,6 +263,9 @@ test_the_status_that_a_team_has_named_stays() {
         series_after_refit "$words" | grep "^$words missing-status=failed"
         does_not_say looser
     done
+}
+test_a_counter_stays_after_a_quiet_hour() {
+    series_after_refit 'invoices_total good=ok' | grep '^invoices_total '
 }
 test_a_status_that_no_longer_fits_is_replaced() {
     series_after_refit 'calls_total status=gone good=paid' | grep '^calls_total status=code missing'
