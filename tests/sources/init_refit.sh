@@ -224,6 +224,14 @@ test_an_own_query_stays_even_with_a_name_of_init() {
     equals "$(grep -cF "$orders" "$out")" 2
     says 'added       request-success-rate'
 }
+test_steps_of_the_default_provider_are_not_fitted_to_the_pods() {
+    first
+    sed -i '/provider:/d; /weight-by/d; /coalmine.dev.replicas/d' deploy/canary.yaml
+    sed -i 's/replicas: 10/replicas: 1/' deploy/app.yaml
+    refit 0 worse
+    says 'min: 99 → 93'
+    grep -F 'stepWeights: [10, 25, 50]' "$out"
+}
 test_a_bake_time_stays() {
     first
     sed -i '/^  annotations:/a\    coalmine.dev/watch: 2m' deploy/canary.yaml
