@@ -350,6 +350,13 @@ test_json_and_aliases_keep_their_meaning() {
         as_json deploy/canary.yaml >json && mv json deploy/canary.yaml
     done
 }
+test_a_document_that_was_appended_to_a_saved_render_stays() {
+    first
+    edit_by_hand
+    sed -i '1i # Source: web/templates/canary.yaml' deploy/canary.yaml
+    refit 0 worse
+    equals "$(grep -c 'query: max(queue_length' "$out")" 1
+}
 test_a_chart_gets_its_template_back() {
     helm create web >/dev/null
     echo '{httpRoute: {enabled: true, rules: [{matches: [{path: {type: PathPrefix, value: /}, headers: [{name: x-user, value: "{{ id }} {{{"}]}]}]}}' >values.yaml
