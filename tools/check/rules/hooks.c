@@ -4,6 +4,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
+#include "tools/check/script_status.h"
 #include "engine/duration.h"
 
 struct hook {
@@ -261,13 +262,13 @@ static bool output_is_judged(const char *cmd)
 }
 
 static const char curl_passes[] = "curl without --fail exits 0 on HTTP errors";
+static const char hides_failures[] = "the command always succeeds";
 
 /* Commands that exit 0 whatever the server answers. */
 static const char *harmless(const char *cmd)
 {
-    if (strstr(cmd, "|| true") || strstr(cmd, "; true") || strstr(cmd, "||true") ||
-        strstr(cmd, "|| exit 0") || strstr(cmd, "; exit 0"))
-        return "the command always succeeds";
+    if (script_status_of(cmd) == SCRIPT_HIDES_FAILURES)
+        return hides_failures;
     if (output_is_judged(cmd))
         return NULL;
     if (has_word(cmd, "hey"))
@@ -277,6 +278,18 @@ static const char *harmless(const char *cmd)
     if (has_word(cmd, "curl") && !curl_fails(cmd))
         return curl_passes;
     return NULL;
+}
+
+/* Choose the hint for a task of this `kind` that cannot fail. */
+static const char *way_to_fail(const char *kind, const char *cmd)
+{
+    const char *why = harmless(cmd);
+
+    if (strcmp(kind, "cmd") == 0)
+        return why ? "use type: bash, and test the answer, for example with curl --fail"
+                   : "use type: bash for tests that should be able to fail";
+    return why == hides_failures ? "begin with set -eo pipefail, and hide no failure behind ||"
+                                 : "test the answer, for example with curl --fail";
 }
 
 static bool looks_like_loadtester(const struct hook *h)
@@ -331,10 +344,7 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
     if (why == NULL)
         return;
     check_find(c, CM505, cmd, HOOK_PATH(".metadata.cmd"),
-               strcmp(kind, "cmd") != 0 ? "test the answer, for example with curl --fail"
-               : harmless(cmd->text)    ? "use type: bash, and test the answer, for example with "
-                                          "curl --fail"
-                                        : "use type: bash for tests that should be able to fail",
+               way_to_fail(kind, cmd->text),
                why == curl_passes ? "this test passes whatever the server answers: %s"
                                   : "this test cannot fail: %s",
                why);
