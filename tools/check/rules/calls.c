@@ -3,12 +3,14 @@
 
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
+#include "tools/check/script_status.h"
 #include "adapters/manifest/targets.h"
 #include "adapters/metrics/builtin.h"
 #include "tools/scenario/load_test.h"
 
 struct call {
     const struct node *url, *name, *cmd, *script; /* cmd: of the load tester, script: of k6 */
+    const struct node *hook;
     const char *type;                             /* "rollout" when empty */
     size_t index;
 };
@@ -171,6 +173,14 @@ static bool asks(const char *text)
     return speaks_of(text, questions, "");
 }
 
+/* Check whether the webhook gives the load tester a task that it answers with yes in any case. */
+static bool task_always_succeeds(const struct call *call)
+{
+    return check_answers_at_once(call->hook) ||
+           (node_is(node_at(call->hook, "metadata", "type", NULL), "bash") &&
+            script_status_of(node_text(call->cmd)) != SCRIPT_MAY_FAIL);
+}
+
 /*
  * Report a rollback hook that seems meant as a notification. Its receiver answers every message
  * with 200, which means "roll back".
@@ -178,7 +188,7 @@ static bool asks(const char *text)
 static void rollback(struct check *c, const struct canary_view *v, const struct call *call)
 {
     const char *url = node_text(call->url);
-    bool tester = check_takes_tasks(url) && call->cmd == NULL;
+    bool tester = check_takes_tasks(url) && (call->cmd == NULL || task_always_succeeds(call));
 
     if (strcmp(call->type, "rollback") != 0 || is_chat(url) || strstr(url, "/rollback/") ||
         check_fixed_answer(url) != 0)
@@ -387,7 +397,7 @@ void rules_calls(struct check *c, const struct canary_view *v)
 {
     for (size_t i = 0; v->webhooks && i < v->webhooks->u.list.count; i++) {
         const struct node *n = v->webhooks->u.list.items[i];
-        struct call one = {.index = i}, *call = &one;
+        struct call one = {.hook = n, .index = i}, *call = &one;
 
         if (n->kind != NODE_MAP)
             continue;

@@ -297,6 +297,15 @@ static bool looks_like_loadtester(const struct hook *h)
     return check_takes_tasks(node_text(h->url)) || node_get(h->metadata, "cmd") != NULL;
 }
 
+/* Check whether a gate runs a command on the load tester while the new version has pods. */
+static bool is_testing_gate(const struct hook *h)
+{
+    const char *cmd = node_text(node_get(h->metadata, "cmd"));
+
+    return h->said->type != HOOK_CONFIRM_ROLLOUT && check_takes_tasks(node_text(h->url)) &&
+           cmd[strspn(cmd, " \t\n")] != '\0';
+}
+
 static void load_test(struct check *c, const struct canary_view *v, const struct hook *h)
 {
     static const char *const types[] = {"cmd",     "bash",     "helm",    "helmv3",
@@ -307,8 +316,8 @@ static void load_test(struct check *c, const struct canary_view *v, const struct
     size_t known = 0;
     bool after;
 
-    if (!looks_like_loadtester(h) || is_gate(h) || strcmp(h->type, "event") == 0 ||
-        strcmp(h->type, "rollback") == 0)
+    if (!looks_like_loadtester(h) || (is_gate(h) && !(shell && is_testing_gate(h))) ||
+        strcmp(h->type, "event") == 0 || strcmp(h->type, "rollback") == 0)
         return;
     after = strcmp(h->type, "post-rollout") == 0; /* whatever it answers, the rollout is over */
     while (types[known] && strcmp(types[known], kind) != 0)
