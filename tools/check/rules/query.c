@@ -257,10 +257,37 @@ static void promql_problem(void *ctx, const struct promql_finding *f)
                    "%s", f->what);
 }
 
+/* Return the length of the first `len` bytes of `text` without their trailing blanks. */
+static size_t trimmed_length(const char *text, size_t len)
+{
+    while (len > 0 && strchr(" \t\r\n", text[len - 1]))
+        len--;
+    return len;
+}
+
+/*
+ * Choose a value for the variable from `start` to `end`, if it stands for a whole window or for a
+ * quantile. Returns NULL in any other place.
+ */
+static const char *value_by_place(const char *text, size_t start, size_t end)
+{
+    static const char quantile[] = "histogram_quantile(";
+    const size_t len = sizeof quantile - 1;
+    const char after = text[end + strspn(text + end, " \t\r\n")];
+    size_t before = trimmed_length(text, start);
+
+    if (after == ',' && before >= len && strncmp(text + before - len, quantile, len) == 0)
+        return ".99";
+    if (after != ']' || before == 0 || text[before - 1] != '[')
+        return NULL;
+    before = trimmed_length(text, before - 1);
+    return before > 0 && !strchr(":,[", text[before - 1]) ? "1m" : NULL; /* else a JSON list */
+}
+
 /*
  * Put something of the same length in the place of every `{{ … }}`, so that offsets stay: a
  * duration for the interval, letters for names. False when that cannot be done without guessing:
- * conditions, loops, and variables outside of quotes, which may be numbers.
+ * conditions, loops, and variables outside of quotes whose place does not tell their type.
  */
 static bool fill_in(char *text, size_t len)
 {
@@ -280,7 +307,7 @@ static bool fill_in(char *text, size_t len)
         } else if (quoted && text[i] == quote) {
             quoted = false;
         } else if (text[i] == '{' && i + 1 < len && text[i + 1] == '{') {
-            const char *close = strstr(text + i, "}}");
+            const char *close = strstr(text + i, "}}"), *value;
 
             if (close == NULL)
                 return false;
@@ -291,6 +318,10 @@ static bool fill_in(char *text, size_t len)
             } else if (strncmp(text + word, "interval", 8) == 0 && !quoted) {
                 memset(text + i, '0', end - i);
                 memcpy(text + end - 2, "1m", 2);
+            } else if (!quoted && strncmp(text + word, "variables", 9) == 0 &&
+                       (value = value_by_place(text, i, end)) != NULL) {
+                memset(text + i, '0', end - i);
+                memcpy(text + end - strlen(value), value, strlen(value));
             } else if (quoted || (strcspn(text + word, " }") < 10 &&
                                   strncmp(text + word, "variables", 9) != 0 &&
                                   strncmp(text + word, "if", 2) != 0 &&
