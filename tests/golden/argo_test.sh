@@ -21,6 +21,29 @@ test_a_sound_rollout_passes_and_says_how() {
     says '1 Canary, 1 Rollout'
 }
 
+test_an_apostrophe_in_a_comment_of_a_query_is_no_error() {
+    cat >t.yaml <<'END'
+apiVersion: argoproj.io/v1alpha1
+kind: AnalysisTemplate
+metadata: {name: requests}
+spec:
+  args: [{name: window, value: 1m}]
+  metrics:
+    - name: requests
+      successCondition: result[0] >= 10
+      provider:
+        prometheus:
+          address: http://prometheus:9090
+          query: |
+            # don't count probes
+            sum(rate(requests_total{path!="/healthz"}[{{args.window}}]))
+END
+    exits 0 "$coalmine" check --argo --fail-on warning t.yaml
+    sed -i 's/path!=/path!!/' t.yaml
+    exits 1 "$coalmine" check --argo t.yaml
+    says CM403
+}
+
 test_without_the_option_it_is_named() {
     rollout
     for format in text tap junit json; do

@@ -76,6 +76,8 @@ static const char *without_arguments(struct check *c, const char *query)
                 end[1] = end[2] == ']' ? 'm' : '1';
             }
             s = end + 1;
+        } else if (*s == '#' && !quote) {
+            s += strcspn(s, "\r\n") - 1; /* an apostrophe in a comment opens no quote */
         } else if (*s == '\\' && s[1]) {
             s++;
         } else if (quote ? *s == quote : strchr("\"'`", *s) != NULL) {
