@@ -288,7 +288,9 @@ static const char *way_to_fail(const char *kind, const char *cmd)
     if (strcmp(kind, "cmd") == 0)
         return why ? "use type: bash, and test the answer, for example with curl --fail"
                    : "use type: bash for tests that should be able to fail";
-    return why == hides_failures ? "begin with set -eo pipefail, and hide no failure behind ||"
+    if (why == hides_failures && (!has_word(cmd, "curl") || curl_fails(cmd)))
+        return "begin with set -eo pipefail, and hide no failure behind ||";
+    return why == hides_failures ? "use curl --fail, and end the script with it"
                                  : "test the answer, for example with curl --fail";
 }
 

@@ -1,4 +1,4 @@
-# says: CM505:14 CM505:15 CM505:16 CM505:17 CM505:18
+# says: CM505:14 CM505:15 CM505:16 CM505:17 CM505:18 CM505:29 CM505:30 CM505:31 CM505:32
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: shop, namespace: prod}
@@ -24,3 +24,9 @@ spec:
       - {name: t10, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "sh -ec 'npm test; echo done'"}}
       - {name: t11, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "curl -f http://shop-canary.prod/ && (npm test; echo done)"}}
       - {name: t12, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "sleep 30"}}
+      - {name: t13, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "until curl -f http://shop-canary.prod/; do sleep 1; done; echo ready"}}
+      - {name: t14, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "t() { set -e; curl -f http://shop-canary.prod/; }; t; echo done"}}
+      - {name: t15, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "sh -c 'npm test || true'"}}
+      - {name: t16, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "for i in 1 2; do curl -f http://shop-canary.prod/ || true; done"}}
+      - {name: t17, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "set -e; curl -f http://shop-canary.prod/ && echo ok; echo done"}}
+      - {name: t18, type: pre-rollout, url: "http://loadtester.prod/", metadata: {type: bash, cmd: "curl -f http://shop-canary.prod/ || true # the exit code is ignored"}}
