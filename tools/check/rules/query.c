@@ -236,6 +236,7 @@ struct judged {
     const struct node *query;
     const char *path;
     bool is_metricsql; /* the server may take more than PromQL */
+    bool has_guess;    /* a variable was replaced by a likely value */
     bool said;         /* one finding for a query: the rest often follows from it */
 };
 
@@ -253,8 +254,8 @@ static void promql_problem(void *ctx, const struct promql_finding *f)
                       "VictoriaMetrics may take it as MetricsQL: `coalmine metric` asks the server",
                       "%s", f->what);
     else
-        check_find(j->c, CM403, &place, j->path, f->hint ? check_text(j->c, "%s", f->hint) : NULL,
-                   "%s", f->what);
+        check_find_as(j->c, j->has_guess ? SEVERITY_WARNING : SEVERITY_ERROR, CM403, &place,
+                      j->path, f->hint ? check_text(j->c, "%s", f->hint) : NULL, "%s", f->what);
 }
 
 /* Return the length of the first `len` bytes of `text` without their trailing blanks. */
@@ -281,15 +282,17 @@ static const char *value_by_place(const char *text, size_t start, size_t end)
     if (after != ']' || before == 0 || text[before - 1] != '[')
         return NULL;
     before = trimmed_length(text, before - 1);
-    return before > 0 && !strchr(":,[", text[before - 1]) ? "1m" : NULL; /* else a JSON list */
+    /* After these characters it is a JSON list, or a subquery whose step may be in the variable. */
+    return before > 0 && !strchr(":,[)", text[before - 1]) ? "1m" : NULL;
 }
 
 /*
  * Put something of the same length in the place of every `{{ … }}`, so that offsets stay: a
  * duration for the interval, letters for names. False when that cannot be done without guessing:
- * conditions, loops, and variables outside of quotes whose place does not tell their type.
+ * conditions, loops, and variables outside of quotes whose place does not tell their type. Sets
+ * `*has_guess` if it replaces a variable outside of quotes.
  */
-static bool fill_in(char *text, size_t len)
+static bool fill_in(char *text, size_t len, bool *has_guess)
 {
     bool quoted = false;
     char quote = 0;
@@ -322,6 +325,7 @@ static bool fill_in(char *text, size_t len)
                        (value = value_by_place(text, i, end)) != NULL) {
                 memset(text + i, '0', end - i);
                 memcpy(text + end - strlen(value), value, strlen(value));
+                *has_guess = true;
             } else if (quoted || (strcspn(text + word, " }") < 10 &&
                                   strncmp(text + word, "variables", 9) != 0 &&
                                   strncmp(text + word, "if", 2) != 0 &&
@@ -374,10 +378,10 @@ static void judge_comments(struct check *c, const struct node *query, const char
 static void judge_promql(struct check *c, const struct node *query, const char *path,
                          const char *address)
 {
-    struct judged j = {c, query, path, is_victoria(address), false};
+    struct judged j = {c, query, path, is_victoria(address), false, false};
     char *text = arena_strndup(check_scratch(c), query->text, query->text_len);
 
-    if (text && fill_in(text, query->text_len) &&
+    if (text && fill_in(text, query->text_len, &j.has_guess) &&
         promql_lint(check_scratch(c), text, query->text_len, promql_problem, &j))
         rules_promql(c, query, path, text);
 }
@@ -385,7 +389,7 @@ static void judge_promql(struct check *c, const struct node *query, const char *
 void rules_foreign_promql(struct check *c, const struct node *query, const char *path,
                           const char *text, const char *address, bool needs_data)
 {
-    struct judged j = {c, query, path, is_victoria(address), false};
+    struct judged j = {c, query, path, is_victoria(address), false, false};
     const struct promql_tree *t;
 
     if (promql_lint(check_scratch(c), text, strlen(text), promql_problem, &j) &&
@@ -399,7 +403,7 @@ const char *rules_filled(struct check *c, const struct node *query)
 {
     char *text = arena_strndup(check_scratch(c), query->text, query->text_len);
 
-    return text && fill_in(text, query->text_len) ? text : NULL;
+    return text && fill_in(text, query->text_len, &(bool){false}) ? text : NULL;
 }
 
 void rules_query(struct check *c, const struct node *query, const char *path, const char *provider,

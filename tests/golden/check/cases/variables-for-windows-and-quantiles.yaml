@@ -1,4 +1,4 @@
-# says: CM304:13 CM415:29 CM706:40
+# says: CM304:13 CM415:29 CM706:40 CM706:47
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: shop, namespace: prod}
@@ -41,3 +41,10 @@ metadata: {name: cloud, namespace: shared}
 spec:
   provider: {type: cloudwatch, region: eu-west-1}
   query: '[{"Id": "a", "MetricStat": {"Metric": {"Namespace": "a", "MetricName": "a", "Dimensions": [{{ variables.d }}]}, "Period": 60, "Stat": "Sum"}}]'
+---
+apiVersion: flagger.app/v1beta1
+kind: MetricTemplate
+metadata: {name: subquery, namespace: shared}
+spec:
+  provider: {type: prometheus, address: "http://prometheus:9090"}
+  query: 'max_over_time(sum(queue_length{app="{{ target }}"})[{{ variables.windowAndStep }}])'
