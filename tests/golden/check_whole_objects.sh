@@ -89,4 +89,42 @@ test_each_of_many_folders_gets_its_own_findings() {
     equals "$(count CM716)" 49
 }
 
+policy() { # KIND NAME SPEC
+    add example.com/v1 "$1" shop "$3"
+    sed -i "\$s/name: more/name: $2/; s|example.com/v1\(, kind: Authorization\)|security.istio.io/v1\1|" app.yaml
+}
+
+test_a_copy_of_one_policy_does_not_cover_another() {
+    cp "$application" app.yaml
+    policy AuthorizationPolicy allow 'selector: {matchLabels: {app: web}}'
+    policy AuthorizationPolicy deny 'selector: {matchLabels: {app: web}}'
+    policy AuthorizationPolicy of-other-pods 'selector: {matchLabels: {app: web, tier: other}}'
+    equals "$(count CM724)" 2
+    policy AuthorizationPolicy allow-primary 'selector: {matchLabels: {app: web-primary}}'
+    equals "$(count CM724)" 1
+    exits 0 "$coalmine" check app.yaml
+    says 'AuthorizationPolicy deny selects app=web'
+    policy AuthorizationPolicy any-name 'selector: {matchLabels: {app: web-primary}}'
+    equals "$(count CM724)" 0
+}
+
+test_each_policy_of_a_service_or_a_route_must_be_carried_over() {
+    local old='{kind: Service, name: web}, {kind: HTTPRoute, name: front}' rule before
+    local new='{kind: Service, name: web-primary}, {kind: Service, name: web-canary}, {kind: HTTPRoute, name: web}'
+    echo '{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {provider: "gatewayapi:v1",
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, gatewayRefs: [{name: public}]}, analysis: {iterations: 3}}}' >app.yaml
+    add gateway.networking.k8s.io/v1 HTTPRoute shop 'parentRefs: [{name: public}], rules: [{backendRefs: [{name: web, port: 80}]}]'
+    sed -i '$s/name: more/name: front/' app.yaml
+    policy TrafficPolicy limit "targetRefs: [$old, $new]"
+    before=$(<app.yaml)
+    for rule in CM720 CM737; do
+        echo "$before" >app.yaml
+        equals "$(count $rule)" 0
+        policy TrafficPolicy login "targetRefs: [$old]"
+        equals "$(count $rule)" 1
+        policy TrafficPolicy sso "targetRefs: [$new]"
+        equals "$(count $rule)" 0
+    done
+}
+
 run_cases
