@@ -127,4 +127,33 @@ test_each_policy_of_a_service_or_a_route_must_be_carried_over() {
     done
 }
 
+test_a_network_policy_of_another_namespace_shuts_the_primary_out() {
+    local name=kubernetes.io/metadata.name before
+    cp "$application" app.yaml
+    before=$(count CM717)
+    while IFS='|' read -r spaces apps findings; do
+        cp "$application" app.yaml
+        add networking.k8s.io/v1 NetworkPolicy database "podSelector: {}, ingress: [{from: [{$spaces
+          podSelector: {matchExpressions: [{key: app, operator: In, values: [$apps]}]}}]}]"
+        equals "$(($(count CM717) - before))" "$findings"
+    done <<ROWS
+namespaceSelector: {matchLabels: {$name: shop}},|web|1
+namespaceSelector: {matchLabels: {$name: shop}},|web, web-primary|0
+namespaceSelector: {matchLabels: {$name: bank}},|web|0
+namespaceSelector: {matchExpressions: [{key: $name, operator: In, values: [bank, shop]}]},|web|1
+namespaceSelector: {matchLabels: {team: shop}},|web|1
+namespaceSelector: {},|web|1
+|web|0
+ROWS
+}
+
+test_a_network_policy_does_not_cover_its_namesake_in_another_namespace() {
+    local from='podSelector: {}, ingress: [{from: [{namespaceSelector: {}, podSelector: {matchLabels: {app: APP}}}]}]' before
+    cp "$application" app.yaml
+    before=$(count CM717)
+    add networking.k8s.io/v1 NetworkPolicy database "${from/APP/web}"
+    add networking.k8s.io/v1 NetworkPolicy cache "${from/APP/web-primary}"
+    equals "$(count CM717)" $((before + 1))
+}
+
 run_cases
