@@ -16,6 +16,8 @@ severity: {CM000: info}|'CM000' is not a rule
 severity: info|severity takes a map
 ignore: [{id: CM000, reason: a}]|'CM000' is not a rule
 ignore: [{id: CM206}]|an ignored rule needs a reason
+ignore: [{id: CM206, reason: a, path: [legacy/**]}]|'path' is not a field
+ignore: [{id: CM206, reason: a, files: [legacy/**]}]|'files' is not a field
 ignore: CM206|ignore takes a list
 failOn: fatal|failOn takes one of
 exclude: legacy|exclude takes a list

@@ -26,6 +26,24 @@ static const struct check_rule *config_rule(struct check *c, const struct node *
     return rule;
 }
 
+/* Report a misspelt `paths` in an item of `ignore`, which would ignore the rule in every file. */
+static void check_paths_key(struct check *c, const struct node *item, size_t index)
+{
+    static const char *const names[] = {"paths", NULL};
+
+    for (size_t i = 0; i < node_member_count(item); i++) {
+        const struct member *m = &item->u.map.members[i];
+
+        if (nearest_name(m->key, m->key_len, names) || strcmp(m->key, "file") == 0 ||
+            strcmp(m->key, "files") == 0)
+            check_find_as(c, SEVERITY_ERROR, CM016, m->value,
+                          check_text(c, ".ignore[%zu].%.40s", index, m->key),
+                          "write paths, with a list of globs",
+                          "'%.40s' is not a field, so the rule would be ignored in every file",
+                          m->key);
+    }
+}
+
 static void config_ignore(struct check *c, const struct node *list, const char *file)
 {
     uint32_t index = check_file_index(c);
@@ -46,9 +64,11 @@ static void config_ignore(struct check *c, const struct node *list, const char *
             suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules),
                                     check_text(c, "%s", node_text(paths->u.list.items[k])), index,
                                     paths->u.list.items[k]->line, paths->u.list.items[k]->col);
-        if (paths == NULL)
-            suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules), NULL,
-                                    index, item->line, item->col);
+        if (paths != NULL)
+            continue;
+        check_paths_key(c, item, i);
+        suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules), NULL, index,
+                                item->line, item->col);
     }
 }
 
