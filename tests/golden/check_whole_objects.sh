@@ -156,4 +156,13 @@ test_a_network_policy_does_not_cover_its_namesake_in_another_namespace() {
     equals "$(count CM717)" $((before + 1))
 }
 
+test_port_discovery_does_not_excuse_a_target_port_that_is_missing() {
+    for port in htpp:1 http:0; do
+        echo "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: more, namespace: shop}, spec: {analysis: {iterations: 3},
+          targetRef: {apiVersion: apps/v1, kind: Deployment, name: more}, service: {port: 80, targetPort: ${port%:*}, portDiscovery: true}}}" >app.yaml
+        add apps/v1 Deployment shop 'selector: {matchLabels: {app: more}}, template: {spec: {containers: [{name: app, ports: [{name: http, containerPort: 80}]}]}}'
+        equals "$(count CM714)" "${port#*:}"
+    done
+}
+
 run_cases
