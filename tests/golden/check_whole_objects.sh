@@ -165,4 +165,15 @@ test_port_discovery_does_not_excuse_a_target_port_that_is_missing() {
     done
 }
 
+test_a_suppressed_error_in_a_metric_hides_no_error_in_the_service() {
+    echo '# coalmine: ignore-document CM707 an overlay moves the template
+{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web, namespace: shop}, spec: {
+  targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, targetPort: "8080"},
+  analysis: {interval: 1m, threshold: 2, iterations: 3, metrics: [{name: errors, interval: 1m, templateRef: {name: errors, namespace: shared}, thresholdRange: {max: 1}}]}}}' >app.yaml
+    exits 1 "$coalmine" check --no-cross-namespace-refs app.yaml
+    says "'8080' is not a name for a port"
+    sed -i 's/"8080"/8080/' app.yaml
+    exits 0 "$coalmine" check --no-cross-namespace-refs app.yaml
+}
+
 run_cases

@@ -321,17 +321,45 @@ static void drop_patched(struct check *c, const struct node *root, size_t first)
 }
 
 /* An error that the configuration plays down is one still. */
+static bool is_error(const struct check *c, const struct finding *f)
+{
+    const enum severity usual = check_rules[f->rule].severity;
+
+    return f->severity == SEVERITY_ERROR ||
+           (usual == SEVERITY_ERROR && c->severities[f->rule] != usual);
+}
+
 static bool any_error(const struct check *c, size_t first)
 {
-    for (size_t i = first; i < c->count; i++) {
-        const enum rule_id rule = c->items[i].rule;
-        const enum severity usual = check_rules[rule].severity;
-
-        if (c->items[i].severity == SEVERITY_ERROR ||
-            (usual == SEVERITY_ERROR && c->severities[rule] != usual))
+    for (size_t i = first; i < c->count; i++)
+        if (is_error(c, &c->items[i]))
             return true;
-    }
     return false;
+}
+
+/* Check whether `path` is in a metric, a webhook or an alert, which shape no Service or route. */
+static bool is_beside_routes(const char *path)
+{
+    static const char *const lists[] = {".spec.analysis.metrics[", ".spec.analysis.webhooks[",
+                                        ".spec.analysis.alerts["};
+
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+        if (strncmp(path, lists[i], strlen(lists[i])) == 0)
+            return true;
+    return false;
+}
+
+/*
+ * Check whether the Canary's errors leave its Services and routes worth checking. The user may have
+ * suppressed an error, so it must hide no findings that have another cause.
+ */
+static bool can_check_routes(const struct check *c, const struct canary_view *v, size_t first)
+{
+    for (size_t i = first; i < c->count; i++)
+        if (is_error(c, &c->items[i]) &&
+            (v->unreadable.count > 0 || !is_beside_routes(c->items[i].path)))
+            return false;
+    return true;
 }
 
 /* What the schema lets pass and the operator cannot read: a number past 32 bits, an endless
@@ -366,7 +394,7 @@ static void check_canary(struct check *c, struct node *root)
         drop_patched(c, root, first);
         if (!any_error(c, first))
             unreadable(c, &v);
-        if (!any_error(c, first) && !variables_are_in(c, root))
+        if (can_check_routes(c, &v, first) && !variables_are_in(c, root))
             rules_objects(c, &v);
     }
     view_release(&v);
