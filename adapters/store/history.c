@@ -291,10 +291,12 @@ const char *history_next_period(sqlite3 *db, struct arena *arena, const char *ca
     return name;
 }
 
-bool history_any(sqlite3 *db)
+bool history_any(sqlite3 *db, const char *server)
 {
+    static const char sql[] = "SELECT 1 FROM histories WHERE ?1 IS NULL OR server = ?1";
     sqlite3_stmt *st = NULL;
-    bool any = sqlite3_prepare_v2(db, "SELECT 1 FROM histories", -1, &st, NULL) == SQLITE_OK &&
+    bool any = sqlite3_prepare_v2(db, sql, -1, &st, NULL) == SQLITE_OK &&
+               sqlite3_bind_text(st, 1, server, -1, SQLITE_STATIC) == SQLITE_OK &&
                sqlite3_step(st) == SQLITE_ROW;
 
     sqlite3_finalize(st);

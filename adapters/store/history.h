@@ -58,7 +58,8 @@ bool history_newest_period(struct sqlite3 *db, const struct history_label *label
  */
 const char *history_next_period(struct sqlite3 *db, struct arena *arena, const char *canary,
                                 const char *after, ms_t *ret_from_ms);
-bool history_any(struct sqlite3 *db);
+/* Check whether there is a history from `server`, or from any source if that is NULL. */
+bool history_any(struct sqlite3 *db, const char *server);
 
 /*
  * Store extra JSON about a history under the key (`canary`, `queries`), replacing any earlier

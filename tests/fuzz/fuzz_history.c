@@ -31,7 +31,7 @@ static void read_all(sqlite3 *db, struct arena *arena)
     ms_t from_ms, until_ms;
 
     read_history(db, arena, CANARY);
-    if (history_any(db) && history_newest_period(db, &label, &from_ms, &until_ms)) {
+    if (history_any(db, NULL) && history_newest_period(db, &label, &from_ms, &until_ms)) {
         assert(from_ms < until_ms);
         read_history(db, arena,
                      history_name_around(db, arena, &label, from_ms + 1, from_ms, until_ms));

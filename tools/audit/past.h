@@ -64,7 +64,8 @@ static inline bool past_has_incident(const struct past *p)
 int past_open(struct past *p, const struct args *args, struct arena *arena, const char *otherwise);
 /*
  * Open the source of histories that the options name. Without a source or --rps, use the cluster's
- * Prometheus if it has exactly one. `otherwise` is the file to use without --history, or NULL.
+ * Prometheus if it has exactly one. `otherwise` is the file to use without --history, or NULL. If
+ * all its histories are from another source, they are used instead, unless --refresh is given.
  * Returns 0, or an exit code after printing the error. Call past_release even on failure.
  */
 int past_open_in_cluster(struct past *p, const struct args *args, struct arena *arena,
