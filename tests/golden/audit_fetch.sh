@@ -13,6 +13,7 @@ grows() { # SERIES STEP: by so much in each 30 seconds of the last three hours
 }
 {
     grows 'http_requests_total{app="web-primary",code="200"}' 600
+    grows 'http_errors_total{app="web-primary"}' 0
     echo '# EOF'
 } >"$work/samples"
 serve_past "$work/samples"
@@ -61,6 +62,18 @@ test_the_clusters_prometheus_is_asked_again_for_a_db() {
     says 'against 3 hours of traffic'
     exits 0 "${again[@]}"
     says '0 fetched, 1 already there'
+}
+
+test_a_missing_counter_of_failures_is_named() {
+    canary web 'max: 1' "100 * sum(rate(http_errors_total{app=\"{{ target }}\"}[2m])) / $all"
+    exits 0 audit canary.yaml -o json
+    does_not_say 'has no series'
+    sed -i s/http_errors_total/http_request_errors_total/ canary.yaml
+    exits 1 audit canary.yaml -o json --catch 5%
+    equals "$(jq -c '.canaries[0] | [.flaw, .falseRollbacks.p]' "$out")" '["metric requests lacks its counter of failures",1]'
+    sed -i 's/100 \* /&(/; s| / | or vector(0))&|' canary.yaml
+    exits 0 audit canary.yaml
+    says 'Modelled: metric requests as if it sees failures'
 }
 
 run_cases

@@ -31,6 +31,9 @@ struct primary_series {
     /* The matchers by which `failed`, or else `succeeded`, differs from `all`. */
     const struct promql_matcher *outcomes[OUTCOME_MATCHERS_MAX];
     size_t outcome_count;
+    /* The name of `failed`, if that is a counter of its own; else NULL. */
+    const char *failure_counter;
+    bool needs_failure_counter[POLICY_METRICS_MAX]; /* the query has no value without it */
     const char *own_key; /* all that as one text */
 };
 
