@@ -49,8 +49,8 @@ fits_its_own_traffic() { # [OPTION]...: of app.yaml; the Canary is then in canar
     grep -q 'min: 99}' canary.yaml || fail "$(cat "$err" canary.yaml)"
     grep -qE 'requests: (19|20) ' series.yaml || fail "$(cat series.yaml)"
 }
-audits_its_own_traffic() {
-    "$coalmine" audit canary.yaml --prometheus "http://$address" --since 1h --runs 100 -o json >"$out" 2>"$err" || [ $? = 1 ] || fail "$(cat "$out" "$err")"
+audits_its_own_traffic() { # [FILE]...: by default canary.yaml
+    "$coalmine" audit "${@:-canary.yaml}" --refresh --prometheus "http://$address" --since 1h --runs 100 -o json >"$out" 2>"$err" || [ $? = 1 ] || fail "$(cat "$out" "$err")"
     equals "$(jq '.canaries[0].history | .requests / .secondsWithData | round' "$out")" 20
 }
 
@@ -79,11 +79,15 @@ ingress_route() { # NAMESPACE NAME RULES
 test_traefik_names_the_only_backend_after_its_rule() {
     ingress_route rule web-route "$(rule / web)" >app.yaml
     fits_its_own_traffic
+    audits_its_own_traffic app.yaml
+    sed -i 's/{name: web, port: 80}/{name: web, kind: TraefikService}/' app.yaml
+    audits_its_own_traffic app.yaml canary.yaml
 }
 
 test_traefik_counts_no_other_rule() {
     ingress_route rules web "$(rule / web), $(rule /api api)" >app.yaml
     fits_its_own_traffic
+    audits_its_own_traffic app.yaml
 }
 
 test_nginx_counts_no_other_backend() {

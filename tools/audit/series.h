@@ -7,6 +7,7 @@
 #include "tools/whatif/args.h"
 
 #define OUTCOME_MATCHERS_MAX 4
+#define TRAEFIK_ANY_PORT "-([0-9a-z]+)@kubernetescrd" /* as TRAEFIK_SERVICE() ends */
 
 /*
  * The series from which a history is fetched, as selectors such as
@@ -24,6 +25,8 @@ struct primary_series {
     bool reads_sum_beside[POLICY_METRICS_MAX];
     const char *key; /* all selectors as one text; "" = there are none */
     bool counts_natively, times_natively; /* in native histograms */
+    /* A regex for Traefik's names of the target, without the namespace; or NULL. */
+    const char *traefik_target;
 
     /* The queries as they are written. */
     const struct spec *spec;
