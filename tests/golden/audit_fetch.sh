@@ -76,4 +76,13 @@ test_a_missing_counter_of_failures_is_named() {
     says 'Modelled: metric requests as if it sees failures'
 }
 
+test_a_comment_may_end_a_matcher() {
+    canary web 'min: 99' "100 * sum(rate(http_requests_total{
+          app=\"{{ target }}\", # the canary's pods
+          code!~\"5..\" # 4xx is fine, too
+        }[2m])) / $all"
+    exits 0 audit canary.yaml -o json
+    equals "$(jq -c '.canaries[0].history | [(.requests / .secondsWithData | round), .failed]' "$out")" '[20,0]'
+}
+
 run_cases
