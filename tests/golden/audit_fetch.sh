@@ -14,6 +14,8 @@ grows() { # SERIES STEP: by so much in each 30 seconds of the last three hours
 {
     grows 'http_requests_total{app="web-primary",code="200"}' 600
     grows 'http_errors_total{app="web-primary"}' 0
+    grows 'http_requests_total{app="twin-primary",code="200",cluster="east"}' 600
+    grows 'http_requests_total{app="twin-primary",code="200",cluster="west"}' 600
     echo '# EOF'
 } >"$work/samples"
 serve_past "$work/samples"
@@ -83,6 +85,14 @@ test_a_comment_may_end_a_matcher() {
         }[2m])) / $all"
     exits 0 audit canary.yaml -o json
     equals "$(jq -c '.canaries[0].history | [(.requests / .secondsWithData | round), .failed]' "$out")" '[20,0]'
+}
+
+test_mixed_clusters_can_be_accepted_after_a_fetch() {
+    canary twin 'min: 99' "$success"
+    exits 1 audit canary.yaml --catch 5%
+    says 'mixes several clusters'
+    exits 0 audit canary.yaml --metrics-label 'cluster=*'
+    does_not_say 'mixes several clusters'
 }
 
 run_cases
