@@ -7,7 +7,7 @@
 started+=($!)
 until_true grep -q '^listening on port' "$work/tester.log" || fail "no load tester: $(cat "$work/tester.log")"
 port=$(sed -n 's/^listening on port //p' "$work/tester.log")
-playground_start gated several narrow slow down older
+playground_start gated several retried narrow slow down older
 
 create() { curl -sf -o /dev/null -H 'Content-Type: application/json' -d "$2" "$api/$1"; } # PATH JSON
 # The host loadtester.localhost is a Service to the dashboard, and loopback to the operator.
@@ -83,6 +83,18 @@ test_2_a_button_names_all_that_it_opens() {
     exits 0 page several/open '{"gate": "confirm-promotion"}'
     says 'needs a token'
     does_not_say 0123456789abcdef
+}
+
+test_2b_an_approval_that_covers_a_retry_is_shown() {
+    add_gates retried '' confirm-promotion
+    deploy retried shop:2
+    until_true shows retried '.phase == "Progressing" and any(.actions[]; .gate)'
+    page retried/open '{"gate": "confirm-promotion", "once": true}'
+    exits 0 "$coalmine" abort retried --wait
+    until_true shows retried '.phase == "Failed"'
+    equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["close","open for this release"]'
+    exits 0 page retried/close '{"gate": "confirm-promotion"}'
+    equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["open","closed"]'
 }
 
 test_3_the_status_tells_the_result_without_events() {

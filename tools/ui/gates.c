@@ -113,7 +113,10 @@ static const char *gate_part(const struct outlook *o, uint32_t gate)
     return o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT ? "start" : "analysis";
 }
 
-/* Does the approval for one release in the load tester's `answer` let this gate pass now? */
+/*
+ * Does the approval for one release in the load tester's `answer` let this gate pass? An approval
+ * also covers a retry of the version that it names.
+ */
 static bool approval_applies(const struct outlook *o, uint32_t gate, const cJSON *answer)
 {
     const char *once = gate_once_for(o, gate), *part = gate_part(o, gate);
@@ -121,9 +124,13 @@ static bool approval_applies(const struct outlook *o, uint32_t gate, const cJSON
     char checksum[16];
 
     checksum_read(o->object, checksum);
-    if (once == NULL || strcmp(json_text(answer, "onlyFor"), checksum) != 0 ||
+    if (strcmp(json_text(answer, "onlyFor"), checksum) != 0 ||
         strcmp(json_str_or(answer, "onlyAt", part), part) != 0)
         return false;
+    if (once == NULL && revision == NULL) /* an older load tester compares only the checksum */
+        return o->status.phase == PHASE_FAILED;
+    if (once == NULL)
+        return o->status.phase != PHASE_SUCCEEDED && is_same_text(revision, o->release);
     return revision == NULL || (strcmp(once, "this") == 0 && strcmp(revision, o->release) == 0);
 }
 
