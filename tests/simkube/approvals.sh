@@ -94,6 +94,7 @@ test_2b_an_approval_that_covers_a_retry_is_shown() {
     until_true shows retried '.phase == "Failed"'
     equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["close","open for this release"]'
     exits 0 page retried/close '{"gate": "confirm-promotion"}'
+    says 'a release stops'
     equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["open","closed"]'
 }
 
