@@ -27,12 +27,14 @@ static struct opworld w;
 static cJSON *detail;           /* of the last look */
 static struct strbuf requested; /* the paths of its requests, one a line */
 static bool as_older_operator;  /* the look sees what an operator before 0.12 would have left */
+static bool have_events_expired;
 
 static void setup(void)
 {
     opworld_init(&w, 11);
     w.metric = 100;
     as_older_operator = false;
+    have_events_expired = false;
 }
 
 static void teardown(void)
@@ -111,7 +113,8 @@ static void look(void)
     cJSON *pods;
 
     sink.list_begin(sink.ctx);
-    simkube_each(w.k, "", "events", "test", add_event, &sink);
+    if (!have_events_expired)
+        simkube_each(w.k, "", "events", "test", add_event, &sink);
     sink.list_end(sink.ctx, "1");
     if (as_older_operator)
         forget_person(canary);
@@ -219,6 +222,19 @@ START_TEST(a_release_that_waits_for_its_start_shows_no_check)
     opworld_set_image(&w, "podinfo", "podinfo:3");
     run_until("Waiting");
     ck_assert_ptr_null(json_str(success_rate(), "verdict"));
+}
+END_TEST
+
+START_TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire)
+{
+    install(false);
+    opworld_annotate(&w, "judge.request-success-rate", "consecutive k=2");
+    w.metric = 80;
+    have_events_expired = true;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    run_until("Failed");
+    ck_assert_int_eq(json_int(success_rate(), "value", 0), 80);
+    ck_assert_pstr_eq(json_str(success_rate(), "verdict"), "fail");
 }
 END_TEST
 
@@ -390,6 +406,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_version_promoted_by_a_person_shows_no_earlier_check, 4),
     TEST(a_person_who_promotes_after_a_check_has_skipped_only_the_rest),
     TEST(a_release_that_waits_for_its_start_shows_no_check),
+    TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire),
     TEST_TIMES(a_revert_is_offered_only_if_it_starts_no_release, 2 * COUNT(deploys)),
     TEST_TIMES(the_way_back_is_offered_only_if_it_restores_the_older_revision, 2 * COUNT(deploys)),
     TEST_EACH(an_image_with_shell_syntax_is_in_no_command, tenants_words),

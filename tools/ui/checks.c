@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/flight/pod_words.h"
 #include "adapters/flight/why.h"
 #include "engine/facts.h"
@@ -311,6 +312,16 @@ bool checks_are_failing(const struct outlook *o)
     return holder_of_event(o, &last).failed_check;
 }
 
+/*
+ * Did a release fail with this value out of bounds? The status keeps only the values of a metric
+ * with a statistical test, and the Events that have the test's verdict expire.
+ */
+static bool ended_out_of_bounds(const struct outlook *o, const struct metric_spec *m, double value)
+{
+    return o->status.phase == PHASE_FAILED && !m->judge.ignores_bounds &&
+           is_outside_bounds(m, value);
+}
+
 static cJSON *build_check(const struct telling *tell, uint32_t index)
 {
     const struct outlook *o = tell->o;
@@ -320,6 +331,8 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
 
     if (c.valued && is_beyond(m, c.value) && is_excused(o, m))
         c.verdict = "wait";
+    if (is_same_text(c.verdict, "pass") && ended_out_of_bounds(o, m, c.value))
+        c.verdict = "fail";
     metric_bounds(m, &bounds);
     return build_object(
         "metric", build_str(m->name), "value", number_or_null(c.valued, c.value), "min",
