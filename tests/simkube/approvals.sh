@@ -36,6 +36,9 @@ page() { # NAME[/ACTION] [BODY]
         "$(sed 's|/#key=.*||' "$work/page")/api/v1/rollouts/default/$1"
 }
 shows() { page "$1" | jq -e "$2" >/dev/null; } # NAME CONDITION
+# On a busy machine, the dashboard may give up waiting for the state of a gate.
+knows_gate() { page "$1" | jq -ce '[.actions[] | select(.gate) | .action, .state] | select(all)' >"$work/gate"; } # NAME
+gate_of() { until_true knows_gate "$1" && cat "$work/gate"; } # NAME
 add_gates() { # NAME USER-INFO TYPE...
     edit_canary "$1" "$(jq -nc --arg url "http://$2loadtester.localhost:$port/gate/check" \
         '{spec: {analysis: {webhooks: [$ARGS.positional[] | {name: ., type: ., url: $url}]}}}' --args "${@:3}")"
@@ -58,7 +61,7 @@ test_1_an_approval_does_not_pass_to_the_version_that_replaces_it() {
     exits 0 "$coalmine" pause gated --wait # so that no tick comes between the approval and the deploy
     exits 0 page gated/open '{"gate": "confirm-rollout", "once": true, "version": "'"$seen"'"}'
     says 'could not be recorded in an Event'
-    shows gated '.actions[] | select(.gate) | .state == "open for this release" and .warning == null'
+    until_true shows gated '.actions[] | select(.gate) | .state == "open for this release" and .warning == null'
     shows gated '.actions[] | select(.gate) | .effect | endswith("deployed during an analysis skips this gate")'
     deploy gated shop:3
     exits 0 "$coalmine" resume gated --wait
@@ -66,7 +69,7 @@ test_1_an_approval_does_not_pass_to_the_version_that_replaces_it() {
     until_true checks_exceed "$(checks)"
     until_true checks_exceed "$(checks)" # the tick of the check before has ended
     has_phase gated Waiting
-    shows gated '.actions[] | select(.gate) | .state == "closed"'
+    until_true shows gated '.actions[] | select(.gate) | .state == "closed"'
     page gated/open '{"gate": "confirm-rollout", "once": true}'
     until_true has_phase gated Progressing
 }
@@ -92,10 +95,10 @@ test_2b_an_approval_that_covers_a_retry_is_shown() {
     page retried/open '{"gate": "confirm-promotion", "once": true}'
     exits 0 "$coalmine" abort retried --wait
     until_true shows retried '.phase == "Failed"'
-    equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["close","open for this release"]'
+    equals "$(gate_of retried)" '["close","open for this release"]'
     exits 0 page retried/close '{"gate": "confirm-promotion"}'
     says 'a release stops'
-    equals "$(page retried | jq -c '[.actions[] | select(.gate) | .action, .state]')" '["open","closed"]'
+    equals "$(gate_of retried)" '["open","closed"]'
 }
 
 test_3_the_status_tells_the_result_without_events() {

@@ -99,12 +99,15 @@ is 'a Canary that is not there' '"there is no such Canary"' "$(ask rollouts/shop
 pids+=($!)
 until_true grep -q '^event: list' "$dir/stream" || fail 'the stream does not begin with the list'
 
-gate_state() { ask rollouts/shop/web | jq -c '[.actions[] | select(.gate == "release") | [.action, .state]]'; }
+# On a busy machine, the dashboard may give up waiting for the state of a gate.
+knows_gates() { ask rollouts/shop/web | jq -e '.actions | map(select(.gate)) | select(all(.state))' >"$dir/states"; }
+gates_have() { until_true knows_gates && jq -c "$1" "$dir/states"; } # FILTER
+gate_state() { gates_have 'map(select(.gate == "release") | [.action, .state])'; }
 is 'a closed gate says so' '[["open","closed"]]' "$(gate_state)"
 is 'a gate is opened for one release' '"done; the release goes on with its next check"' \
     "$(ask rollouts/shop/web/open '{"gate": "release", "reason": "this one", "once": true}' | jq .said)"
 is 'and says that' '[["close","open for the next release"]]' "$(gate_state)"
-is 'a later gate would not know that release' '["closed",null]' "$(ask rollouts/shop/web | jq -c '.actions[] | select(.gate == "finish") | [.state, .once]')"
+is 'a later gate would not know that release' '["closed",null]' "$(gates_have '.[] | select(.gate == "finish") | [.state, .once]')"
 is 'so it is not opened for it' '"this gate can be opened for one release only after that release has started"' \
     "$(ask rollouts/shop/web/open '{"gate": "finish", "once": true}' | jq .error)"
 is 'another release does not pass it' 403 "$(curl -s -o /dev/null -w '%{http_code}' -d '{"name": "web", "namespace": "shop", "checksum": "1"}' "http://127.0.0.1:$gates/gate/check")"

@@ -2,6 +2,7 @@
  * What the dashboard shows and offers during an incident: its values belong to the newest release,
  * its revert starts no release, and a tenant's text reaches neither a shell nor a path of the API.
  */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -238,6 +239,54 @@ START_TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire)
 }
 END_TEST
 
+/* ---- gates ---- */
+
+/* An API server that allows everything and reaches no load tester. `self` sums up the waits. */
+static int perform_without_gates(void *self, const struct http_request *request,
+                                 struct http_response *ret)
+{
+    static const char allowed[] = "{\"status\":{\"allowed\":true}}";
+
+    if (!strstr(request->url, "/proxy/gate/"))
+        return http_response_fill(ret, 201, NULL, 0, allowed, strlen(allowed));
+    *(int64_t *)self += request->timeout_ms;
+    return -ETIMEDOUT;
+}
+
+#define GATE(type)                                                                                 \
+    "{\"name\":\"" type "\",\"type\":\"confirm-" type "\",\"url\":\"http://t.test/gate/check\"}"
+
+START_TEST(a_silent_load_tester_delays_the_view_once_and_leaves_the_buttons)
+{
+    static const char gates[] = "{\"spec\":{\"analysis\":{\"webhooks\":[" GATE("rollout") ","
+        GATE("traffic-increase") "," GATE("promotion") "]}}}";
+    const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT}};
+    int64_t waited_ms = 0;
+    struct http_client http = {.perform = perform_without_gates, .self = &waited_ms};
+    struct kube_config *config = kube_config_plain("http://api", NULL);
+    struct kube_client *kube = kube_client_new(config, &http, clock_real(), NULL);
+    struct access_memory *rights = access_new(kube);
+    const cJSON *canary;
+    struct outlook o;
+    int buttons = 0;
+
+    install(false);
+    opworld_patch(&w, CANARY, gates);
+    canary = simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo");
+    ck_assert_int_eq(outlook_read(&o, &options, canary, NULL), 0);
+    detail = detail_build(&o, kube, rights);
+    for (const cJSON *a = json_get(detail, "actions")->child; a; a = a->next)
+        buttons +=
+            json_bool(a, "allowed", false) && strstr(json_text(a, "warning"), "does not answer");
+    ck_assert_int_eq(waited_ms, 3000);
+    ck_assert_int_eq(buttons, 6); /* each gate can be opened and closed */
+    outlook_release(&o);
+    access_free(rights);
+    kube_client_free(kube);
+    kube_config_free(config);
+}
+END_TEST
+
 /* ---- reverts ---- */
 
 static const struct {
@@ -407,6 +456,7 @@ static const struct test tests[] = {
     TEST(a_person_who_promotes_after_a_check_has_skipped_only_the_rest),
     TEST(a_release_that_waits_for_its_start_shows_no_check),
     TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire),
+    TEST(a_silent_load_tester_delays_the_view_once_and_leaves_the_buttons),
     TEST_TIMES(a_revert_is_offered_only_if_it_starts_no_release, 2 * COUNT(deploys)),
     TEST_TIMES(the_way_back_is_offered_only_if_it_restores_the_older_revision, 2 * COUNT(deploys)),
     TEST_EACH(an_image_with_shell_syntax_is_in_no_command, tenants_words),

@@ -51,6 +51,7 @@ enum gate_state { GATE_UNKNOWN, GATE_CLOSED, GATE_OPEN_ONCE, GATE_OPEN };
 struct gate_answer {
     enum gate_state state;
     const char *warning; /* why an approval for one release may cover more, or NULL */
+    bool is_silent;      /* the load tester has not answered */
 };
 /* Ask the load tester for the state of a gate, and wait for the answer. */
 struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, uint32_t gate);

@@ -139,8 +139,8 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
     const struct hook_spec *hook = &o->canary.spec.analysis.hooks[gate];
     const char *path = gate_path(o->arena, hook, "state");
     cJSON *body = gate_body(o), *answer = NULL;
-    struct gate_answer got = {GATE_UNKNOWN, NULL};
-    struct kube_error error;
+    struct gate_answer got = {.state = GATE_UNKNOWN};
+    struct kube_error error = {0};
 
     build_set(body, "revision", build_str(o->release));
     if (path && kube_post_path(kube, path, body, &answer, &error) == 0 &&
@@ -151,6 +151,11 @@ struct gate_answer gate_ask(const struct outlook *o, struct kube_client *kube, u
         if (hook->type == HOOK_CONFIRM_ROLLOUT && !json_bool(answer, "comparesRevision", false))
             got.warning = "upgrade the load tester: with this older one, an approval for one "
                           "release can also start a later version";
+    } else if (error.reason == KUBE_TRANSPORT || error.reason == KUBE_TIMEOUT ||
+               error.reason == KUBE_SERVER) {
+        got.is_silent = true;
+        got.warning = "the load tester does not answer in time; if the gate does not open, check "
+                      "that the load tester runs and that its NetworkPolicy admits the API server";
     } else {
         got.warning = "the load tester does not report its gates; if it is Flagger's, it opens "
                       "them for every release, so upgrade it to Coalmine's";
