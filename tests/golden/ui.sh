@@ -162,6 +162,12 @@ jq -n --rawfile yaml "$dir/edited.yaml" --rawfile base docs/whatif/istio.yaml '{
 post "$url/api/v1/play" >/dev/null
 [ "$(jq -r .patch "$dir/body")" = "$(printf 'spec:\n  analysis:\n    threshold: 7')" ] && ok 'an edit becomes a patch' || fail "patch: $(jq .patch "$dir/body")"
 
+sed 's|^metadata:|&\n  annotations: {coalmine.dev/watch: 5m}|' docs/whatif/istio.yaml >"$dir/baked.yaml"
+jq -n --rawfile yaml docs/whatif/istio.yaml --rawfile base "$dir/baked.yaml" '{$yaml, $base}' >"$dir/question"
+post "$url/api/v1/play" >/dev/null
+[ "$(jq -r .patch "$dir/body")" = "$(printf 'metadata:\n  annotations:\n    coalmine.dev/watch: null')" ] &&
+    ok 'a patch removes only the annotations that were deleted' || fail "patch: $(jq .patch "$dir/body")"
+
 sed '/^metadata:/,/^spec:/s/name: [a-z]*/name: other/' "$dir/edited.yaml" >"$dir/other.yaml"
 jq -n --rawfile yaml "$dir/other.yaml" --rawfile base docs/whatif/istio.yaml '{$yaml, $base}' >"$dir/question"
 post "$url/api/v1/play" >/dev/null
