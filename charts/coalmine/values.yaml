@@ -100,6 +100,7 @@ ui:
     # An authenticating proxy that forwards requests to http://127.0.0.1:4871; its port must be named `ui`. Then each user
     # acts with their own RBAC permissions.
     container: {}
+    # The proxy must strip both headers from incoming requests. If it sends no groups, set groupsHeader to "".
     userHeader: X-Forwarded-User
     groupsHeader: X-Forwarded-Groups
     # With `container`, the only users and groups that the dashboard may impersonate. An empty list = any, system:masters too.

@@ -12,6 +12,8 @@ import { start, until } from "./world.js";
 const test = (name, body) => unlimited(name, { timeout: 120_000 }, body);
 const manual = readFileSync(new URL("../../docs/operations/ui.md", import.meta.url), "utf8");
 const said = (pattern) => pattern.exec(manual)?.[1] ?? assert.fail(`docs/operations/ui.md has no ${pattern}`);
+const userHeader = said(/userHeader: (\S+)/);
+const groupsHeader = said(/`groupsHeader` is `(\S+)` by default/);
 const freePort = () =>
   new Promise((resolve) => {
     const server = createServer().listen(0, "127.0.0.1", () => {
@@ -39,7 +41,7 @@ before(async () => {
   provider = await identity();
   world = await start({
     objects: [...application("shop", { stepWeight: 2 }), ...application("cart")],
-    operatorOptions: ["--ui-address=127.0.0.1:0", `--ui-user-header=${said(/userHeader: (\S+)/)}`],
+    operatorOptions: ["--ui-address=127.0.0.1:0", `--ui-user-header=${userHeader}`, `--ui-groups-header=${groupsHeader}`],
   });
   await allow("ann", ["get", "list", "watch", "patch"]);
   await allow("bob", ["get", "list", "watch"]);
@@ -127,4 +129,14 @@ test("others see what they may", async () => {
   await bob.getByText("You do not have permission to change it.").waitFor();
   const eve = await logIn("eve");
   await eve.getByText("There is no Canary yet that you may see.").waitFor();
+});
+
+test("the proxy passes on no name or group that a browser sends", async () => {
+  const eve = await logIn("eve");
+  for (const headers of [{ [userHeader]: "ann@example.com" }, { [groupsHeader]: "system:masters" }]) {
+    await eve.setExtraHTTPHeaders(headers);
+    await eve.reload();
+    await eve.getByText("as eve@example.com").waitFor();
+    await eve.getByText("There is no Canary yet that you may see.").waitFor();
+  }
 });
