@@ -214,6 +214,7 @@ int32_t event_text_weight(const struct spec *spec, const struct event_text *r)
 
 #define ASKED " asked for by "
 #define ABORTED "a person asked for it" /* as adapters/flight/why.c says it */
+#define WORSE " was judged worse than the primary's" /* likewise */
 
 /* What follows `words` at the start of `text`, or NULL. `text` may be NULL. */
 static const char *after(const char *text, const char *words)
@@ -265,6 +266,14 @@ bool event_text_is_abort(const char *message)
 bool event_text_names_aborter(const char *message)
 {
     return strstr(message, ABORTED " (") != NULL;
+}
+
+bool event_text_says_worse(const char *message, const char *metric)
+{
+    for (const char *at = strpbrk(message, ":;"); at; at = strpbrk(at + 1, ":;"))
+        if (after(after(after(at + 1, " "), metric), WORSE))
+            return true;
+    return false;
 }
 
 const char *event_text_after_name(const char *message, const char *name, const char *ns)

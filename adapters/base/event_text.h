@@ -58,6 +58,8 @@ bool event_text_is_promotion_by_person(const char *message);
  */
 bool event_text_is_abort(const char *message);
 bool event_text_names_aborter(const char *message);
+/* Does the message of a Why Event say that this metric was worse than the primary's? */
+bool event_text_says_worse(const char *message, const char *metric);
 /* What follows NAME.NAMESPACE at the start of the message; NULL if it starts differently. */
 const char *event_text_after_name(const char *message, const char *name, const char *ns);
 /* Is the Event about a wait for pods, which may end by itself, unlike a refusal by the cluster? */

@@ -239,6 +239,26 @@ START_TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire)
 }
 END_TEST
 
+START_TEST(a_metric_that_failed_within_its_bounds_does_not_pass_once_the_events_expire)
+{
+    install(false);
+    opworld_patch(&w, CANARY,
+                  "{\"spec\":{\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\","
+                  "\"thresholdRange\":{\"min\":99},\"interval\":\"10s\"}]}}}");
+    opworld_annotate(&w, "judge.request-success-rate", "anytime");
+    w.metric = 99.1;
+    w.counts[0][0] = 10000;
+    w.counts[0][1] = 90;
+    w.counts[1][0] = 90000;
+    w.counts[1][1] = 9;
+    have_events_expired = true;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    run_until("Failed");
+    ck_assert(json_get(success_rate(), "value")->valuedouble > 99);
+    ck_assert_pstr_eq(json_str(success_rate(), "verdict"), "fail");
+}
+END_TEST
+
 /* ---- gates ---- */
 
 /* An API server that allows everything and reaches no load tester. `self` sums up the waits. */
@@ -456,6 +476,7 @@ static const struct test tests[] = {
     TEST(a_person_who_promotes_after_a_check_has_skipped_only_the_rest),
     TEST(a_release_that_waits_for_its_start_shows_no_check),
     TEST(a_metric_that_failed_its_test_does_not_pass_once_the_events_expire),
+    TEST(a_metric_that_failed_within_its_bounds_does_not_pass_once_the_events_expire),
     TEST(a_silent_load_tester_delays_the_view_once_and_leaves_the_buttons),
     TEST_TIMES(a_revert_is_offered_only_if_it_starts_no_release, 2 * COUNT(deploys)),
     TEST_TIMES(the_way_back_is_offered_only_if_it_restores_the_older_revision, 2 * COUNT(deploys)),

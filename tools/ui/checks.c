@@ -313,13 +313,16 @@ bool checks_are_failing(const struct outlook *o)
 }
 
 /*
- * Did a release fail with this value out of bounds? The status keeps only the values of a metric
- * with a statistical test, and the Events that have the test's verdict expire.
+ * Did a release fail with a bad value of this metric: one that is out of bounds, or that the reason
+ * of the rollback calls worse than the primary's? The status keeps no verdict of a statistical
+ * test, and the Events that have it expire.
  */
-static bool ended_out_of_bounds(const struct outlook *o, const struct metric_spec *m, double value)
+static bool ended_badly(const struct outlook *o, const struct metric_spec *m, double value)
 {
-    return o->status.phase == PHASE_FAILED && !m->judge.ignores_bounds &&
-           is_outside_bounds(m, value);
+    if (o->status.phase != PHASE_FAILED)
+        return false;
+    return (!m->judge.ignores_bounds && is_outside_bounds(m, value)) ||
+           (o->failure && event_text_says_worse(o->failure, m->name));
 }
 
 static cJSON *build_check(const struct telling *tell, uint32_t index)
@@ -331,7 +334,7 @@ static cJSON *build_check(const struct telling *tell, uint32_t index)
 
     if (c.valued && is_beyond(m, c.value) && is_excused(o, m))
         c.verdict = "wait";
-    if (is_same_text(c.verdict, "pass") && ended_out_of_bounds(o, m, c.value))
+    if (is_same_text(c.verdict, "pass") && ended_badly(o, m, c.value))
         c.verdict = "fail";
     metric_bounds(m, &bounds);
     return build_object(
