@@ -390,7 +390,7 @@ static const struct held {
 } held[] = {
     {nothing, 25000, HOLDER_NONE, NULL, false, "skips 1 check: 40% → 100%"},
     {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the release yet", true,
-     "skips 2 checks: 0% → 100%"},
+     "skips 2 checks: 0% → 100%; it skips the gates"},
     {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00%, less than 99%", false,
      "promotes it although its checks fail: 20% → 100%"},
     {fail_checks, 60000, HOLDER_NONE,
@@ -934,6 +934,7 @@ START_TEST(abort_names_the_members_that_it_takes_back)
                       _i ? "in group shop it also takes back a/cart and any members that are not "
                            "shown here"
                          : "in group shop it also takes back a/cart, b/pay");
+    ck_assert_ptr_nonnull(strstr(action_effect(&o, ACTION_PROMOTE, 0), "without its group"));
     outlook_release(&o);
     json_free(rows);
     json_free(web);
