@@ -175,6 +175,12 @@ is 'and finds nothing by its name' '"there is no such Canary"' "$(as eve rollout
 is 'who may list a namespace sees it' '["web"]' "$(as bob rollouts | jq -c '[.rollouts[].name]')"
 is 'but has no buttons' '[false]' "$(as bob rollouts/shop/web | jq -c '[.actions[].allowed] | unique')"
 is 'and is refused' '"you do not have permission to do this"' "$(as bob rollouts/shop/web/resume '{}' | jq .error)"
+patch_of() { # USER FROM TO: the patch for this edit of the YAML that the user sees, or why there is none
+    as "$1" play "$(as "$1" rollouts/shop/web | jq --arg from "$2" --arg to "$3" '{base: .yaml, yaml: (.yaml | sub($from; $to))}')" |
+        jq '.patch // (.why | split(",")[0])'
+}
+is 'no patch writes a shortened URL back' '"there is no patch"' "$(patch_of bob 'name: finish' 'name: sign-off')"
+is 'other edits get a patch' '"spec:\n  analysis:\n    threshold: 3\n"' "$(patch_of bob 'threshold: 2' 'threshold: 3')"
 create namespaces/shop/roles '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"name": "gates"},
     "rules": [{"apiGroups": ["flagger.app"], "resources": ["canaries"], "verbs": ["list"]}, {"apiGroups": [""], "resources": ["services/proxy"], "verbs": ["create"]}]}'
 create namespaces/shop/rolebindings '{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "RoleBinding", "metadata": {"name": "cleo"},

@@ -155,6 +155,7 @@ export function Play({ about }: { about: About | null }) {
             <Copy name="scenario" text={answer?.scenario} />
             <Share link={link} />
           </div>
+          {answer?.patch === null && answer.why && <p class="soft">{sentence(answer.why)}</p>}
         </section>
         <section class="outcome" aria-label="What happens">
           <Release played={played} answered={shown} change={change} />
