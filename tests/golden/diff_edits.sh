@@ -143,4 +143,39 @@ test_a_later_rollback_for_too_few_requests_is_worse_only_if_the_wait_was_edited(
     done
 }
 
+write_environments() { # before/ has the same Canary in dev/ and prod/, but dev allows more errors
+    write_old
+    mkdir -p before/dev before/prod
+    sed 's/min: 99/min: 90/' old.yaml >before/dev/canary.yaml
+    cp old.yaml before/prod/canary.yaml
+    cp -r before after
+}
+
+test_a_namesake_does_not_hide_a_removed_canary() {
+    write_environments
+    rm after/prod/canary.yaml
+    exits 0 "$coalmine" diff before after
+    equals "$(head -n 1 "$out")" '`shop/web (before/prod/canary.yaml)` is removed'
+    says 'this Canary no longer protects its workload'
+}
+
+test_namesakes_in_renamed_files_are_paired_one_to_one() {
+    write_environments
+    mv after/dev/canary.yaml after/dev/web.yaml
+    mv after/prod/canary.yaml after/prod/web.yaml
+    exits 0 "$coalmine" diff before after
+    says 'The release policies are unchanged.'
+    cp after/dev/web.yaml after/prod/web.yaml
+    exits 1 "$coalmine" diff before after --exit-code --runs 50 --rps 20
+    says '`min: 99 → 90`'
+}
+
+test_renamed_folders_in_another_order_change_nothing() {
+    write_environments
+    mv after/dev after/staging
+    mv after/prod after/live
+    exits 0 "$coalmine" diff before after --exit-code --runs 50 --rps 20
+    says 'The release policies are unchanged.'
+}
+
 run_cases
