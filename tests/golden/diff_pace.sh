@@ -164,6 +164,19 @@ test_metrics_without_a_model_still_have_a_cost() {
     verdict_has '? **Faster:** a good release takes 9m instead of 12m. It is not known whether good releases still pass'
 }
 
+test_blue_green_without_a_simulated_fault_may_not_forgive_more_checks() {
+    local checks webhook='s/metrics:/webhooks: [{name: e2e, url: "http:\/\/tests.test"}]/; /name: request-/d'
+    for checks in "$webhook" ''; do # without a load test, the metrics have no values
+        edit 's/threshold: 2/threshold: 100/' "s/stepWeights.*/iterations: 5/; $checks"
+        compare 1
+        verdict_has '✗ **Worse:** a version is rolled back after 100 failed checks instead of 2.'
+        edit "$faster" "s/stepWeights.*/iterations: 5/; $checks"
+        compare 0
+        edit 's/threshold: 2/threshold: 4/; s/^    interval: .*/    interval: 30s/' "s/stepWeights.*/iterations: 5/; $checks"
+        compare 0
+    done
+}
+
 test_the_errors_of_a_saved_week_are_not_the_cost_of_a_bad_version() {
     edit 's/threshold: 2/threshold: 3/'
     sed -i 's/series: \[\]/&, week: {end: 2026-03-09T00:00:00Z, columns: [start, requests, errors], rows: [[2026-03-02T00:00:00Z, 100, 50%], [2026-03-02T10:00:00Z, 100, 0%]]}/' series.yaml

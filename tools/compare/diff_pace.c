@@ -291,6 +291,30 @@ static bool has_figures(const struct diff_pair *p)
     return !p->a.unknown && !p->b.unknown;
 }
 
+/* Check whether no request reaches the new version, so that each simulated release fails alike. */
+static bool is_silent(const struct diff_pair *p)
+{
+    return whatif_is_silent(&p->a.setup) && whatif_is_silent(&p->b.setup);
+}
+
+/*
+ * Add a higher `threshold` to p->losses if it delays the rollback, and neither a simulated fault
+ * nor the traffic can show its cost, as in a blue/green release that only webhooks check.
+ */
+static void find_higher_threshold(struct diff_pair *p)
+{
+    const int was = (int)spec_of(p, OLD)->analysis.threshold;
+    const int is = (int)spec_of(p, NEW)->analysis.threshold;
+    const struct bad_release *bad = &p->pace.bad;
+
+    if (bad->unit == COST_TRAFFIC && first_share(p, NEW) == 0 && is > was &&
+        bad->runs_s[NEW] > COST_MORE * bad->runs_s[OLD])
+        losses_add(&p->losses, true,
+                   arena_printf(p->b.setup.arena,
+                                "a version is rolled back after %d failed checks instead of %d", is,
+                                was));
+}
+
 /* A person's approval is a check and no pace, although coalmine.dev/step-lengths asks for it. */
 static bool is_pace_edited(const struct diff_pair *p)
 {
@@ -309,7 +333,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
     p->pace.is_edited = is_pace_edited(p);
     if (!p->pace.is_edited)
         return 0;
-    if (has_figures(p))
+    if (has_figures(p) && !is_silent(p))
         rc = simulate_costs(p);
     if (!p->pace.bad.fault)
         compute_cost(p);
@@ -324,6 +348,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
                                     .assumptions = p->pace.bad.unit == COST_TRAFFIC
                                                        ? 0
                                                        : p->b.assumptions & ASSUMES_RATE});
+    find_higher_threshold(p);
     if (highest_share(p, NEW) > highest_share(p, OLD))
         losses_add(&p->losses, true,
                    arena_printf(p->b.setup.arena,
