@@ -2,7 +2,7 @@
 # coalmine status NAME --wait, as a pipeline runs it: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start bad config gitops good idle invalid kept replaced reverted slow turned
+playground_start bad config gitops good idle invalid kept replaced reverted slow turned undone
 
 begin_wait() { # NAME OPTION...: returns after its first line of progress
     : >"$err"
@@ -111,6 +111,22 @@ test_a_named_version_is_awaited_before_it_arrives() {
     "$coalmine" abort gitops --wait
     wait_ends_with 1
     says 'abc was rejected'
+}
+
+has_condition() { canary_of "$1" | jq -e "any(.status.conditions[]; $2)" >/dev/null; } # NAME FILTER
+
+test_a_named_version_that_was_undone_under_its_name_is_no_success() {
+    edit_canary undone '{"metadata": {"annotations": {"coalmine.dev/version": "v2"}}}'
+    until_true has_condition undone '.type == "VersionSeen"'
+    deploy undone shop:2
+    "$coalmine" abort undone --wait
+    deploy undone shop:1
+    until_true has_condition undone '.reason == "Reverted"'
+    exits 1 "$coalmine" status undone --wait --version v2
+    says 'v2 was reverted'
+    sleep 1 # the times of the status are whole seconds
+    edit_canary undone '{"metadata": {"annotations": {"coalmine.dev/version": "v3"}}}'
+    exits 0 "$coalmine" status undone --wait --version v3
 }
 
 test_wrong_usage_and_a_missing_canary() {

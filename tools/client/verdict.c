@@ -166,6 +166,27 @@ static bool production_runs_ours(const struct look *l)
     return !l->a->keeps_template || our_release_succeeded_last(l);
 }
 
+/*
+ * Check whether releases have begun since the operator saw the awaited label, and none of them has
+ * succeeded. If the target is in sync all the same, it was reverted without a new label, as by
+ * `kubectl rollout undo`.
+ */
+static bool label_has_only_failed(const struct look *l)
+{
+    const int64_t seen_ms = json_time(condition_find(l->status, "VersionSeen"), "lastUpdateTime");
+    const cJSON *release = l->o->record, *earlier = json_get(release, "earlier");
+    int count = 0;
+
+    if (!l->a->label || !label_is_seen(l))
+        return false;
+    while (release && json_time(release, "began") >= seen_ms) {
+        if (has_succeeded(release))
+            return false;
+        release = cJSON_GetArrayItem(earlier, count++);
+    }
+    return count > 0;
+}
+
 static enum verdict judge_after_push(struct look *l)
 {
     const struct awaited *a = l->a;
@@ -225,6 +246,8 @@ static enum verdict judge(struct look *l)
         return rejected(l);
     if (!o->in_sync)
         return VERDICT_NONE;
+    if (label_has_only_failed(l))
+        return say(l, VERDICT_REVERTED, "the target is back at the version before");
     return say(l, VERDICT_PROMOTED, o->by_person ? "a person promoted it" : "");
 }
 
