@@ -126,6 +126,31 @@ START_TEST(bigger_steps_take_fewer_ticks)
 }
 END_TEST
 
+static void lose_some_requests(struct opworld *world)
+{
+    world->metric = 99.2;
+}
+
+/* Only the last check breaks the new bound. In the record's next tick, the primary is promoted. */
+START_TEST(a_recorded_promotion_does_not_pass_a_check_that_now_fails)
+{
+    start_recording((struct flight_options){0});
+    install("istio", STEPS);
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    w.later = lose_some_requests;
+    w.later_ms = 25000;
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    ck_assert_int_eq(sql_int("SELECT count(*) FROM checks WHERE value = 99.2"), 1);
+    ask_what_if("metrics",
+                "[{\"name\":\"request-success-rate\",\"thresholdRange\":{\"min\":99.9}}]", false);
+    ck_assert_int_eq(told.outcome.recorded.phase, PHASE_SUCCEEDED);
+    ck_assert_int_ne(told.outcome.changed.phase, PHASE_SUCCEEDED);
+    ck_assert_uint_eq(told.outcome.flipped + told.outcome.unknown, 1);
+}
+END_TEST
+
 /* ---- explained ---- */
 
 static char *sentence;
@@ -573,6 +598,7 @@ static const struct test tests[] = {
     TEST(a_lower_threshold_rolls_back_earlier),
     TEST(where_nobody_had_asked_the_story_ends),
     TEST(bigger_steps_take_fewer_ticks),
+    TEST(a_recorded_promotion_does_not_pass_a_check_that_now_fails),
     TEST(the_event_says_what_the_record_says),
     TEST(a_release_on_top_of_another_is_explained),
     TEST(a_record_with_a_gap_is_explained),
