@@ -151,6 +151,23 @@ START_TEST(a_recorded_promotion_does_not_pass_a_check_that_now_fails)
 }
 END_TEST
 
+START_TEST(a_deploy_of_an_image_and_a_config_is_one_release)
+{
+    start_recording((struct flight_options){0});
+    opworld_install(&w, "istio", STEPS);
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"new\":\"1\"}}");
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    ask_what_if(NULL, NULL, false);
+    ck_assert_ptr_null(strstr(strbuf_str(&told.lines), "\n+"));
+    ck_assert_ptr_null(strstr(strbuf_str(&told.lines), "\n-"));
+    ck_assert_int_eq(told.outcome.changed.phase, PHASE_SUCCEEDED);
+    ck_assert_int_eq(told.outcome.changed.at_ms, told.outcome.recorded.at_ms);
+}
+END_TEST
+
 /* ---- explained ---- */
 
 static char *sentence;
@@ -599,6 +616,7 @@ static const struct test tests[] = {
     TEST(where_nobody_had_asked_the_story_ends),
     TEST(bigger_steps_take_fewer_ticks),
     TEST(a_recorded_promotion_does_not_pass_a_check_that_now_fails),
+    TEST(a_deploy_of_an_image_and_a_config_is_one_release),
     TEST(the_event_says_what_the_record_says),
     TEST(a_release_on_top_of_another_is_explained),
     TEST(a_record_with_a_gap_is_explained),
