@@ -14,7 +14,6 @@
 #define TOKEN_LENGTH_MIN 8 /* of capitals, small letters and digits */
 #define WORD_LENGTH_MIN 20 /* of small letters and digits, without a break */
 #define KNOWN_FIRST 4096   /* values, before the first sweep */
-#define MARK "(secret)"
 
 enum { PLAIN = 1, PACKED };
 
@@ -647,7 +646,7 @@ void secrets_hide(const struct secrets *s, struct strbuf *text)
         while (packed && to < text->len && is_base64(text->data[to]))
             to++;
         strbuf_add(&clean, text->data + copied, from - copied);
-        strbuf_adds(&clean, MARK);
+        strbuf_adds(&clean, SECRETS_MARK);
         copied = to;
         while (i < p.len && p.from[i] < to)
             i++;

@@ -43,7 +43,8 @@ void secrets_add_url(struct secrets *s, const char *url);
 /* The address of a chat's hook: its whole path is a password. */
 void secrets_add_chat(struct secrets *s, const char *url);
 
-/* Put "(secret)" wherever `text` holds a known one. */
+#define SECRETS_MARK "(secret)"
+/* Put SECRETS_MARK wherever `text` holds a known one. */
 void secrets_hide(const struct secrets *s, struct strbuf *text);
 /*
  * Counts up when those were forgotten that nobody had added again for long; what is still in use

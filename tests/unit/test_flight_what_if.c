@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/flight/releases.h"
 #include "adapters/flight/scenario_of.h"
 #include "adapters/flight/upgrade.h"
@@ -165,6 +166,50 @@ START_TEST(a_deploy_of_an_image_and_a_config_is_one_release)
     ck_assert_ptr_null(strstr(strbuf_str(&told.lines), "\n-"));
     ck_assert_int_eq(told.outcome.changed.phase, PHASE_SUCCEEDED);
     ck_assert_int_eq(told.outcome.changed.at_ms, told.outcome.recorded.at_ms);
+}
+END_TEST
+
+static const struct {
+    const char *metric; /* its members besides the name and the bound, with ' for " */
+    bool is_known;
+} edited_metrics[] = {
+    {"'query':'avg(up{a=~{{variables.a}}})','templateVariables':{'a':'1','token':'hush-hush'}",
+     true},
+    {"'query':'min(up{a=~{{ variables.a }}})','templateVariables':{'a':'1','token':'hush-hush'}",
+     false},
+    {"'query':'avg(up{a=~{{ variables.a }}})','templateVariables':{'a':'2','token':'hush-hush'}",
+     false},
+    {"'templateRef':{'name':'up'},'templateVariables':{'a':'1','token':'hush-hush'}", false},
+};
+
+static const char *list_of_one_metric(struct arena *arena, const char *members)
+{
+    return text_replaced(
+        arena, arena_printf(arena, "[{'name':'up','thresholdRange':{'min':99},%s}]", members), "'",
+        "\"");
+}
+
+START_TEST(the_values_of_one_query_do_not_answer_another)
+{
+    struct arena *arena = arena_new(0);
+    const char *recorded =
+        list_of_one_metric(arena, "'query':'avg(up{a=~{{ variables.a }}})',"
+                                  "'templateVariables':{'a':'1','token':'hush-hush'}");
+
+    start_recording((struct flight_options){0});
+    install("istio", STEPS);
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo",
+                  arena_printf(arena, "{\"spec\":{\"analysis\":{\"metrics\":%s}}}", recorded));
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    ck_assert_int_eq(sql_int("SELECT count(*) FROM specs WHERE canary LIKE '%(secret)%'"), 1);
+    ask_what_if("metrics", list_of_one_metric(arena, edited_metrics[_i].metric), false);
+    ck_assert_int_eq(told.outcome.recorded.phase, PHASE_SUCCEEDED);
+    ck_assert_uint_eq(told.outcome.flipped, 0);
+    ck_assert_uint_eq(told.outcome.unknown, !edited_metrics[_i].is_known);
+    arena_free(arena);
 }
 END_TEST
 
@@ -617,6 +662,7 @@ static const struct test tests[] = {
     TEST(bigger_steps_take_fewer_ticks),
     TEST(a_recorded_promotion_does_not_pass_a_check_that_now_fails),
     TEST(a_deploy_of_an_image_and_a_config_is_one_release),
+    TEST_EACH(the_values_of_one_query_do_not_answer_another, edited_metrics),
     TEST(the_event_says_what_the_record_says),
     TEST(a_release_on_top_of_another_is_explained),
     TEST(a_record_with_a_gap_is_explained),
