@@ -92,6 +92,8 @@ static void say_checks(struct explaining *e, struct strbuf *out)
     }
     if (e->crashes > 0 && !crashes_decide)
         say_crashes(e, said++, out);
+    if (said == 0 && unseen == 0) /* a promotion resets the status's count */
+        unseen = e->failed_checks;
     if (said == 0)
         strbuf_addf(out, "%d check%s failed", unseen, unseen == 1 ? "" : "s");
     else if (unseen > 0 &&

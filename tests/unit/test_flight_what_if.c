@@ -330,6 +330,31 @@ START_TEST(a_record_with_a_gap_is_explained)
 }
 END_TEST
 
+static void recover(struct opworld *world)
+{
+    world->metric = 100;
+}
+
+/* The tick of the failed check has expired, or another leader has recorded it. */
+START_TEST(a_failed_check_before_the_record_is_not_denied)
+{
+    struct arena *arena = arena_new(0);
+
+    start_recording((struct flight_options){0});
+    install("istio", STEPS);
+    opworld_run_for(&w, 60000);
+    w.metric = 50;
+    w.later = recover;
+    w.later_ms = 25000;
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    sql("DELETE FROM ticks WHERE tick <= (SELECT tick FROM events WHERE event = 'M_RATE_LOW')");
+    ck_assert_str_eq(explain_record(arena), "podinfo.test was promoted, though 1 check failed");
+    arena_free(arena);
+}
+END_TEST
+
 static const char two_metrics[] =
     "{\"spec\":{\"analysis\":{\"metrics\":[{\"name\":\"request-success-rate\",\"thresholdRange\":{"
     "\"min\":60},\"interval\":\"1m\"},{\"name\":\"queue\",\"query\":\"avg(queue)\","
@@ -666,6 +691,7 @@ static const struct test tests[] = {
     TEST(the_event_says_what_the_record_says),
     TEST(a_release_on_top_of_another_is_explained),
     TEST(a_record_with_a_gap_is_explained),
+    TEST(a_failed_check_before_the_record_is_not_denied),
     TEST(a_release_under_way_tells_its_weight),
     TEST(a_long_record_is_read_from_near_its_end),
     TEST(what_the_engine_did_not_ask_is_in_the_record),
