@@ -67,8 +67,8 @@ static void copy_seal(char out[SEAL_SIZE], sqlite3_stmt *s, int column)
     snprintf(out, SEAL_SIZE, "%s", text ? (const char *)text : "");
 }
 
-/* Read where the chain should begin and end. Returns false if the file has no such chain. */
-static bool read_ends(struct verifying *v, enum chain c, struct link *ret_base,
+/* Read where the chain should begin and end. If the file does not say, the chain must be empty. */
+static void read_ends(struct verifying *v, enum chain c, struct link *ret_base,
                       struct link *ret_end)
 {
     sqlite3_stmt *s = NULL;
@@ -85,7 +85,6 @@ static bool read_ends(struct verifying *v, enum chain c, struct link *ret_base,
         copy_seal(ret_end->seal, s, 2);
     }
     sqlite3_finalize(s);
-    return found;
 }
 
 static int follow_link(struct verifying *v, enum chain c, struct link *last,
@@ -114,8 +113,7 @@ static int follow(struct verifying *v, enum chain c)
     sqlite3_stmt *s = NULL;
     int rc, step = SQLITE_DONE;
 
-    if (!read_ends(v, c, &last, &end))
-        return 0;
+    read_ends(v, c, &last, &end);
     rc = sqlite3_prepare_v2(v->db, "SELECT row, seal FROM seals WHERE chain = ?1 ORDER BY row", -1,
                             &s, NULL) == SQLITE_OK
              ? 0
@@ -275,11 +273,12 @@ static int look_at_schema(struct verifying *v)
 
 static int look_at_all(struct verifying *v)
 {
+    static const char has_seals[] = "SELECT 1 FROM sqlite_schema WHERE name IN ('seals', 'chains')";
     int rc = look_at_pages(v);
 
     if (rc == 0)
         rc = look_at_specs(v);
-    if (rc == 0 && !sql_query_int(v->db, "SELECT 1 FROM sqlite_schema WHERE name = 'seals'", 0)) {
+    if (rc == 0 && !sql_query_int(v->db, has_seals, 0)) {
         v->report->unsealed = (uint64_t)sql_query_int(v->db, "SELECT count(*) FROM ticks", 0);
         return 0;
     }
