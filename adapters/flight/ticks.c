@@ -1,4 +1,3 @@
-#include "adapters/manifest/in_place.h"
 #include "adapters/manifest/salvage.h"
 #include "adapters/flight/ticks.h"
 #include "adapters/flight/upgrade.h"
@@ -241,12 +240,21 @@ static int read_as_operator(struct recording *r, const struct recorded_spec *s, 
     return rc;
 }
 
-/* A record names only the engine's deviations. A release in place needs some of the others too. */
-static struct deviations with_unrecorded(struct deviations set)
+/*
+ * Complete the deviations of an operator up to 0.15.0, which recorded only those of decisions.
+ * In-place mode needs some of the others, and the engine reads missing-target. Assume them all,
+ * unless the operator decided as Flagger does.
+ */
+static struct deviations with_unrecorded(struct deviations recorded)
 {
-    for (int d = DECISION_COUNT; d < DEVIATION_COUNT; d++)
-        set = deviations_with(set, (enum deviation)d);
-    return set;
+    struct deviations all = recorded;
+
+    for (int d = DECISION_COUNT; d < DEVIATION_COUNT; d++) {
+        if (deviations_have(&recorded, (enum deviation)d))
+            return recorded; /* every profile has one of these, so the list is complete */
+        all = deviations_with(all, (enum deviation)d);
+    }
+    return deviations_decide_alike(recorded, PROFILE_FLAGGER_1_44) ? recorded : all;
 }
 
 static int decode(struct recording *r, struct recorded_spec *s)
@@ -259,8 +267,7 @@ static int decode(struct recording *r, struct recorded_spec *s)
         rc = read_canary(r, s->spec, &s->canary);
     if (rc != 0)
         return rc;
-    if (canary_asks_in_place(s->canary))
-        s->options.deviations = with_unrecorded(s->options.deviations);
+    s->options.deviations = with_unrecorded(s->options.deviations);
     diags_init(&diags, r->specs_arena);
     if (canary == NULL || read_as_operator(r, s, &diags, canary) != 0) {
         rc = bad_row(r, "spec", s->spec,

@@ -53,8 +53,10 @@ void start_recording(struct flight_options options)
     char error[300] = "";
     int rc;
 
-    for (int d = 0; d < DECISION_COUNT; d++) /* as the operator records them */
-        strbuf_addf(&names, "%s%s", names.len ? "," : "", deviation_name((enum deviation)d));
+    for (int d = 0; d < DEVIATION_COUNT; d++) { /* as the operator records them */
+        if (deviations_have(&w.options.deviations, (enum deviation)d))
+            strbuf_addf(&names, "%s%s", names.len ? "," : "", deviation_name((enum deviation)d));
+    }
     process.deviations = strbuf_str(&names);
     options.path = path;
     rc = flight_open(&options, &process, &flight, error, sizeof(error));
