@@ -81,6 +81,14 @@ cp "$work/flight-0.10.1.db" "$work/cut.db"
 sqlite3 "$work/cut.db" "UPDATE chains SET last = last + 2 WHERE chain = 'processes'"
 "$coalmine" replay "$work/cut.db" --verify >"$work/verify" 2>&1
 grep -q 'processes 2 to 3 are missing' "$work/verify" || fail "missing processes: $(cat "$work/verify")"
+# The manual's steps for a damaged record, as printed. The zeroed page held ticks 6 and 7.
+mkdir "$work/damaged" && cp "$work/flight-0.10.1.db" "$work/damaged/flight.db"
+dd if=/dev/zero of="$work/damaged/flight.db" bs=4096 seek=13 count=1 conv=notrunc status=none
+"$coalmine" why "$work/damaged/flight.db" 2>&1 | grep -q 'disk image is malformed' || fail 'the record is not damaged'
+steps=$(sed -n '/^### Save a damaged record/,/^```$/p' docs/reference/flight.md | sed '1,/^```sh$/d; $d')
+(PATH=$(realpath "${coalmine%/*}"):$PATH && cd "$work/damaged" && sh -c "$steps") >"$work/saved" 2>&1
+grep -q 'tick 6 is missing' "$work/saved" || fail "the lost ticks are not named: $(cat "$work/saved")"
+[ "$("$coalmine" why "$work/damaged/saved.db" | grep -c 'was promoted')" = 4 ] || fail 'the saved record lacks a release'
 for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
