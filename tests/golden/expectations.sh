@@ -112,6 +112,14 @@ test_an_expectation_for_the_first_of_several_canaries_is_reported() {
     says 'are checked only for Canary a'
 }
 
+test_a_forbidden_webhook_name_is_not_taken_for_the_wrong_case() {
+    scenario 'hooks: {gate: closed}' 'expect: {never: {event: /gate/}}'
+    sed -i 's/gate/confirm-promotion/' s.yaml # another Event begins with "Confirm-promotion"
+    exits 1 "$coalmine" test s.yaml
+    says 'never expected: Halt podinfo.test advancement waiting for promotion approval confirm-promotion'
+    does_not_say 'another case'
+}
+
 test_a_forbidden_event_in_the_wrong_case_gets_a_warning() {
     local text
     for text in '/rolling back/' 'rolling back' '/rolling back/i'; do
