@@ -1,7 +1,7 @@
 # says: CM305:13 CM430:14 CM304:15 CM304:16
 apiVersion: flagger.app/v1beta1
 kind: Canary
-metadata: {name: shop, namespace: prod, annotations: {coalmine.dev/judge.compared: mann-whitney}}
+metadata: {name: shop, namespace: prod, annotations: {coalmine.dev/judge.compared: mann-whitney, coalmine.dev/observe-only: observed}}
 spec:
   targetRef: {apiVersion: apps/v1, kind: Deployment, name: shop}
   service: {port: 80}
@@ -17,6 +17,7 @@ spec:
       - {name: d, interval: 1m, templateRef: {name: errors}, thresholdRange: {min: 0, max: 1}}
       - {name: e, interval: 1m, templateRef: {name: success}, thresholdRange: {min: 99, max: 100}}
       - {name: compared, interval: 1m, templateRef: {name: success}, thresholdRange: {min: 0}}
+      - {name: observed, interval: 1m, templateRef: {name: errors}, thresholdRange: {min: 0}}
       - {name: f, interval: 1m, templateRef: {name: growth}, thresholdRange: {min: 0}}
 ---
 apiVersion: flagger.app/v1beta1
