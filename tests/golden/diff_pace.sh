@@ -177,6 +177,18 @@ test_blue_green_without_a_simulated_fault_may_not_forgive_more_checks() {
     done
 }
 
+test_blue_green_with_a_load_test_may_not_forgive_more_checks() {
+    local load='{name: load, url: "http:\/\/tests.test", metadata: {cmd: "hey -z 1m -q 10 -c 2 http:\/\/cart-canary.shop"}}'
+    local blue_green="s/stepWeights.*/iterations: 5/; s/^    metrics:/    webhooks: [$load]\n&/"
+    edit 's/threshold: 2/threshold: 6/' "$blue_green"
+    compare 1
+    verdict_has '✗ **Worse:** a version is rolled back after 6 failed checks instead of 2.'
+    says 'Modelled: the load test'
+    does_not_say 'is stopped after | 0s'
+    edit "$faster" "$blue_green"
+    compare 0
+}
+
 test_the_errors_of_a_saved_week_are_not_the_cost_of_a_bad_version() {
     edit 's/threshold: 2/threshold: 3/'
     sed -i 's/series: \[\]/&, week: {end: 2026-03-09T00:00:00Z, columns: [start, requests, errors], rows: [[2026-03-02T00:00:00Z, 100, 50%], [2026-03-02T10:00:00Z, 100, 0%]]}/' series.yaml

@@ -116,7 +116,8 @@ static bool costs_more(const struct bad_release *bad)
 
 /*
  * Keep a simulated fault in p->pace.bad if the old policy stops it, and it is the first one or the
- * first that costs more. `errors` is 0 for a slow version.
+ * first that costs more. A fault that reaches no user, as in blue/green, shows no cost.
+ * `errors` is 0 for a slow version.
  */
 static void consider(struct diff_pair *p, const char *fault, double errors, size_t rate,
                      const struct whatif_result *was, const struct whatif_result *is)
@@ -136,7 +137,7 @@ static void consider(struct diff_pair *p, const char *fault, double errors, size
                          : p->b.week ? errors * r->requests_mean
                                      : r->bad_mean;
     }
-    if (pace_is_stopped(was) &&
+    if (pace_is_stopped(was) && (was->requests_mean > 0 || is->requests_mean > 0) &&
         (!p->pace.bad.fault || (costs_more(&bad) && !costs_more(&p->pace.bad))))
         p->pace.bad = bad;
 }
@@ -291,15 +292,9 @@ static bool has_figures(const struct diff_pair *p)
     return !p->a.unknown && !p->b.unknown;
 }
 
-/* Check whether no request reaches the new version, so that each simulated release fails alike. */
-static bool is_silent(const struct diff_pair *p)
-{
-    return whatif_is_silent(&p->a.setup) && whatif_is_silent(&p->b.setup);
-}
-
 /*
  * Add a higher `threshold` to p->losses if it delays the rollback, and neither a simulated fault
- * nor the traffic can show its cost, as in a blue/green release that only webhooks check.
+ * nor the traffic can show its cost, as in a blue/green release.
  */
 static void find_higher_threshold(struct diff_pair *p)
 {
@@ -333,7 +328,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
     p->pace.is_edited = is_pace_edited(p);
     if (!p->pace.is_edited)
         return 0;
-    if (has_figures(p) && !is_silent(p))
+    if (has_figures(p))
         rc = simulate_costs(p);
     if (!p->pace.bad.fault)
         compute_cost(p);
