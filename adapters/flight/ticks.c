@@ -1,3 +1,4 @@
+#include "adapters/manifest/in_place.h"
 #include "adapters/manifest/salvage.h"
 #include "adapters/flight/ticks.h"
 #include "adapters/flight/upgrade.h"
@@ -242,19 +243,22 @@ static int read_as_operator(struct recording *r, const struct recorded_spec *s, 
 
 /*
  * Complete the deviations of an operator up to 0.15.0, which recorded only those of decisions.
- * In-place mode needs some of the others, and the engine reads missing-target. Assume them all,
- * unless the operator decided as Flagger does.
+ * Assume all the others for in-place mode, which needs some, and for an operator that had most
+ * of the recorded kind. One with only a few started from Flagger's profile.
  */
-static struct deviations with_unrecorded(struct deviations recorded)
+static struct deviations with_unrecorded(struct deviations recorded, bool is_in_place)
 {
     struct deviations all = recorded;
+    int decisions = 0;
 
+    for (int d = 0; d < DECISION_COUNT; d++)
+        decisions += deviations_have(&recorded, (enum deviation)d);
     for (int d = DECISION_COUNT; d < DEVIATION_COUNT; d++) {
         if (deviations_have(&recorded, (enum deviation)d))
             return recorded; /* every profile has one of these, so the list is complete */
         all = deviations_with(all, (enum deviation)d);
     }
-    return deviations_decide_alike(recorded, PROFILE_FLAGGER_1_44) ? recorded : all;
+    return is_in_place || decisions > DECISION_COUNT / 2 ? all : recorded;
 }
 
 static int decode(struct recording *r, struct recorded_spec *s)
@@ -267,7 +271,7 @@ static int decode(struct recording *r, struct recorded_spec *s)
         rc = read_canary(r, s->spec, &s->canary);
     if (rc != 0)
         return rc;
-    s->options.deviations = with_unrecorded(s->options.deviations);
+    s->options.deviations = with_unrecorded(s->options.deviations, canary_asks_in_place(s->canary));
     diags_init(&diags, r->specs_arena);
     if (canary == NULL || read_as_operator(r, s, &diags, canary) != 0) {
         rc = bad_row(r, "spec", s->spec,
