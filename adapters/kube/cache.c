@@ -70,13 +70,19 @@ static size_t find(const struct kube_cache *c, const char *ns, const char *name,
     size_t low = 0, high = c->count;
 
     while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (compare(&c->items[middle]->entry, ns, name) < 0)
+        const size_t middle = low + (high - low) / 2;
+        const int order = compare(&c->items[middle]->entry, ns, name);
+
+        if (order == 0) {
+            *ret_found = true;
+            return middle;
+        }
+        if (order < 0)
             low = middle + 1;
         else
             high = middle;
     }
-    *ret_found = low < c->count && compare(&c->items[low]->entry, ns, name) == 0;
+    *ret_found = false;
     return low;
 }
 
