@@ -26,13 +26,9 @@ bool contains_one_of(const char *text, const char *const *words)
 
 bool part_is_listed(const char *text, size_t len, const char *words)
 {
-    while (*(words += strspn(words, " "))) {
-        const size_t word_len = strcspn(words, " ");
-
-        if (word_len == len && memcmp(words, text, len) == 0)
+    for (const char *at = words; len > 0 && *text && (at = strchr(at, *text)) != NULL; at++)
+        if ((at == words || at[-1] == ' ') && strcspn(at, " ") == len && memcmp(at, text, len) == 0)
             return true;
-        words += word_len;
-    }
     return false;
 }
 

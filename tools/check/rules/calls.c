@@ -188,11 +188,12 @@ static bool task_always_succeeds(const struct call *call)
 static void rollback(struct check *c, const struct canary_view *v, const struct call *call)
 {
     const char *url = node_text(call->url);
-    bool tester = check_takes_tasks(url) && (call->cmd == NULL || task_always_succeeds(call));
+    bool tester;
 
     if (strcmp(call->type, "rollback") != 0 || is_chat(url) || strstr(url, "/rollback/") ||
         check_fixed_answer(url) != 0)
         return;
+    tester = check_takes_tasks(url) && (call->cmd == NULL || task_always_succeeds(call));
     if (tester || ((tells(node_text(call->name), v->target_name) || tells(url, v->target_name)) &&
                    !asks(node_text(call->name)) && !asks(url)))
         check_find(c, CM515, call->url, CALL_PATH(".url"),
