@@ -91,7 +91,7 @@ ms_t world_answer_hook(struct world *w, const struct ask *ask, struct answer *ou
     hook = &an->hooks[ask->index];
     w->hook_call = ++w->hook_calls[slot];
     reply = hook_reply_of(w, hook_plan_of(w, hook->name), slot, w->hook_call);
-    if (reply.took_ms > delay_of_attempt(hook)) /* every attempt times out */
+    if (reply.took_ms > 0 && reply.took_ms > delay_of_attempt(hook)) /* every attempt times out */
         reply = (struct hook_reply){.body = "", .took_ms = delay_of_hook(hook)};
     w->hook_status = reply.status;
     if (reply.status < 200 || reply.status > 202 || reply.error) {

@@ -328,10 +328,11 @@ static ms_t annotated_ms(const struct spec *spec, ms_t at_ms)
 static ms_t allowed_ms(const struct loader *l, const struct spec *spec)
 {
     const ms_t interval_ms = spec->analysis.interval_ms;
-    const ms_t ordinary_ms = pace_release_ms(spec) - pace_long_checks(spec) * interval_ms;
+    ms_t ordinary_ms;
 
     if (!l->scenario->manifest_only && !l->options->healthy)
         return DEFAULT_LIMIT_MS;
+    ordinary_ms = pace_release_ms(spec) - pace_long_checks(spec) * interval_ms;
     return most(DEFAULT_LIMIT_MS, 2 * least(ordinary_ms, SLOW_TICKS_MAX / 2 * interval_ms));
 }
 
