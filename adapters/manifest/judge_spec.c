@@ -318,18 +318,16 @@ static void check_food(struct judging *j, const struct spec *spec, const struct 
 
 /*
  * Are low values the bad ones? They are for a success rate, and for a metric with only a min.
- * Beside kind=success-rate, only mann-whitney can do without a min. A lone max other than 100
- * belongs to an error rate or a duration, whatever the annotation says.
+ * Beside kind=success-rate, only mann-whitney can do without a min. A lone max belongs to an
+ * error rate or a duration, whatever the annotation says.
  */
 static bool low_is_bad(const struct metric_spec *m)
 {
     const bool has_min = m->has_range && m->range.has_min;
     const bool is_own = !metric_is_duration(m) && !m->series;
     const bool has_max = m->has_range ? m->range.has_max : m->threshold > 0;
-    const double max = m->has_range ? m->range.max : m->threshold;
-    const bool is_capped = has_max && (max < 100 || max > 100);
 
-    if (is_own && !is_capped && m->judge.says_success_rate && m->judge.kind == JUDGE_MANN_WHITNEY)
+    if (is_own && !has_max && m->judge.says_success_rate && m->judge.kind == JUDGE_MANN_WHITNEY)
         return true;
     return metric_is_success_rate(m) ||
            (has_min && (!m->range.has_max || m->judge.says_success_rate));

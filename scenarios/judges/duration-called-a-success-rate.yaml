@@ -15,10 +15,10 @@ canary:
       threshold: 1
       stepWeight: 10
       maxWeight: 80
-      metrics: [{name: latency, query: 'latency{app="{{ target }}"}', interval: 1m, thresholdRange: {max: 500}}]
+      metrics: [{name: latency, query: 'latency{app="{{ target }}"}', interval: 1m, thresholdRange: {max: 100}}]
 metrics:
-  latency: {canary: 400, primary: 50}
+  latency: {canary: 80, primary: 10}
 expect:
   phase: Failed
   events:
-    - Halt podinfo.test advancement latency failed its judge at 400.00
+    - Halt podinfo.test advancement latency failed its judge at 80.00
