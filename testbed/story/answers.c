@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
@@ -198,15 +199,30 @@ static bool is_count(const char *query)
     return strncmp(query, "sum(", strlen("sum(")) == 0 && strstr(query, "/ sum(") == NULL;
 }
 
+/* Find the name of the template with this query, or return NULL. "-primary" may follow it. */
+static const char *template_of(const struct stage *s, const char *query)
+{
+    struct template_search t = {query, NULL};
+    struct strbuf start = STRBUF_INIT;
+
+    simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
+    if (t.name || !ends_with(query, "-primary"))
+        return t.name;
+    strbuf_add(&start, query, strlen(query) - strlen("-primary"));
+    t.query = strbuf_str(&start);
+    simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
+    strbuf_release(&start);
+    return t.name;
+}
+
 /* The metric that is asked: a template's, or one that is built in. */
 static const char *metric_of(const struct stage *s, const char *query)
 {
-    struct template_search t = {query, NULL};
+    const char *template = template_of(s, query);
     enum query_kind kind;
 
-    simkube_each(s->k, "flagger.app", "metrictemplates", NULL, is_template, &t);
-    if (t.name)
-        return t.name;
+    if (template)
+        return template;
     if (strstr(query, REFUSED("")))
         return METRIC_REFUSAL_RATE;
     kind = kind_of(query);
@@ -296,15 +312,13 @@ static const char *version_in(const struct stage *s, const cJSON *canary, const 
 static int samples(struct stage *s, const char *url, struct strbuf *query, const cJSON *canary,
                    struct http_response *response)
 {
-    char *primary = strstr(query->data, "-primary");
+    const char *primary = strstr(query->data, "-primary");
     const char *version = version_in(s, canary, query->data, primary ? SIDE_PRIMARY : SIDE_CANARY);
     long long start = seconds_in(url, "&start="), step = seconds_in(url, "&step=");
     struct strbuf body = STRBUF_INIT;
     struct story_reading r;
     int code;
 
-    if (primary && primary[strlen("-primary")] == '\0')
-        *primary = '\0'; /* the query of a template, with the side behind it */
     r = answers_reading(s, metric_of(s, query->data), version);
     strbuf_adds(&body, "{\"status\":\"success\",\"data\":{\"resultType\":\"matrix\",\"result\":[{"
                        "\"metric\":{},\"values\":[");

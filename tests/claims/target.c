@@ -82,7 +82,7 @@ static void add_judge_queries(cJSON *annotations, const char *metric, int index)
         build_set(annotations, key,
                   build_str("sum(increase(calls{app=\"{{ target }}\",code=~\"5..\"}[1m]))"));
     snprintf(key, sizeof key, JUDGE_ANNOTATIONS "-primary.%s", metric);
-    if (strstr(judge, "mann-whitney"))
+    if (strstr(judge, "mann-whitney") || strstr(judge, "if-primary-fails"))
         build_set(annotations, key, build_strf("metric_%d_of_" TARGET_NAME "-primary", index));
 }
 
