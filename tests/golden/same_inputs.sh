@@ -121,7 +121,8 @@ test_the_options_that_name_manifests_take_a_folder_and_a_pipe() {
     gzip -dc "$root/tests/golden/stored/flight-0.10.1.db.gz" >flight.db
     mkdir deploy
     cp "$work/before.yaml" deploy/another.yaml
-    sed 's/checkout/podinfo/; s/min: 99/min: 100.5/' "$work/before.yaml" >deploy/podinfo.yaml
+    # The record has values only for the provider's own series.
+    sed 's/checkout/podinfo/; s/min: 99/min: 100.5/; /coalmine.dev.series:/d' "$work/before.yaml" >deploy/podinfo.yaml
     for way in deploy -; do
         exits 0 "$coalmine" why flight.db test/podinfo --canary $way <deploy/podinfo.yaml
         exits 0 "$coalmine" prove -n prod "$work/before" --against $way --no-stories --mishaps 0 <deploy/another.yaml
