@@ -125,6 +125,7 @@ static int run(const struct args *args)
     rc = read.code == 0 && !add_objects(args, &all, files) ? EXIT_WORLD : read.code;
     if (rc == EXIT_YES && !objects_index(&all))
         abort();
+    c.views = rc == EXIT_YES ? arena_alloc(all.arena, (all.count + 1) * sizeof *c.views) : NULL;
     c.schemas = c.provider ? check_new(NULL) : NULL;
     if (rc == EXIT_YES && is_about_rollouts(&c)) {
         rc = c.provider && strcmp(c.provider, "knative") == 0

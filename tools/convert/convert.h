@@ -7,6 +7,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/objects.h"
+#include "adapters/router/route_view.h"
 
 struct conversion {
     const char *provider;  /* of the result */
@@ -15,6 +16,7 @@ struct conversion {
     const char *gateway;   /* "NAME" or "NAMESPACE/NAME"; NULL = the first Gateway of the files */
     const char *ns;        /* of Canaries that name none, or NULL */
     const struct objects *all; /* with their index; an Ingress says what its Canary serves */
+    struct route_view *views;  /* zeroed, one for each of all->items; or NULL */
     struct strbuf *talk;       /* lines about what is lost, or has to be added by hand */
     size_t losses;             /* how many of these lines are more than notes */
 

@@ -85,10 +85,25 @@ static const char *service_of(const struct rewriting *r, const struct object *ro
     return or_no_memory(arena_printf(r->arena, "%s.%s", to->name, ns));
 }
 
-void ways_add_route(const struct rewriting *r, enum route_kind kind, const struct object *route,
-                    struct ways *w)
+/*
+ * Read an Ingress, which must be one of r->c->all. The result is kept for the next Canary, because
+ * each one looks at all Ingresses of its namespace.
+ */
+static struct route_view ingress_view(const struct rewriting *r, const struct object *ingress)
 {
-    const struct route_view view = route_view_read(r->arena, kind, route->root);
+    const struct objects *all = r->c->all;
+    struct route_view *kept = r->c->views ? &r->c->views[ingress - all->items] : NULL;
+
+    if (kept && !kept->rules)
+        *kept = route_view_read(all->arena, ROUTE_INGRESS, ingress->root);
+    return kept && !arena_failed(all->arena)
+               ? *kept
+               : route_view_read(r->arena, ROUTE_INGRESS, ingress->root);
+}
+
+static void add_view(const struct rewriting *r, struct route_view view, const struct object *route,
+                     struct ways *w)
+{
     const size_t first = w->count;
 
     for (const struct route_rule *rule = view.rules; rule != NULL; rule = rule->next) {
@@ -103,6 +118,12 @@ void ways_add_route(const struct rewriting *r, enum route_kind kind, const struc
         }
     }
     ways_end_source(r, w, first);
+}
+
+void ways_add_route(const struct rewriting *r, enum route_kind kind, const struct object *route,
+                    struct ways *w)
+{
+    add_view(r, route_view_read(r->arena, kind, route->root), route, w);
 }
 
 /* Return the kind of route that the old gateway serves beside the Canary's, or ROUTE_NONE. */
@@ -137,7 +158,7 @@ void ways_add_neighbours(const struct rewriting *r, struct ways *w)
     m = convert_objects(r, "Ingress", convert_namespace(r), NULL);
     for (const struct object *d; r->ingress && !w->too_many && (d = objects_next(&m)) != NULL;) {
         if (is_neighbour(r, kind, d))
-            ways_add_route(r, kind, d, w);
+            add_view(r, ingress_view(r, d), d, w);
     }
     find_moving(r, w, &moving);
     m = convert_objects(r, route_kind_name(kind), "", NULL);
@@ -150,9 +171,8 @@ void ways_add_neighbours(const struct rewriting *r, struct ways *w)
         way->concerns_canary = way->concerns_canary || moves(&moving, way->host);
 }
 
-/* Is `way` a path of another Canary's Ingress that leads to that Canary's Service? */
-static bool belongs_to(const struct rewriting *r, const struct way *way,
-                       const struct object *canary)
+/* Is `way` a path of this Canary's Ingress that leads to its Service? */
+static bool belongs_to(const struct way *way, const struct object *canary)
 {
     const char *target = convert_text(node_at(canary->spec, "targetRef", "name", NULL));
     const char *apex =
@@ -160,26 +180,31 @@ static bool belongs_to(const struct rewriting *r, const struct way *way,
 
     return convert_is_canary(canary->root) && namespaces_fit(canary->ns, way->source->ns) &&
            node_is(node_at(canary->spec, "ingressRef", "name", NULL), way->source->name) &&
-           part_is(way->service, strcspn(way->service, "."), apex) &&
-           strcmp(way->service, r->before.objects.apex) != 0;
+           part_is(way->service, strcspn(way->service, "."), apex);
 }
 
 void ways_add_other_canaries(const struct rewriting *r, const struct ways *before,
                              struct ways *after)
 {
     struct object_walk m = convert_objects(r, "Canary", "", NULL);
+    const struct way *others[WAYS_MAX];
+    size_t count = 0;
 
-    for (const struct object *canary; r->ingress && (canary = objects_next(&m)) != NULL;) {
-        for (const struct way *way = before->items; way < before->items + before->count; way++) {
-            if (way->concerns_canary && belongs_to(r, way, canary))
-                ways_add(r, after, *way);
+    for (const struct way *way = before->items; way < before->items + before->count; way++) {
+        if (way->concerns_canary && strcmp(way->service, r->before.objects.apex) != 0)
+            others[count++] = way;
+    }
+    for (const struct object *canary; r->ingress && count > 0 && (canary = objects_next(&m));) {
+        for (size_t i = 0; i < count; i++) {
+            if (belongs_to(others[i], canary))
+                ways_add(r, after, *others[i]);
         }
     }
 }
 
 static bool leads_to_service(const struct rewriting *r, const struct object *ingress)
 {
-    const struct route_view view = route_view_read(r->arena, ROUTE_INGRESS, ingress->root);
+    const struct route_view view = ingress_view(r, ingress);
 
     for (const struct route_rule *rule = view.rules; rule != NULL; rule = rule->next) {
         if (rule->backends && strcmp(rule->backends->name, r->before.objects.apex) == 0)
