@@ -3,18 +3,14 @@
 
 #include <stdarg.h>
 
-#include "adapters/base/json_build.h"
-
 const struct check_options *check_options(const struct check *c)
 {
     return &c->options;
 }
 
-struct ladder_cache *check_ladders(struct check *c)
+struct ladder_cache **check_ladders(struct check *c)
 {
-    if (c->ladders == NULL) /* it is large, and many checks see no Canary */
-        c->ladders = or_abort(ladder_cache_new());
-    return c->ladders;
+    return &c->ladders;
 }
 
 struct arena *check_scratch(struct check *c)

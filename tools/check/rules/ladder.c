@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "tools/check/internal.h"
 #include "engine/engine.h"
 
@@ -28,9 +29,14 @@ struct ladder_cache {
     } slots[CACHE_SLOTS];
 };
 
-struct ladder_cache *ladder_cache_new(void)
+/* Return the check's cache, and allocate it at its first use, because many checks see no Canary. */
+static struct ladder_cache *cache_of(struct check *c)
 {
-    return calloc(1, sizeof(struct ladder_cache));
+    struct ladder_cache **cache = check_ladders(c);
+
+    if (*cache == NULL)
+        *cache = or_abort(calloc(1, sizeof **cache));
+    return *cache;
 }
 
 void ladder_cache_free(struct ladder_cache *cache)
@@ -205,7 +211,7 @@ static bool read_parameters(const struct canary_view *v, struct parameters *p)
 
 const struct ladder *ladder_of(struct check *c, const struct canary_view *v)
 {
-    struct ladder_cache *cache = check_ladders(c);
+    struct ladder_cache *cache = cache_of(c);
     struct parameters p;
     uint32_t hash;
 
