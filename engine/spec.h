@@ -131,6 +131,7 @@ struct analysis_spec {
     int32_t step_weight_promotion;
     int32_t iterations;
     bool mirror;
+    uint8_t mirror_weight; /* 0 = all requests; read it with spec_mirrored_percent() */
     int32_t primary_ready_threshold, canary_ready_threshold; /* effective: 100 */
     uint32_t match_count;
     const struct metric_spec *metrics;
@@ -247,6 +248,12 @@ static inline bool spec_pods_work_at_once(const struct spec *s)
 static inline bool spec_has_own_metrics_server(const struct spec *s)
 {
     return s->metrics_server || s->provider_is_knative;
+}
+
+/* The percentage of the requests that the canary gets a copy of, while they are mirrored. */
+static inline uint8_t spec_mirrored_percent(const struct spec *s)
+{
+    return s->analysis.mirror_weight > 0 ? s->analysis.mirror_weight : 100;
 }
 
 /* Strategy selection: match and iterations > 0 → A/B; iterations > 0 → blue/green; else canary. */
