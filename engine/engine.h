@@ -202,7 +202,7 @@ struct answer {
     bool spares_users;
     /* ASK_CANARY_READY in a promotion: the canary holds the room that the primary needs. */
     bool blocks_primary;
-    bool awaits_promote; /* ASK_PRIMARY_READY with a drift: see struct hurry_facts */
+    bool awaits_promote; /* ASK_PRIMARY_READY: see struct hurry_facts */
     /*
      * ASK_TARGET, ASK_CONFIGS: the place of a version (engine/versions.h); 0 = none. `target` with
      * `configs` differs from it only by restarts, the chart's version and configs promoted alone.

@@ -16,15 +16,16 @@ enum fact {
     F_WAITING = 1 << 7,
 
     /* What the tick has heard of the primary. */
-    F_TURNED_BACK = 1 << 8,   /* DRIFT_TURNED_BACK */
-    F_PRIMARY_SHORT = 1 << 9, /* it is not fully ready */
-    F_URGENT_PUSH = 1 << 10,  /* DRIFT_URGENT_PUSH */
+    F_TURNED_BACK = 1 << 8,    /* DRIFT_TURNED_BACK */
+    F_PRIMARY_SHORT = 1 << 9,  /* it is not fully ready */
+    F_URGENT_PUSH = 1 << 10,   /* DRIFT_URGENT_PUSH */
     F_PUSH_PROMOTED = 1 << 11, /* answer.awaits_promote */
 
     /* What people had asked for by then. */
     F_SUSPEND = 1 << 12,
     F_COMMAND = 1 << 13,       /* a person's command, a pause or an unfinished rollback */
     F_TARGET_PAUSED = 1 << 14, /* in place, `kubectl rollout pause` holds the release */
+    F_APPROVED = 1 << 15,      /* a replacing version has its yes, or needs none (own_approval.c) */
 
     /* The kind of tick. */
     F_UNCHECKED = 1 << 16,    /* TICK_UNCHECKED: the tick ends before the cluster is touched */

@@ -22,6 +22,14 @@ static inline bool pace_has_weights(const struct spec *s)
     return s->analysis.iterations <= 0 && spec_has_routes(s);
 }
 
+/* Is this a gate that the strategy never calls? Only steps by weight increase the traffic. */
+static inline bool pace_skips_gate(const struct spec *s, enum hook_type type)
+{
+    if (type == HOOK_CONFIRM_TRAFFIC_INCREASE)
+        return s->skip_analysis || !pace_has_weights(s);
+    return type == HOOK_CONFIRM_PROMOTION && s->skip_analysis;
+}
+
 /* Does status.iterations count the checks that have passed at the present weight? */
 static inline bool pace_counts_per_weight(const struct spec *s)
 {

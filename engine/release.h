@@ -142,6 +142,13 @@ enum way_back {
     BACK_SERVES_AT_ONCE /* an urgent promotion: the canary serves during the primary's update */
 };
 
+/* Why the version in the status has no yes from confirm-rollout. The numbers are stored. */
+enum unapproved {
+    UNAPPROVED_NOT,     /* it has its yes, or needs none */
+    UNAPPROVED_UNASKED, /* it was stored by a tick that may call no webhook */
+    UNAPPROVED_REFUSED, /* a gate has said no, and that was announced */
+};
+
 /*
  * The flags and counters that the default profile stores: X(type, member, key, bit).
  *
@@ -201,7 +208,9 @@ enum way_back {
     /* After the promotion, traffic has waited for primary pods, under a new deadline. */ \
     X(bool, return_waits,          "returnWaits", 0) \
     /* enum way_back */ \
-    X(uint8_t, way_back,           "wayBack", 0)
+    X(uint8_t, way_back,           "wayBack", 0) \
+    /* enum unapproved */ \
+    X(uint8_t, unapproved,         "unapproved", 0)
 /* clang-format on */
 #define UNREAD_CHECKS_MAX UINT16_MAX
 

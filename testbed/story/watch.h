@@ -161,6 +161,9 @@ struct advance_facts {
     uint64_t refusals; /* a bit for each webhook whose last answer was no ... */
     uint64_t revision; /* ... while the target had this revision */
     ms_t stepped_ms;   /* when the status got its weight */
+    uint64_t approvals; /* a bit for each webhook that has said yes since the last (re)start */
+    uint64_t owed;      /* the confirm-rollout gates that have not approved a restarted release */
+    revision_t promoted_configs;
 };
 
 /* What the rule about Git and production remembers (rules_declared.c). */
