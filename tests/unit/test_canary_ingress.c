@@ -1,4 +1,5 @@
 /* The canary Ingress follows the user's Ingress, and takes nothing away from it. */
+#include "adapters/router/skipper_rank.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
 
@@ -183,6 +184,130 @@ START_TEST(other_services_keep_their_weights)
 }
 END_TEST
 
+/* ---- Skipper's precedence ---- */
+
+#define ROUTES "zalando.org/skipper-routes"
+#define BLOCK "PathRegexp(\"^/internal\") -> status(403) -> <shunt>"
+#define POST "Method(\"POST\")"
+
+static void expect_off(void)
+{
+    expect_annotation(PREDICATE, "False()");
+    expect_annotation(ROUTES, "");
+}
+
+static void expect_routes_only_with_a_share(void *ctx, const struct simkube_write *write)
+{
+    const cJSON *own =
+        json_at(get(&RESOURCE_INGRESS, "web-canary"), "metadata", "annotations", NULL);
+
+    (void)write;
+    if (own == NULL)
+        return;
+    if (strstr(json_text(own, WEIGHTS), "\"podinfo-canary\":0")) {
+        expect_off();
+    } else {
+        expect_annotation(PREDICATE, "Weight(100)");
+        expect_annotation(ROUTES, "Weight(110) && " BLOCK);
+        *(bool *)ctx = true;
+    }
+}
+
+START_TEST(the_canary_ingress_is_on_only_while_it_has_a_share)
+{
+    static bool was_on;
+
+    ck_assert_int_eq(simkube_observe(w.k, expect_routes_only_with_a_share, &was_on), 0);
+    install("skipper", ROUTES ": '" BLOCK "'", "");
+    begin_release();
+    run_until("Succeeded");
+    ck_assert(was_on);
+    expect_off();
+    expect_no_writes();
+}
+END_TEST
+
+/* Give the canary Ingress the annotations that 0.15 wrote, and run one tick. */
+static void upgrade_skipper(void)
+{
+    annotate("web-canary", PREDICATE, "Weight(100)");
+    annotate("web-canary", ROUTES, BLOCK);
+    annotate("web-canary", "coalmine.dev/given", "{\"annotations\":[\"" ROUTES "\"]}");
+    opworld_run_for(&w, 11000);
+}
+
+START_TEST(the_first_tick_corrects_the_canary_ingress_of_an_earlier_version)
+{
+    install("skipper", ROUTES ": '" BLOCK "'", "");
+    upgrade_skipper();
+    expect_off();
+    begin_release();
+    upgrade_skipper();
+    expect_annotation(PREDICATE, "Weight(100)");
+    expect_annotation(ROUTES, "Weight(110) && " BLOCK);
+    run_until("Succeeded"); /* a release that began again would need longer */
+}
+END_TEST
+
+/* clang-format off */
+static const struct { const char *predicate, *routes, *raised; } raises[] = {
+    {"", "a: A() -> <shunt>;; b :* -> \"http://b\";",
+         "a: Weight(110) && A() -> <shunt>;; b :Weight(110) && * -> \"http://b\";"},
+    {"", "// a: b;\na: A(/[/;]\\/;/) -> f(\"\\\"; x:\", `;`) -> <shunt>; // c",
+         "// a: b;\na: Weight(110) && A(/[/;]\\/;/) -> f(\"\\\"; x:\", `;`) -> <shunt>; // c"},
+    {POST, "rest: * -> <shunt>; a: Weight(2) -> <shunt>",
+           "rest: * -> <shunt>; a: Weight(110) && Weight(2) -> <shunt>"},
+    {"", "a: Header(\"\\", "a: Weight(110) && Header(\"\\"},
+};
+/* clang-format on */
+
+START_TEST(only_routes_ahead_of_the_source_are_raised)
+{
+    struct strbuf out = STRBUF_INIT;
+
+    skipper_raise_routes(raises[_i].routes, raises[_i].predicate, &out);
+    ck_assert_str_eq(strbuf_str(&out), raises[_i].raised);
+    strbuf_release(&out);
+}
+END_TEST
+
+START_TEST(a_new_canary_waits_until_no_ingress_loses_requests)
+{
+    deploy(1, HTTP(80));
+    ingress("web", "", "");
+    ingress("m-writes", PREDICATE ": '" POST "'", "");
+    for (int i = 0; i < 70; i++) { /* many harmless neighbours must not hide it */
+        char *name = build_text("%c-%d", "az"[i % 2], i);
+
+        ingress(name, "", "ingressClassName: skipper");
+        free(name);
+    }
+    canary("skipper", "",
+           "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web},");
+    opworld_run_for(&w, MINUTE);
+    ck_assert(opworld_events_hold(&w, "Ingress m-writes.test overlaps Ingress web"));
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
+    ck_assert_ptr_null(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"));
+    annotate("m-writes", PREDICATE, "Weight(200) && " POST);
+    run_until("Initialized");
+}
+END_TEST
+
+START_TEST(an_installed_canary_warns_of_such_an_ingress_and_continues)
+{
+    install("skipper", "", "");
+    ingress("writes", PREDICATE ": '" POST "'", "");
+    run_until("Initialized");
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteUnprotected");
+    ck_assert(!opworld_events_hold(&w, "never reach"));
+    deploy(2, HTTP(80));
+    run_until("Succeeded");
+    annotate("writes", PREDICATE, "Weight(200) && " POST);
+    run_until("Succeeded");
+    ck_assert_str_eq(json_text(routed(), "reason"), "RouteBypassed");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("ingress", .setup = setup, .teardown = teardown),
     TEST(the_canary_ingress_has_no_default_backend),
@@ -192,6 +317,11 @@ static const struct test tests[] = {
     TEST(other_services_keep_their_weights),
     TEST(a_new_predicate_does_not_turn_the_canary_ingress_on),
     TEST(an_edit_of_the_ingress_keeps_the_weight_of_a_release),
+    TEST(the_canary_ingress_is_on_only_while_it_has_a_share),
+    TEST(the_first_tick_corrects_the_canary_ingress_of_an_earlier_version),
+    TEST_EACH(only_routes_ahead_of_the_source_are_raised, raises),
+    TEST(a_new_canary_waits_until_no_ingress_loses_requests),
+    TEST(an_installed_canary_warns_of_such_an_ingress_and_continues),
 };
 
 int main(void)

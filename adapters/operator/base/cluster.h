@@ -153,6 +153,9 @@ char *neighbour_key(const char *ns, const char *label, const char *value);
  */
 void neighbours_find(struct op_tick *t, struct feed *f, const char *key, const char *except,
                      cJSON *found);
+/* Call `visit` for each of those objects, however many there are, until it returns false. */
+void neighbours_visit(struct op_tick *t, struct feed *f, const char *key, const char *except,
+                      bool (*visit)(void *ctx, const char *ns, const char *name), void *ctx);
 void neighbours_follow(struct feed *f, const struct kube_entry *entry, bool gone);
 void neighbours_free(struct feed *f);
 
