@@ -127,13 +127,14 @@ static bool read_value(const struct promql_tree *query, const cJSON *annotations
 }
 
 static void answer_workload(const struct simkube *k, struct server_call *call,
-                            const struct promql_tree *query, const cJSON *deployment)
+                            const struct promql_tree *query, const cJSON *workload)
 {
     const cJSON *annotations =
-        json_at(deployment, "spec", "template", "metadata", "annotations", NULL);
+        json_at(workload, "spec", "template", "metadata", "annotations", NULL);
+    const cJSON *status = json_get(workload, "status");
     double value;
 
-    if (json_int(json_get(deployment, "status"), "readyReplicas", 0) == 0)
+    if (json_int(status, "readyReplicas", 0) == 0 && json_int(status, "numberReady", 0) == 0)
         answer(k, call, NULL);
     else if (read_value(query, annotations, &value))
         answer(k, call, &value);
@@ -145,9 +146,12 @@ static void answer_workload(const struct simkube *k, struct server_call *call,
 /* In place, the pattern for the pods begins with the name of their ReplicaSet. */
 static const cJSON *workload_of(const struct simkube *k, const char *ns, const char *name)
 {
-    const cJSON *deployment = simkube_get(k, "apps", "deployments", ns, name);
+    static const char *const plurals[] = {"deployments", "daemonsets", "replicasets"};
+    const cJSON *workload = NULL;
 
-    return deployment ? deployment : simkube_get(k, "apps", "replicasets", ns, name);
+    for (size_t i = 0; i < sizeof plurals / sizeof *plurals && !workload; i++)
+        workload = simkube_get(k, "apps", plurals[i], ns, name);
+    return workload;
 }
 
 /* Return the name of the workload whose pods the regex selects (pod_names.h). */

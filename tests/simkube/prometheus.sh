@@ -61,3 +61,19 @@ spec:
 Y
 values=$("$coalmine" metric --canary "$dir/named.yaml" --prometheus "$(kubectl config view -o 'jsonpath={..server}')/prometheus" -o json | jq -sc 'map(.value)')
 [ "$values" = "[93,100,0]" ] || { echo "FAILED - named series have the values $values, not 93 %, 100 ms and 0 %"; exit 1; }
+
+# A DaemonSet has the same metrics.
+kubectl apply -f - <<'Y'
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {name: agent}
+spec:
+  selector: {matchLabels: {app: agent}}
+  template:
+    metadata: {labels: {app: agent}, annotations: {test/error-rate: 4%}}
+    spec: {containers: [{name: agent, image: agent}]}
+Y
+kubectl rollout status daemonset/agent --timeout=2m
+sed 's/kind: Deployment, name: web/kind: DaemonSet, name: agent/; s|, coalmine.dev/weight-by: pods||; s/stepWeights: .*/iterations: 3/' "$dir/named.yaml" >"$dir/agent.yaml"
+values=$("$coalmine" metric --canary "$dir/agent.yaml" --prometheus "$(kubectl config view -o 'jsonpath={..server}')/prometheus" -o json | jq -sc 'map(.value)')
+[ "$values" = "[96,100,0]" ] || { echo "FAILED - a DaemonSet has the values $values, not 96 %, 100 ms and 0 %"; exit 1; }
