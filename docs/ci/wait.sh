@@ -13,8 +13,9 @@ end() { # EXIT TEXT
 }
 
 target=$(get "canary/$canary" '{.spec.targetRef.kind}/{.spec.targetRef.name}')
-began=yes
-kubectl -n "$ns" wait "canary/$canary" --for=condition=promoted=unknown --timeout="${SEEN:-5m}" 2>/dev/null || began=no
+began=yes shown=
+echo "waiting for a release of $ns/$canary to begin"
+kubectl -n "$ns" wait "canary/$canary" --for=condition=promoted=unknown --timeout="${SEEN:-5m}" >/dev/null 2>&1 || began=no
 wanted=$(images "$target")
 
 while :; do
@@ -26,6 +27,9 @@ while :; do
     Invalid/* | Refused/* | Diverged/*) end 1 "$(get "canary/$canary" "$(condition InSync message)")" ;;
     esac
     began=yes
+    now=$(get "canary/$canary" '{.status.phase}, weight {.status.canaryWeight}, failed checks {.status.failedChecks}') || now=$shown
+    [ "$now" = "$shown" ] || echo "no verdict yet: $now"
+    shown=$now
     sleep 2
 done
 

@@ -30,10 +30,11 @@ SEEN=1s docs/ci/wait.sh default web >"$dir/log" 2>&1
 [ $? = 1 ] && grep -q 'rolled back before' "$dir/log" || fail "a rollback that it missed is not exit 1"
 echo "ok - a release that it missed has its verdict"
 release() { # PHASE CONDITION: exit status of wait.sh, where a release ends like that
+    : >"$dir/log"
     docs/ci/wait.sh default web >"$dir/log" 2>&1 &
     local waiting=$!
     status Progressing Unknown "New revision"
-    until grep -q 'condition met' "$dir/log"; do kill -0 $waiting || fail "it ended before the release"; done
+    until grep -q '^no verdict yet: Progressing, weight 0, failed checks 0$' "$dir/log"; do kill -0 $waiting || fail "it ended before the release"; done
     status "$1" "$2" "as it ended"
     wait $waiting
 }
@@ -42,6 +43,7 @@ echo "ok - exit 0 when the release is promoted"
 release Failed False
 [ $? = 1 ] || fail "a release that was rolled back is not exit 1"
 grep -q 'as it ended' "$dir/log" || fail "it does not say what happened"
+! grep -q 'condition met' "$dir/log" || fail "it sounds like a success before a rollback"
 echo "ok - exit 1 when it is rolled back"
 status Failed False "reverted since"
 kubectl patch canary web --subresource=status --type=json -p '[{"op": "add", "path": "/status/conditions/-", "value": {"type": "InSync",

@@ -70,7 +70,7 @@ docs/operations/verdict.md)
     another web
     set_phase web Progressing
     sh() { # the release ends once wait.sh has seen it begin
-        start wait 'condition met' sh "$@"
+        start wait 'no verdict yet' sh "$@"
         set_phase web Succeeded True
         wait $!
     }
