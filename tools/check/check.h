@@ -154,6 +154,8 @@ size_t check_document_count(const struct check *c);
 size_t check_kinds(const struct check *c, const struct kind_count **ret_kinds);
 /* How many of them are Rollouts or AnalysisTemplates, checked or not. */
 size_t check_argo_count(const struct check *c);
+/* Return the constant hint for the first document that is only a part of a Canary, or NULL. */
+const char *check_fragment_hint(const struct check *c);
 /* Bytes kept for cross checks. */
 size_t check_kept_bytes(const struct check *c);
 

@@ -76,6 +76,7 @@ struct check {
     struct objects argo; /* with the option: Argo's objects and those around them, in `keep` */
 
     size_t documents, argo_documents;
+    const char *fragment_hint;
     size_t kind_counts[KIND_COUNT], argo_counts[3];
     struct kind_count *others; /* kinds that are not ours, by name */
     size_t other_count, other_cap;

@@ -254,6 +254,8 @@ static int check_inputs(struct check *c, const struct args *args, struct named_p
     }
     if (!in.failed && lacks_canary(c) && !from_cluster(args) && !args_has(args, "quiet"))
         inputs_point_to_init(args->values, args->value_count);
+    if (!has_kind(c, "Canary") && !args_has(args, "quiet"))
+        inputs_point_to_fragment(check_fragment_hint(c));
     if (piped && piped != stdin)
         fclose(piped);
     fail_on = args_get(args, "fail-on", config.fail_on ? config.fail_on : "error");

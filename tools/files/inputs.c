@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/manifest/fragment.h"
 #include "tools/paths/kustomizations.h"
 
 bool input_is_named(const struct args *args, const char *path)
@@ -156,4 +157,10 @@ void inputs_point_to_init(const char *const *words, size_t count)
             "hint: the files have a Deployment but no Canary; this prints one: coalmine init%s\n",
             count > 0 ? strbuf_str(&command) : " -");
     strbuf_release(&command);
+}
+
+void inputs_point_to_fragment(const char *hint)
+{
+    if (hint)
+        fprintf(stderr, "hint: " FRAGMENT_FAULT ", and was skipped; %s\n", hint);
 }

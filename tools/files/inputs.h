@@ -39,5 +39,7 @@ bool inputs_configure(struct check *c, const struct args *args, struct check_con
 void inputs_quote(struct check *c);
 /* Say on stderr that the files have a Deployment, and how `init` writes a Canary for it. */
 void inputs_point_to_init(const char *const *words, size_t count);
+/* Print the result of check_fragment_hint() on stderr, unless it is NULL. */
+void inputs_point_to_fragment(const char *hint);
 
 #endif

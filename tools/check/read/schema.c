@@ -60,6 +60,23 @@ static const char *shown(const struct node *n)
     return n->text ? n->text : "";
 }
 
+/* Is `value` a map that only groups fields which belong directly into `parent`? */
+static bool groups_fields_of(const struct schema *parent, const struct node *value)
+{
+    for (size_t i = 0; i < node_member_count(value); i++)
+        if (!schema_property(parent, value->u.map.members[i].key))
+            return false;
+    return node_member_count(value) > 0;
+}
+
+static void say_move_up(struct strbuf *hint, const struct member *m, const char *parent)
+{
+    strbuf_addf(hint, "remove '%.60s', and put ", m->key);
+    for (size_t i = 0; i < m->value->u.map.count; i++)
+        strbuf_addf(hint, "%s%s", i > 0 ? ", " : "", m->value->u.map.members[i].key);
+    strbuf_addf(hint, " directly under '%.60s'", parent);
+}
+
 static void say_unknown(struct listener *l, const struct schema_visit *at)
 {
     const struct member *m = at->member;
@@ -70,6 +87,9 @@ static void say_unknown(struct listener *l, const struct schema_visit *at)
     strbuf_addf(&l->what, "unknown field '%.60s'", m->key);
     if (!has_home && near)
         strbuf_addf(&l->hint, "did you mean '%.60s'?", near);
+    else if (!has_home && at->path->up && at->path->up->key &&
+             groups_fields_of(at->schema, m->value))
+        say_move_up(&l->hint, m, at->path->up->key);
 }
 
 static void say_choices(struct listener *l, const cJSON *choices, const struct node *n)

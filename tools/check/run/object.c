@@ -8,6 +8,7 @@
 #include "adapters/base/resource.h"
 #include "tools/check/state.h"
 #include "adapters/manifest/defaults.h"
+#include "adapters/manifest/fragment.h"
 #include "adapters/manifest/salvage.h"
 
 enum { LIST_DEPTH_MAX = 4 };
@@ -493,6 +494,8 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         (k == KIND_OTHER && !has_wrong_group && check_metric_series(c, root)))
         return;
     if (k == KIND_OTHER) {
+        if (!*kind && !c->fragment_hint)
+            c->fragment_hint = fragment_hint(root);
         check_flux_patches(c, root);
         cross_add_other(c->cross, c, kind, root, c->line_base);
         check_count_other(c, strncmp(kind, "ENC[", 4) == 0 ? "encrypted" /* by SOPS */

@@ -153,6 +153,11 @@ size_t check_kinds(const struct check *c, const struct kind_count **ret_kinds)
     return c->kind_count;
 }
 
+const char *check_fragment_hint(const struct check *c)
+{
+    return c->fragment_hint;
+}
+
 size_t check_argo_count(const struct check *c)
 {
     return c->argo_documents;
