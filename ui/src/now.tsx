@@ -5,7 +5,7 @@ import { keyIsTold, type Row, type Step } from "./api";
 import { idOf, useClock, useLive } from "./live";
 import { hasRelease, Phase, sentence, Share, Unheard } from "./parts";
 import { withAhead } from "./turns";
-import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, shareOf, shortChange, until, when } from "./words";
+import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, shareOf, splitChange, until, when } from "./words";
 
 const groups: [string, string, (row: Row) => boolean][] = [
   ["", "All", () => true],
@@ -137,21 +137,20 @@ function Failed({ row }: { row: Row }) {
 
 function Line({ row, index, now }: { row: Row; index: number; now: number }) {
   const promotionAt = row.promotionAt && earliest({ ...row, promotionAt: row.promotionAt }, now);
+  const [oldVersion, newVersion] = splitChange(row.change ?? "");
   return (
     <tr class={`row${row.trouble > 0 ? " trouble" : row.needsPerson ? " person" : ""}`} aria-rowindex={index + 2}>
       <th scope="row">
         <a href={address(["rollout", row.namespace, row.name])}>
           <bdi>{row.name}</bdi>
         </a>
-        <small>
-          <bdi>{row.namespace}</bdi>
-          {row.group && ` · group ${row.group}`}
-          {row.change && (
-            <bdi title={row.change}>
-              {" · "}
-              {shortChange(row.change)}
-            </bdi>
-          )}
+        <small class="about" title={row.change ?? undefined}>
+          <span>
+            <bdi>{row.namespace}</bdi>
+            {row.group && ` · group ${row.group}`}
+            {oldVersion && <bdi> · {oldVersion}</bdi>}
+          </span>
+          {newVersion && <bdi class="new-version">{newVersion}</bdi>}
           {row.openGates.length > 0 && row.waits && (
             <span class="gates" title={openGates(row.openGates)}>
               {" "}

@@ -93,6 +93,17 @@ export function atRest({ phase, cancelled, byPerson }: { phase: string; cancelle
 export const shortChange = (change: string) =>
   change.replace(/[^\s,]+\/(?=[^\s/,]+[:@])/g, "").replace(/(@sha256:[0-9a-f]{7})[0-9a-f]+/g, "$1");
 
+/**
+ * Split a change before its first new version, which loses the image's name if that is the old
+ * one's.
+ */
+export function splitChange(change: string): [ string, string ]
+{
+    const short = shortChange(change).replace(/(^|\s)([^\s:@]+)([:@]\S+ → )\2[:@]/g, "$1$2$3");
+    const at = short.indexOf(" → ");
+    return at < 0 ? [ short, "" ] : [ short.slice(0, at), short.slice(at) ];
+}
+
 const nameList = new Intl.ListFormat("en-GB");
 export const openGates = (names: string[]) =>
   `${names.length > 1 ? "Gates" : "Gate"} ${nameList.format(names)} ${names.length > 1 ? "are" : "is"} open for every release.`;
