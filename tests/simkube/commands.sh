@@ -2,7 +2,7 @@
 # promote and abort as a person types them: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start aborted config fix idle narrow replaced slow gated paused
+playground_start aborted config fix idle narrow replaced slow gated paused pay-billing
 
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
@@ -21,6 +21,11 @@ test_promote_right_after_a_deploy_promotes_that_version() {
     says 'a person promoted it'
     exits 0 "$coalmine" why fix
     says 'a person promoted this release'
+}
+
+test_the_name_of_a_helm_release_leads_to_its_canary() {
+    exits 3 "$coalmine" status default/pay
+    says 'hint: did you mean default/pay-billing?'
 }
 
 test_a_changed_config_is_a_deploy_too() {
@@ -46,7 +51,7 @@ test_why_and_status_name_a_gate_that_is_down_and_a_refusal_is_one_answer() {
     until_true eval 'canary_of gated | grep -q GateDown'
     for command in status why; do
         exits 0 "$coalmine" $command gated
-        says 'gate board does not answer: '
+        says 'gate "board" does not answer: '
         says 'repair the gate or its URL'
         does_not_say promote
         does_not_say approval

@@ -58,7 +58,7 @@ echo 'ok - the bad version is rolled back, and the good one promoted'
 
 printed() { bash -c "$(grep -m1 -- "^    coalmine .*$1" out)" >answer 2>&1 && grep -q -- "$2" answer; }
 printed status Succeeded || fail "status: $(cat answer)"
-coalmine why --kubeconfig tmp/*/kubeconfig shop | grep -q 'is Succeeded: its last release has ended' || fail 'why, without a record'
+coalmine why --kubeconfig tmp/*/kubeconfig shop | grep -q 'is Succeeded: its last release was promoted' || fail 'why, without a record'
 printed --latency 'deployed shop:5' || fail "--push: $(cat answer)"
 eventually says 'request duration 900ms > 500ms'
 eventually printed status ' [2-9] of 10 '

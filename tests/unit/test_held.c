@@ -114,8 +114,9 @@ START_TEST(a_dead_gate_is_no_closed_gate)
     set_gate(gates[_i], "http://chat/");
     push(10 * MINUTE_MS);
     ck_assert_uint_eq(held().reason, HELD_GATE_DOWN);
-    expect_in(status(), "gate boss does not answer: Post \"http://chat/\": dial tcp: connection "
-                        "refused");
+    expect_in(status(),
+              "gate \"boss\" does not answer: Post \"http://chat/\": dial tcp: connection "
+              "refused");
     ck_assert_uint_eq(times_logged(HELD_EVENT "its gate does not answer"), 1);
     set_gate(gates[_i], "http://hook/");
     w.hooks_allow = false;

@@ -464,7 +464,7 @@ START_TEST(after_a_rollback_both_versions_are_named)
     expect_text("the old version serves now: podinfo:1, in Deployment podinfo-primary\n");
     expect_text("Deployment podinfo still names podinfo:2, which was rolled back\n");
     expect_text("deploy a fix, or revert your manifest");
-    refuse_text("safe to delete");
+    refuse_text("if you delete it, ");
 }
 END_TEST
 
@@ -534,7 +534,7 @@ static const struct deletion {
     {true, false, NULL, "also deletes VirtualService podinfo; have your own"},
     {false, true, NULL, "also deletes Service podinfo; have your own"},
     {true, true, "/virtualservices", "the Service and the route, if the operator created them"},
-    {true, true, NULL, "the Canary is safe to delete; "},
+    {true, true, NULL, "the Canary can stay; if you delete it, "},
 };
 
 START_TEST(a_deletion_is_called_safe_only_if_service_and_route_stay)
@@ -579,7 +579,7 @@ START_TEST(a_primary_that_was_changed_by_hand_is_no_success)
     expect_text("the primary was changed without a release");
     expect_text("another version serves now: podinfo:1, in Deployment podinfo-primary\n");
     expect_text("Deployment podinfo still names podinfo:2");
-    refuse_text("safe to delete");
+    refuse_text("if you delete it, ");
     ck_assert(json_bool(detail, "needsPerson", false));
 }
 END_TEST
@@ -843,7 +843,7 @@ START_TEST(in_place_the_deployment_serves_another_version_than_it_names)
     opworld_set_image(&w, "podinfo", "podinfo:1");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
-    expect_text("the Canary is safe to delete; the Deployment keeps its pods\n");
+    expect_text("the Canary can stay; if you delete it, the Deployment keeps its pods\n");
 }
 END_TEST
 

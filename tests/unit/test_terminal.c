@@ -57,8 +57,8 @@ START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
                      "prod/shop  shop:2 → shop:3  Progressing, step 2 of 5, 10% of the traffic\n"
                      "\nNothing blocks it; next: 15%, in 5s.\n"
                      "If all goes well, it succeeds in 35s.\n"
-                     "\nEarlier  shop:2 promoted 9s ago; "
-                     "configmap/a changed: rolled back 10s ago\n");
+                     "\nEarlier  shop:2 promoted (began 9s ago); "
+                     "configmap/a changed: rolled back (began\n           10s ago)\n");
     strbuf_release(&out);
     json_free(detail);
 }

@@ -389,7 +389,7 @@ static const struct held {
     const char *promote; /* what the button says; NULL = there is none */
 } held[] = {
     {nothing, 25000, HOLDER_NONE, NULL, false, "skips 1 check: 40% → 100%"},
-    {close_gate, 25000, HOLDER_GATE, "gate gate has not approved the release yet", true,
+    {close_gate, 25000, HOLDER_GATE, "gate \"gate\" has not approved the release yet", true,
      "skips 2 checks: 0% → 100%; it skips the gates"},
     {fail_checks, 25000, HOLDER_METRIC, "request-success-rate is 50.00%, less than 99%", false,
      "promotes it although its checks fail: 20% → 100%"},
@@ -488,7 +488,7 @@ START_TEST(a_gate_still_holds_after_other_news)
     opworld_run_for(&w, 30000);
     look(&w, &o);
     ck_assert_int_gt(o.status.failed_checks, 0);
-    ck_assert_pstr_eq(o.holder.sentence, "gate boss has not approved the promotion yet");
+    ck_assert_pstr_eq(o.holder.sentence, "gate \"boss\" has not approved the promotion yet");
     ck_assert(o.holder.needs_person);
     outlook_release(&o);
 }

@@ -85,9 +85,9 @@ static void set_gate(const char *type)
 /* ---- waits ---- */
 
 static const char *const gates[][2] = {
-    {"confirm-rollout", "gate boss has not approved the release yet (for "},
-    {"confirm-traffic-increase", "gate boss has not approved more traffic yet (for "},
-    {"confirm-promotion", "gate boss has not approved the promotion yet (for "},
+    {"confirm-rollout", "gate \"boss\" has not approved the release yet (for "},
+    {"confirm-traffic-increase", "gate \"boss\" has not approved more traffic yet (for "},
+    {"confirm-promotion", "gate \"boss\" has not approved the promotion yet (for "},
 };
 
 START_TEST(a_gate_is_named_however_long_it_holds)
@@ -98,6 +98,9 @@ START_TEST(a_gate_is_named_however_long_it_holds)
     release("podinfo:2", 30 * MINUTE_MS);
     look();
     expect_text(gates[_i][1]);
+    ck_assert_pstr_eq(json_str(json_get(detail, "holder"), "advice"),
+                      "have the gate opened at http://hook/... (that server must answer with "
+                      "status 200), or remove it from the Canary's manifest");
     expect_text("test/podinfo  podinfo:1 → podinfo:2  ");
     ck_assert(json_bool(detail, "needsPerson", false));
 }
@@ -301,7 +304,7 @@ START_TEST(past_releases_name_their_versions_and_book_their_waits)
     stop_recording();
     look();
     expect_text("Earlier  podinfo:3 replaced ");
-    expect_text(" ago; podinfo:2 promoted ");
+    expect_text(" ago); podinfo:2 promoted ");
     ck_assert_int_eq(past_read(path, "test", "podinfo", &list, &why), 0);
     past = json_parse(list.data, list.len, NULL);
     ck_assert_uint_eq(json_count(past), COUNT(changes));

@@ -59,6 +59,8 @@ struct name_search {
     struct arena *arena;
     const struct rollout_name *typed;
     struct rollout_name nearest;
+    struct rollout_name
+        longer; /* the first TYPED-…, as Helm names it after a release and a chart */
 };
 
 /*
@@ -79,6 +81,9 @@ static bool note_name(void *ctx, cJSON *canary)
     if (is_nearer)
         s->nearest =
             (struct rollout_name){arena_strdup(s->arena, ns), arena_strdup(s->arena, name)};
+    if (!s->longer.name && is_same_text(ns, s->typed->ns) && starts_with(name, s->typed->name) &&
+        name[strlen(s->typed->name)] == '-')
+        s->longer = (struct rollout_name){s->typed->ns, arena_strdup(s->arena, name)};
     json_free(canary);
     return true;
 }
@@ -92,6 +97,8 @@ bool rollout_hint_at_nearest(struct kube_client *kube, struct arena *arena,
 
     if (kube_list(kube, &RESOURCE_CANARY, NULL, &names, note_name, &s, NULL, &error) != 0)
         (void)kube_list(kube, &RESOURCE_CANARY, missing->ns, &names, note_name, &s, NULL, &error);
+    if (s.longer.name && !is_same_text(s.nearest.name, missing->name))
+        s.nearest = s.longer;
     if (!s.nearest.ns || !s.nearest.name)
         return false;
     fprintf(stderr, "hint: did you mean %s/%s?\n", s.nearest.ns, s.nearest.name);

@@ -439,7 +439,7 @@ static const char *ending_of_release(const cJSON *release)
     return is_same_text(result, "Cancelled") ? "cancelled" : "replaced";
 }
 
-/* Append each earlier release's version and result, such as "shop:3 promoted 5m ago". */
+/* Append each earlier release's version and result, such as "shop:3 promoted (began 5m ago)". */
 static void add_earlier(struct status_rows *rows, const cJSON *earlier)
 {
     static const char arrow[] = " → ";
@@ -455,10 +455,10 @@ static void add_earlier(struct status_rows *rows, const cJSON *earlier)
         (void)kube_time_parse(json_text(release, "began"), &began_ms);
         strbuf_adds(&line, line.len > 0 ? "; " : "");
         quote_line(&line, to && !strchr(change, ',') ? to + strlen(arrow) : change);
-        strbuf_addf(&line, "%s %s ", to && !strchr(change, ',') ? "" : ":",
+        strbuf_addf(&line, "%s %s (began ", to && !strchr(change, ',') ? "" : ":",
                     ending_of_release(release));
         status_add_duration(&line, now_ms - began_ms);
-        strbuf_adds(&line, " ago");
+        strbuf_adds(&line, " ago)");
     }
     status_add_row(rows, &line);
 }

@@ -31,9 +31,9 @@ struct meaning {
 static const struct meaning meanings[EVENT_COUNT] = {
     [EVENT_RAW] = {HOLDER_PODS, "%e"},
     [EVENT_RAW_E] = {HOLDER_PODS, "%e"},
-    [EVENT_CR_HALT] = {HOLDER_GATE, "gate %h has not approved the release yet"},
-    [EVENT_CTI_HALT] = {HOLDER_GATE, "gate %h has not approved more traffic yet"},
-    [EVENT_CP_HALT] = {HOLDER_GATE, "gate %h has not approved the promotion yet"},
+    [EVENT_CR_HALT] = {HOLDER_GATE, "gate \"%h\" has not approved the release yet"},
+    [EVENT_CTI_HALT] = {HOLDER_GATE, "gate \"%h\" has not approved more traffic yet"},
+    [EVENT_CP_HALT] = {HOLDER_GATE, "gate \"%h\" has not approved the promotion yet"},
     [EVENT_PRE_FAIL] = {HOLDER_HOOK, "webhook %h fails: %e"},
     [EVENT_RO_FAIL] = {HOLDER_HOOK, "webhook %h fails: %e"},
     [EVENT_M_RATE_LOW] = {HOLDER_METRIC, "%m is %x, less than %v"},
