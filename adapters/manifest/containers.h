@@ -1,4 +1,4 @@
-/* adapters/manifest/containers.h — the containers of a workload's pods, and how long they start. */
+/* adapters/manifest/containers.h — the containers of a workload's pods, and their probes. */
 #ifndef COALMINE_MANIFEST_CONTAINERS_H
 #define COALMINE_MANIFEST_CONTAINERS_H
 
@@ -16,5 +16,18 @@ int64_t containers_delay_s(const struct node *pod);
  * if it is above a million seconds, which counts as "never".
  */
 int64_t containers_raised_deadline_s(const struct node *deployment);
+
+/* An iteration over the probes of a pod. It begins as {0}. */
+struct probe_walk {
+    const struct node *probe, *container;
+    bool is_startup;
+    size_t cursor, step;
+};
+/* Move to the next probe of a pod's spec. Returns false after the last. */
+bool containers_next_probe(const struct node *pod, struct probe_walk *w);
+/* Return the path of an HTTP probe, with its first slash and without a query; or else NULL. */
+const char *containers_probe_path(struct arena *arena, const struct node *probe);
+/* List the paths of a pod's HTTP probes, with NULL at the end. Returns NULL if memory is out. */
+const char *const *containers_probe_paths(struct arena *arena, const struct node *pod);
 
 #endif

@@ -89,6 +89,21 @@ void canary_normalise(cJSON *spec)
     json_remove(spec, CANARY_ANALYSIS_ALIAS);
 }
 
+const char *canary_guess_provider(const struct node *spec)
+{
+    const struct node *service = node_get(spec, "service");
+
+    if (node_get(service, "gatewayRefs"))
+        return "gatewayapi:v1";
+    if (node_get(spec, "ingressRef"))
+        return "nginx";
+    if (node_get(spec, "routeRef"))
+        return "apisix";
+    if (node_get(spec, "upstreamRef"))
+        return "gloo";
+    return node_get(service, "meshName") ? "appmesh" : CANARY_PROVIDER;
+}
+
 const char *canary_namespace(const char *ns)
 {
     return ns && *ns ? ns : "default";

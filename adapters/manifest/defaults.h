@@ -29,6 +29,11 @@ const struct node *canary_place(const struct node *root, const char *path);
 void canary_normalise(cJSON *spec);
 
 #define CANARY_PROVIDER "istio" /* where neither the Canary nor the process names one */
+/*
+ * Guess the provider of a Canary that names none, from a field of its `spec` that CANARY_PROVIDER
+ * ignores, such as ingressRef. Without such a field, returns CANARY_PROVIDER.
+ */
+const char *canary_guess_provider(const struct node *spec);
 /* Where an object is whose metadata.namespace is this; NULL and "" are no namespace. */
 const char *canary_namespace(const char *ns);
 

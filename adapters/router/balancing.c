@@ -157,22 +157,16 @@ void balancing_add_all(struct balancing *b, const struct objects *all, const str
     }
 }
 
-const struct node *balancing_next_probe(const struct node *deployment, size_t *cursor)
+const struct node *balancing_next_probe(const struct node *deployment, struct probe_walk *w)
 {
     static const char *const of_meshes[] = {"istio-proxy", "linkerd-proxy", NULL};
-    const struct node *containers =
-        node_at(deployment, "spec", "template", "spec", "containers", NULL);
 
-    while (*cursor < 2 * node_length(containers)) {
-        const struct node *container = node_item(containers, *cursor / 2);
-        const struct node *probe =
-            node_get(container, (*cursor)++ % 2 ? "livenessProbe" : "readinessProbe");
-
-        if ((node_member_count(node_get(probe, "httpGet")) > 0 ||
-             node_member_count(node_get(probe, "grpc")) > 0) &&
-            !is_one_of(node_text(node_get(container, "name")), of_meshes))
-            return probe;
-    }
+    while (containers_next_probe(node_at(deployment, "spec", "template", "spec", NULL), w))
+        if (!w->is_startup &&
+            (node_member_count(node_get(w->probe, "httpGet")) > 0 ||
+             node_member_count(node_get(w->probe, "grpc")) > 0) &&
+            !is_one_of(node_text(node_get(w->container, "name")), of_meshes))
+            return w->probe;
     return NULL;
 }
 
@@ -292,7 +286,8 @@ static void read_settings(struct balancing *b, const void *origin, struct policy
                         SKEW_SOURCE_HASH, hash,
                         arena_printf(b->arena, "%s.loadBalancer.consistentHash", balances.path),
                         .origin = origin});
-    if (outliers && (!b->deployment || balancing_next_probe(b->deployment, &(size_t){0})))
+    if (outliers &&
+        (!b->deployment || balancing_next_probe(b->deployment, &(struct probe_walk){0})))
         add_skew(b, (struct skew){SKEW_EJECTION, outliers, ejects.path, .origin = origin});
 }
 

@@ -7,6 +7,7 @@
 #ifndef COALMINE_ROUTER_BALANCING_H
 #define COALMINE_ROUTER_BALANCING_H
 
+#include "adapters/manifest/containers.h"
 #include "adapters/manifest/objects.h"
 
 enum skew_kind {
@@ -74,8 +75,8 @@ unsigned balancing_skew_bits(struct balancing *b);
 
 /*
  * Return the Deployment's next readiness or liveness probe that uses HTTP or gRPC, or NULL after
- * the last one. Mesh sidecars are skipped. `*cursor` begins at 0.
+ * the last one. Mesh sidecars are skipped.
  */
-const struct node *balancing_next_probe(const struct node *deployment, size_t *cursor);
+const struct node *balancing_next_probe(const struct node *deployment, struct probe_walk *w);
 
 #endif

@@ -1,9 +1,10 @@
 #include "tools/init/probes.h"
 
+#include "adapters/manifest/containers.h"
+#include "adapters/metrics/probe_names.h"
 #include "adapters/yaml/node.h"
 #include "engine/num.h"
 #include "tools/init/former.h"
-#include "tools/scenario/probe_names.h"
 
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
 #define GRPC_OWN_VALUES "*grpc.health.*,*grpc.reflection.*"
@@ -55,25 +56,20 @@ static double rate_of(const struct node *probe)
  */
 static struct paths paths_of(const struct app *app)
 {
-    static const char *const kinds[] = {"readinessProbe", "livenessProbe", "startupProbe"};
     const struct node *pod = node_get(app->deployment->spec, "template");
-    const struct node *containers = node_at(pod, "spec", "containers", NULL);
     const char *scraped =
         text_of(node_at(pod, "metadata", "annotations", NULL), "prometheus.io/path");
     struct paths paths = {0};
 
-    for (size_t i = 0; i < node_length(containers); i++)
-        for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++) {
-            const struct node *probe = node_get(node_item(containers, i), kinds[k]);
-            const struct node *get = node_get(probe, "httpGet");
-            const double per_second = text_is(kinds[k], "startupProbe") ? 0 : rate_of(probe);
+    for (struct probe_walk w = {0}; containers_next_probe(node_get(pod, "spec"), &w);) {
+        const char *path = containers_probe_path(app->all->arena, w.probe);
+        const double per_second = w.is_startup ? 0 : rate_of(w.probe);
 
-            if (get)
-                add_path(&paths, app->all->arena, text_of(get, "path") ? text_of(get, "path") : "",
-                         per_second);
-            else if (node_get(probe, "grpc"))
-                paths.of_all += per_second;
-        }
+        if (path)
+            add_path(&paths, app->all->arena, path, per_second);
+        else if (node_get(w.probe, "grpc"))
+            paths.of_all += per_second;
+    }
     paths.probe_count = paths.count;
     if (!text_is(scraped, "/"))
         add_path(&paths, app->all->arena, scraped ? scraped : "/metrics", SCRAPES_PER_SECOND);

@@ -32,8 +32,8 @@ bool load_is_made_by(const char *cmd);
  * version only after the analysis.
  */
 bool load_is_needed(const struct spec *spec);
-/* Check whether a load test is needed, and each one calls only a probe, such as /healthz. */
-bool load_is_only_probes(const struct spec *spec);
+/* Check whether a load test is needed, and each one calls only a probe (is_probe_path). */
+bool load_is_only_probes(const struct spec *spec, const char *const *probes);
 
 /* All load tests of a Canary together. */
 struct load {

@@ -165,29 +165,19 @@ static const char *rendered(const struct shared_service *s, const struct own_que
     return metric_render(arena, q->text, &model, &unused);
 }
 
-static const char *probe_path(struct arena *arena, const struct node *probe)
-{
-    const char *path = node_text(node_at(probe, "httpGet", "path", NULL));
-
-    if (node_member_count(node_get(probe, "httpGet")) == 0)
-        return GRPC_PROBE_PATH;
-    return arena_printf(arena, "%s%.*s", *path == '/' ? "" : "/", (int)strcspn(path, "?"), path);
-}
-
 /* Describe a probe whose requests the query may count, for a message. NULL if there is none. */
 static const char *counted_probe(const struct shared_service *s, const struct own_query *q,
                                  bool is_promql)
 {
     struct arena *arena = s->balancing.arena;
     const char *query = rendered(s, q);
-    const struct node *probe;
 
     if (query && s->balancing.deployment == NULL)
         return query_may_count_probe(arena, query, is_promql, NULL) ? "probes" : NULL;
-    for (size_t at = 0; query && (probe = balancing_next_probe(s->balancing.deployment, &at));) {
-        const char *path = probe_path(arena, probe);
+    for (struct probe_walk w = {0}; query && balancing_next_probe(s->balancing.deployment, &w);) {
+        const char *path = or_default(containers_probe_path(arena, w.probe), GRPC_PROBE_PATH);
 
-        if (path && query_may_count_probe(arena, query, is_promql, path))
+        if (query_may_count_probe(arena, query, is_promql, path))
             return arena_printf(arena, "the probe %.100s", path);
     }
     return NULL;

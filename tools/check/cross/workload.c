@@ -40,20 +40,6 @@ const struct node *cross_next_container(const struct summary *workload, size_t *
     return containers_next(cross_pod_spec(workload), cursor);
 }
 
-bool cross_has_port(const struct summary *workload, const char *name)
-{
-    size_t cursor = 0;
-
-    for (const struct node *container; (container = cross_next_container(workload, &cursor));) {
-        const struct node *ports = node_get(container, "ports");
-
-        for (size_t i = 0; i < node_length(ports); i++)
-            if (node_is(node_get(node_item(ports, i), "name"), name))
-                return true;
-    }
-    return false;
-}
-
 uint32_t cross_probe_seconds(const struct summary *workload)
 {
     int64_t most = containers_delay_s(cross_pod_spec(workload));

@@ -1,6 +1,7 @@
 /* Whom the hooks talk to, and what that one can answer: CM514 to CM519, CM521 and CM522. */
 #include <string.h>
 
+#include "adapters/manifest/ports.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "tools/check/script_status.h"
@@ -215,7 +216,7 @@ static void other_service(struct check *c, const struct canary_view *v, const st
     const struct wrong_call w = wrong_call_in(callee_of(v), node_text(text),
                                               text == call->url ? "" : node_text(call->url));
     const struct host *h = &w.host;
-    const int port = (int)v->said.objects.service.port;
+    const int port = (int)canary_port_to_call(&v->said.objects.service);
     const char *path;
 
     if (w.kind == CALL_IS_RIGHT)
@@ -235,8 +236,9 @@ static void other_service(struct check *c, const struct canary_view *v, const st
     else if (w.kind == CALL_OTHER_PORT)
         check_find(c, CM518, text, path,
                    check_text(c, "write %.*s:%d", host_length(h), h->name, port),
-                   "the Services of this Canary have port %d, and not %d: nobody answers", port,
-                   (int)w.port);
+                   "the Services of this Canary %s port %d, and not %d: nobody answers",
+                   port == v->said.objects.service.port ? "have" : "are headless, so they lead to",
+                   port, (int)w.port);
     else
         check_find(c, CM518, text, path,
                    check_text(c, "the Service of this Canary is %.60s%s%s%.60s", v->apex, w.suffix,
@@ -302,7 +304,7 @@ static bool calls_service(struct check *c, const struct canary_view *v, const ch
         const bool is_bare = h.name[-1] != '/' && h.ns_len == 0;
 
         if (host_is_own(callee_of(v), &h, suffix) &&
-            (!is_bare || host_port(text, &h, at) == v->said.objects.service.port))
+            (!is_bare || host_port(text, &h, at) == canary_port_to_call(&v->said.objects.service)))
             return true;
     }
     return fetches_service(c, v, text, suffix);

@@ -81,26 +81,12 @@ static void effective_values(struct check *c, struct canary_view *v)
     v->ladder = v->analysis && !v->skip_analysis ? ladder_of(c, v) : NULL;
 }
 
-/*
- * Without spec.provider the operator's default counts. When nobody has told it, the references of
- * the Canary give it away: gatewayRefs with Istio would be a strange thing to write,
- * readable or not.
- */
+/* Return the operator's default provider if the user has named it, or else a guess. */
 static const char *default_provider(struct check *c, const struct canary_view *v)
 {
-    if (check_options(c)->provider_told)
-        return check_options(c)->provider;
-    if (node_get(v->service, "gatewayRefs"))
-        return "gatewayapi:v1";
-    if (v->ingress)
-        return "nginx";
-    if (v->route)
-        return "apisix";
-    if (v->upstream)
-        return "gloo";
-    if (node_get(v->service, "meshName"))
-        return "appmesh";
-    return check_options(c)->provider;
+    const struct check_options *options = check_options(c);
+
+    return options->provider_told ? options->provider : canary_guess_provider(v->spec);
 }
 
 /* Read it as the operator would, which refuses what is then unreadable. */

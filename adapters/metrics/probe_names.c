@@ -1,6 +1,8 @@
-#include "tools/scenario/probe_names.h"
+#include "adapters/metrics/probe_names.h"
 
 #include <string.h>
+
+#include "adapters/base/words.h"
 
 /* Compare only letters and digits, because libraries write /ready-z as "ready_z" or "readyz". */
 static bool has_same_letters(const char *a, const char *b)
@@ -44,4 +46,12 @@ bool is_usual_probe(const char *value)
         if (strncmp(value, prefixes[i], strlen(prefixes[i])) == 0)
             return true;
     return false;
+}
+
+bool is_probe_path(const char *path, const char *const *probes)
+{
+    /* Without the slash, "metrics" or "health" may be the name of a port or a service. */
+    if (path[0] != '/' || path[1] == '\0')
+        return false;
+    return (probes && is_one_of(path, probes)) || is_usual_probe(path);
 }

@@ -1,6 +1,6 @@
-/* tools/scenario/probe_names.h — how the values of a label name probes and scrapes. */
-#ifndef COALMINE_SCENARIO_PROBE_NAMES_H
-#define COALMINE_SCENARIO_PROBE_NAMES_H
+/* adapters/metrics/probe_names.h — how the values of a label name probes and scrapes. */
+#ifndef COALMINE_METRICS_PROBE_NAMES_H
+#define COALMINE_METRICS_PROBE_NAMES_H
 
 #include <stdbool.h>
 
@@ -13,5 +13,10 @@ bool names_path(const char *value, const char *path);
  * manifests are not enough, because they do not show the probes of load balancers.
  */
 bool is_usual_probe(const char *value);
+/*
+ * Check whether only probes and scrapes ask for `path`, because it is one of the workload's
+ * `probes` or a common endpoint. That is never true of "/". `probes` is NULL, or ends with NULL.
+ */
+bool is_probe_path(const char *path, const char *const *probes);
 
 #endif
