@@ -88,6 +88,17 @@ static cJSON *note_of(const cJSON *service)
     return *text ? json_parse(text, strlen(text), NULL) : NULL;
 }
 
+cJSON *service_kept_target(const cJSON *service, const cJSON *port)
+{
+    cJSON *note = note_of(service), *kept;
+    char key[24];
+
+    key_of(port, key);
+    kept = build_copy(cJSON_GetArrayItem(json_get(note, key), 1));
+    json_free(note);
+    return kept;
+}
+
 cJSON *service_ports_meant(const struct call *c, const cJSON *service)
 {
     const struct service_pods *pods = c->options->pods;

@@ -62,5 +62,7 @@ cJSON *service_fit_primary(const struct call *c, cJSON *ports, const cJSON *live
  * deferred until a promotion. Unknown fields are dropped. The caller frees the list.
  */
 cJSON *service_ports_meant(const struct call *c, const cJSON *service);
+/* Return the targetPort that `port` keeps while another waits, or NULL. The caller frees it. */
+cJSON *service_kept_target(const cJSON *service, const cJSON *port);
 
 #endif

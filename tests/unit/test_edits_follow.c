@@ -1,7 +1,7 @@
 /*
  * A property of every provider: after any edits, the objects are those of a new installation, plus
- * the team's settings that the Canary has never named. A deletion then leaves what takeover.md
- * says.
+ * the team's settings that the Canary has never named. The team edits its Service too, unless that
+ * has left Git. A deletion then leaves what takeover.md says.
  *
  * EDIT_SEEDS=N tries N seeds for each provider.
  */
@@ -95,6 +95,13 @@ struct team_port {
     const char *fields[APP_PROTOCOL + 1];
 };
 
+/* The team's Service may repeat a value of the Canary, or have its own, which comes first. */
+static const struct team_port port_values[VALUES] = {
+    {{"", "targetPort: 8080,", "name: shop,", "appProtocol: http2,"}},
+    {{"", "targetPort: 8080,", "name: grpc,", "appProtocol: grpc,"}},
+    {{"", "targetPort: 80,", "name: web,", "appProtocol: http,"}},
+};
+
 struct life {
     const struct provider *provider;
     uint32_t first[COUNT(choices)], now[COUNT(choices)]; /* indexes into the values */
@@ -102,7 +109,10 @@ struct life {
     enum variant strategy;
     struct rng strategies; /* draws `strategy` */
     bool has_service, has_route; /* the team had them before the Canary */
-    struct team_port port;       /* what is still the team's */
+    struct team_port port;       /* what it has wherever the Canary names nothing */
+    uint32_t added_target;       /* the same for the targetPort of port 81, as an index */
+    bool is_in_git;              /* the team still applies its Service */
+    struct rng team;             /* draws the team's edits */
     struct strbuf story;         /* for a failure's message */
 };
 
@@ -238,40 +248,74 @@ static void begin_world(const struct life *l)
 /* Note which of the team's settings become the Canary's, now that `before` is edited. */
 static void note_names(struct life *l, const uint32_t *before)
 {
-    static const char *const defaults[] = {
-        [TARGET_PORT] = "", [PORT_NAME] = "name: http,", [APP_PROTOCOL] = ""};
+    const bool was_on_teams_port = before[PORT] != 2;
     const bool is_on_teams_port = l->now[PORT] != 2;
+    const uint32_t target = l->now[TARGET_PORT];
 
     for (size_t i = 0; i < COUNT(choices); i++)
         l->was_named[i] |= l->now[i] != 0;
-    for (int f = TARGET_PORT; f <= APP_PROTOCOL && is_on_teams_port; f++) {
-        if (before[PORT] != 2 && before[f] != 0 && l->now[f] == 0)
-            l->port.fields[f] = defaults[f];
+    /* A value that the Canary changes stays. */
+    for (int f = TARGET_PORT; f <= APP_PROTOCOL && was_on_teams_port && is_on_teams_port; f++) {
+        if (before[f] != 0 && l->now[f] != 0 && before[f] != l->now[f])
+            l->port.fields[f] = port_values[l->now[f]].fields[f];
     }
     /* If the Canary moves to another port, the team's port keeps leading to the same pods. */
-    if (is_on_teams_port && l->now[TARGET_PORT] != 0)
-        l->port.fields[TARGET_PORT] = choices[TARGET_PORT].values[l->now[TARGET_PORT]];
+    if (was_on_teams_port && !is_on_teams_port && before[TARGET_PORT] != 0)
+        l->port.fields[TARGET_PORT] = port_values[before[TARGET_PORT]].fields[TARGET_PORT];
+    if (was_on_teams_port ||
+        (target != 0 && before[TARGET_PORT] != 0 && target != before[TARGET_PORT]))
+        l->added_target = target;
+}
+
+/* Write one field of the team's port. A value that the Service has already is no write. */
+static void edit_service(struct life *l)
+{
+    const size_t f = TARGET_PORT + (size_t)rng_below(&l->team, 3);
+    const char *value = port_values[rng_below(&l->team, VALUES)].fields[f];
+    cJSON *ports = build_copy(json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "ports", NULL));
+    cJSON *patch = build_object("spec", build_object("ports", ports, NULL), NULL);
+    char *text = build_text("{%s}", value);
+    cJSON *field = json_of_yaml(text);
+    bool is_new = !json_equal(json_get(ports->child, field->child->string), field->child);
+
+    for (const cJSON *p = ports->child; p != NULL && f == PORT_NAME; p = p->next)
+        is_new &= !json_equal(json_get(p, "name"), field->child);
+    if (is_new) {
+        build_set(ports->child, field->child->string, build_copy(field->child));
+        opworld_patch(&w, "/api/v1/namespaces/test/services/podinfo", shown(patch));
+        l->port.fields[f] = value;
+        strbuf_addf(&l->story, "\nthe team writes %s", value);
+        opworld_run_for(&w, 15000);
+    }
+    json_free(field);
+    json_free(patch);
+    free(text);
 }
 
 static void choose_first(struct life *l, struct rng *rng)
 {
     l->has_service = rng_below(rng, 3) > 0;
     l->has_route = rng_below(rng, 3) > 0 && l->provider->kind != NULL;
-    l->port = (struct team_port){{"", "targetPort: 8080,", "name: shop,", "appProtocol: http2,"}};
+    l->port = port_values[0];
+    l->is_in_git &= l->has_service;
     for (size_t i = 0; i < COUNT(choices); i++)
         l->now[i] = (uint32_t)rng_below(rng, VALUES);
     if (l->has_route) /* or the takeover would stop */
         l->now[PORT] = l->now[HOSTS] = l->now[MATCH] = 0;
     l->strategy = (enum variant)rng_below(&l->strategies, STRATEGIES);
+    l->added_target = l->now[TARGET_PORT];
     memcpy(l->first, l->now, sizeof l->now);
 }
 
 /* Change a third of the fields. Now and then, the last edit reverts all others. */
 static void edit(struct life *l, struct rng *rng, bool is_last)
 {
-    const bool reverts = rng_below(rng, 4) == 0 && is_last;
+    const bool reverts = rng_below(rng, 4) == 0 && is_last && !l->is_in_git;
+    const bool service_is_first = rng_below(&l->team, 2) == 0;
     uint32_t before[COUNT(choices)];
 
+    if (l->is_in_git && service_is_first)
+        edit_service(l);
     memcpy(before, l->now, sizeof before);
     for (size_t i = 0; i < COUNT(choices); i++) {
         if (reverts)
@@ -283,6 +327,8 @@ static void edit(struct life *l, struct rng *rng, bool is_last)
     note_names(l, before);
     apply_sources(l);
     opworld_run_for(&w, 25000);
+    if (l->is_in_git && !service_is_first)
+        edit_service(l);
 }
 
 /* ---- comparing ---- */
@@ -487,10 +533,27 @@ static void rest_and_release(const struct life *l, cJSON *ret_objects[2])
     ret_objects[1] = snapshot(l);
 }
 
-static void live(const struct provider *provider, uint64_t seed)
+/* Apply the last Canary, with the targetPort that a port which the operator added has kept. */
+static void install_anew(struct life *l)
 {
-    struct life l = {
-        .provider = provider, .strategies = rng_init(seed, 1, 0), .story = STRBUF_INIT};
+    const uint32_t target = l->now[TARGET_PORT];
+
+    if (l->has_service && l->now[PORT] == 2 && target == 0 && l->added_target != 0) {
+        l->now[TARGET_PORT] = l->added_target;
+        apply_sources(l);
+        opworld_run_for(&w, MINUTE);
+        l->now[TARGET_PORT] = target;
+    }
+    apply_sources(l);
+}
+
+static void live(const struct provider *provider, uint64_t seed, bool is_in_git)
+{
+    struct life l = {.provider = provider,
+                     .strategies = rng_init(seed, 1, 0),
+                     .is_in_git = is_in_git,
+                     .team = rng_init(seed, 2, 0),
+                     .story = STRBUF_INIT};
     struct rng rng = rng_init(seed, 0, 0);
     cJSON *teams, *edited[2], *fresh[2], *left;
 
@@ -515,7 +578,7 @@ static void live(const struct provider *provider, uint64_t seed)
     teardown();
 
     begin_world(&l);
-    apply_sources(&l);
+    install_anew(&l);
     expect_phase(&l, MINUTE, "Initialized");
     rest_and_release(&l, fresh);
     teardown();
@@ -536,15 +599,18 @@ START_TEST(edited_objects_equal_those_of_a_new_installation)
 {
     const uint64_t seeds = getenv("EDIT_SEEDS") ? strtoull(getenv("EDIT_SEEDS"), NULL, 10) : SEEDS;
 
-    for (uint64_t seed = 0; seed < seeds; seed++)
-        live(&providers[_i], seed * COUNT(providers) + (uint64_t)_i);
+    for (uint64_t seed = 0; seed < seeds; seed++) {
+        live(&providers[_i], seed * COUNT(providers) + (uint64_t)_i, false);
+        if (seed % 2 == 0)
+            live(&providers[_i], seed * COUNT(providers) + (uint64_t)_i, true);
+    }
 }
 END_TEST
 
 /* The Canary names the team's own targetPort, and a revert removes it again. */
 START_TEST(a_reverted_edit_gives_the_teams_ports_back)
 {
-    live(&providers[COUNT(providers) - 1], 501);
+    live(&providers[COUNT(providers) - 1], 501, false);
 }
 END_TEST
 

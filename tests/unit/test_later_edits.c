@@ -309,8 +309,10 @@ START_TEST(an_upgrade_records_the_canarys_settings_in_metadata_only)
     run_until("Initialized");
     ck_assert(!spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "retries"));
     ck_assert(spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"timeout\":\"5s\""));
-    ck_assert_str_eq(shown(json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "ports", NULL)),
-                     "[{\"name\":\"web\",\"port\":80,\"protocol\":\"TCP\",\"targetPort\":80}]");
+    /* Nothing says what the team last wrote for appProtocol, so it stays. */
+    ck_assert_str_eq(
+        shown(json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "ports", NULL)),
+        "[{\"appProtocol\":\"http2\",\"name\":\"web\",\"port\":80,\"protocol\":\"TCP\",\"targetPort\":80}]");
 }
 END_TEST
 

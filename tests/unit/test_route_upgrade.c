@@ -18,7 +18,9 @@ static const struct upgrade {
     const char *keeps, *loses;    /* ... keeps one text in its spec, and loses the other */
 } upgrades[] = {
     {"istio", EDIT("\"retries\": null"), VIRTUAL_SERVICE, "\"timeout\":\"5s\"", "retries"},
-    {"istio", EDIT("\"appProtocol\": null"), &RESOURCE_SERVICE, "\"port\":9000", "http2"},
+    {"istio", EDIT("\"portDiscovery\": null"), &RESOURCE_SERVICE, "\"port\":9000", "9090"},
+    /* No note says what the team last wrote for appProtocol, so it stays. */
+    {"istio", EDIT("\"appProtocol\": null, \"portDiscovery\": null"), &RESOURCE_SERVICE, "http2", "9090"},
     {"istio", NULL, &RESOURCE_SERVICE, "\"name\":\"web\"", "9090"},
     {"newport", EDIT("\"port\": 82"), &RESOURCE_SERVICE, "\"port\":81,", "\"port\":80,"},
     {"contour", EDIT("\"retries\": null"), &RESOURCE_CONTOUR_HTTPPROXY, "7s", "retryPolicy"},
