@@ -170,7 +170,23 @@ START_TEST(only_a_live_controller_holds_a_release)
 }
 END_TEST
 
+START_TEST(a_policys_entry_does_not_hide_a_stalled_gateway)
+{
+    static const struct gateway policy = {.at_rest = YES("example.com/AuthPolicyAffected"),
+                                          .split = YES("example.com/AuthPolicyAffected")};
+
+    gateway = &policy;
+    other_entry = OLD_ENTRY("True", "1");
+    names_generation = true;
+    release();
+    ck_assert_str_ne(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert(opworld_events_hold(&w, "says Accepted True of generation 1"));
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
+    TEST(a_policys_entry_does_not_hide_a_stalled_gateway),
     TEST_TIMES(a_release_ends_as_the_gateway_says, 2 * COUNT(gateways)),
     TEST_TIMES(only_a_live_controller_holds_a_release, 2 * COUNT(two_controllers)),
 };
