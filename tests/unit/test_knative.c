@@ -91,8 +91,9 @@ static void create_world(void)
     opworld_add_kind(&w, &RESOURCE_KNATIVE_SERVICE);
     opworld_add_kind(&w, &RESOURCE_KNATIVE_REVISION);
     opworld_apply(&w, objects);
+    w.now_ms = 3 * HOUR_MS; /* the revisions are older than anything that idle_for() says */
     for (size_t i = 0; i + 1 < COUNT(seconds); i++)
-        seconds[i] = (struct opworld_act){(int64_t)i * 1000 + 300, follow_traffic};
+        seconds[i] = (struct opworld_act){w.now_ms + (int64_t)i * 1000 + 300, follow_traffic};
     w.acts = seconds;
     w.metric = 100;
 }
@@ -201,7 +202,7 @@ START_TEST(a_sync_during_the_analysis_neither_stops_nor_promotes_it)
 {
     begin();
     deploy("web-00003", NULL);
-    while (share_of("web-00003") == 0 && w.now_ms < 200000)
+    while (share_of("web-00003") == 0 && w.now_ms < 3 * HOUR_MS + 200000)
         opworld_run_for(&w, 6000);
     w.metric = _i ? 100 : 50;
     deploy("web-00003", ALL_TO_LATEST);
@@ -260,7 +261,88 @@ START_TEST(an_outdated_primary_gets_no_traffic_and_the_advice_works)
 }
 END_TEST
 
+#define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
+#define BESIDE_LATEST(latest, revision, share)                                                     \
+    "[{\"latestRevision\":true,\"percent\":" #latest "},{\"revisionName\":\"" revision             \
+    "\",\"percent\":" #share "}]"
+
+static const char *const reverts[] = {ALL_TO("web-00001"), BESIDE_LATEST(0, "web-00001", 100),
+                                      BESIDE_LATEST(10, "web-00001", 90)};
+
+START_TEST(a_fix_after_a_revert_keeps_its_traffic)
+{
+    begin();
+    deploy("web-00003", reverts[_i]);
+    opworld_run_for(&w, 15000);
+    ck_assert_int_eq(share_of("web-00002"), 0);
+    deploy("web-00003", ALL_TO_LATEST);
+    expect_end("Initialized", "web-00003");
+}
+END_TEST
+
+START_TEST(a_revert_that_no_operator_saw_counts_too)
+{
+    begin();
+    idle_for(60000);
+    opworld_apply(&w, REVISION("web-00005"));
+    deploy("web-00005", ALL_TO_LATEST);
+    expect_end("Initialized", "web-00005");
+}
+END_TEST
+
+START_TEST(an_abort_keeps_a_revert)
+{
+    begin();
+    deploy("web-00003", NULL);
+    run_until("Progressing");
+    deploy("web-00003", reverts[_i]);
+    opworld_command(&w, "abort");
+    expect_end("Failed", "web-00001");
+}
+END_TEST
+
+START_TEST(a_deletion_keeps_a_revert)
+{
+    begin();
+    deploy("web-00002", reverts[_i]);
+    opworld_delete_later(&w, CANARY, 15000);
+    opworld_run_for(&w, 30000);
+    ck_assert_ptr_nonnull(json_at(service(), "spec", "traffic", NULL));
+    ck_assert(json_is_empty(json_at(service(), "metadata", "annotations", NULL)));
+    ck_assert_int_eq(share_of("web-00001"), 100);
+    opworld_release(&w);
+}
+END_TEST
+
+START_TEST(a_primary_that_is_put_back_is_protected_again)
+{
+    begin();
+    deploy("web-00002", ALL_TO("web-00001"));
+    opworld_run_for(&w, 15000);
+    deploy("web-00002", BESIDE_LATEST(0, "web-00002", 100));
+    opworld_run_for(&w, 15000);
+    w.metric = 50;
+    deploy("web-00003", ALL_TO_LATEST);
+    expect_end("Failed", "web-00002");
+}
+END_TEST
+
+START_TEST(a_promotion_without_steps_is_no_revert)
+{
+    begin();
+    opworld_patch(&w, CANARY, "{\"spec\":{\"skipAnalysis\":true}}");
+    deploy("web-00003", NULL);
+    expect_end("Succeeded", "web-00003");
+}
+END_TEST
+
 static const struct test tests[] = {
+    TEST_EACH(a_fix_after_a_revert_keeps_its_traffic, reverts),
+    TEST(a_revert_that_no_operator_saw_counts_too),
+    TEST_TIMES(an_abort_keeps_a_revert, 2),
+    TEST_TIMES(a_deletion_keeps_a_revert, 2),
+    TEST(a_primary_that_is_put_back_is_protected_again),
+    TEST(a_promotion_without_steps_is_no_revert),
     TEST_EACH(a_bad_revision_that_is_given_all_traffic_is_analysed, bypasses),
     TEST(a_replaced_service_keeps_its_primary),
     TEST(a_recreated_service_gets_its_first_revision_as_the_primary),
