@@ -4,11 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 
 #define LEASE_MS_DEFAULT 60000
 #define RENEW_DEADLINE_MS_DEFAULT 15000
 #define RETRY_MS_DEFAULT 5000
+#define FINISHED_ANNOTATION "coalmine.dev/finished" /* {KEY: the wall time at which it expires} */
+#define FINISHED_MS 1800000
+#define FINISHED_MAX 2000
 
 struct lease {
     struct kube_client *client;
@@ -18,6 +22,7 @@ struct lease {
     cJSON *record;       /* the Lease as we saw it last, or NULL */
     int64_t observed_ms; /* when it last changed, by our clock */
     char *told;          /* the holder on_leader was last told of */
+    cJSON *finished;     /* for FINISHED_ANNOTATION, oldest first; NULL until we lead */
     bool leading, stop;
     int64_t renewed_ms; /* when the last successful write of ours was begun */
 };
@@ -52,6 +57,7 @@ void lease_free(struct lease *l)
     if (!l)
         return;
     json_free(l->record);
+    json_free(l->finished);
     free(l->ns);
     free(l->name);
     free(l->identity);
@@ -81,6 +87,49 @@ bool lease_is_held(const struct lease *l)
 const char *lease_holder(const struct lease *l)
 {
     return json_str_or(json_get(l->record, "spec"), "holderIdentity", "");
+}
+
+/* ---- work that the next leader must not repeat ---- */
+
+static void read_finished(struct lease *l)
+{
+    const char *text =
+        json_text(json_at(l->record, "metadata", "annotations", NULL), FINISHED_ANNOTATION);
+    cJSON *stored = json_parse(text, strlen(text), NULL);
+
+    json_free(l->finished);
+    l->finished = cJSON_IsObject(stored) ? build_copy(stored) : build_object(NULL);
+    json_free(stored);
+}
+
+/* Drop the keys that have expired, and put the others into `record`. */
+static void write_finished(const struct lease *l, cJSON *record)
+{
+    const int64_t now = l->clock->wall_ms(l->clock->self);
+    cJSON *keys = l->finished, *metadata = json_get(record, "metadata");
+    char *text;
+
+    if (keys == NULL)
+        return;
+    while (keys->child &&
+           (json_int(keys, keys->child->string, 0) < now || json_count(keys) > FINISHED_MAX))
+        json_free(cJSON_DetachItemViaPointer(keys, keys->child));
+    json_remove(json_get(metadata, "annotations"), FINISHED_ANNOTATION);
+    text = keys->child ? json_print(keys) : NULL;
+    if (text != NULL)
+        build_set(build_child(metadata, "annotations"), FINISHED_ANNOTATION, build_str(text));
+    free(text);
+}
+
+void lease_note_finished(struct lease *l, const char *key)
+{
+    if (l != NULL && !lease_has_finished(l, key))
+        build_set(l->finished, key, build_int(l->clock->wall_ms(l->clock->self) + FINISHED_MS));
+}
+
+bool lease_has_finished(const struct lease *l, const char *key)
+{
+    return l != NULL && json_get(l->finished, key) != NULL;
 }
 
 /* ---- the record ---- */
@@ -143,6 +192,7 @@ static cJSON *proposal(const struct lease *l)
         json_set_str(spec, "acquireTime", now);
     json_set_str(spec, "renewTime", now);
     json_set_int(spec, "leaseTransitions", ours || !l->record ? transitions : transitions + 1);
+    write_finished(l, record);
     return record;
 }
 
@@ -254,6 +304,7 @@ int lease_run(struct lease *l)
     if (r != 0)
         return r;
     l->leading = true;
+    read_finished(l);
     if (l->options.on_started)
         l->options.on_started(l->options.ctx);
     r = renew(l);
@@ -283,6 +334,7 @@ static int write_vacant(struct lease *l, struct kube_error *reterr)
     json_set_int(spec, "leaseDurationSeconds", 1);
     json_set_str(spec, "renewTime", now);
     json_set_str(spec, "acquireTime", now);
+    write_finished(l, want);
     r = kube_update(l->client, &RESOURCE_LEASE, want, &got, reterr);
     json_free(want);
     if (r == 0)

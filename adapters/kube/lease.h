@@ -53,5 +53,11 @@ bool lease_is_held(const struct lease *l);
 int lease_release(struct lease *l, struct kube_error *reterr);
 /* The last holder seen; "" = none. */
 const char *lease_holder(const struct lease *l);
+/*
+ * Tell the leaders of the next half hour that the work called `key` is finished. The note goes out
+ * with the next renewal or with the release. Both functions are for the leader; `l` may be NULL.
+ */
+void lease_note_finished(struct lease *l, const char *key);
+bool lease_has_finished(const struct lease *l, const char *key);
 
 #endif

@@ -668,6 +668,28 @@ START_TEST(bringing_back_is_tried_again)
 }
 END_TEST
 
+/* Another finalizer keeps the Canary until the next process runs. */
+START_TEST(a_finished_finalizer_is_not_repeated)
+{
+    install_plain("istio");
+    opworld_patch(&w, CANARY,
+                  "{\"metadata\":{\"finalizers\":[\"example.com/other\"]},"
+                  "\"spec\":{\"revertOnDeletion\":true}}");
+    opworld_delete_later(&w, CANARY, 5000);
+    opworld_run_for(&w, 60000);
+    ck_assert_int_eq(target_replicas(), 3);
+    opworld_patch(&w, SERVICE, "{\"spec\":{\"selector\":{\"app\":\"successor\"}}}");
+    opworld_patch(&w, DEPLOYMENT, "{\"spec\":{\"replicas\":0}}");
+    opworld_delete_later(&w, CANARY, 5000);
+    w.later_patch = "{\"metadata\":{\"finalizers\":null}}";
+    opworld_run_for(&w, 60000);
+    ck_assert(!is_there(CANARY));
+    ck_assert_int_eq(target_replicas(), 0);
+    ck_assert_str_eq(selected(), "successor");
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("orders"),
     TEST_TIMES(a_canary_goes_in_every_order_of_its_objects, PROVIDER_COUNT + 2),
@@ -675,6 +697,7 @@ static const struct test tests[] = {
     TEST_TIMES(a_canary_made_again_has_no_past, 2),
     TEST(the_next_canary_of_a_namespace_is_watched_as_the_first_was),
     GROUP("afterwards"),
+    TEST(a_finished_finalizer_is_not_repeated),
     TEST_TIMES(a_target_serves_when_its_canary_has_gone, 2),
     TEST_EACH(a_target_is_left_alone, untouched),
     TEST_TIMES(the_next_canary_of_a_target_serves_at_once, 2),

@@ -1,4 +1,5 @@
 /* Sets the finalizer, which lets a deleted Canary restore its target. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json_build.h"
@@ -39,6 +40,32 @@ static cJSON *finalizers_with(const cJSON *canary, bool wanted, bool *ret_change
     return out;
 }
 
+bool finalizer_has_finished(const cJSON *canary)
+{
+    cJSON *state = state_parse(canary);
+    const cJSON *uid = json_get(state, "finalized");
+    const bool has = uid && json_equal(uid, json_at(canary, "metadata", "uid", NULL));
+
+    json_free(state);
+    return has;
+}
+
+/* Add to `patch` that our finalizer has finished, for a process that sees the Canary go later. */
+static void note_finished(const cJSON *canary, cJSON *patch)
+{
+    cJSON *state = build_own(state_parse(canary));
+    char *text;
+
+    if (state == NULL)
+        return;
+    build_set(state, "finalized", build_copy(json_at(canary, "metadata", "uid", NULL)));
+    text = or_abort(json_print(state));
+    build_set(build_child(json_get(patch, "metadata"), "annotations"), STATE_ANNOTATION,
+              build_str(text));
+    free(text);
+    json_free(state);
+}
+
 int finalizer_set(struct op_tick *t, bool wanted, struct strbuf *reterr_text)
 {
     struct kube_error error = {0};
@@ -58,6 +85,9 @@ int finalizer_set(struct op_tick *t, bool wanted, struct strbuf *reterr_text)
                          build_str(json_text(json_get(newest(t), "metadata"), "resourceVersion")),
                          "finalizers", list, NULL),
             NULL);
+        if (!wanted && !json_is_empty(list) && canary_is_deleted(t->canary) &&
+            deviates(&t->op->o, SERVE_AFTERWARDS))
+            note_finished(newest(t), patch);
         code = kube_patch(t->op->o.kube, &RESOURCE_CANARY, t->job->ns, t->job->name, NULL,
                           KUBE_PATCH_MERGE, patch, &object, &error);
         t->needs_tick = true;

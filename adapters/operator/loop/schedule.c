@@ -139,6 +139,8 @@ static void finalize(struct job *j)
     canary = kube_cache_read(j->op->cluster.canaries->cache, j->ns, j->name);
     if (canary && canary_is_deleted(canary) && has_finalizer(canary)) {
         (void)job_tick(j, TICK_FINALIZE);
+        if (j->ask->is_reverted)
+            restore_note_finished(j, canary);
         if (!j->gone)
             j->loop->finalize_ms = op_now_ms(j->op) + RESYNC_MS;
     }
