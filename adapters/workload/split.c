@@ -25,9 +25,10 @@ static struct split_notes notes_of(const struct workload *p, const cJSON *primar
     if (p->told->has_autoscaler || p->q->primary_has_scaler) {
         n.split.mode = SPLIT_AUTOSCALED;
         n.split.total = replicas_of(primary);
-    } else if (target) {
-        split_notes_see_target(&n, target);
     }
+    /* The promotion may delete an autoscaler that the Canary does not name. */
+    if (target && !p->told->has_autoscaler)
+        split_notes_see_target(&n, target);
     return n;
 }
 
@@ -213,7 +214,7 @@ static bool worker_is_outdated(const struct workload *p, const struct sides *s,
            replicas_serving(s->primary) > 0;
 }
 
-static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
+static void scale_beside_autoscaler(struct workload *p, struct sides *s,
                                     const struct split_moment *moment)
 {
     int64_t canary = pod_split_ahead(&s->notes.split);
@@ -232,8 +233,13 @@ static void scale_beside_autoscaler(struct workload *p, const struct sides *s,
             return; /* a second write of the ScaledObject would conflict, so the next move scales */
     }
     canary = scaler_hold_canary(p, canary, p->told->is_worker);
-    if (canary > replicas_of(s->target) || is_exact)
-        scale_target(p, s, canary);
+    if (canary == replicas_of(s->target) || (canary < replicas_of(s->target) && !is_exact))
+        return;
+    if (!p->told->has_autoscaler) { /* or this number would be taken for the manifest's */
+        split_notes_ask(&s->notes, s->target, canary);
+        patch_primary(p, s, replicas_of(s->primary));
+    }
+    scale_target(p, s, canary);
 }
 
 /*

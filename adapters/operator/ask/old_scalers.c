@@ -109,27 +109,52 @@ static int delete_old(struct scalers *s, struct strbuf *reterr)
     return code;
 }
 
-int old_scalers_delete(struct op_tick *t, const char **ret_others, struct strbuf *reterr_text)
+/* List the primary's autoscalers into `s`, which the caller releases. Returns 0 or -Exxx. */
+static int scalers_find(struct op_tick *t, struct scalers *s, struct strbuf *reterr_text)
 {
     const struct object_spec *said = &t->decoded->objects;
-    struct scalers s = {.t = t};
     int code;
 
+    *s = (struct scalers){.t = t};
+    plan_open(&s->deletions, NULL, t->job->ns);
     if (!deviates(&t->op->o, WHOLE_PROMOTION) || !target_traits(said->target_kind)->has_replicas)
         return 0;
-    s.primary = build_join(said->target.name, "-primary");
-    s.named = said->scaler.given ? build_join(said->scaler.name, "-primary") : NULL;
-    plan_open(&s.deletions, NULL, t->job->ns);
-    code = list_scalers(&s, &RESOURCE_HPA, reterr_text);
-    if (code == 0 && may_have_keda(&s))
-        code = list_scalers(&s, &RESOURCE_SCALED_OBJECT, reterr_text);
+    s->primary = build_join(said->target.name, "-primary");
+    s->named = said->scaler.given ? build_join(said->scaler.name, "-primary") : NULL;
+    code = list_scalers(s, &RESOURCE_HPA, reterr_text);
+    if (code == 0 && may_have_keda(s))
+        code = list_scalers(s, &RESOURCE_SCALED_OBJECT, reterr_text);
+    return code;
+}
+
+static void scalers_release(struct scalers *s)
+{
+    plan_release(&s->deletions);
+    free(s->primary);
+    free(s->named);
+}
+
+int old_scalers_delete(struct op_tick *t, const char **ret_others, struct strbuf *reterr_text)
+{
+    struct scalers s;
+    int code = scalers_find(t, &s, reterr_text);
+
     if (code == 0)
         code = delete_old(&s, reterr_text);
     if (ret_others != NULL)
         *ret_others = s.others;
-    plan_release(&s.deletions);
-    free(s.primary);
-    free(s.named);
+    scalers_release(&s);
+    return code;
+}
+
+int old_scalers_foresee(struct op_tick *t, bool *ret_one_stays, struct strbuf *reterr_text)
+{
+    struct scalers s;
+    const int code = scalers_find(t, &s, reterr_text);
+
+    if (code == 0)
+        *ret_one_stays = s.others != NULL || s.deletions.count == 0;
+    scalers_release(&s);
     return code;
 }
 

@@ -1,0 +1,25 @@
+life: v1
+title: the replicas that replace the autoscaler come with a second deploy
+canary:
+  provider: kubernetes
+  autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: podinfo}
+  analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50]}
+world: {replicas: 4, load: 4, startup: 12s}
+timeline:
+  - {at: 10m, edit: {autoscalerRef: null}}
+  - {at: 10m, delete: HorizontalPodAutoscaler/podinfo}
+  - {at: 10m, deploy: v2}
+  - {at: 12m10s, scale: 10}
+  - {at: 12m10s, deploy: v3}
+until: 40m
+expect: {phase: Succeeded, serving: 10, primaryPods: 10}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/weight-by: pods}}}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: podinfo}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}
+  minReplicas: 2
+  maxReplicas: 20
+  metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 100}}}]
