@@ -39,10 +39,13 @@ static bool target_is_stopping(struct op_tick *t)
 void reinstall_await_stop(struct op_tick *t, struct answer *answer)
 {
     const int64_t until_ms = op_now_ms(t->op) + STOP_WAIT_MS;
+    struct requests r;
 
     if (t->status.phase > PHASE_INITIALIZING || !deviates(t->spec, CAPACITY_FIRST) ||
-        t->op->o.dry_run || !target_traits(t->spec->target_kind)->has_template ||
-        !target_is_unpromoted(t))
+        t->op->o.dry_run || !target_traits(t->spec->target_kind)->has_template)
+        return;
+    requests_init(t, &r);
+    if (workload_runs_same_images(&r.workload) && !target_is_unpromoted(t))
         return;
     while (target_is_stopping(t)) {
         if (op_now_ms(t->op) >= until_ms || task_is_cancelled(t->op->o.tasks)) {
