@@ -18,6 +18,8 @@
 #define IN_PLACE(value) CANARY(NOTE("in-place", value), "'provider':'kubernetes',", 20)
 #define RUNNING(type, target)                                                                      \
     "{'status':{'conditions':[{'type':'" type "','status':'True','message':'" target "'}]}}"
+#define REVERTS "'revertOnDeletion':true,"
+#define PODS(number, spec) CANARY(NOTE("replicas", number), spec, 60)
 #define CREATE(object) "'operation':'CREATE','oldObject':null,'object':" object
 #define UPDATE(old, object) "'operation':'UPDATE','oldObject':" old ",'object':" object
 
@@ -91,6 +93,17 @@ static const struct {
     {UPDATE(MILD, HARMFUL) ",'subResource':'status'", "admitted", ""},
     {"'operation':'DELETE','object':null,'oldObject':" HARMFUL, "admitted", ""},
     {CREATE("{'apiVersion':'v1','kind':'Pod'}"), "admitted", ""},
+    /* two edits protect production, and pass if nothing comes with them */
+    {UPDATE(HARMFUL, CANARY("", REVERTS, 60)), "warned", "[max-weight]"},
+    {UPDATE(PODS("4", ""), PODS("20", "")), "warned", "[max-weight]"},
+    {UPDATE(PODS("4", "'revertOnDeletion':false,"), PODS("20", REVERTS)), "warned", "[max-weight]"},
+    {UPDATE(MILD, CANARY("", REVERTS, 20)), "admitted", ""},
+    {UPDATE(HARMFUL, CANARY("", REVERTS, 80)), "refused", "[max-weight]"},
+    {UPDATE(CANARY("", REVERTS, 60), HARMFUL), "refused", "[max-weight]"},
+    {UPDATE(PODS("20", ""), PODS("4", REVERTS)), "refused", "[max-weight]"},
+    {UPDATE(PODS("4", ""), PODS("9999999999", "")), "refused", "not a number of pods"},
+    {UPDATE(HARMFUL, PODS("4", "")), "refused", "[max-weight]"},
+    {CREATE(CANARY("", REVERTS, 60)), "refused", "[max-weight]"},
     /* a stop passes whatever comes with it, but only once */
     {UPDATE(MILD, CANARY("", "'suspend':true,", 60)), "warned", "[max-weight]"},
     {UPDATE(MILD, CANARY(NOTE("command", "{\\'command\\':\\'pause\\'}"), "", 60)), "warned", "[max-weight]"},
