@@ -53,7 +53,10 @@ jobs:
           if [ -d tests ]; then set -- "$@" tests; fi
           if [ -f flight.db ]; then set -- "$@" --record flight.db; fi
           # Exit 3 may mean that the pull request repairs an invalid Canary, which then counts as new.
-          coalmine diff before/deploy deploy "$@" > diff.new || { [ $? = 3 ] && coalmine diff /dev/null deploy "$@" > diff.new; } || exit
+          coalmine diff before/deploy deploy "$@" > diff.new || {
+            [ $? = 3 ] && printf '%s\n\n' "? The base branch has an error, so it was **not compared**. Every Canary counts as new." > diff.new &&
+              coalmine diff /dev/null deploy "$@" >> diff.new
+          } || exit
           mv diff.new diff.md
       - name: Describe
         if: ${{ !cancelled() }}

@@ -194,6 +194,8 @@ test_a_chart_that_was_broken_before_stops_only_changes_of_manifests() {
     commit repair
     begin_job production
     [ -s "$GITHUB_OUTPUT" ]
+    post
+    comment 0 | grep '^? .*cannot be rendered.*not compared'
 }
 
 test_a_failure_replaces_the_earlier_verdict_and_its_repair_passes() {
@@ -210,6 +212,7 @@ test_a_failure_replaces_the_earlier_verdict_and_its_repair_passes() {
     begin_job production
     post
     comment 0 | grep -F 'is new'
+    comment 0 | grep '^? .*has an error.*not compared'
     render=false begin_job production 1
     post
     comment 0 | grep -F '**No verdict:**'

@@ -30,7 +30,7 @@ timeline: [{at: 0s, deploy: v2}]
 metrics: {request-success-rate: [99.9, 90, 90, 99.9]}
 END
 cp -r repo/deploy before
-rm repo/deploy/old.yaml
+echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: old, namespace: test}}' >repo/deploy/old.yaml # without its Canary
 canary cart 1 >repo/deploy/cart.yaml
 canary new >repo/deploy/new.yaml
 web '' >repo/deploy/web.yaml

@@ -27,6 +27,7 @@ spec:
   spec: {provider: {type: prometheus, address: 'http://prometheus.test'}, query: 'sum(queue)'}}
 END
 }
+workload='{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: shop}}'
 compare() { # SED-SCRIPT [OPTION]...
     write_old
     sed "$1" old.yaml >new.yaml
@@ -96,7 +97,7 @@ test_an_unedited_policy_gets_one_line_but_all_its_json() {
 }
 
 test_a_removed_canary_is_worse_but_exits_0() {
-    compare '1,/^---/d' --exit-code
+    compare "1,/^---/d; \$a ---\n$workload" --exit-code
     equals "$(cat "$out")" $'`shop/web` is removed\n\n✗ **Worse:** this Canary no longer protects its workload.'
 }
 
@@ -134,11 +135,11 @@ test_a_later_rollback_for_too_few_requests_is_worse_only_if_the_wait_was_edited(
         sed -i "s|at-once|&, coalmine.dev/judge.request-success-rate: $judge, coalmine.dev/judge.request-duration: $judge|
             s/- {name: queue.*/- {name: request-duration, thresholdRange: {max: 500}}/" old.yaml
         sed 's/min: 99/min: 99.5/' old.yaml | exits 0 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
-        says 'The new policy never exposes users more'
+        says 'no check is weaker'
         says 'Not covered: a rollback for too few requests'
         for edit in 's/min: 99/min: 98.9/' 's/min: 99/min: 99.5/; s/max: 500/max: 501/' "s/max-wait=$wait/max-wait=4m/" s/gather=100/gather=99/; do
             sed "$edit" old.yaml | exits 1 "$coalmine" diff --exit-code --runs 50 --rps 100 old.yaml -
-            says 'can expose users more'
+            grep -E '^✗.*(can expose users more|allows more than before|waits for requests for up to 4m)' "$out"
         done
     done
 }
@@ -154,6 +155,7 @@ write_environments() { # before/ has the same Canary in dev/ and prod/, but dev 
 test_a_namesake_does_not_hide_a_removed_canary() {
     write_environments
     rm after/prod/canary.yaml
+    echo "$workload" | tee after/dev/app.yaml >after/prod/app.yaml
     exits 0 "$coalmine" diff before after
     equals "$(head -n 1 "$out")" '`shop/web (before/prod/canary.yaml)` is removed'
     says 'this Canary no longer protects its workload'

@@ -90,7 +90,7 @@ test_a_small_loss_is_no_cross_but_keeps_the_exit_code_of_an_older_file() {
 test_an_assumed_service_gets_a_question_mark_with_the_proof() {
     edit 's/max: 40/max: 15/'
     compare 0
-    verdict_is "$doubt the service is assumed. *init --save-series*request-mean-duration*below 15. The new policy never exposes*"
+    verdict_is "$doubt the service is assumed. *init --save-series*request-mean-duration*below 15. In the new policy, no check is weaker."
     compare 0 -o json
     jq -e '.proof.verdict == "holds" and .losses == [] and .goodReleases.assumesErrors and .goodReleases.doubt' "$out"
 }

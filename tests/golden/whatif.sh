@@ -213,7 +213,7 @@ expect 1 'ask for at least 99.5%' tune "$two" "${some[@]}" --catch 0.8%@95%
 sed 's/max: 500/max: 400/' "$two" >"$work/400.yaml"
 expect 1 '400 ms cannot be told from 250 to 500' tune "$work/400.yaml" "${some[@]}" --latency 100,390
 expect 0 '400 ms cannot be told from 250 to 500' sweep "$work/400.yaml" --runs 10 --latency 100,390
-expect 0 'no row has a slow release' diff "$work/400.yaml" "$two" --runs 10 --latency 50,200
+expect 0 'request-duration allows more than before' diff "$work/400.yaml" "$two" --runs 10 --latency 50,200
 # A window of a minute holds two scrapes that are 30 s apart, so it sees half of the requests. Only at a tick it would hold three.
 # Of 0.2 requests a second at 50 %, 30 s hold none with a chance of exp(-3) = 0.05. Only Flagger fails such a check.
 holds '.cells[0].rollback | .p > 0.04 and .p < 0.06' sweep docs/whatif/istio.yaml --set analysis.threshold=1 --set analysis.stepWeight=50 --rps 0.2 --error-rate 0 --scrape 30s --profile flagger-1.44 -o json

@@ -12,6 +12,7 @@ struct losses {
         const char *sentence;
         bool is_shown; /* else it is a doubt */
         bool is_minor; /* it is too small to be the verdict */
+        bool exits_0;  /* it does not count for --exit-code */
         unsigned assumptions; /* enum assumption: what its figures rest on */
     } items[LOSSES_MAX];
     size_t count;

@@ -1,7 +1,14 @@
 #include "tools/compare/diff_metrics.h"
 
+#include <float.h>
+
 #include "adapters/base/words.h"
+#include "adapters/metrics/builtin.h"
+#include "engine/judge.h"
+#include "tools/prove/policy.h"
 #include "tools/whatif/usual.h"
+
+#define ROUNDING 1e-9
 
 static const struct analysis_spec *analysis_of(const struct whatif_setup *s)
 {
@@ -21,15 +28,95 @@ const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, ui
     return same && !same->observe_only ? same : NULL;
 }
 
-bool metrics_allows_more(const struct metric_spec *was, const struct metric_spec *is)
+static struct threshold_range bounds_of(const struct metric_spec *m)
 {
-    struct threshold_range x, y = {0};
+    struct threshold_range bounds;
 
-    metric_bounds(was, &x);
-    if (is)
-        metric_bounds(is, &y);
-    return (x.has_max && (!y.has_max || y.max > x.max)) ||
-           (x.has_min && (!y.has_min || y.min < x.min));
+    metric_bounds(m, &bounds);
+    return bounds;
+}
+
+/* Return what a metric's values mean, or POLICY_PASSES if that is not known. */
+static enum policy_metric_kind kind_of(const struct whatif_setup *s, const struct metric_spec *m)
+{
+    const struct whatif_metric *known =
+        whatif_find_metric(&s->metrics, &s->source.canary.spec, m->name);
+
+    if (known)
+        return known->why_not ? POLICY_PASSES : known->kind;
+    return metric_is_success_rate(m)   ? POLICY_SUCCESS_RATE
+           : metric_is_any_duration(m) ? POLICY_LATENCY
+                                       : POLICY_PASSES;
+}
+
+/* Return the worst value that a metric allows, in percent of errors or in milliseconds. */
+static double worst_allowed(const struct whatif_setup *s, const struct metric_spec *m)
+{
+    const enum policy_metric_kind kind = kind_of(s, m);
+    const struct threshold_range b = bounds_of(m);
+    const bool is_share = kind == POLICY_SUCCESS_SHARE || kind == POLICY_ERROR_SHARE;
+    const double factor = is_share ? 100 : kind == POLICY_LATENCY_S ? 1000 : 1;
+
+    if (kind == POLICY_SUCCESS_RATE || kind == POLICY_SUCCESS_SHARE)
+        return b.has_min ? 100 - factor * b.min : DBL_MAX;
+    return b.has_max ? factor * b.max : DBL_MAX;
+}
+
+bool metrics_change_units(const struct whatif_setup *before, const struct metric_spec *was,
+                          const struct whatif_setup *after, const struct metric_spec *is)
+{
+    const enum policy_metric_kind x = kind_of(before, was), y = kind_of(after, is);
+
+    return x != y && x != POLICY_PASSES && y != POLICY_PASSES;
+}
+
+static bool allows_more(const struct whatif_setup *before, const struct metric_spec *was,
+                        const struct whatif_setup *after, const struct metric_spec *is)
+{
+    const enum policy_metric_kind kind = kind_of(before, was);
+    struct threshold_range old = bounds_of(was);
+
+    if (metrics_change_units(before, was, after, is))
+        return worst_allowed(after, is) > worst_allowed(before, was) + ROUNDING;
+    /* A bound that no value can break has checked nothing. */
+    old.has_min = old.has_min && (kind == POLICY_PASSES || old.min > 0);
+    old.has_max = old.has_max && (kind != POLICY_SUCCESS_RATE || old.max < 100);
+    return change_loosens(old, bounds_of(is));
+}
+
+/* Check whether a metric of `after` has the name of `was`, or its query under a new name. */
+static bool is_successor(const struct whatif_setup *before, const struct metric_spec *was,
+                         const struct whatif_setup *after, uint32_t index)
+{
+    const struct metric_spec *is = &analysis_of(after)->metrics[index];
+
+    if (is->observe_only || is_same_text(was->name, is->name))
+        return !is->observe_only;
+    for (uint32_t i = 0; i < was->variable_count && i < is->variable_count; i++)
+        if (!is_same_text(was->variables[i].value, is->variables[i].value))
+            return false;
+    return (was->template_name || was->query) && is_same_text(was->query, is->query) &&
+           is_same_text(was->template_name, is->template_name) &&
+           !metrics_counterpart(after, index, before);
+}
+
+const struct metric_spec *metrics_find_loosened(const struct whatif_setup *before,
+                                                const struct whatif_setup *after)
+{
+    for (uint32_t i = 0; i < analysis_of(before)->metric_count; i++) {
+        const struct metric_spec *was = &analysis_of(before)->metrics[i];
+        uint32_t successors = 0, looser = 0;
+
+        for (uint32_t k = 0; k < analysis_of(after)->metric_count; k++)
+            if (is_successor(before, was, after, k)) {
+                successors++;
+                looser += allows_more(before, was, after, &analysis_of(after)->metrics[k]);
+            }
+        if (looser > 0 && looser == successors && !was->observe_only &&
+            judge_uses_bounds(&was->judge))
+            return was;
+    }
+    return NULL;
 }
 
 const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
@@ -61,7 +148,8 @@ const struct metric_spec *metrics_find_unmeasured(const struct whatif_setup *bef
         if (m->observe_only || usual_is_known(after, i) ||
             (!before && usual_counts_only_4xx(after, m->name)))
             continue;
-        if (!old || metrics_allows_more(m, old) || !has_same_test(&old->judge, &m->judge))
+        if (!old || change_loosens(bounds_of(m), bounds_of(old)) ||
+            !has_same_test(&old->judge, &m->judge))
             return m;
     }
     return NULL;

@@ -10,8 +10,15 @@
  */
 const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, uint32_t index,
                                               const struct whatif_setup *other);
-/* Check whether `is` allows a value that `was` does not. If `is` is NULL, it allows all values. */
-bool metrics_allows_more(const struct metric_spec *was, const struct metric_spec *is);
+/* Check whether a metric is known to have other units now, as when a ratio becomes a percentage. */
+bool metrics_change_units(const struct whatif_setup *before, const struct metric_spec *was,
+                          const struct whatif_setup *after, const struct metric_spec *is);
+/*
+ * Find the first metric of `before` that has a looser bound in `after`, or return NULL. Its name,
+ * window, query or units may have changed too.
+ */
+const struct metric_spec *metrics_find_loosened(const struct whatif_setup *before,
+                                                const struct whatif_setup *after);
 
 /*
  * Find the first metric of `own` whose name no metric of `other` has, or return NULL. Metrics that

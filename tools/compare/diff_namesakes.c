@@ -42,6 +42,11 @@ static bool has_same_spec(const struct document *a, const struct document *b)
     return is_same;
 }
 
+size_t namesake_likeness(const struct document *a, const struct document *b)
+{
+    return 2 * common_end(a->file, b->file) + has_same_spec(a, b);
+}
+
 /*
  * Find the unpaired namesake whose path ends most like that of `like`. Among equals, prefer one
  * with the same spec, because renamed folders may have another order. Returns NULL if all are

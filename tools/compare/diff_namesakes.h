@@ -7,6 +7,8 @@
 
 #include "adapters/manifest/lookup.h"
 
+/* Rate how alike two Canaries are: first by the ends of their paths, and then by their specs. */
+size_t namesake_likeness(const struct document *a, const struct document *b);
 /*
  * Find the Canary of `m` that has the namespace and name of `like`, and whose path ends most alike.
  * Returns NULL if there is none.

@@ -8,7 +8,7 @@
 #include "engine/pod_split.h"
 #include "tools/compare/diff_edits.h"
 #include "tools/compare/diff_healthy.h"
-#include "tools/compare/diff_metrics.h"
+#include "tools/compare/diff_weaker.h"
 #include "tools/whatif/faults.h"
 #include "tools/whatif/usual.h"
 
@@ -38,22 +38,6 @@ static bool has_edits(const struct exposure_side *a, const struct exposure_side 
     return has_some;
 }
 
-/* Find a metric of the old policy that allows more now, or that is removed and not replaced. */
-static const struct metric_spec *find_loosened(const struct diff_pair *p)
-{
-    const struct analysis_spec *was = &spec_of(p, OLD)->analysis;
-
-    for (uint32_t i = 0; i < was->metric_count; i++) {
-        const struct metric_spec *is = metrics_counterpart(&p->a.setup, i, &p->b.setup);
-
-        if (!was->metrics[i].observe_only &&
-            (is ? metrics_allows_more(&was->metrics[i], is)
-                : !metrics_find_unpaired(&p->b.setup, &p->a.setup)))
-            return &was->metrics[i];
-    }
-    return NULL;
-}
-
 /*
  * Compare the old policy with the new one at the old pace, and store the claim in p->pace.rest. If
  * that mix is no valid Canary, the claim about the whole edit stands.
@@ -74,7 +58,7 @@ static void prove_rest(struct diff_pair *p, const struct exposure_side *a,
     p->pace.rest = p->exposure;
     doc = document_of_json(arena, b->doc->file, object);
     if (doc && whatif_source_make(&mix, arena, &unsaid, doc, &options) == 0)
-        exposure_compare(*a, (struct exposure_side){&mix, b->files, b->doc}, &p->pace.rest);
+        exposure_compare(p, *a, (struct exposure_side){&mix, b->files, b->doc}, &p->pace.rest);
     whatif_source_release(&mix);
     diags_release(&unsaid);
     json_free(object);
@@ -83,14 +67,6 @@ static void prove_rest(struct diff_pair *p, const struct exposure_side *a,
 static void judge_rest(struct diff_pair *p, const struct exposure_side *a,
                        const struct exposure_side *b)
 {
-    const struct metric_spec *loosened = find_loosened(p);
-
-    if (loosened) {
-        losses_add(&p->losses, true,
-                   arena_printf(p->b.setup.arena, "metric %s allows more than before",
-                                loosened->name));
-        return;
-    }
     prove_rest(p, a, b);
     if (p->pace.rest.verdict == CLAIM_BROKEN)
         losses_add(&p->losses, true,
@@ -310,6 +286,50 @@ static void find_higher_threshold(struct diff_pair *p)
                                 was));
 }
 
+/* Check whether a person approves the promotion of a release while it is at its last step. */
+static bool ends_at_gate(const struct spec *spec)
+{
+    return spec_has_hooks(spec, HOOK_CONFIRM_PROMOTION) ||
+           spec_step_is_manual(spec, pace_last_weight(spec));
+}
+
+/* Count the first steps of a release that do not exceed `limit`, and store the last one's weight.
+ */
+static int count_steps(const struct spec *spec, int32_t limit, int32_t *ret_last)
+{
+    int count = 0;
+
+    *ret_last = 0;
+    for (int32_t weight = pace_next_weight(spec, 0);
+         weight > 0 && weight <= limit && count < WEIGHT_TOTAL;
+         weight = pace_next_weight(spec, weight)) {
+        *ret_last = weight;
+        count++;
+    }
+    return count;
+}
+
+/*
+ * Check whether the new policy has a higher step where the old one had not yet promoted. A step
+ * after the old last weight, or after as many steps as before, only puts the promotion off.
+ */
+static bool has_higher_step(const struct diff_pair *p)
+{
+    const struct spec *was = spec_of(p, OLD), *is = spec_of(p, NEW);
+    int32_t old_last, last;
+    int old_count, count;
+
+    if (highest_share(p, NEW) <= highest_share(p, OLD))
+        return false;
+    if (!pace_has_weights(was) || !pace_has_weights(is))
+        return !pace_has_weights(was); /* the share of an A/B test is not known */
+    old_count = count_steps(was, INT32_MAX, &old_last);
+    count = count_steps(is, old_last, &last);
+    if (last == pace_last_weight(is)) /* only the pods have made it higher */
+        return ends_at_gate(was);
+    return spec_has_hooks(was, HOOK_CONFIRM_PROMOTION) || (last < old_last && count < old_count);
+}
+
 /* A person's approval is a check and no pace, although coalmine.dev/step-lengths asks for it. */
 static bool is_pace_edited(const struct diff_pair *p)
 {
@@ -334,7 +354,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
         compute_cost(p);
     if (rc != 0 || p->exposure.verdict == CLAIM_HOLDS)
         return rc;
-    if (has_edits(a, b))
+    if (has_edits(a, b) && !weaker_find_check(p))
         judge_rest(p, a, b);
     if (costs_more(&p->pace.bad))
         losses_insert(&p->losses,
@@ -344,7 +364,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
                                                        ? 0
                                                        : p->b.assumptions & ASSUMES_RATE});
     find_higher_threshold(p);
-    if (highest_share(p, NEW) > highest_share(p, OLD))
+    if (has_higher_step(p))
         losses_add(&p->losses, true,
                    arena_printf(p->b.setup.arena,
                                 "the last step gets %d%% of the traffic instead of %d%%",

@@ -13,12 +13,14 @@ struct exposure_side {
     const struct manifests *files;
     const struct document *doc;
 };
+struct diff_pair;
 /*
- * Try to prove that `after` exposes no more traffic to a bad version than `before`, and store the
- * outcome in `ret_claim`. A counterexample is not kept; `coalmine prove --against` writes it.
+ * Try to prove that `after` gives a version no more traffic than `before` on the same answers, and
+ * store the outcome in `ret_claim`. Both have the metrics of `p`. The worst cases and the
+ * counterexample are left to `coalmine prove --against`.
  */
-void exposure_compare(struct exposure_side before, struct exposure_side after,
-                      struct claim *ret_claim);
+void exposure_compare(const struct diff_pair *p, struct exposure_side before,
+                      struct exposure_side after, struct claim *ret_claim);
 /* Append the claim with its mark. `remark` is a sentence that follows it, or "". */
 void exposure_write_line(struct strbuf *out, const struct claim *c, const char *remark,
                          bool markdown);

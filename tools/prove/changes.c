@@ -5,6 +5,9 @@
 #include "adapters/base/words.h"
 #include "adapters/manifest/annotations.h"
 #include "adapters/manifest/judge_spec.h"
+#include "engine/judge.h"
+#include "engine/pace.h"
+#include "engine/pod_split.h"
 #include "tools/prove/policy.h"
 
 #define NAMED_MAX 5
@@ -122,8 +125,113 @@ static void add_templates(cJSON *names, const cJSON *a, const cJSON *b)
             build_append(names, build_strf("MetricTemplate %s", t->string));
 }
 
+/* ---- edits after which the two policies no longer get the same answers ---- */
+
+bool change_loosens(struct threshold_range was, struct threshold_range is)
+{
+    return (was.has_max && (!is.has_max || is.max > was.max)) ||
+           (was.has_min && (!is.has_min || is.min < was.min));
+}
+
+const struct hook_spec *hook_namesake(const struct spec *spec, const struct hook_spec *hook)
+{
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
+        if (spec->analysis.hooks[i].type == hook->type &&
+            is_same_text(spec->analysis.hooks[i].name, hook->name))
+            return &spec->analysis.hooks[i];
+    return NULL;
+}
+
+bool hook_only_starts_command(const struct hook_spec *hook)
+{
+    return *hook_metadata(hook, "cmd") &&
+           is_same_text(or_default(hook_metadata(hook, "type"), "cmd"), "cmd");
+}
+
+const struct hook_spec *change_hides_disaster(const struct spec *was, const struct spec *is)
+{
+    bool has_disaster = false;
+
+    for (uint32_t i = 0; i < was->analysis.metric_count; i++)
+        has_disaster |=
+            was->analysis.metrics[i].judge.disaster > 0 && !was->analysis.metrics[i].observe_only;
+    for (uint32_t i = 0; has_disaster && i < is->analysis.hook_count; i++) {
+        const struct hook_spec *hook = &is->analysis.hooks[i];
+
+        if (hook->type == HOOK_ROLLOUT && !hook_only_starts_command(hook) &&
+            !hook_namesake(was, hook))
+            return hook;
+    }
+    return NULL;
+}
+
+int32_t change_enlarges_step(const struct spec *was, const struct spec *is)
+{
+    int32_t weight = 0;
+
+    if (!spec_knows_pods(was) || !spec_knows_pods(is) || !pace_has_weights(is))
+        return 0;
+    for (int step = 0; step < WEIGHT_TOTAL && (weight = pace_next_weight(is, weight)) > 0; step++)
+        if (spec_share(is, weight) > spec_share(was, weight))
+            return weight;
+    return 0;
+}
+
+/*
+ * Check whether a judge that reads the primary may stop less under the new bounds. The prover gives
+ * a statistical test its verdict whatever its bounds are. And a primary that breaks only a stricter
+ * bound excuses the canary, or turns a disaster into one failed check, which delays the rollback.
+ */
+static bool may_stop_less(const struct metric_spec *was, const struct metric_spec *is,
+                          bool allows_delay)
+{
+    struct threshold_range before, after;
+
+    metric_bounds(was, &before);
+    metric_bounds(is, &after);
+    if (judge_compares(&was->judge))
+        return judge_uses_bounds(&was->judge) && change_loosens(before, after);
+    return (is->judge.excused_by_primary || (was->judge.disaster > 0 && !allows_delay)) &&
+           change_loosens(after, before);
+}
+
+/* Add each metric to `names` whose judge reads another window, or may stop less. */
+static void add_judges(cJSON *names, const struct analysis_spec *was,
+                       const struct analysis_spec *is, bool allows_delay)
+{
+    for (uint32_t i = 0; i < was->metric_count; i++) {
+        const struct metric_spec *x = &was->metrics[i], *y = NULL;
+
+        for (uint32_t k = 0; k < is->metric_count; k++)
+            if (is_same_text(x->name, is->metrics[k].name) && (!y || k == i))
+                y = &is->metrics[k];
+        if (!y || x->observe_only)
+            continue;
+        if (judge_gathers(&x->judge) != judge_gathers(&y->judge))
+            build_append(names, build_strf("gather, and so the window, of metric %s", x->name));
+        else if (may_stop_less(x, y, allows_delay))
+            build_append(names,
+                         build_strf("a bound of metric %s (its judge reads the primary)", x->name));
+    }
+}
+
+static void add_other_answers(cJSON *names, const struct spec *was, const struct spec *is,
+                              bool allows_delay)
+{
+    const struct hook_spec *hook = change_hides_disaster(was, is);
+
+    if (was->skip_analysis)
+        return;
+    add_judges(names, &was->analysis, &is->analysis, allows_delay);
+    if (hook)
+        build_append(names,
+                     build_strf("webhook \"%s\" (its failure hides a disaster)", hook->name));
+    if (change_enlarges_step(was, is) > 0)
+        build_append(names, build_str("the pods of a step"));
+}
+
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
-                             struct strbuf *out)
+                             bool allows_delay, struct strbuf *out)
 {
     cJSON *fields_a = unseen_fields(a), *fields_b = unseen_fields(b), *names = build_list(NULL);
     size_t count = 0;
@@ -131,6 +239,7 @@ void canaries_unseen_changes(const struct proved_canary *a, const struct proved_
     add_templates(names, a->templates, b->templates);
     add_hooks(names, &a->spec->analysis, &b->spec->analysis);
     add_differing(names, fields_a, fields_b);
+    add_other_answers(names, b->spec, a->spec, allows_delay);
     for (const cJSON *name = names->child; name && count < NAMED_MAX; name = name->next)
         strbuf_addf(out, "%s%s", count++ > 0 ? ", " : "", name->valuestring);
     if (json_count(names) > count)

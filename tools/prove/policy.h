@@ -19,12 +19,28 @@ struct proved_canary {
  */
 cJSON *policy_of_canary(const cJSON *object);
 
+/* Find the webhook of `spec` that has the name and type of `hook`, or return NULL. */
+const struct hook_spec *hook_namesake(const struct spec *spec, const struct hook_spec *hook);
+/* Check whether a webhook has the load tester start a command, and does not wait for its result. */
+bool hook_only_starts_command(const struct hook_spec *hook);
+
+/* Check whether the bounds `is` allow a value that `was` do not. */
+bool change_loosens(struct threshold_range was, struct threshold_range is);
 /*
- * Append the names of the settings that differ between two Canaries and that the prover cannot see,
- * separated by commas. After five names, the rest are only counted.
+ * Find a new `rollout` test beside a judge with `disaster`, or return NULL. If the test fails, the
+ * check ends before that judge sees its metric.
+ */
+const struct hook_spec *change_hides_disaster(const struct spec *was, const struct spec *is);
+/* Find the first weight of `is` at which its pods get more traffic than those of `was`, or 0. */
+int32_t change_enlarges_step(const struct spec *was, const struct spec *is);
+
+/*
+ * Append the names of the settings that differ between the new Canary `a` and the old one `b`, and
+ * that the prover cannot see, separated by commas. After five names, the rest are only counted.
+ * `allows_delay` omits a stricter bound that can only delay a rollback.
  */
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
-                             struct strbuf *out);
+                             bool allows_delay, struct strbuf *out);
 /*
  * Try to prove that the new Canary exposes no more traffic to a bad version than the old one. The
  * claim is never reported as true if they differ in something that the prover cannot see.
