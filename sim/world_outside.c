@@ -1,6 +1,7 @@
 /* Who answers from outside the cluster: webhooks and metric servers. */
 #include "engine/metric_check.h"
 #include "sim/hook_delay.h"
+#include "sim/verdict.h"
 #include "sim/world_parts.h"
 
 #define HOOK_SILENCE_MAX_MS (INT64_C(1) << 50) /* beyond the end of any run, and safe to add to */
@@ -213,13 +214,14 @@ static enum read_result read_samples(void *self, struct answer *a)
     struct world *w = r->w;
     const struct exposure *x = &w->exposure;
     const ms_t since = x->count > 0 ? exposure_at(x, x->count - 1)->canary_since_ms : w->now_ms;
+    const struct metric_source *source = r->source ? r->source : verdict_source(WANTED_GOOD);
 
-    if (!r->source || !r->source->sides || a->canary_samples)
+    if (!source->sides || a->canary_samples)
         return READ_VALUE;
     a->canary_sample_count =
-        metric_samples(r->source, r->query, false, since, w->samples[0], WORLD_SAMPLES_MAX);
+        metric_samples(source, r->query, false, since, w->samples[0], WORLD_SAMPLES_MAX);
     a->primary_sample_count =
-        metric_samples(r->source, r->query, true, since, w->samples[1], WORLD_SAMPLES_MAX);
+        metric_samples(source, r->query, true, since, w->samples[1], WORLD_SAMPLES_MAX);
     a->canary_samples = w->samples[0];
     a->primary_samples = w->samples[1];
     return READ_VALUE;

@@ -352,11 +352,12 @@ uint64_t backtest_draw(const struct run *r, struct rng *rng, const struct servin
     double part = (double)c->unit_ms / (double)c->model.history->step_ms;
     bool has_fractions = c->model.incident || c->model.slowdown > 1 || c->model.slowdown < 1;
     double dice = has_fractions ? rng_unit(rng) : 0.5;
+    double reaching = s->share + run_copied(c, s->mirrored, s->share);
     uint64_t n, live;
 
     recall(c, recorded, answers_of(c), answers_slot, c->model.slowdown, dice, ret_canary);
-    n = thin(rng, c->bucket_count, part * (s->mirrored ? 1 : s->share), ret_canary);
-    live = s->mirrored ? (uint64_t)((double)n * s->share) : n;
+    n = thin(rng, c->bucket_count, part * reaching, ret_canary);
+    live = s->mirrored ? (uint64_t)((double)n * s->share / reaching) : n;
     if (c->has_times)
         add_times(c, answers_of(c), answers_slot, c->model.slowdown, ret_canary);
     n += (c->has_times ? add_timed_load : add_load)(c, rng, answers_slot, s->load, ret_canary);

@@ -121,8 +121,7 @@ struct run {
     uint64_t requests, bad;
     ms_t start_ms;       /* of day, or of the trace, at the first tick */
     ms_t scraped_ms;     /* from the last scrape to the first tick */
-    ms_t served_from_ms; /* when the canary first got traffic; MS_NEVER */
-    ms_t reached_ms;     /* the same, but a load test counts as traffic */
+    ms_t reached_ms;     /* when the canary first got requests, also of a load test; MS_NEVER */
     int16_t top_weight;  /* so far */
     int8_t failed_metric; /* the last one, where `tells_causes`; -1 = none */
     double spared;       /* share of users who have not met the canary */
@@ -155,6 +154,11 @@ bool case_waits_when_empty(const struct whatif_case *c);
 double run_rate(const struct run *r, ms_t at_ms);
 /* The share of the live requests that the canary gets at this weight. */
 double run_share(const struct whatif_case *c, int32_t weight);
+/* The share of the requests that the canary gets a copy of, beside its live `share`. */
+static inline double run_copied(const struct whatif_case *c, bool mirrored, double share)
+{
+    return mirrored ? (1 - share) * (spec_mirrored_percent(c->policy->spec) / 100.0) : 0;
+}
 /* Requests per second that load tests send to the canary while they run. */
 double run_load_rps(const struct whatif_case *c, const struct sampler *s);
 /* As run_share, with the users who have met the canary and stay there (--sticky canary). */

@@ -109,7 +109,8 @@ double run_share(const struct whatif_case *c, int32_t weight)
 
 double run_load_rps(const struct whatif_case *c, const struct sampler *s)
 {
-    double routed = s->mirrored ? 1 : run_share(c, s->weight);
+    const double share = run_share(c, s->weight);
+    const double routed = share + run_copied(c, s->mirrored, share);
 
     return c->model.load_rps + c->model.routed_load_rps * routed;
 }
@@ -206,8 +207,8 @@ static struct serving serving_at(const struct run *r, const struct sampler *s, m
         loaded_ms = left_ms > 0 ? left_ms : 0;
     if (s->loaded)
         now.load = run_load_rps(r->c, s) * ((double)loaded_ms / 1000);
-    if (r->served_from_ms != MS_NEVER)
-        now.errors = model_errors(m, s->weight, at_ms - r->served_from_ms, r->c->unit_ms);
+    if (r->reached_ms != MS_NEVER)
+        now.errors = model_errors(m, s->weight, at_ms - r->reached_ms, r->c->unit_ms);
     now.errors = blip > now.errors ? blip : now.errors;
     return now;
 }
@@ -254,7 +255,7 @@ static uint64_t draw_at(struct run *r, const struct sampler *s, ms_t at_ms, stru
         live = stat_poisson(&rng, rate * seconds * now.share);
     n = live;
     if (s->mirrored)
-        n += stat_poisson(&rng, rate * seconds * (1 - now.share));
+        n += stat_poisson(&rng, rate * seconds * run_copied(r->c, true, now.share));
     n += stat_poisson(&rng, now.load);
     if (m->cold.for_ms > 0 && n > 0) {
         const struct spec *spec = r->c->policy->spec;
@@ -342,8 +343,6 @@ static void serve(struct run *r, uint32_t state, ms_t at_ms)
     const struct whatif_case *c = r->c;
     const struct sampler *s = &c->samplers[c->sampler_of[state]];
 
-    if (r->served_from_ms == MS_NEVER && (s->weight > 0 || s->mirrored))
-        r->served_from_ms = at_ms;
     if (r->reached_ms == MS_NEVER &&
         (s->weight > 0 || s->mirrored || (s->loaded && c->model.load_rps > 0)))
         r->reached_ms = at_ms;
@@ -447,7 +446,7 @@ static void begin_run(struct run *r, uint32_t number)
     r->number = number;
     r->cell = 1;
     r->requests = r->bad = 0;
-    r->served_from_ms = r->reached_ms = MS_NEVER;
+    r->reached_ms = MS_NEVER;
     r->top_weight = 0;
     r->failed_metric = -1;
     r->spared = 1;
@@ -617,8 +616,8 @@ static void count_end(const struct run *r, enum policy_end end, uint32_t tick,
         t->rolled_back++;
         t->back[tick]++;
         t->bad_back += r->bad;
-        if (r->served_from_ms != MS_NEVER)
-            onset = (uint32_t)((r->served_from_ms + c->model.onset_ms) / c->tick_ms);
+        if (r->reached_ms != MS_NEVER)
+            onset = (uint32_t)((r->reached_ms + c->model.onset_ms) / c->tick_ms);
         t->detection[tick > onset ? tick - onset : 0]++;
     }
 }

@@ -151,7 +151,7 @@ END_TEST
 START_TEST(mirrored_requests_count_for_the_canary)
 {
     struct exposure_step step = {.primary_weight = 100,
-                                 .mirrored = true,
+                                 .mirrored = 100,
                                  .primary_up = true,
                                  .canary_up = true,
                                  .primary = 1,

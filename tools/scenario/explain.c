@@ -274,8 +274,14 @@ static void describe(struct text *t, const struct forecast *f, size_t n)
     add_hooks(t, f, tick, HOOK_CONFIRM_PROMOTION, "gate");
     if (tick_says(f, tick, EVENT_WATCH))
         add_item(t, tick->routed ? "bake time begins" : "bake time");
-    if (tick->mirror && !mirror_before)
-        add_item(t, "traffic mirrored to the canary");
+    if (tick->mirror && !mirror_before) {
+        add_item(t, "");
+        if (spec_mirrored_percent(f->played) < WEIGHT_TOTAL) {
+            text_add_int(t, spec_mirrored_percent(f->played));
+            text_adds(t, "% of the ");
+        }
+        text_adds(t, "traffic mirrored to the canary");
+    }
     if (!in_place)
         describe_copy(t, f, tick, canary_before);
     else if (tick_does(f, tick, ASK_PROMOTE))
