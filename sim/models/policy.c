@@ -215,7 +215,7 @@ static uint64_t hash_key(const struct key *k)
 
 static int grow(struct builder *b)
 {
-    uint32_t cap = b->cap ? b->cap * 2 : 256;
+    uint32_t cap = b->cap ? b->cap * 2 : 128;
     size_t symbols = b->policy->symbol_count;
     struct policy *p = b->policy;
 
@@ -401,7 +401,7 @@ static int explore_silence(struct builder *b, uint32_t from, ms_t at_ms)
                                             .primary_is_idle = true,
                                             .traffic_per_hour = UINT32_MAX};
         policy_walker_tick(w, p->spec, at_ms, false, &state);
-        for (uint32_t i = 0; i < p->metric_count; i++) /* runs keep the real traffic */
+        for (uint32_t i = 0; i < JUDGED_METRICS_MAX; i++) /* runs keep the real traffic */
             w->rollout.release.judges[i].traffic_per_hour = 0;
         rc = intern(b, w, &state, &to);
     }
@@ -479,8 +479,10 @@ static int choose_metrics(struct policy *p, const struct spec *spec,
 {
     bool few = false, certain = false;
 
-    if (spec->analysis.metric_count > POLICY_METRICS_MAX || spec->analysis.hook_count > 64)
-        return -E2BIG;
+    if (spec->analysis.metric_count > POLICY_METRICS_MAX)
+        return POLICY_TOO_MANY_METRICS;
+    if (spec->analysis.hook_count > 64)
+        return POLICY_TOO_MANY_HOOKS;
     if (!policy_can_play(spec))
         return -ENOTSUP;
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++) {

@@ -9,6 +9,8 @@
 #ifndef COALMINE_SIM_MODELS_POLICY_H
 #define COALMINE_SIM_MODELS_POLICY_H
 
+#include <errno.h>
+
 #include "sim/models/models.h"
 
 /* What one metric answered in one check. */
@@ -67,7 +69,10 @@ enum policy_quirk {
     QUIRK_ALWAYS_FAILS = 16,    /* only for POLICY_PASSES: its value is beyond its bounds */
 };
 
-#define POLICY_METRICS_MAX 6
+#define POLICY_METRICS_MAX 9
+/* Errors of policy_make(), beside -E2BIG for a table that is too large. */
+#define POLICY_TOO_MANY_METRICS (-ERANGE)
+#define POLICY_TOO_MANY_HOOKS (-EMLINK)
 struct policy_metric {
     const struct metric_spec *spec;
     enum policy_metric_kind kind;
@@ -139,8 +144,8 @@ struct policy_options {
     uint32_t states_max; /* more of them take too long; 0 = 200,000 */
 };
 /*
- * Returns 0, -ENOMEM, -E2BIG (more metrics or states than fit), -ENOTSUP (Mann-Whitney with windows
- * that do not divide the interval). `spec` is borrowed.
+ * Returns 0, -ENOMEM, -E2BIG (more states than fit), POLICY_TOO_MANY_METRICS or _HOOKS, or
+ * -ENOTSUP (Mann-Whitney with windows that do not divide the interval). `spec` is borrowed.
  */
 int policy_make(struct policy *ret_policy, const struct spec *spec,
                 const struct policy_options *options);

@@ -470,7 +470,7 @@ static void begin_run(struct run *r, uint32_t number)
         for (uint32_t i = 0; i < r->c->policy->metric_count; i++)
             r->primary[i].from_ms = -1;
     }
-    for (int i = 0; r->samples && i < POLICY_METRICS_MAX; i++)
+    for (uint32_t i = 0; r->samples && i < r->c->policy->metric_count; i++)
         r->samples[i].count = 0;
 }
 

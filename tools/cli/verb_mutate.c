@@ -209,7 +209,7 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
     for (int i = 0; i < ROW_KINDS; i++)
         strbuf_release(&t.rows[i]);
     if (rc != 0)
-        return whatif_failed("mutate", rc);
+        return whatif_canary_failed(s, "mutate", rc);
     if (t.missed > 0 || !control_is_promoted(&t.healthy) || whatif_metric_flaw(&s->metrics, true))
         return EXIT_NO;
     return t.unknown_musts > 0 ? EXIT_INPUT : EXIT_YES;

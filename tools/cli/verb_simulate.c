@@ -22,6 +22,8 @@
 /* Beside the exit codes: there is nothing to play in this file. */
 enum { SKIPPED = -1 };
 
+#define NO_ODDS "%s/%s: it is not known whether chance decides: the Canary has %s\n"
+
 /* What the runs of all files share. */
 struct simulation {
     const struct args *args;
@@ -113,12 +115,17 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
         const struct healthy_service *h = s->canaries[i].healthy;
         const struct doubted_metric *doubted =
             verdict == PHASE_SUCCEEDED ? assumed_metric(h, spec) : mixed_culprit(x, i, h, spec);
+        const char *limit = NULL;
         struct odds odds = {0};
 
         if (doubted && !x->json)
             add_not_known(&x->out, doubted);
         if ((!doubted || doubted->mixes_versions) && wants_odds(x, h))
-            odds = odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider);
+            odds = odds_of_options(x->args, &x->objects, x->chosen[i], x->options.provider, &limit);
+        if (limit && x->json)
+            fprintf(stderr, "coalmine simulate: " NO_ODDS, spec->ns, spec->name, limit);
+        else if (limit)
+            strbuf_addf(&x->out, "? " NO_ODDS, spec->ns, spec->name, limit);
         if (!odds_matter(&odds, verdict))
             continue;
         if (x->json) {

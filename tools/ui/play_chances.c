@@ -104,6 +104,8 @@ void play_chances(struct strbuf *out, struct playing *p)
         other.errors = PLAY_BAD_ERRORS;
     if (rc == 0)
         rc = play_many(p, &other, &other_result);
+    if (rc == POLICY_TOO_MANY_METRICS && !p->why)
+        p->why = "chances are not known: this policy has more than nine metrics";
     if (rc != 0) {
         p->why = p->why
                      ? p->why

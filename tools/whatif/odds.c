@@ -4,7 +4,8 @@
 #define STATES_MAX 20000
 
 struct odds odds_of_options(const struct args *args, const struct manifests *files,
-                            const struct document *canary, const char *provider)
+                            const struct document *canary, const char *provider,
+                            const char **reterr)
 {
     const struct whatif_usual usual = {.rps = "100",
                                        .errors = args_get(args, "error-rate", "0"),
@@ -16,6 +17,7 @@ struct odds odds_of_options(const struct args *args, const struct manifests *fil
     struct whatif_setup s;
     struct whatif_result r;
     struct odds odds = {0};
+    int rc;
 
     if (whatif_setup_read(&s, args, NULL, 0, &usual) == 0 && !whatif_is_blind(&s, false) &&
         !(s.each_ms > 0 && whatif_is_blind(&s, true))) {
@@ -24,7 +26,10 @@ struct odds odds_of_options(const struct args *args, const struct manifests *fil
         s.plan.states_max = STATES_MAX;
         s.plan.model.old_errors = 0;
         s.plan.other_errors = s.grid.errors; /* all members of a group get the same release */
-        if (whatif_run_cell(&s.plan, 0, &r) == 0)
+        rc = whatif_run_cell(&s.plan, 0, &r);
+        if (whatif_is_beyond_limits(rc))
+            *reterr = whatif_why(rc);
+        if (rc == 0)
             odds = (struct odds){r.runs, r.promoted, r.rolled_back};
     }
     whatif_setup_release(&s);

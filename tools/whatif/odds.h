@@ -13,10 +13,12 @@ struct odds {
 
 /*
  * Count the verdicts of many runs, with random requests, of the release that the options of
- * `simulate` describe. The result's `runs` is 0 if the odds cannot be computed.
+ * `simulate` describe. The result's `runs` is 0 if the odds cannot be computed. If a
+ * limit is the reason, `*reterr` names it.
  */
 struct odds odds_of_options(const struct args *args, const struct manifests *files,
-                            const struct document *canary, const char *provider);
+                            const struct document *canary, const char *provider,
+                            const char **reterr);
 /* Does more than one run in a hundred end differently than the single release did? */
 bool odds_matter(const struct odds *o, enum phase verdict);
 /* Append the sentence "chance decides: …", without a newline. */
