@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "adapters/base/json.h"
+#include "adapters/base/words.h"
 #include "engine/num.h"
 #include "engine/text.h"
 
@@ -193,6 +194,29 @@ static double wrong_of(const struct sweep_point *p)
     return p->bad ? 1 - p->rollback : 1 - p->promote;
 }
 
+bool sweep_path_has_bound(const char *path)
+{
+    static const char metrics[] = "analysis.metrics";
+    const char *field;
+
+    if (!starts_with(path, metrics))
+        return false;
+    field = strchr(path + strlen(metrics), '.');
+    return !field || starts_with(field, ".threshold");
+}
+
+static bool is_one_sided(const struct sweep_data *d)
+{
+    bool has_bound = false;
+
+    for (size_t i = 0; i < d->rps_axis; i++)
+        has_bound = has_bound || (d->axes[i].count > 1 && sweep_path_has_bound(d->axes[i].key));
+    for (size_t i = 1; has_bound && i < d->point_count; i++)
+        if (d->points[i].bad != d->points[0].bad)
+            return false;
+    return has_bound;
+}
+
 /* Points of one setting follow each other: the settings are its slower axes. */
 void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
 {
@@ -222,7 +246,8 @@ void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
         least = wrong;
         memcpy(d->best, d->points[i].place, sizeof d->best);
     }
-    d->recommends = catches;
+    d->is_one_sided = is_one_sided(d);
+    d->recommends = catches && !d->is_one_sided;
     d->judged_rps = rps;
     d->judged_bad = bad;
 }
@@ -392,11 +417,21 @@ void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *
         }
 }
 
+void sweep_add_one_side(struct strbuf *b, bool are_bad)
+{
+    strbuf_addf(
+        b,
+        "No setting is recommended: all simulated releases are %s, so the %s bound would always win",
+        are_bad ? "bad" : "healthy", are_bad ? "strictest" : "loosest");
+}
+
 void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d)
 {
     const char *rps = d->axes[d->rps_axis].values[d->judged_rps];
 
-    if (d->recommends || d->judged_bad == SWEEP_NONE)
+    if (d->is_one_sided)
+        sweep_add_one_side(b, d->points[0].bad);
+    if (d->is_one_sided || d->recommends || d->judged_bad == SWEEP_NONE)
         return;
     strbuf_addf(b, "No setting is good enough: at %s %s per second even the strictest promotes ",
                 rps, strcmp(rps, "1") == 0 ? "request" : "requests");

@@ -49,6 +49,7 @@ struct sweep_data {
      */
     size_t best[SWEEP_AXES_MAX];
     bool recommends;
+    bool is_one_sided; /* bounds are swept, but the releases are all healthy or all bad */
     double least_miss;             /* how many of these releases the strictest setting promotes */
     size_t judged_rps, judged_bad; /* which releases these are */
 };
@@ -98,6 +99,12 @@ bool sweep_is_best(const struct sweep_data *d, const size_t *place);
  * holds. */
 void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *place, size_t x,
                     size_t y);
+/* May this path of --set change a metric's bound? */
+bool sweep_path_has_bound(const char *path);
+/* Append why bounds cannot be ranked if all releases are healthy, or all are bad. */
+void sweep_add_one_side(struct strbuf *b, bool are_bad);
+#define SWEEP_ONE_SIDE_HINT                                                                        \
+    "Bounds can only be ranked with healthy and bad releases. Give --errors a rate on each side of the written bound."
 /* "No setting is good enough: …", where none is recommended. */
 void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d);
 /* "5 requests per second" */

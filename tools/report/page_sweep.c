@@ -122,7 +122,10 @@ static void add_headline(struct sweep_page *s)
     bool found = drawing_next(&s->p.d, st);
 
     sweep_add_no_best(&head, s->sweep);
-    if (head.len > 0) {
+    if (s->sweep->is_one_sided) {
+        strbuf_adds(&why, SWEEP_ONE_SIDE_HINT);
+        found = false;
+    } else if (head.len > 0) {
         strbuf_adds(&why,
                     "Each check needs more requests: let it wait for them with the judge's word "
                     "gather, or add a load test. The pictures show the setting that errs least.");
@@ -367,7 +370,8 @@ int page_sweep(struct strbuf *out, sqlite3 *db, const struct sweep_data *sweep,
     add_facts(&s);
     add_notes(&s);
     add_pair(&s);
-    add_tables(&s);
+    if (!sweep->is_one_sided)
+        add_tables(&s);
     add_pictures(&s);
     return page_end(&s.p, out, page_sweep_html);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adapters/base/thread.h"
+#include "tools/whatif/bad_release.h"
 #include "tools/whatif/cell.h"
 #include "sim/run.h"
 #include "sim/stat.h"
@@ -45,53 +46,12 @@ static double mean_of(uint64_t sum, uint64_t runs, double unit)
     return runs > 0 ? (double)sum / unit / (double)runs : (double)NAN;
 }
 
-/* Judges that compare have no bounds: worse than the old version is bad. */
-static bool is_worse(const struct policy *p, const struct whatif_model *model)
+/* If another member has a bad release, it is right that this one goes back too. */
+static bool is_bad(const struct whatif_plan *plan, const struct ready *r)
 {
-    for (uint32_t i = 0; i < p->metric_count; i++) {
-        const struct policy_metric *m = &p->metrics[i];
-        bool latency = m->kind == POLICY_LATENCY || m->kind == POLICY_LATENCY_S;
-
-        if (m->judged &&
-            (latency ? model->latency && model->slowdown > 1 : model->errors > model->old_errors))
+    for (uint32_t i = 0; i < r->member_count; i++)
+        if (release_is_bad(r->written[i], plan->metrics, i == 0 ? &r->model : &r->of_others[i - 1]))
             return true;
-    }
-    return false;
-}
-
-/* Is the quantile or mean of some latency check truly beyond its bound? */
-static bool is_slow(const struct policy *p, const struct whatif_model *model)
-{
-    if (model->history) /* its own latency counts as healthy */
-        return model->slowdown > 1;
-    for (uint32_t i = 0; model->latency && i < p->metric_count; i++) {
-        const struct policy_metric *m = &p->metrics[i];
-        const double bound_ms = m->bounds.max * (m->kind == POLICY_LATENCY_S ? 1000 : 1);
-
-        if (!m->judged && policy_sees_latency(m->kind) && m->bounds.has_max &&
-            (policy_is_mean(m->quantile) ? model_latency_mean(model, MODEL_NO_BOUND) > bound_ms
-                                         : model_latency_cdf(model, bound_ms) < m->quantile))
-            return true;
-    }
-    return false;
-}
-
-static bool is_bad(const struct policy *p, const struct whatif_model *model, double allowed_errors)
-{
-    return model->errors > allowed_errors || is_slow(p, model) || is_worse(p, model);
-}
-
-/* If another member has a bad release, it is right that this one goes back. */
-static bool is_other_bad(const struct whatif_plan *plan, const struct ready *r)
-{
-    for (uint32_t i = 1; i < r->member_count; i++) {
-        struct policy_options options;
-
-        whatif_choose_metrics(r->specs[i], plan->metrics, &options);
-        if (is_bad(&r->policy[i], &r->of_others[i - 1],
-                   whatif_allowed_errors(r->specs[i], &options)))
-            return true;
-    }
     return false;
 }
 
@@ -134,8 +94,8 @@ static int conclude(const struct whatif_plan *plan, size_t cell, const struct re
     out->users = mean_of(t->exposed, t->runs, 1000000);
     if (plan->model.capacity.pod_rps > 0)
         conclude_capacity(t, &out->capacity);
-    out->allowed_errors = whatif_allowed_errors(&r->canary.spec, &r->options);
-    out->bad = is_bad(r->policy, &r->model, out->allowed_errors) || is_other_bad(plan, r);
+    out->allowed_errors = r->allowed_errors;
+    out->bad = is_bad(plan, r);
     out->wait = window_wait_of(r->specs, r->member_count);
     out->others = r->member_count - 1;
     out->other_errors = r->member_count > 1 ? r->of_others->errors : 0;

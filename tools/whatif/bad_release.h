@@ -1,0 +1,16 @@
+/* tools/whatif/bad_release.h — which simulated releases count as bad, and which as healthy. */
+#ifndef COALMINE_WHATIF_BAD_RELEASE_H
+#define COALMINE_WHATIF_BAD_RELEASE_H
+
+#include "tools/whatif/whatif.h"
+
+/*
+ * Check whether the release of `model` truly breaks a bound of `spec`, or is worse than the old
+ * version where a statistical test compares the two.
+ */
+bool release_is_bad(const struct spec *spec, const struct whatif_metrics *metrics,
+                    const struct whatif_model *model);
+/* Add that definition to the plan's notes, with the bounds of its Canary. */
+void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena);
+
+#endif
