@@ -84,8 +84,10 @@ int fault_play(const struct whatif_plan *plan, size_t setting, size_t rate, cons
     faulty.model.slowdown *= f->slowdown;
     if (f->change)
         f->change(&faulty.model);
-    if (faulty.model.rps < 0)
+    if (faulty.model.rps < 0) {
         rps = 0;
+        faulty.rereads.load_rate = false;
+    }
     grid.rps = &rps;
     grid.errors = &f->errors;
     grid.rps_count = grid.error_count = 1;

@@ -104,7 +104,7 @@ static int conclude(const struct whatif_plan *plan, size_t cell, const struct re
     extra = out->bad_mean;
     if (plan->slo < 1 && mean_rate(&r->model) > 0)
         out->budget = extra / ((1 - plan->slo) * mean_rate(&r->model) * MONTH_S);
-    if (whatif_metric_flaw(plan->metrics, false)) /* the closed form knows no quirks */
+    if (whatif_metric_flaw(r->metrics, false)) /* the closed form knows no quirks */
         return 0;
     return plan->runs_alone || out->wait.never ? 0 : whatif_sum(r->cases, &out->exact);
 }

@@ -222,10 +222,18 @@ struct whatif_result {
     double interval_s;
 };
 
+/* What is read again from the Canary of each setting, because --set may change it (setting.h). */
+struct whatif_rereading {
+    const struct manifests *files; /* NULL = nothing is */
+    bool metrics, load_rate, cookie;
+    double written_load_rps; /* the part of the model's load_rps that the files give */
+};
+
 struct whatif_plan {
     const struct whatif_source *source;
     const struct whatif_grid *grid;
     const struct whatif_metrics *metrics;
+    struct whatif_rereading rereads;
     struct whatif_note *notes;
     struct whatif_model model; /* rps and errors are the cells' */
     /* Of the releases of the other members; NULL = that of the old version. */
