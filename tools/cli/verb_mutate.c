@@ -7,6 +7,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/whatif/args.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/usual.h"
 
 static bool is_must(const struct args *args, const struct fault *f)
 {
@@ -183,6 +184,7 @@ static int mutate(struct mutation *m, struct whatif_setup *s)
         return usage_error(m->args, "--rps=%s: one rate", args_get(m->args, "rps", ""));
     if (!whatif_numbers(s, m->args, "miss", "0.05", 0, 1, &miss, &count))
         return EXIT_USAGE;
+    usual_note_ignored_errors(s, m->args);
     whatif_tell_metrics(s, m->args);
     if (m->json) {
         strbuf_adds(&m->out, "\"canary\":");

@@ -30,7 +30,7 @@ struct candidate {
     bool hopeless;       /* more runs would not make it meet the objective */
     bool avoided;        /* it is advised only if nothing else meets the objective */
     bool harms;          /* it meets the objective, but is worse than today in another way */
-    bool fails_test;     /* ... so much so that it is not advised even from the user's own grid */
+    bool is_barred;      /* ... so much so that it is not advised even from the user's own grid */
     const char *warning; /* of coalmine check, or NULL */
     double cost;         /* what settings are ranked by */
     bool may; /* the figures meet the objective, but more runs are needed to be sure */
@@ -39,12 +39,19 @@ struct candidate {
     double capacity;             /* of the primary over its load, at worst */
 };
 
+/* How a setting does with ordinary scrapes, at the worst request rate. */
+struct confirmation {
+    bool known, fails; /* it fails if it misses the objective */
+    double false_rollback, missed;
+};
+
 /* The ways in which a setting is worse than the unchanged Canary (tune_harm.c). */
 struct harm {
     bool known;
     const char *test; /* why `coalmine test` fails it, or NULL; then it is never advised */
     unsigned faults; /* that get through, though they are caught today: bit n for faults[n] */
     bool scrapes;    /* it misses the objective with TUNE_SCRAPE_MS, and is worse than today */
+    struct confirmation confirmation; /* if it fails, the setting is never advised */
 };
 #define TUNE_SCRAPE_MS 30000 /* without --scrape-interval; the default of the Prometheus operator */
 
@@ -69,6 +76,7 @@ struct tuning {
     unsigned *caught;              /* today, by rate: bit n for faults[n] */
     unsigned given_up;             /* faults that the user can do without */
     struct whatif_result *scraped; /* as `present`, with TUNE_SCRAPE_MS */
+    struct confirmation confirmation; /* of the Canary as it is, if it meets the objective */
     double at_once_saves;      /* of the best setting's bad requests, by a rollback at once */
     size_t undecided;          /* settings that only more rollouts can tell of */
     bool silent;               /* no traffic reaches the canary: nothing can meet the objective */
@@ -97,6 +105,14 @@ int tune_learn_present(struct tuning *t, size_t settings);
  * t->harms[setting]. Unless `whole`, stop at the first. Returns 0 or an error of whatif_run.
  */
 int tune_find_harm(struct tuning *t, size_t setting, bool whole);
+/*
+ * Simulate a setting of `grid` with a scrape every HEALTHY_SCRAPE_MS, in up to `runs` releases.
+ * `*ret` stays unknown if the scrape interval is stated. Returns 0 or an error of whatif_run.
+ */
+int tune_confirm(const struct tuning *t, const struct whatif_grid *grid, size_t setting,
+                 uint32_t runs, struct confirmation *ret);
+/* Append "with a scrape every 15s, it rolls back …". */
+void tune_say_confirmation(struct strbuf *out, const struct confirmation *c);
 /* Append a description of the harm, such as the faults that a setting misses. */
 void tune_say_harm(struct strbuf *out, const struct harm *h);
 void tune_release(struct tuning *t);

@@ -94,7 +94,9 @@ int tune_find_harm(struct tuning *t, size_t setting, bool whole)
     if (h->faults && t->own_grid && !whole)
         return rc;
     h->test = test_failure(t, &plan, setting * cells);
-    if (plan.model.scrape_ms > 0 || h->test || (h->faults && !whole))
+    if (rc == 0 && !h->test && !(h->faults && t->own_grid))
+        rc = tune_confirm(t, &t->grid, setting, plan.runs, &h->confirmation);
+    if (plan.model.scrape_ms > 0 || h->test || h->confirmation.fails || (h->faults && !whole))
         return rc;
     for (size_t i = 0; rc == 0 && i < cells && !h->scrapes; i++) {
         struct whatif_result r;
@@ -105,10 +107,23 @@ int tune_find_harm(struct tuning *t, size_t setting, bool whole)
     return rc;
 }
 
+void tune_say_confirmation(struct strbuf *out, const struct confirmation *c)
+{
+    strbuf_addf(
+        out,
+        "with a scrape every %ds (assumed; see --scrape-interval), it rolls back %.2f%% of the healthy releases and catches %.2f%% of the bad ones",
+        HEALTHY_SCRAPE_MS / 1000, 100 * c->false_rollback, 100 * (1 - c->missed));
+}
+
 void tune_say_harm(struct strbuf *out, const struct harm *h)
 {
     if (h->test) {
         strbuf_addf(out, "fails `coalmine test` (%s)", h->test);
+        return;
+    }
+    if (h->confirmation.fails) {
+        strbuf_adds(out, "meets the objective only with exact windows; ");
+        tune_say_confirmation(out, &h->confirmation);
         return;
     }
     if (h->faults) {

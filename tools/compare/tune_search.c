@@ -11,6 +11,7 @@
 
 #define FIRST_RUNS 100u /* of a variant; each further round has four times as many */
 #define SURE_RUNS 10000u /* tell whether the Canary meets the objective, if --runs cannot */
+#define CONFIRM_RUNS 625u /* at first; a close result gets four times as many */
 #define ROUND_MAX 200u  /* variants that go on to the next round */
 #define NOISE 1.15      /* a cost that is known roughly may be too high by this factor */
 #define LESS_LOAD 1.1 /* a lower maxWeight tests less load, and has to save a tenth to be advised  \
@@ -151,8 +152,8 @@ static int by_cost(const void *a, const void *b)
 
     if (x->meets != y->meets)
         return x->meets ? -1 : 1;
-    if (x->fails_test != y->fails_test)
-        return x->fails_test ? 1 : -1;
+    if (x->is_barred != y->is_barred)
+        return x->is_barred ? 1 : -1;
     if (x->harms != y->harms)
         return x->harms ? 1 : -1;
     if (x->avoided != y->avoided)
@@ -175,7 +176,8 @@ static size_t setting_count(const struct tuning *t)
 
 static bool does_harm(const struct tuning *t, size_t setting)
 {
-    return t->harms[setting].faults || t->harms[setting].scrapes || t->harms[setting].test;
+    return t->harms[setting].faults || t->harms[setting].scrapes || t->harms[setting].test ||
+           t->harms[setting].confirmation.fails;
 }
 
 static struct candidate candidate_of(const struct tuning *t, const struct whatif_result *results,
@@ -194,7 +196,7 @@ static struct candidate candidate_of(const struct tuning *t, const struct whatif
         judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
     c.meets = c.meets || (t->keeps_canary && c.may);
     c.harms = t->harms && c.meets && does_harm(t, setting);
-    c.fails_test = c.harms && t->harms[setting].test;
+    c.is_barred = c.harms && (t->harms[setting].test || t->harms[setting].confirmation.fails);
     c.avoided = t->own_grid && c.warning;
     c.cost = c.bad_requests;
     whatif_cell_place(&t->grid, first, axes, &rps, &error);
@@ -221,6 +223,48 @@ static int play(const struct tuning *t, const struct whatif_grid *grid, const bo
     return whatif_run(&plan, ret_results, &count);
 }
 
+int tune_confirm(const struct tuning *t, const struct whatif_grid *grid, size_t setting,
+                 uint32_t runs, struct confirmation *ret)
+{
+    struct whatif_plan plan = t->setup->plan;
+    struct candidate c = {0};
+
+    if (t->setup->healthy.scrape_from)
+        return 0;
+    plan.grid = grid;
+    plan.runs = 0;
+    plan.runs_alone = true;
+    plan.catch_slowdown = t->objective.catch_slowdown;
+    plan.model.scrape_ms = HEALTHY_SCRAPE_MS;
+    for (uint64_t n = CONFIRM_RUNS; plan.runs < runs && !c.meets && !c.hopeless; n *= 4) {
+        plan.runs = n < runs ? (uint32_t)n : runs;
+        c = (struct candidate){.meets = true, .may = true};
+        for (size_t k = 0; k < grid->rps_count; k++) {
+            const size_t cell = 2 * (setting * grid->rps_count + k);
+            struct whatif_result healthy, bad;
+            int rc = whatif_run_cell(&plan, cell, &healthy);
+
+            if (rc == 0)
+                rc = whatif_run_cell(&plan, cell + 1, &bad);
+            if (rc != 0)
+                return rc;
+            judge_rate(&t->objective, &healthy, &bad, &c);
+        }
+    }
+    *ret = (struct confirmation){true, !c.may, c.false_rollback, c.missed};
+    return 0;
+}
+
+/* The grid of the unchanged Canary, with a healthy and a bad release at each rate. */
+static struct whatif_grid present_grid(const struct tuning *t)
+{
+    struct whatif_grid grid = t->setup->grid;
+
+    grid.errors = t->errors;
+    grid.error_count = 2;
+    return grid;
+}
+
 /*
  * Evaluate the unchanged Canary against the objective. If it cannot be simulated, the result has
  * only `hopeless` set, and the later search reports the error.
@@ -228,11 +272,9 @@ static int play(const struct tuning *t, const struct whatif_grid *grid, const bo
 static struct candidate judge_present(const struct tuning *t, uint32_t runs)
 {
     struct candidate c = {.meets = true, .may = true};
-    struct whatif_grid grid = t->setup->grid;
+    const struct whatif_grid grid = present_grid(t);
     struct whatif_result *results;
 
-    grid.errors = t->errors;
-    grid.error_count = 2;
     if (play(t, &grid, NULL, runs, &results) != 0)
         return (struct candidate){.hopeless = true};
     for (size_t k = 0; k < grid.rps_count; k++)
@@ -249,13 +291,16 @@ int tune_make_grid(struct tuning *t)
 {
     struct whatif_setup *s = t->setup;
     uint32_t runs = s->plan.runs;
+    const struct whatif_grid grid = present_grid(t);
     struct candidate present = judge_present(t, runs);
 
     if (!present.meets && !present.hopeless && runs < SURE_RUNS) {
         runs = SURE_RUNS;
         present = judge_present(t, runs);
     }
-    t->keeps_canary = present.may && !whatif_test_failure(s, t->args, 0, s->source.object);
+    t->keeps_canary = present.may && !whatif_test_failure(s, t->args, 0, s->source.object) &&
+                      tune_confirm(t, &grid, 0, runs, &t->confirmation) == 0 &&
+                      !t->confirmation.fails;
     if (t->keeps_canary)
         s->plan.runs = runs;
     return make_grid(t);
@@ -284,7 +329,7 @@ static void rank(struct tuning *t)
 /*
  * Rank the settings, and put first the best one that does not regress from the unchanged Canary,
  * for example by missing a fault. If all regress, one is recommended only from a grid of --set, and
- * only if it passes `coalmine test`. Returns 0 or an error of whatif_run.
+ * only if it passes `coalmine test` and holds with scrapes. Returns 0 or an error of whatif_run.
  */
 static int rank_harmless(struct tuning *t)
 {
@@ -306,7 +351,7 @@ static int rank_harmless(struct tuning *t)
     }
     if (rc == 0 && t->found && t->items[0].harms) {
         rc = tune_find_harm(t, t->items[0].first / cells_per_setting(t), true);
-        t->found = !t->own_grid && !t->items[0].fails_test;
+        t->found = !t->own_grid && !t->items[0].is_barred;
     }
     return rc;
 }

@@ -31,19 +31,32 @@ void usual_say_assumptions(struct strbuf *out, unsigned assumptions)
         strbuf_addf(out, " (the %s assumed)", subjects[assumptions]);
 }
 
-void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args)
+/* Add to the line about the healthy service that `errors` is assumed, unless `option` is given. */
+static void note_errors(struct whatif_setup *s, const struct args *args, const char *option,
+                        double errors)
 {
     struct whatif_note *note = s->plan.notes;
     const struct healthy_service *h = &s->healthy;
     const char *advice = "";
 
-    if (!note || !note->is_service || args_has(args, "errors"))
+    if (!note || !note->is_service || args_has(args, option))
         return;
     if (h->errors_from)
-        advice = or_abort(arena_printf(s->arena, "; for those of %s, add --errors %g%%",
-                                       h->errors_from, 100 * h->errors));
-    note->what = or_abort(arena_printf(s->arena, "%s; %g%% errors (assumed%s)", note->what,
-                                       100 * s->grid.errors[0], advice));
+        advice = or_abort(arena_printf(s->arena, "; for those of %s, add --%s %g%%", h->errors_from,
+                                       option, 100 * h->errors));
+    note->what = or_abort(
+        arena_printf(s->arena, "%s; %g%% errors (assumed%s)", note->what, 100 * errors, advice));
+}
+
+void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args)
+{
+    note_errors(s, args, "errors", s->grid.errors[0]);
+}
+
+void usual_note_ignored_errors(struct whatif_setup *s, const struct args *args)
+{
+    if (s->healthy.errors_from && s->healthy.errors > 0)
+        note_errors(s, args, "base-error-rate", 0);
 }
 
 /*

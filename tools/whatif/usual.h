@@ -15,6 +15,8 @@ unsigned usual_assumptions(const struct whatif_setup *s);
 void usual_say_assumptions(struct strbuf *out, unsigned assumptions);
 /* Add the assumed error rate to the note about the healthy service, unless --errors is given. */
 void usual_note_assumed_errors(struct whatif_setup *s, const struct args *args);
+/* The same for `mutate`, whose healthy release has no errors, if an error rate is saved. */
+void usual_note_ignored_errors(struct whatif_setup *s, const struct args *args);
 /* Check whether a history, a MetricSeries or an option gives the values of this metric. */
 bool usual_is_known(const struct whatif_setup *s, uint32_t metric);
 /* Check whether the metric `name` is a share of 4xx, which no MetricSeries can hold. */

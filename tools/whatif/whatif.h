@@ -302,6 +302,12 @@ void whatif_write_set(struct strbuf *out, const struct whatif_grid *g, size_t ce
 /* "8.5%" and "7m30s" for people; both return `out`. */
 const char *whatif_percent(char *out, size_t cap, double share);
 const char *whatif_duration(char *out, size_t cap, double seconds);
+/*
+ * Simulate the healthy releases of the setting that `results` begins with again, with ordinary
+ * scrapes. Append a sentence on the row that changes most, if any clearly does.
+ */
+void whatif_say_scrapes(struct strbuf *out, const struct whatif_plan *plan,
+                        const struct whatif_result *results, size_t count);
 /* One sentence on the wait for a window; nothing where there are no windows. */
 void whatif_say_wait(struct strbuf *out, const struct window_wait *wait);
 /* One sentence on the other members that were played; nothing where there were none. */
