@@ -239,6 +239,23 @@ static int qualify_name(struct args *a, size_t size)
     return 0;
 }
 
+/* Warn once for each option that has lost a value. Values may be secret, so none is printed. */
+static void tell_repeats(const struct args *a)
+{
+    for (const struct option_spec *o = option_next(a->verb, NULL); o; o = option_next(a->verb, o)) {
+        bool differs = false;
+
+        for (size_t i = 0; o->value && !o->repeats && !differs && i < a->option_count; i++)
+            differs = a->options[i].option == o &&
+                      strcmp(a->options[i].value, args_get(a, o->name, "")) != 0;
+        if (differs)
+            fprintf(
+                stderr,
+                "coalmine %s: warning: --%s is given with different values; only the last one counts\n",
+                a->verb->name, o->name);
+    }
+}
+
 int args_parse(const struct verb *verb, int argc, const char *const *argv, struct args *ret_args)
 {
     size_t room = (size_t)argc + 1;
@@ -266,6 +283,7 @@ int args_parse(const struct verb *verb, int argc, const char *const *argv, struc
             break;
     }
     if (rc == 0 && !args_has(&a, "help")) {
+        tell_repeats(&a);
         if (a.value_count < verb->values_min)
             rc = usage_error(&a, "too few arguments: coalmine %s %s", verb->name, verb->usage);
         else if (a.value_count > verb->values_max)

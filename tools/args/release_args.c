@@ -74,6 +74,15 @@ void errors_option_tell_one(const struct args *a)
                 a->verb->name);
 }
 
+void share_option_tell_one(const struct args *a, const char *name)
+{
+    const char *text = args_get(a, name, "");
+
+    if (text[0] == '1' && (text[1] == '\0' || text[1] == '@'))
+        fprintf(stderr, "coalmine %s: warning: --%s 1 means 100%%; one in 100 is 1%%\n",
+                a->verb->name, name);
+}
+
 static bool read_cold_pods(const char *text, struct cold_pods *cold)
 {
     const char *slowdown = strchr(text, ','), *errors = slowdown ? strchr(slowdown + 1, ',') : NULL;

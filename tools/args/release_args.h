@@ -24,5 +24,7 @@ bool cold_pods_option_read(const struct args *a, struct cold_pods *ret_cold);
 bool share_read(const char *s, size_t len, double *ret_share);
 /* Warn on stderr about `--errors 1`, which means all requests but is often meant as 1%. */
 void errors_option_tell_one(const struct args *a);
+/* The same for an option whose value is RATE or RATE@CHANCE. */
+void share_option_tell_one(const struct args *a, const char *name);
 
 #endif

@@ -16,6 +16,7 @@
 #include "adapters/base/time.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/metric_ask.h"
+#include "tools/files/named_canary.h"
 #include "tools/init/store_warnings.h"
 #include "tools/init/unseen.h"
 #include "engine/duration.h"
@@ -72,7 +73,7 @@ static int read_canary(struct metric_job *j)
     const char *name = args_get(j->args, "name", NULL);
     struct canary_options options = {.mesh_provider = args_get(j->args, "mesh-provider", NULL),
                                      .lenient = true};
-    const struct document *d = manifests_canary(&j->files, name, 0);
+    const struct document *d = named_canary_take(&j->files, name, "metric");
     struct diags diags;
 
     if (!d) {

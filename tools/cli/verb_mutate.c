@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/args/release_args.h"
 #include "tools/check/blind.h"
 #include "tools/cli/verbs.h"
 #include "tools/whatif/args.h"
@@ -280,6 +281,7 @@ static int run(const struct args *args)
 
     if (!names_are_known(args))
         return EXIT_USAGE;
+    share_option_tell_one(args, "miss");
     manifests_read(&files, args, args->values, args->value_count, &want);
     rc = files.code;
     if (manifests_canary(&files, want.name, 0)) {

@@ -207,16 +207,24 @@ static bool read_sets(struct job *j)
     return true;
 }
 
-static bool is_named(const struct document *doc, const char *name)
+/* Grade how well a Canary fits the choice: by its name first, and then by its namespace. */
+static int fit_of(const struct document *doc, const struct replay_choice *choice)
 {
-    return doc && name && strcmp(document_name(doc), name) == 0;
+    const char *ns;
+
+    if (!doc || !choice->name || strcmp(document_name(doc), choice->name) != 0)
+        return 0;
+    ns = node_scalar(node_at(doc->root, "metadata", "namespace", NULL));
+    if (!ns || !choice->ns)
+        return 2;
+    return strcmp(ns, choice->ns) == 0 ? 3 : 1;
 }
 
 /*
- * Read the Canary `name`, or else the first Canary, from the file of --spec into j->spec. Returns
+ * Read the first Canary that fits `choice` best from the file of --spec into j->spec. Returns
  * an exit code, and prints errors.
  */
-static int read_spec(struct job *j, const char *name)
+static int read_spec(struct job *j, const struct replay_choice *choice)
 {
     const char *path = args_get(j->args, "spec", NULL);
     struct documents documents = {NULL, 0};
@@ -230,7 +238,7 @@ static int read_spec(struct job *j, const char *name)
         const struct document *doc = &documents.items[i];
 
         if (node_is(node_get(doc->root, "kind"), "Canary") &&
-            (is_named(doc, name) || !is_named(chosen, name)))
+            fit_of(doc, choice) >= fit_of(chosen, choice))
             chosen = doc;
     }
     j->spec = chosen ? node_to_json(chosen->root) : NULL;
@@ -299,7 +307,7 @@ int replay_changed(const struct args *args, const struct flight_args *flight, st
                     .json = strcmp(args_get(args, "output", "text"), "json") == 0,
                     .quiet = args_has(args, "quiet"),
                     .releases = build_list(NULL)};
-    int rc = read_sets(&j) && read_deviations(&j) ? read_spec(&j, flight->choice.name) : EXIT_USAGE;
+    int rc = read_sets(&j) && read_deviations(&j) ? read_spec(&j, &flight->choice) : EXIT_USAGE;
 
     if (rc == EXIT_YES)
         rc = play(&j, flight);
