@@ -80,11 +80,17 @@ int survey_ask(struct fetching *f, const struct fetch_request *request, const st
                const struct history *h);
 
 /*
- * Ask whether the series of `selector` come from several clusters, or from two scrapes of a pod, and
- * record that in request->survey (store_faults.c). Returns 0 or -Exxx.
+ * Ask whether the series of `selector` come from two scrapes of a pod, and whether those of
+ * `written` come from several clusters. That is the same selector without --metrics-label. Record
+ * both in request->survey (store_faults.c). Returns 0 or -Exxx.
  */
 int store_faults_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
-                     struct double_scrapes *ret_scrapes);
+                     const char *written, struct double_scrapes *ret_scrapes);
+/*
+ * Give all slots of f->rows the buckets of the newest one (added_buckets.c). The rows must be
+ * sorted by their bounds, and end with +Inf.
+ */
+void fetching_use_newest_buckets(struct fetching *f);
 
 struct replica_sets {
     uint32_t count;

@@ -49,15 +49,16 @@ bool latency_bounds_are_loose(const struct latency_bounds *all)
     return all->count > 0 && !all->has_other_test;
 }
 
-void latency_bounds_note_unreachable(struct whatif_setup *s)
+void latency_bounds_blame_unreachable(struct whatif_setup *s)
 {
     const struct history *h = s->plan.model.history;
-    const struct latency_bounds all = latency_bounds_of(s, &s->source.canary.spec, h);
+    const struct spec *spec = &s->source.canary.spec;
+    const struct latency_bounds all = latency_bounds_of(s, spec, h);
     const double top_ms = h->bound_count > 0 ? h->bounds_ms[h->bound_count - 1] : 0;
 
     for (const struct latency_bound *b = all.items; b < all.items + all.count; b++) {
         const char *text;
-        struct whatif_note *note;
+        struct whatif_flaw flaw = {.canary = spec->name, .ns = spec->ns, .metric = b->name};
 
         if (b->is_mean || top_ms > b->max_ms * (1 + 1e-9)) /* 1.2 s times 1000 is not exact */
             continue;
@@ -65,9 +66,8 @@ void latency_bounds_note_unreachable(struct whatif_setup *s)
                             "the highest bucket ends at %g ms, so %s can never exceed its bound of "
                             "%g ms; lower the bound, or add a higher bucket",
                             top_ms, b->name, b->max_ms);
-        note = text ? whatif_note(&s->plan.notes, s->arena, text, NULL) : NULL;
-        if (note)
-            note->is_flaw = true;
+        flaw.brief = arena_printf(s->arena, "metric %s cannot exceed its bound", b->name);
+        whatif_add_flaw(&s->metrics, &s->plan.notes, s->arena, &flaw, text);
     }
 }
 

@@ -30,10 +30,10 @@ struct latency_bounds latency_bounds_of(const struct whatif_setup *s, const stru
  */
 bool latency_bounds_are_loose(const struct latency_bounds *all);
 /*
- * Add a note to `s` for each percentile whose bound no bucket of the loaded history exceeds. Call
+ * Add a flaw to `s` for each percentile whose bound no bucket of the loaded history exceeds. Call
  * it only if the history has the buckets of a classic histogram.
  */
-void latency_bounds_note_unreachable(struct whatif_setup *s);
+void latency_bounds_blame_unreachable(struct whatif_setup *s);
 /* Does the usual latency exceed any bound? */
 bool latency_bounds_are_broken(const struct latency_bounds *all);
 /* Append each usual latency with its bound: "request-duration was 410 ms (max 250 ms), and …". */

@@ -27,6 +27,11 @@ struct mixed_clusters clusters_find_mixed(const struct series_source *from, cons
 /* Return a sentence that says which clusters the metric `m` mixes, and how to select one. */
 const char *clusters_describe(struct arena *arena, struct mixed_clusters mixed,
                               const struct spec *spec, const struct metric_spec *m);
+/*
+ * Return the matcher that narrows `selector` to `given`, the value of --metrics-label. Returns NULL
+ * for NAME=*, or if the selector has chosen values of that label.
+ */
+const char *clusters_matcher_for(struct arena *arena, const char *given, const char *selector);
 /* May a label with this name tell clusters apart? */
 bool clusters_have_label(const char *name);
 
