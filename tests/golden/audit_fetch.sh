@@ -76,6 +76,7 @@ test_a_missing_counter_of_failures_is_named() {
     sed -i 's/100 \* /&(/; s| / | or vector(0))&|' canary.yaml
     exits 0 audit canary.yaml
     says 'Modelled: metric requests as if it sees failures'
+    grep -q 'shop/web .*check http_request_errors_total: it has no series' "$out"
 }
 
 test_a_comment_may_end_a_matcher() {
@@ -89,6 +90,7 @@ test_a_comment_may_end_a_matcher() {
 
 test_mixed_clusters_can_be_accepted_after_a_fetch() {
     canary twin 'min: 99' "$success"
+    echo "  metricsServer: http://$address" >>canary.yaml
     exits 1 audit canary.yaml --catch 5%
     says 'mixes several clusters'
     exits 0 audit canary.yaml --metrics-label 'cluster=*'

@@ -48,8 +48,8 @@ expect 3 'Mistake: metric not-found' sweep edited.yaml --runs 5
 sed -i 's/^    100 \* /    100 - 100 * /' edited.yaml
 expect 0 'promotes a healthy release' test edited.yaml
 expect 0 'no findings' check edited.yaml
-edit '/name: success, templateRef/{s/success,/m1,/p; s/m1/m2/p; s/m2/m3/p; s/m3/m4/p; s/m4/m5/p; s/m5/m6/p; s/m6/m7/}'
-expect 3 'more than 6' sweep edited.yaml
+edit '/name: success, templateRef/{s/success,/m1,/p; s/m1/m2/p; s/m2/m3/p; s/m3/m4/p; s/m4/m5/p; s/m5/m6/p; s/m6/m7/p; s/m7/m8/p; s/m8/m9/p; s/m9/m10/}'
+expect 3 'more than 9' sweep edited.yaml
 ! grep 'no such metric' out || failed=1
 edit '/^---/,$d'
 expect 0 'MetricTemplate prod/success is not in the files' simulate edited.yaml

@@ -133,6 +133,10 @@ test_the_options_that_name_manifests_take_a_folder_and_a_pipe() {
         exits 1 "$coalmine" replay flight.db test/podinfo --spec $way --fail-on flip --assume-last -q <deploy/podinfo.yaml
         says '3 of 4 releases would have ended differently'
     done
+    # Of two namesakes, the one in the stated namespace counts.
+    sed 's/^metadata:$/&\n  namespace: test/; /namespace: prod/d' deploy/podinfo.yaml >test.yaml
+    sed 's/namespace: test/namespace: dev/; s/100.5/99/' test.yaml | cat - <(echo ---) test.yaml >both.yaml
+    exits 1 "$coalmine" replay flight.db test/podinfo --spec both.yaml --fail-on flip --assume-last -q
     sed s/checkout/podinfo/ deploy/another.yaml >deploy/podinfo.yaml
     exits 0 "$coalmine" scenario flight.db test/podinfo --at 2026-01-01T00:01:00Z --refer-to - -o release.yaml <deploy/podinfo.yaml
     exits 0 "$coalmine" test deploy release.yaml

@@ -100,6 +100,7 @@ requests_a_second() { jq '.canaries[0].history | .requests / .secondsWithData | 
 
 test_a_query_that_mixes_clusters_is_not_fine_until_it_selects_one() {
     canary clusters http_requests_total
+    echo "  metricsServer: http://$address" >>canary.yaml
     metric 0
     says 'mixes several clusters of this store (cluster: prod, staging)'
     audit 1
