@@ -163,6 +163,11 @@ test_tune_advises_only_what_holds_with_scrapes() {
     sweep --rps 5 --errors 0.5% --set analysis.threshold=12 --scrape-interval 15s --seed 2 -o json
     holds '.cells[0].rollback.p <= 0.01'
 }
+test_scrapes_are_no_reason_to_lose_protection() {
+    canary "iterations: 5, $(load '-z 10s -q 10 -c 2')"
+    tune 1 --set analysis.interval=15s,1m --set analysis.threshold=8
+    tells 'misses late-errors'
+}
 test_tune_confirms_that_nothing_must_change() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
     sed -i 's/threshold: 3/threshold: 5/' c.yaml

@@ -326,6 +326,15 @@ static void rank(struct tuning *t)
     t->found = t->count > 0 && t->items[0].meets;
 }
 
+/* Check whether some setting loses no protection, but misses the objective with scrapes. */
+static bool scrapes_bar_a_safe_setting(const struct tuning *t)
+{
+    for (size_t i = 0; i < setting_count(t); i++)
+        if (t->harms[i].confirmation.fails && !t->harms[i].faults)
+            return true;
+    return false;
+}
+
 /*
  * Rank the settings, and put first the best one that does not regress from the unchanged Canary,
  * for example by missing a fault. If all regress, one is recommended only from a grid of --set, and
@@ -350,8 +359,11 @@ static int rank_harmless(struct tuning *t)
         }
     }
     if (rc == 0 && t->found && t->items[0].harms) {
-        rc = tune_find_harm(t, t->items[0].first / cells_per_setting(t), true);
-        t->found = !t->own_grid && !t->items[0].is_barred;
+        const size_t best = t->items[0].first / cells_per_setting(t);
+
+        rc = tune_find_harm(t, best, true);
+        t->found = !t->own_grid && !t->items[0].is_barred &&
+                   !(t->harms[best].faults && scrapes_bar_a_safe_setting(t));
     }
     return rc;
 }
