@@ -125,12 +125,12 @@ static struct gate_entry *find_gate(struct loadtester *l, bool rollback, const c
 }
 
 /*
- * Does the approval in `g` cover the version that a webhook asks about? An approval of the next
- * start names none, and is bound here to the first version that asks.
+ * Does the approval in `g` cover the version that a webhook asks about? An approval for one
+ * release may name none, and is bound here to the first version that asks.
  */
 static bool covers_revision(struct gate_entry *g, const char *revision)
 {
-    if (revision == NULL || (g->only_revision == NULL && g->only_at != PART_START))
+    if (revision == NULL || g->only_for == NULL)
         return true;
     if (g->only_revision == NULL && *revision != '\0')
         g->only_revision = strdup(revision);
