@@ -1,4 +1,4 @@
-/* Whom the hooks talk to, and what that one can answer: CM514 to CM519, CM521 and CM522. */
+/* Whom the hooks talk to, and what that one can answer: CM514 to CM519, CM521, CM522, CM524. */
 #include <string.h>
 
 #include "adapters/manifest/ports.h"
@@ -64,14 +64,37 @@ bool check_answers_at_once(const struct node *hook)
            (*type == 0 || strcmp(type, "cmd") == 0);
 }
 
-int check_fixed_answer(const char *url)
+/* Is the URL this path of the load tester? The same path of another server may do anything. */
+static bool is_tester_path(const char *url, const char *path)
 {
     const char *host = host_of(url);
     size_t len = strcspn(host, "/");
 
-    if (!is_load_tester(host, len) && !contains(host, len, "flagger"))
-        return 0; /* somebody else's /gate/approve may ask */
-    return has_path(url, "/gate/approve") ? 1 : has_path(url, "/gate/halt") ? -1 : 0;
+    return (is_load_tester(host, len) || contains(host, len, "flagger")) && has_path(url, path);
+}
+
+/* Return the URL's path if it changes or shows a gate of the load tester, or else NULL. */
+static const char *control_path(const char *url)
+{
+    static const char *const paths[] = {"/gate/open",     "/gate/close",    "/gate/state",
+                                        "/gate/list",     "/rollback/open", "/rollback/close",
+                                        "/rollback/state"};
+
+    if (!strstr(url, "/gate/") && !strstr(url, "/rollback/"))
+        return NULL;
+    for (size_t i = 0; i < sizeof paths / sizeof *paths; i++)
+        if (is_tester_path(url, paths[i]))
+            return paths[i];
+    return NULL;
+}
+
+int check_fixed_answer(const char *url)
+{
+    if (control_path(url))
+        return 1;
+    if (!strstr(url, "/gate/"))
+        return 0;
+    return is_tester_path(url, "/gate/approve") ? 1 : is_tester_path(url, "/gate/halt") ? -1 : 0;
 }
 
 /*
@@ -94,7 +117,7 @@ static void fixed_answer(struct check *c, const struct canary_view *v, const str
 {
     int answer = check_fixed_answer(node_text(call->url));
 
-    if (answer == 0 || strcmp(call->type, "event") == 0)
+    if (answer == 0 || strcmp(call->type, "event") == 0 || control_path(node_text(call->url)))
         return;
     if (strcmp(call->type, "rollback") == 0)
         check_find(c, CM514, call->url, CALL_PATH(".url"), "use /rollback/check",
@@ -104,6 +127,37 @@ static void fixed_answer(struct check *c, const struct canary_view *v, const str
         check_find(c, CM514, call->url, CALL_PATH(".url"), real_gate(c, v, call),
                    answer > 0 ? "/gate/approve says yes to everybody: nobody is asked"
                               : "/gate/halt says no to everybody: no release gets past it");
+}
+
+/* Does this webhook close a gate that another one checks? Teams use up an approval in that way. */
+static bool resets_gate(const struct canary_view *v, const char *url)
+{
+    const struct analysis_spec *an = &v->said.spec.analysis;
+
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if ((has_path(url, "/gate/close") && has_path(an->hooks[i].url, "/gate/check")) ||
+            (has_path(url, "/rollback/close") && has_path(an->hooks[i].url, "/rollback/check")))
+            return true;
+    return false;
+}
+
+static void wrong_path(struct check *c, const struct canary_view *v, const struct call *call)
+{
+    const bool rolls_back = strcmp(call->type, "rollback") == 0;
+    const char *url = node_text(call->url), *what;
+
+    if (!rolls_back && (strncmp(call->type, "confirm-", 8) != 0 || resets_gate(v, url)))
+        return;
+    if (control_path(url))
+        what = check_text(c, "%s says yes to everybody: %s", control_path(url),
+                          rolls_back ? "every release is rolled back" : "no release waits here");
+    else if (is_tester_path(url, rolls_back ? "/gate/check" : "/rollback/check"))
+        what = rolls_back ? "/gate/check is for approvals: /gate/open rolls the release back"
+                          : "/rollback/check is for rollbacks: /rollback/open approves the release";
+    else
+        return;
+    check_find(c, CM524, call->url, CALL_PATH(".url"),
+               rolls_back ? "use /rollback/check" : real_gate(c, v, call), "%s", what);
 }
 
 /* ---- chats ---- */
@@ -410,6 +464,7 @@ void rules_calls(struct check *c, const struct canary_view *v)
         call->script = node_get(node_get(n, "metadata"), "script");
         call->type = check_hook_type(n);
         fixed_answer(c, v, call);
+        wrong_path(c, v, call);
         chat(c, call);
         rollback(c, v, call);
         other_service(c, v, call, call->url, ".url");
