@@ -41,7 +41,7 @@
     X(IGNORE_FALLEN_PODS, "leaves users on a canary whose pods have all fallen")                   \
     X(SWITCH_BEHIND_PODS, "asks the rollback switch only when the canary is ready")                \
     X(RETURN_AT_ONCE, "sends users back to a primary that has been scaled down")                   \
-    X(FORGET_UNJUDGED, "forgets for how long nobody has judged a release")                    \
+    X(FORGET_UNJUDGED, "forgets for how long nobody has judged a release")                         \
     X(IGNORE_PRE_ROLLOUT, "ignores a failed pre-rollout webhook")                                  \
     X(IGNORE_ROLLOUT_HOOK, "ignores a failed rollout webhook")                                     \
     X(IGNORE_ROLLOUT_GATE, "ignores a closed confirm-rollout gate")                                \
@@ -49,8 +49,8 @@
     X(IGNORE_WINDOW, "starts a release outside its window")                                        \
     X(IGNORE_SECOND_METRIC, "asks only for the first built-in metric")                             \
     X(IGNORE_MAXIMUM, "ignores upper bounds")                                                      \
-    X(IGNORE_TEMPLATES, "asks for no metric that has a template")                              \
-    X(JUDGE_AT_ONCE, "judges a step at once if a slow webhook has made the tick late")            \
+    X(IGNORE_TEMPLATES, "asks for no metric that has a template")                                  \
+    X(JUDGE_AT_ONCE, "judges a step at once if a slow webhook has made the tick late")             \
     X(ROLL_BACK_EARLY, "rolls back one bad check too early")                                       \
     X(ROLL_BACK_LATE, "rolls back one bad check too late")                                         \
     X(NAN_PASSES, "takes NaN for a value within its bounds")                                       \
@@ -68,6 +68,7 @@
     X(SECRET_NOT_COPIED, "does not copy a Secret for the primary")                                 \
     X(DEPLOY_ENDS_PAUSE, "ends a pause when a new version is deployed")                            \
     X(MISS_CRASH_LOOP, "moves traffic to a side that lost its pods during the wait")               \
+    X(INHERIT_APPROVAL, "does not ask confirm-rollout about a deploy during the analysis")         \
     X(NO_LEADER_FENCE, "writes after its Lease has run out, until it learns of that")
 
 enum plant {

@@ -23,6 +23,7 @@ const char *release_flags_conflict(const struct status *status, const struct rel
         {m->rolling_back,     analyses || waits,          "a rollback excludes a promotion, and ends with its release"},
         {m->promotion_due,    analyses || promotes,       "a promotion is due only in a release that has begun"},
         {m->stale_pods,       analyses || promotes,       "pods are stale only in a release that has begun"},
+        {m->unapproved != 0,  analyses || waits,          "a version lacks its approval only before its promotion"},
         {m->aborted,          has_failed || waits || m->rolling_back, "an abort leads to a rollback"},
         {m->primary_lost,     status->phase != PHASE_SUCCEEDED, "a success has repaired a lost primary"},
     };

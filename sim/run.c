@@ -210,6 +210,8 @@ static void go_on(struct sim *s, struct actor *a, bool has_answer)
         push(s, s->now_ms + LEAVING_LOOK_MS, EV_ANSWER, index_of(s, a), a->serial);
         return;
     }
+    if (has_answer && actor_drops_old_approval(s, a))
+        return;
     if (has_answer)
         actor_deliver(s, a);
     actor_run_tick(s, a);

@@ -51,7 +51,7 @@ struct actor {
     uint8_t kept_outcome;
     uint32_t kept_index;
     /* The target's revision and the outage when the wait for `answer` began. */
-    revision_t target_before;
+    revision_t target_before, configs_before;
     int32_t outage_before;
     bool born, deleting;
     bool ticking;      /* a tick is under way */
@@ -166,6 +166,9 @@ void actor_arm(struct sim *s, struct actor *a, ms_t at_ms);
 void actor_follow_news(struct sim *s, struct actor *a);
 void actor_take_edit(struct actor *a);
 void actor_deliver(struct sim *s, struct actor *a);
+/* Repeat the tick, and return true, if confirm-rollout says yes to a version that is gone by now.
+ */
+bool actor_drops_old_approval(struct sim *s, struct actor *a);
 void actor_run_tick(struct sim *s, struct actor *a);
 void actor_begin_tick(struct sim *s, struct actor *a, enum tick_kind kind);
 void actor_on_tick(struct sim *s, struct actor *a, uint64_t tag);

@@ -46,13 +46,17 @@ static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32
     RESUMABLE(t) {
         prepare_sync(t, phase, weight, failed_checks, iterations)->revision =
             (uint8_t)compared_revision(t);
+        r->saving.memory.unapproved = UNAPPROVED_NOT;
         MUST(ASK_SAVE);
         gauge_status(t, (enum phase)r->stored.phase);
     }
     return END;
 }
 
-/* The target was reverted while its release waited, so the Canary goes back to its last result. */
+/*
+ * The target was reverted while its release waited, so the Canary goes back to its last result. If
+ * the waiting version had replaced another one, the release is cancelled as during the analysis.
+ */
 static flow_t stop_waiting(struct tick *t)
 {
     const struct status *st = &t->r->status;
@@ -62,7 +66,8 @@ static flow_t stop_waiting(struct tick *t)
         event(t, EVENT_REVERTED);
         memory(t)->retrying = memory(t)->unmeasured = false;
         forget_waits(t);
-        if (st->applied == st->promoted && !lost && !has(t, F_CONFIGS_REVERTED))
+        if (!lost &&
+            (memory(t)->unapproved || (st->applied == st->promoted && !has(t, F_CONFIGS_REVERTED))))
             RETURN(store_rest(t, PHASE_SUCCEEDED, 0, 0, 0));
         CALL(store_rest(t, PHASE_FAILED, lost ? st->canary_weight : 0, 0, 0));
     }
@@ -250,6 +255,8 @@ flow_t find_new_revision(struct tick *t)
                 return NEXT;
             CALL(tell_once_that_configs_wait(t));
         }
+        if (memory(t)->unapproved && compared_revision(t) == REVISION_APPLIED)
+            return NEXT; /* the status already names the version that waits */
         CALL(rest(t));
     }
     return NEXT;

@@ -47,6 +47,8 @@ static void take_status(struct tick *t)
         r->facts |= F_TARGET_PAUSED | F_COMMAND;
     if (!has(t, F_ANALYSING))
         r->failed_unsaved = 0;
+    if (!has(t, F_ANALYSING | F_WAITING)) /* the answer to the save that cleared it was lost */
+        memory(t)->unapproved = UNAPPROVED_NOT;
     if (!has(t, F_ANALYSING) && deviates(t->s, ONLY_FORWARD)) /* a promotion may leave a count */
         r->release.unjudged = r->unjudged_kept = 0;
     if (r->failed_unsaved > 0 && r->status.failed_checks < r->failed_unsaved)

@@ -64,9 +64,13 @@ flow_t run_tick(struct tick *t)
         if (has(t, F_ANALYSING)) {      /* G19 */
             note_blocker(t, FOR_NOTHING);
             CALL(restart_if_pushed(t));
+            if (memory(t)->unapproved)
+                CALL(ask_own_approval_again(t));
             CALL(t->r->reverted ? cancel_release(t) : restart_if_lowered(t));
         }
         CALL(wait_for_canary(t)); /* G20; a rollback that is due begins here */
+        if (t->s->skip_analysis && memory(t)->unapproved && !person_promotes(t))
+            return hold_unapproved(t);
         if (t->s->skip_analysis)
             RETURN(skip_analysis(t)); /* G21 */
         if (has(t, F_PROMOTING | F_FINALISING))

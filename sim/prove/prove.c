@@ -89,12 +89,6 @@ static void make_claim(struct proof *p, struct graph *g, const struct claim_make
     }
 }
 
-/* A forced promotion asks no gate, so it passes one without ever meeting it. */
-static uint64_t left_out_by(const struct prove_rule *rule)
-{
-    return rule->never | (rule->need & MOVE_GATE_CLOSED ? MOVE_FORCED : 0);
-}
-
 static void claim_rules(struct proof *p, struct graph *g)
 {
     uint64_t broken = 0;
@@ -106,10 +100,12 @@ static void claim_rules(struct proof *p, struct graph *g)
         bool is_broken = broken & q.move.broken;
         struct claiming c = begin_claim(p, g, prove_rules[i].id);
 
-        if (!prove_rule_applies(&prove_rules[i], g->spec))
+        if (!prove_rule_applies(&prove_rules[i], g->spec) ||
+            (!is_broken && prove_rule_misleads(&prove_rules[i], g->spec)))
             continue;
         c.claim->is_rule = true;
-        c.claim->exceptions = is_broken ? 0 : exceptions_of(g->spec, left_out_by(&prove_rules[i]));
+        c.claim->exceptions =
+            is_broken ? 0 : exceptions_of(g->spec, prove_rule_leaves_out(&prove_rules[i]));
         if (is_broken)
             claim_refute(&c, &q, 0);
         claim_say(&c, "%s",

@@ -192,6 +192,49 @@ static bool ignores_rollback_switch(const struct move *m)
     return false;
 }
 
+static bool lacks_rollout_approval(const struct move *m)
+{
+    const struct analysis_spec *an = &m->spec->analysis;
+
+    for (uint32_t i = 0; i < an->hook_count; i++)
+        if (an->hooks[i].type == HOOK_CONFIRM_ROLLOUT && !(m->approved >> i & 1))
+            return true;
+    return false;
+}
+
+static bool counts_as_approved(const struct prove_world *w)
+{
+    return (phase_facts[w->stored.phase] & F_ANALYSING) && !w->memory.unapproved;
+}
+
+/*
+ * Does a version enter its analysis or advance, although confirm-rollout has not approved it? It
+ * may stand in for a primary that is down. The last promoted version needs no approval.
+ */
+static bool skips_rollout_gate(const struct move *m)
+{
+    const struct prove_world *was = &m->before->world, *is = &m->now.world;
+
+    if (!lacks_rollout_approval(m) || command_of(m) == COMMAND_PROMOTE)
+        return false;
+    if (is->stored.applied == is->stored.promoted &&
+        (is->stored.configs == was->primary_configs || primary_may_differ(&is->memory)))
+        return false;
+    if (counts_as_approved(is))
+        return !counts_as_approved(was) || was->stored.applied != is->stored.applied ||
+               was->stored.configs != is->stored.configs;
+    if (m->facts & (MOVE_PRIMARY_DOWN | MOVE_OTHER_HAND))
+        return was->memory.unapproved && (m->facts & MOVE_PROMOTED);
+    return was->memory.unapproved && advances(m);
+}
+
+static bool passes_gate(const struct move *m)
+{
+    const bool is_closed = (m->facts & (MOVE_GATE_CLOSED | MOVE_PRIMARY_DOWN)) == MOVE_GATE_CLOSED;
+
+    return (is_closed && exposes_more(m)) || skips_rollout_gate(m);
+}
+
 static bool breaks_pause(const struct move *m)
 {
     if (command_of(m) != COMMAND_NONE && command_of(m) != COMMAND_PAUSE)
@@ -265,7 +308,7 @@ const struct prove_rule prove_rules[] = {
     {"rollback-switch", STAYS | MOVE_TICK, MOVE_CALL_FAILED | MOVE_WAS_PAUSED | MOVE_PRIMARY_DOWN | MOVE_FORCED | MOVE_CALLED_BACK, ignores_rollback_switch,
      "rollback webhooks are called at every tick while the new version has traffic",
      "the new version can have traffic while its rollback webhooks are not called"},
-    {"gate-kept", MOVE_GATE_CLOSED, MOVE_PRIMARY_DOWN, exposes_more,
+    {"gate-kept", 0, 0, passes_gate,
      "nothing advances past a closed gate",
      "a release can advance past a closed gate"},
     {"pause-kept", MOVE_WAS_PAUSED, BY_OTHERS | MOVE_PRIMARY_DOWN, breaks_pause,
@@ -280,6 +323,20 @@ const struct prove_rule prove_rules[] = {
 };
 /* clang-format on */
 const uint32_t prove_rule_count = sizeof prove_rules / sizeof *prove_rules;
+
+uint64_t prove_rule_leaves_out(const struct prove_rule *r)
+{
+    /* A forced promotion asks no gate, and a canary stands in without asking one. */
+    return r->is_broken == passes_gate ? MOVE_FORCED | MOVE_PRIMARY_DOWN : r->never;
+}
+
+bool prove_rule_misleads(const struct prove_rule *r, const struct spec *spec)
+{
+    for (uint32_t i = 0; r->is_broken == passes_gate && i < spec->analysis.hook_count; i++)
+        if (pace_skips_gate(spec, spec->analysis.hooks[i].type))
+            return true;
+    return false;
+}
 
 /* In place the engine moves no user. The Service gives them to whichever pods are ready. */
 bool prove_rule_applies(const struct prove_rule *r, const struct spec *spec)

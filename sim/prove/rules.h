@@ -22,6 +22,10 @@ extern const uint32_t prove_rule_count;
 /* A bit for each rule that a finished move breaks. */
 uint64_t prove_rules_broken(const struct move *m);
 bool prove_rule_applies(const struct prove_rule *r, const struct spec *spec);
+/* The facts of the moves that the rule does not cover. */
+uint64_t prove_rule_leaves_out(const struct prove_rule *r);
+/* Would the rule hold only because the strategy never calls one of the gates? */
+bool prove_rule_misleads(const struct prove_rule *r, const struct spec *spec);
 /* The sentence r->holds, adapted to this Canary's mode. */
 const char *prove_rule_holds(const struct prove_rule *r, const struct spec *spec);
 

@@ -33,8 +33,10 @@ void advance_hear_hook(const struct stage *s, struct watched *w, const char *url
         w->advance.refusals = 0;
     w->advance.revision = w->seen.revision[SIDE_CANARY];
     for (const cJSON *hook = hooks ? hooks->child : NULL; hook; hook = hook->next, bit <<= 1) {
-        if (strcmp(json_text(hook, "url"), url) == 0)
-            w->advance.refusals = says_yes ? w->advance.refusals & ~bit : w->advance.refusals | bit;
+        if (strcmp(json_text(hook, "url"), url) != 0)
+            continue;
+        w->advance.refusals = says_yes ? w->advance.refusals & ~bit : w->advance.refusals | bit;
+        w->advance.approvals |= says_yes ? bit : 0;
     }
 }
 
@@ -74,6 +76,54 @@ static void judge_refusals(struct stage *s, const struct watched *w, const struc
         }
         left >>= 1;
     }
+}
+
+static uint64_t rollout_gates(const cJSON *hooks)
+{
+    uint64_t gates = 0, bit = 1;
+
+    for (const cJSON *hook = hooks ? hooks->child : NULL; hook; hook = hook->next, bit <<= 1)
+        gates |= strcmp(json_text(hook, "type"), "confirm-rollout") == 0 ? bit : 0;
+    return gates;
+}
+
+/*
+ * Record which confirm-rollout gates owe their yes to a version that has replaced another one in
+ * the analysis. A return to the last promoted version needs none.
+ */
+static void follow_approvals(struct advance_facts *f, const struct asked *a,
+                             const struct simkube_write *write)
+{
+    struct status was, now;
+
+    status_read(write->before, &was);
+    status_read(write->after, &now);
+    if (now.phase == PHASE_INITIALIZED || now.phase == PHASE_SUCCEEDED)
+        f->promoted_configs = now.configs;
+    if (was.phase != PHASE_PROGRESSING && was.phase != PHASE_WAITING_PROMOTION) {
+        f->owed = f->approvals = 0;
+    } else if (was.applied != now.applied || was.configs != now.configs) {
+        const bool returns = now.applied == now.promoted && now.configs == f->promoted_configs;
+        /* Switching config tracking on or off changes the status, but not the version. */
+        const bool is_same = was.transition_ms == now.transition_ms && was.applied == now.applied;
+
+        f->owed = returns || is_same ? 0 : rollout_gates(a->webhooks) & ~f->approvals;
+        f->approvals = 0;
+    }
+}
+
+/* A canary that stands in gets traffic without its approval, but only a person may promote it. */
+static void judge_own_approval(struct stage *s, struct watched *w, const struct asked *a,
+                               unsigned advance)
+{
+    const bool may_get_traffic = release_has(s, PODS_FALL | BY_HAND) || is_disturbed(s);
+
+    if (!(w->advance.owed & ~w->advance.approvals & rollout_gates(a->webhooks)) ||
+        release_has(s, PROMOTES | OTHER_TARGET) ||
+        in_place_was_let_through(w, stage_workload(s, w->target)))
+        return;
+    if (advance == IS_PROMOTED || (advance != 0 && !may_get_traffic))
+        rule_broken(s, RULE_NO, w, "a version advances that confirm-rollout has not approved");
 }
 
 /* "9" or "9:30", as minutes. */
@@ -123,6 +173,9 @@ void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_w
         w->advance.stepped_ms = stage_now(s);
     if (is_rest(json_text(now, "phase")) && !is_rest(json_text(was, "phase")))
         w->advance.refusals = 0;
+    follow_approvals(&w->advance, &a, write);
+    if (deviations_have(&deviations, DEV_KEEP_WORD)) /* Flagger's profile does not promise this */
+        judge_own_approval(s, w, &a, advance);
     if (advance == 0 || !is_prompt(s) || may_pass_gates(s, &a))
         return;
     if (in_place_was_let_through(w, stage_workload(s, w->target)))

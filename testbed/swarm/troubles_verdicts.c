@@ -20,6 +20,27 @@ void trouble_webhook_says_no(struct draft *d)
         draft_happen(d, at + draft_under_way(d), "open: judge");
 }
 
+/* confirm-rollout closes during the analysis, and then another version or config comes. */
+static void deploy_at_closed_gate(struct draft *d)
+{
+    const int64_t at = draft_under_way(d);
+
+    draft_item(&d->webhooks, "{name: board, type: confirm-rollout, url: \"http://board/\"}");
+    draft_happen(d, at, "close: board");
+    if (d->in_place || draft_chance(d, 70)) {
+        draft_happen(d, at + 1000, "deploy: v16");
+    } else {
+        d->config = true;
+        draft_happen(d, at + 1000,
+                     "apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: "
+                     "{color: blue}}");
+    }
+    if (draft_chance(d, 20))
+        draft_happen(d, at + draft_under_way(d), "deploy: v1");
+    if (draft_chance(d, 60))
+        draft_happen(d, at + draft_under_way(d), "open: board");
+}
+
 /* It takes about an interval, or several, so the next tick is overdue when it has answered. */
 static void webhook_is_slow(struct draft *d)
 {
@@ -152,6 +173,8 @@ void draw_verdicts(struct draft *d, uint64_t seed)
     d->good = d->calm = false; /* v2 need not be promoted */
     if (d->metrics.len == 0 && d->threshold > 1 && rng_chance(&flaky, 250000))
         metric_is_flaky(d);
+    else if (rng_chance(&flaky, 150000))
+        deploy_at_closed_gate(d);
     else
         kinds[draft_between(d, 0, (int64_t)(sizeof(kinds) / sizeof(kinds[0])) - 1)](d);
 }

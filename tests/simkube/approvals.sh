@@ -7,7 +7,7 @@
 started+=($!)
 until_true grep -q '^listening on port' "$work/tester.log" || fail "no load tester: $(cat "$work/tester.log")"
 port=$(sed -n 's/^listening on port //p' "$work/tester.log")
-playground_start gated several retried narrow slow down older
+playground_start gated replaced several retried narrow slow down older
 
 create() { curl -sf -o /dev/null -H 'Content-Type: application/json' -d "$2" "$api/$1"; } # PATH JSON
 # The host loadtester.localhost is a Service to the dashboard, and loopback to the operator.
@@ -62,7 +62,7 @@ test_1_an_approval_does_not_pass_to_the_version_that_replaces_it() {
     exits 0 page gated/open '{"gate": "confirm-rollout", "once": true, "version": "'"$seen"'"}'
     says 'could not be recorded in an Event'
     until_true shows gated '.actions[] | select(.gate) | .state == "open for this release" and .warning == null'
-    shows gated '.actions[] | select(.gate) | .effect | endswith("deployed during an analysis skips this gate")'
+    shows gated '.actions[] | select(.gate) | .effect == "blocks the release"'
     deploy gated shop:3
     exits 0 "$coalmine" resume gated --wait
     until_true shows gated '.phase == "Progressing" or .version != "'"$seen"'"'
@@ -72,6 +72,21 @@ test_1_an_approval_does_not_pass_to_the_version_that_replaces_it() {
     until_true shows gated '.actions[] | select(.gate) | .state == "closed"'
     page gated/open '{"gate": "confirm-rollout", "once": true}'
     until_true has_phase gated Progressing
+}
+
+test_1b_an_unused_approval_does_not_start_the_next_version() {
+    local seen
+    deploy replaced shop:2 never
+    until_true shows replaced '.phase == "Progressing"'
+    add_gates replaced '' confirm-rollout
+    until_true shows replaced 'any(.actions[]; .gate == "confirm-rollout")'
+    seen=$(page replaced | jq -r .version)
+    page replaced/open '{"gate": "confirm-rollout", "once": true}' # with the checksum of shop:2
+    deploy replaced shop:3
+    until_true shows replaced '.phase == "Waiting" and .version != "" and .version != "'"$seen"'"'
+    shows replaced '.change | endswith("shop:3")'
+    page replaced/open '{"gate": "confirm-rollout", "once": true}'
+    until_true has_phase replaced Progressing
 }
 
 test_2_a_button_names_all_that_it_opens() {

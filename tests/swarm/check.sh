@@ -2,4 +2,4 @@
 # Plays the lives of this folder and of drawn/, and prints those that go wrong.
 set -uo pipefail
 cd "$(dirname "$0")/../.." || exit 2
-"${BUILD:-build}/coalmine" swarm tests/swarm/*.yaml tests/swarm/drawn/*.yaml | sed '/^right\|: no rule was broken: /d'
+"${BUILD:-build}/coalmine" swarm tests/swarm/*.yaml tests/swarm/{drawn,gates}/*.yaml | sed '/^right\|: no rule was broken: /d'

@@ -90,6 +90,33 @@ static void add_pair(struct strbuf *out, const struct scenario_run *run,
     strbuf_release(&line);
 }
 
+/* Is this a yes of confirm-rollout to a version that replaces another one during the analysis? */
+static bool is_yes_at_restart(const struct row *row, unsigned tick_phase)
+{
+    return row->kind == ROW_HOOK && row->u.hook.outcome == OUTCOME_OK &&
+           row->spec->analysis.hooks[row->u.hook.index].type == HOOK_CONFIRM_ROLLOUT &&
+           (tick_phase == PHASE_PROGRESSING || tick_phase == PHASE_WAITING_PROMOTION);
+}
+
+void wording_add_new_lines(struct strbuf *out, const struct scenario_run *run,
+                           const struct record *record)
+{
+    unsigned tick_phase = PHASE_NONE;
+
+    for (size_t i = 0; i < record->count; i++) {
+        const struct row *row = &record->rows[i];
+        /* After `suspend`, the yes is stored by a write of its own. */
+        const bool stores_yes = i > 0 && is_yes_at_restart(row - 1, tick_phase) &&
+                                row->kind == ROW_STATUS && row->u.status.save.op == SAVE_MEMORY;
+
+        if (row->kind == ROW_TICK)
+            tick_phase = row->u.tick.phase;
+        if ((stores_yes || is_yes_at_restart(row, tick_phase)) &&
+            show_row(out, record, row, run->plan.canary_count > 1))
+            strbuf_addc(out, '\n');
+    }
+}
+
 void wording_add_trace_pairs(struct strbuf *out, const struct scenario_run *run,
                              const struct record *record)
 {

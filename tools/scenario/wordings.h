@@ -18,6 +18,9 @@ const char *wording_template(enum note_kind kind, uint32_t n);
  * false past the last wording.
  */
 bool wording_earlier(struct strbuf *out, const struct row *row, uint32_t n);
+/* Append the lines of the run's trace that versions before 0.16 lack, and that change no result. */
+void wording_add_new_lines(struct strbuf *out, const struct scenario_run *run,
+                           const struct record *record);
 /*
  * For each line of the run's trace that an earlier Coalmine version worded differently, append the
  * current line and then the old one. A line with several old wordings gets a pair for each.

@@ -81,7 +81,7 @@ static cJSON *gate_body(const struct outlook *o)
  */
 const char *gate_once_for(const struct outlook *o, uint32_t gate)
 {
-    bool waits = o->status.phase == PHASE_WAITING;
+    bool waits = outlook_awaits_start(o);
 
     if (o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT)
         return waits ? "this" : "next";
@@ -200,7 +200,7 @@ static bool shares_gate(const struct outlook *o, uint32_t gate, const struct hoo
 static const char *subject_of(const struct outlook *o, const struct hook_spec *hook)
 {
     if (hook->type == HOOK_CONFIRM_ROLLOUT)
-        return o->status.phase == PHASE_WAITING ? "the release" : "the next release";
+        return outlook_awaits_start(o) ? "the release" : "the next release";
     if (hook->type == HOOK_CONFIRM_TRAFFIC_INCREASE)
         return "more traffic";
     if (hook->type == HOOK_CONFIRM_PROMOTION)
@@ -235,13 +235,10 @@ const char *gate_effect(const struct outlook *o, uint32_t gate, bool open)
     const unsigned own =
         o->canary.spec.analysis.hooks[gate].type == HOOK_CONFIRM_ROLLOUT ? AT_START : IN_ANALYSIS;
     const char *others = list_subjects(o, gate, all & ~own);
-    /* Such a deploy restarts the analysis, which does not call confirm-rollout again. */
-    const char *limit =
-        own == AT_START ? ". A version that is deployed during an analysis skips this gate" : "";
 
     if (!open || !*others || gate_once_for(o, gate) == NULL)
-        return arena_printf(o->arena, "%s %s%s", open ? "approves" : "blocks",
-                            list_subjects(o, gate, all), limit);
-    return arena_printf(o->arena, "approves %s; if opened for every release, also %s%s",
-                        list_subjects(o, gate, own), others, limit);
+        return arena_printf(o->arena, "%s %s", open ? "approves" : "blocks",
+                            list_subjects(o, gate, all));
+    return arena_printf(o->arena, "approves %s; if opened for every release, also %s",
+                        list_subjects(o, gate, own), others);
 }

@@ -18,6 +18,23 @@ bool release_of_target(struct op_tick *t, char out[RELEASE_NAME_SIZE])
     return known;
 }
 
+void checksum_of_target(struct op_tick *t, char out[16])
+{
+    struct sync_facts f = {0};
+    cJSON *status, *canary;
+
+    (void)sync_facts_read(t, &f);
+    status = build_object("lastAppliedSpec", build_str(f.applied), NULL);
+    if (t->spec->tracks_configs)
+        build_set(status, "trackedConfigs", f.configs ? build_copy(f.configs) : build_object(NULL));
+    canary = build_object("status", status, NULL);
+    checksum_read(canary, out);
+    json_free(canary);
+    json_free(f.configs);
+    strbuf_clear(&t->reads.failed);
+    strbuf_clear(&t->text);
+}
+
 static int64_t wall_ms(const struct op_tick *t)
 {
     return t->op->o.clock->wall_ms(t->op->o.clock->self);
