@@ -14,7 +14,8 @@ CREATE TABLE IF NOT EXISTS runs (
     seed INTEGER NOT NULL,
     epoch_ms INTEGER NOT NULL,
     end_ms INTEGER,
-    version TEXT NOT NULL
+    version TEXT NOT NULL,
+    warnings TEXT
 );
 
 CREATE TABLE IF NOT EXISTS canaries (
@@ -43,6 +44,7 @@ CREATE TABLE IF NOT EXISTS rollouts (
     began_ms INTEGER NOT NULL,
     ended_ms INTEGER,
     result TEXT,
+    cause TEXT,
     PRIMARY KEY (run, canary, rollout)
 ) WITHOUT ROWID;
 
@@ -291,7 +293,8 @@ CREATE TABLE IF NOT EXISTS sweeps (
     canary TEXT NOT NULL,
     version TEXT NOT NULL,
     seed INTEGER NOT NULL,
-    cells INTEGER NOT NULL
+    cells INTEGER NOT NULL,
+    options TEXT
 );
 
 CREATE TABLE IF NOT EXISTS sweep_notes (

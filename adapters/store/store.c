@@ -37,6 +37,16 @@ static bool run_sql(struct store *s, const char *sql)
     return s->failed == 0;
 }
 
+/* Run and free a statement from sqlite3_mprintf(), which returns NULL when memory is out. */
+static void run_printed(struct store *s, char *sql)
+{
+    if (sql)
+        run_sql(s, sql);
+    else
+        store_fail(s, -ENOMEM, "out of memory");
+    sqlite3_free(sql);
+}
+
 enum kind_of_file { FILE_ABSENT, FILE_EMPTY, FILE_OURS, FILE_NEWER, FILE_FOREIGN, FILE_BROKEN };
 
 /* What stands in an open database. */
@@ -120,6 +130,14 @@ static void add_views(struct strbuf *out, const char *create, const char *before
     strbuf_adds(out, at);
 }
 
+/* Add a column of texts to a table, if an older version has created the table without it. */
+static void add_column(struct store *s, const char *table, const char *column)
+{
+    if (sqlite3_table_column_metadata(s->db, NULL, table, column, NULL, NULL, NULL, NULL, NULL) !=
+        SQLITE_OK)
+        run_printed(s, sqlite3_mprintf("ALTER TABLE %s ADD %s TEXT", table, column));
+}
+
 static void create_schema(struct store *s)
 {
     struct strbuf views = STRBUF_INIT;
@@ -129,12 +147,17 @@ static void create_schema(struct store *s)
              STORE_APPLICATION_ID, STORE_SCHEMA_VERSION);
     run_sql(s, sql);
     run_sql(s, schema_sql);
+    add_column(s, "runs", "warnings");
+    add_column(s, "rollouts", "cause");
+    add_column(s, "sweeps", "options");
     add_views(&views, "CREATE VIEW ", "DROP VIEW IF EXISTS ");
+    if (views.failed)
+        store_fail(s, -ENOMEM, "out of memory");
     run_sql(s, strbuf_str(&views));
     strbuf_release(&views);
 }
 
-/* A file of our own beside the final one, so that the rename at the end stays on one disk. */
+/* A file of our own beside the final one, so that the link at the end stays on one disk. */
 static void open_temporary(struct store *s)
 {
     size_t size = strlen(s->path) + 32;
@@ -163,20 +186,30 @@ static void open_temporary(struct store *s)
     create_schema(s);
 }
 
-/* The tables of runs are those of our schema that begin with the column `run`. */
-static void drop_runs(struct store *s)
+static void drop_table(struct store *s, const char *table)
+{
+    run_printed(s, sqlite3_mprintf("DROP TABLE IF EXISTS %s", table));
+}
+
+static void copy_table(struct store *s, const char *table)
+{
+    run_printed(s, sqlite3_mprintf("INSERT INTO main.%s SELECT * FROM ours.%s", table, table));
+}
+
+/* Call `act` for the tables of runs, which are those that begin with the column `run`. */
+static void each_table_of_runs(struct store *s, void (*act)(struct store *s, const char *table))
 {
     static const char made[] = "CREATE TABLE IF NOT EXISTS ", first[] = " (\n    run ";
-    char sql[128];
+    char table[64];
 
     for (const char *name = schema_sql; (name = strstr(name, made)) != NULL;) {
         int len;
 
         name += strlen(made);
         len = (int)strcspn(name, " ");
-        snprintf(sql, sizeof sql, "DROP TABLE IF EXISTS %.*s", len, name);
+        snprintf(table, sizeof table, "%.*s", len, name);
         if (strncmp(name + len, first, strlen(first)) == 0)
-            run_sql(s, sql);
+            act(s, table);
     }
 }
 
@@ -191,7 +224,7 @@ static void open_existing(struct store *s)
     run_sql(s, "BEGIN IMMEDIATE");
     s->in_transaction = s->failed == 0;
     if (s->mode == STORE_REPLACE)
-        drop_runs(s);
+        each_table_of_runs(s, drop_table);
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
     if (s->failed == 0)
         create_schema(s);
@@ -311,6 +344,36 @@ void store_put_record(struct store *s, const struct record *record)
     store_end_run(s, record->info.end_ms);
 }
 
+void store_put_warnings(struct store *s, const char *lines)
+{
+    run_printed(s, sqlite3_mprintf("UPDATE runs SET warnings = nullif(rtrim(%Q, char(10)), '') "
+                                   "WHERE run = %lld",
+                                   lines, (long long)s->run));
+}
+
+void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const char *cause)
+{
+    run_printed(s, sqlite3_mprintf("UPDATE rollouts SET cause = %Q WHERE run = %lld AND "
+                                   "canary = %u AND rollout = %u",
+                                   cause, (long long)s->run, canary, rollout));
+}
+
+/* Copy the runs of the temporary file into the final one, which another writer may have created. */
+static void copy_runs(struct store *s)
+{
+    const enum kind_of_file kind = file_kind(s->path, s->error, sizeof s->error, NULL);
+
+    if (kind >= FILE_NEWER) {
+        s->failed = refuse(s->path, kind, s->error, sizeof s->error);
+        return;
+    }
+    open_existing(s);
+    run_printed(s, sqlite3_mprintf("ATTACH %Q AS ours", s->temporary));
+    each_table_of_runs(s, copy_table);
+    if (run_sql(s, "COMMIT"))
+        s->in_transaction = false;
+}
+
 /* Bytes to the disk first, then the name: whoever looks sees the old file or the whole new one. */
 static void put_in_place(struct store *s)
 {
@@ -324,9 +387,10 @@ static void put_in_place(struct store *s)
         store_fail(s, -EIO, "%s: %s", s->temporary, strerror(errno));
     if (fd >= 0)
         close(fd);
-    if (s->failed == 0 && rename(s->temporary, s->path) != 0)
-        store_fail(s, -EIO, "%s: %s", s->path, strerror(errno));
+    if (s->failed == 0 && link(s->temporary, s->path) != 0) /* a link never replaces a file */
+        copy_runs(s);
     if (s->failed == 0) {
+        unlink(s->temporary);
         free(s->temporary);
         s->temporary = NULL;
     }

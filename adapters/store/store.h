@@ -51,6 +51,9 @@ struct sink store_sink(struct store *s, bool asks);
 void store_end_run(struct store *s, ms_t end_ms);
 /* A whole recorded run: begin, every row, end. */
 void store_put_record(struct store *s, const struct record *record);
+/* Add to the last run its warnings, a line each, or the cause of one of its failed rollouts. */
+void store_put_warnings(struct store *s, const char *lines);
+void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const char *cause);
 
 /* Make it stand. 0, or -EIO, -ENOSPC, -ENOMEM with store_error(); then nothing of it stands. */
 int store_commit(struct store *s);
@@ -62,5 +65,10 @@ struct sqlite3 *store_database(struct store *s);
 
 /* Open a Coalmine database for reading. As store_open; -ENOENT when there is none. */
 int store_open_read(const char *path, struct sqlite3 **ret_db, char *reterr, size_t reterr_size);
+/*
+ * Let a database that is open for reading show only the last rollout of a Canary that began by
+ * `at_ms`, and the wait before it. Returns 0, -ENOENT if there is no such rollout, or -EIO.
+ */
+int store_narrow(struct sqlite3 *db, int64_t run, int64_t canary, ms_t at_ms);
 
 #endif

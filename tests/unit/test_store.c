@@ -202,7 +202,7 @@ static const char *query(const char *sql)
 
 /* clang-format off */
 static const struct read_case { const char *sql, *want; } read_cases[] = {
-    {"SELECT * FROM runs", "1|bad-release|scenarios/bad.yaml||default|keep-revision safe-rollback|-1|1000000|1120000|" COALMINE_VERSION},
+    {"SELECT * FROM runs", "1|bad-release|scenarios/bad.yaml||default|keep-revision safe-rollback|-1|1000000|1120000|" COALMINE_VERSION "|"},
     {"SELECT * FROM canaries", "1|0|test|podinfo|Deployment|podinfo|istio|canary|60000|5|100"},
     {"SELECT canary, rollout, revision, from_revision, to_revision, began_ms, ended_ms, result FROM rollouts", "0|1|v2||0000000000000abc|1000000|1060000|failed"},
     {"SELECT tick, at_ms, ended_ms, kind, phase, phase_after FROM ticks ORDER BY seq", "1|1000000|1000005|analysis|Initialized|Progressing\n2|1060000|1060004|analysis|Progressing|Failed"},
@@ -249,6 +249,25 @@ START_TEST(append_adds_and_replace_replaces)
     ck_assert_str_eq(query("SELECT run, count(*) FROM events GROUP BY run"), "1|2\n2|2");
     ck_assert_int_eq(write_run(STORE_REPLACE), 0);
     ck_assert_str_eq(query("SELECT run FROM runs"), "1");
+    remove_directory();
+}
+END_TEST
+
+START_TEST(two_writers_of_a_new_file_keep_both_results)
+{
+    static const char sweep[] = "INSERT INTO sweeps VALUES (1, 'web', 'v', 1, 1, NULL)";
+
+    make_directory();
+    struct store *slow = open_store(STORE_REPLACE), *fast = open_store(STORE_APPEND);
+    struct sink sink = store_sink(slow, false);
+    store_begin_run(slow, &info, NULL);
+    put_first_tick(&sink);
+    ck_assert_int_eq(sqlite3_exec(store_database(fast), sweep, NULL, NULL, NULL), SQLITE_OK);
+    ck_assert_int_eq(store_commit(fast), 0);
+    ck_assert_msg(store_commit(slow) == 0, "%s", store_error(slow));
+    store_close(fast);
+    store_close(slow);
+    ck_assert_str_eq(query("SELECT sweeps.canary, run, tick FROM sweeps, ticks"), "web|1|1");
     remove_directory();
 }
 END_TEST
@@ -486,13 +505,13 @@ END_TEST
 static int steps_of_summary(int rollouts)
 {
     static const char fill[] =
-        "INSERT INTO runs VALUES (1, 'r', NULL, NULL, 'default', '', 1, 0, 9e9, 'v');"
+        "INSERT INTO runs VALUES (1, 'r', NULL, NULL, 'default', '', 1, 0, 9e9, 'v', NULL);"
         "INSERT INTO canaries VALUES (1, 0, 'n', 'c', 'Deployment', 'c', 'istio', 'canary', 1, 1, "
         "50);"
         "CREATE TEMP TABLE n AS WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n "
         "WHERE i < %d * 10 - 1) SELECT i FROM n;"
-        "INSERT INTO rollouts SELECT 1, 0, i, i, 'v', NULL, NULL, i * 100, i * 100 + 50, 'failed' "
-        "FROM n WHERE i < %d;"
+        "INSERT INTO rollouts SELECT 1, 0, i, i, 'v', NULL, NULL, i * 100, i * 100 + 50, 'failed', "
+        "NULL FROM n WHERE i < %d;"
         "INSERT INTO ticks SELECT 1, i, 0, i / 10, i, i * 10, i * 10, 'analysis', 'p', 'p' FROM n;"
         "INSERT INTO checks (run, seq, canary, rollout, tick, at_ms, weight, metric, kind, "
         "verdict) "
@@ -536,6 +555,7 @@ END_TEST
 static const struct test tests[] = {
     TEST(what_is_written_can_be_read),
     TEST(append_adds_and_replace_replaces),
+    TEST(two_writers_of_a_new_file_keep_both_results),
     TEST(same_rows_make_the_same_bytes),
     TEST_TIMES(without_commit_the_old_runs_stand, 2),
     TEST(a_commit_between_begin_and_end_of_a_tick_keeps_the_tick),
