@@ -6,6 +6,10 @@
 #   left, right                               margins, in pixels
 #   height, top_traffic, bottom_traffic, ...  where the panels stand, in pixels from the upper edge
 #   metrics, name[], unit[], y0[], y1[], ...  one panel per metric
+#   left_out                                  the number of metrics without a panel
+#   hooks, hook[]                             one lane per webhook
+#   traffic                                   what the weights are shares of
+#   crowd                                     the counts of the releases, if they are too many to label
 # Keep it readable: `coalmine report --keep DIR` hands it to people who want their own picture.
 
 set encoding utf8
@@ -21,6 +25,7 @@ set multiplot
 
 at(pixels) = 1.0 - pixels / height
 margin = right < 40 ? 2 : 40 # where the names begin
+mark = crowd eq "" ? mark : 0.55 * mark
 set lmargin at screen left / width
 set rmargin at screen 1.0 - right / width
 
@@ -35,10 +40,11 @@ set bmargin at screen at(bottom_marks)
 set yrange [0:mark_rows]
 unset ytics
 unset grid
+set label 4 crowd at graph 0, graph 0.6 textcolor rgb "#1f2328"
 plot "marks.dat" using ($4 == 0 ? $1 : NaN):(mark_rows - $3 - 0.5):5:2 with labels left offset 0.6,0 textcolor rgb variable, \
      "" using ($4 == 1 ? $1 : NaN):(mark_rows - $3 - 0.5):5:2 with labels right offset -0.6,0 textcolor rgb variable, \
      "" using 1:(0):(0):(mark_rows - $3):2 with vectors nohead lw 1.5 lc rgb variable
-unset label 1; unset label 2; unset label 3
+unset label 1; unset label 2; unset label 3; unset label 4
 
 # ---- phases ------------------------------------------------------------------------------------------------
 set tmargin at screen at(top_phases)
@@ -53,16 +59,16 @@ set tmargin at screen at(top_traffic)
 set bmargin at screen at(bottom_traffic)
 set yrange [0:100]
 set ytics 25 nomirror scale 0 format "%g%%" textcolor rgb "#57606a"
-set label 10 "traffic" at screen margin / width, screen at(top_traffic - 14) font font_bold textcolor rgb "#1f2328"
-set label 11 "primary" at screen 1.0 - (right + 75) / width, screen at(top_traffic - 14) right textcolor rgb "#7b90a8"
-set label 12 "canary" at screen 1.0 - right / width, screen at(top_traffic - 14) right font font_bold textcolor rgb "#d19a00"
+set label 10 traffic at screen margin / width, screen at(top_traffic - 18) font font_bold textcolor rgb "#1f2328"
+set label 11 "primary" at screen 1.0 - (right + 75) / width, screen at(top_traffic - 18) right textcolor rgb "#7b90a8"
+set label 12 "canary" at screen 1.0 - right / width, screen at(top_traffic - 18) right font font_bold textcolor rgb "#d19a00"
 plot "traffic.dat" using 1:(100):2 with filledcurves lc rgb "#dfe6ee", \
      "promoted.dat" using 1:(0):1:2:(0):(100) with boxxyerror lc rgb "#8fd3a1", \
      "" using (($1 + $2) / 2):(88):3 with labels textcolor rgb "#0b4f2a", \
      "traffic.dat" using 1:3:(0) with filledcurves fs pattern 4 lc rgb "#f7c325", \
      "" using 1:2:(0) with filledcurves lc rgb "#f7c325", \
      for [y = 25:75:25] y with lines lw 1 lc rgb "#40ffffff", \
-     "" using 1:2 with lines lw 2 lc rgb "#d19a00", \
+     "" using 1:2 with lines lw (crowd eq "" ? 2 : 1) lc rgb "#d19a00", \
      "steps.dat" using 1:2:3 with labels left offset 0.3,0.7 textcolor rgb "#8a6500", \
      "outages.dat" using 1:(0):1:2:(0):(100) with boxxyerror lc rgb "#80cf222e", \
      "" using 1:(94):3 with labels left offset 0.5,0 textcolor rgb "#82071e", \
@@ -97,16 +103,40 @@ do for [i = 1:metrics] {
     unset label 10; unset label 11
 }
 
-# ---- webhooks, warnings, alerts -----------------------------------------------------------------------------
+# ---- webhooks ----------------------------------------------------------------------------------------------
+set grid xtics noytics
+if (hooks > 0) {
+    set tmargin at screen at(top_hooks)
+    set bmargin at screen at(top_hooks + hooks * hook_height)
+    set yrange [hooks + 0.25:0.25]
+    unset ytics
+    set label "webhooks" at screen margin / width, screen at(top_hooks - 14) font font_bold textcolor rgb "#1f2328"
+    array effect[4] = ["passes", "blocks", "fails", "no effect"]
+    array shape[4] = [7, 5, 13, 6]
+    array ink[4] = ["#009e73", "#0969da", "#cf222e", "#6e7781"]
+    set for [i = 1:4] label effect[i] at screen 1.0 - (right + (5 - i) * (right < 40 ? 72 : 90)) / width, screen at(top_hooks - 14) font font_small textcolor rgb ink[i] \
+        point pt shape[i] ps mark lc rgb ink[i] offset 0.5,0
+    set for [i = 1:hooks] label hook[i] at screen margin / width, first i - 0.45 front textcolor rgb "#57606a"
+    lane(word) = strcol(3) eq word ? column(2) : NaN
+    plot for [i = 1:hooks] i with lines lw 1 lc rgb "#d0d7de", \
+         "marks.dat" using 1:(0.25):(0):(hooks):($2 + 0xa0000000) with vectors nohead lw 1.5 lc rgb variable, \
+         "hooks.dat" using 1:(lane("none")) with points pt 6 ps 1.1 * mark lw 1.5 lc rgb ink[4], \
+         "" using 1:(lane("passes")) with points pt 7 ps 1.3 * mark lc rgb ink[1], \
+         "" using 1:(lane("blocks")) with points pt 5 ps 1.3 * mark lc rgb ink[2], \
+         "" using 1:(lane("fails")) with points pt 13 ps 1.7 * mark lc rgb ink[3]
+    unset label
+}
+
+# ---- warnings, alerts --------------------------------------------------------------------------------------
+if (left_out > 0) {
+    set label sprintf("%d more %s left out", left_out, left_out == 1 ? "metric is" : "metrics are") at screen margin / width, screen at(top_left_out + 26) font font_bold textcolor rgb "#57606a"
+}
 set tmargin at screen at(top_lanes)
 set bmargin at screen at(bottom_lanes)
-set yrange [0.4:3.6]
-set ytics ("webhooks" 3, "warnings" 2, "alerts" 1) nomirror scale 0 textcolor rgb "#57606a"
-set grid xtics noytics
+set yrange [0.4:2.6]
+set ytics ("warnings" 2, "alerts" 1) nomirror scale 0 textcolor rgb "#57606a"
 set xtics format "%g"
 eval "set xtics (".x_marks.")"
-failed_hook(lane, color) = lane == 3 && color == 0xcf222e
-plot "marks.dat" using 1:(0.4):(0):(3.2):2 with vectors nohead lw 1.5 lc rgb variable, \
-     "lanes.dat" using 1:(failed_hook($2, $3) ? NaN : $2):3 with points pt 7 ps 1.3 * mark lc rgb variable, \
-     "lanes.dat" using 1:(failed_hook($2, $3) ? $2 : NaN):3 with points pt 13 ps 1.7 * mark lc rgb variable
+plot "marks.dat" using 1:(0.4):(0):(2.2):2 with vectors nohead lw 1.5 lc rgb variable, \
+     "lanes.dat" using 1:2:3 with points pt 7 ps 1.3 * mark lc rgb variable
 unset multiplot

@@ -7,6 +7,7 @@
 #include "adapters/base/file_write.h"
 #include "adapters/base/chars.h"
 #include "adapters/base/diag.h"
+#include "tools/args/flight_args.h"
 #include "tools/cli/verbs.h"
 #include "tools/replay/report_flight.h"
 #include "tools/report/audit.h"
@@ -407,6 +408,31 @@ static int choose(struct report *r)
     return r->of_sweep ? choose_sweep(r) : choose_run(r);
 }
 
+/* Apply --at to a database that is no flight record. Returns an exit code. */
+static int choose_release(struct report *r)
+{
+    int64_t at_ms = 0;
+    int rc;
+
+    if (picture_of(r) != TIMELINE) {
+        fputs("coalmine report: warning: --at is ignored, because this report is not about one "
+              "release\n",
+              stderr);
+        return 0;
+    }
+    if (!flight_args_time(r->args, "at", &at_ms))
+        return EXIT_USAGE;
+    rc = store_narrow(r->db, r->run, r->canary, at_ms);
+    if (rc == -ENOENT)
+        fputs("coalmine report: warning: --at is ignored, because no release had begun by then\n"
+              "hint: a simulation begins at its clock, or at 2024-01-01T00:00:00Z\n",
+              stderr);
+    if (rc != -EIO)
+        return 0;
+    snprintf(r->error, sizeof r->error, "%s", sqlite3_errmsg(r->db));
+    return failed(r, rc);
+}
+
 static int run(const struct args *args)
 {
     struct report r = {.args = args, .file = args->values[0]};
@@ -423,6 +449,8 @@ static int run(const struct args *args)
     }
     if (rc == 0)
         rc = choose(&r);
+    if (rc == 0 && args_has(args, "at") && !report_is_flight(r.file))
+        rc = choose_release(&r);
     if (rc == 0)
         rc = r.html ? write_page(&r) : draw_picture(&r);
     sqlite3_close(r.db);

@@ -64,6 +64,12 @@ double drawing_number(struct drawing *d, const char *sql, double otherwise)
     return value;
 }
 
+bool drawing_has_column(const struct drawing *d, const char *table, const char *column)
+{
+    return sqlite3_table_column_metadata(d->db, "main", table, column, NULL, NULL, NULL, NULL,
+                                         NULL) == SQLITE_OK;
+}
+
 bool drawing_column_finite(sqlite3_stmt *st, int i)
 {
     return sqlite3_column_type(st, i) != SQLITE_NULL && num_is_finite(sqlite3_column_double(st, i));
@@ -224,8 +230,13 @@ double drawing_tick_step(double span)
 
 struct strbuf *drawing_file(struct drawing *d, const char *name)
 {
-    struct picture_file *f = &d->picture->files[d->picture->file_count++];
+    struct picture_file *f;
 
+    if (d->picture->file_count == PICTURE_FILES_MAX) {
+        drawing_fail(d, -E2BIG, "the picture needs more than %d files", PICTURE_FILES_MAX);
+        return &d->script; /* a failed drawing is discarded */
+    }
+    f = &d->picture->files[d->picture->file_count++];
     snprintf(f->name, sizeof f->name, "%s", name);
     return &f->text;
 }

@@ -41,6 +41,8 @@ void drawing_add_promotions(struct drawing *d, struct strbuf *b, double end_s, d
 void drawing_fail(struct drawing *d, int error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Check whether the database has a column. Files of older versions lack some. */
+bool drawing_has_column(const struct drawing *d, const char *table, const char *column);
 bool drawing_column_finite(sqlite3_stmt *st, int i);
 
 /* To six digits: 0.07 * 100 is no 7. */

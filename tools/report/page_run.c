@@ -8,165 +8,11 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/store/sql.h"
-#include "engine/text.h"
+#include "tools/report/page_cause.h"
 #include "tools/report/share.h"
 #include "reports/page-run.html.h"
 
 #define ROWS_MAX 200
-
-/* ?1 = run, ?2 = Canary; the rollout that the page is about. */
-#define LAST_ROLLOUT "(SELECT max(rollout) FROM rollouts WHERE run = ?1 AND canary = ?2)"
-
-static const char *unit_of(const char *kind)
-{
-    return strcmp(kind, "success-rate") == 0 ? "%" : strcmp(kind, "duration") == 0 ? " ms" : "";
-}
-
-/* ---- headline ---- */
-
-static void add_headline(struct page *p)
-{
-    sqlite3_stmt *st = drawing_query(
-        &p->d, "SELECT s.result, took_s, ifnull(s.revision, 'the new version'), s.max_weight, "
-               "(SELECT canary_weight FROM weights w WHERE w.run = ?1 AND w.canary = ?2 ORDER BY "
-               "from_s DESC, to_s DESC LIMIT 1), began_s + took_s FROM summary s JOIN canaries c "
-               "USING (run) WHERE run = ?1 AND c.canary = ?2 AND canary_name = c.name AND "
-               "s.namespace = c.namespace ORDER BY s.rollout DESC LIMIT 1");
-    struct strbuf text = STRBUF_INIT;
-    const char *mood = "";
-
-    if (drawing_next(&p->d, st)) {
-        const char *result = sql_column_text(st, 0);
-        bool back = sqlite3_column_int(st, 4) <= 0;
-        if (strcmp(result, "succeeded") == 0) {
-            words_add_own(&text, sql_column_text(st, 2));
-            strbuf_adds(&text, " was promoted after ");
-            mood = "good";
-        } else if (strcmp(result, "failed") == 0) {
-            strbuf_adds(&text, back ? "" : "The promotion of ");
-            words_add_own(&text, sql_column_text(st, 2));
-            strbuf_adds(&text, back ? " was caught and rolled back after " : " failed after ");
-            mood = "bad";
-        } else {
-            words_add_own(&text, sql_column_text(st, 2));
-            strbuf_addf(&text, ": %s after ", result);
-        }
-        drawing_add_duration_text(&text, sqlite3_column_double(st, 1));
-        if (strcmp(mood, "bad") == 0 && back && sqlite3_column_type(st, 3) != SQLITE_NULL) {
-            strbuf_adds(&text, ", at ");
-            share_add_words(&p->d, &text, sqlite3_column_int(st, 3), (double)INFINITY);
-        }
-    } else {
-        strbuf_adds(&text, "No release in this run");
-    }
-    sqlite3_finalize(st);
-    html_add(page_slot(p, "headline"), strbuf_str(&text));
-    strbuf_adds(page_slot(p, "mood"), mood);
-    strbuf_release(&text);
-}
-
-/* One sentence for each metric that failed. */
-static void add_failed_metric(struct page *p, struct strbuf *out, sqlite3_stmt *st)
-{
-    struct strbuf text = STRBUF_INIT;
-    const char *unit = unit_of(sql_column_text(st, 1));
-    int count = sqlite3_column_int(st, 2), of = sqlite3_column_int(st, 3);
-
-    words_add_own(&text, sql_column_text(st, 0));
-    strbuf_addc(&text, ' ');
-    if (sqlite3_column_type(st, 5) == SQLITE_NULL) {
-        strbuf_addf(&text, "gave no value in %d of %d checks", count, of);
-    } else if (sqlite3_column_type(st, 6) == SQLITE_NULL) { /* a judge without a bound */
-        strbuf_addf(&text, "failed in %d of %d checks", count, of);
-    } else {
-        bool low = sqlite3_column_int(st, 7) != 0;
-        strbuf_addf(&text, low ? "fell to " : "rose to ");
-        strbuf_add_fixed2(&text, sqlite3_column_double(st, 5));
-        strbuf_addf(&text, "%s where %s ", unit, low ? "at least" : "at most");
-        strbuf_add_float(&text, sqlite3_column_double(st, 6));
-        strbuf_addf(&text, "%s is required: %d of %d checks failed", unit, count, of);
-    }
-    strbuf_adds(&text, ", the first at ");
-    drawing_add_duration_text(&text, sqlite3_column_double(st, 4));
-    strbuf_adds(&text, " with ");
-    share_add_words(&p->d, &text, sqlite3_column_int(st, 8), sqlite3_column_double(st, 4));
-    strbuf_adds(&text, " on the new version.");
-    strbuf_adds(out, "<p>");
-    html_add(out, strbuf_str(&text));
-    strbuf_adds(out, "</p>\n");
-    strbuf_release(&text);
-}
-
-static bool add_failed_metrics(struct page *p, struct strbuf *out)
-{
-    /* The worst value is the one farthest beyond the bound that it broke. */
-    sqlite3_stmt *st = drawing_query(
-        &p->d, "WITH k AS (SELECT *, verdict IN ('fail', 'none', 'error') AS no, "
-               "coalesce(bound, iif(value < min, min, iif(value > max, max, NULL))) AS broken "
-               "FROM checks WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
-               "), worst AS (SELECT *, abs(value - broken) AS beyond, row_number() OVER (PARTITION "
-               "BY metric, kind ORDER BY "
-               "value - broken IS NULL, abs(value - broken) DESC, value IS NULL, seq) AS place "
-               "FROM k WHERE no), "
-               "counts AS (SELECT metric, kind, total(no) AS failed, count(*) AS of, "
-               "min(iif(no, at_ms, NULL)) AS first_ms, min(iif(no, seq, NULL)) AS first FROM k "
-               "GROUP BY metric, kind) "
-               "SELECT w.metric, w.kind, failed, of, (first_ms - epoch_ms) / 1000.0, "
-               "w.value, broken, w.value < broken, "
-               "(SELECT weight FROM k WHERE seq = first) "
-               "FROM worst w JOIN counts c ON c.metric = w.metric AND c.kind = w.kind "
-               "JOIN runs ON runs.run = ?1 WHERE place = 1 ORDER BY first");
-    bool any = false;
-
-    while (drawing_next(&p->d, st)) {
-        add_failed_metric(p, out, st);
-        any = true;
-    }
-    sqlite3_finalize(st);
-    return any;
-}
-
-static void add_paragraph(struct page *p, struct strbuf *out, const char *sql, const char *before)
-{
-    sqlite3_stmt *st = drawing_query(&p->d, sql);
-
-    if (drawing_next(&p->d, st)) {
-        strbuf_addf(out, "<p>%s", before);
-        html_add_own(out, sql_column_text(st, 0));
-        strbuf_adds(out, "</p>\n");
-    }
-    sqlite3_finalize(st);
-}
-
-static void add_why(struct page *p, const char *change)
-{
-    struct strbuf *out = page_slot(p, "why");
-
-    if (change) {
-        strbuf_adds(out, "<p>Change: ");
-        html_add_own(out, change);
-        strbuf_adds(out, "</p>\n");
-    }
-    if (!add_failed_metrics(p, out))
-        add_paragraph(p, out,
-                      "SELECT printf('All %d checks of %d metrics passed.', count(DISTINCT at_ms), "
-                      "count(DISTINCT metric)) FROM checks WHERE run = ?1 AND canary = ?2 AND "
-                      "rollout = " LAST_ROLLOUT " HAVING count(*) > 0",
-                      "");
-    add_paragraph(p, out,
-                  "SELECT printf('Webhook %s (%s) %s %d of %d calls.', hook, type, "
-                  "iif(type = 'rollback' OR type LIKE 'confirm-%', 'said no in', 'failed'), "
-                  "total(outcome <> 'ok'), count(*)) FROM hooks WHERE run = ?1 AND canary = ?2 AND "
-                  "rollout = " LAST_ROLLOUT " GROUP BY hook, type HAVING total(outcome <> 'ok') > "
-                  "0 ORDER BY type IN ('pre-rollout', 'rollout') DESC, total(outcome <> 'ok') DESC "
-                  "LIMIT 1",
-                  "");
-    add_paragraph(
-        p, out,
-        "SELECT message FROM events WHERE run = ?1 AND canary = ?2 AND rollout = " LAST_ROLLOUT
-        " ORDER BY seq DESC LIMIT 1",
-        "The last Event: ");
-}
 
 /* ---- facts ---- */
 
@@ -217,7 +63,7 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
 static void add_facts(struct page *p)
 {
     struct strbuf *out = page_slot(p, "facts");
-    const bool by_pods = share_is_by_pods(&p->d);
+    const bool by_pods = share_is_by_pods(&p->d), of_matches = share_is_of_matches(&p->d);
     sqlite3_stmt *st = drawing_query(
         &p->d, "SELECT c.namespace || '/' || c.name, strategy || ' on ' || c.provider, "
                "interval_ms / 1000.0, c.threshold, s.max_weight, detected_s, reacted_s, exposed_s, "
@@ -232,11 +78,15 @@ static void add_facts(struct page *p)
         if (by_pods)
             add_pod_facts(p, out, sqlite3_column_int(st, 4));
         else
-            add_fact_number(out, "highest weight", st, 4, "%");
+            add_fact_number(out, "highest weight", st, 4,
+                            of_matches ? "% of matching requests" : "%");
         add_fact_time(out, "first failed check after", st, 5);
         add_fact_time(out, "from there to the end", st, 6);
         if (!by_pods)
-            add_fact_time(out, "as if it had served all traffic for", st, 7);
+            add_fact_time(out,
+                          of_matches ? "as if it had served all matching requests for"
+                                     : "as if it had served all traffic for",
+                          st, 7);
         page_fact(out, "profile", sql_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
@@ -294,6 +144,43 @@ static void add_failed_checks(struct page *p)
                "Time since the run began; the share of the new version meanwhile", ROWS_MAX);
 }
 
+/*
+ * Add the table of Events. If more than ten of a release differ only in their numbers, the first
+ * and the last stand for them. A table that is still too long loses its beginning.
+ */
+static void add_events(struct page *p)
+{
+    static const struct page_column columns[] = {
+        {"time", PAGE_DURATION}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
+    sqlite3_stmt *st = drawing_query(
+        &p->d,
+        "WITH lines AS (SELECT seq, rollout, at_ms, lower(type) AS what, message FROM events "
+        "WHERE run = ?1 AND canary = ?2 "
+        "UNION ALL SELECT seq, rollout, at_ms, 'alert (' || severity || ')', message FROM alerts "
+        "WHERE run = ?1 AND canary = ?2 "
+        "UNION ALL SELECT seq, rollout, at_ms, 'outside', text FROM world "
+        "WHERE run = ?1 AND canary = ?2 "
+        "UNION ALL SELECT seq, rollout, at_ms, 'outage', iif(lost > 0, lost || ' % of the "
+        "requests meet no ready pod', 'over') FROM outages WHERE run = ?1 AND canary = ?2), "
+        "counted AS (SELECT *, count(*) OVER alike AS n, min(seq) OVER alike AS first, "
+        "max(seq) OVER alike AS last FROM lines WINDOW alike AS (PARTITION BY rollout, what, "
+        "replace(replace(replace(replace(replace(replace(replace(replace(replace(replace(message, "
+        "0, ''), 1, ''), 2, ''), 3, ''), 4, ''), 5, ''), 6, ''), 7, ''), 8, ''), 9, ''))), "
+        "folded AS (SELECT *, row_number() OVER (ORDER BY seq DESC) AS from_end FROM counted "
+        "WHERE n <= 10 OR seq IN (first, last)) "
+        "SELECT (at_ms - epoch_ms) / 1000.0, iif(from_end = ?3, '…', what), CASE "
+        "WHEN from_end = ?3 THEN 'The rows up to this time are only in the database.' "
+        "WHEN n <= 10 THEN message "
+        "ELSE printf('%s (the %s of %d like it)', message, iif(seq = first, 'first', 'last'), n) "
+        "END FROM folded JOIN runs ON run = ?1 WHERE from_end <= ?3 ORDER BY seq");
+
+    if (st)
+        sqlite3_bind_int(st, 3, ROWS_MAX);
+    page_table(p, page_slot(p, "events"), st, columns, 3,
+               "Events, alerts, and what happened outside the operator, such as a deploy",
+               ROWS_MAX);
+}
+
 static void add_tables(struct page *p)
 {
     static const struct page_column metrics[] = {{"metric", PAGE_TEXT},   {"bound", PAGE_TEXT},
@@ -303,8 +190,6 @@ static void add_tables(struct page *p)
                                                {"calls", PAGE_NUMBER},    {"agreed", PAGE_NUMBER},
                                                {"first", PAGE_DURATION},  {"last", PAGE_DURATION},
                                                {"last answer", PAGE_TEXT}};
-    static const struct page_column events[] = {
-        {"time", PAGE_DURATION}, {"what", PAGE_WORD}, {"message", PAGE_TEXT}};
     static const struct page_column rollouts[] = {{"run", PAGE_TEXT},
                                                   {"Canary", PAGE_TEXT},
                                                   {"release", PAGE_TEXT},
@@ -333,24 +218,11 @@ static void add_tables(struct page *p)
             "epoch_ms) / 1000.0, l.outcome || ifnull(', HTTP ' || nullif(l.http_status, 0), '') || "
             "ifnull(': ' || nullif(l.text, ''), '') FROM (SELECT count(*) AS calls, "
             "total(outcome = 'ok') AS agreed, min(at_ms) AS first_ms, max(at_ms) AS last_ms, "
-            "min(seq) AS first, max(seq) AS last FROM hooks WHERE run = ?1 AND canary = ?2 AND "
-            "rollout = " LAST_ROLLOUT " GROUP BY hook, type) JOIN hooks l ON l.run = ?1 AND l.seq "
+            "min(seq) AS first, max(seq) AS last FROM " LAST_HOOKS
+            " GROUP BY hook, type) JOIN hooks l ON l.run = ?1 AND l.seq "
             "= last JOIN runs ON runs.run = ?1 ORDER BY first"),
         hooks, 7, "Calls of each webhook in this release", ROWS_MAX);
-    page_table(
-        p, page_slot(p, "events"),
-        drawing_query(&p->d, "SELECT (at_ms - epoch_ms) / 1000.0, what, message FROM ("
-                             "SELECT seq, at_ms, lower(type) AS what, message FROM events "
-                             "WHERE run = ?1 AND canary = ?2 UNION ALL "
-                             "SELECT seq, at_ms, 'alert (' || severity || ')', message FROM "
-                             "alerts WHERE run = ?1 AND canary = ?2 UNION ALL "
-                             "SELECT seq, at_ms, 'outside', text FROM world WHERE run = ?1 AND "
-                             "canary = ?2 UNION ALL "
-                             "SELECT seq, at_ms, 'outage', iif(lost > 0, lost || ' % of the "
-                             "requests meet no ready pod', 'over') FROM outages WHERE run = "
-                             "?1 AND canary = ?2) JOIN runs ON run = ?1 ORDER BY seq"),
-        events, 3, "Events, alerts, and what happened outside the operator, such as a deploy",
-        ROWS_MAX);
+    add_events(p);
     page_table(p, page_slot(p, "rollouts"),
                drawing_query(&p->d, "SELECT run_name, namespace || '/' || canary_name, revision, "
                                     "result, took_s, checks, failed_checks, max_weight || '%' "
@@ -384,8 +256,7 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     p.d.keys[1] = canary;
     add_facts(&p);
     add_names(&p);
-    add_headline(&p);
-    add_why(&p, origin->change);
+    page_add_cause(&p, origin->change);
     html_add(page_slot(&p, "again"),
              origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
     add_tables(&p);
@@ -396,6 +267,6 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
         "the same figures.",
         "Phases, share of the traffic, metrics against their bounds (the shaded side is "
         "forbidden), webhooks, warnings and alerts. Round marks: the check or webhook passed; "
-        "diamonds: it failed; crosses: no value.");
+        "diamonds: it failed, or asked for a rollback; squares: a closed gate; crosses: no value.");
     return page_end(&p, out, page_run_html);
 }

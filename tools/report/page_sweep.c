@@ -6,6 +6,7 @@
 
 #include "adapters/store/sql.h"
 #include "reports/page-sweep.html.h"
+#include "tools/report/page_options.h"
 
 #define ROWS_MAX 20 /* the rest is in the database */
 
@@ -126,9 +127,8 @@ static void add_headline(struct sweep_page *s)
         strbuf_adds(&why, SWEEP_ONE_SIDE_HINT);
         found = false;
     } else if (head.len > 0) {
-        strbuf_adds(&why,
-                    "Each check needs more requests: let it wait for them with the judge's word "
-                    "gather, or add a load test. The pictures show the setting that errs least.");
+        page_advise_on_misses(&s->p, &why);
+        strbuf_adds(&why, " The pictures show the setting that errs least.");
         found = false;
     }
     while (found && count > 1 && !is_best_cell(s, sqlite3_column_int64(st, 0))) {
@@ -215,6 +215,7 @@ static void add_facts(struct sweep_page *s)
     strbuf_clear(&text);
     strbuf_addf(&text, "%lld", (long long)d->seed);
     page_fact(out, "seed", strbuf_str(&text));
+    page_add_options(&s->p, out);
     strbuf_release(&text);
 }
 

@@ -1,4 +1,5 @@
 /* The picture of one run over time. */
+#include "adapters/base/measured.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/store/sql.h"
 #include "tools/report/drawing.h"
@@ -8,10 +9,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "engine/text.h"
 #include "reports/timeline.gp.h"
 
 #define MARK_ROWS_MAX 3
+#define RELEASE_WIDTH_MIN 90 /* pixels that a release needs for its labels */
+#define HOOK_LANE_HEIGHT 42
 #define STEP_LABEL_WIDTH 46 /* a weight is labelled where it stands at least that wide */
 
 /* In pixels: what stands at the right of a title, and of a metric's name, with the margins. */
@@ -31,6 +33,9 @@ struct timeline {
     double from_s, to_s, interval_s;
     int left, right, plot_width; /* margins and what is between them, in pixels */
     int metrics;
+    int metrics_left_out;
+    int hooks;
+    bool is_crowded; /* it has too many releases to label them */
     int mark_rows; /* of labels in use */
 };
 
@@ -41,14 +46,16 @@ static void choose_span(struct timeline *t)
 {
     double first = drawing_number(
         &t->d,
-        "SELECT min((began_ms - epoch_ms) / 1000.0) FROM rollouts JOIN runs USING (run) "
-        "WHERE run = ?1 AND canary = ?2",
+        "SELECT min((at_ms - epoch_ms) / 1000.0) FROM (SELECT began_ms AS at_ms FROM rollouts "
+        "WHERE run = ?1 AND canary = ?2 UNION ALL SELECT at_ms FROM hooks WHERE run = ?1 AND "
+        "canary = ?2) JOIN runs ON run = ?1",
         0);
     double last = drawing_number(
         &t->d,
         "SELECT max((at_ms - epoch_ms) / 1000.0) FROM (SELECT at_ms FROM routes WHERE run = ?1 AND "
         "canary = ?2 "
         "UNION ALL SELECT at_ms FROM checks WHERE run = ?1 AND canary = ?2 "
+        "UNION ALL SELECT at_ms FROM hooks WHERE run = ?1 AND canary = ?2 "
         "UNION ALL SELECT at_ms FROM status WHERE run = ?1 AND canary = ?2 "
         "UNION ALL SELECT at_ms FROM world WHERE run = ?1 AND canary = ?2 "
         "UNION ALL SELECT at_ms FROM events WHERE run = ?1 AND canary = ?2) JOIN runs ON run = ?1",
@@ -78,6 +85,20 @@ static void add_time_axis(struct timeline *t)
     "SELECT canary_weight FROM weights WHERE run = ?1 AND canary = ?2 ORDER BY from_s DESC, to_s " \
     "DESC LIMIT 1"
 
+/* Decide whether the picture is crowded. If so, count the releases in place of their labels. */
+static void add_crowd(struct timeline *t)
+{
+    sqlite3_stmt *st = drawing_query(
+        &t->d, "SELECT count(*), printf('%d releases: %d promoted, %d failed', count(*), "
+               "total(result = 'succeeded'), total(result = 'failed')) FROM rollouts "
+               "WHERE run = ?1 AND canary = ?2");
+
+    t->is_crowded =
+        drawing_next(&t->d, st) && sqlite3_column_int(st, 0) > t->plot_width / RELEASE_WIDTH_MIN;
+    drawing_add_text_variable(&t->d.script, "crowd", t->is_crowded ? sql_column_text(st, 1) : "");
+    sqlite3_finalize(st);
+}
+
 static void add_verdict(struct timeline *t)
 {
     sqlite3_stmt *st = drawing_query(
@@ -89,6 +110,8 @@ static void add_verdict(struct timeline *t)
 
     if (drawing_next(&t->d, st)) {
         const char *result = sql_column_text(st, 0);
+
+        strbuf_adds(&text, t->is_crowded ? "last: " : "");
         if (strcmp(result, "succeeded") == 0) {
             strbuf_adds(&text, "promoted after ");
             color = "#00795a";
@@ -162,7 +185,8 @@ static void add_marks(struct timeline *t)
 
     t->mark_rows = 1;
     strbuf_adds(b, "# seconds color row side label\n" NOWHERE " 0 0 0 \"\"\n");
-    while (drawing_next(&t->d, st)) {
+    strbuf_adds(b, NOWHERE " 0 0 1 \"\"\n"); /* each side needs a point */
+    while (!t->is_crowded && drawing_next(&t->d, st)) {
         double at = sqlite3_column_double(st, 0), from = at, wide;
         const char *label = sql_column_text(st, 1);
         size_t len = strlen(label), room = (size_t)((t->to_s - at) / per_char + 4);
@@ -269,6 +293,8 @@ static void add_traffic(struct timeline *t)
     int share = 0;
     bool mirror = false;
 
+    drawing_add_text_variable(&t->d.script, "traffic",
+                              share_is_of_matches(&t->d) ? "matching requests" : "traffic");
     strbuf_adds(b, "# seconds canary mirrored\n");
     strbuf_adds(labels, "# seconds height label\n" NOWHERE " 0 \"\"\n");
     while (drawing_next(&t->d, st)) {
@@ -363,15 +389,14 @@ static int verdict_number(const char *verdict)
  * repeat it. */
 static void add_check_label(struct strbuf *b, sqlite3_stmt *st, int verdict, int before)
 {
-    char text[64];
-    struct text t;
+    struct strbuf text = STRBUF_INIT;
 
-    text_init(&t, text, sizeof text);
     if (verdict != before && verdict == 1)
-        text_add_fixed2(&t, sqlite3_column_double(st, 1));
+        measured_add(&text, sqlite3_column_double(st, 1), sqlite3_column_double(st, 6));
     else if (verdict != before && verdict == 2)
-        text_adds(&t, strcmp(sql_column_text(st, 4), "none") == 0 ? "no value" : "error");
-    drawing_add_data_string(b, text, sizeof text);
+        strbuf_adds(&text, strcmp(sql_column_text(st, 4), "none") == 0 ? "no value" : "error");
+    drawing_add_data_string(b, strbuf_str(&text), text.len);
+    strbuf_release(&text);
 }
 
 /* The bounds hold before the first check and after the last; a change makes a step. */
@@ -427,10 +452,10 @@ static void widen_gap(struct gap *gap, double at)
 
 /* The checks of one metric (?3 and ?4), and the ticks whose checks ended before its turn. */
 #define CHECKS_AND_GAPS                                                                            \
-    "SELECT (at_ms - epoch_ms) / 1000.0, value, min, max, verdict FROM ("                          \
-    "SELECT seq, at_ms, value, min, max, verdict FROM checks "                                     \
+    "SELECT (at_ms - epoch_ms) / 1000.0, value, min, max, verdict, rollout, bound FROM ("          \
+    "SELECT seq, at_ms, value, min, max, verdict, rollout, bound FROM checks "                     \
     "WHERE run = ?1 AND canary = ?2 AND metric = ?3 AND kind = ?4 "                                \
-    "UNION ALL SELECT min(seq), min(at_ms), NULL, NULL, NULL, 'gap' FROM checks "                  \
+    "UNION ALL SELECT min(seq), min(at_ms), NULL, NULL, NULL, 'gap', rollout, NULL FROM checks "   \
     "WHERE run = ?1 AND canary = ?2 GROUP BY rollout, tick "                                       \
     "HAVING max(metric = ?3 AND kind = ?4) = 0) JOIN runs ON run = ?1 ORDER BY seq"
 
@@ -439,7 +464,7 @@ static struct range add_metric_data(struct timeline *t, const char *metric, cons
     char name[32];
     struct range range = {0};
     struct gap gap = {0};
-    int before = 0;
+    int before = 0, rollout = 0;
 
     snprintf(name, sizeof name, "metric%d.dat", t->metrics);
     struct strbuf *b = drawing_file(&t->d, name);
@@ -458,6 +483,12 @@ static struct range add_metric_data(struct timeline *t, const char *metric, cons
     strbuf_adds(bounds, "# seconds min max\nNaN NaN NaN\n");
     strbuf_adds(gaps, "# from to label\n" NOWHERE " " NOWHERE " \"\"\n");
     while (drawing_next(&t->d, st)) {
+        if (rollout > 0 && rollout != sqlite3_column_int(st, 5)) {
+            strbuf_addc(b, '\n'); /* no line joins two releases */
+            end_gap(t, &gap, gaps);
+            before = 0;
+        }
+        rollout = sqlite3_column_int(st, 5);
         if (strcmp(sql_column_text(st, 4), "gap") == 0) {
             if (!gap.open)
                 strbuf_addc(b, '\n'); /* gnuplot draws no line across an empty one */
@@ -474,7 +505,7 @@ static struct range add_metric_data(struct timeline *t, const char *metric, cons
         strbuf_addc(b, ' ');
         drawing_add_column(b, st, 1);
         strbuf_addf(b, " %d ", verdict);
-        add_check_label(b, st, verdict, before);
+        add_check_label(b, st, verdict, t->is_crowded ? verdict : before);
         strbuf_addc(b, '\n');
         before = verdict;
     }
@@ -529,20 +560,60 @@ static void add_metric(struct timeline *t, const char *metric, const char *kind)
     strbuf_addc(&t->d.script, '\n');
 }
 
+/* Add a panel for each metric. If they are too many, those with the most failures stay. */
 static void add_metrics(struct timeline *t)
 {
     static const char *const arrays[] = {"name", "unit",   "bound_text", "y0",
                                          "y1",   "y_step", "top_metric", "bottom_metric"};
     sqlite3_stmt *st = drawing_query(
-        &t->d, "SELECT metric, kind, min(seq) AS first FROM checks WHERE run = ?1 AND canary = ?2 "
-               "GROUP BY metric, kind ORDER BY first");
+        &t->d, "SELECT metric, kind, row_number() OVER (ORDER BY total(verdict IN ('fail', 'none', "
+               "'error') AND ifnull(event, '') NOT LIKE 'M_OBSERVED%') DESC, "
+               "total(verdict <> 'pass') DESC, min(seq)) FROM checks WHERE run = ?1 AND "
+               "canary = ?2 GROUP BY metric, kind ORDER BY min(seq)");
 
     for (size_t i = 0; i < sizeof arrays / sizeof *arrays; i++)
         strbuf_addf(&t->d.script, "array %s[%d]\n", arrays[i], PICTURE_METRICS_MAX);
-    while (t->metrics < PICTURE_METRICS_MAX && drawing_next(&t->d, st))
-        add_metric(t, sql_column_text(st, 0), sql_column_text(st, 1));
+    while (drawing_next(&t->d, st)) {
+        if (sqlite3_column_int(st, 2) <= PICTURE_METRICS_MAX)
+            add_metric(t, sql_column_text(st, 0), sql_column_text(st, 1));
+        else
+            t->metrics_left_out++;
+    }
     sqlite3_finalize(st);
-    strbuf_addf(&t->d.script, "metrics = %d\n", t->metrics);
+    strbuf_addf(&t->d.script, "metrics = %d\nleft_out = %d\n", t->metrics, t->metrics_left_out);
+}
+
+/* ---- webhooks, warnings and alerts ---- */
+
+/* Add a lane for each webhook, in the order of their first calls, with the effect of each call. */
+static void add_hooks(struct timeline *t)
+{
+    struct strbuf *b = drawing_file(&t->d, "hooks.dat"), names = STRBUF_INIT;
+    sqlite3_stmt *st = drawing_query(
+        &t->d, "SELECT (at_ms - epoch_ms) / 1000.0, hook || ' (' || type || ')', "
+               "seq = min(seq) OVER lane, CASE "
+               "WHEN type = 'rollback' THEN iif(outcome = 'ok', 'fails', 'none') "
+               "WHEN outcome = 'ok' THEN 'passes' WHEN type LIKE 'confirm-%' THEN 'blocks' "
+               "WHEN type = 'post-rollout' THEN 'none' ELSE 'fails' END "
+               "FROM hooks JOIN runs USING (run) WHERE run = ?1 AND canary = ?2 "
+               "WINDOW lane AS (PARTITION BY hook, type) ORDER BY min(seq) OVER lane, seq");
+
+    strbuf_adds(b, "# seconds lane effect\n" NOWHERE " 0 none\n");
+    while (drawing_next(&t->d, st)) {
+        if (sqlite3_column_int(st, 2)) {
+            strbuf_addf(&names, "hook[%d] = ", ++t->hooks);
+            drawing_add_quoted_cut(&names, sql_column_text(st, 1),
+                                   t->d.style.width / NAME_CHAR_WIDTH);
+            strbuf_addc(&names, '\n');
+        }
+        drawing_add_column(b, st, 0);
+        strbuf_addf(b, " %d %s\n", t->hooks, sql_column_text(st, 3));
+    }
+    sqlite3_finalize(st);
+    strbuf_addf(&t->d.script, "hooks = %d\narray hook[hooks + 1]\n%s", t->hooks,
+                strbuf_str(&names));
+    t->d.script.failed |= names.failed;
+    strbuf_release(&names);
 }
 
 static void add_lanes(struct timeline *t)
@@ -550,10 +621,8 @@ static void add_lanes(struct timeline *t)
     struct strbuf *b = drawing_file(&t->d, "lanes.dat");
     sqlite3_stmt *st = drawing_query(
         &t->d, "SELECT (at_ms - epoch_ms) / 1000.0, lane, color FROM ("
-               "SELECT at_ms, seq, 3 AS lane, iif(outcome = 'ok', '" GREEN "', '" RED
-               "') AS color FROM hooks WHERE run = ?1 AND canary = ?2 "
-               "UNION ALL SELECT at_ms, seq, 2, '" ORANGE
-               "' FROM events WHERE run = ?1 AND canary = ?2 AND type = 'Warning' "
+               "SELECT at_ms, seq, 2 AS lane, '" ORANGE
+               "' AS color FROM events WHERE run = ?1 AND canary = ?2 AND type = 'Warning' "
                "UNION ALL SELECT at_ms, seq, 1, CASE severity WHEN 'info' THEN '" BLUE
                "' WHEN 'warn' THEN '" ORANGE "' ELSE '" RED "' END "
                "FROM alerts WHERE run = ?1 AND canary = ?2) JOIN runs ON run = ?1 ORDER BY seq");
@@ -586,9 +655,13 @@ static int add_layout(struct timeline *t)
                     y + 150);
         y += 150;
     }
-    y += 26;
-    strbuf_addf(&t->d.script, "top_lanes = %d\nbottom_lanes = %d\n", y, y + 84);
-    return y + 84 + 50;
+    strbuf_addf(&t->d.script, "top_left_out = %d\n", y);
+    y += t->metrics_left_out > 0 ? 30 : 0;
+    y += t->hooks > 0 ? 40 : 0;
+    strbuf_addf(&t->d.script, "top_hooks = %d\nhook_height = %d\n", y, HOOK_LANE_HEIGHT);
+    y += t->hooks * HOOK_LANE_HEIGHT + 20;
+    strbuf_addf(&t->d.script, "top_lanes = %d\nbottom_lanes = %d\n", y, y + 58);
+    return y + 58 + 50;
 }
 
 int picture_timeline(sqlite3 *db, int64_t run, int64_t canary, const struct picture_style *style,
@@ -606,6 +679,7 @@ int picture_timeline(sqlite3 *db, int64_t run, int64_t canary, const struct pict
         t.right = 24;
     }
     t.plot_width = t.d.style.width - t.left - t.right;
+    add_crowd(&t);
     add_header(&t);
     choose_span(&t);
     add_time_axis(&t);
@@ -613,6 +687,7 @@ int picture_timeline(sqlite3 *db, int64_t run, int64_t canary, const struct pict
     add_phases(&t);
     add_traffic(&t);
     add_metrics(&t);
+    add_hooks(&t);
     add_lanes(&t);
     return drawing_end(&t.d, add_layout(&t), timeline_gp);
 }

@@ -6,9 +6,15 @@ enum share_kind { SHARE_WEIGHT, SHARE_UNKNOWN_PODS, SHARE_PODS };
 
 bool share_is_by_pods(struct drawing *d)
 {
-    return sqlite3_table_column_metadata(d->db, NULL, "pod_shares", "share", NULL, NULL, NULL, NULL,
-                                         NULL) == SQLITE_OK &&
+    return drawing_has_column(d, "pod_shares", "share") &&
            drawing_number(d, "SELECT 1 FROM pod_shares WHERE run = ?1 AND canary = ?2", 0) > 0;
+}
+
+bool share_is_of_matches(struct drawing *d)
+{
+    return drawing_number(
+               d, "SELECT strategy = 'ab-testing' FROM canaries WHERE run = ?1 AND canary = ?2",
+               0) > 0;
 }
 
 static enum share_kind find_split(struct drawing *d, int weight, double until_s,
@@ -48,6 +54,8 @@ void share_add_words(struct drawing *d, struct strbuf *out, int weight, double u
 
     if (words)
         strbuf_adds(out, words);
+    else if (share_is_of_matches(d))
+        strbuf_addf(out, "%d%% of matching requests", weight);
     else
         strbuf_addf(out, kind == SHARE_WEIGHT ? "%d%% of the traffic" : "weight %d", weight);
     arena_free(arena);

@@ -6,6 +6,8 @@
 
 /* Check whether the Canary of `d` uses replica-based steps. False for an older Coalmine's file. */
 bool share_is_by_pods(struct drawing *d);
+/* Check whether it runs an A/B test, whose weights apply only to the matching requests. */
+bool share_is_of_matches(struct drawing *d);
 /*
  * Return the new version's percentage of the pods at the last replica-based step with this
  * `weight`, up to second `until_s` of the run. Returns `weight` if the pod counts are not known.
