@@ -176,15 +176,17 @@ static int put_notes(struct writer *w, const cJSON *notes)
 
 static int put_sweep(struct writer *w, const cJSON *head)
 {
-    static const char *const members[] = {"canary", "version", "seed", "cellCount"};
+    static const char *const members[] = {"canary", "version", "seed", "cellCount", "modelOptions"};
     sqlite3_stmt *st = NULL;
-    int rc = sqlite3_prepare_v2(
-                 w->db, "INSERT INTO sweeps (canary, version, seed, cells) VALUES (?, ?, ?, ?)", -1,
-                 &st, NULL) == SQLITE_OK
-                 ? 0
-                 : -EIO;
+    int rc =
+        sqlite3_prepare_v2(
+            w->db,
+            "INSERT INTO sweeps (canary, version, seed, cells, options) VALUES (?, ?, ?, ?, ?)", -1,
+            &st, NULL) == SQLITE_OK
+            ? 0
+            : -EIO;
 
-    for (int i = 0; i < 4 && rc == 0; i++)
+    for (int i = 0; i < 5 && rc == 0; i++)
         rc = bind(st, i + 1, json_get(head, members[i]));
     if (rc == 0)
         rc = put(st);

@@ -247,6 +247,7 @@ struct whatif_plan {
      * states than this (-E2BIG); 0 = as many as fit. */
     bool runs_alone;
     uint32_t states_max;
+    const cJSON *model_options; /* the options that describe the model, for the JSON; or NULL */
     bool fan;   /* keep the fan of weights of each cell */
     bool curve; /* add points between the error rates, for the operating curve */
     const bool

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/whatif/trace.h"
 #include "tools/whatif/whatif.h"
 #include "engine/num.h"
 #include "engine/text.h"
@@ -140,13 +141,16 @@ static void write_fan(struct strbuf *out, const struct whatif_result *r)
 static void write_cell(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *r)
 {
+    const struct whatif_model *m = &plan->model;
     size_t axes[WHATIF_AXES_MAX], rps, error;
 
     whatif_cell_place(plan->grid, r->cell, axes, &rps, &error);
     strbuf_addf(out, "{\"cell\":%zu,\"set\":", r->cell);
     whatif_write_set(out, plan->grid, r->cell);
     strbuf_addc(out, ',');
-    member(out, "rps", plan->grid->rps[rps]);
+    member(out, "rps",
+           m->trace ? trace_mean(m->trace, m->trace_count, plan->grid->rps[rps])
+                    : plan->grid->rps[rps]);
     strbuf_addc(out, ',');
     member(out, "errorRate", plan->grid->errors[error]);
     strbuf_addf(out, ",\"release\":\"%s\",\"runs\":%llu", r->bad ? "bad" : "healthy",
@@ -191,6 +195,10 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
                 (unsigned long long)plan->seed, whatif_cell_count(plan->grid));
     strbuf_addf(out, ",\"profile\":\"%s\"", whatif_profile(plan->source));
     whatif_write_notes_json(out, plan->notes);
+    if (plan->model_options && plan->model_options->child) {
+        strbuf_adds(out, ",\"modelOptions\":");
+        json_add_to(out, plan->model_options);
+    }
     if (plan->shard_count > 1)
         strbuf_addf(out, ",\"shard\":\"%u/%u\"", plan->shard, plan->shard_count);
     strbuf_adds(out, ",\"cells\":[\n");
