@@ -26,6 +26,12 @@ awk -v start=$start 'function sample(name, labels, value) { printf "%s{%s} %s %d
         print "# TYPE flagger_canary_weight gauge"
         for (t = start; t <= start + 1800; t += 15)
             sample("flagger_canary_weight", "workload=\"shop\",namespace=\"prod\"", t < start + 660 || t >= start + 960 ? 0 : t < start + 720 ? 10 : t < start + 780 ? 20 : 30)
+        print "# TYPE http_request_duration_seconds_count unknown" # in place, a tenth of the requests to the new pod fail
+        at = "kubernetes_namespace=\"prod\",kubernetes_pod_name=\"shop-"
+        for (t = start; t <= start + 1800; t += 15) sample("http_request_duration_seconds_count", at "5d8f7c9b4-aaaaa\",status=\"200\"", 990 * (t - start))
+        for (code = 200; code <= 500; code += 300)
+            for (t = start + 615; t <= start + 1800; t += 15)
+                sample("http_request_duration_seconds_count", at "6c7d8f9b5-bbbbb\",status=\"" code "\"", (code == 200 ? 9 : 1) * (t - start - 615))
         print "# EOF"
     }' >"$dir/metrics"
 promtool tsdb create-blocks-from openmetrics "$dir/metrics" "$dir/data" >"$dir/log" 2>&1 || { fail "no blocks"; tail -n 5 "$dir/log"; exit 1; }
@@ -67,6 +73,21 @@ past --to 2026-01-01T00:20:00Z --anonymous >"$dir/anonymous.yaml" && ! grep -nE 
     ok "nobody's names are in the anonymous one" || fail "anonymous"
 past --to 2026-01-01T00:05:00Z >/dev/null
 [ $? -eq 2 ] || fail "an end before the beginning"
+
+# This Canary names no provider, and only the series of the configured one have its errors.
+mkdir "$dir/own"
+echo 'provider: kubernetes' >"$dir/own/.coalmine.yaml"
+sed '1,/^---/d; /provider:/d; /name: failures/d; s|namespace: prod|&, annotations: {coalmine.dev/in-place: "true"}|' "$dir/shop.yaml" >"$dir/own/shop.yaml"
+own() { # FROM TO
+    env -C "$dir/own" "$(realpath "$coalmine")" scenario --prometheus "http://127.0.0.1:$port" --canary shop.yaml \
+        --from "2026-01-01T$1:00Z" --to "2026-01-01T$2:00Z" >"$dir/own.yaml" 2>"$dir/err"
+}
+own 00:10 00:20
+"$coalmine" simulate "$dir/own.yaml" | grep -qF '90.00% < min 99%' && ok "in place, only the new pods count" || { fail "in place"; cat "$dir/err" "$dir/own.yaml"; }
+own 00:15 00:20
+grep -q 'no pods of a new version were found' "$dir/err" || fail "both versions are mixed in silence"
+own 02:00 02:05
+grep -q 'metric request-success-rate never had a value' "$dir/err" || fail "a metric without values: $(cat "$dir/err")"
 kill "$pid"
 wait "$pid"
 pid=
