@@ -4,7 +4,7 @@
 
 #include "adapters/spreadsheet/cell.h"
 
-#define ROW_CELLS_MAX 64u
+#define ROW_CELLS_MAX 16384u /* as in Excel */
 
 struct rows {
     const char *text;
@@ -15,8 +15,9 @@ struct rows {
     bool unpaired; /* a quote has no partner up to the end: from here on it is a letter */
 };
 struct row_cells {
-    struct cell cells[ROW_CELLS_MAX]; /* trimmed, without their quotes */
-    bool quoted[ROW_CELLS_MAX];
+    /* Both have room for ROW_CELLS_MAX, and belong to the caller. */
+    struct cell *cells; /* trimmed, without their quotes */
+    bool *quoted;
     uint32_t count;  /* of cells kept */
     uint32_t filled; /* the last one that is not empty, from 1; 0 = a blank row */
     /* It begins with #, which is left out of the first cell, or with the ``` around copied text. */

@@ -29,6 +29,7 @@ struct table_form {
     const char *expected; /* "time,value" */
     size_t rows_max;      /* 0 = TABLE_ROWS_MAX */
     enum table_unit unit;
+    double factor; /* from plain numbers to `unit`, if the user states it; 0 = as the header says */
 };
 
 /* What a column of times may be called. */
@@ -42,6 +43,7 @@ struct table_row {
     double key;
     double value; /* NaN where the cell is empty */
     uint32_t line;
+    bool is_absent; /* N/A or undefined; a finished table has no such row */
 };
 /* The time that the keys count from. */
 struct table_start {
@@ -51,11 +53,16 @@ struct table_start {
     size_t readings;
     char zone[5]; /* a name such as CET behind local times, or "" */
 };
-/* How the column of values was chosen. Each text is in the arena, or NULL. */
+/* How the column of values was chosen and read. Each text is in the arena, or NULL. */
 struct table_choice {
     const char *name;
     const char *others; /* if the column was guessed, the quoted names of the remaining ones */
     const char *doubt;  /* a warning if plain numbers were preferred to the form's unit */
+    /* A warning if a few odd cells ruled out another column, or a name matched only in part. */
+    const char *near_miss;
+    const char *labels; /* a warning if the rows alternate between several series */
+    double factor;      /* from the values' unit to that of the form; 0 = they have none */
+    bool mixes_units;   /* the cells have different ones */
 };
 struct table {
     struct table_row *rows; /* freed by table_release */

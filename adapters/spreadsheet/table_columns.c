@@ -2,9 +2,12 @@
 #include "adapters/spreadsheet/table_int.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/diag.h"
+#include "adapters/base/strbuf.h"
+#include "adapters/base/words.h"
 
 /* How many cells of each type one column has, and whether its values rise. */
 struct column_kind {
@@ -16,10 +19,17 @@ struct column_kind {
     bool grows;                               /* numbers, elapsed: each is greater than the last */
     bool exceeds_one;                         /* a number is clearly above 1 */
     double last;
+    uint32_t absent, scaled; /* N/A or undefined; 1.02K */
+    struct cell odd;         /* the first of those */
+    uint32_t odd_line;
+    /* Of other texts: how often they change from row to row, and how often back to the first. */
+    uint32_t changes, returns;
+    struct cell first_text, last_text;
 };
 
 struct survey {
     struct column_kind columns[ROW_CELLS_MAX];
+    uint32_t width; /* further columns are not initialised */
     uint32_t rows;
 };
 
@@ -40,6 +50,36 @@ static bool is_share_with_comma(const struct cell *c)
     double number;
 
     return cell_number(c, ',', &number) && number <= SHARE_MAX;
+}
+
+static bool same_cells(const struct cell *a, const struct cell *b)
+{
+    return a->len == b->len && memcmp(a->s, b->s, a->len) == 0;
+}
+
+/* Count a cell that is neither a plain number nor a time. */
+static void note_text(const struct reading *r, struct column_kind *k, const struct cell *c)
+{
+    const bool is_absent = table_is_absent(r, c), is_scaled = cell_is_scaled(c);
+    struct cell number;
+    double value;
+
+    k->absent += is_absent;
+    k->scaled += is_scaled;
+    if ((is_absent || is_scaled) && k->odd_line == 0) {
+        k->odd = *c;
+        k->odd_line = r->rows.line;
+    }
+    cell_unit(c, &number);
+    if (is_absent || cell_is_number(&number, &value))
+        return;
+    if (k->first_text.len == 0) {
+        k->first_text = *c;
+    } else if (!same_cells(c, &k->last_text)) {
+        k->changes++;
+        k->returns += same_cells(c, &k->first_text);
+    }
+    k->last_text = *c;
 }
 
 static void note_cell(const struct reading *r, struct column_kind *k, const struct cell *c)
@@ -69,18 +109,28 @@ static void note_cell(const struct reading *r, struct column_kind *k, const stru
         k->dates += t.kind == TIME_DATED && t.date_only;
         k->moments += (t.kind == TIME_DATED && !t.date_only) || t.kind == TIME_ELAPSED;
         k->clocks += t.kind == TIME_CLOCK;
+    } else {
+        note_text(r, k, c);
     }
     k->filled++;
+}
+
+static void widen(struct survey *s, uint32_t width)
+{
+    while (s->width < width)
+        s->columns[s->width++] = (struct column_kind){0};
 }
 
 static void look(struct reading *r, struct survey *s)
 {
     struct rows start = r->rows;
 
-    memset(s, 0, sizeof *s);
+    s->width = s->rows = 0;
+    widen(s, r->header.count > 2 ? r->header.count : 2);
     while (rows_next(&r->rows, &r->row)) {
         if (r->row.comment || r->row.filled == 0)
             continue;
+        widen(s, r->row.count);
         for (uint32_t i = 0; i < r->row.count; i++)
             note_cell(r, &s->columns[i], &r->row.cells[i]);
         s->rows++;
@@ -106,7 +156,7 @@ static void find_clock(struct columns *columns, const struct survey *s)
 
     if (columns->clock != COLUMN_NONE || key->filled == 0 || key->dates != key->filled)
         return;
-    for (uint32_t i = 0; i < ROW_CELLS_MAX; i++)
+    for (uint32_t i = 0; i < s->width; i++)
         if (s->columns[i].filled > 0 && s->columns[i].clocks == s->columns[i].filled) {
             found = i;
             count++;
@@ -124,7 +174,8 @@ static const char *name_of(struct reading *r, uint32_t column)
 
     if (r->columns.names == 0 || name.len == 0)
         return arena_printf(r->arena, "%u", column + 1);
-    return arena_printf(r->arena, "\"%.*s\"", cell_shown(&name), name.s);
+    name.len = (size_t)cell_shown(&name);
+    return arena_printf(r->arena, "\"%s\"", or_no_memory(table_name_text(r, &name)));
 }
 
 static int two_columns(struct reading *r, const char *what, uint32_t a, uint32_t b,
@@ -160,7 +211,7 @@ static int find_times(struct reading *r, const struct survey *s)
 
     if (columns->key_named)
         return 0;
-    for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
+    for (uint32_t i = s->width; i-- > 0;) {
         const struct column_kind *k = &s->columns[i];
 
         if (columns->names > 0 && i == columns->value)
@@ -195,16 +246,22 @@ static int find_times(struct reading *r, const struct survey *s)
 
 static int no_such_column(struct reading *r)
 {
-    const char *names[ROW_CELLS_MAX + 1], *near;
+    const char **names = arena_alloc(r->arena, (r->header.count + 1) * sizeof *names), *near;
     uint32_t count = 0;
 
+    if (!names)
+        return -ENOMEM;
     for (uint32_t i = 0; r->columns.names > 0 && i < r->header.count; i++)
-        names[count++] = arena_strndup(r->arena, r->header.cells[i].s, r->header.cells[i].len);
+        names[count++] = table_name_text(r, &r->header.cells[i]);
     for (uint32_t i = 0; i < count; i++)
         if (!names[i])
             return -ENOMEM;
     names[count] = NULL;
     near = nearest_name(r->form->column, strlen(r->form->column), names);
+    if (is_same_text(near, r->form->column))
+        return table_fail(
+            r, r->rows.next, 1,
+            arena_printf(r->arena, "\"%s\" names several columns, or that of the times", near));
     return table_fail(r, r->rows.next, 1,
                       arena_printf(r->arena, "there is no column \"%s\"%s%s%s", r->form->column,
                                    near ? "; did you mean " : "", near ? near : "",
@@ -216,15 +273,22 @@ struct candidates {
     uint32_t first, second;
 };
 
-static struct candidates find_candidates(struct reading *r, const struct survey *s, bool with_units)
+enum tolerance { PLAIN_NUMBERS, WITH_UNITS, WITH_ABSENT };
+
+static bool has_values(const struct column_kind *k, enum tolerance tolerance)
+{
+    const uint32_t values = tolerance == PLAIN_NUMBERS ? k->numbers : k->values;
+
+    return values > 0 && values + (tolerance == WITH_ABSENT ? k->absent : 0) == k->filled;
+}
+
+static struct candidates find_candidates(struct reading *r, const struct survey *s,
+                                         enum tolerance tolerance)
 {
     uint32_t found = COLUMN_NONE, second = COLUMN_NONE;
 
-    for (uint32_t i = ROW_CELLS_MAX; i-- > 0;) {
-        const struct column_kind *k = &s->columns[i];
-        const bool has_values = k->filled > 0 && (with_units ? k->values : k->numbers) == k->filled;
-
-        if (!has_values || i == r->columns.key || i == r->columns.clock)
+    for (uint32_t i = s->width; i-- > 0;) {
+        if (!has_values(&s->columns[i], tolerance) || i == r->columns.key || i == r->columns.clock)
             continue;
         if (is_end(r, i) && s->columns[i].epochs == s->columns[i].filled)
             continue;
@@ -237,16 +301,33 @@ static struct candidates find_candidates(struct reading *r, const struct survey 
     return (struct candidates){found, second};
 }
 
+static bool is_other_column(const struct columns *c, uint32_t column)
+{
+    return column != c->value && column != c->key && column != c->clock;
+}
+
+/* Take `column` for the values. Note the other columns, and the first that only just failed. */
 static void guess_values(struct reading *r, const struct survey *s, uint32_t column)
 {
     struct columns *c = &r->columns;
+    struct strbuf others = STRBUF_INIT;
 
     c->value = column;
-    for (uint32_t i = 0; c->names > 0 && i < r->header.count; i++)
-        if (i != column && i != c->key && i != c->clock && s->columns[i].filled > 0)
-            c->choice.others =
-                c->choice.others ? arena_printf(r->arena, "%s, %s", c->choice.others, name_of(r, i))
-                                 : name_of(r, i);
+    for (uint32_t i = 0; i < s->width; i++) {
+        const struct column_kind *k = &s->columns[i];
+
+        if (!is_other_column(c, i) || k->filled == 0)
+            continue;
+        if (i < r->header.count)
+            strbuf_addf(&others, "%s%s", others.len > 0 ? ", " : "", name_of(r, i));
+        if (!c->choice.near_miss && k->odd_line > 0 &&
+            k->values + k->absent + k->scaled == k->filled)
+            c->choice.near_miss = arena_printf(
+                r->arena, "the values are read from column %s, because %s has \"%.*s\" in line %u",
+                name_of(r, column), name_of(r, i), cell_shown(&k->odd), k->odd.s, k->odd_line);
+    }
+    c->choice.others = others.len > 0 ? arena_strdup(r->arena, strbuf_str(&others)) : NULL;
+    strbuf_release(&others);
 }
 
 /*
@@ -256,12 +337,16 @@ static void guess_values(struct reading *r, const struct survey *s, uint32_t col
  */
 static int find_values(struct reading *r, const struct survey *s)
 {
-    const struct candidates all = find_candidates(r, s, true), plain = find_candidates(r, s, false);
+    const struct candidates plain = find_candidates(r, s, PLAIN_NUMBERS);
+    struct candidates all = find_candidates(r, s, WITH_UNITS);
 
     if (r->columns.value != COLUMN_NONE && (r->columns.names > 0 || !r->form->column))
         return 0;
     if (r->form->column)
         return no_such_column(r);
+    if (all.first ==
+        COLUMN_NONE) /* a complete column wins, because users' scenarios rely on that */
+        all = find_candidates(r, s, WITH_ABSENT);
     if (all.second == COLUMN_NONE) {
         guess_values(r, s, all.first != COLUMN_NONE ? all.first : r->columns.key == 0);
         return 0;
@@ -279,23 +364,42 @@ static int find_values(struct reading *r, const struct survey *s)
 static void find_value_unit(struct reading *r, const struct survey *s)
 {
     const struct cell name = cell_at(&r->header, r->columns.value);
-    const double factor = table_factor_of(r->form->unit, &name);
+    double factor = table_factor_of(r->form->unit, &name);
     /* People call percentages a ratio too. */
     const bool is_percent =
         r->form->unit == TABLE_PERCENT && s->columns[r->columns.value].exceeds_one;
 
+    if (factor <= 0 && r->units.text && rows_next(&r->units, &r->other)) {
+        const struct cell unit = cell_at(&r->other, r->columns.value);
+
+        factor = table_factor_of_cell(r->form->unit, &unit);
+    }
     r->columns.value_factor = is_percent && factor > 1 ? 1 : factor;
+}
+
+/* Warn of a column of labels that alternate, as those of several series do. */
+static void find_labels(struct reading *r, const struct survey *s)
+{
+    for (uint32_t i = 0; i < s->width && !r->columns.choice.labels; i++)
+        if (is_other_column(&r->columns, i) && s->columns[i].returns > 1 &&
+            s->columns[i].changes >= s->rows / 4)
+            r->columns.choice.labels = arena_printf(
+                r->arena,
+                "the rows are read as one series, although the labels in column %s alternate",
+                name_of(r, i));
 }
 
 int table_find_columns(struct reading *r)
 {
-    struct survey s;
+    struct survey *s = malloc(sizeof *s);
     int rc = 0;
 
-    look(r, &s);
+    if (!s)
+        return -ENOMEM;
+    look(r, s);
     if (r->form->times) {
-        rc = find_times(r, &s);
-        find_clock(&r->columns, &s);
+        rc = find_times(r, s);
+        find_clock(&r->columns, s);
     }
     if (r->columns.names > 0) {
         struct cell name = cell_at(&r->header, r->columns.key);
@@ -304,8 +408,12 @@ int table_find_columns(struct reading *r)
             r->columns.unit = table_unit_of(&name);
     }
     if (rc == 0)
-        rc = find_values(r, &s);
+        rc = find_values(r, s);
     if (rc == 0 && r->columns.names > 0)
-        find_value_unit(r, &s);
+        find_value_unit(r, s);
+    if (r->form->factor > 0)
+        r->columns.value_factor = r->form->factor;
+    find_labels(r, s);
+    free(s);
     return rc;
 }

@@ -25,6 +25,8 @@ struct reading {
     struct table_error *error;
     struct rows rows;
     struct row_cells row, header;
+    struct row_cells other; /* a row that is read again */
+    struct rows units;      /* before the row of units; its text is NULL if there is none */
     struct columns columns;
     char decimal;
     enum date_order order;
@@ -51,6 +53,10 @@ int table_fail_number(struct reading *r, uint32_t line, const struct cell *c);
 /* Return how many bytes of a cell a message shows, as the precision for %.*s. */
 int cell_shown(const struct cell *c);
 bool cell_is_gap(const struct cell *c);
+/* Does the cell say that its series has no sample at this time? A gap is a sample without value. */
+bool table_is_absent(const struct reading *r, const struct cell *c);
+/* Copy a column's name into the arena, with each doubled quote made single. */
+const char *table_name_text(const struct reading *r, const struct cell *name);
 bool cell_is_number(const struct cell *c, double *ret_value);
 struct cell cell_at(const struct row_cells *row, uint32_t index);
 
@@ -77,6 +83,10 @@ struct cell cell_unit(const struct cell *c, struct cell *ret_number);
 struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor);
 /* Is the cell a number, either alone or with a unit that converts to r->form->unit? */
 bool table_is_value(const struct reading *r, const struct cell *c);
+/* Is the cell a number with one of Grafana's multipliers, such as "1.02K req/s"? */
+bool cell_is_scaled(const struct cell *c);
+/* Return the factor to `unit` from a cell such as "ms" or "[s]" in a row of units, or 0. */
+double table_factor_of_cell(enum table_unit unit, const struct cell *c);
 /* Return the factor from the unit in a column's name to `unit`, or 0 if the name has no unit. */
 double table_factor_of(enum table_unit unit, const struct cell *name);
 /*

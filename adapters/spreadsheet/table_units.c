@@ -68,6 +68,21 @@ bool table_is_value(const struct reading *r, const struct cell *c)
     return cell_is_number(&number, &value);
 }
 
+bool cell_is_scaled(const struct cell *c)
+{
+    static const char *const words[] = {"k", "K", "M", "Mil", "G", "Bil", "Tri"};
+    struct cell number;
+    const struct cell unit = cell_unit(c, &number);
+    const char *blank = memchr(unit.s, ' ', unit.len);
+    const size_t len = blank ? (size_t)(blank - unit.s) : unit.len;
+    double value;
+
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (len == strlen(words[i]) && memcmp(unit.s, words[i], len) == 0)
+            return cell_is_number(&number, &value);
+    return false;
+}
+
 /*
  * Return the next word of `name` from offset `*at`, and advance `*at`. A word is a run of digits, a
  * run of letters, or a slash; camelCase is split. The result is empty at the end.
@@ -170,12 +185,29 @@ static bool stands_as_unit(const struct cell *name, const struct cell *word,
            (ends_bracket && *before == ' ' && cell_is(word, "s"));
 }
 
+/* Is the name a query that multiplies its series, or divides it by 1000? Labels do not count. */
+static bool converts_series(const struct cell *name)
+{
+    int depth = 0;
+
+    for (size_t at = 0; at < name->len; at++) {
+        const char c = name->s[at];
+        size_t next = at + 1;
+        const struct cell divisor = c == '/' ? next_word(name, &next) : (struct cell){.s = ""};
+
+        depth += (c == '{') - (c == '}');
+        if (depth <= 0 && (c == '*' || cell_is(&divisor, "1000")))
+            return true;
+    }
+    return false;
+}
+
 static double duration_factor_of(const struct cell *name)
 {
     struct cell previous = {.s = ""};
     double factor = 0;
 
-    if (memchr(name->s, '*', name->len)) /* a query that converts its series */
+    if (converts_series(name))
         return 0;
     for (size_t at = 0; at < name->len; at++) {
         struct cell word = {name->s + at, 0, 0};
@@ -199,4 +231,11 @@ double table_factor_of(enum table_unit unit, const struct cell *name)
     if (unit == TABLE_PERCENT)
         return percent_factor_of(name);
     return unit == TABLE_MILLISECONDS ? duration_factor_of(name) : 0;
+}
+
+double table_factor_of_cell(enum table_unit unit, const struct cell *c)
+{
+    return unit == TABLE_MILLISECONDS && (cell_is(c, "s") || cell_is(c, "us") || cell_is(c, "ns"))
+               ? table_unit_factor(unit, c->s, c->len)
+               : table_factor_of(unit, c);
 }

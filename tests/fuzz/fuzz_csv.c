@@ -14,8 +14,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     for (size_t i = 0; i < size; i++)
         lines += data[i] == '\n';
-    if (arena && csv_parse(arena, (const char *)data, size, NULL, (enum table_unit)(size % 3), &got,
-                           &error) == 0) {
+    if (arena && csv_parse(arena, (const char *)data, size, NULL, (enum table_unit)(size % 3), 0,
+                           &got, &error) == 0) {
         for (size_t i = 1; i < got.count; i++)
             if (got.points[i].at_ms < got.points[i - 1].at_ms)
                 abort();

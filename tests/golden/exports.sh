@@ -329,6 +329,115 @@ test_a_rollback_for_lack_of_rows_gets_a_warning() {
     says 'the rows end at 2026-03-04T15:00:00Z'
 }
 
+latency() { # PHASE SOURCE
+    scenario "$1" 2026-03-04T14:30:00Z request-duration 'max: 500' "$2"
+}
+passes_strictly() {
+    exits 0 "$coalmine" check --fail-on warning s.yaml
+    exits 0 "$coalmine" test --require-expect s.yaml
+    exits 0 "$coalmine" simulate s.yaml
+}
+
+test_a_cell_without_a_sample_leaves_the_one_before_in_force() {
+    local cell
+    for cell in undefined=Succeeded N/A=Succeeded null=Failed NaN=Failed =Failed; do
+        rates 99.9 99.5
+        sed -i "/14:\(00\|3[234]\):00/s|,.*|,${cell%=*}|" export.csv
+        scenario "${cell#*=}" 2026-03-04T14:30:00Z
+        passes
+        says 'export.csv: read column "Success rate" in percent (assumed): 56 samples from 99.5% to 99.9%'
+    done
+}
+
+test_a_column_that_one_cell_rules_out_is_named() {
+    local cell
+    for cell in '1.02K req/s' undefined; do
+        { echo Time,primary,canary && rows '2026-03-04 14:MM:00' 99.9,99.8 99.9,93; } | sed "3s|99.8|$cell|" >export.csv
+        scenario Succeeded 2026-03-04T14:30:00Z
+        passes_strictly
+        says "read from column \"primary\", because \"canary\" has \"$cell\" in line 3"
+    done
+    exits 0 "$coalmine" sweep "$root/docs/whatif/gloo.yaml" --trace export.csv --runs 10 --errors 0
+    says 'because "canary" has "undefined" in line 3'
+    scenario Failed 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, name: canary}'
+    passes
+    does_not_say warning
+}
+
+test_name_selects_any_column() {
+    local name others
+    others=$(printf '80;%.0s' {1..300})
+    for name in /pay '{pod="b"}' 99% p1 _p2; do
+        latency Failed "{csv: export.csv, name: '$name'}"
+        column "$(printf 'P%d;' {1..300})\"${name//\"/\"\"}\"" "${others}80" "${others}900"
+        does_not_say warning
+    done
+    latency Succeeded '{csv: export.csv, name: shop}'
+    column 'shop-primary;canary' '80;80' '80;900'
+    says 'no column is called "shop", so the values are read from "shop-primary"'
+    column 'shop p99;canary' '80;80' '80;900'
+    does_not_say warning
+}
+
+test_a_row_of_units_and_a_query_with_a_pattern_state_the_unit() {
+    local name
+    latency Failed '{csv: export.csv}'
+    for name in $'p99\n;s' $'p99\n;seconds' $'p99\nUTC;[s]' 'duration_seconds_bucket{pod=~"shop-.*"}'; do
+        column "$name" 0.23 2.5
+        says 'in seconds: 60 samples from 230ms to 2500ms'
+    done
+    column $'p99\n;ms' 230 2500
+    says 'read column "p99" in ms: 60 samples'
+}
+
+test_a_file_may_state_its_unit() {
+    rates 2.4 2.4
+    latency Succeeded '{csv: export.csv}'
+    passes_strictly
+    says 'If these are seconds'
+    latency Succeeded '{csv: export.csv, unit: ms}'
+    column 'p99 (s)' 2.4 2.4
+    does_not_say warning
+    echo '{"result": [{"values": [[1772634600, "2.4"]]}]}' >range.json
+    latency Failed '{prometheus: range.json, unit: s}'
+    passes
+    says '✗ request-duration 2.4s'
+    scenario Failed 2026-03-04T14:30:00Z request-success-rate 'min: 99' '{csv: export.csv, unit: ratio}'
+    column ok 0.999 0.93
+    says 'as a ratio: 60 samples from 93% to 99.9%'
+    latency Failed '{csv: export.csv, unit: percent}'
+    exits 3 "$coalmine" test s.yaml
+    says 'percent is no unit of metric request-duration'
+    latency Failed '{series: 2x9, unit: s}'
+    exits 3 "$coalmine" test s.yaml
+    says 'only a file of samples'
+}
+
+test_single_requests_and_several_series_get_a_warning() {
+    scenario Succeeded '' request-duration 'max: 500'
+    seq 0 5999 | awk '{ print 1772632800 + int($1 / 10) "," ($1 % 5 == 2 ? 3000 : 80) }' >export.csv
+    passes_strictly
+    says 'the checks read only 5 of 6000 rows, and skipped 480 out of bounds'
+    does_not_say 'set clock'
+    seq 0 599 | awk '{ print 1772632800 + $1 "," 80 + $1 % 7 }' >export.csv # as Locust aggregates them
+    passes
+    does_not_say warning
+    { echo time,quantile,value && seq 0 60 540 | sed 's/.*/&,0.99,900\n&,0.5,80/'; } >export.csv
+    passes_strictly
+    says '10 of the rows repeat a time with another value'
+    { echo time,pod,value && seq 0 60 540 | awk '{ print $1 ",a,80\n" $1 + 7 ",b,900" }'; } >export.csv
+    passes_strictly
+    says 'the labels in column "pod" alternate'
+}
+
+test_a_label_of_a_histogram_may_have_braces() {
+    printf 'took_seconds_bucket{uri="/orders/{id}",le="%s"} %s\n' 1 0 2 100 +Inf 100 >buckets.txt
+    latency Failed '{model: latency, quantile: 0.5}'
+    echo 'model: {requests: 100, versions: {v2: {latency: {histogram: buckets.txt}}}}' >>s.yaml
+    passes
+    grep -qE '✗ request-duration 1\.(5|499)s' "$out" || fail "$(cat "$out")"
+}
+
 sweep() { # NAME_OF_THE_COLUMN OPTION...: the mean of the column is 30
     { echo "time,$1" && rows '2026-03-04 14:MM:00' 20 50; } >trace.csv
     exits 0 "$coalmine" sweep "$root/docs/whatif/gloo.yaml" --trace trace.csv --runs 10 --errors 0 "${@:2}"

@@ -193,7 +193,7 @@ static const struct {
     {"time,value\n0,\n60,\n", 2, 1, "the column of values is empty"},
     {"time,cart,shop\n0,1,2\n", 2, 1, "the values can be those of column \"cart\" or of \"shop\""},
     {"0,1\n1,two\n", 2, 3, "expected a number"},
-    {"0,1\n1,N/A\n", 2, 3, "expected a number"},
+    {"0,N/A\n1,undefined\n", 1, 1, "the column of values is empty"},
     {"0,1\nTotal,2\n", 2, 1, "expected a time"},
     {"0,1\n#REF!,2\n60,3\n", 2, 1, "expected a time"}, /* a failed formula, and no comment */
     {"soon,1\n60,2\n", 1, 1, "expected a time"},

@@ -115,14 +115,15 @@ START_TEST(csv_takes_seconds_durations_and_dates)
     struct samples got;
     struct series_error error;
 
-    ck_assert_int_eq(csv_parse(arena, text, sizeof text - 1, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_int_eq(csv_parse(arena, text, sizeof text - 1, NULL, TABLE_NO_UNIT, 0, &got, &error),
+                     0);
     ck_assert_uint_eq(got.count, 3);
     ck_assert_int_eq(got.points[1].at_ms, 90000);
     ck_assert(num_is_nan(got.points[1].value));
     ck_assert_int_eq(got.points[2].at_ms, 120000);
     ck_assert_double_eq(got.points[2].value, 3);
-    ck_assert_int_eq(csv_parse(arena, dates, sizeof dates - 1, NULL, TABLE_NO_UNIT, &got, &error),
-                     0);
+    ck_assert_int_eq(
+        csv_parse(arena, dates, sizeof dates - 1, NULL, TABLE_NO_UNIT, 0, &got, &error), 0);
     ck_assert_uint_eq(got.count, 3);
     ck_assert_int_eq(got.points[0].at_ms, 0);
     ck_assert_int_eq(got.points[1].at_ms, 30000);
@@ -137,13 +138,14 @@ START_TEST(csv_mistakes_are_located)
     struct samples got;
     struct series_error error;
 
-    ck_assert_int_ne(csv_parse(arena, "0,1\n1,two\n", 10, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "0,1\n1,two\n", 10, NULL, TABLE_NO_UNIT, 0, &got, &error), 0);
     ck_assert_uint_eq(error.line, 2);
     ck_assert_uint_eq(error.col, 3);
-    ck_assert_int_ne(csv_parse(arena, "5,1\n1,2\n", 8, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "5,1\n1,2\n", 8, NULL, TABLE_NO_UNIT, 0, &got, &error), 0);
     ck_assert_str_eq(error.what, "time goes back");
-    ck_assert_int_ne(csv_parse(arena, "5\n", 2, NULL, TABLE_NO_UNIT, &got, &error), 0);
-    ck_assert_int_ne(csv_parse(arena, "0,1\nsoon,2\n", 11, NULL, TABLE_NO_UNIT, &got, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "5\n", 2, NULL, TABLE_NO_UNIT, 0, &got, &error), 0);
+    ck_assert_int_ne(csv_parse(arena, "0,1\nsoon,2\n", 11, NULL, TABLE_NO_UNIT, 0, &got, &error),
+                     0);
     ck_assert_uint_eq(error.line, 2);
     arena_free(arena);
 }

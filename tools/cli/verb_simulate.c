@@ -11,9 +11,12 @@
 #include "tools/cli/verbs.h"
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
+#include "tools/scenario/endings.h"
+#include "tools/scenario/idle_faults.h"
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
 #include "tools/scenario/show.h"
+#include "tools/scenario/stated.h"
 #include "tools/scenario/timeline.h"
 #include "tools/whatif/odds.h"
 #include "adapters/store/store.h"
@@ -146,9 +149,37 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
     strbuf_release(&text);
 }
 
-static int simulate_run(struct simulation *x, const struct scenario *s,
+/* Store the recorded run, its warnings and the causes. Returns false when memory is out. */
+static bool store_run(struct simulation *x, const struct scenario_file *f,
+                      const struct scenario_run *run)
+{
+    struct strbuf text = STRBUF_INIT;
+    struct rollback rollback;
+    bool is_whole;
+
+    store_put_record(x->store, &x->record);
+    scenario_file_add_warnings(f, &text);
+    (void)stated_warn(&text, f->scenario, run, &x->record);
+    store_put_warnings(x->store, strbuf_str(&text));
+    for (size_t i = 0; i < x->record.count && !text.failed; i++) {
+        const struct row *row = &x->record.rows[i];
+
+        if (!rollback_at(&x->record, i, &rollback))
+            continue;
+        strbuf_clear(&text);
+        rollback_say_cause(&text, &rollback);
+        if (text.len > 0)
+            store_put_cause(x->store, row->canary, row->rollout, strbuf_str(&text));
+    }
+    is_whole = !text.failed;
+    strbuf_release(&text);
+    return is_whole;
+}
+
+static int simulate_run(struct simulation *x, const struct scenario_file *f,
                         const struct scenario_run *run)
 {
+    const struct scenario *s = f->scenario;
     struct canary_result *results = calloc(run->plan.canary_count, sizeof *results);
     struct sink sink;
     ms_t end;
@@ -160,6 +191,8 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
     x->record.info = run->plan.info;
     sink = record_sink(&x->record, x->store != NULL);
     rc = sim_run(x->sim, &run->plan, &run->options, &sink, results, &end);
+    if (rc == 0)
+        rc = idle_faults_try(s, run, &x->record, x->sim);
     if (rc == 0 && !x->record.failed) {
         x->record.info.end_ms = x->record.info.epoch_ms + end;
         if (x->json)
@@ -167,9 +200,9 @@ static int simulate_run(struct simulation *x, const struct scenario *s,
         else
             show_timeline(&x->out, s, run, &x->record, results, x->color);
         add_doubts(x, s, &run->plan, results);
+    }
+    if (rc == 0 && !x->record.failed && !x->out.failed && (!x->store || store_run(x, f, run))) {
         print_run(x);
-        if (x->store)
-            store_put_record(x->store, &x->record);
     } else {
         fputs("coalmine: out of memory\n", stderr);
         rc = -ENOMEM;
@@ -199,12 +232,12 @@ static int simulate_life(struct simulation *x, const char *path, const struct sc
     return rc;
 }
 
-static int simulate_runs(struct simulation *x, const struct scenario *s)
+static int simulate_runs(struct simulation *x, const struct scenario_file *f)
 {
     int rc = EXIT_YES;
 
-    for (uint32_t i = 0; rc == EXIT_YES && i < s->run_count; i++)
-        rc = simulate_run(x, s, &s->runs[i]);
+    for (uint32_t i = 0; rc == EXIT_YES && i < f->scenario->run_count; i++)
+        rc = simulate_run(x, f, &f->scenario->runs[i]);
     return rc;
 }
 
@@ -241,7 +274,7 @@ static int simulate_scenario(struct simulation *x, const char *path)
             add_other_scrape(&talk, x, file.scenario);
         fwrite(strbuf_str(&talk), 1, talk.len, stderr);
         if (rc == 0)
-            rc = simulate_runs(x, file.scenario);
+            rc = simulate_runs(x, &file);
     }
     scenario_file_close(&file);
     strbuf_release(&own);
@@ -303,7 +336,7 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
     for (uint32_t i = 0; rc == 0 && i < file.scenario->canary_count; i++)
         tell_assumed(&file.scenario->canaries[i].readings);
     if (rc == 0)
-        rc = simulate_runs(x, file.scenario);
+        rc = simulate_runs(x, &file);
     scenario_file_close(&file);
     strbuf_release(&talk);
     strbuf_release(&text);

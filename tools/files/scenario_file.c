@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/base/quote.h"
 #include "tools/args/profile.h"
 #include "tools/check/check.h"
 #include "tools/files/manifests.h"
@@ -140,6 +141,21 @@ bool scenario_file_refuse(const struct args *args, struct scenario_checker *chec
         refused = refused || checker->refused;
     }
     return refused;
+}
+
+void scenario_file_add_warnings(const struct scenario_file *f, struct strbuf *out)
+{
+    for (size_t i = 0; i < f->diags.count; i++) {
+        const struct diag *d = &f->diags.items[i];
+
+        if (d->severity != SEVERITY_WARNING)
+            continue;
+        strbuf_adds(out, "warning: ");
+        quote_line(out, d->file);
+        strbuf_addf(out, ":%u: ", d->line);
+        quote_line(out, d->what);
+        strbuf_addc(out, '\n');
+    }
 }
 
 void scenario_file_close(struct scenario_file *f)

@@ -44,6 +44,8 @@ int scenario_file_open(const char *path, const struct scenario_options *options,
  */
 bool scenario_file_refuse(const struct args *args, struct scenario_checker *checker,
                           struct scenario_file *f, struct strbuf *talk);
+/* Append the warnings among the file's findings, a line each. */
+void scenario_file_add_warnings(const struct scenario_file *f, struct strbuf *out);
 void scenario_file_close(struct scenario_file *f);
 /* --profile, --deviate, --comply, --seed and --namespace; false after a usage error. */
 bool scenario_options_of(const struct args *a, struct scenario_options *ret_options);

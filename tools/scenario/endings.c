@@ -125,18 +125,14 @@ static void say_failure(struct strbuf *out, const struct row *row)
         strbuf_addf(out, "webhook %s failed", row->spec->analysis.hooks[row->u.note.index].name);
 }
 
-static void say_rollback(struct strbuf *out, const struct rollback *r)
+void rollback_say_cause(struct strbuf *out, const struct rollback *r)
 {
     const struct trigger *trigger = trigger_of(r->trigger);
 
-    strbuf_adds(out, !trigger || trigger->event == EVENT_PROMO_FAILED ? "failed" : "rolled back");
-    if (!trigger && r->error) {
-        strbuf_adds(out, ": ");
+    if (!trigger && r->error)
         show_message(out, r->error);
-    }
     if (!trigger)
         return;
-    strbuf_adds(out, " because ");
     if (r->failure && r->breach && r->breach < r->failure) {
         say_check(out, r->breach);
         strbuf_adds(out, " and then ");
@@ -147,6 +143,17 @@ static void say_rollback(struct strbuf *out, const struct rollback *r)
         strbuf_addf(out, "webhook %s asked for it", part_hook(r->hook));
     else
         strbuf_adds(out, trigger->words);
+}
+
+static void say_rollback(struct strbuf *out, const struct rollback *r)
+{
+    if (!r->trigger)
+        strbuf_adds(out, r->error ? "failed: " : "failed");
+    else if (is_event(r->trigger, EVENT_PROMO_FAILED))
+        strbuf_adds(out, "failed because ");
+    else
+        strbuf_adds(out, "rolled back because ");
+    rollback_say_cause(out, r);
 }
 
 struct phrases {

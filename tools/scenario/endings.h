@@ -19,6 +19,8 @@ struct rollback {
 
 /* Find the rows that explain a rollback. Returns false unless row `index` ends a failed release. */
 bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback);
+/* Append the cause, such as "a new pod crashed", or nothing if the record gives none. */
+void rollback_say_cause(struct strbuf *out, const struct rollback *r);
 /*
  * Append how the run's releases ended, such as "rolled back because request-duration was 900ms (max
  * 500ms); promoted". Beyond four rollbacks and four other endings, the rest are only counted.

@@ -139,16 +139,26 @@ static bool find_bound(const char *labels, size_t len, double *ret_bound)
     return false;
 }
 
+/* Find the brace that closes the labels, or else `end`. A label's value may contain braces. */
+static const char *end_of_labels(const char *at, const char *end)
+{
+    for (bool is_quoted = false; at < end && (is_quoted || *at != '}'); at++) {
+        if (*at == '"')
+            is_quoted = !is_quoted;
+        else if (*at == '\\' && at + 1 < end)
+            at++;
+    }
+    return at;
+}
+
 /* NAME_bucket{…,le="5"} 12 [time] */
 static int read_exposed(struct buckets *b, uint32_t line, const char *s, size_t len)
 {
-    const char *brace = memchr(s, '{', len), *close = brace;
+    const char *brace = memchr(s, '{', len), *close = brace ? end_of_labels(brace, s + len) : NULL;
     size_t value;
     double bound, count;
     int rc;
 
-    while (close && close < s + len && *close != '}') /* a brace within quotes is rare: not read */
-        close++;
     if (!brace || close == s + len || !part_ends_with(s, (size_t)(brace - s), "_bucket"))
         return 0; /* a line of another series */
     if (!find_bound(brace, (size_t)(close - brace), &bound))

@@ -83,6 +83,14 @@ static int finish(struct points *p, struct samples *ret_samples)
     return 0;
 }
 
+void samples_convert(struct samples *s, double factor)
+{
+    for (size_t i = 0; i < s->count; i++)
+        s->points[i].value = table_convert(s->points[i].value, factor);
+    s->has_units = true;
+    s->choice.factor = factor;
+}
+
 /* ---- tables ---- */
 
 static const struct table_form series_form = {
@@ -94,7 +102,8 @@ static const struct table_form series_form = {
 };
 
 int csv_parse(struct arena *arena, const char *text, size_t len, const char *column,
-              enum table_unit unit, struct samples *ret_samples, struct series_error *reterr_error)
+              enum table_unit unit, double factor, struct samples *ret_samples,
+              struct series_error *reterr_error)
 {
     struct points p = {.arena = arena, .error = reterr_error};
     struct table_form form = series_form;
@@ -104,6 +113,7 @@ int csv_parse(struct arena *arena, const char *text, size_t len, const char *col
 
     form.column = column;
     form.unit = unit;
+    form.factor = factor;
     if (!text_decode(arena, &text, &len))
         return -ENOMEM;
     rc = table_read(&table, arena, &form, text, len, &error);

@@ -75,15 +75,22 @@ bool read_fault(struct loader *l, const struct node *n, struct fault_plan *f)
     field_text(&l->r, node_get(n, "text"), &f->text);
     field_leave(&l->r);
     read_fault_calls(l, node_get(n, "calls"), f);
+    /* To the simulator, a chance of 0 means certain. So choose a call that never comes. */
+    if (node_get(n, "chance") && f->chance_ppm == 0)
+        f->call_from = UINT32_MAX;
     return true;
 }
 
-void add_fault(struct loader *l, struct canary_draft *c, const struct fault_plan *f)
+void add_fault(struct loader *l, struct canary_draft *c, const struct node *n,
+               const struct fault_plan *f)
 {
     struct fault_plan *slot = grow_add(l->arena, &c->faults, sizeof *slot);
 
-    if (slot)
-        *slot = *f;
+    if (!slot)
+        return;
+    *slot = *f;
+    if (!node_get(n, "chance"))
+        state_listed_fault(l, n, "the fault", &c->faults, OMISSION(slot->to_ms, &(ms_t){0}));
 }
 
 void read_faults(struct loader *l, struct canary_draft *c, const struct node *n)
@@ -107,7 +114,7 @@ void read_faults(struct loader *l, struct canary_draft *c, const struct node *n)
                 field_enter(&l->r, "to");
                 field_duration(&l->r, node_get(item, "to"), &f.to_ms);
                 field_leave(&l->r);
-                add_fault(l, c, &f);
+                add_fault(l, c, item, &f);
             }
         }
         field_leave(&l->r);

@@ -111,8 +111,10 @@ static void read_hook_times(struct loader *l, struct hook_draft *h, const struct
         ms_t at;
 
         field_enter(&l->r, m->key);
-        if (field_duration(&l->r, &time, &at) && read_reply(l, m->value, &reply))
+        if (field_duration(&l->r, &time, &at) && read_reply(l, m->value, &reply)) {
             hook_change_at(l, h, at, reply);
+            state_answer(l, m->value, h->name, at, &reply);
+        }
         field_leave(&l->r);
     }
 }

@@ -160,6 +160,17 @@ static void on_suspend(struct loader *l, const struct entry *e, const struct nod
             edit_one(l, e, i, patch, suspend ? "the Canary is suspended" : "the Canary is resumed");
 }
 
+/* State the last change of the timeline as a fault of the pods, unless it is harmless. */
+static void state_pod_fault(struct loader *l, const struct node *n)
+{
+    struct change_plan *changes = l->changes.items;
+    struct change_plan *last = l->changes.count > 0 ? &changes[l->changes.count - 1] : NULL;
+
+    if (last && last->state != SIDE_AUTO && last->state <= SIDE_RESTARTED)
+        state_listed_fault(l, n, "`pods`", &l->changes,
+                           OMISSION(last->kind, &(uint8_t){CHANGE_NOTE}));
+}
+
 static void on_pods(struct loader *l, const struct entry *e, const struct node *n)
 {
     static const char *const names[] = {"primary", "canary", NULL};
@@ -186,12 +197,14 @@ static void on_pods(struct loader *l, const struct entry *e, const struct node *
         uint32_t state;
 
         field_enter(&l->r, names[side]);
-        if (field_choice(&l->r, node_get(n, names[side]), states, "state", &state))
+        if (field_choice(&l->r, node_get(n, names[side]), states, "state", &state)) {
             add_timeline(l, e,
                          (struct change_plan){
                              .kind = side == 0 ? CHANGE_PRIMARY : CHANGE_CANARY,
                              .state = (uint8_t)state,
                              .text = arena_printf(l->arena, "%s: %s", names[side], texts[state])});
+            state_pod_fault(l, n);
+        }
         field_leave(&l->r);
     }
 }
@@ -205,6 +218,7 @@ static void on_gate(struct loader *l, const struct entry *e, const struct node *
         reply = (struct hook_reply){.status = 200, .body = ""};
     if (!field_text(&l->r, n, &name))
         return;
+    state_answer(l, n, name, e->at_ms, &reply);
     for (size_t i = 0; i < l->canaries.count; i++) {
         struct hook_draft *h = concerns(e, i) ? draft_hook(l, draft_at(l, i), name, n) : NULL;
 
@@ -227,6 +241,7 @@ static void on_hook(struct loader *l, const struct entry *e, const struct node *
 
         field_enter(&l->r, m->key);
         if (read_reply(l, m->value, &reply)) {
+            state_answer(l, m->value, m->key, e->at_ms, &reply);
             for (size_t i = 0; i < l->canaries.count; i++) {
                 struct hook_draft *h =
                     concerns(e, i) ? draft_hook(l, draft_at(l, i), m->key, m->value) : NULL;
@@ -291,7 +306,7 @@ static void on_fail(struct loader *l, const struct entry *e, const struct node *
     if (read_fault(l, entry_node, &f)) {
         for (size_t i = 0; i < l->canaries.count; i++)
             if (concerns(e, i))
-                add_fault(l, draft_at(l, i), &f);
+                add_fault(l, draft_at(l, i), entry_node, &f);
         add_timeline(l, e,
                      (struct change_plan){.kind = CHANGE_NOTE,
                                           .text = arena_printf(l->arena, "%s begins to fail",

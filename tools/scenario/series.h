@@ -37,20 +37,25 @@ int series_parse(struct arena *arena, const char *text, size_t len, enum table_u
 
 /* The contents of a file. */
 struct samples {
-    const struct metric_point *points;
+    struct metric_point *points;
     size_t count; /* at least 1 */
     struct table_start start;
     bool has_units;    /* the file states the unit of its values */
     struct table_choice choice;
 };
 
+/* Multiply all values, because the user has stated their unit. */
+void samples_convert(struct samples *s, double factor);
+
 /*
  * A table of times and values (adapters/spreadsheet/table.h): times since the start as seconds or
  * durations, all others relative to the first; an empty value or NaN is a gap. `column` names the
  * column of the values, NULL = the one called value, or the only one. Times must not go back.
+ * A `factor` above 0 converts plain numbers to `unit`, whatever the header says.
  */
 int csv_parse(struct arena *arena, const char *text, size_t len, const char *column,
-              enum table_unit unit, struct samples *ret_samples, struct series_error *reterr_error);
+              enum table_unit unit, double factor, struct samples *ret_samples,
+              struct series_error *reterr_error);
 
 /*
  * The answer of /api/v1/query_range (or query) with one series: times relative to the first sample.

@@ -1,6 +1,7 @@
 /* Pieces of lines that traces and timelines share. */
 #include <string.h>
 
+#include "adapters/base/measured.h"
 #include "adapters/base/quote.h"
 #include "adapters/metrics/builtin.h"
 #include "tools/scenario/show_parts.h"
@@ -62,7 +63,7 @@ void part_value(struct strbuf *out, const struct row *check, double value, bool 
         if (exact)
             strbuf_add_float(out, value);
         else
-            strbuf_add_fixed2(out, value);
+            measured_add(out, value, c->has_bound ? c->bound : 0);
         if (c->metric == METRIC_RATE)
             strbuf_addc(out, '%');
         else if (c->index < an->metric_count && metric_is_mean_duration(&an->metrics[c->index]))

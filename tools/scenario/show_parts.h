@@ -14,7 +14,7 @@ void part_padded(struct strbuf *out, const char *s, size_t width, bool right);
 void part_int(struct strbuf *out, int64_t value, size_t width);
 /*
  * Append a value or a bound, in the unit of the check's metric. The built-in request-duration is
- * cut to whole milliseconds; other numbers get two decimals unless `exact` is set.
+ * cut to whole milliseconds; other numbers are rounded unless `exact` is set.
  */
 void part_value(struct strbuf *out, const struct row *check, double value, bool exact);
 /* Append `before`, and then the row's text, escaped to stay on one line. */

@@ -58,6 +58,15 @@ static int add_row(struct diags *diags, const char *file, const struct table_row
     return 0;
 }
 
+/* Add a warning about the whole file, unless `what` is NULL. */
+static void warn(struct diags *diags, const char *file, const char *what, const char *hint)
+{
+    if (what)
+        diags_add(
+            diags,
+            &(struct diag){.severity = SEVERITY_WARNING, .file = file, .what = what, .hint = hint});
+}
+
 static int read_table(struct arena *arena, struct diags *diags, const char *file, const char *text,
                       size_t len, struct point *points, uint32_t max, uint32_t *ret_count)
 {
@@ -73,6 +82,8 @@ static int read_table(struct arena *arena, struct diags *diags, const char *file
     }
     if (rc != 0)
         return rc;
+    warn(diags, file, table.choice.near_miss, "call the right column \"value\"");
+    warn(diags, file, table.choice.labels, "export their sum");
     for (size_t i = 0; i < table.count && *ret_count < max && rc == 0; i++) {
         if (table.period_s > 0)
             table.rows[i].value /= table.period_s;
