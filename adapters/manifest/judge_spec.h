@@ -21,5 +21,10 @@
 /* Read the judges in `map`, the annotations of a Canary whose spec has been read. */
 void judges_read(struct reader *r, const struct node *map, const struct place *annotations_at,
                  struct spec *spec);
+/*
+ * Find a word NAME=VALUE in a valid judge that its statistical test accepts, but does not read.
+ * Returns NULL if there is none. Otherwise `*ret_readers` lists the tests that read it.
+ */
+const char *judge_unread_option(struct arena *arena, const char *text, const char **ret_readers);
 
 #endif

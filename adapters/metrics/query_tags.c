@@ -14,18 +14,21 @@ struct tag {
     size_t key_len, value_len;
 };
 
+static bool is_status_key(const struct tag *t)
+{
+    return part_is_listed(t->key, t->key_len,
+                          "http.status_class http.status_code status_class status_code "
+                          "response_code status code");
+}
+
 /* Is this a tag that has the same value for the primary and the target? */
 static bool is_shared_key(const struct tag *t)
 {
-    static const char *const keys[] = {"service",           "env",
-                                       "kube_namespace",    "namespace",
-                                       "kube_cluster_name", "cluster_name",
-                                       "kube_app_instance", "kube_container_name",
-                                       "resource_name",     "http.status_code",
-                                       "http.status_class", "http.method",
-                                       "short_image",       NULL};
-
-    return part_is_one_of(t->key, t->key_len, keys);
+    return is_status_key(t) ||
+           part_is_listed(t->key, t->key_len,
+                          "service env kube_namespace namespace kube_cluster_name cluster_name "
+                          "kube_app_instance kube_container_name resource_name http.method "
+                          "short_image");
 }
 
 /* Is the tag's value a pattern such as "web*" or "web-*", which matches web-primary too? */
@@ -207,8 +210,6 @@ static bool has_logic(const struct series *s)
 static bool counts_errors(const struct series *s)
 {
     static const char *const names[] = {"errors", "5xx", NULL};
-    static const char *const keys[] = {"http.status_class", "http.status_code", "status_class",
-                                       "status_code", "response_code", "status", "code", NULL};
     struct tag t;
 
     for (size_t at = 0, len; at < s->name_len; at += len + 1) {
@@ -217,7 +218,7 @@ static bool counts_errors(const struct series *s)
             return true;
     }
     for (const char *at = s->tags; next_tag(&at, &t);)
-        if (t.value && *t.value == '5' && part_is_one_of(t.key, t.key_len, keys))
+        if (t.value && *t.value == '5' && is_status_key(&t))
             return !has_logic(s);
     return false;
 }

@@ -31,6 +31,7 @@ struct check_options {
     bool objects_only;  /* leave scenarios alone: the caller reads them himself */
     bool hands_over;    /* the Canaries' Services will leave the files, so CM727 looks ahead */
     const char *default_ns;    /* of the objects that name none; or NULL */
+    const char *cluster_ns;    /* the only namespace that is read from a cluster; or NULL */
     const char *verb;          /* that reads the files, if it is not `check` */
     struct named_paths *paths; /* what the caller's scenarios have named, or NULL */
     struct check *schemas;     /* use the schemas of this check, which must outlive ours; or NULL */
@@ -115,6 +116,9 @@ bool check_missed_all_canaries(const struct check *c);
 bool check_was_empty(const struct check *c);
 /* Report that as an error, because the file was a pipe. */
 void check_empty_pipe(struct check *c);
+/* Add a finding about an input that was not read. `hint` must live as long as the check. */
+void check_add_unread(struct check *c, enum rule_id rule, const char *file, const char *hint,
+                      const char *what);
 /* A Kustomize patch, before the files: what it brings is not missing in the object it is for. */
 void check_patch(struct check *c, const char *text);
 

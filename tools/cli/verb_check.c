@@ -181,6 +181,7 @@ static bool read_options(const struct args *args, struct check_options *o)
     o->provider = args_get(args, "provider", NULL);
     o->whole_cluster = from_cluster(args) && args_get(args, "namespace", NULL) == NULL;
     o->default_ns = args_get(args, "namespace", NULL);
+    o->cluster_ns = from_cluster(args) ? o->default_ns : NULL;
     o->argo = args_has(args, "argo");
     if (o->argo && from_cluster(args)) {
         usage_error(args, "--argo reads files: pipe in 'kubectl get rollouts,analysistemplates,"
@@ -228,6 +229,10 @@ static int check_inputs(struct check *c, const struct args *args, struct named_p
     check_format_find(args_get(args, "output", "text"), &format);
     if (!inputs_configure(c, args, &config) || (baseline && !read_baseline(c, args, baseline)))
         return EXIT_INPUT;
+    if (!args_has(args, "config") && !args_has(args, "no-config") &&
+        access(".coalmine.yml", F_OK) == 0)
+        check_add_unread(c, CM016, ".coalmine.yml", "move its settings to .coalmine.yaml",
+                         "no command reads a configuration of this name");
     in.exclude = config.exclude;
     if (args->value_count == 0 && !from_cluster(args))
         inputs_find(&in, (const char *const[]){"-"}, 1);

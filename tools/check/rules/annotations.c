@@ -2,6 +2,8 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/words.h"
+#include "adapters/manifest/judge_spec.h"
 #include "adapters/yaml/node.h"
 #include "engine/judge.h"
 #include "tools/check/internal.h"
@@ -90,6 +92,17 @@ static void idle_command(struct check *c, const struct member *m)
     json_free(command);
 }
 
+static void idle_option(struct check *c, const struct member *m)
+{
+    const char *readers = "";
+    const char *word = judge_unread_option(check_scratch(c), m->value->text, &readers);
+
+    if (word)
+        check_find(c, CM221, m->value, path_of(c, m),
+                   check_text(c, "it is an option of %s", readers),
+                   "%.60s has no effect: this statistical test does not read it", word);
+}
+
 /* Report the annotation `m` if it has no effect (CM221). `all` is the Canary's annotations. */
 static void without_effect(struct check *c, const struct canary_view *v, const struct node *all,
                            const struct member *m)
@@ -107,6 +120,8 @@ static void without_effect(struct check *c, const struct canary_view *v, const s
              pace_warm_up_checks(&v->said.spec) == 0)
         idle(c, m, "name your metric of latency after the time, as in \"1m, latency\"",
              "it excuses only request-duration and the metrics that it names");
+    else if (v->unreadable.count == 0 && starts_with(m->key, JUDGE_ANNOTATIONS "."))
+        idle_option(c, m);
     else if (is(m, "route-kind"))
         idle_route_kind(c, v, m);
     else if (is(m, "command") && *text)
@@ -166,6 +181,58 @@ static void broken_window(struct check *c, const struct member *m)
     }
 }
 
+/* Report days without hours that follow hours without days, as in "9-17; Mon-Fri" (CM222). */
+static void days_after_hours(struct check *c, const struct member *m)
+{
+    const char *text = node_text(m->value), *days = text + strcspn(text, ";\r\n");
+    size_t len;
+
+    days += strspn(days, ";\r\n\t ");
+    len = strcspn(days, ";\r\n");
+    if (is_digit(*text) && len >= strlen("Mon") && spelling_day(days, strlen("Mon")) >= 0 &&
+        strcspn(days, "0123456789") >= len)
+        check_find(c, CM222, m->value, path_of(c, m),
+                   "write the days before their hours, as in Mon-Fri 9-17; for all day, write 0-24",
+                   "these are two windows: the hours count on every day, and %.*s is open all day",
+                   (int)(len < 40 ? len : 40), days);
+}
+
+static bool is_inside_another(const struct calendar *calendar, const struct weekly_window *w)
+{
+    const ms_t week_ms = 7 * CALENDAR_DAY_MS;
+
+    for (uint32_t i = 0; i < calendar->window_count; i++) {
+        const struct weekly_window *other = &calendar->windows[i];
+
+        if (other->length_ms > w->length_ms &&
+            (w->from_ms - other->from_ms + week_ms) % week_ms + w->length_ms <= other->length_ms)
+            return true;
+    }
+    return false;
+}
+
+/* Report hours that lie inside a longer window on each of their days (CM222). */
+static void swallowed_window(struct check *c, const struct calendar *calendar,
+                             const struct member *m)
+{
+    const struct weekly_window *w = calendar->windows, *end = w + calendar->window_count;
+
+    while (w < end) {
+        const ms_t from_ms = w->from_ms % CALENDAR_DAY_MS, length_ms = w->length_ms;
+        const int from = (int)(from_ms / CALENDAR_MINUTE_MS),
+                  to = (int)((from_ms + length_ms) % CALENDAR_DAY_MS / CALENDAR_MINUTE_MS);
+        bool is_inside = true;
+
+        for (; w < end && w->from_ms % CALENDAR_DAY_MS == from_ms && w->length_ms == length_ms; w++)
+            is_inside = is_inside && is_inside_another(calendar, w);
+        if (is_inside)
+            check_find(c, CM222, m->value, path_of(c, m),
+                       "take its days out of the longer window, as in Mon-Thu 9-17; Fri 9-12",
+                       "windows add up, so %02d:%02d-%02d:%02d does not shorten the one around it",
+                       from / 60, from % 60, to / 60, to % 60);
+    }
+}
+
 static void misleading_zone(struct check *c, const char *zone, const struct member *m)
 {
     if (strcmp(zone, "EST") == 0 || strcmp(zone, "MST") == 0)
@@ -205,6 +272,8 @@ void rules_annotations(struct check *c, const struct canary_view *v)
             short_window(c, s, m);
             overnight_window(c, s->calendar, m);
             broken_window(c, m);
+            days_after_hours(c, m);
+            swallowed_window(c, s->calendar, m);
             misleading_zone(c, s->calendar->zone.name, m);
         }
     }

@@ -171,6 +171,41 @@ static void wildcard(struct check *c, const struct canary_view *v, const cJSON *
         "mesh");
 }
 
+/* ---- what the Gateway API refuses ---- */
+
+/* Its schema has this limit for a route's hostnames, and for the headers of one match. */
+enum { ROUTE_ITEMS_MAX = 16 };
+
+static bool too_many(struct check *c, const struct canary_view *v, const cJSON *list,
+                     const char *path, const char *what)
+{
+    if (json_count(list) <= ROUTE_ITEMS_MAX)
+        return false;
+    check_find_as(c, SEVERITY_WARNING, CM621, canary_place(v->root, path), path,
+                  "coalmine render prints the route",
+                  "the route would have %zu %s, and the API server takes %d", json_count(list),
+                  what, ROUTE_ITEMS_MAX);
+    return true;
+}
+
+static void route_lists(struct check *c, const struct canary_view *v, const cJSON *spec)
+{
+    const char *path = v->match ? ".spec.analysis.match" : ".spec.service.match";
+    const cJSON *rules = json_get(spec, "rules"), *rule, *match;
+
+    (void)too_many(c, v, json_get(spec, "hostnames"), ".spec.service.hosts", "hosts");
+    cJSON_ArrayForEach(rule, rules)
+    {
+        const cJSON *matches = json_get(rule, "matches");
+
+        cJSON_ArrayForEach(match, matches)
+        {
+            if (too_many(c, v, json_get(match, "headers"), path, "headers in one match"))
+                return;
+        }
+    }
+}
+
 /* ---- the rules ---- */
 
 /*
@@ -183,6 +218,8 @@ static bool is_fine(const struct canary_view *v)
 
     /* A GRPCRoute takes fewer fields than an HTTPRoute. */
     if (node_at(v->metadata, "annotations", "coalmine.dev/route-kind", NULL) != NULL)
+        return false;
+    if (v->features->gateway_refs && json_count(said->service.hosts) > ROUTE_ITEMS_MAX)
         return false;
     return render_is_sure(&v->said) && !json_list_holds(said->service.hosts, "*") &&
            label_problem(said->apex) == NULL && strlen(said->apex) <= LABEL_MAX - SUFFIX_MAX;
@@ -228,6 +265,8 @@ void rules_objects(struct check *c, const struct canary_view *v)
         else if (strcmp(kind, "VirtualService") == 0 &&
                  strncmp(json_str_or(o, "apiVersion", ""), "networking.istio.io/", 20) == 0)
             wildcard(c, v, o);
+        else if (strcmp(kind, "HTTPRoute") == 0 || strcmp(kind, "GRPCRoute") == 0)
+            route_lists(c, v, json_get(o, "spec"));
     }
     json_free(list);
     json_free(object);

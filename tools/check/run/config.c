@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/state.h"
 #include "adapters/router/router.h"
@@ -26,21 +27,32 @@ static const struct check_rule *config_rule(struct check *c, const struct node *
     return rule;
 }
 
-/* Report a misspelt `paths` in an item of `ignore`, which would ignore the rule in every file. */
-static void check_paths_key(struct check *c, const struct node *item, size_t index)
+/* Report the keys that an item of `ignore` does not read. A misspelt `paths` is an error. */
+static void check_keys(struct check *c, const struct node *item, size_t index)
 {
     static const char *const names[] = {"paths", NULL};
 
     for (size_t i = 0; i < node_member_count(item); i++) {
         const struct member *m = &item->u.map.members[i];
 
-        if (nearest_name(m->key, m->key_len, names) || strcmp(m->key, "file") == 0 ||
-            strcmp(m->key, "files") == 0)
+        if (strcmp(m->key, "paths") == 0 && m->value->kind != NODE_LIST)
+            check_find(c, CM016, m->value, check_text(c, ".ignore[%zu].paths", index),
+                       "write a list of globs, such as [legacy/**]",
+                       "paths is not a list, so the rule is ignored in no file");
+        if (part_is_listed(m->key, m->key_len, "id reason paths"))
+            continue;
+        if (!node_get(item, "paths") && (nearest_name(m->key, m->key_len, names) ||
+                                         part_is_listed(m->key, m->key_len, "file files")))
             check_find_as(c, SEVERITY_ERROR, CM016, m->value,
                           check_text(c, ".ignore[%zu].%.40s", index, m->key),
                           "write paths, with a list of globs",
                           "'%.40s' is not a field, so the rule would be ignored in every file",
                           m->key);
+        else
+            check_find_member(c, CM016, m, check_text(c, ".ignore[%zu].%.40s", index, m->key),
+                              "the fields are id, reason and paths",
+                              "'%.40s' is not a field, so it does not limit what is ignored",
+                              m->key);
     }
 }
 
@@ -64,9 +76,9 @@ static void config_ignore(struct check *c, const struct node *list, const char *
             suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules),
                                     check_text(c, "%s", node_text(paths->u.list.items[k])), index,
                                     paths->u.list.items[k]->line, paths->u.list.items[k]->col);
+        check_keys(c, item, i);
         if (paths != NULL)
             continue;
-        check_paths_key(c, item, i);
         suppressions_add_config(c->suppressions, (enum rule_id)(rule - check_rules), NULL, index,
                                 item->line, item->col);
     }
