@@ -102,6 +102,10 @@ test_explain_waits_for_the_second_sample_of_mann_whitney() {
     canary "$steps" 'request-duration: mann-whitney'
     exits 0 "$coalmine" explain c.yaml -o json
     holds '.[0] | .promoted and .tookMs == 9 * 60000' # as the operator does
+    sed -i 's/duration, interval: 1m/duration, interval: 15m/' c.yaml # the deadline comes first, twice
+    "$coalmine" explain c.yaml >"$out" || equals $? 1
+    says 'never promoted'
+    does_not_say ' -3m'
 }
 test_prove_counts_the_check_that_starts_the_load() {
     canary "iterations: 5, $(load '-z 1m -q 10 -c 2')"
@@ -158,7 +162,7 @@ test_tune_advises_only_what_holds_with_scrapes() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
     tune 1 --set analysis.threshold=5
     tells 'only with exact windows'
-    tune 0 --set analysis.threshold=5,12 -o json
+    tune 0 --set analysis.threshold=5,12 --give-up two-percent-errors --give-up slow-3x -o json
     holds '.patch.spec.analysis.threshold == 12'
     sweep --rps 5 --errors 0.5% --set analysis.threshold=12 --scrape-interval 15s --seed 2 -o json
     holds '.cells[0].rollback.p <= 0.01'
