@@ -21,7 +21,7 @@ test_an_included_proxy_serves_only_the_path_of_the_route() {
     app && proxy 'conditions: [{prefix: /api}], services: [{name: web, port: 80}]'
     init 0 && says 'includes: [{name: web}]' && says 'prefix: /api'
     app && proxy 'conditions: [{prefix: /api}], services: [{name: web, port: 80}]}, {services: [{name: web, port: 80}]'
-    init 0 && says "replace only this Service's first route"
+    init 0 && says 'replace only the route for / with' && does_not_say 'prefix: /api'
 }
 test_a_setting_that_changes_nothing_is_no_loss() {
     traefik() { route traefik.io/v1alpha1 IngressRoute "routes: [{match: 'Path(\`/\`)', services: [{name: web, $1}]}]"; }
@@ -100,6 +100,31 @@ test_istio_needs_the_name_of_a_port_that_is_not_http() {
         sed -i 's/targetPort: 8080/targetPort: 50051/' app.yaml
         init 0 && says HTTP/1.1
     done
+}
+
+test_a_path_below_that_of_another_backend_keeps_its_match() {
+    rule() { echo "{matches: [{path: {type: PathPrefix, value: $1}}], backendRefs: [{name: $2, port: 80}]}"; }
+    app && http_route "$(rule /api/auth web), $(rule /api api), {backendRefs: [{name: web, port: 80}]}"
+    init 0 && cp "$out" canary.yaml
+    exits 0 "$coalmine" render -o json canary.yaml app.yaml
+    equals "$(jq -c '[.items[] | select(.kind == "HTTPRoute").spec.rules[].matches[].path.value]' "$out")" '["/api/auth","/"]'
+    app && http_route "$(rule /api web), $(rule /api api)" # the older route wins a tie
+    init 1 && says 'requests for /api would follow the rule for api'
+}
+test_istio_would_prefer_the_rules_that_stay() {
+    rules() { # PREFIX=BACKEND...
+        local rule list=
+        for rule; do list+="{match: [{uri: {prefix: ${rule%=*}}}], route: [{destination: {host: ${rule#*=}}}]},"; done
+        app && virtual_service "hosts: [a.test], gateways: [public], http: [$list]"
+    }
+    rules /api/v2=web /api=legacy
+    init 1 && says 'requests for /api/v2 would follow the rule for legacy' && does_not_say 'Initialized, delete'
+    init 0 --provider kubernetes
+    rules /api/auth=web /api=legacy /=web
+    init 1 && says 'requests for /api/auth would follow'
+    rules /api/v2=legacy /api=web && init 0
+    rules /shop=web /api=legacy && init 0
+    rules /api=web /=legacy && init 0 # a catch-all comes last in any case
 }
 
 run_cases

@@ -29,6 +29,8 @@ route() {
     route tail /cart 20 2:0.1:39 && route tail /report 0.14 2:0.1:3000
     route quiet /cart 20 2:0.1:39 && route quiet /pay 0.3 2:0.1:39
     more=',cluster="eu"' route clusters /cart 20 2:0.1:39 && more=',cluster="us"' route clusters /cart 40 2:0.1:39
+    more=',cluster="eu"' route store /cart 20 2:0.1:39
+    route timers /cart 20 2:0.1:39 && route timers /cart 20 2:0.1:390 | sed -n 's/^http_request_seconds/checkout_time/p'
     route outage /cart 20 60:0.1:39 30:20:200
     route monday /cart 20 200:0.1:39 163:3:39
     route refusing /cart 20 60:0.1:39:1 30:0.1:39:30
@@ -163,6 +165,40 @@ test_the_clusters_of_the_canary_count_unless_an_option_names_another() {
     init 0 clusters --metrics-label cluster=us
     says '40 requests a second'
     equals "$(grep -o 'only.cluster=[a-z]*' "$out")" only.cluster=us
+}
+test_only_an_option_adds_a_cluster_and_another_server_is_a_warning() {
+    canary '' --metrics-server http://127.0.0.1:1
+    init 0 store
+    diff deploy/canary.yaml "$out"
+    init 1 store --metrics-label cluster=eu
+    says 'warning: the Canary now selects cluster="eu", but names another server'
+    cp "$out" deploy/canary.yaml
+    init 0 store --metrics-label cluster=eu
+    init 0 store
+    says only.cluster=eu
+    canary '' --metrics-server "http://$address/"
+    init 0 store --metrics-label cluster=eu
+    says only.cluster=eu
+}
+test_the_duration_of_the_team_is_measured_while_it_has_series() {
+    canary ''
+    sed -i 's/duration=http_request_seconds/duration=checkout_time unit=s/' deploy/canary.yaml
+    init 0 timers
+    grep 'duration=checkout_time unit=s' "$out"
+    says 'request-mean-duration max: 80 → 800' # ten times as slow as the other one
+    init 0 quiet
+    grep duration=http_request_seconds "$out"
+}
+test_a_template_of_the_team_keeps_its_query() {
+    canary '' --metrics-server "http://$address"
+    echo "--- {apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: web-success-rate},
+      spec: {provider: {type: prometheus, address: 'http://127.0.0.1:1'}, query: 'min(paid{pod=~\"{{ pods }}\"})'}}" >>deploy/canary.yaml
+    init 0 quiet --queries
+    says 'min(paid{'
+    equals "$(grep -c 'name: web-success-rate-2$' "$out") $(grep -cw 127.0.0.1:1 "$out")" '2 1'
+    cp "$out" deploy/canary.yaml
+    init 0 quiet
+    diff deploy/canary.yaml "$out"
 }
 test_a_change_to_in_place_mode_measures_the_primary() {
     canary ''

@@ -91,10 +91,12 @@ void former_read(struct app *app)
     if (!app->filters && refit_has_queries(app->former))
         read_query(app);
     for (struct series_filter **f = &app->filters; *f;)
-        if (is_replaced(app, *f))
+        if (is_replaced(app, *f)) {
             *f = (*f)->next;
-        else
+            app->replaces_filter = true;
+        } else {
             f = &(*f)->next;
+        }
 }
 
 bool former_reads(const struct app *app, const struct requests *r)

@@ -44,6 +44,23 @@ static bool is_drained(const struct route_rule *rule, const struct route_backend
     return text_is(node_scalar(node_get(entry, "weight")), "0");
 }
 
+const char *route_only_prefix(const struct node *rule)
+{
+    const struct node *conditions = node_get(rule, "conditions");
+
+    if (node_length(conditions) == 0)
+        return "/";
+    return node_length(conditions) == 1 ? text_of(node_item(conditions, 0), "prefix") : NULL;
+}
+
+/* Is this Contour rule a shorter prefix of the paths of `other`? The Canary replaces one rule. */
+static bool is_wider(const struct node *rule, const struct node *other)
+{
+    const char *prefix = route_only_prefix(rule), *others = route_only_prefix(other);
+
+    return prefix && text_starts(others, prefix) && !text_is(others, prefix);
+}
+
 static void meet_rule(struct route *r, const struct route_rule *rule, const struct object *service)
 {
     const size_t before = r->rule_count;
@@ -63,8 +80,13 @@ static void meet_rule(struct route *r, const struct route_rule *rule, const stru
             r->is_tcp = rule->is_tcp;
             r->is_default = rule->is_default;
         }
-        if (r->rule_count == 0 || r->rules[r->rule_count - 1] != rule->node)
+        if (r->rule_count == before)
             r->rules[r->rule_count++] = rule->node;
+        if (r->kind == ROUTE_CONTOUR && is_wider(rule->node, r->rules[0])) {
+            r->rules[before] = r->rules[0];
+            r->rules[0] = rule->node;
+            r->backend = to->node;
+        }
     }
     r->splits |= leads_elsewhere && r->rule_count > before;
     r->has_other_rule |= r->rule_count == before;
@@ -189,6 +211,8 @@ static bool matches_everything(const cJSON *entry)
 
 /*
  * Set `match` of spec.service to the matches of all rules, unless one of them takes every request.
+ * An HTTPRoute keeps several matches even then, because /api/auth wins against the /api of another
+ * backend, and / does not.
  */
 static void add_matches(cJSON *service, const struct route *r, const struct route_rule *rule)
 {
@@ -203,11 +227,13 @@ static void add_matches(cJSON *service, const struct route *r, const struct rout
             cJSON *entry =
                 r->kind == ROUTE_ISTIO && m->node ? node_to_json(m->node) : gateway_match(m);
 
+            if (r->kind == ROUTE_HTTP && json_is_empty(entry))
+                json_set(entry, "uri", condition("prefix", "/"));
             everything = everything || matches_everything(entry);
             cJSON_AddItemToArray(entries, entry);
         }
     }
-    if (everything)
+    if (everything && (r->kind != ROUTE_HTTP || cJSON_GetArraySize(entries) == 1))
         json_free(entries);
     else
         json_set(service, "match", entries);
@@ -401,16 +427,6 @@ static void add_name(struct strbuf *list, const char *name)
     strbuf_addf(list, "%s%s", list->len > 0 ? ", " : "", name);
 }
 
-/* Return the path prefix of a Contour rule, or NULL if the rule has any other condition. */
-static const char *only_prefix(const struct node *rule)
-{
-    const struct node *conditions = node_get(rule, "conditions");
-
-    if (node_length(conditions) == 0)
-        return "/";
-    return node_length(conditions) == 1 ? text_of(node_item(conditions, 0), "prefix") : NULL;
-}
-
 /* Does this setting of a rule or backend only say what the operator's route does anyway? */
 static bool changes_nothing(const struct member *m, const char *scheme)
 {
@@ -438,7 +454,7 @@ void route_add_dropped(const struct route *r, const struct route *model, const c
     }
     if (r->kind != ROUTE_CONTOUR) /* Traefik's rule stays, but an include replaces Contour's */
         return;
-    if (!text_is(only_prefix(rule), only_prefix(model->rules[0])))
+    if (!text_is(route_only_prefix(rule), route_only_prefix(model->rules[0])))
         add_name(out, "conditions");
     if (node_length(node_get(rule, "services")) > 1)
         add_name(out, "other services");

@@ -12,7 +12,8 @@ struct route {
     enum route_kind kind;
     const char *provider;                      /* that can split its traffic, or NULL */
     const struct node *parents;                /* its gateways, as a list; or NULL */
-    const struct node *rules[ROUTE_RULES_MAX]; /* those that lead to the Service */
+    const struct node
+        *rules[ROUTE_RULES_MAX]; /* those that lead to the Service; Contour's widest first */
     size_t rule_count;
     bool is_tcp, is_default;    /* as the first of them is: see struct route_rule */
     const struct node *backend; /* where the first of them names the Service */
@@ -51,6 +52,8 @@ void route_losses_release(struct route_losses *lost);
  * Returns false, and appends nothing, if the rules differ in these filters.
  */
 bool route_filters(const struct route *r, struct strbuf *out);
+/* Return the path prefix of a Contour rule, or NULL if the rule has any other condition. */
+const char *route_only_prefix(const struct node *rule);
 /* Give spec.service the path prefix of this HTTPProxy, if it has one. */
 void route_add_prefix(cJSON *service, const struct route *r);
 /*
