@@ -83,7 +83,7 @@ test_init_names_its_mode_as_the_page_that_chooses_one() {
     local words mode app=$root/docs/guides/shop
     while IFS='|' read -r words mode; do
         exits 0 bash -c "cd '$app' && coalmine init app.yaml $words"
-        says ": $mode ("
+        grep -E ": ${mode}[.,]" "$err"
         head -n 12 "$root/docs/start/choose.md" | grep -qiF "**$mode**"
     done <<END
 |copy mode with replica-based steps

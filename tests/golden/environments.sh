@@ -206,7 +206,7 @@ test_an_overlay_that_patches_other_objects_is_read() {
     overlay 0 'patches: [{patch: "{kind: Service, metadata: {name: cart}}"}]'
     says 'Leave the base and other shared files alone'
     says 'patch these out in the layer'
-    ! sed -n '/^Follow these steps/,$p' "$err" | grep 'base/' || fail 'the steps name a file of the base'
+    ! sed -n '/^Next, in this order/,$p' "$err" | grep 'base/' || fail 'the steps name a file of the base'
 }
 test_a_route_with_another_name_leaves_in_the_layer() {
     overlay 0 'namespace: shop'

@@ -138,7 +138,7 @@ run 0 init --in-place app.yaml && names_configs && says 'in-place: "true"' 'step
 run 0 init --in-place tier.yaml
 echo '{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: {minReplicas: 2, maxReplicas: 10,
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}}}' >scaler.yaml
-run 0 init --in-place app.yaml scaler.yaml && says 'stepWeights: \[10, 25, 50\]' 'with 2 pods, the smallest step has 50%'
+run 0 init --in-place app.yaml scaler.yaml && says 'stepWeights: \[10, 25, 50\]' 'with 2 pods, at least 50%'
 for name in plain worker istio gateway nginx linkerd; do
     run 0 init --in-place "$apps/$name.yaml" && says 'provider: kubernetes' && never_says "$about_the_copy"
     "$coalmine" init --in-place "$apps/$name.yaml" >canary.yaml 2>advice

@@ -57,7 +57,7 @@ expect 0 'address: http://thanos:9090' gateway.yaml --queries --metrics-server h
 expect 0 'metricsServer: http://thanos:9090' gateway.yaml --metrics-server http://thanos:9090
 expect 2 'is not an address' plain.yaml --metrics-server thanos:9090
 expect 2 "--prometheus: 'thanos' is not an address" plain.yaml --prometheus thanos
-expect 4 'cannot ask Prometheus' plain.yaml --prometheus "http://127.0.0.1:$(../../cluster/free_port)"
+expect 4 '/api/v1/query_range": dial tcp' plain.yaml --prometheus "http://127.0.0.1:$(../../cluster/free_port)"
 ! grep -E '^ *(address|metricsServer|url):' "$work"/*.yaml || fail 'an address that nobody gave'
 
 # A Canary that judges no answer says so right below the first line.
@@ -95,7 +95,7 @@ cp plain.yaml "$work/chart/templates/"
 expect 3 "helm template RELEASE $work/chart | coalmine init -" "$work/chart"
 { echo '---' && cat tangled.yaml; } | sed 's|^---$|&\n# Source: shop/templates/all.yaml|' >"$work/rendered"
 said=$("$coalmine" init - --name web <"$work/rendered" 2>&1 >/dev/null)
-[[ $said == *$'\nshop/templates/all.yaml: warning: .spec.selector'*'Prepare the chart'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
+[[ $said == *$'\nshop/templates/all.yaml: warning: .spec.selector'*'prepare the chart'* && $said != *$'\n-:'* ]] || fail "a chart: $said"
 { echo '# Source: shop/templates/all.yaml' && cat plain.yaml; } >"$work/rendered"
 expect 0 'With Helm 4, add --force-conflicts' "$work/rendered"
 if PATH=$helm:$PATH command -v helm >/dev/null; then # Helm renders the result to the Canary of the plain files
@@ -177,7 +177,7 @@ expect 3 'coalmine convert' ../../../docs/migrate/rollout.yaml
 for image in a:latest/1 a/1 host:5000_a/1 a:1/0 host:5000_a:latest-1/0 a:latest@sha256:0f/0; do
     odd Deployment && sed -i "s|image: a|image: '$(tr _ / <<<"${image%/*}")'|" "$work/odd.yaml"
     said=$("$coalmine" init "$work/odd.yaml" 2>&1) || fail "$image: $said"
-    [ "$(grep -c 'note: .*pulls the rejected build' <<<"$said")" = "${image#*/}" ] || fail "$image: $said"
+    [ "$(grep -c '^  ! .*pulls the rejected build' <<<"$said")" = "${image#*/}" ] || fail "$image: $said"
 done
 expect 0 'despite maxSurge: 0' "$work/single.yaml"
 expect 0 'despite maxSurge: 0' "$work/single.yaml" --in-place
@@ -209,6 +209,6 @@ cluster=$!
 while kill -0 $cluster && [ ! -s "$work/url" ]; do sleep 0.1; done
 KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster prod/web 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "from a cluster: $(cat "$work/said")"
 KUBECONFIG=$work/kubeconfig "$coalmine" init --cluster web.prod 2>"$work/said" | diff -u "$work/plain.yaml" - || fail "web.prod: $(cat "$work/said")"
-expect 0 'Wrote a Canary for Deployment prod/web:' plain.yaml --name web.prod
+expect 0 'Wrote a Canary for prod/web:' plain.yaml --name web.prod
 expect 3 'no Deployment in namespace default' --kubeconfig "$work/kubeconfig" web
 exit $failed

@@ -73,10 +73,10 @@ test_explain_waits_once_for_each_side_in_copy_mode() {
 test_init_counts_the_waves_of_pods() {
     application 0 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually 5m; at most 27m'
+    says 'usually takes 5m; at most 27m'
     application 120 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually 10m; at most 35m'
+    says 'usually takes 10m; at most 35m'
     says 'stepWeights: [10, 25, 50]'
     canary "$in_place" kubernetes '10, 25, 50' >>app.yaml
     operator_takes 7

@@ -59,7 +59,7 @@ test_in_place_mode_counts_no_database() {
     fits_its_own_traffic --in-place
     audits_its_own_traffic
     exits 0 "$coalmine" metric --canary canary.yaml --prometheus "http://$address" request-success-rate
-    says 'value    100%'
+    says '  100%, '
 }
 
 test_traefik_counts_no_service_with_a_longer_name() {
@@ -99,7 +99,7 @@ test_nginx_counts_no_other_backend() {
         fits_its_own_traffic $form
         audits_its_own_traffic
         exits 1 "$coalmine" metric --canary canary.yaml --prometheus "http://$address"
-        says 'value    80'
+        says '  80'
     done
 }
 

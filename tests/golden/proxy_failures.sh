@@ -134,7 +134,7 @@ test_init_warns_of_hangs_and_of_grpc() {
     init hang
     says 'warning: 50% of the requests have code="499"'
     init few
-    says 'note: 0.1% of the requests have code="499"'
+    grep '^  ! .*: 0.1% of the requests have code="499"' "$err"
     init mesh
     says 'They may be timeouts or hangs, and they count as failures'
     for name in http grpc; do
@@ -177,7 +177,7 @@ test_only_the_good_grpc_codes_succeed_in_any_spelling() {
 test_an_infinite_latency_fails() {
     canary infinite istio "$(duration 500)" 'http_seconds_count percentile=mean'
     exits 1 metric
-    says 'verdict  fails'
+    says '✗ request-'
 }
 
 test_linkerd_finds_a_daemonset() {

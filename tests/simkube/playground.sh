@@ -75,7 +75,7 @@ grep -qx 'Last check: request-duration was 900ms, must be at most 500ms' answer 
 ! grep -qE 'histogram_quantile|request-success-rate|--record' answer || fail "why says too much: $(cat answer)"
 curl -fsS -o canary.json "$api/apis/flagger.app/v1beta1/namespaces/default/canaries/shop"
 bash -c "$(sed -n "s|^hint: .* run: ||; s|FILE|canary.json|; s|URL|$api/prometheus|p" answer)" >query 2>&1 || true
-grep -q '^query .*histogram_quantile' query || fail "the hint of why shows no query: $(cat answer query)"
+grep -q '^  query .*histogram_quantile' query || fail "the hint of why shows no query: $(cat answer query)"
 for typed in 'why other/shop' 'why shp' 'status other/shop' 'status default/shp' 'abort default/shp'; do
     # shellcheck disable=SC2086 # a command and its argument
     ! coalmine $typed --kubeconfig "$kubeconfig" 2>answer || fail "$typed succeeds"

@@ -167,7 +167,7 @@ says 'a refusal names the options' 4 '--metrics-header sends' "${audit[@]}" --re
 says 'a header gets through' 0 'none needed' "${audit[@]}" "${login[@]}"
 says 'also for init' 0 'kind: Canary' init app.yaml -n shop --prometheus "$address" "${login[@]}"
 asked=(metric --canary canary.yaml --at "$(date -u -d "@$((end - 36200))" +%FT%TZ)" --metrics-server "$address" "${login[@]}")
-says 'also for one metric' 0 'verdict passes' "${asked[@]}"
+says 'also for one metric' 0 '✓ ' "${asked[@]}"
 sed -i "s|^spec:|&\n  metricsServer: $address|" canary.yaml
 says "but not to a Canary's address" 4 'Unauthorized' "${asked[@]}"
 says 'a header needs a value' 2 'expected NAME:VALUE' "${audit[@]}" --metrics-header X-Scope-OrgID

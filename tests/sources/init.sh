@@ -188,7 +188,7 @@ init flask --queries --metrics-server http://thanos:9090 && says 'address: http:
 finds_nothing() {
     says "$1"
     says 'metrics: []'
-    sed '/^Before you apply/q' "$dir/said" | grep -q '^warning: this Canary has no metric or test for errors' || fail "$name: no warning in: $(cat "$dir/said")"
+    sed '/^  Steps/q' "$dir/said" | grep -q '^warning: this Canary has no metric or test for errors' || fail "$name: no warning in: $(cat "$dir/said")"
 }
 init absent && finds_nothing 'no series of the pods absent-* in namespace shop'
 init podless && finds_nothing 'http_requests_total{service="podless"} has no label for the pod'

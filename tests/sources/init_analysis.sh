@@ -47,7 +47,7 @@ sweeps() {
         jq -c '.cells[0] | {stopped: .rollback.p, minutes: ((.durationSeconds.median // 0) / 60)}' >"$dir/swept"
     { [ -s "$dir/swept" ] && jq -e "$3" "$dir/swept" >/dev/null; } || fail "$name at $1 a second, $2 errors: $(cat "$dir/swept" "$dir/noted") is not $3"
 }
-usual_minutes() { sed -n 's/.*usually \([0-9]*\)m;.*/\1/p' "$dir/said"; }
+usual_minutes() { sed -n 's/.*usually takes \([0-9]*\)m;.*/\1/p' "$dir/said"; }
 
 for way in '' --in-place; do
     for service in small:0.5 medium:5 busy:50; do

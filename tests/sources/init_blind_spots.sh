@@ -97,7 +97,7 @@ test_a_counted_failure_does_not_show_that_panics_count() {
     does_not_say warning
     init 0 provoked
     does_not_say 'no failure was ever counted'
-    grep 'cannot see  uncounted panics, .*a rarely used route, full load, harm to other services' "$err"
+    grep 'Misses      uncounted panics, hangs, wrong content, slow leaks, rare routes' "$err"
 }
 test_a_pod_that_is_scraped_twice_is_a_warning() {
     for app in twice replicated; do

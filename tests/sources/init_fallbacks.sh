@@ -106,7 +106,7 @@ test_probes_alone_get_a_warning_and_no_promise() {
     init 1 idle
     says 'they may be all that it counts'
     says 'any version may get through'
-    does_not_say 'stops '
+    does_not_say 'Stops '
 }
 test_a_promise_is_about_the_errors_of_users() {
     init 0 half --save-series series.yaml

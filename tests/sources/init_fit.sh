@@ -91,8 +91,8 @@ test_office_hours_get_the_canary_of_their_days() {
     says 'coalmine promote shop/office'
     does_not_say 'coalmine.dev/window'
     # 100 requests at each of 20, 33 and 50 % of 0.05 a second
-    says 'at night    a release takes about 6h'
-    says 'weekend     a release takes about 6h'
+    says 'At night    a release takes about 6h'
+    says 'Weekend     a release takes about 6h'
     sweeps '.rollback.p <= 0.02 and (.durationSeconds.median / 3600 | round) == 6' --rps 0.05 --error-rate 0.001
     exits 0 "$coalmine" prove canary.yaml app.yaml --max-weight 50 --mishaps 0
     says 'Not covered: a quick revert'
@@ -102,7 +102,7 @@ test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
     init closed
     says 'max-wait=24h'
     says 'ends in the morning'
-    says 'weekend     too few requests'
+    says 'Weekend     too few requests'
 }
 
 test_one_day_of_a_scanner_is_not_ordinary() {
@@ -121,7 +121,7 @@ test_many_4xx_every_other_day_are_ordinary() {
 test_mostly_4xx_allow_no_bound() {
     init lost
     says 'no bound is safely above the 80%'
-    says 'cannot see  4xx, '
+    says 'Misses      4xx, '
     does_not_say request-4xx-rate
 }
 

@@ -97,7 +97,7 @@ test_the_bound_is_twice_the_mean_and_at_least_10_ms_more() {
     says 'coalmine.dev/judge.request-mean-duration: threshold gather=100'
     says 'coalmine.dev/warm-up: 1m '
     exits 0 "$coalmine" metric request-mean-duration --canary canary.yaml "${server_options[@]}"
-    grep -qE '^value +(205\.99|206)' "$out"
+    grep -qE 'duration +(205\.99|206)' "$out"
     init quick pods
     equals "$(bound_of request-mean-duration)" 15
 }
@@ -147,7 +147,7 @@ test_the_summary_has_the_time_of_the_warm_up() {
     local mode usual more warm
     for mode in "${modes[@]}"; do
         init quick "$mode" --save-series series.yaml
-        usual=$(minutes '.*usually \([0-9hm]*\);.*') more=$(minutes '.*up to \([0-9hm]*\) longer.*')
+        usual=$(minutes '.*usually takes \([0-9hm]*\);.*') more=$(minutes '.*up to \([0-9hm]*\) longer.*')
         warm=$("$coalmine" sweep canary.yaml app.yaml series.yaml --runs 20 --error-rate 0 -o json | jq '.cells[0].durationSeconds.median / 60')
         [ "$warm" -le "$usual" ]
         sweeps ".rollback.p == 0 and (.durationSeconds.p90 / 60 | . > $warm and . <= $warm + $more)" \

@@ -79,7 +79,7 @@ test_init_refuses_the_counters_of_several_workers() {
     init 1 gunicorn
     says 'the counter resets all the time'
     says 'multiprocess mode'
-    does_not_say 'stops '
+    does_not_say 'Stops '
 }
 test_an_older_canary_keeps_its_queries_and_audit_says_what_it_misses() {
     init 0 aiohttp

@@ -42,11 +42,11 @@ ask() {
     echo "$got"
     failed=1
 }
-ask 'a built-in check that the Canary does not have' 0 'value    97%' request-success-rate
+ask 'a built-in check that the Canary does not have' 0 '✓ request-success-rate  97%' request-success-rate
 ask 'what was measured is told with its window' 0 'window   1m, from 20' request-success-rate
 ask 'a built-in check without series' 1 'no values found' request-duration
 ask 'a name that is nearly one' 2 "did you mean errors?" erors
-ask 'a watch counts what a rollback counts' 1 'failed   1 of 5 checks that roll back' --checks 1 --watch request-duration
+ask 'a watch counts what a rollback counts' 1 'Failed checks: 1 of the 5 that roll back' --checks 1 --watch request-duration
 template 'type: prometheus' "$good"
 cat "$dir/template.yaml" - "$dir/canary.yaml" >"$dir/all.yaml" <<<---
 [ "$("$coalmine" metric "$dir/all.yaml" --canary "$dir/all.yaml" -o json | wc -l)" = 1 ] || { echo "FAILED a file named twice is asked twice"; failed=1; }

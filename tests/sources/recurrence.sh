@@ -90,7 +90,7 @@ comments() { sed -n 's/^# //p' "$out" | tr '\n' ' '; }
 
 test_init_writes_the_same_canary_after_an_incident() {
     init 0 calm
-    does_not_say 'left out'
+    does_not_say 'bad periods that do not recur'
     sed s/calm/outage/ canary.yaml >expected.yaml
     init 0 outage --save-series series.yaml
     diff expected.yaml canary.yaml
@@ -102,7 +102,7 @@ test_init_writes_the_same_canary_after_an_incident() {
 test_init_keeps_the_bound_of_a_mean() {
     init 0 mean
     says 'or 3 times the latency'
-    says 'left out'
+    says 'Left out'
 }
 test_init_warns_during_an_incident() {
     init 1 ongoing
@@ -125,13 +125,13 @@ test_a_week_tells_incidents_from_habits() {
     mv canary.yaml calm.yaml
     for name in relapse long; do
         init 0 $name
-        says 'left out'
-        does_not_say 'the bounds come from'
+        says 'Left out'
+        does_not_say 'only the last'
         diff <(grep thresholdRange calm.yaml) <(grep thresholdRange canary.yaml)
     done
     for name in weekdays changed; do # a peak that had its last day before the weekend; and slower for 30 hours
         init 0 $name
-        does_not_say 'left out'
+        does_not_say 'bad periods that do not recur'
         ask 0 audit --max-false-rollbacks 2% --since 7d
     done
 }
@@ -142,7 +142,7 @@ test_tune_follows_a_change_that_lasts() {
 }
 test_init_names_a_history_of_less_than_a_week() {
     init 0 calm
-    says 'the bounds come from the last 3 days; refit after a week'
+    says 'only the last 3 days; refit after a week'
     mv canary.yaml calm.yaml
     port=$("$root/tests/cluster/free_port")
     RANGE_MAX=100000 perl "$root/tests/sources/strict.pl" "$port" "$address" &
@@ -150,13 +150,13 @@ test_init_names_a_history_of_less_than_a_week() {
     address=http://127.0.0.1:$port
     exits 0 curl -fs --noproxy '*' --retry 20 --retry-delay 1 --retry-all-errors "$address/-/ready"
     init 0 calm
-    says 'the bounds come from the last 24h, because Prometheus refused a longer query'
+    says 'only the last 24h, because Prometheus refused a longer query'
     says 'the range is too long'
     diff calm.yaml canary.yaml
 }
 test_init_allows_for_a_daily_peak_but_not_for_the_incident_beside_it() {
     init 0 daily
-    does_not_say 'left out'
+    does_not_say 'bad periods that do not recur'
     sed s/daily/both/ canary.yaml >expected.yaml
     ask 0 audit --max-false-rollbacks 2%
     init 0 both

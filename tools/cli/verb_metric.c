@@ -1,8 +1,10 @@
 /* coalmine metric — what a metric answers now, and what a check would make of it. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "adapters/flight/why.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/types.h"
@@ -16,12 +18,13 @@
 #include "adapters/base/time.h"
 #include "tools/cli/verbs.h"
 #include "tools/client/metric_ask.h"
+#include "tools/client/status_words.h"
 #include "tools/files/named_canary.h"
+#include "tools/init/prometheus.h"
 #include "tools/init/store_warnings.h"
 #include "tools/init/unseen.h"
 #include "engine/duration.h"
 #include "engine/num.h"
-#include "engine/text.h"
 
 #define METRICS_MAX 64
 
@@ -33,6 +36,7 @@ struct metric_job {
     struct asking asking;
     const struct metric_spec *metrics[METRICS_MAX]; /* to be asked */
     size_t count;
+    bool is_named; /* the arguments have chosen the metrics */
     int64_t checks, failed;
 };
 
@@ -207,7 +211,8 @@ static int choose_metrics(struct metric_job *j)
         if (strcmp(document_kind(&j->files.items[i]), "MetricTemplate") == 0)
             choose_template(j, &j->files.items[i]);
     }
-    if (j->count > 0)
+    j->is_named = j->count > 0;
+    if (j->is_named)
         return EXIT_YES;
     for (uint32_t i = 0; i < a->metric_count; i++)
         choose(j, &a->metrics[i]);
@@ -220,29 +225,6 @@ static int choose_metrics(struct metric_job *j)
 
 /* ---- what is said ---- */
 
-static const char *number(struct arena *arena, double value)
-{
-    char bytes[64];
-    struct text t;
-
-    text_init(&t, bytes, sizeof bytes);
-    text_add_float(&t, value);
-    return arena_strdup(arena, bytes);
-}
-
-/* Describe the metric's bounds, such as "at least 99%", "at most 500ms" or "between 1 and 2". */
-static const char *bounds_text(struct arena *arena, const struct asked *q, const char *unit)
-{
-    const struct threshold_range *b = &q->bounds;
-    const char *min = number(arena, b->min), *max = number(arena, b->max);
-
-    if (b->has_min && b->has_max)
-        return arena_printf(arena, "between %s%s and %s%s", min, unit, max, unit);
-    if (b->has_min)
-        return arena_printf(arena, "at least %s%s", min, unit);
-    return b->has_max ? arena_printf(arena, "at most %s%s", max, unit) : "none";
-}
-
 static const char *unit_of(const struct metric_spec *m)
 {
     if (m->template_name || (m->query && *m->query && m->query != m->series))
@@ -250,29 +232,54 @@ static const char *unit_of(const struct metric_spec *m)
     return metric_is_any_duration(m) ? "ms" : "%";
 }
 
-static const char *verdict_text(const struct asked *q)
+static bool is_within(const struct threshold_range *b, double value)
 {
-    static const char *const texts[] = {
-        [ASKED_PASSES] = "passes",
-        [ASKED_FAILS] = "fails: the value is beyond its bounds",
-        [ASKED_NO_VALUE] = "fails: there is no value",
-        [ASKED_FAILED] = "unknown: the source cannot be read",
-        [ASKED_NOBODY] = "unknown: nobody could be asked",
-    };
-
-    return texts[q->verdict];
+    return (!b->has_min || value >= b->min) && (!b->has_max || value <= b->max);
 }
 
-/*
- * Print why there is no value. The text is escaped, so that a server cannot control the terminal.
- */
-static void print_why(const char *text)
+/* Round the value to the nearest short number, unless that would have another verdict. */
+static double rounded_value(const struct asked *q)
 {
-    struct strbuf b = STRBUF_INIT;
+    const double down = why_round(q->value, true), up = why_round(q->value, false);
+    const double nearest = q->value - down < up - q->value ? down : up;
 
-    quote_line(&b, text);
-    printf("value    none: %s\n", strbuf_str(&b));
-    strbuf_release(&b);
+    return is_within(&q->bounds, nearest) == is_within(&q->bounds, q->value) ? nearest : q->value;
+}
+
+/* Append the value and the bounds as `status` does. It rounds a failing value away from them. */
+static void add_value(struct strbuf *line, const struct asked *q)
+{
+    const struct threshold_range *b = &q->bounds;
+    cJSON *check = build_object("unit", build_str(unit_of(q->metric)), "value",
+                                cJSON_CreateNumber(rounded_value(q)), "min",
+                                b->has_min ? cJSON_CreateNumber(b->min) : NULL, "max",
+                                b->has_max ? cJSON_CreateNumber(b->max) : NULL, NULL);
+
+    strbuf_adds(line, isnan(q->value) ? "NaN" : "");
+    status_add_value(line, "", check);
+    strbuf_adds(line, b->has_min || b->has_max ? "" : ", and the Canary has no bound for it");
+    json_free(check);
+}
+
+/* Print a metric's verdict. A server's text is escaped, so that it cannot control the terminal. */
+static void print_verdict(struct arena *arena, const struct asked *q, int name_columns)
+{
+    static const char *const lacks[] = {[ASKED_NO_VALUE] = "has no value: ",
+                                        [ASKED_FAILED] = "cannot be read: ",
+                                        [ASKED_NOBODY] = "cannot be queried: "};
+    const bool passes = q->verdict == ASKED_PASSES, has_color = color_wanted(stdout);
+    const char *color = passes ? STATUS_GREEN : STATUS_RED;
+    struct strbuf result = STRBUF_INIT;
+
+    if (q->verdict <= ASKED_FAILS) {
+        add_value(&result, q);
+    } else {
+        strbuf_adds(&result, lacks[q->verdict]);
+        quote_line(&result, prometheus_without_query(arena, q->text));
+    }
+    printf("%s%s %-*s  %s%s\n", has_color ? color : "", passes ? "✓" : "✗", name_columns,
+           q->metric->name, strbuf_str(&result), has_color ? STATUS_PLAIN : "");
+    strbuf_release(&result);
 }
 
 /*
@@ -296,14 +303,14 @@ static void print_window(const struct asked *q)
     kube_time_format(from, q->from_ms);
     kube_time_format(to, q->to_ms);
     if (q->to_ms == q->from_ms)
-        printf("window   the moment of %s\n", to);
+        printf("  window   the moment of %s\n", to);
     else
-        printf("window   %s, from %s until %s%s\n", duration_text(q->to_ms - q->from_ms).text, from,
-               to, is_shorter(q) ? ", which is shorter than the metric's interval" : "");
+        printf("  window   %s, from %s until %s%s\n", duration_text(q->to_ms - q->from_ms).text,
+               from, to, is_shorter(q) ? ", which is shorter than the metric's interval" : "");
     if (q->points == 1)
-        printf("points   1\n");
+        printf("  points   1\n");
     else
-        printf("points   %u, and those in that window count\n", q->points);
+        printf("  points   %u, and those in that window count\n", q->points);
 }
 
 static const char *one_line(const struct metric_job *j, struct arena *arena, const struct asked *q)
@@ -322,32 +329,91 @@ struct warnings {
     size_t count;
 };
 
-static void print_text(const struct metric_job *j, struct arena *arena, const struct asked *q,
-                       const struct warnings *w)
-{
-    const char *unit = unit_of(q->metric);
-    char time[KUBE_TIME_MAX];
+struct metric_result {
+    struct asked asked;
+    struct warnings warnings;
+};
 
-    kube_time_format(time, q->at_ms);
-    printf("metric   %s\n", q->metric->name);
-    if (q->metric->template_name)
-        printf("template %s/%s\n", q->metric->template_namespace, q->metric->template_name);
-    printf("source   %s%s%s\n", q->source, *q->address ? " " : "", q->address);
-    printf("query    %s\n", q->query ? one_line(j, arena, q) : "-");
-    if (q->verdict <= ASKED_FAILS) {
-        print_window(q);
-        printf("value    %s%s\n", number(arena, q->value), unit);
-    } else {
-        printf("asked    %s, until %s\n", *q->metric->interval ? q->metric->interval : "-", time);
-        print_why(q->text);
+/* Print the Canary's name, and the time that the values cover together. */
+static void print_heading(const struct metric_job *j, const struct metric_result *results)
+{
+    enum { DATE_COLUMNS = sizeof "2026-05-01" };
+    int64_t from_ms = INT64_MAX, to_ms = 0;
+    char from[KUBE_TIME_MAX], to[KUBE_TIME_MAX];
+
+    for (size_t i = 0; i < j->count; i++) {
+        const struct asked *q = &results[i].asked;
+        const int64_t begin_ms = q->verdict <= ASKED_FAILS ? q->from_ms : q->at_ms;
+        const int64_t end_ms = q->verdict <= ASKED_FAILS ? q->to_ms : q->at_ms;
+
+        from_ms = begin_ms < from_ms ? begin_ms : from_ms;
+        to_ms = end_ms > to_ms ? end_ms : to_ms;
     }
-    printf("bounds   %s\n", bounds_text(arena, q, unit));
-    printf("verdict  %s\n", verdict_text(q));
-    for (size_t i = 0; i < w->count; i++)
-        printf("warning  %s\n", w->texts[i]);
+    kube_time_format(from, from_ms);
+    kube_time_format(to, to_ms);
+    printf("%s%s/%s, ", j->checks > 0 ? "\n" : "", j->canary.spec.ns, j->canary.spec.name);
+    if (strncmp(from, to, DATE_COLUMNS) != 0)
+        printf("%s to %s\n\n", from, to);
+    else if (strcmp(from, to) != 0)
+        printf("%.8s to %.8s UTC\n\n", from + DATE_COLUMNS, to + DATE_COLUMNS);
+    else
+        printf("at %.8s UTC\n\n", to + DATE_COLUMNS);
+}
+
+static bool shows_query(const struct metric_job *j, const struct asked *q)
+{
+    return j->is_named || q->verdict > ASKED_FAILS;
+}
+
+/* Print the lines below a metric's verdict. */
+static void print_details(const struct metric_job *j, struct arena *arena,
+                          const struct metric_result *r)
+{
+    const struct asked *q = &r->asked;
+
+    for (size_t i = 0; i < r->warnings.count; i++)
+        printf("  warning  %s\n", r->warnings.texts[i]);
+    if (q->verdict <= ASKED_FAILS && (j->is_named || (q->to_ms > q->from_ms && is_shorter(q))))
+        print_window(q);
+    if (!shows_query(j, q))
+        return;
+    if (q->metric->template_name)
+        printf("  template %s/%s\n", q->metric->template_namespace, q->metric->template_name);
+    printf("  source   %s%s%s\n", q->source, *q->address ? " " : "", q->address);
+    if (q->query)
+        printf("  query    %s\n", one_line(j, arena, q));
+}
+
+/* Is the Canary in the namespace `default` only because nothing names another one? */
+static bool lacks_namespace(const struct metric_job *j)
+{
+    return !args_has(j->args, "namespace") && strcmp(j->canary.spec.ns, "default") == 0 &&
+           !node_at(j->files.from->root, "metadata", "namespace", NULL);
+}
+
+static void print_text(const struct metric_job *j, struct arena *arena,
+                       const struct metric_result *results)
+{
+    bool hides_query = false, lacks_value = false;
+    size_t longest = 0;
+
+    for (size_t i = 0; i < j->count; i++)
+        if (strlen(j->metrics[i]->name) > longest)
+            longest = strlen(j->metrics[i]->name);
+    print_heading(j, results);
+    for (size_t i = 0; i < j->count; i++) {
+        print_verdict(arena, &results[i].asked, (int)longest);
+        print_details(j, arena, &results[i]);
+        hides_query |= !shows_query(j, &results[i].asked);
+        lacks_value |= results[i].asked.verdict == ASKED_NO_VALUE;
+    }
     if (args_has(j->args, "watch"))
-        printf("failed   %lld of %d checks that roll back\n", (long long)j->failed,
+        printf("\nFailed checks: %lld of the %d that roll back.\n", (long long)j->failed,
                j->canary.spec.analysis.threshold);
+    if (j->checks == 0 && lacks_value && lacks_namespace(j))
+        puts("\nhint: the Canary names no namespace, so `default` was queried; add -n NAMESPACE");
+    else if (j->checks == 0 && hides_query)
+        puts("\nName a metric to see its query.");
 }
 
 /* Print the result of one metric as a JSON object on one line. */
@@ -392,6 +458,7 @@ static int check_once(struct metric_job *j)
     bool json = strcmp(args_get(j->args, "output", "text"), "json") == 0;
     enum asked_verdict first = ASKED_PASSES; /* of the first metric that fails: it ends a check */
     struct arena *arena = arena_new(0);
+    struct metric_result results[METRICS_MAX];
     int code = EXIT_YES;
 
     if (!arena)
@@ -411,13 +478,12 @@ static int check_once(struct metric_job *j)
             first = q.verdict;
         if (i + 1 == j->count && (first == ASKED_FAILS || first == ASKED_NO_VALUE))
             j->failed++; /* what cannot be read counts for nothing */
-        if (json) {
+        if (json)
             print_json(&q, &warnings);
-        } else {
-            printf("%s", i > 0 || j->checks > 0 ? "\n" : "");
-            print_text(j, arena, &q, &warnings);
-        }
+        results[i] = (struct metric_result){q, warnings};
     }
+    if (!json)
+        print_text(j, arena, results);
     j->checks++;
     (void)fflush(stdout);
     arena_free(arena);

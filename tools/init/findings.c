@@ -110,16 +110,35 @@ static void check_sources(struct init *in, const struct app *app, const struct o
     }
 }
 
-/* Does the finding name something that only copy mode loses or changes? */
-static bool is_loss_of_copy_mode(const struct finding *f)
-{
-    static const enum rule_id rules[] = {CM716, CM717, CM720, CM721, CM722, CM724,
-                                         CM725, CM726, CM737, CM739, CM753};
+/* The findings that name something which only copy mode loses or changes. */
+/* clang-format off */
+static const struct loss {
+    enum rule_id rule;
+    const char *what;
+} losses[] = {
+    {CM716, "the pods of a PodDisruptionBudget"},
+    {CM717, "the pods of a NetworkPolicy"},
+    {CM720, "the policy of a Service"},
+    {CM721, "the pods of another Service"},
+    {CM722, "a part of your route"},
+    {CM724, "the pods of a mesh or network policy"},
+    {CM725, "the pods of a VerticalPodAutoscaler"},
+    {CM726, "the pods of a selector"},
+    {CM737, "the policy of a route"},
+    {CM739, "a setting of your Service or route"},
+    {CM753, "a variable that reads a pod label"},
+};
+/* clang-format on */
 
-    for (size_t i = 0; i < sizeof rules / sizeof *rules; i++)
-        if (f->rule == rules[i])
-            return true;
-    return false;
+/* Add to `list` what copy mode loses according to this finding. `seen` has a bit for each loss. */
+static void add_loss(const struct finding *f, unsigned *seen, struct strbuf *list)
+{
+    for (size_t i = 0; i < sizeof losses / sizeof *losses; i++) {
+        if (f->rule != losses[i].rule || (*seen & 1U << i))
+            continue;
+        strbuf_addf(list, "%s%s (%s)", *seen ? ", " : "", losses[i].what, check_rules[f->rule].id);
+        *seen |= 1U << i;
+    }
 }
 
 /* Run `check` on this Canary alone, and free the Canary. NULL if memory is out. */
@@ -170,7 +189,9 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
     struct check *old = app->former ? check_alone(node_to_json(app->former->root)) : NULL;
     const struct objects written = objects_of_text(in->all.arena, strbuf_str(canary));
     const struct findings *found;
-    bool loses = false, suggests_in_place;
+    struct strbuf lost = STRBUF_INIT;
+    unsigned seen = 0;
+    bool suggests_in_place;
 
     in->check = or_abort(check_new(
         &(struct check_options){.objects_only = true, .hands_over = app_removes_service(app)}));
@@ -194,14 +215,17 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
         check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
-        loses |= is_loss_of_copy_mode(&f);
+        add_loss(&f, &seen, &lost);
     }
     check_free(old);
     suggests_in_place =
-        loses && !app->wishes->in_place && app_suits_in_place(app) &&
+        seen && !app->wishes->in_place && app_suits_in_place(app) &&
         !node_is(node_at(app->deployment->spec, "strategy", "type", NULL), "Recreate");
     if (suggests_in_place)
-        strbuf_adds(notes,
-                    "note: copy mode loses or changes some of your settings; with --in-place, your "
-                    "Service, routes and pod labels stay as they are (docs/start/choose.md)\n");
+        strbuf_addf(
+            notes,
+            "%scopy mode loses or changes %s; with --in-place, your Service, routes and pod "
+            "labels stay as they are (docs/start/choose.md)\n",
+            app->former ? "note: " : "", strbuf_str(&lost));
+    strbuf_release(&lost);
 }
