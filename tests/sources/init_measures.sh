@@ -30,7 +30,10 @@ route() {
     route quiet /cart 20 2:0.1:39 && route quiet /pay 0.3 2:0.1:39
     more=',cluster="eu"' route clusters /cart 20 2:0.1:39 && more=',cluster="us"' route clusters /cart 40 2:0.1:39
     more=',cluster="eu"' route store /cart 20 2:0.1:39
-    route timers /cart 20 2:0.1:39 && route timers /cart 20 2:0.1:390 | sed -n 's/^http_request_seconds/checkout_time/p'
+    route timers /cart 20 2:0.1:39 && route timers /cart 20 2:0.1:49 | sed -n 's/^http_request_seconds/checkout_time/p'
+    pods=web route probed /cart 2 2:0:39 && pods=web route probed /graphql 18 2:0.5:39
+    pods=web route probed /api/health 30 2:0:1 && pods=web route probed /version 0.1 2:0:1
+    pods=web route barely /cart 1000 1:1.002:39
     route outage /cart 20 60:0.1:39 30:20:200
     route monday /cart 20 200:0.1:39 163:3:39
     route refusing /cart 20 60:0.1:39:1 30:0.1:39:30
@@ -167,7 +170,7 @@ test_the_clusters_of_the_canary_count_unless_an_option_names_another() {
     equals "$(grep -o 'only.cluster=[a-z]*' "$out")" only.cluster=us
 }
 test_only_an_option_adds_a_cluster_and_another_server_is_a_warning() {
-    canary '' --metrics-server http://127.0.0.1:1
+    canary '' --metrics-server "http://$address/other"
     init 0 store
     diff deploy/canary.yaml "$out"
     init 1 store --metrics-label cluster=eu
@@ -185,20 +188,46 @@ test_the_duration_of_the_team_is_measured_while_it_has_series() {
     sed -i 's/duration=http_request_seconds/duration=checkout_time unit=s/' deploy/canary.yaml
     init 0 timers
     grep 'duration=checkout_time unit=s' "$out"
-    says 'request-mean-duration max: 80 → 800' # ten times as slow as the other one
+    says 'request-mean-duration max: 80 → 100' # its mean is 49 ms, and that of the other one 39
     init 0 quiet
     grep duration=http_request_seconds "$out"
 }
 test_a_template_of_the_team_keeps_its_query() {
     canary '' --metrics-server "http://$address"
     echo "--- {apiVersion: flagger.app/v1beta1, kind: MetricTemplate, metadata: {name: web-success-rate},
-      spec: {provider: {type: prometheus, address: 'http://127.0.0.1:1'}, query: 'min(paid{pod=~\"{{ pods }}\"})'}}" >>deploy/canary.yaml
+      spec: {provider: {type: prometheus, address: 'http://$address/other'}, query: 'min(paid{pod=~\"{{ pods }}\"})'}}" >>deploy/canary.yaml
     init 0 quiet --queries
     says 'min(paid{'
-    equals "$(grep -c 'name: web-success-rate-2$' "$out") $(grep -cw 127.0.0.1:1 "$out")" '2 1'
+    equals "$(grep -c 'name: web-success-rate-2$' "$out") $(grep -c /other "$out")" '2 1'
     cp "$out" deploy/canary.yaml
     init 0 quiet
     diff deploy/canary.yaml "$out"
+}
+test_a_probed_path_counts_if_users_call_it() {
+    deployment 'ports: [{name: http, containerPort: 8080}], readinessProbe: {httpGet: {path: "/graphql?query=a", port: http}},
+      livenessProbe: {httpGet: {path: /api/health, port: http}}, startupProbe: {httpGet: {path: /version, port: http}}'
+    init 0 probed
+    says '/graphql has far more requests than its probes make, so it is counted'
+    says 'ignore.path=/api/health,/version,/metrics'
+    says '99.55% succeeded' # 0.5% of 18 in 20 requests fail
+    sed 's|ignore.path=|&/graphql,|' "$out" >deploy/canary.yaml
+    init 0 probed
+    says 'your Canary leaves out /graphql'
+    says '100.00% succeeded'
+}
+test_metric_leads_with_verdicts_that_rounding_cannot_blur() {
+    metric() { exits "$1" "$coalmine" metric --canary - --prometheus "http://$address" "${@:2}" <deploy/canary.yaml; }
+    canary ''
+    metric 0 -n first
+    sed -n 3p "$out" | grep -Ex '✓ request-success-rate +99\.9%, must be at least 99%'
+    does_not_say 'namespace="first"'
+    metric 1 -n barely request-success-rate
+    says '✗ request-success-rate  98.99%, must be at least 99%' # it is 98.998%
+    says 'namespace="barely"'
+    metric 1
+    says 'has no value'
+    says 'namespace="default"'
+    says 'add -n NAMESPACE'
 }
 test_a_change_to_in_place_mode_measures_the_primary() {
     canary ''

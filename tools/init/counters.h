@@ -17,6 +17,7 @@ struct search {
     bool saw_pods;         /* Prometheus has some series that its pods export */
     bool saw_target_info;  /* OpenTelemetry's series with the attributes of its pods */
     bool keeps_probes;     /* the matchers of the counters that are found leave no path out */
+    unsigned busy_probes;  /* a bit for each probed path that users call too */
     struct search_gaps gaps;
     const char *no_unit;   /* a duration whose name does not tell its unit; or NULL */
     const char *histogram; /* the stem of a series with buckets; or NULL */

@@ -1,5 +1,6 @@
 #include "tools/init/probes.h"
 
+#include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
 #include "adapters/metrics/probe_names.h"
 #include "adapters/yaml/node.h"
@@ -8,6 +9,8 @@
 
 #define GRPC_OWN_SERVICES "/?grpc[.](health|reflection)[.].*"
 #define GRPC_OWN_VALUES "*grpc.health.*,*grpc.reflection.*"
+#define OWN_PATH "give the probes a path of their own, such as /healthz, and run init again"
+#define BUSY_FACTOR 5 /* users call a path that has this many times the requests of its probes */
 
 enum { PATHS_MAX = 16, PATTERN_MAX = 1000, PERIOD_DEFAULT_S = 10 };
 
@@ -17,7 +20,8 @@ struct paths {
     double per_second[PATHS_MAX];
     size_t count, probe_count; /* the probes come first */
     bool probes_root;          /* a probe asks for /, as users do */
-    double of_root, of_all;    /* requests a second to one pod */
+    const char *busy;          /* another probed path that users call, and that counts; or NULL */
+    double of_root, of_busy, of_all; /* requests a second to one pod */
 };
 
 static void add_path(struct paths *paths, struct arena *arena, const char *path, double per_second)
@@ -262,17 +266,116 @@ static void find_missed_probes(const struct app *app, const struct paths *paths,
         filter->caveat = NULL;
         filter->per_pod = 0;
     }
+    if (paths->busy) {
+        filter->per_pod += paths->of_busy;
+        filter->caveat = arena_printf(arena,
+                                      "%s has far more requests than its probes make, so it is "
+                                      "counted, probes included",
+                                      paths->busy);
+        filter->remedy = OWN_PATH;
+    }
     if (paths->probes_root && former_counts(app, label, "/")) {
         filter->per_pod += paths->of_root;
         filter->caveat = "a probe asks for /, as real requests do, so probes count as requests";
-        filter->remedy = "give the probes a path of their own, such as /healthz, and run init again";
+        filter->remedy = OWN_PATH;
     }
 }
 
-struct probe_filter probe_filter_of(const struct app *app, const char *name, const cJSON *series)
+/* Is this probed path one for health or metrics, such as /api/health or /health/live? */
+static bool is_for_health(struct arena *arena, const char *path)
 {
+    for (const char *part = path; part; part = strchr(part + 1, '/')) {
+        const size_t len = strcspn(part + 1, "/");
+
+        if (part_is_listed(part + 1, len, "ping up live alive healthy heartbeat") ||
+            is_usual_probe(or_no_memory(arena_strndup(arena, part, 1 + len))))
+            return true;
+    }
+    return is_usual_probe(path);
+}
+
+/* Return the value with which `label` names `path` in `series`, or NULL. */
+static const char *value_of_path(const cJSON *series, const char *label, const char *path)
+{
+    for (const cJSON *one = cJSON_GetArrayItem(series, 0); one; one = one->next)
+        if (prometheus_label(one, label) && names_path(prometheus_label(one, label), path))
+            return prometheus_label(one, label);
+    return NULL;
+}
+
+/* Has a pod had over `least` requests a second with this value of `label`, now or in recent days?
+ */
+static bool has_more_than(struct search *s, const struct requests *r, const char *label,
+                          const char *value, double least)
+{
+    static const char *const windows[] = {"5m", "1h", "1d", "3d"};
+    struct arena *arena = s->app->all->arena;
+    struct values values = {STRBUF_INIT, STRBUF_INIT, false};
+    const char *refusal = s->gaps.refusal, *matchers, *query;
+    double rate = 0;
+
+    add_value(&values, value);
+    matchers = arena_printf(arena, "%s, %s=~\"%.*s\"", r->matchers, prometheus_quoted(arena, label),
+                            (int)values.pattern.len - 1, strbuf_str(&values.pattern));
+    strbuf_release(&values.pattern);
+    strbuf_release(&values.list);
+    query =
+        arena_printf(arena, "max(%s(sum by (instance, " POD_LABELS ") (rate(%s[{{ interval }}]))))",
+                     r->is_native ? "histogram_count" : "",
+                     prometheus_selector(arena, r->counter, "", matchers));
+    for (size_t i = 0; i < sizeof windows / sizeof *windows && rate <= least; i++)
+        (void)search_value(s, query, windows[i], &rate);
+    s->gaps.refusal = refusal; /* the summary says if the store allows only short ranges */
+    return rate > least;
+}
+
+void probes_find_busy(struct search *s, const struct requests *r, const cJSON *series)
+{
+    const struct paths paths = paths_of(s->app);
+    const char *label = probes_path_label(series);
+    const double of_one_probe = 1.0 / PERIOD_DEFAULT_S;
+
+    for (size_t i = 0; label && i < paths.probe_count; i++) {
+        const char *value = value_of_path(series, label, paths.items[i]);
+        const double probes =
+            paths.per_second[i] > of_one_probe ? paths.per_second[i] : of_one_probe;
+
+        if (!value || (s->busy_probes & 1U << i) ||
+            is_for_health(s->app->all->arena, paths.items[i]) ||
+            !has_more_than(s, r, label, value, BUSY_FACTOR * probes))
+            continue;
+        if (former_counts(s->app, label, value))
+            s->busy_probes |= 1U << i;
+        else
+            s->gaps.hidden_path = paths.items[i];
+    }
+}
+
+/* Collect the paths to leave out: those of probes and scrapes, unless users call them too. */
+static struct paths paths_to_ignore(const struct search *s)
+{
+    const struct paths all = paths_of(s->app);
+    struct paths rest = all;
+
+    rest.count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        if (s->busy_probes & 1U << i) {
+            rest.busy = all.items[i];
+            rest.of_busy += all.per_second[i];
+            rest.probe_count--;
+        } else {
+            rest.items[rest.count] = all.items[i];
+            rest.per_second[rest.count++] = all.per_second[i];
+        }
+    }
+    return rest;
+}
+
+struct probe_filter probe_filter_of(const struct search *s, const char *name, const cJSON *series)
+{
+    const struct app *app = s->app;
     struct arena *arena = app->all->arena;
-    const struct paths paths = paths_of(app);
+    const struct paths paths = paths_to_ignore(s);
     const char *label = probes_path_label(series);
     struct probe_filter filter = {.word = ""};
 
