@@ -134,15 +134,15 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
 #define VALUE_BYTES 32 /* what each value counts, beside its text and its name */
 #define CUT_MARK "coalmine.dev/too-large"
 
-static size_t size_of(const cJSON *v)
+size_t manifest_size(const cJSON *v)
 {
     size_t size = VALUE_BYTES;
 
     if (v == NULL)
         return 0;
     size += (v->string ? strlen(v->string) : 0) + (cJSON_IsString(v) ? strlen(v->valuestring) : 0);
-    for (const cJSON *c = v->child; c && size <= BYTES_MAX; c = c->next)
-        size += size_of(c);
+    for (const cJSON *c = v->child; c != NULL; c = c->next)
+        size += manifest_size(c);
     return size;
 }
 
@@ -154,22 +154,22 @@ static bool is_too_large(const cJSON *object)
 {
     const cJSON *metadata = json_get(object, "metadata");
 
-    return size_of(json_get(object, "spec")) + size_of(json_get(metadata, "labels")) +
-               size_of(json_get(metadata, "ownerReferences")) >
+    return manifest_size(json_get(object, "spec")) + manifest_size(json_get(metadata, "labels")) +
+               manifest_size(json_get(metadata, "ownerReferences")) >
            BYTES_MAX;
 }
 
-static size_t size_of_node(const struct node *n)
+size_t manifest_node_size(const struct node *n, size_t enough)
 {
     size_t size = VALUE_BYTES;
 
     if (n == NULL)
         return 0;
-    size += n->kind == NODE_STRING ? n->text_len : 0;
-    for (size_t i = 0; node_item(n, i) && size <= BYTES_MAX; i++)
-        size += size_of_node(node_item(n, i));
-    for (size_t i = 0; i < node_member_count(n) && size <= BYTES_MAX; i++)
-        size += n->u.map.members[i].key_len + size_of_node(n->u.map.members[i].value);
+    size += n->kind == NODE_STRING || n->text_len > VALUE_BYTES ? n->text_len : 0;
+    for (size_t i = 0; node_item(n, i) && size <= enough; i++)
+        size += manifest_node_size(node_item(n, i), enough);
+    for (size_t i = 0; i < node_member_count(n) && size <= enough; i++)
+        size += n->u.map.members[i].key_len + manifest_node_size(n->u.map.members[i].value, enough);
     return size;
 }
 
@@ -177,8 +177,9 @@ bool canary_document_is_too_large(const struct node *root)
 {
     const struct node *metadata = node_get(root, "metadata");
 
-    return size_of_node(node_get(root, "spec")) + size_of_node(node_get(metadata, "labels")) +
-               size_of_node(node_get(metadata, "ownerReferences")) >
+    return manifest_node_size(node_get(root, "spec"), BYTES_MAX) +
+               manifest_node_size(node_get(metadata, "labels"), BYTES_MAX) +
+               manifest_node_size(node_get(metadata, "ownerReferences"), BYTES_MAX) >
            BYTES_MAX;
 }
 
@@ -191,7 +192,7 @@ static void drop_large(cJSON *map)
     for (cJSON *m = map && cJSON_IsObject(map) ? map->child : NULL, *next; m; m = next) {
         next = m->next;
         drop_large(m);
-        if (size_of(m) > BYTES_MAX / 8)
+        if (manifest_size(m) > BYTES_MAX / 8)
             json_free(cJSON_DetachItemViaPointer(map, m));
     }
 }

@@ -26,6 +26,10 @@ int canary_salvage(struct arena *scratch, struct arena *arena, struct diags *dia
                    const cJSON *object, const struct canary_options *options, struct canary *canary,
                    bool *ret_lacks_checks);
 
+/* Measure a value as the size limits do: its texts and names, plus 32 bytes for each value. */
+size_t manifest_size(const cJSON *v);
+/* The same for YAML, with its aliases expanded. Stops counting above `enough`. */
+size_t manifest_node_size(const struct node *n, size_t enough);
 /*
  * Shrink an oversized Canary, in place, to what is needed to end its release. Smaller Canaries stay
  * unchanged. The limit exists because all namespaces share the operator's memory.

@@ -10,6 +10,7 @@
 #include "adapters/router/gateway_filters.h"
 #include "adapters/router/gateway_grpc.h"
 #include "adapters/router/gateway_server.h"
+#include "adapters/router/route_size.h"
 #include "adapters/router/testers.h"
 #include "engine/num.h"
 
@@ -147,6 +148,8 @@ static int service_matches(struct call *c, cJSON **ret_matches)
     cJSON *matches;
     int code = gateway_is_v1(c) ? gateway_check_timeouts(c) : 0;
 
+    if (code == 0)
+        code = route_size_check(c); /* with the filters of the live route */
     if (code != 0)
         return code;
     matches = map_matches(c->service->match, &error);
