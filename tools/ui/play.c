@@ -5,10 +5,14 @@
 #include <string.h>
 
 #include "adapters/base/chars.h"
+#include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "tools/check/check.h"
 #include "tools/whatif/files.h"
 #include "adapters/manifest/canary.h"
+#include "adapters/manifest/salvage.h"
+#include "engine/least.h"
+#include "engine/pace.h"
 #include "tools/scenario/explain.h"
 #include "tools/scenario/show.h"
 #include "tools/ui/answer.h"
@@ -19,6 +23,9 @@
 
 #define ARENA_BYTES (64u << 20)
 #define NODES_MAX 50000 /* aliases make much of little */
+#define TEXT_BYTES_MAX (1u << 20)
+#define ROWS_MAX 50000 /* of the forecast, which keeps them all in memory */
+#define ROWS_OF_TICK 4 /* beside its checks */
 
 /* ---- the question ---- */
 
@@ -99,6 +106,24 @@ static const struct ui_file *file_of(const struct playing *p)
     return NULL;
 }
 
+/* Measure all documents as `check` reads them, before anything copies their aliases. */
+static bool is_too_large(const char *yaml)
+{
+    struct arena *arena = or_abort(arena_new(ARENA_BYTES / 4));
+    struct documents docs = {0};
+    struct diags unused;
+    size_t size = 0;
+    int rc;
+
+    diags_init(&unused, arena);
+    rc = node_parse_all(arena, &unused, PLAY_FILE, yaml, strlen(yaml), NULL, &docs);
+    for (size_t i = 0; i < docs.count && size <= TEXT_BYTES_MAX; i++)
+        size += manifest_node_size(docs.items[i].root, TEXT_BYTES_MAX);
+    diags_release(&unused);
+    arena_free(arena);
+    return rc == -ENOMEM || size > TEXT_BYTES_MAX;
+}
+
 /*
  * Run `check` on the editor's YAML, and append the JSON result without its closing brace. YAML from
  * a file gets the rules about traffic only if the request rate is given, as on the command line.
@@ -156,9 +181,10 @@ int play_parse(struct arena *arena, struct diags *diags, const char *yaml,
 {
     struct manifests all;
     int rc = parse_all(arena, diags, yaml, NULL, &all);
+    const bool fits = !is_too_large(yaml);
 
-    *ret_canary = manifests_canary(&all, NULL, 0);
-    return rc;
+    *ret_canary = fits ? manifests_canary(&all, NULL, 0) : NULL;
+    return fits ? rc : -E2BIG;
 }
 
 /*
@@ -186,6 +212,14 @@ static void read_model(struct playing *p, const struct manifests *all, const str
                     "only one Canary is simulated here");
 }
 
+static int64_t rows_of_forecast(const struct spec *spec)
+{
+    const struct analysis_spec *a = &spec->analysis;
+
+    return (least(a->iterations, FORECAST_TICKS_MAX) + pace_long_checks(spec)) *
+           (ROWS_OF_TICK + a->metric_count + a->hook_count);
+}
+
 static int read_canary(struct playing *p, struct diags *diags)
 {
     struct canary_options options = {.deviations = p->deviations};
@@ -208,6 +242,10 @@ static int read_canary(struct playing *p, struct diags *diags)
         p->why = "it has too many checks to be simulated while you wait: at most 64 metrics, 64 "
                  "webhooks, and "
                  "200,000 of them in one release";
+        return -E2BIG;
+    }
+    if (rc == 0 && rows_of_forecast(&p->canary.spec) > ROWS_MAX) {
+        p->why = PLAY_RUN_TOO_LARGE;
         return -E2BIG;
     }
     if (rc == 0)
@@ -233,7 +271,11 @@ static void add_all(struct strbuf *out, struct playing *p)
     int rc;
 
     diags_init(&diags, p->arena);
-    rc = read_canary(p, &diags);
+    if (is_too_large(p->yaml)) {
+        p->yaml = ""; /* it is not checked either */
+        p->why = PLAY_TEXT_TOO_LARGE;
+    }
+    rc = p->why ? -E2BIG : read_canary(p, &diags);
     add_findings(out, p);
     if (rc == 0) {
         strbuf_adds(out, ",\n\"requests\":");

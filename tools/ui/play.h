@@ -21,9 +21,10 @@ int play_answer(struct strbuf *out, const struct ui_options *options, const char
 
 struct scenario;
 /*
- * Simulate the first run of a scenario, and append the result as one JSON object. Returns 0 or
- * -ENOMEM.
+ * Simulate the first run of a scenario, and append the result as one JSON object. Returns 0,
+ * -ENOMEM, or -E2BIG if the result would take more than about `bytes_max`.
  */
-int play_scenario(struct strbuf *out, const struct scenario *s, enum phase *ret_verdict);
+int play_scenario(struct strbuf *out, const struct scenario *s, size_t bytes_max,
+                  enum phase *ret_verdict);
 
 #endif
