@@ -347,10 +347,20 @@ static const struct {
     {"X-Groups: team bob", 403},
     {"X-Groups: other, team ann,last", 202},
     {"X-Groups: ann,team,team anna", 404},
-    {"X-Groups: system:masters", 202},
+    {"X-Groups: system:masters", 404},
+    {"X-Groups: team bob,\t system:masters ,", 403},
     {"Impersonate-Group: system:masters", 404},
     {"X-Forwarded-Groups: system:masters", 404},
 };
+
+START_TEST(a_system_group_counts_only_if_it_is_listed)
+{
+    start_operator(_i ? LOGIN " --ui-system-group system:a --ui-system-group system:masters"
+                      : LOGIN " --ui-system-group system:master");
+    ck_assert_int_eq(ask("POST", HIDDEN "/open", AS("eve") "X-Groups: a, system:masters\r\n", GATE),
+                     _i ? 202 : 404);
+}
+END_TEST
 
 START_TEST(a_user_has_the_permissions_of_the_groups_that_the_proxy_names)
 {
@@ -437,6 +447,7 @@ static const struct test tests[] = {
     TEST(flags_choose_the_namespace_and_the_host_names),
     TEST(a_dashboard_without_authentication_obeys_nobody),
     TEST(the_local_dashboard_is_on_loopback_and_can_be_read_only),
+    TEST_TIMES(a_system_group_counts_only_if_it_is_listed, 2),
     TEST(a_viewer_may_take_no_action),
     TEST_TIMES(a_user_has_the_permissions_of_the_groups_that_the_proxy_names, 2),
     TEST(the_api_server_refuses_an_action_whose_permission_was_just_revoked),

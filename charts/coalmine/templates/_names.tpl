@@ -45,3 +45,8 @@ name: {{ include "coalmine.fullname" $ }}{{ index . 1 }}
 namespace: {{ $.Release.Namespace }}
 labels: {{- include "coalmine.labels" $ | nindent 2 }}
 {{- end -}}
+
+{{- /* Not empty if the dashboard reads a user's groups from a header. */ -}}
+{{- define "coalmine.readsGroups" -}}
+{{- if or .Values.ui.login.groupsHeader (contains "-ui-groups-header" (toString .Values.extraArgs)) }}true{{ end }}
+{{- end -}}
