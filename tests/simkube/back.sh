@@ -42,6 +42,21 @@ under_way=(Initializing Waiting Progressing WaitingPromotion Promoting Finalisin
 
 . tests/support/page.sh
 page_commands docs/migrate/from-flagger.md Back >"$dir/commands" || { echo "the page has no commands for the way back"; exit 1; }
+# Pasted into a shell that goes on after an error, they change nothing while a release needs Coalmine.
+k -n flagger-system scale deploy/coalmine --replicas 1 >/dev/null
+state() { k get canaries,deployments -A -o 'jsonpath={.items[*].spec} {.items[*].status.phase}'; }
+for blocker in progressing:weight-by=pods promoting:route-kind=GRPCRoute serving:weight-by=pods succeeded:in-place=true; do
+    name=${blocker%:*} note=coalmine.dev/${blocker#*:}
+    k -n shop annotate canary "$name" "$note" >/dev/null
+    before=$(state)
+    if bash "$dir/commands" >"$dir/said" 2>&1 || [ "$(sort -u "$dir/said")" != "Flagger cannot continue shop/$name" ] || [ "$(state)" != "$before" ]; then
+        echo "FAILED - the commands do not stop for $blocker: $(cat "$dir/said")"
+        exit 1
+    fi
+    k -n shop annotate canary "$name" "${note%=*}-" >/dev/null
+done
+k -n shop annotate canary succeeded failed coalmine.dev/weight-by=pods >/dev/null
+k -n shop annotate canary progressing coalmine.dev/weight-by=requests coalmine.dev/route-kind=HTTPRoute >/dev/null
 bash -euo pipefail "$dir/commands" >"$dir/said" 2>&1 || { echo "the page's commands fail:"; cat "$dir/said"; exit 1; }
 
 failed=0
