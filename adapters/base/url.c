@@ -235,6 +235,7 @@ int url_parse(struct arena *arena, const char *text, struct url *ret_url, const 
     }
     if (!bad)
         return 0;
+    ret_url->fault = bad;
     strbuf_adds(&b, "parse ");
     go_quote(&b, plain ? plain : "", plain ? strlen(plain) : 0);
     strbuf_addf(&b, ": %s", bad);

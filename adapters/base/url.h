@@ -21,6 +21,7 @@ struct url {
     const char *path;     /* escaped, as it is sent */
     const char *query;    /* as written, without the question mark, or NULL */
     const char *fragment; /* or NULL */
+    const char *fault;    /* after -EINVAL: the reason alone, without the URL */
 };
 
 /* Returns 0, or -EINVAL with *reterr: `parse "%zz": invalid URL escape "%zz"`; -ENOMEM. */

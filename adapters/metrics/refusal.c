@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/metrics/provider_int.h"
+#include "adapters/metrics/types.h"
 
 #define KEYS_MAX 16
 
@@ -58,4 +59,11 @@ const char *metric_refusal(const struct metric_provider_spec *spec, const char *
     why = why ? provider_text(arena, "%s", why) : NULL;
     arena_free(scratch);
     return why;
+}
+
+const char *metric_gather_refusal(const char *type, const char *query)
+{
+    if (!metric_type_is_promql(type))
+        return "a judge with gather needs the provider prometheus";
+    return strstr(query, "interval") ? NULL : GATHER_NEEDS_INTERVAL;
 }

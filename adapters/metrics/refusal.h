@@ -16,4 +16,8 @@
 const char *metric_refusal(const struct metric_provider_spec *spec, const char *query,
                            struct arena *arena);
 
+#define GATHER_NEEDS_INTERVAL "a judge with gather needs [{{ interval }}] in the query"
+/* Explain why a judge with `gather` cannot use this query template, or return NULL. */
+const char *metric_gather_refusal(const char *type, const char *query);
+
 #endif

@@ -54,6 +54,16 @@ struct template *template_parse(struct arena *arena, const char *text, size_t le
 int template_render(const struct template *t, const struct metric_model *model, struct arena *arena,
                     struct strbuf *out, struct template_error *reterr);
 
+/* How a template was rendered. */
+struct template_trace {
+    struct strbuf *origins; /* gets the template's offset of each byte, as a uint32_t; or NULL */
+    bool has_branched;      /* an if, with or range was run */
+};
+/* Render as template_render() does, and fill in `trace`, which may be NULL. */
+int template_render_traced(const struct template *t, const struct metric_model *model,
+                           struct arena *arena, struct strbuf *out, struct template_trace *trace,
+                           struct template_error *reterr);
+
 /* A word the template speaks: of the model, a built-in function, or a key of `variables`. */
 enum template_word { TEMPLATE_FUNCTION, TEMPLATE_VARIABLE };
 typedef void template_on_word(void *ctx, enum template_word kind, const char *name, size_t offset);

@@ -23,6 +23,7 @@ struct exec {
     size_t var_count, var_cap, var_base; /* a called template sees variables from var_base on */
     unsigned depth, steps;
     struct strbuf *out;
+    struct template_trace *trace;
     size_t out_from, scratch_from;
     bool failed;
     enum { RUN, BREAK, CONTINUE } jump;
@@ -528,6 +529,19 @@ static void walk_template(struct exec *e, const struct value *dot, const struct 
     e->var_count = mark;
 }
 
+/* Add a node that has just been run to the trace. */
+static void trace_node(struct exec *e, const struct tmpl_node *n)
+{
+    struct strbuf *origins = e->trace->origins;
+    uint32_t at = (uint32_t)n->pos;
+
+    e->trace->has_branched |= n->type == TMPL_IF || n->type == TMPL_WITH || n->type == TMPL_RANGE;
+    while (origins && !origins->failed && origins->len / sizeof at < e->out->len - e->out_from) {
+        strbuf_add(origins, (const char *)&at, sizeof at);
+        at += n->type == TMPL_TEXT;
+    }
+}
+
 static void walk(struct exec *e, const struct value *dot, const struct tmpl_node *n)
 {
     struct value v;
@@ -561,6 +575,8 @@ static void walk(struct exec *e, const struct value *dot, const struct tmpl_node
     default:
         break;
     }
+    if (e->trace)
+        trace_node(e, n);
 }
 
 static void walk_list(struct exec *e, const struct value *dot, const struct tmpl_node *list)
@@ -587,8 +603,19 @@ static int by_key(const void *a, const void *b)
 int template_render(const struct template *t, const struct metric_model *model, struct arena *arena,
                     struct strbuf *out, struct template_error *reterr)
 {
-    struct exec e = {
-        .t = t, .out = out, .out_from = out->len, .err = reterr, .tree_name = {TEMPLATE_NAME, 4}};
+    return template_render_traced(t, model, arena, out, NULL, reterr);
+}
+
+int template_render_traced(const struct template *t, const struct metric_model *model,
+                           struct arena *arena, struct strbuf *out, struct template_trace *trace,
+                           struct template_error *reterr)
+{
+    struct exec e = {.t = t,
+                     .trace = trace,
+                     .out = out,
+                     .out_from = out->len,
+                     .err = reterr,
+                     .tree_name = {TEMPLATE_NAME, 4}};
     const struct tree *tree = template_find(t, e.tree_name);
     struct metric_variable *map = arena_alloc(arena, (model->variable_count + 1) * sizeof *map);
 

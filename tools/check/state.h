@@ -36,6 +36,7 @@ struct check {
     struct cross *cross;
     struct suppressions *suppressions;
     struct ladder_cache *ladders;
+    char good_url[128]; /* the last valid one, because most webhooks call the same load tester */
     const char **files;
     size_t file_count, file_cap;
     struct file_home home; /* of the current file */

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_side.h"
 #include "adapters/operator/ask/in_place.h"
 #include "engine/metric_check.h"
@@ -235,8 +236,9 @@ static struct metric_answer ask_value(struct op_tick *t, const struct measure *m
 static const char *best_case_query(struct op_tick *t, const struct measure *m, uint64_t requests)
 {
     static const char call[] = "histogram_quantile";
-    const char *why = "", *query = value_query(t, m, false, &why);
-    const char *at = query ? strstr(query, call) : NULL;
+    const char *why = "", *written = value_query(t, m, false, &why);
+    const char *query = written ? promql_as_sent(t->arena, written, false) : "";
+    const char *at = strstr(query, call);
     char digits[40];
     struct text number;
     double quantile;

@@ -359,12 +359,7 @@ static void source_close(struct source *s)
 
 static const char *gather_refusal(const struct metric_spec *m, const char *type, const char *query)
 {
-    if (!judge_gathers(&m->judge))
-        return NULL;
-    if (!metric_type_is_promql(type))
-        return "a judge with gather needs the provider prometheus";
-    return strstr(query, "interval") ? NULL
-                                     : "a judge with gather needs [{{ interval }}] in the query";
+    return judge_gathers(&m->judge) ? metric_gather_refusal(type, query) : NULL;
 }
 
 /*

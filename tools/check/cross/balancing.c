@@ -4,7 +4,6 @@
 #include "adapters/manifest/pod_total.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/exporters.h"
-#include "adapters/metrics/model.h"
 #include "adapters/metrics/query_probes.h"
 #include "adapters/router/reach.h"
 #include "tools/check/cross/cross.h"
@@ -143,26 +142,9 @@ const char *cross_suitable_hint(struct pass *p, const struct canary_record *cd, 
 /* Render the query for this Canary. Returns NULL on failure, which other rules report. */
 static const char *rendered(const struct shared_service *s, const struct own_query *q)
 {
-    struct arena *arena = s->balancing.arena;
-    const size_t count = node_member_count(q->variables);
-    struct metric_variable *variables = arena_alloc(arena, (count + 1) * sizeof *variables);
-    const struct metric_model model = {.name = cross_text(s->p->x, s->cd->name),
-                                       .name_space =
-                                           or_default(s->balancing.ns, s->p->x->default_ns),
-                                       .target = cross_text(s->p->x, s->cd->target),
-                                       .service = s->balancing.name,
-                                       .interval = "1m",
-                                       .variables = variables,
-                                       .variable_count = variables ? count : 0,
-                                       .pods = {PODS_OF_HASH, METRIC_SOME_HASH}};
-    const char *unused;
+    const struct metric_model model = cross_model(s->p, s->cd, q->variables);
 
-    for (size_t i = 0; i < model.variable_count; i++) {
-        const struct member *m = &q->variables->u.map.members[i];
-
-        variables[i] = (struct metric_variable){m->key, or_default(node_scalar(m->value), "")};
-    }
-    return metric_render(arena, q->text, &model, &unused);
+    return query_fill(s->balancing.arena, q->text, &model, FILL_NAMES).text;
 }
 
 /* Describe a probe whose requests the query may count, for a message. NULL if there is none. */

@@ -2,11 +2,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/url.h"
+#include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/embedded.h"
 #include "tools/check/internal.h"
 #include "adapters/hook/hook.h"
 #include "engine/num.h"
+#include "tools/check/state.h"
 
 struct keyed {
     const char *key;
@@ -92,29 +95,37 @@ bool check_hook_timeout(const struct hook_spec *h, int64_t *ret_ms)
     return true;
 }
 
-const char *check_url_problem(const char *url)
+/* Say why the operator's parser refuses a URL, without a part of it that may be a password. */
+static const char *unparsed(struct check *c, const char *url, const struct url *u)
 {
-    const char *host;
+    if (strchr(url, '$'))
+        return NULL; /* such as :$PORT */
+    return strchr(url, '@') || !u->fault ? "is not a URL"
+                                         : check_text(c, "is not a URL: %.80s", u->fault);
+}
 
+const char *check_url_problem(struct check *c, const char *url)
+{
+    const char *unused;
+    struct url u;
+    int rc;
+
+    if (*url && strcmp(url, c->good_url) == 0)
+        return NULL;
     if (strstr(url, "{{") || strstr(url, "${"))
         return NULL; /* another program fills it in first */
-    for (const char *s = url; *s; s++)
-        if (*s == ' ' || (unsigned char)*s < 0x20 || *s == 0x7F)
-            return "contains a blank or control character";
-    if (strncmp(url, "http://", 7) == 0)
-        host = url + 7;
-    else if (strncmp(url, "https://", 8) == 0)
-        host = url + 8;
-    else if (strstr(url, "://"))
-        return "is neither http:// nor https://";
-    else
-        return "has no scheme: it must start with http:// or https://";
-    if (*host == 0 || *host == '/' || *host == '?' || *host == ':' || *host == '#')
+    if (strpbrk(url, " \t\r\n")) /* the operator would send a blank in the path as %20 */
+        return "contains a blank or control character";
+    rc = url_parse(check_scratch(c), url, &u, &unused);
+    if (!is_same_text(u.scheme, "http") && !is_same_text(u.scheme, "https"))
+        return strstr(url, "://") ? "is neither http:// nor https://"
+                                  : "has no scheme: it must start with http:// or https://";
+    if (rc != 0)
+        return unparsed(c, url, &u);
+    if (*u.host == '\0' || *u.host == ':')
         return "has no host";
-    for (const char *s = url; *s; s++)
-        if (*s == '%' && !(strchr("0123456789abcdefABCDEF", s[1]) && s[1] &&
-                           strchr("0123456789abcdefABCDEF", s[2]) && s[2]))
-            return "has a broken % escape";
+    if (strlen(url) < sizeof c->good_url)
+        memcpy(c->good_url, url, strlen(url) + 1);
     return NULL;
 }
 

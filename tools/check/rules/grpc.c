@@ -49,7 +49,8 @@ void rules_grpc(struct check *c, const struct canary_view *v, size_t i)
         return;
     if (metric_is_success_rate(&v->said.spec.analysis.metrics[i]))
         check_success_rate(c, v, i);
-    else if (*node_text(query) && query_has_only_http_status(c, rules_filled(c, query)))
+    else if (*node_text(query) &&
+             query_has_only_http_status(c, rules_filled(c, query->text, view_model(c, v, i))))
         check_find(c, CM313, query, check_text(c, ".spec.analysis.metrics[%zu].query", i),
                    HTTP_STATUS_HINT, "the query " HTTP_STATUS_TEXT);
 }

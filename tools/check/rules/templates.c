@@ -40,7 +40,7 @@ static void provider_settings(struct check *c, const struct node *provider, cons
                       "name a Secret with a token, unless the server needs none",
                       "the operator's own credential does not go to an address of a template");
     if (*node_text(address) && (t->used & SET_URL)) {
-        problem = check_url_problem(address->text);
+        problem = check_url_problem(c, address->text);
         if (problem)
             check_find(c, CM406, address, ".spec.provider.address", NULL, "'%s' %s",
                        check_url_shown(address->text).text, problem);
@@ -51,7 +51,7 @@ extern char **environ;
 
 /* Not where something is missing or no URL: that was said. */
 static void refused(struct check *c, const struct node *provider, const char *type,
-                    const struct node *query)
+                    const struct node *query, const struct metric_model *canary)
 {
     const struct node *address = node_get(provider, "address"),
                       *region = node_get(provider, "region");
@@ -66,7 +66,7 @@ static void refused(struct check *c, const struct node *provider, const char *ty
     const char *why;
 
     if (!metric_type_find(type)->name || metric_type_lacks(type, given) ||
-        (*spec.address && check_url_problem(spec.address)))
+        (*spec.address && check_url_problem(c, spec.address)))
         return;
     why = metric_refusal(&spec, NULL, check_scratch(c));
     if (why) {
@@ -74,7 +74,7 @@ static void refused(struct check *c, const struct node *provider, const char *ty
         return;
     }
     if (query && query->kind == NODE_STRING)
-        why = metric_refusal(&spec, rules_filled(c, query), check_scratch(c));
+        why = metric_refusal(&spec, rules_filled(c, query->text, canary), check_scratch(c));
     if (why)
         check_find(c, CM411, query, ".spec.query", NULL, "%s", why);
 }
@@ -101,7 +101,7 @@ static void idle_settings(struct check *c, const struct node *provider, const ch
                    "provider %s does not read a Secret", type);
 }
 
-void rules_template(struct check *c, const struct node *root)
+void rules_template(struct check *c, const struct node *root, const struct metric_model *canary)
 {
     const struct node *spec = node_get(root, "spec"), *provider = node_get(spec, "provider");
     const struct node *query = node_get(spec, "query");
@@ -110,10 +110,11 @@ void rules_template(struct check *c, const struct node *root)
     if (provider && provider->kind == NODE_MAP) {
         provider_settings(c, provider, type);
         idle_settings(c, provider, type);
-        refused(c, provider, type, query);
+        refused(c, provider, type, query, canary);
     }
     if (query && query->kind == NODE_STRING)
-        rules_query(c, query, ".spec.query", type, node_text(node_get(provider, "address")), NULL);
+        rules_query(c, query, ".spec.query", type, node_text(node_get(provider, "address")),
+                    canary);
 }
 
 /* ---- alerts ---- */
@@ -125,7 +126,7 @@ void rules_alert_provider(struct check *c, const struct node *root)
     const char *problem;
 
     if (*node_text(address)) {
-        problem = check_url_problem(address->text);
+        problem = check_url_problem(c, address->text);
         if (problem)
             check_find(c, CM802, address, ".spec.address", NULL, "'%s' %s",
                        check_url_shown(address->text).text, problem);
@@ -141,7 +142,7 @@ void rules_alert_provider(struct check *c, const struct node *root)
                        "move it to a Secret, key address, and use secretRef",
                        "anyone who can read this object can write to the channel");
     }
-    if (*node_text(proxy) && (problem = check_url_problem(proxy->text)) != NULL)
+    if (*node_text(proxy) && (problem = check_url_problem(c, proxy->text)) != NULL)
         check_find(c, CM802, proxy, ".spec.proxy", NULL, "'%s' %s",
                    check_url_shown(proxy->text).text, problem);
 }

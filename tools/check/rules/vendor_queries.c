@@ -9,33 +9,24 @@
 
 #define BLANKS " \t\r\n"
 
-/* Copy the query with QUERY_TAGS_UNKNOWN in place of each {{ … }}, so that offsets stay. */
-static const char *without_actions(struct check *c, const struct node *query)
+static void datadog(struct check *c, const struct node *query, const char *path,
+                    const struct filled *f)
 {
-    char *text = arena_strndup(check_scratch(c), query->text, query->text_len);
-    const char *close;
-
-    for (char *at = text; at && (at = strstr(at, "{{")) && (close = strstr(at, "}}"));)
-        memset(at, QUERY_TAGS_UNKNOWN, (size_t)(close - at) + 2);
-    return text;
-}
-
-static void datadog(struct check *c, const struct node *query, const char *path, const char *text)
-{
+    const char *text = f->text;
     const char *errors = query_tags_unfilled_errors(text);
     size_t len = 0;
     const char *group = query_tags_splitting_group(text, &len);
     struct node place;
 
     if (errors) {
-        place = check_in_query(c, query, (size_t)(errors - text));
+        place = check_in_query(c, query, f->origins[errors - text]);
         check_find(c, CM409, &place, path,
                    "write the ratio of the query guide: 100 * default_zero(ERRORS) / REQUESTS",
                    "a count of errors has no points while nothing fails: then the query has no "
                    "value, and a flawless release is rolled back");
     }
     if (group) {
-        place = check_in_query(c, query, (size_t)(group - text));
+        place = check_in_query(c, query, f->origins[group - text]);
         check_find(c, CM419, &place, path, "remove by {…}, or select one value of that tag",
                    QUERY_SPLIT_TEXT, check_text(c, "%.*s", (int)len, group));
     }
@@ -64,8 +55,10 @@ static const char *behind(const char *word, size_t len)
 }
 
 /* A facet is one series if the query keeps only the first, or fixes its attribute. */
-static void new_relic(struct check *c, const struct node *query, const char *path, const char *text)
+static void new_relic(struct check *c, const struct node *query, const char *path,
+                      const struct filled *f)
 {
+    const char *text = f->text;
     const char *facet = nrql_word(text, "FACET", strlen("FACET"));
     const char *limit = nrql_word(text, "LIMIT", strlen("LIMIT"));
     const char *name = facet ? behind(facet, strlen("FACET")) : "";
@@ -78,18 +71,18 @@ static void new_relic(struct check *c, const struct node *query, const char *pat
     for (const char *at = text; (at = nrql_word(at, name, len)) != NULL; at += len)
         if (*behind(at, len) == '=')
             return;
-    place = check_in_query(c, query, (size_t)(facet - text));
+    place = check_in_query(c, query, f->origins[facet - text]);
     check_find(c, CM419, &place, path, "remove FACET, or select one value of that attribute",
                QUERY_SPLIT_TEXT, check_text(c, "%.*s", (int)len, name));
 }
 
 void rules_vendor_query(struct check *c, const struct node *query, const char *path,
-                        const char *provider)
+                        const char *provider, const struct metric_model *canary)
 {
-    const char *text = without_actions(c, query);
+    const struct filled f = query_fill(check_scratch(c), query->text, canary, FILL_VENDOR);
 
-    if (text && strcmp(provider, "datadog") == 0)
-        datadog(c, query, path, text);
-    if (text && strcmp(provider, "newrelic") == 0)
-        new_relic(c, query, path, text);
+    if (f.is_known && strcmp(provider, "datadog") == 0)
+        datadog(c, query, path, &f);
+    if (f.is_known && strcmp(provider, "newrelic") == 0)
+        new_relic(c, query, path, &f);
 }

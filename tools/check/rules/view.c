@@ -1,6 +1,7 @@
 /* A Canary as the rules see it: its values, and where each one stands in the file. */
 #include <string.h>
 
+#include "adapters/metrics/model.h"
 #include "adapters/yaml/node.h"
 #include "tools/check/internal.h"
 #include "engine/num.h"
@@ -138,6 +139,19 @@ void view_canary(struct check *c, const struct node *root, struct canary_view *v
     v->features = provider_features_find(v->provider);
     v->skip_analysis = v->said.spec.skip_analysis;
     effective_values(c, v);
+}
+
+const struct metric_model *view_model(struct check *c, const struct canary_view *v, size_t index)
+{
+    struct metric_model *model = arena_alloc(check_scratch(c), sizeof *model);
+
+    if (!model)
+        return NULL;
+    *model =
+        metric_model_of(check_scratch(c), &v->said.spec, &v->said.spec.analysis.metrics[index]);
+    model->name_space = v->ns_given ? v->ns : NULL;
+    model->interval = NULL; /* other rules check it */
+    return model;
 }
 
 void view_release(struct canary_view *v)

@@ -423,7 +423,7 @@ static void check_ours(struct check *c, struct node *root, enum object_kind k)
         check_canary(c, root);
     } else if (k == KIND_METRIC_TEMPLATE) {
         check_schema(c, root, CRD_METRIC_TEMPLATE);
-        rules_template(c, root);
+        rules_template(c, root, NULL);
     } else if (k == KIND_ALERT_PROVIDER) {
         check_schema(c, root, CRD_ALERT_PROVIDER);
         if (!is_found(c, first, ".spec.type")) /* of an unknown chat nothing else is known */
