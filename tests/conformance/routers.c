@@ -317,8 +317,22 @@ static void hold_op(struct history *h, size_t index, const cJSON *op)
         differs(h, "a second reconcile writes", index, strdup("nothing"), strdup("something"));
 }
 
-/* Print all objects, without their records of what the Canary gave. */
-static char *objects_without_records(const struct history *h)
+/* Switch Skipper's canary Ingress off in its `annotations`, if the canary has no traffic. */
+static void switch_off_if_idle(cJSON *annotations)
+{
+    static const char key[] = "zalando.org/skipper-predicate", on[] = "Weight(100)";
+    const char *predicate = json_text(annotations, key);
+
+    if (strstr(json_text(annotations, "zalando.org/backend-weights"), "-canary\":0,") &&
+        strncmp(predicate, on, strlen(on)) == 0)
+        build_set(annotations, key, build_strf("False()%s", predicate + strlen(on)));
+}
+
+/*
+ * Print all objects, without their records of what the Canary gave. With `corrected`, print them as
+ * an upgrade must leave them.
+ */
+static char *objects_without_records(const struct history *h, bool corrected)
 {
     cJSON *objects = build_copy(h->map.objects);
     char *text;
@@ -326,6 +340,8 @@ static char *objects_without_records(const struct history *h)
     for (cJSON *o = objects->child; o != NULL; o = o->next) {
         cJSON *metadata = json_get(o, "metadata");
 
+        if (corrected)
+            switch_off_if_idle(json_get(metadata, "annotations"));
         json_remove(json_get(metadata, "annotations"), "coalmine.dev/given");
         if (json_is_empty(json_get(metadata, "annotations")))
             json_remove(metadata, "annotations");
@@ -336,14 +352,14 @@ static char *objects_without_records(const struct history *h)
     return text;
 }
 
-/* The first call after an upgrade may record what the Canary gave, and must change nothing else. */
+/* The first call after an upgrade may record and correct that, and must change nothing else. */
 static void record_op(struct history *h, size_t index, const cJSON *op)
 {
-    char *before = objects_without_records(h), *after;
+    char *before = objects_without_records(h, true), *after;
     size_t writes;
 
     (void)perform(h, op, &writes);
-    after = objects_without_records(h);
+    after = objects_without_records(h, false);
     if (strcmp(before, after) != 0) {
         differs(h, "objects at rest", index, before, after);
         return;
