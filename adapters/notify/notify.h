@@ -22,6 +22,7 @@ struct notify_target {
     const char *token; /* slack only */
     const char *proxy; /* URL, or none: the client's */
     const char *username, *channel;
+    bool has_default_channel; /* nobody has named `channel` */
     bool reveal;   /* error texts show the whole address, as Flagger's do */
     bool as_it_is; /* sent once, whatever its length and characters: see deviation deliver-alerts */
     bool outdated; /* the cards and the faith of Flagger 1.44: see deviation current-chats */
@@ -62,7 +63,8 @@ int notify_request(const struct notify_target *t, const struct notify_message *m
 const char *notify_answer(const struct notify_target *t, const struct http_response *response,
                           struct arena *arena, int64_t *ret_pause_ms);
 /* Send such a request, within five seconds, once. *ret_answered tells a refusal from a server that
- * was not reached. The rest is as for notify_answer. */
+ * was not reached. The rest is as for notify_answer. If Rocket.Chat refuses the default channel,
+ * the message is sent again without one. */
 const char *notify_perform(const struct notify_target *t, const struct http_request *req,
                            const struct http_client *http, struct arena *arena,
                            int64_t *ret_pause_ms, bool *ret_answered);

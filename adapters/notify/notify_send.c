@@ -1,6 +1,7 @@
 /* adapters/notify/notify_send.c — sends a notification, and reads what the chat says to it; error
  * texts without the address's secret. */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "adapters/base/json.h"
@@ -81,9 +82,9 @@ const char *notify_answer(const struct notify_target *t, const struct http_respo
 
 /* ---- sending ---- */
 
-const char *notify_perform(const struct notify_target *t, const struct http_request *req,
-                           const struct http_client *http, struct arena *arena,
-                           int64_t *ret_pause_ms, bool *ret_answered)
+static const char *send_once(const struct notify_target *t, const struct http_request *req,
+                             const struct http_client *http, struct arena *arena,
+                             int64_t *ret_pause_ms, bool *ret_answered)
 {
     struct http_response response = {0};
     const char *why = url_unusable(arena, "POST", req->url);
@@ -105,4 +106,39 @@ const char *notify_perform(const struct notify_target *t, const struct http_requ
                          hide_url(t, why, arena)));
     http_response_release(&response);
     return why;
+}
+
+/* Copy the body of `req` without its channel. Returns NULL if memory is out. */
+static const char *without_channel(const struct http_request *req, struct arena *arena)
+{
+    cJSON *json = json_parse(req->body, req->body_len, NULL);
+    const char *body;
+    char *text;
+
+    if (json == NULL)
+        return NULL;
+    json_remove(json, "channel");
+    text = json_print(json);
+    body = text ? arena_strdup(arena, text) : NULL;
+    free(text);
+    json_free(json);
+    return body;
+}
+
+const char *notify_perform(const struct notify_target *t, const struct http_request *req,
+                           const struct http_client *http, struct arena *arena,
+                           int64_t *ret_pause_ms, bool *ret_answered)
+{
+    const char *why = send_once(t, req, http, arena, ret_pause_ms, ret_answered);
+    const bool is_refused = why && *ret_answered && *ret_pause_ms == 0;
+    struct http_request second = *req;
+
+    /* A new webhook of Rocket.Chat refuses every message that names a channel. */
+    if (!is_refused || !t->has_default_channel || t->outdated || strcmp(t->type, "rocket") != 0)
+        return why;
+    second.body = without_channel(req, arena);
+    if (second.body == NULL)
+        return why;
+    second.body_len = strlen(second.body);
+    return send_once(t, &second, http, arena, ret_pause_ms, ret_answered);
 }

@@ -454,6 +454,37 @@ START_TEST(a_gate_links_to_the_page_and_never_to_promote)
 }
 END_TEST
 
+/* Answer as a new webhook of Rocket.Chat does. */
+static int refuse_channels(struct opworld *world, const struct http_request *req,
+                           struct http_response *ret)
+{
+    static const char no[] = "{\"success\":false}";
+
+    if (strstr(req->body, "\"channel\""))
+        return http_response_fill(ret, 400, NULL, 0, no, strlen(no));
+    return take(world, req, ret);
+}
+
+static const struct {
+    const char *patch;
+    bool arrives;
+} channels[] = {
+    {"{\"spec\":{\"type\":\"rocket\",\"channel\":null}}", true},
+    {"{\"spec\":{\"type\":\"rocket\",\"channel\":\"general\"}}", false},
+    {"{\"spec\":{\"type\":\"slack\",\"channel\":null}}", false},
+};
+
+START_TEST(rocket_chat_gets_the_message_again_without_the_default_channel)
+{
+    w.on_chat = refuse_channels;
+    opworld_patch(&w, "/apis/flagger.app/v1beta1/namespaces/test/alertproviders/chat",
+                  channels[_i].patch);
+    opworld_install(&w, "istio", ALERTS);
+    opworld_run_for(&w, 60000);
+    ck_assert_int_eq(heard_texts.len > 0, channels[_i].arrives);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("messages", .setup = stand_in_setup, .teardown = stand_in_teardown),
     TEST_EACH(each_chat_gets_its_own_card, parts),
@@ -467,6 +498,7 @@ static const struct test tests[] = {
     TEST(an_alert_that_nobody_takes_is_logged_and_counted),
     TEST(an_alert_survives_a_broken_connection),
     TEST(alerts_lead_to_the_page),
+    TEST_EACH(rocket_chat_gets_the_message_again_without_the_default_channel, channels),
     TEST_EACH(a_gate_links_to_the_page_and_never_to_promote, gates),
 };
 
