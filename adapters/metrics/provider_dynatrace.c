@@ -1,6 +1,8 @@
 /* adapters/metrics/provider_dynatrace.c — Dynatrace: one value over the newest whole minutes. */
 #include <string.h>
 
+#include "adapters/base/chars.h"
+#include "adapters/base/words.h"
 #include "adapters/metrics/answer_json.h"
 #include "adapters/metrics/provider_int.h"
 #include "engine/num.h"
@@ -63,9 +65,30 @@ static int start(const struct metric_provider *p, const char *path, struct url_q
 #define MINUTES_BACK "2" /* the last page */
 
 /*
+ * Does :default() give the query a value for minutes whose data are on their way? It does not if
+ * the query then divides by a series that is not filled.
+ */
+static bool fills_gaps(const struct metric_provider *p)
+{
+    bool fills = false, is_quoted = false;
+
+    for (const char *s = p->query && !p->spec.any_window ? p->query : ""; *s != '\0'; s++) {
+        if (*s == '~' && s[1] != '\0') /* it escapes the next character */
+            s++;
+        else if (*s == '"')
+            is_quoted = !is_quoted;
+        else if (!is_quoted && *s == '/' && is_letter(s[1 + strspn(s + 1, "( \t\r\n")]))
+            fills = false;
+        else if (!is_quoted && starts_with(s, ":default"))
+            fills |= s[strlen(":default") + strspn(s + strlen(":default"), " ")] == '(';
+    }
+    return fills;
+}
+
+/*
  * One value is asked for, over the newest whole minutes that make up the interval: Dynatrace keeps
  * minutes, and a value over more time than that would hide what has just gone wrong. Each page is a
- * minute further back, for data that are late.
+ * minute further back, for data that are late. The last page is settled (settling.h).
  */
 static void choose_window(const struct metric_provider *p, int64_t now_ms, int64_t *ret_from_ms,
                           int64_t *ret_to_ms)
@@ -77,6 +100,8 @@ static void choose_window(const struct metric_provider *p, int64_t now_ms, int64
         *ret_from_ms = *ret_to_ms - 10 * (p->window_ns / NS_PER_MS);
         return;
     }
+    if (p->settling.until_ms > 0 && p->settling.until_ms < now_ms && fills_gaps(p))
+        now_ms = p->settling.until_ms;
     *ret_to_ms = now_ms / MINUTE_MS * MINUTE_MS - (p->page ? p->page[0] - '0' : 0) * MINUTE_MS;
     *ret_from_ms = *ret_to_ms - (minutes > 0 ? minutes : 1) * MINUTE_MS;
 }
@@ -121,7 +146,10 @@ static void read(const struct metric_provider *p, const struct http_response *r,
         e->error = provider_refusal(p, r, e->arena);
         return;
     }
-    if (p->page) /* the page before had no value */
+    e->settles = fills_gaps(p);
+    if (e->settles)
+        e->period_ms = MINUTE_MS;
+    else if (p->page) /* the page before had no value */
         evidence_init(e, e->arena, e->now_ms, e->interval_ms);
     json = provider_read_json(r, &response_type, e->arena, &e->error);
     e->none = provider_text(e->arena, "invalid response: %s: " NO_VALUES, r->body);
@@ -129,7 +157,12 @@ static void read(const struct metric_provider *p, const struct http_response *r,
     for (result = result ? result->first : NULL; result; result = result->next) {
         entry = answer_json_get(result, "data");
         for (entry = entry ? entry->first : NULL; entry; entry = entry->next) {
-            evidence_series(e, answer_json_label(answer_json_get(entry, "dimensionMap"), e->arena));
+            const char *name = answer_json_label(answer_json_get(entry, "dimensionMap"), e->arena);
+
+            if (e->settles && p->page)
+                evidence_resume(e, name);
+            else
+                evidence_series(e, name);
             read_entry(p, entry, e);
         }
         if (p->spec.any_part)
@@ -141,7 +174,7 @@ static const char *next_page(const struct metric_provider *p, const struct http_
                              const struct evidence *e)
 {
     (void)r;
-    if (p->spec.any_window || evidence_has_value(e) ||
+    if (p->spec.any_window || (evidence_has_value(e) && !e->settles) ||
         (p->page && strcmp(p->page, MINUTES_BACK) == 0))
         return NULL;
     return p->page ? MINUTES_BACK : "1";

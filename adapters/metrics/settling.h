@@ -1,7 +1,7 @@
 /*
  * adapters/metrics/settling.h — chooses a value from a source that shows a window before all of its
- * data have arrived. CloudWatch's newest sums keep growing, and its FILL and Datadog's default_zero
- * put zeros where data are still on their way.
+ * data have arrived. CloudWatch's newest sums keep growing, and its FILL, Datadog's default_zero
+ * and Dynatrace's default put zeros where data are still on their way.
  *
  * A window is settled SETTLED_MS after its end. Only a settled window can pass a check, but any
  * complete window above the metric's maximum fails it.

@@ -1,5 +1,5 @@
 /*
- * The operator against CloudWatch and Datadog whose data arrive late (adapters/metrics/settling.h).
+ * The operator against vendors whose data arrive late (adapters/metrics/settling.h).
  * The source counts errors per minute, and a version that is broken has 100 of them.
  */
 #include <check.h>
@@ -33,7 +33,11 @@ static const struct query datadog = {"datadog", ERRORS, false};
 static const struct query datadog_filled = {"datadog", "default_zero(" ERRORS ")", true};
 static const struct query datadog_ratio = {
     "datadog", "100 * default_zero(" ERRORS ") / sum:web.total{env:prod}.as_count()", false};
-static const struct query *const settling[] = {&cloudwatch, &cloudwatch_filled, &datadog_filled};
+static const struct query dynatrace_filled = {"dynatrace", "errors:default(0,always) / 1", true};
+static const struct query dynatrace_ratio = {"dynatrace", "errors:default(0) / (total)", false};
+static const struct query *const prompt[] = {&datadog, &datadog_ratio, &dynatrace_ratio};
+static const struct query *const settling[] = {&cloudwatch, &cloudwatch_filled, &datadog_filled,
+                                               &dynatrace_filled};
 
 struct release {
     const struct query *query;
@@ -118,6 +122,16 @@ static void write_answer(int64_t start_ms, bool of_primary, struct strbuf *out)
     strbuf_release(&points);
 }
 
+/* Dynatrace is asked for one minute at a time. */
+static void write_minute(const char *url, struct strbuf *out)
+{
+    const char *from = strstr(url, "from=");
+    const int64_t at = from ? strtoll(from + strlen("from="), NULL, 10) : 0;
+
+    strbuf_addf(out, "{\"result\":[{\"data\":[{\"values\":[%d]}]}]}",
+                at + MINUTE + release.late_ms <= wall_ms() ? (int)errors_in(at) : 0);
+}
+
 static const cJSON *status(void)
 {
     return json_get(simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo"), "status");
@@ -143,7 +157,9 @@ static int source(void *self, const struct http_request *req, struct http_respon
         first_query_ms = first_query_ms ? first_query_ms : wall_ms();
         last_query_ms = wall_ms();
     }
-    if (!strstr(req->url, "/validate"))
+    if (strstr(req->url, "/api/v2/metrics"))
+        write_minute(req->url, &body);
+    else if (!strstr(req->url, "/validate"))
         write_answer(start_of(req), req->body && strstr(req->body, "-primary"), &body);
     memset(ret, 0, sizeof *ret);
     rc = http_response_fill(ret, 200, NULL, 0, strbuf_str(&body), body.len);
@@ -158,6 +174,7 @@ static void install(void)
     strbuf_addf(&text,
                 "{apiVersion: v1, kind: Secret, metadata: {name: s, namespace: test}, stringData:\n"
                 " {datadog_api_key: made-up-1, datadog_application_key: made-up-2,\n"
+                "  dynatrace_token: made-up-5,\n"
                 "  AWS_ACCESS_KEY_ID: made-up-3, AWS_SECRET_ACCESS_KEY: made-up-4}}\n---\n"
                 "{apiVersion: flagger.app/v1beta1, kind: MetricTemplate,\n"
                 " metadata: {name: m, namespace: test}, spec: {query: '%s', provider:\n"
@@ -255,7 +272,7 @@ END_TEST
 
 START_TEST(other_queries_do_not_wait)
 {
-    const struct query *query = _i ? &datadog_ratio : &datadog;
+    const struct query *query = prompt[_i];
 
     ck_assert_int_eq(run((struct release){.query = query}, "Succeeded"), 2 * 60);
     end();
@@ -332,7 +349,7 @@ static const struct test tests[] = {
     TEST_EACH(data_that_have_not_arrived_promote_no_bad_version, settling),
     TEST_EACH(a_version_that_breaks_at_its_last_step_is_not_promoted, last_steps),
     TEST_EACH(a_healthy_version_waits_at_its_first_check_and_its_last, settling),
-    TEST_TIMES(other_queries_do_not_wait, 2),
+    TEST_EACH(other_queries_do_not_wait, prompt),
     TEST_EACH(a_value_above_the_maximum_fails_at_once, settling),
     TEST_EACH(one_bad_minute_fails_one_check, settling),
     TEST(a_value_that_the_primary_excuses_must_have_settled_too),
