@@ -125,6 +125,24 @@ static bool is_reserved(const char *name)
     return false;
 }
 
+/*
+ * Send a long query as a form, because proxies refuse request lines of more than 8 KiB. The form is
+ * the first `len` bytes of the query string of `u`. The address's own parameters stay in the URL.
+ */
+static void post_if_long(struct url u, size_t len, struct arena *arena, struct http_request *req)
+{
+    enum { URL_MAX = 7000 };
+
+    if (!u.query || len == 0 || len > strlen(u.query) || strlen(req->url) <= URL_MAX)
+        return;
+    req->method = "POST";
+    req->body = provider_text(arena, "%.*s", (int)len, u.query);
+    req->body_len = strlen(req->body);
+    u.query = u.query[len] == '&' ? u.query + len + 1 : NULL;
+    req->url = url_string(arena, &u, false);
+    provider_add_header(req, arena, "Content-Type", "application/x-www-form-urlencoded");
+}
+
 /* `parameters`: what follows query=QUERY. `query` may be NULL. */
 static int build_request(const struct metric_provider *p, const char *path, const char *query,
                          const char *parameters, struct arena *arena,
@@ -134,10 +152,12 @@ static int build_request(const struct metric_provider *p, const char *path, cons
     struct url u = p->url;
     struct strbuf b = STRBUF_INIT;
     const char *folded = promql_as_sent(arena, query ? query : "", p->spec.keeps_comments);
+    size_t form_len;
 
     strbuf_adds(&b, query ? "query=" : "");
     url_add_query_escaped(&b, folded, strlen(folded));
     strbuf_adds(&b, parameters);
+    form_len = b.len;
     /* such as partial_response=false for Thanos; Flagger drops it */
     if (u.query && *u.query && !p->spec.any_part)
         strbuf_addf(&b, "&%s", u.query);
@@ -149,6 +169,8 @@ static int build_request(const struct metric_provider *p, const char *path, cons
     u.fragment = NULL;
     strbuf_release(&b);
     provider_get(p, url_string(arena, &u, false), ret_request);
+    if (!p->spec.as_flagger || *parameters != '\0') /* Flagger sends no time or range */
+        post_if_long(u, form_len, arena, ret_request);
     for (size_t i = 0; i < p->spec.header_count; i++) {
         const char *name = p->spec.headers[i].name;
 

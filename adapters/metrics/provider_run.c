@@ -234,24 +234,6 @@ void metric_provider_range(const struct metric_provider *p, const struct http_cl
     arena_free(own);
 }
 
-/* Proxies refuse request lines of more than 8 KiB, so a long query is sent as a form. */
-static void post_if_long(struct http_request *req, struct arena *arena)
-{
-    enum { URL_MAX = 7000 };
-    const char *form = strchr(req->url, '?');
-    const char *url = form && strlen(req->url) > URL_MAX
-                          ? arena_strndup(arena, req->url, (size_t)(form - req->url))
-                          : NULL;
-
-    if (url == NULL)
-        return;
-    req->method = "POST";
-    req->url = url;
-    req->body = form + 1;
-    req->body_len = strlen(req->body);
-    provider_add_header(req, arena, "Content-Type", "application/x-www-form-urlencoded");
-}
-
 /* The caller reads the response, and may print a part of it. */
 static const char *perform_for_cli(const struct metric_provider *p, const struct http_client *http,
                                    struct http_request *req, struct arena *arena,
@@ -278,7 +260,6 @@ const char *metric_provider_range_response(const struct metric_provider *p,
         return why ? metric_printable(p, why, arena) : "out of memory";
     req.timeout_ms = timeout_ms;
     req.body_max = 0; /* the client's own limit */
-    post_if_long(&req, arena);
     return perform_for_cli(&known, http, &req, arena, ret_response);
 }
 
