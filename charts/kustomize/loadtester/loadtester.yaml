@@ -16,7 +16,7 @@ spec:
       app.kubernetes.io/instance: loadtester
   policyTypes: [Ingress]
   ingress:
-  - ports: [{port: http}]
+  - ports: [{port: http}, {port: 4143}, {port: 15008}] # Linkerd and ambient Istio tunnel to these
     from:
     - podSelector:
         matchExpressions:
