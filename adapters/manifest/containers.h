@@ -29,5 +29,7 @@ bool containers_next_probe(const struct node *pod, struct probe_walk *w);
 const char *containers_probe_path(struct arena *arena, const struct node *probe);
 /* List the paths of a pod's HTTP probes, with NULL at the end. Returns NULL if memory is out. */
 const char *const *containers_probe_paths(struct arena *arena, const struct node *pod);
+/* Find a probe that asks for /, as users do, or return NULL. `workload` is the whole object. */
+const struct node *containers_root_probe(struct arena *arena, const struct node *workload);
 
 #endif

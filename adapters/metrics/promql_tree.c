@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "adapters/base/pattern.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/exporters.h"
 
 /* Count the series selectors in `t`, and store the last one in `*ret_last`. */
 static size_t count_selectors(const struct promql_tree *t, const struct promql_tree **ret_last)
@@ -123,11 +125,33 @@ static bool is_gain_without_past(const struct promql_tree *t, const struct promq
            is_same_selector(last_of(t->first->first), now);
 }
 
+static bool is_paired_unless(const struct promql_tree *t)
+{
+    return t->kind == PROMQL_BINARY && t->paired && promql_is(t, "unless");
+}
+
+/* Does `t` end in LINKERD_UNLESS_PROBES()? */
+static bool leaves_out_probes(const struct promql_tree *t)
+{
+    const struct promql_tree *probes = is_paired_unless(t) && is_paired_unless(t->first->next)
+                                           ? last_of(t->first->next->first)
+                                           : NULL;
+
+    return probes && strcmp(probes->name, LINKERD_REQUESTS) == 0 &&
+           promql_grouping_keeps(t, "route_name") &&
+           is_same_text(promql_fixed_value(probes, "route_name"), "probe");
+}
+
 void promql_fold_count(struct promql_tree *t)
 {
     const struct promql_tree *filter = t->first, *zero, *before, *whole;
     struct promql_tree *now;
 
+    if (leaves_out_probes(t)) {
+        *t = *filter;
+        t->next = NULL;
+        return;
+    }
     if (!is_plain(t, "or"))
         return;
     whole = last_of(filter->next);

@@ -91,7 +91,7 @@ const char *promql_count(struct arena *arena, const char *selector, const char *
 const char *promql_count_of_old(struct arena *arena, const char *selector, const char *window);
 /*
  * Rewrite `t` as increase(SELECTOR[WINDOW]) if it has the form that promql_count() or
- * promql_count_of_old() writes. The parser calls this.
+ * promql_count_of_old() writes, and drop the filter of linkerd_probes.h. The parser calls this.
  */
 void promql_fold_count(struct promql_tree *t);
 /* Is `t` the function, aggregation or operator called `name`? */

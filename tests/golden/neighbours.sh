@@ -26,6 +26,9 @@ traefik=traefik_service_request_duration_seconds_count nginx=nginx_ingress_contr
     other $traefik "service=\"rule-web-api-$(rule_hash /)@kubernetescrd\"" code
     own $traefik "service=\"rules-web-$(rule_hash /)@kubernetescrd\"" code
     other $traefik "service=\"rules-web-$(rule_hash /api)@kubernetescrd\"" code
+    own $traefik 'service="safe_web_1_lb@kubernetescrd"' code
+    for name in safe_web_0_lb safe_web-api_1_lb safe-web_api_1_lb; do other $traefik "service=\"$name@kubernetescrd\"" code; done
+    own $traefik 'service="usual_web_0_lb@kubernetescrd"' code
     own $nginx 'namespace="nginx",ingress="site",service="web"' status
     other $nginx 'namespace="nginx",ingress="site",service="api"' status
     traffic $nginx 'namespace="nginx",ingress="site",service="web",canary="nginx-web-canary-80"' status 48 12
@@ -88,6 +91,17 @@ test_traefik_counts_no_other_rule() {
     ingress_route rules web "$(rule / web), $(rule /api api)" >app.yaml
     fits_its_own_traffic
     audits_its_own_traffic app.yaml
+}
+
+test_traefik_numbers_the_rules_with_safe_naming() {
+    ingress_route safe web "$(rule /api api), $(rule / web)" >app.yaml
+    fits_its_own_traffic
+    audits_its_own_traffic app.yaml
+    ingress_route usual web "$(rule / web)" >app.yaml
+    for form in --queries ''; do
+        fits_its_own_traffic $form
+        audits_its_own_traffic
+    done
 }
 
 test_nginx_counts_no_other_backend() {

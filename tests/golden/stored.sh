@@ -20,6 +20,8 @@
 # Of 0.14.0 (commit 10a38b52), whose selectors also matched neighbours; each service has 10 requests a second:
 #   history-0.14.0.db      coalmine audit tests/golden/stored/history-0.14.0.yaml --prometheus URL --since 1h; and --name nginx --incident
 #   routes-0.14.0.jsonl    what its operator left in `coalmine cluster`, for tests/unit/test_route_upgrade.c
+# Of 0.15.1, before the queries of Linkerd, Skipper and Traefik changed; each service has 10 requests a second:
+#   history-0.15.1.db      coalmine audit tests/golden/stored/history-0.15.1.yaml --prometheus URL --since 1h
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -29,7 +31,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 history-0.14.0 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
+for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -66,6 +68,9 @@ older=(audit tests/golden/stored/history-0.14.0.yaml --history "$work/history-0.
     fail "histories of 0.14.0: $(jq -c '.canaries[] | [.name, .history.requests, .notModelled]' "$work/audit")"
 "$coalmine" "${older[@]}" --name nginx --incident 2027-01-01T23:07:00Z >"$work/audit" 2>&1
 grep -q 'shop/nginx would have promoted this release' "$work/audit" || fail "an incident of 0.14.0: $(cat "$work/audit")"
+"$coalmine" audit tests/golden/stored/history-0.15.1.yaml --history "$work/history-0.15.1.db" --runs 100 -o json >"$work/audit" 2>"$work/err"
+[ "$(jq '[.canaries[] | select(.history.requests == 36000)] | length' "$work/audit")" = 5 ] ||
+    fail "histories of 0.15.1: $(cat "$work/err" "$work/audit")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

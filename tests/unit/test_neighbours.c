@@ -146,6 +146,7 @@ static const struct crowd
 #define OF_POD   "kubernetes_namespace=\"SPACE\",kubernetes_pod_name=\"WHO\""
 #define OF_ISTIO(reporter) "reporter=\"" reporter "\",destination_workload_namespace=\"SPACE\",destination_workload="
 #define INBOUND  "namespace=\"SPACE\",direction=\"inbound\","
+#define PROBES_OF(name) "route_name=\"probe\",deployment=\"" name "\""
 #define MONITORED "namespace=\"ingress\",exported_namespace=\"SPACE\",ingress=\"site\","
 
 static const struct setup {
@@ -174,6 +175,10 @@ static const struct setup {
     {"linkerd",         "DaemonSet",  "", LINKERD, INBOUND "daemonset=\"WHO\"", &workloads},
     {"linkerd",         "Deployment", SERIES("linkerd"), LINKERD, INBOUND "deployment=\"WHO\"", &workloads},
     {"kubernetes",      "Deployment", IN_PLACE "," SERIES("linkerd"), LINKERD, INBOUND "deployment=\"web\",pod=\"WHO\"", &pods_in_place},
+    {"linkerd",         "Deployment", SERIES("linkerd-root"), LINKERD, INBOUND "deployment=\"WHO\"", &workloads},
+    /* Probes are too few to count, also where a judge asks for numbers of requests. */
+    {"linkerd",         "Deployment", "", LINKERD, INBOUND "WHO",
+     &(const struct crowd){"deployment=\"web\"", "deployment=\"web-primary\"", {PROBES_OF("web"), PROBES_OF("web-primary")}}},
     {"osm",             "Deployment", "", OSM_REQUESTS, OSM_DURATION, "response_code",
      "destination_namespace=\"SPACE\",destination_kind=\"Deployment\",destination_name=\"WHO\"", &workloads},
     {"kuma",            "Deployment", "", ENVOY, "kuma_io_services=\",WHO_SPACE_svc_80,\"", &services},
@@ -182,6 +187,9 @@ static const struct setup {
     {"contour",         "Deployment", SERIES("contour"), ENVOY, "envoy_cluster_name=\"SPACE_WHO_80\"", &services},
     {"traefik",         "Deployment", "", TRAEFIK, "service=\"SPACE-WHO-80@kubernetescrd\"", &services},
     {"traefik",         "Deployment", SERIES("traefik"), TRAEFIK, "service=\"SPACE-WHO-80@kubernetescrd\"", &services},
+    {"traefik",         "Deployment", "", TRAEFIK, "service=\"SPACE_web_wrr_1_SPACE_WHO_80@kubernetescrd\"", &services},
+    {"traefik",         "Deployment", SERIES("traefik"), TRAEFIK, "service=\"a_web_wrr_1_WHO_80@kubernetescrd\"",
+     &(const struct crowd){"SPACE_web-canary", "SPACE_web-primary", {"my-SPACE_web-canary", "SPACE-web_canary", "a_SPACE-web-canary", "a_SPACE-web-primary"}}},
     {"gatewayapi:v1",   "Deployment", SERIES("traefik-gateway"), TRAEFIK, "service=\"SPACE-WHO-http-80@kubernetesgateway\"", &services},
     {"gatewayapi:v1",   "Deployment", SERIES("traefik-gateway"), TRAEFIK,
      "service=\"httproute-SPACE-web-gw-infra-web-ep-web-0-c64af9e9-svc-SPACE-WHO-1@kubernetesgateway\"", &services},
@@ -243,7 +251,9 @@ static void write_history(FILE *f)
             write_traffic(f, s, ns, s->crowd->canary, (struct traffic){8, 2, 1});
             write_traffic(f, s, ns, s->crowd->primary, (struct traffic){99, 1, 0});
             for (const char *const *who = s->crowd->others; is_crowded && *who; who++)
-                write_traffic(f, s, ns, *who, (struct traffic){900, 100, 2});
+                write_traffic(f, s, ns, *who,
+                              strstr(*who, "probe") ? (struct traffic){3, 0, 2}
+                                                    : (struct traffic){900, 100, 2});
         }
         arena_free(arena);
     }

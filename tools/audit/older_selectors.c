@@ -4,6 +4,8 @@
 
 #include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
+#include "adapters/metrics/gateways.h"
+#include "adapters/metrics/linkerd_probes.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/requests.h"
 
@@ -91,4 +93,31 @@ const char *older_selector(struct arena *arena, const struct spec *spec,
         selector = text_replaced(arena, selector, changes[i][0], changes[i][1]);
     selector = with_older_grpc(arena, spec, selector);
     return with_older_nginx(arena, spec, m, with_older_pods(arena, spec, m, selector));
+}
+
+const char *selector_of_skipper_responses(struct arena *arena, const char *selector)
+{
+    if (!selector || !starts_with(selector, SKIPPER_ANSWERS) || !strstr(selector, SKIPPER_ANSWERED))
+        return selector;
+    selector = text_replaced(arena, selector, SKIPPER_ANSWERS, SKIPPER_REQUESTS);
+    return text_replaced(arena, selector, SKIPPER_ANSWERED, "le=\"+Inf\"");
+}
+
+const char *selector_of_0_15(struct arena *arena, const struct spec *spec,
+                             const struct metric_spec *m, const char *selector)
+{
+    if (!m || !selector)
+        return selector;
+    for (int primary = 0; primary <= 1; primary++)
+        selector = text_replaced(arena, selector,
+                                 arena_printf(arena, TRAEFIK_OR_SAFE("%s", "%s-%s"), spec->ns,
+                                              spec->service_name, primary ? "primary" : "canary"),
+                                 "");
+    if (m->series || !(metric_is_success_rate(m) || metric_is_duration(m)))
+        return selector;
+    selector = text_replaced(arena, selector, "," LINKERD_NO_ADMIN, "");
+    selector = text_replaced(arena, selector, SKIPPER_ANY_INGRESS,
+                             deviates(spec, SAFE_SHARING) ? "(_.+)?_canary" : "_canary");
+    selector = text_replaced(arena, selector, SKIPPER_OR_PRIMARY, "_primary(_[0-9]+)?");
+    return selector_of_skipper_responses(arena, selector);
 }

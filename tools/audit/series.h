@@ -7,7 +7,7 @@
 #include "tools/whatif/args.h"
 
 #define OUTCOME_MATCHERS_MAX 4
-#define TRAEFIK_ANY_PORT "-([0-9a-z]+)@kubernetescrd" /* as TRAEFIK_SERVICE() ends */
+#define TRAEFIK_ANY_PORT "-([0-9a-z]+)@kubernetescrd" /* as in TRAEFIK_SERVICE() */
 
 /*
  * The series from which a history is fetched, as selectors such as
@@ -25,6 +25,7 @@ struct primary_series {
     bool reads_sum_beside[POLICY_METRICS_MAX];
     const char *key; /* all selectors as one text; "" = there are none */
     bool counts_natively, times_natively; /* in native histograms */
+    bool counts_users, times_users;       /* with the filter of linkerd_probes.h */
     /* A regex for Traefik's names of the target, without the namespace; or NULL. */
     const char *traefik_target;
 
@@ -55,7 +56,8 @@ enum {
     SERIES_WITHOUT_MEANS = 2,
     SERIES_OF_OTHER_PROFILE = 4,
     SERIES_WITH_STATUS = 8,
-    SERIES_VARIANTS = 16
+    SERIES_OF_0_15 = 16,
+    SERIES_VARIANTS = 32
 };
 struct primary_series series_variant(const struct whatif_setup *s, unsigned variant);
 /*

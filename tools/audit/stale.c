@@ -146,6 +146,7 @@ int stale_survey(const struct past *p, const struct whatif_setup *s,
     rc = refit_ask(p, s, &refit, reterr);
     if (rc != 0)
         return rc;
+    build_set(ended->child, "isRenamed", build_copy(json_get(survey, "isRenamed")));
     name_replacements(s->arena, series, h, &refit, ended);
     build_set(survey, "initMaxMs",
               build_object("percentile", cJSON_CreateNumber(refit.percentile_max_ms), "mean",
@@ -161,6 +162,9 @@ static const char *text_of_ended(struct arena *arena, const struct stale_finding
     const char *instead = json_str(said, "instead"), *sentences;
     struct strbuf text = STRBUF_INIT;
 
+    if (json_bool(said, "isRenamed", false))
+        return or_abort(arena_printf(arena, "%s has this namespace in the label exported_namespace",
+                                     f->series));
     strbuf_addf(&text, "%s %s ", f->series,
                 f->last_seen_ms > 0 ? "ended at" : "has had no sample since at least");
     incident_time_add(&text, &(struct incident_time){0},

@@ -43,9 +43,10 @@ void traefik_rules_find(struct spool *spool, struct arena *arena, struct primary
     const char *service = series->spec->service_name, *rules = "", *usual_route = service;
     struct objects all = {.arena = arena};
 
-    if (!spool || !strstr(series->key, TRAEFIK_ANY_PORT))
+    if (!strstr(series->key, TRAEFIK_ANY_PORT))
         return;
-    spool_each_object(spool, series->spec->ns, add_object, &all);
+    if (spool)
+        spool_each_object(spool, series->spec->ns, add_object, &all);
     for (const struct object *o = all.items; o && o < all.items + all.count; o++) {
         struct route r;
 
@@ -60,6 +61,10 @@ void traefik_rules_find(struct spool *spool, struct arena *arena, struct primary
     }
     if (*rules) /* a port is shorter than a rule's hash, which has 20 digits */
         series->traefik_target =
-            arena_printf(arena, "(%s-[0-9a-z]{1,19}%s%s)@kubernetescrd", service, rules,
+            arena_printf(arena, "(-%s-[0-9a-z]{1,19}%s%s)@kubernetescrd", service, rules,
+                         route_traefik_rules(arena, &(struct route){0}, usual_route));
+    else if (usual_route)
+        series->traefik_target =
+            arena_printf(arena, "(-%s-[0-9a-z]+%s)@kubernetescrd", service,
                          route_traefik_rules(arena, &(struct route){0}, usual_route));
 }

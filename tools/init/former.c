@@ -104,7 +104,8 @@ bool former_reads(const struct app *app, const struct requests *r)
     const struct requests *named = builtin_named_series(&app->former_spec);
 
     return text_is(r->counter, app->former_counter) &&
-           (!named || is_same_text(named->proxy, r->proxy));
+           (!named || is_same_text(named->proxy, r->proxy) ||
+            (text_is(named->family, "linkerd") && text_is(r->family, "linkerd")));
 }
 
 bool former_has_status_in(const struct app *app, const char *counter, const char *label)

@@ -130,18 +130,25 @@ bool route_read(const struct object *o, const struct object *service, struct rou
 /* ---- Traefik's names of rules ---- */
 
 enum { RULE_HASH_BYTES = 10 };
-#define ANY_RULE "|%s-[0-9a-f]{20}"
+#define ANY_RULE "|-%s-[0-9a-f]{20}|_%s_[0-9]+_lb"
 
-/* Traefik calls a rule ROUTE-HASH, where the hash is the start of the SHA-256 of its `match`. */
-static void add_rule_name(struct strbuf *out, const char *route, const struct node *rule)
+/*
+ * Append both names of a rule. Traefik calls it ROUTE-HASH, where the hash is the start of the
+ * SHA-256 of its `match`, or ROUTE_INDEX_lb with safeNaming.
+ */
+static void add_rule_name(struct strbuf *out, const struct object *route, const struct node *rule)
 {
+    const struct node *rules = node_get(route->spec, "routes");
     const char *match = node_text(node_get(rule, "match"));
     unsigned char digest[SHA256_DIGEST_LENGTH];
 
     SHA256((const unsigned char *)match, strlen(match), digest);
-    strbuf_addf(out, "|%s-", route);
+    strbuf_addf(out, "|-%s-", route->name);
     for (size_t i = 0; i < RULE_HASH_BYTES; i++)
         strbuf_addf(out, "%02x", digest[i]);
+    for (size_t i = 0; i < node_length(rules); i++)
+        if (node_item(rules, i) == rule)
+            strbuf_addf(out, "|_%s_%zu_lb", route->name, i);
 }
 
 const char *route_traefik_rules(struct arena *arena, const struct route *r, const char *service)
@@ -150,11 +157,11 @@ const char *route_traefik_rules(struct arena *arena, const struct route *r, cons
     struct strbuf out = STRBUF_INIT;
 
     if (service && !text_is(route, service)) /* the usual name of a route that we were not given */
-        strbuf_addf(&out, ANY_RULE, service);
+        strbuf_addf(&out, ANY_RULE, service, service);
     if (route && !r->shared) /* this also finds a rule from before an edit */
-        strbuf_addf(&out, ANY_RULE, route);
+        strbuf_addf(&out, ANY_RULE, route, route);
     for (size_t i = 0; route && r->shared && i < r->rule_count; i++)
-        add_rule_name(&out, route, r->rules[i]);
+        add_rule_name(&out, r->object, r->rules[i]);
     text = arena_strdup(arena, strbuf_str(&out));
     strbuf_release(&out);
     return text ? text : "";

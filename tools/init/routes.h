@@ -32,7 +32,7 @@ struct route_losses {
 
 /*
  * Return a regex for the names that Traefik gives the rules that lead to `service`. Each of its
- * alternatives begins with |.
+ * alternatives begins with |, and with the separator that follows the namespace.
  */
 const char *route_traefik_rules(struct arena *arena, const struct route *r, const char *service);
 /*

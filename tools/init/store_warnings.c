@@ -6,6 +6,7 @@
 #include "adapters/metrics/types.h"
 #include "tools/init/clusters.h"
 #include "tools/init/double_scrapes.h"
+#include "tools/init/renamed_namespace.h"
 
 struct server {
     struct prometheus prometheus;
@@ -57,6 +58,15 @@ static const char *selector_of_primary(const struct asking *a, const struct metr
     return first_selector(a->arena, query);
 }
 
+/* Does the server have the `series` only with their namespace in exported_namespace? */
+static bool is_renamed(struct server *s, const char *selector, const char *series)
+{
+    const char *renamed = renamed_namespace_selector(s->arena, selector);
+
+    return renamed && cJSON_GetArraySize(ask(s, arena_printf(s->arena, "count(%s) unless count(%s)",
+                                                             renamed, series))) > 0;
+}
+
 size_t store_warnings(struct asking *a, const struct asked *q,
                       const char *ret_texts[STORE_WARNINGS_MAX])
 {
@@ -78,6 +88,10 @@ size_t store_warnings(struct asking *a, const struct asked *q,
 
     if (!server.prometheus.provider || !series)
         return 0;
+    if (q->verdict == ASKED_NO_VALUE && is_renamed(&server, own, series)) {
+        ret_texts[0] = RENAMED_NAMESPACE_TEXT;
+        return 1;
+    }
     mixed = clusters_find_mixed(&from, own, series);
     if (mixed.label)
         ret_texts[count++] = clusters_describe(a->arena, mixed, a->spec, q->metric);

@@ -1,5 +1,5 @@
 # For the Gateway API with Linkerd. The proxies of the new version's pods report this.
-# Probes and the proxy's own port are left out. Scrapes of the application cannot be told from requests.
+# Every GET of a probe's path and the proxy's own port are left out. Scrapes of the application cannot be told from requests.
 # The percentage of requests that succeed.
 apiVersion: flagger.app/v1beta1
 kind: MetricTemplate
