@@ -9,6 +9,7 @@
 #include "adapters/manifest/annotations.h"
 #include "adapters/router/features.h"
 #include "adapters/router/istio_ports.h"
+#include "adapters/router/nginx_pattern.h"
 
 struct search {
     bool by_pods, has_testers;
@@ -328,6 +329,30 @@ static void patterns(const struct search *s, const struct affinity_spec *affinit
                    ".spec.analysis.sessionAffinity.primaryCookieName");
 }
 
+/* Report each header pattern that cannot be written into an annotation of ingress-nginx. */
+static void nginx_patterns(const struct search *s)
+{
+    struct strbuf path = STRBUF_INIT;
+    size_t i = 0;
+
+    for (const cJSON *entry = s->match->child; entry; entry = entry->next, i++) {
+        for (const cJSON *m = build_members(json_get(entry, "headers")); m; m = m->next) {
+            const char *refused = nginx_refused_syntax(json_text(m, "regex"));
+
+            if (refused == NULL || is_cookie(m->string))
+                continue;
+            strbuf_clear(&path);
+            strbuf_addf(&path, ".spec.analysis.match[%zu].headers.%.60s.regex", i, m->string);
+            say(s, LIMIT_PATTERN, true, strbuf_str(&path),
+                *refused == ',' ? "write the repeat without a comma, such as a{2}a?a? for a{2,4}"
+                                : "use only plain groups, and match what testers send",
+                "ingress-nginx refuses a character that the pattern '%.80s' needs, at position %d, so the testers do not reach the new version",
+                json_text(m, "regex"), (int)(refused - json_text(m, "regex")) + 1);
+        }
+    }
+    strbuf_release(&path);
+}
+
 /* ---- all of them ---- */
 
 static struct search search_of(const struct canary *canary, bool opaque, limit_found *found,
@@ -382,6 +407,8 @@ void provider_limits(const struct canary *canary, limit_found *found, void *ctx)
     bypassed(&s, false, false);
     strategy(&s);
     matches(&s);
+    if (s.match && s.features->ab == MATCH_LOGIC_NGINX && deviates(&canary->spec, SPELL_CHARACTERS))
+        nginx_patterns(&s);
     mirroring(&s);
     if (s.analysis->has_session_affinity && s.features->affinity == AFFINITY_NONE)
         say(&s, LIMIT_AFFINITY, false, ".spec.analysis.sessionAffinity",
