@@ -20,6 +20,7 @@ struct file_home {
     const char *ns; /* of all its objects, whatever they say; "" = said later; NULL = their own */
     bool applied;   /* together with all others of its place, for certain */
     bool open;      /* with objects that are in no file */
+    bool gets_labels; /* from a kustomization, perhaps in its selectors too */
 };
 
 /* Return the length of the folder part of a file's path. */

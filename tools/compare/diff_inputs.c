@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "tools/files/scenario_inputs.h"
+#include "tools/paths/overlays.h"
 #include "tools/scenario/known_series.h"
 #include "tools/scenario/named_paths.h"
 
@@ -140,6 +141,9 @@ void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manife
             words[count++] = s->path;
             named_paths_give(want.paths, s->path);
         }
+    if (own.overlays && arena_adopt(in->arena, own.overlays, overlays_free))
+        in->overlays[side] = own.overlays;
+    own.overlays = NULL;
     inputs_release(&own);
     strbuf_release(&told_later);
     want.on_left_out = tell_left_out;

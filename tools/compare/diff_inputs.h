@@ -22,6 +22,7 @@ struct diff_inputs {
     struct diff_file *scenarios;           /* files, folders and globs */
     struct diff_file *shared;              /* files of objects, such as a MetricSeries */
     struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
+    struct overlays *overlays[DIFF_SIDES]; /* NULL = that side has no kustomization */
 };
 
 /*

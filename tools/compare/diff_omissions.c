@@ -5,8 +5,10 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
+#include "tools/paths/overlays.h"
 
 enum { ROOM = 2000, KEPT_MAX = 100 }; /* in bytes; of each side, and more than fit into the room */
+enum { DROPPED_ROOM = 10000 };
 
 struct omission {
     enum diff_side side;
@@ -74,5 +76,40 @@ void diff_omissions_write(const struct diff_omissions *all, struct strbuf *out)
         strbuf_adds(out, ": ");
         quote_markdown(out, o->what);
         strbuf_adds(out, "\n\n");
+    }
+}
+
+void diff_omissions_find_dropped(struct diff_omissions *all)
+{
+    const struct diff_inputs *in = all->inputs;
+    const char *only = args_get(in->args, "name", ""), *slash = strchr(only, '/');
+
+    all->dropped = overlays_compare(in->overlays[DIFF_BEFORE], in->args->values[DIFF_BEFORE],
+                                    in->overlays[DIFF_AFTER], in->args->values[DIFF_AFTER]);
+    for (struct overlay_loss **at = &all->dropped; *only && *at;)
+        if (is_same_text((*at)->kind, "Canary") &&
+            !is_same_text((*at)->name, slash ? slash + 1 : only))
+            *at = (*at)->next;
+        else
+            at = &(*at)->next;
+}
+
+void diff_omissions_write_dropped(const struct diff_omissions *all, struct strbuf *out,
+                                  bool markdown)
+{
+    void (*const quote)(struct strbuf *, const char *) =
+        markdown ? quote_markdown_code : quote_line;
+    const size_t start = out->len;
+
+    for (const struct overlay_loss *loss = all->dropped; loss; loss = loss->next) {
+        if (markdown && out->len - start > DROPPED_ROOM) {
+            strbuf_adds(out, "… and more, which `coalmine diff -o text` lists.\n\n");
+            return;
+        }
+        strbuf_adds(out, "? The overlay ");
+        quote(out, loss->folder);
+        strbuf_addf(out, " no longer includes %s ", loss->kind);
+        quote(out, loss->name);
+        strbuf_adds(out, markdown ? ".\n\n" : ".\n");
     }
 }

@@ -23,11 +23,13 @@ struct inputs {
     void *ctx;
     const char *const *words; /* borrowed during inputs_find() */
     size_t word_count;
+    size_t *word_ends; /* the end of each word in `items`, until the patches are removed */
     char **items;
     size_t count, cap;
     size_t charts, patches;    /* left out */
     struct left_outs left_out; /* what those and hidden folders hold */
     struct kustomizations *kustomizations;
+    struct overlays *overlays; /* NULL = there is no kustomization */
     bool failed; /* something could not be read: exit 3 */
 };
 

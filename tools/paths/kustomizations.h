@@ -11,6 +11,19 @@
 #include "adapters/manifest/place.h"
 #include "tools/paths/left_out.h"
 
+/* Return the path of a folder's kustomization, or NULL. */
+const char *kustomizations_file_in(struct arena *arena, const char *folder);
+/* Parse the valid documents of a text. There are none if `arena` or `text` is NULL. */
+struct documents kustomizations_parse(struct arena *arena, const char *text);
+
+struct patch_text {
+    const char *text; /* NULL = it cannot be read */
+    const char *path; /* NULL = it is written in the kustomization */
+};
+/* Read one item of `patches` in `folder`: a text, a file name, or a map with one of those. */
+struct patch_text kustomizations_patch(struct arena *arena, const char *folder,
+                                       const struct node *item);
+
 struct kustomizations;
 
 struct kustomizations *kustomizations_new(void); /* NULL when memory is out */
@@ -23,15 +36,10 @@ void kustomizations_learn(struct kustomizations *k, const char *path);
 
 /* Does a kustomization list this file as a patch? */
 bool kustomizations_is_patch(struct kustomizations *k, const char *path);
-/* Does any kustomization patch an object of flagger.app or of Argo Rollouts? */
-bool kustomizations_patch_ours(const struct kustomizations *k);
-/*
- * Record that the user has given this file; `has_our_object` says that it has a Flagger or Argo
- * object. After all files, kustomizations_left_out() lists each kustomization's patches of such
- * objects, if the user gave the kustomization, one of those patches, or such an object it includes.
- */
-void kustomizations_give(struct kustomizations *k, const char *path, bool has_our_object);
-void kustomizations_left_out(struct kustomizations *k, struct left_outs *out);
+/* Return the next folder that has a kustomization, or NULL. Begin with a `*cursor` of 0. */
+const char *kustomizations_next_folder(const struct kustomizations *k, size_t *cursor);
+/* Return the folder of the n-th nearest kustomization beside or above a file, from 0, or NULL. */
+const char *kustomizations_above(struct kustomizations *k, const char *path, size_t index);
 /*
  * Return the stored patch text at `index`, or NULL past the last one. Inline patches are stored as
  * written. JSON 6902 operations that may patch a Canary, inline or in a file, also appear as the

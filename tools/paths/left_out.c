@@ -20,6 +20,7 @@ void left_outs_add(struct left_outs *list, struct left_out item)
 
     item.file = arena_strdup(list->arena, item.file);
     item.folder = arena_strdup(list->arena, item.folder);
+    item.why = item.why ? arena_strdup(list->arena, item.why) : NULL;
     item.next = NULL;
     if (!copy || !item.file || !item.folder)
         return;
@@ -29,9 +30,25 @@ void left_outs_add(struct left_outs *list, struct left_out item)
     list->count++;
 }
 
+bool left_out_is_argo_kind(const char *kind)
+{
+    return is_one_of(kind, argo_kinds);
+}
+
 bool left_out_is_argos(const struct left_out *item)
 {
-    return is_one_of(item->kind, argo_kinds);
+    return left_out_is_argo_kind(item->kind);
+}
+
+const char *left_out_kind_of(const struct node *root)
+{
+    const char *api = node_text(node_get(root, "apiVersion"));
+    const bool is_argos = resource_in_group(api, ARGO_GROUP);
+    const char *const *kind = is_argos ? argo_kinds : kinds;
+
+    while (*kind && !node_is(node_get(root, "kind"), *kind))
+        kind++;
+    return is_argos || resource_in_group(api, FLAGGER_GROUP) ? *kind : NULL;
 }
 
 const char *left_out_text(struct arena *arena, const struct left_out *item, const char *verb)
@@ -40,7 +57,9 @@ const char *left_out_text(struct arena *arena, const struct left_out *item, cons
     struct strbuf b = STRBUF_INIT;
     const char *text;
 
-    if (item->reason == LEFT_HIDDEN)
+    if (item->why)
+        strbuf_addf(&b, "%s; run: ", item->why);
+    else if (item->reason == LEFT_HIDDEN)
         strbuf_addf(&b, "this %s is left out, because its folder is hidden; run: ", item->kind);
     else if (item->reason == LEFT_IN_CHART)
         strbuf_addf(&b, "this %s is left out, because it is in a Helm chart; run: ", item->kind);
@@ -52,12 +71,16 @@ const char *left_out_text(struct arena *arena, const struct left_out *item, cons
         strbuf_adds(&b, " --dry-run --kustomization-file ");
         quote_shell(&b, item->file);
         strbuf_adds(&b, " --path ");
+    } else if (item->reason == LEFT_ARGO_CD_PATCH) {
+        strbuf_adds(&b, "argocd app manifests ");
+    } else if (item->reason == LEFT_ENCRYPTED) {
+        strbuf_adds(&b, "sops --decrypt ");
     } else if (item->reason == LEFT_HIDDEN) {
         strbuf_addf(&b, "coalmine %s%s ", verb, option);
     } else {
         strbuf_adds(&b, item->reason == LEFT_IN_CHART ? "helm template " : "kustomize build ");
     }
-    quote_shell(&b, item->folder);
+    quote_shell(&b, item->reason == LEFT_ARGO_CD_PATCH ? item->name : item->folder);
     if (item->reason != LEFT_HIDDEN)
         strbuf_addf(&b, " | coalmine %s%s -", verb, option);
     text = arena_strdup(arena, strbuf_str(&b));

@@ -7,8 +7,18 @@
 #define COALMINE_PATHS_LEFT_OUT_H
 
 #include "adapters/yaml/node.h"
+#include "tools/paths/input.h"
 
-enum left_out_reason { LEFT_IN_CHART, LEFT_PATCH, LEFT_FLUX_PATCH, LEFT_HIDDEN };
+enum left_out_reason {
+    LEFT_IN_CHART,
+    LEFT_PATCH, /* or another change by a kustomization */
+    LEFT_FLUX_PATCH,
+    LEFT_ARGO_CD_PATCH,
+    LEFT_UNLISTED,
+    LEFT_IN_BASE,
+    LEFT_ENCRYPTED,
+    LEFT_HIDDEN
+};
 
 struct left_out {
     enum left_out_reason reason;
@@ -16,7 +26,9 @@ struct left_out {
     const char *file;
     uint32_t line;
     const char *folder; /* the chart or overlay to render, or the hidden folder */
-    const char *name;   /* of Flux's Kustomization */
+    const char *name;   /* of Flux's Kustomization or Argo CD's Application */
+    const char *why;    /* NULL = the reason's usual words */
+    struct input_id object_file; /* of an object that is unlisted or in a base */
     struct left_out *next;
 };
 
@@ -26,7 +38,7 @@ struct left_outs {
     struct left_out *first, *last;
     size_t count;
 };
-/* Append an item, with copies of its file and folder names. The arena remembers a failure. */
+/* Append an item, with copies of its file, folder and words. The arena remembers a failure. */
 void left_outs_add(struct left_outs *list, struct left_out item);
 
 /*
@@ -34,6 +46,9 @@ void left_outs_add(struct left_outs *list, struct left_out item);
  * to read them.
  */
 bool left_out_is_argos(const struct left_out *item);
+bool left_out_is_argo_kind(const char *kind);
+/* Return the kind of an object of Flagger or Argo Rollouts as a constant, or NULL. */
+const char *left_out_kind_of(const struct node *root);
 
 /*
  * Return a message that says which object was skipped, and gives a shell command that feeds it to

@@ -139,8 +139,10 @@ static void read_path(struct named_paths *all, struct named_path *p)
 
     inputs_find(&in, &p->word, 1);
     read_files(p, &in, NULL);
-    for (const struct left_out *item = in.left_out.first; item; item = item->next)
+    for (const struct left_out *item = in.left_out.first; item; item = item->next) {
         left_outs_add(&all->left_out, *item);
+        p->has_unlisted |= item->reason == LEFT_UNLISTED;
+    }
     if (p->objects.count == 0)
         inputs_tell_left_out(&in);
     if (in.failed || (p->objects.count == 0 && talk.len > 0))
@@ -274,4 +276,15 @@ bool named_paths_uses_series(const struct named_paths *all, const char *file, ui
 const struct left_out *named_paths_left_out(const struct named_paths *all)
 {
     return all->left_out.first;
+}
+
+bool named_paths_cover(const struct named_paths *all, const struct left_out *item)
+{
+    const bool is_unlisted = item->reason == LEFT_UNLISTED;
+
+    for (size_t i = 0; (is_unlisted || item->reason == LEFT_IN_BASE) && i < BUCKETS; i++)
+        for (const struct named_path *p = all->buckets[i]; p; p = p->next)
+            if (!(is_unlisted && p->has_unlisted) && named_path_has_file(p, item->object_file))
+                return true;
+    return false;
 }

@@ -19,6 +19,7 @@ struct named_path {
     size_t id_count;
     const char *problem; /* why files could not be found or read, or NULL */
     struct diags diags;  /* of parsing them */
+    bool has_unlisted;   /* it is a folder whose kustomizations omit one of our objects */
     bool is_handed_out;  /* by scenario_objects() */
     struct named_path *next;
 };
@@ -56,5 +57,10 @@ bool named_paths_uses_series(const struct named_paths *all, const char *file, ui
  * it after the last scenario.
  */
 const struct left_out *named_paths_left_out(const struct named_paths *all);
+/*
+ * Check whether a scenario has named the file of an item that is unlisted or in a base, so that it
+ * is not left out after all. Call it after the last scenario.
+ */
+bool named_paths_cover(const struct named_paths *all, const struct left_out *item);
 
 #endif

@@ -31,13 +31,14 @@ static void report(struct check *c, const struct left_out *item)
 
     if (left_out_is_argos(item) && !c->options.argo)
         return;
-    check_find_at(
-        c, only_alerts ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c), item->line, 0,
-        "",
-        check_text(
-            c, "if another step does that, suppress this; 'coalmine check --explain %s' shows how",
-            check_rules[rule].id),
-        left_out_text(c->keep, item, or_default(c->options.verb, "check")));
+    check_find_at(c, only_alerts ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c),
+                  item->line, 0, "",
+                  check_text(c, "%s, suppress this; 'coalmine check --explain %s' shows how",
+                             item->reason == LEFT_UNLISTED
+                                 ? "add the file to resources; if it is deployed in another way"
+                                 : "if another step does that",
+                             check_rules[rule].id),
+                  left_out_text(c->keep, item, or_default(c->options.verb, "check")));
     if (c->count > index)
         c->items[index].hides_canary =
             strcmp(item->kind, "Canary") == 0 || strcmp(item->kind, "Rollout") == 0;
@@ -57,25 +58,39 @@ void check_add_left_out(struct check *c, const struct left_out *item)
         left_outs_add(&c->left_out, *item);
 }
 
-void check_flux_patches(struct check *c, const struct node *root)
+/* Report those of a deploy tool's `patches` that are for one of our objects. */
+static void report_patches(struct check *c, const struct node *patches, struct left_out item)
 {
-    const struct node *patches = node_at(root, "spec", "patches", NULL), *patch;
+    const struct node *patch;
 
-    if (!resource_in_group(node_text(node_get(root, "apiVersion")), "kustomize.toolkit.fluxcd.io"))
-        return;
     for (size_t i = 0; (patch = node_item(patches, i)) != NULL; i++) {
-        const struct left_out item = {
-            .reason = LEFT_FLUX_PATCH,
-            .kind = left_out_kind_patched(node_get(patch, "target"),
-                                          node_str(node_get(patch, "patch"))),
-            .file = check_file_name(c, check_file_index(c)),
-            .line = patch->line + c->line_base,
-            .folder = or_default(node_str(node_at(root, "spec", "path", NULL)), "."),
-            .name = node_text(node_at(root, "metadata", "name", NULL))};
-
+        item.kind =
+            left_out_kind_patched(node_get(patch, "target"), node_str(node_get(patch, "patch")));
+        item.file = check_file_name(c, check_file_index(c));
+        item.line = patch->line + c->line_base;
         if (item.kind)
             report(c, &item);
     }
+}
+
+void check_deploy_patches(struct check *c, const struct node *root)
+{
+    const char *api = node_text(node_get(root, "apiVersion"));
+    const bool is_fluxs = resource_in_group(api, "kustomize.toolkit.fluxcd.io");
+    struct left_out item = {.reason = is_fluxs ? LEFT_FLUX_PATCH : LEFT_ARGO_CD_PATCH};
+    const struct node *spec, *source;
+
+    if (!is_fluxs && !resource_in_group(api, "argoproj.io"))
+        return;
+    if (node_is(node_get(root, "kind"), "ApplicationSet"))
+        root = node_at(root, "spec", "template", NULL);
+    spec = node_get(root, "spec");
+    item.name = node_text(node_at(root, "metadata", "name", NULL));
+    item.folder = or_default(node_str(node_get(spec, "path")), ".");
+    report_patches(
+        c, node_get(is_fluxs ? spec : node_at(spec, "source", "kustomize", NULL), "patches"), item);
+    for (size_t i = 0; (source = node_item(node_get(spec, "sources"), i)) != NULL; i++)
+        report_patches(c, node_at(source, "kustomize", "patches", NULL), item);
 }
 
 /*
@@ -150,7 +165,8 @@ void check_left_out_finish(struct check *c)
         all[count++] = (struct located){item, input_id_of(item->file), input_id_of(item->folder)};
     qsort(all, count, sizeof *all, compare_located);
     for (size_t i = 0; i < count; i++)
-        if (!is_repeated(all, &all[i]))
+        if (!is_repeated(all, &all[i]) &&
+            !(c->options.paths && named_paths_cover(c->options.paths, all[i].item)))
             report_in_own_file(c, all[i].item);
 }
 

@@ -496,7 +496,7 @@ void check_object(struct check *c, struct node *root, unsigned depth)
     if (k == KIND_OTHER) {
         if (!*kind && !c->fragment_hint)
             c->fragment_hint = fragment_hint(root);
-        check_flux_patches(c, root);
+        check_deploy_patches(c, root);
         cross_add_other(c->cross, c, kind, root, c->line_base);
         check_count_other(c, strncmp(kind, "ENC[", 4) == 0 ? "encrypted" /* by SOPS */
                              : *kind                       ? kind
