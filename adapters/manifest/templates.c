@@ -66,8 +66,8 @@ static void read_metric_provider(struct reader *r, const struct node *map, const
     read_headers(r, node_get(map, "headers"), PLACE(at, "headers"), t);
 }
 
-static const char *const object_names[] = {"apiVersion", "kind",   "metadata",
-                                           "spec",       "status", NULL};
+static const char *const object_names[] = {"apiVersion", "kind", "metadata", "spec",
+                                           "status",     "sops", NULL};
 
 /* The spec of a document, or NULL with the error added. */
 static const struct node *spec_of(struct reader *r, const struct document *doc,

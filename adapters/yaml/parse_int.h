@@ -46,6 +46,8 @@ struct index {
 struct parser {
     struct arena *arena;
     struct diags *diags;
+    struct diags *repeats;           /* gets the repeated keys that are no error; or NULL */
+    size_t first_diag, repeat_count; /* of this document */
     struct node_limits limits;
     node_on_document *on_document;
     void *ctx;
@@ -82,5 +84,10 @@ void parser_add_error(struct parser *r, uint32_t line, uint32_t col, const char 
                       const char *hint);
 /* The same at a mark of libyaml's. */
 void parser_error_at(struct parser *r, const yaml_mark_t *mark, const char *what, const char *hint);
+
+/* Check whether a repeated key is an error in an object of this kind. */
+bool parser_is_our_kind(const struct node *kind);
+/* Take back the errors for the repeated keys in a finished document's objects of other kinds. */
+void parser_accept_repeats(struct parser *r);
 
 #endif

@@ -445,6 +445,8 @@ static bool same_name(const struct member *a, const struct member *b)
 static void report_duplicate(struct parser *r, const struct member *first,
                              const struct member *again)
 {
+    /* Without its `---`, the next object would replace one of ours in silence. */
+    r->repeat_count += strcmp(first->key, "kind") != 0 || !parser_is_our_kind(first->value);
     parser_add_error(r, again->line, again->col,
                      arena_printf(r->diags->arena, "%.*s is given twice",
                                   shown_length(again->key_len), again->key),
@@ -649,6 +651,8 @@ static void on_document_start(struct parser *r, const yaml_event_t *ev)
     r->doc.root = NULL;
     r->doc.line = line_of(r, &ev->start_mark);
     r->doc.index = r->document_count;
+    r->first_diag = r->diags->count;
+    r->repeat_count = 0;
     r->nodes = 0;
     r->depth = 0;
     r->item_count = r->entry_count = r->anchor_count = 0;
@@ -664,6 +668,8 @@ static void on_document_end(struct parser *r)
         r->doc.root = new_null(r, r->doc.line, 1);
     if (!r->doc.root)
         return;
+    if (r->repeat_count > 0)
+        parser_accept_repeats(r);
     r->document_count++;
     r->stopped = !r->on_document(r->ctx, &r->doc);
 }

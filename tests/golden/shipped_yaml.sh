@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 
 # The text comes through a pipe, because `check` leaves out the files of a chart.
-has_duplicate() { "$coalmine" check - 2>&1 | grep 'is given twice \[CM001\]'; }
+has_duplicate() { "$coalmine" check - 2>&1 | grep 'is given twice \[CM0\(01\|25\)\]'; }
 
 test_a_duplicate_key_is_found() {
     sed /fallback_scrape_protocol/p "$root/charts/kustomize/prometheus/prometheus.yml" | has_duplicate

@@ -125,6 +125,7 @@ void check_argo_other(struct check *c, const struct node *root, enum object_kind
 void check_argo_finish(struct check *c);
 
 /* left_out.c */
+void check_encrypted_canary(struct check *c, const struct node *root);
 void check_deploy_patches(struct check *c, const struct node *root);
 void check_left_out_finish(struct check *c);
 

@@ -3,6 +3,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/sops.h"
 #include "tools/scenario/draft.h"
 #include "tools/scenario/objects.h"
 
@@ -23,7 +24,7 @@ void document_each_object(struct document doc, void (*take)(void *ctx, const str
             doc.root = items->u.list.items[i];
             document_each_object(doc, take, ctx);
         }
-    } else if (is_object(doc.root)) {
+    } else if (is_object(doc.root) && !sops_hides_object(doc.root)) {
         doc.line = doc.root->line;
         take(ctx, &doc);
     }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/manifest/sops.h"
 #include "tools/check/state.h"
 
 static bool grow_findings(struct check *c)
@@ -228,7 +229,7 @@ void check_find_at(struct check *c, enum severity severity, enum rule_id rule, u
     bool changed = c->severities[rule] != check_rules[rule].severity;
     struct finding f = {.rule = rule, .severity = changed ? c->severities[rule] : severity};
 
-    if (rule >= CM701 && rule <= CM730 && check_has_variable(what))
+    if (rule >= CM701 && rule <= CM730 && (check_has_variable(what) || strstr(what, SOPS_VALUE)))
         return; /* names that are not yet written cannot be compared */
     if (is_full(c, f.severity))
         return;

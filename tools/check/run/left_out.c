@@ -26,12 +26,12 @@ static enum rule_id rule_of(const struct left_out *item)
 static void report(struct check *c, const struct left_out *item)
 {
     const enum rule_id rule = rule_of(item);
-    const bool only_alerts = strcmp(item->kind, "AlertProvider") == 0;
+    const bool is_info = strcmp(item->kind, "AlertProvider") == 0 || item->reason == LEFT_ENCRYPTED;
     const size_t index = c->count;
 
     if (left_out_is_argos(item) && !c->options.argo)
         return;
-    check_find_at(c, only_alerts ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c),
+    check_find_at(c, is_info ? SEVERITY_INFO : SEVERITY_WARNING, rule, check_file_index(c),
                   item->line, 0, "",
                   check_text(c, "%s, suppress this; 'coalmine check --explain %s' shows how",
                              item->reason == LEFT_UNLISTED
@@ -39,7 +39,7 @@ static void report(struct check *c, const struct left_out *item)
                                  : "if another step does that",
                              check_rules[rule].id),
                   left_out_text(c->keep, item, or_default(c->options.verb, "check")));
-    if (c->count > index)
+    if (c->count > index && !is_info)
         c->items[index].hides_canary =
             strcmp(item->kind, "Canary") == 0 || strcmp(item->kind, "Rollout") == 0;
 }
@@ -56,6 +56,16 @@ void check_add_left_out(struct check *c, const struct left_out *item)
 {
     if (c->options.argo || !left_out_is_argos(item))
         left_outs_add(&c->left_out, *item);
+}
+
+void check_encrypted_canary(struct check *c, const struct node *root)
+{
+    report(c,
+           &(struct left_out){.reason = LEFT_ENCRYPTED,
+                              .kind = "Canary",
+                              .line = root->line + c->line_base,
+                              .folder = check_file_name(c, check_file_index(c)),
+                              .why = "this Canary is left out, because its policy is encrypted"});
 }
 
 /* Report those of a deploy tool's `patches` that are for one of our objects. */

@@ -10,6 +10,7 @@
 #include "adapters/manifest/defaults.h"
 #include "adapters/manifest/fragment.h"
 #include "adapters/manifest/salvage.h"
+#include "adapters/manifest/sops.h"
 
 enum { LIST_DEPTH_MAX = 4 };
 
@@ -482,6 +483,12 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         return;
     }
     k = kind_of(api, kind);
+    if (sops_hides_object(root)) {
+        if (k == KIND_CANARY)
+            check_encrypted_canary(c, root);
+        check_count_other(c, "encrypted");
+        return;
+    }
     if (*kind)
         rules_keys(c, root, strcmp(kind, "Canary") == 0);
     bool has_wrong_group = false;
