@@ -120,9 +120,9 @@ test_one_comment_has_a_row_for_each_edited_canary_and_the_next_push_updates_it()
     rm staging/shop/cart/series.yaml staging/shop/web/{canary,values}.yaml
     echo 'image: {tag: "2"}' >>prod/shop/cart/values.yaml
     run_workflow 0
-    equals "$(services_in "$comment")" 'prod/shop/web staging/shop/web staging/shop/cart'
+    equals "$(services_in "$comment")" 'prod/shop/web staging/shop/cart staging/shop/web'
     row_has "$comment" prod/shop/web "$(grep '^| `prod/shop/web`' "$guide" || echo 'the row of the guide')"
-    row_has "$comment" staging/shop/web 'is removed | ✗'
+    row_has "$comment" staging/shop/web 'is removed | ?' # with its Deployment
     row_has "$comment" staging/shop/cart '50% errors'
     exits 1 grep 'Not compared' "$comment" # the series that the removed service has left
 
@@ -174,5 +174,7 @@ test_a_broken_service_does_not_hide_the_others_and_its_repair_passes() {
     git checkout HEAD^ -- prod
     run_workflow 0
     row_has "$comment" prod/shop/web 'is new'
+    row_has "$comment" prod/shop/web '| ? The base branch has an error'
+    row_has "$comment" prod/shop/cart '| ? The base branch cannot be rendered'
 }
 run_cases
