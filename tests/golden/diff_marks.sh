@@ -96,7 +96,8 @@ test_a_removed_bake_time_is_worse_and_a_shorter_one_a_doubt() {
 
 test_no_other_edit_hides_a_looser_bound() {
     local change
-    for change in 's/1m}/2m}/' 's/name: own/name: failures/' 's/100 \*/100.0 */' 's/100 - 100 \*/1 -/; s/1\.1}/0.011}/'; do
+    for change in 's/1m}/2m}/' 's/name: own/name: failures/' 's/100 \*/100.0 */' 's/100 - 100 \*/1 -/; s/1\.1}/0.011}/' \
+        's/name: own, .*}, /name: request-success-rate, thresholdRange: {min: 98.9}, /'; do
         edit "s/max: 1}/max: 1.1}/; $change" "$own"
         marks ✗ 1 'metric own allows more than before'
     done

@@ -84,7 +84,15 @@ static bool allows_more(const struct whatif_setup *before, const struct metric_s
     return change_loosens(old, bounds_of(is));
 }
 
-/* Check whether a metric of `after` has the name of `was`, or its query under a new name. */
+static bool counts_errors(const struct whatif_setup *s, const struct metric_spec *m)
+{
+    return kind_of(s, m) >= POLICY_SUCCESS_RATE && kind_of(s, m) <= POLICY_ERROR_SHARE;
+}
+
+/*
+ * Check whether a metric of `after` has the name of `was`, has its query under a new name, or
+ * counts the errors in its place.
+ */
 static bool is_successor(const struct whatif_setup *before, const struct metric_spec *was,
                          const struct whatif_setup *after, uint32_t index)
 {
@@ -92,12 +100,16 @@ static bool is_successor(const struct whatif_setup *before, const struct metric_
 
     if (is->observe_only || is_same_text(was->name, is->name))
         return !is->observe_only;
+    if (metrics_counterpart(after, index, before))
+        return false;
+    if (was == metrics_find_unpaired(before, after) && counts_errors(before, was) &&
+        counts_errors(after, is))
+        return true;
     for (uint32_t i = 0; i < was->variable_count && i < is->variable_count; i++)
         if (!is_same_text(was->variables[i].value, is->variables[i].value))
             return false;
     return (was->template_name || was->query) && is_same_text(was->query, is->query) &&
-           is_same_text(was->template_name, is->template_name) &&
-           !metrics_counterpart(after, index, before);
+           is_same_text(was->template_name, is->template_name);
 }
 
 const struct metric_spec *metrics_find_loosened(const struct whatif_setup *before,
