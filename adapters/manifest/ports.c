@@ -29,11 +29,14 @@ const char *port_to_call(const char *port, const char *target_port, bool is_head
 
 int64_t canary_port_to_call(const struct service_spec *service)
 {
-    const char *target = cJSON_GetStringValue(service->target_port), *other;
+    const char *target, *other;
     char digits[24];
     int64_t number;
 
-    if (service->headless && json_as_int(service->target_port, &number)) {
+    if (!service->headless) /* the usual case needs no texts */
+        return service->port;
+    target = cJSON_GetStringValue(service->target_port);
+    if (json_as_int(service->target_port, &number)) {
         snprintf(digits, sizeof digits, "%lld", (long long)number);
         target = digits;
     }

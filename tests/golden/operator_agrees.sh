@@ -62,7 +62,7 @@ spell() { # FORM [BEFORE AFTER]: FORM is `value`, or an action in which NAME sta
 }
 
 test_seeded_canaries_get_one_verdict_and_the_operator_releases_the_accepted_ones() {
-    local seed plain accepted=0 refused=0 form
+    local shape='' seed plain accepted=0 refused=0 form
     # shellcheck disable=SC2086 # two numbers
     for seed in $(seq ${SEEDS-1 40}); do
         draw "$seed"
