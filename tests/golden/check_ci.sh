@@ -116,7 +116,7 @@ done
 which=untested
 mkdir -p "$work/$which/deploy" "$work/$which/overlays/prod" "$work/$which/bin"
 cd "$work/$which" || exit 1
-sed 's/- name: request-success-rate/- name: recorded\n        query: ratio{pod=~"{{ pods }}"}/' "$base" | tee overlays/prod/app.yaml >deploy/app.yaml
+sed 's/- name: request-success-rate/- name: recorded\n        query: min(ratio{pod=~"{{ pods }}"})/' "$base" | tee overlays/prod/app.yaml >deploy/app.yaml
 printf 'ignore:\n  - id: CM014\n    reason: settled\n' >.coalmine.yaml
 printf '#!/bin/sh\nexec cat "$2"/*.yaml\n' >bin/kustomize && chmod +x bin/kustomize
 git init -q . && git add deploy
