@@ -57,7 +57,7 @@ meshed-checker-only  100 null
 idle-fast-probes     100 null
 END
     canary quiet-errors linkerd && exits 1 metric
-    says 'value    98.8' # 58.3 of 59 requests
+    says ' 98.81' # 58.3 of 59 requests
     canary idle linkerd && reads 100 --profile flagger-1.44
 }
 test_linkerd_times_unmeshed_calls_of_the_probes_path() {
