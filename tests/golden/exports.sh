@@ -430,6 +430,18 @@ test_single_requests_and_several_series_get_a_warning() {
     says 'the labels in column "pod" alternate'
 }
 
+# What fits depends on the build, so every outcome is right except a rollback with exit 0.
+test_a_lack_of_memory_rolls_no_healthy_release_back() {
+    local mib
+    seq -f '%.0f,100' 0 299999 >export.csv
+    scenario Succeeded ''
+    for mib in 16 32; do
+        if (ulimit -d $((mib * 1024)) && "$coalmine" simulate s.yaml >"$out" 2>"$err"); then
+            says 'was promoted'
+        fi
+    done
+}
+
 test_a_label_of_a_histogram_may_have_braces() {
     printf 'took_seconds_bucket{uri="/orders/{id}",le="%s"} %s\n' 1 0 2 100 +Inf 100 >buckets.txt
     latency Failed '{model: latency, quantile: 0.5}'

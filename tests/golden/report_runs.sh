@@ -70,6 +70,15 @@ test_the_page_leads_with_a_closed_gate() {
     done
 }
 
+test_a_release_that_never_began_is_in_the_headline() {
+    simulate "$(timeline '{at: 4m, command: abort}')"$'\nhooks: {freeze: closed}' "$(hook freeze confirm-rollout)"
+    leads_with "The rollback's Event: Rolling back podinfo.test aborted by a person"
+    says 'stopped before it began'
+    simulate "$(timeline '{at: 20m, close: freeze, deploy: v3}')" "$(hook freeze confirm-rollout)"
+    page
+    says 'v2 was promoted after 8m; the next release is still waiting'
+}
+
 test_the_page_has_the_warnings() {
     simulate 'metrics: {request-duration: 2.4}'
     page
