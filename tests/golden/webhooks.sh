@@ -63,7 +63,7 @@ test_a_failed_webhook_is_a_failed_check() {
     exits 0 "$coalmine" report run.db --html -o run.html
     grep -q 'Checks that failed' run.html
     grep -q 'Webhook tests (rollout) failed 2 of 3 calls' run.html
-    equals "$(grep -o 'webhook tests' run.html | wc -l)" 2
+    equals "$(grep -o '>webhook tests<' run.html | wc -l)" 2
 }
 
 test_a_closed_gate_is_no_failed_check() {
@@ -79,14 +79,14 @@ test_a_crash_is_a_failed_check() {
     says ', 1 failed'
 }
 
-test_a_closed_gate_says_no_and_is_drawn_as_a_diamond() {
+test_a_closed_gate_says_no_and_is_drawn_as_a_square() {
     scenario 'type: confirm-promotion' '[closed, closed, open]'
     exits 0 "$coalmine" simulate s.yaml --db run.db
     exits 0 "$coalmine" report run.db --html -o run.html
     grep -q 'Webhook tests (confirm-promotion) said no in 2 of' run.html
     command -v gnuplot >/dev/null || return 0
     exits 0 "$coalmine" report run.db -o run.svg
-    equals "$(grep -c "href='#gpPt12'" run.svg)" 2 # gnuplot's name for a filled diamond
+    equals "$(grep -c "href='#gpPt4'" run.svg)" 3 # gnuplot's filled squares: two calls, and the legend
 }
 
 run_cases
