@@ -350,6 +350,7 @@ int sim_run(struct sim *s, const struct sim_plan *plan, const struct sim_options
     if (error)
         return error;
     while (!s->failed && !all_quiet(s) && evq_pop(&s->queue, &event)) {
+        end = least(end, plan->limit_ms); /* a sink that owns the plan may lower the limit */
         if (event.at_ms - s->epoch_ms > end) {
             s->now_ms = s->epoch_ms + end;
             break;

@@ -30,6 +30,8 @@ static bool is_event(const struct row *row, enum event_id id)
 
 static const struct trigger *trigger_of(const struct row *row)
 {
+    if (!row || row->kind != ROW_EVENT)
+        return NULL;
     for (size_t i = 0; i < sizeof triggers / sizeof *triggers; i++)
         if (is_event(row, triggers[i].event))
             return &triggers[i];
@@ -86,7 +88,8 @@ bool rollback_at(const struct record *record, size_t index, struct rollback *ret
             continue;
         if (row->kind == ROW_ROLLOUT)
             break;
-        note_row(ret_rollback, row);
+        if (row->kind == ROW_EVENT || row->kind == ROW_CHECK || row->kind == ROW_HOOK)
+            note_row(ret_rollback, row);
     }
     return true;
 }

@@ -114,8 +114,9 @@ static bool same_rows(const struct row *a, const struct row *b)
     return a->kind != ROW_EVENT || a->u.note.id == b->u.note.id;
 }
 
-/* A sink that compares a run with a record. */
+/* A sink that compares a run with a record, and ends the run at the first difference. */
 struct comparison {
+    struct sim_plan plan;
     const struct record *record;
     size_t next;
     bool differs;
@@ -134,6 +135,8 @@ static void compare_row(void *self, const struct row *row)
     const struct row *recorded = c->differs ? NULL : next_row(c);
 
     c->differs = !recorded || !same_rows(recorded, row);
+    if (c->differs)
+        c->plan.limit_ms = row->at_ms - c->plan.info.epoch_ms;
 }
 
 static bool has_rollback(const struct record *record)
@@ -158,12 +161,12 @@ int idle_faults_try(const struct scenario *s, const struct scenario_run *run,
         all->count = 0;
     for (size_t i = 0; i < all->count && rc == 0; i++) {
         struct stated_fault *fault = &all->items[i];
-        struct comparison c = {.record = record};
+        struct comparison c = {.plan = run->plan, .record = record};
 
         if (fault->has_effect)
             continue;
         exchange(fault, false);
-        rc = sim_run(sim, &run->plan, &run->options, &(struct sink){.self = &c, .put = compare_row},
+        rc = sim_run(sim, &c.plan, &run->options, &(struct sink){.self = &c, .put = compare_row},
                      NULL, NULL);
         exchange(fault, true);
         fault->has_effect = c.differs || next_row(&c);

@@ -30,12 +30,12 @@ enum { WORDING_COUNT = sizeof wordings / sizeof *wordings };
 
 const char *wording_template(enum note_kind kind, uint32_t n)
 {
-    uint32_t today = 0;
+    uint32_t today = n; /* becomes the number of today's templates */
 
     if (render_template(kind, n))
         return render_template(kind, n);
-    while (render_template(kind, today))
-        today++;
+    while (today > 0 && !render_template(kind, today - 1))
+        today--;
     for (size_t i = 0; i < WORDING_COUNT; i++)
         if (wordings[i].kind == kind && today++ == n)
             return wordings[i].text;
