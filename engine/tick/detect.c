@@ -210,6 +210,7 @@ static flow_t accept_unjudged(struct tick *t)
     RESUMABLE(t) {
         event(t, EVENT_LET_THROUGH);
         memory(t)->primary_ahead = true;
+        t->r->facts |= F_APPROVED;
         CALL(begin_release(t));
     }
     return END;

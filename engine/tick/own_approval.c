@@ -79,7 +79,7 @@ bool primary_needs_canary(const struct tick *t)
            (t->r->primary_pods == PODS_NONE || !primary_may_serve(t) || is_recovering);
 }
 
-static void prepare_wait(struct tick *t)
+static void prepare_wait(struct tick *t, bool is_new)
 {
     const bool was_due = memory(t)->promotion_due;
     struct save *save;
@@ -88,17 +88,17 @@ static void prepare_wait(struct tick *t)
     forget_release(t);
     memory(t)->unapproved = UNAPPROVED_REFUSED; /* set now, because the answer may be lost */
     save = prepare_sync(t, PHASE_WAITING, 0, 0, 0);
-    save->begins = true;
+    save->begins = is_new;
     save->memory.stale_pods = save->memory.retrying = false;
     keep_due_until_stored(t, was_due);
 }
 
-flow_t wait_for_own_approval(struct tick *t)
+flow_t wait_for_own_approval(struct tick *t, bool is_new)
 {
     RESUMABLE(t) {
         gauge_weights(t, WEIGHT_TOTAL, 0);
         CALL(stop_canary(t));
-        prepare_wait(t);
+        prepare_wait(t, is_new);
         MUST(ASK_SAVE);
         gauge_status(t, PHASE_WAITING);
     }
@@ -122,7 +122,7 @@ flow_t ask_own_approval_again(struct tick *t)
         if (has_routes(t) && t->r->canary > 0)
             event(t, EVENT_TO_PRIMARY);
         CALL(move_users(t, USERS_LEAVE, 0));
-        CALL(wait_for_own_approval(t));
+        CALL(wait_for_own_approval(t, false));
     }
     return END;
 }

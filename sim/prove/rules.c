@@ -220,6 +220,8 @@ static bool skips_rollout_gate(const struct move *m)
     if (is->stored.applied == is->stored.promoted &&
         (is->stored.configs == was->primary_configs || primary_may_differ(&is->memory)))
         return false;
+    if (m->spec->in_place && was->primary == is->stored.applied)
+        return false; /* it is the stable version already, and the status only records that */
     if (counts_as_approved(is))
         return !counts_as_approved(was) || was->stored.applied != is->stored.applied ||
                was->stored.configs != is->stored.configs;

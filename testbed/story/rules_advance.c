@@ -101,7 +101,11 @@ static void follow_approvals(struct advance_facts *f, const struct asked *a,
     if (now.phase == PHASE_INITIALIZED || now.phase == PHASE_SUCCEEDED)
         f->promoted_configs = now.configs;
     if (was.phase != PHASE_PROGRESSING && was.phase != PHASE_WAITING_PROMOTION) {
-        f->owed = f->approvals = 0;
+        /* A refused version may leave phase Waiting to stand in, and still owes its approval. */
+        const bool still_owes = was.phase == PHASE_WAITING && now.applied != now.promoted;
+
+        f->owed = still_owes ? f->owed & ~f->approvals : 0;
+        f->approvals = 0;
     } else if (was.applied != now.applied || was.configs != now.configs) {
         const bool returns = now.applied == now.promoted && now.configs == f->promoted_configs;
         /* Switching config tracking on or off changes the status, but not the version. */
