@@ -19,6 +19,7 @@ struct flight_args {
  * hint at the record's names. Prints any error, and returns an exit code.
  */
 int flight_args_open(const struct args *args, struct arena *arena, struct flight_args *ret);
+bool flight_args_names_file(const struct args *args);
 /* Return true if the arguments name no flight record, and no default file exists either. */
 bool flight_args_lacks_file(const struct args *args);
 void flight_args_close(struct flight_args *f);
