@@ -77,7 +77,7 @@ test_why_and_status_name_a_pause_that_keeps_a_deploy_waiting() {
     merge api/v1/namespaces/default/configmaps/paused '{"data": {"mode": "b"}}'
     until_true eval 'canary_of paused | grep -q Pending'
     exits 0 "$coalmine" why paused
-    says 'now paused by bob; a new version waits until you run coalmine resume, but revert first'
+    says 'now paused by bob; a new version waits until you run coalmine resume default/paused, but revert first'
 }
 
 test_promote_needs_the_revision_of_a_push_that_replaces_a_release() {

@@ -31,7 +31,7 @@ test_1_status_and_why_keep_the_options() {
 
 test_2_a_refusal_keeps_the_options() {
     in_staging 1 promote web
-    says "run coalmine retry $options,"
+    says "run coalmine retry $options default/web,"
 }
 
 test_3_init_keeps_the_options() {

@@ -139,7 +139,7 @@ is 'the cluster refuses foreign host names' 403 "$(curl -s -o /dev/null -w '%{ht
 
 # ---- the same in a terminal ----------------------------------------------------------------------------------
 status() { "$coalmine" status --kubeconfig "$dir/kubeconfig" "$@" 2>&1; }
-status | grep -qE '^shop/web +Initialized +0% +- +paused by ann: lunch; gates release, finish are open for every release$' && ok 'status has the table' || fail "status: $(status)"
+status | grep -qE '^shop/web +Initialized +no traffic +- +paused by ann: lunch; gates release, finish are open for every release$' && ok 'status has the table' || fail "status: $(status)"
 is 'and the names alone' shop/web "$(status -o name)"
 is 'one rollout as JSON' '["web","Initialized"]' "$(status web -n shop -o json | jq -c '[.name, .phase]')"
 status shop/web | grep -q '^Now  *this version serves now' && ok 'one rollout says what serves' || fail "status shop/web: $(status shop/web)"

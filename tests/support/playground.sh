@@ -2,6 +2,7 @@
 # A simulated cluster with an operator, for the cases of one script. Source it after cases.sh.
 #   playground_start NAME...   each name is a Deployment with the image shop:1, and an installed Canary
 # The operator has the profile $profile, if that is set, and the process id $operator.
+# The cluster also gets the file $more_crds, if that is set.
 . "$root/tests/support/until.sh"
 export KUBECONFIG=$work/kubeconfig
 started=()
@@ -18,7 +19,7 @@ playground_start() {
     targetRef: {apiVersion: apps/v1, kind: Deployment, name: $name}, analysis: {interval: 10s, threshold: 1, iterations: 30}}}
 YAML
     done >"$work/objects.yaml"
-    "$coalmine" cluster --port 0 --apply "$root/crds" --apply "$work/objects.yaml" --write-kubeconfig "$KUBECONFIG" >"$work/url" 2>"$work/cluster.log" &
+    "$coalmine" cluster --port 0 --apply "$root/crds" ${more_crds:+--apply "$more_crds"} --apply "$work/objects.yaml" --write-kubeconfig "$KUBECONFIG" >"$work/url" 2>"$work/cluster.log" &
     started+=($!)
     until_true test -s "$work/url" || fail "no cluster: $(cat "$work/cluster.log")"
     api=$(grep -o 'http://[^ ]*' "$work/url" | head -n 1)

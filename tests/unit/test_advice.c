@@ -462,10 +462,10 @@ static const struct way_out {
     [FOR_WINDOW]       = {close_window, "change coalmine.dev/window", remove_window},
     [FOR_TURN]         = {fill_queue, "when a release ahead of it ends or is paused", pause_other},
     [FOR_GROUP]        = {hold_group, "look at the member that is named", resume_other},
-    [FOR_RESUME]       = {pause_release, "run coalmine resume", resume_release},
+    [FOR_RESUME]       = {pause_release, "run coalmine resume test/podinfo", resume_release},
     [FOR_UNSUSPEND]    = {suspend, "remove spec.suspend", unsuspend},
     [FOR_RETRY]        = {edit_config_after_abort, "deploy a fix, or revert", revert},
-    [FOR_APPROVAL]     = {reach_manual_step, "run coalmine approve", approve},
+    [FOR_APPROVAL]     = {reach_manual_step, "run coalmine approve test/podinfo --revision ", approve},
     [FOR_OLD_ERRORS]   = {deploy_after_rollback, "that ends by itself", do_nothing},
     [FOR_REPLICAS]     = {deploy_at_zero, "when the Deployment has pods again", scale_up, IN_PLACE},
     [FOR_UNPAUSE]      = {pause_deployment, "run kubectl rollout resume", resume_deployment, IN_PLACE},
@@ -702,7 +702,7 @@ static void promote_while_paused_after_rollback(void)
     user_awaits("  Failed");
     user_sends("podinfo", "pause");
     opworld_patch(&w, "/api/v1/namespaces/test/configmaps/settings", "{\"data\":{\"a\":\"b\"}}");
-    user_awaits("run coalmine resume, but revert first");
+    user_awaits("run coalmine resume test/podinfo, but revert first");
     user_sends("podinfo", "promote");
     ck_assert(opworld_events_hold(&w, "rolled back, revert it first. Run coalmine resume"));
     revert();

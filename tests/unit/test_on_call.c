@@ -264,6 +264,8 @@ START_TEST(a_version_that_is_pushed_during_the_installation_is_explained_too)
     opworld_run_for(&w, 5 * MINUTE_MS);
     ck_assert(opworld_events_hold(&w, "rolled back at 20% of the traffic: request-success-rate was "
                                       "93% where at least 99% is required, in 2 checks"));
+    ask(status);
+    expect_text("✗ request-success-rate  93%, must be at least 99%");
 }
 END_TEST
 

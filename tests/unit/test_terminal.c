@@ -36,13 +36,15 @@ START_TEST(a_screen_keeps_the_first_lines)
 END_TEST
 
 #define STEP(second, weight, what)                                                                 \
-    "{\"at\":\"1970-01-01T00:00:" second "Z\",\"weight\":" weight ",\"what\":\"" what "\"}"
+    "{\"at\":\"1970-01-01T00:00:" second "Z\",\"weight\":" weight ",\"audience\":\"" weight        \
+    "% of the traffic\",\"what\":\"" what "\"}"
 
 START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
 {
     /* clang-format off */
     static const char json[] =
         "{\"namespace\":\"prod\",\"name\":\"shop\",\"phase\":\"Progressing\",\"weight\":10,"
+        "\"audience\":\"10% of the traffic\","
         "\"change\":\"shop:2 → shop:3\",\"progress\":{\"step\":2,\"of\":5},"
         "\"promotionAt\":\"1970-01-01T00:00:45Z\",\"next\":" STEP("15", "15", "1 metric") ","
         "\"earlier\":[{\"change\":\"shop:1 → shop:2\",\"result\":\"Succeeded\","
@@ -55,7 +57,7 @@ START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
     status_print_one(&out, detail, &(struct status_form){.columns = 80, .now_ms = 10000});
     ck_assert_str_eq(strbuf_str(&out),
                      "prod/shop  shop:2 → shop:3  Progressing, step 2 of 5, 10% of the traffic\n"
-                     "\nNothing blocks it; next: 15%, in 5s.\n"
+                     "\nNothing blocks it; next: 15% of the traffic, in 5s.\n"
                      "If all goes well, it succeeds in 35s.\n"
                      "\nEarlier  shop:2 promoted (began 9s ago); "
                      "configmap/a changed: rolled back (began\n           10s ago)\n");
@@ -68,24 +70,25 @@ static const struct {
     size_t columns;
     const char *want;
 } tables[] = {
-    {60, "RELEASE    PHASE               NEW  FAILED\n"
-         "prod/shop  Progressing        100%  1 of 3\n"
-         "    next: 100% of matches, in 5s; gates a, b are open for\n"
-         "    every release\n"
-         "prod/cart  Initialized          0%  -\n"},
-    {100, "RELEASE    PHASE               NEW  FAILED     HELD BY, OR NEXT\n"
-          "prod/shop  Progressing        100%  1 of 3     next: 100% of matches, in 5s; gates "
-          "a, b are open for\n"
-          "                                               every release\n"
-          "prod/cart  Initialized          0%  -          \n"},
+    {60, "RELEASE    PHASE             NEW VERSION GETS   FAILED\n"
+         "prod/shop  Progressing       matching requests  1 of 3\n"
+         "    next: 100% of the traffic, in 5s; gates a, b are open\n"
+         "    for every release\n"
+         "prod/cart  Initialized       no traffic         -\n"},
+    {100, "RELEASE    PHASE             NEW VERSION GETS   FAILED     HELD BY, OR NEXT\n"
+          "prod/shop  Progressing       matching requests  1 of 3     "
+          "next: 100% of the traffic, in 5s; gates\n"
+          "                                                           "
+          "a, b are open for every release\n"
+          "prod/cart  Initialized       no traffic         -          \n"},
 };
 
 START_TEST(the_table_fits_its_terminal)
 {
     static const char json[] =
-        "[{\"namespace\":\"prod\",\"name\":\"cart\",\"phase\":\"Initialized\"},"
+        "[{\"namespace\":\"prod\",\"name\":\"cart\",\"phase\":\"Initialized\",\"audience\":\"no traffic\"},"
         "{\"namespace\":\"prod\",\"name\":\"shop\",\"phase\":\"Progressing\",\"weight\":100,"
-        "\"matched\":true,\"failedChecks\":1,\"threshold\":3,\"openGates\":[\"a\",\"b\"],"
+        "\"audience\":\"matching requests\",\"failedChecks\":1,\"threshold\":3,\"openGates\":[\"a\",\"b\"],"
         "\"next\":" STEP("05", "100", "1 metric") "}]";
     cJSON *rows = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;

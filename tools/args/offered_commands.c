@@ -55,6 +55,8 @@ static size_t options_offset(const char *text)
 
     if (starts_with(text, "kubectl ") && first_word_length(text + strlen("kubectl "), of_kubectl))
         return strlen("kubectl");
+    if (starts_with(text, "helm history ") || starts_with(text, "helm rollback "))
+        return strlen("helm");
     if (!starts_with(text, "coalmine "))
         return 0;
     len = first_word_length(text + strlen("coalmine "), of_coalmine);
@@ -87,7 +89,9 @@ void offered_add(struct strbuf *out, struct cluster_options options, const char 
         if (offset == 0 || has_options(text + at + offset))
             continue;
         strbuf_add(out, text + copied, at + offset - copied);
-        cluster_options_add(out, options);
+        add_option(out, "kubeconfig", options.kubeconfig);
+        add_option(out, starts_with(text + at, "helm ") ? "kube-context" : "context",
+                   options.context);
         copied = at + offset;
     }
     strbuf_adds(out, text + copied);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "adapters/base/advice.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/shell_word.h"
@@ -72,7 +73,7 @@ static void say_why_not(const struct args *args, const struct outlook *o, enum a
                    action == ACTION_APPROVE && phase_moves(o->status.phase) && !spec->suspend
                        ? ", and does not wait at a manual step"
                        : "",
-                   action_instead(o, action));
+                   advice_complete(o->arena, action_instead(o, action), o->object, o->release));
 }
 
 static bool must_name_revision(const struct outlook *o, const struct command_order *order,

@@ -1,6 +1,6 @@
 /*
  * The screen of `coalmine status NAME`. Its first lines say what serves, what fails or holds the
- * release, and what comes next. Each value appears once.
+ * release, and what comes next.
  */
 #include <string.h>
 
@@ -91,19 +91,15 @@ static void add_progress(struct strbuf *line, const cJSON *detail)
 /* Append the new version's share. In a promotion, 0 only means that the primary has taken over. */
 static void add_traffic(struct strbuf *line, const struct screen *s)
 {
-    const int weight = (int)json_int(s->detail, "weight", 0);
+    const bool gets_requests =
+        json_int(s->detail, "weight", 0) > 0 || json_bool(s->detail, "mirrored", false);
 
-    if (json_str(s->detail, "podShare")) {
-        strbuf_adds(line, ", ");
-        quote_line(line, json_text(s->detail, "podShare"));
-    } else if (weight > 0) {
-        strbuf_addf(line, ", %d%% of the %s", weight,
-                    json_bool(s->detail, "matched", false) ? "matching requests" : "traffic");
-    } else if (json_bool(s->detail, "rollingBack", false)) {
-        strbuf_adds(line, ", no traffic");
-    } else if (is_analysed(s) || is_in(s, "Waiting")) {
-        strbuf_adds(line, ", no traffic yet");
-    }
+    if (!gets_requests && !is_analysed(s) && !is_in(s, "Waiting"))
+        return;
+    strbuf_adds(line, ", ");
+    quote_line(line, json_text(s->detail, "audience"));
+    if (!gets_requests && !json_bool(s->detail, "rollingBack", false))
+        strbuf_adds(line, " yet");
 }
 
 static void add_head(const struct screen *s, struct strbuf *out)
@@ -242,20 +238,6 @@ static bool is_old_pass(const cJSON *check, const cJSON *checks)
     return false;
 }
 
-/* Does the reason of the rollback give this metric's value? */
-static bool is_in_reason(const struct screen *s, const cJSON *check)
-{
-    const char *reason = json_text(s->detail, "waits"), *name = json_text(check, "metric");
-
-    if (!is_same_text(json_text(check, "verdict"), "fail") || *name == '\0' ||
-        !(is_in(s, "Failed") || json_bool(s->detail, "rollingBack", false)))
-        return false;
-    for (const char *at = strstr(reason, name); at; at = strstr(at + 1, name))
-        if ((at == reason || at[-1] == ' ') && at[strlen(name)] == ' ')
-            return true;
-    return false;
-}
-
 static const char *words_for_no_value(const char *verdict)
 {
     if (is_same_text(verdict, "error"))
@@ -337,15 +319,13 @@ static void add_checks(struct screen *s)
 
     cJSON_ArrayForEach(check, checks)
     {
-        if (is_in_reason(s, check))
-            continue;
         is_wanted |= json_str(check, "verdict") != NULL;
         if (strlen(json_text(check, "metric")) > longest)
             longest = strlen(json_text(check, "metric"));
     }
     cJSON_ArrayForEach(check, checks)
     {
-        if (is_wanted && !is_in_reason(s, check))
+        if (is_wanted)
             add_check(s, check, (int)longest);
     }
 }

@@ -97,8 +97,8 @@ static int in_order(const void *left, const void *right)
  * Append one Canary's row of the table. If `state_column` is 0, the state has no room for a column
  * and gets its own line.
  */
-static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size_t state_column,
-                    const struct status_form *form)
+static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int audience_columns,
+                    size_t state_column, const struct status_form *form)
 {
     struct strbuf line = STRBUF_INIT, name = STRBUF_INIT, state = STRBUF_INIT;
     int64_t failed = json_int(row, "failedChecks", 0);
@@ -112,9 +112,9 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size
     if (failed > 0)
         snprintf(checks, sizeof checks, "%d of %d", (int)failed,
                  (int)json_int(row, "threshold", 0));
-    strbuf_addf(&line, "%-*s  %-16s  %4d%%  %-*s", name_columns, strbuf_str(&name),
-                *json_text(row, "phase") ? json_text(row, "phase") : "New",
-                (int)json_int(row, "weight", 0), state_column > 0 ? 9 : 0, checks);
+    strbuf_addf(&line, "%-*s  %-16s  %-*s  %-*s", name_columns, strbuf_str(&name),
+                *json_text(row, "phase") ? json_text(row, "phase") : "New", audience_columns,
+                json_text(row, "audience"), state_column > 0 ? 9 : 0, checks);
     add_state(&state, row, form->now_ms);
     if (state_column > 0)
         strbuf_addf(&line, "  %s", strbuf_str(&state));
@@ -129,7 +129,8 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, size
 
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form)
 {
-    static const char gap[] = "     ";
+    static const char gap[] = "     ", gets[] = "NEW VERSION GETS";
+    size_t widest = strlen(gets);
     size_t count = json_count(rows), longest = strlen("RELEASE"), i = 0, state_column = 0;
     const cJSON **sorted = calloc(count + 1, sizeof *sorted);
     struct strbuf head = STRBUF_INIT;
@@ -138,19 +139,22 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
         size_t len = strlen(json_text(row, "namespace")) + strlen(json_text(row, "name")) + 1;
 
         longest = len > longest ? len : longest;
+        len = strlen(json_text(row, "audience"));
+        widest = len > widest ? len : widest;
         sorted[i++] = row;
     }
     longest = longest < NAME_COLUMNS ? longest : NAME_COLUMNS;
     if (i > 1)
         qsort(sorted, i, sizeof *sorted, in_order);
-    strbuf_addf(&head, "%-*s  %-16s  %5s  FAILED", (int)longest, "RELEASE", "PHASE", "NEW");
+    strbuf_addf(&head, "%-*s  %-16s  %-*s  FAILED", (int)longest, "RELEASE", "PHASE", (int)widest,
+                gets);
     if (form->columns == 0 || head.len + strlen(gap) + STATE_COLUMNS_MIN <= form->columns) {
         state_column = head.len + strlen(gap);
         strbuf_addf(&head, "%sHELD BY, OR NEXT", gap);
     }
     status_add_line(out, &head, "", form, MARGIN);
     for (size_t n = 0; n < i; n++)
-        add_row(out, sorted[n], (int)longest, state_column, form);
+        add_row(out, sorted[n], (int)longest, (int)widest, state_column, form);
     strbuf_release(&head);
     free(sorted);
 }

@@ -30,15 +30,6 @@ void status_add_sentence(struct strbuf *out, const char *sentence, const char *n
     quote_line(out, rest ? rest : sentence);
 }
 
-/*
- * Return " of matches" for an A/B test, or else "". Such a test gives the new version a share of
- * the matching requests only.
- */
-static const char *of_matches(const cJSON *row)
-{
-    return json_bool(row, "matched", false) ? " of matches" : "";
-}
-
 void status_add_open_gates(struct strbuf *out, const cJSON *row, const char *before)
 {
     const cJSON *gates = json_get(row, "openGates");
@@ -52,18 +43,6 @@ void status_add_open_gates(struct strbuf *out, const cJSON *row, const char *bef
         strbuf_adds(out, gate->next ? ", " : "");
     }
     strbuf_addf(out, " %s open for every release", one ? "is" : "are");
-}
-
-/*
- * Append the new version's share, such as "25%" or "one of four pods (25%)". `step` is the row
- * itself or one of its steps.
- */
-static void add_share(struct strbuf *out, const cJSON *row, const cJSON *step)
-{
-    if (json_str(step, "podShare"))
-        quote_line(out, json_text(step, "podShare"));
-    else
-        strbuf_addf(out, "%d%%%s", (int)json_int(step, "weight", 0), of_matches(row));
 }
 
 static void add_when(struct strbuf *out, const cJSON *step, int64_t now_ms)
@@ -98,11 +77,11 @@ void status_add_next(struct strbuf *out, const cJSON *row, int64_t now_ms)
         return;
     if (status_is_rollback(step)) {
         strbuf_adds(out, "rollback ");
-    } else if (json_int(step, "weight", 0) == json_int(row, "weight", 0) && !*of_matches(row)) {
+    } else if (strcmp(json_text(step, "audience"), json_text(row, "audience")) == 0) {
         strbuf_adds(out, "next step ");
     } else {
         strbuf_adds(out, "next: ");
-        add_share(out, row, step);
+        quote_line(out, json_text(step, "audience"));
         strbuf_adds(out, ", ");
     }
     add_when(out, step, now_ms);

@@ -72,8 +72,10 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
   useEffect(() => {
     if (!wanted) return;
     const action = possible.find((a) => a.action === wanted);
+    const revision = query.get("revision");
     replaceAddress(address(path));
-    if (action) ask(action);
+    if (revision && revision !== rollout.version) say("That link is for another version than the one that is shown here.");
+    else if (action) ask(action);
     else say(`${verbs[wanted] ?? wanted}: not possible now, or not permitted.`);
   }, [wanted]);
 

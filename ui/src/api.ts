@@ -10,6 +10,19 @@ export interface Step {
   onlyChecks: boolean;
   /** By pods: "one of five pods (20%)". */
   podShare?: string;
+  /**
+   * Who reaches the new version: "25% of the traffic", "matching requests", "a copy of the
+   * requests".
+   */
+  audience: string;
+}
+/**
+ * The tool that deploys the target, if that is not kubectl, and Helm's two commands for a revert.
+ */
+export interface DeployTool {
+    tool?: "Helm"|"Flux"|"Argo CD";
+    history?: string;
+    rollback?: string;
 }
 export interface Row {
   namespace: string;
@@ -18,6 +31,9 @@ export interface Row {
   weight: number;
   /** An A/B test: that share of the requests that match. */
   matched: boolean;
+  /** The new version gets a copy of the requests, and its responses are discarded. */
+  mirrored?: boolean;
+  audience: string;
   failedChecks: number;
   threshold: number;
   /** Checks in a row whose metrics could not be read, and how many of those roll it back. */
@@ -200,9 +216,13 @@ export interface Rollout extends Row {
    * After a rollback: a command that restores the whole revision that serves, or else the first
    * thing that differs.
    */
-  revert?: { command?: string; differs?: string };
+  revert?: DeployTool&
+  {
+      command?: string;
+      differs?: string;
+  };
   /** After a promotion: a command that restores the whole revision before it, if there is one. */
-  wayBack?: { command?: string };
+  wayBack?: DeployTool&{command?: string};
   release: Release | null;
   earlier: Release[];
   timeline: Happening[];

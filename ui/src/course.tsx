@@ -1,7 +1,7 @@
 // The newest release as a picture, with the steps that come. What nobody has told is left out, and the picture says so.
 import type { Happening, Rollout } from "./api";
 import { Chart, type Point, type Series } from "./chart";
-import { clock, isPromoted, percent, when } from "./words";
+import { clock, isPromoted, when } from "./words";
 
 /** What stands before the text of the newest of Events that are kept as one, with one value for all of them. */
 const combined = "(combined from similar events): ";
@@ -110,7 +110,7 @@ export function Course({ r, now }: { r: Rollout; now: number }) {
   return (
     <>
       <Chart
-        label={`The new version gets ${percent(r.weight)} of the ${r.matched ? "matching requests" : "traffic"}.${gaps ? " Some of the steps before are not known." : ""}`}
+        label={`The new version gets ${r.audience}.${gaps ? " Some of the steps before are not known." : ""}`}
         matched={r.matched}
         from={from}
         to={to}

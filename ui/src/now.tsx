@@ -5,7 +5,7 @@ import { keyIsTold, type Row, type Step } from "./api";
 import { idOf, useClock, useLive } from "./live";
 import { hasRelease, Phase, sentence, Share, Unheard } from "./parts";
 import { withAhead } from "./turns";
-import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, shareOf, splitChange, until, when } from "./words";
+import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, splitChange, until, when } from "./words";
 
 const groups: [string, string, (row: Row) => boolean][] = [
   ["", "All", () => true],
@@ -94,8 +94,8 @@ const Gap = ({ height }: { height: number }) =>
 
 function stepWords(row: Row, step: Step) {
   if (isRollback(step)) return "Rollback";
-  if (step.weight === row.weight) return "Next step";
-  return `Next: ${shareOf(step)}${row.matched ? " of matches" : ""},`;
+  if (step.audience === row.audience) return "Next step";
+  return `Next: ${step.audience},`;
 }
 
 /** "Next check in 7s. Next: 50%, in 29m" */
@@ -162,13 +162,7 @@ function Line({ row, index, now }: { row: Row; index: number; now: number }) {
       <td class="c-phase">
         <Phase row={row} />
       </td>
-      <td class="c-share">
-        {hasRelease(row.phase) ? (
-          <Share weight={row.weight} matched={row.matched} phase={row.phase} />
-        ) : (
-          <span class="soft blank">–</span>
-        )}
-      </td>
+      <td class="c-share">{hasRelease(row.phase) ? <Share of={row} /> : <span class="soft blank">–</span>}</td>
       <Failed row={row} />
       <td class="c-state">
         <State row={row} now={now} />

@@ -64,18 +64,19 @@ export const Warning = () => (
 
 /** A Canary that has had no release has none to share the traffic with. */
 export const hasRelease = (phase: string) => !["", "Initializing", "Initialized", "Terminating"].includes(phase);
-export const Share = ({ weight, matched, phase }: { weight: number; matched: boolean; phase: string }) => (
-  <span class="share">
-    <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">
-      <rect class="primary" width="100" height="8" />
-      <rect class={isPromoted(phase) ? "canary promoted" : "canary"} width={weight} height="8" />
-    </svg>
-    <span>
-      {percent(weight)}
-      {matched && <small>of matches</small>}
+/** Who reaches the new version. Only a share of all traffic gets a bar. */
+export function Share({ of }: { of: Row }) {
+  if (of.matched || of.mirrored) return <span class="audience">{of.audience}</span>;
+  return (
+    <span class="share" title={of.audience}>
+      <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">
+        <rect class="primary" width="100" height="8" />
+        <rect class={isPromoted(of.phase) ? "canary promoted" : "canary"} width={of.weight} height="8" />
+      </svg>
+      <span>{percent(of.weight)}</span>
     </span>
-  </span>
-);
+  );
+}
 
 export const Fact = ({ name, note, children }: { name: string; note?: ComponentChildren; children: ComponentChildren }) => (
   <div>

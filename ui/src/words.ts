@@ -72,9 +72,7 @@ export const afterwards = (phase: string, what: string) =>
   isPromoted(phase) ? what.replace("all traffic to the primary", "all traffic to the primary, which has the new version") : what;
 
 /** A tick that ends in phase Failed. */
-export const isRollback = (step: { phase: string }) => step.phase === "Failed";
-/** "25%", or "one of four pods (25%)". */
-export const shareOf = (of: { weight: number; podShare?: string }) => of.podShare ?? percent(of.weight);
+export const isRollback = (step: {phase: string}) => step.phase === "Failed";
 
 const resting: Record<string, string> = {
   Initializing: "Is being set up",
