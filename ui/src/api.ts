@@ -20,9 +20,9 @@ export interface Step {
  * The tool that deploys the target, if that is not kubectl, and Helm's two commands for a revert.
  */
 export interface DeployTool {
-    tool?: "Helm"|"Flux"|"Argo CD";
-    history?: string;
-    rollback?: string;
+  tool?: "Helm" | "Flux" | "Argo CD";
+  history?: string;
+  rollback?: string;
 }
 export interface Row {
   namespace: string;
@@ -216,13 +216,12 @@ export interface Rollout extends Row {
    * After a rollback: a command that restores the whole revision that serves, or else the first
    * thing that differs.
    */
-  revert?: DeployTool&
-  {
-      command?: string;
-      differs?: string;
+  revert?: DeployTool & {
+    command?: string;
+    differs?: string;
   };
   /** After a promotion: a command that restores the whole revision before it, if there is one. */
-  wayBack?: DeployTool&{command?: string};
+  wayBack?: DeployTool & { command?: string };
   release: Release | null;
   earlier: Release[];
   timeline: Happening[];

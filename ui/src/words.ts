@@ -72,7 +72,7 @@ export const afterwards = (phase: string, what: string) =>
   isPromoted(phase) ? what.replace("all traffic to the primary", "all traffic to the primary, which has the new version") : what;
 
 /** A tick that ends in phase Failed. */
-export const isRollback = (step: {phase: string}) => step.phase === "Failed";
+export const isRollback = (step: { phase: string }) => step.phase === "Failed";
 
 const resting: Record<string, string> = {
   Initializing: "Is being set up",
@@ -95,11 +95,10 @@ export const shortChange = (change: string) =>
  * Split a change before its first new version, which loses the image's name if that is the old
  * one's.
  */
-export function splitChange(change: string): [ string, string ]
-{
-    const short = shortChange(change).replace(/(^|\s)([^\s:@]+)([:@]\S+ → )\2[:@]/g, "$1$2$3");
-    const at = short.indexOf(" → ");
-    return at < 0 ? [ short, "" ] : [ short.slice(0, at), short.slice(at) ];
+export function splitChange(change: string): [string, string] {
+  const short = shortChange(change).replace(/(^|\s)([^\s:@]+)([:@]\S+ → )\2[:@]/g, "$1$2$3");
+  const at = short.indexOf(" → ");
+  return at < 0 ? [short, ""] : [short.slice(0, at), short.slice(at)];
 }
 
 const nameList = new Intl.ListFormat("en-GB");

@@ -229,30 +229,29 @@ test("a release whose first Event was dropped lists none of the release before",
 });
 
 test("the list shows the whole new version, however long the image's name is", limit, async () => {
-    const at = "2026-05-01T10:00:00Z";
-    const record = {
-        began : at,
-        before : {c : "shop/payment-reconciler:3.0.0"},
-        after : {c : "shop/payment-reconciler:3.0.1"}
-    };
-    const condition = {
-        type : "Release",
-        status : "True",
-        reason : "Steps",
-        lastUpdateTime : at,
-        message : `\n${JSON.stringify(record)}`,
-    };
-    await world.patch(`${path("pay")}/status`, {
-        status : {phase : "Progressing", lastTransitionTime : at, conditions : [ condition ]},
-    });
-    const page = await tab(browser);
-    await page.goto(world.page);
-    const version = page.getByText("→ 3.0.1", {exact : true});
-    const isWhole = (e) =>
-        e.scrollWidth <= e.clientWidth &&
-        e.getBoundingClientRect().right <= e.closest("th").getBoundingClientRect().right;
-    for (const width of [1280, 900, 390]) {
-        await page.setViewportSize({width, height : 850});
-        assert.ok(await version.evaluate(isWhole), `it is cut off at ${width} px`);
-    }
+  const at = "2026-05-01T10:00:00Z";
+  const record = {
+    began: at,
+    before: { c: "shop/payment-reconciler:3.0.0" },
+    after: { c: "shop/payment-reconciler:3.0.1" },
+  };
+  const condition = {
+    type: "Release",
+    status: "True",
+    reason: "Steps",
+    lastUpdateTime: at,
+    message: `\n${JSON.stringify(record)}`,
+  };
+  await world.patch(`${path("pay")}/status`, {
+    status: { phase: "Progressing", lastTransitionTime: at, conditions: [condition] },
+  });
+  const page = await tab(browser);
+  await page.goto(world.page);
+  const version = page.getByText("→ 3.0.1", { exact: true });
+  const isWhole = (e) =>
+    e.scrollWidth <= e.clientWidth && e.getBoundingClientRect().right <= e.closest("th").getBoundingClientRect().right;
+  for (const width of [1280, 900, 390]) {
+    await page.setViewportSize({ width, height: 850 });
+    assert.ok(await version.evaluate(isWhole), `it is cut off at ${width} px`);
+  }
 });

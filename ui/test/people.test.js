@@ -181,7 +181,9 @@ test("open the gate that holds a release", async () => {
   const page = await tab(browser, { viewport: { width: 400, height: 850 } });
   await page.goto(world.page);
   await page.getByRole("button", { name: /^Need a person/ }).click();
-  await row(page, "checkout").getByText(/gate "release-gate" has not approved/i).waitFor();
+  await row(page, "checkout")
+    .getByText(/gate "release-gate" has not approved/i)
+    .waitFor();
   await page.getByRole("link", { name: "checkout", exact: true }).click();
   await page.getByRole("button", { name: /Open gate release-gate/ }).click();
   await page.getByRole("textbox", { name: /Reason/ }).fill("tested by hand");
