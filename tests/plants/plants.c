@@ -68,7 +68,7 @@ static const struct known {
     [PLANT_PROMOTE_UNSEEN] = {.trouble = "promoted-as-seen"},
     [PLANT_ONE_COPY_FOR_ALL] = {.trouble = "shared-config"},
     [PLANT_PROMOTE_LOWERED] = {.trouble = "smaller-weight"},
-    [PLANT_INHERIT_APPROVAL] = {.trouble = "verdicts"},
+    [PLANT_INHERIT_APPROVAL] = {.trouble = "verdicts", .seed = 19},
     [PLANT_KEEP_APPROVAL] = {.trouble = "repaired-in-time"},
     [PLANT_ADD_UNREAD_UP] = {.trouble = "unread-now-and-then"},
     [PLANT_PROMOTE_NEW_CONFIGS] = {.trouble = "config-during-a-hook"},
