@@ -82,6 +82,7 @@ static const char *read_value(struct promql_scan *l, const char *op)
     const char *value = scan_string(l);
     const char *problem = value && op[1] == '~' ? re2_problem(value) : NULL;
 
+    l->is_typo = problem != NULL;
     if (problem)
         scan_report(l, from, l->pos - from,
                     arena_printf(l->arena, "not a regular expression: %s", problem),
@@ -117,6 +118,7 @@ static void read_matchers(struct promql_scan *l, struct promql_tree *series)
         }
         scan_skip(l);
         if (!is_quote(scan_at(l, 0))) {
+            l->is_typo = true;
             scan_unexpected(l, "a label value in quotes");
             return;
         }

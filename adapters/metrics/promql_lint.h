@@ -21,6 +21,7 @@ struct promql_finding {
     size_t offset, len; /* the culprit, in bytes; len may be 0 at the end of the text */
     const char *what;   /* no capital, no full stop; in the arena */
     const char *hint;   /* or NULL */
+    bool is_typo;       /* it is certainly no extension of PromQL, such as MetricsQL */
 };
 typedef void promql_on_finding(void *ctx, const struct promql_finding *finding);
 

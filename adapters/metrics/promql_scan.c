@@ -12,8 +12,9 @@
 void scan_report(struct promql_scan *l, size_t offset, size_t len, const char *what,
                  const char *hint)
 {
-    struct promql_finding f = {offset, len, what ? what : "out of memory", hint};
+    struct promql_finding f = {offset, len, what ? what : "out of memory", hint, l->is_typo};
 
+    l->is_typo = false;
     if (l->stopped)
         return;
     l->bad = true;
@@ -24,6 +25,7 @@ void scan_report(struct promql_scan *l, size_t offset, size_t len, const char *w
 struct promql_tree *scan_stop(struct promql_scan *l, size_t offset, size_t len, const char *what,
                               const char *hint)
 {
+    l->is_typo = l->is_typo || l->pos >= l->len; /* the query ends too early */
     scan_report(l, offset, len, what, hint);
     l->stopped = true;
     return &l->nothing;
@@ -244,6 +246,10 @@ bool scan_duration(struct promql_scan *l)
     for (wrong = 0; is_name_start(scan_at(l, wrong)) || is_digit(scan_at(l, wrong)) ||
                     scan_at(l, wrong) == '.';)
         wrong++;
+    /* MetricsQL has more durations, such as 5i and 1.5h, but no unit of three letters. */
+    l->is_typo = wrong > 3 && is_digit(scan_at(l, 0));
+    for (size_t back = 1; l->is_typo && back <= 3; back++)
+        l->is_typo = is_name_start(scan_at(l, wrong - back));
     scan_stop(l, l->pos, wrong, "not a duration", "write it as 30s, 5m, 1h30m or 1d");
     return false;
 }

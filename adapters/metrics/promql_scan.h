@@ -16,6 +16,7 @@ struct promql_scan {
     unsigned depth, operators;
     bool stopped; /* a syntax error: nothing after it means anything */
     bool bad;
+    bool is_typo;       /* for the next finding */
     bool has_long_list; /* of matchers or labels */
     bool selector; /* what was read last is a bare selector: the only thing a range may follow */
     promql_on_finding *on_finding;

@@ -102,6 +102,21 @@ test_a_variable_is_needed_only_if_rendering_fails_without_it() {
     own 'sum(jobs{pod=~"{{ pods }}", queue="{{ variables.queue }}"})'
     finds CM407
 }
+test_metricsql_behind_a_variable_is_only_a_warning() {
+    local query value
+    while IFS='|' read -r query value; do
+        own "$query" "v: $value"
+        equals "$query $(verdict)" "$query warning:CM403"
+        template 'sum(jobs)'
+        metrics="{name: own, interval: 1m, thresholdRange: {min: 1}, query: '$query', templateVariables: {v: $value}}" canary
+        equals "$query $(verdict)" "$query warning:CM403"
+    done <<'END'
+sum(rate({{ variables.v }}{pod=~"{{ pods }}"}))|jobs_total
+(sum(rate(jobs_total{pod=~"{{ pods }}"}[{{ variables.v }}])) default 0)|5m
+sum(rate(jobs_total{pod=~"{{ pods }}"}[{{ variables.v }}]))|5i
+range_median(sum(jobs{pod=~"{{ pods }}"{{ if variables.v }}, a="b"{{ end }}}))|a
+END
+}
 test_a_condition_sees_the_names_of_the_canary() {
     own '{{ if eq namespace "shop" }}sum(jobs{pod=~"{{ pods }}"}){{ end }}'
     finds ''

@@ -112,6 +112,19 @@ struct judged {
     bool said;         /* one finding for a query: the rest often follows from it */
 };
 
+/*
+ * Choose the severity of a finding. If only a Canary's variables make the query readable, what may
+ * be MetricsQL is a warning, so that a shared template that works fails no pipeline.
+ */
+static enum severity severity_of(const struct judged *j, const struct promql_finding *f)
+{
+    struct filled alone = {.is_known = true};
+
+    if (j->origins && !f->is_typo)
+        alone = query_fill(check_scratch(j->c), j->query->text, NULL, FILL_MARKS);
+    return j->has_guess || alone.has_guess || !alone.is_known ? SEVERITY_WARNING : SEVERITY_ERROR;
+}
+
 static void promql_problem(void *ctx, const struct promql_finding *f)
 {
     struct judged *j = ctx;
@@ -126,8 +139,8 @@ static void promql_problem(void *ctx, const struct promql_finding *f)
                       "VictoriaMetrics may take it as MetricsQL: `coalmine metric` asks the server",
                       "%s", f->what);
     else
-        check_find_as(j->c, j->has_guess ? SEVERITY_WARNING : SEVERITY_ERROR, CM403, &place,
-                      j->path, f->hint ? check_text(j->c, "%s", f->hint) : NULL, "%s", f->what);
+        check_find_as(j->c, severity_of(j, f), CM403, &place, j->path,
+                      f->hint ? check_text(j->c, "%s", f->hint) : NULL, "%s", f->what);
 }
 
 /* By the ports and paths of VictoriaMetrics, or by what people call it. */
