@@ -12,9 +12,8 @@
 struct claiming {
     struct graph *graph;
     const struct spec *spec;
-    struct claim *claim;
-    ms_t load_wait_ms;
-        /* a claim about time adds this wait for a load test */ /* starts as CLAIM_HOLDS */
+    struct claim *claim; /* starts as CLAIM_HOLDS */
+    ms_t load_wait_ms;   /* a claim about time adds this wait for a load test */
     struct text text;    /* the claim's sentence; empty = the claim does not apply */
     int64_t most;        /* what the budget allows; PROVE_ENDLESS = anything */
     int64_t ticks_max;   /* the engine's own limit, in ticks; 0 = none */

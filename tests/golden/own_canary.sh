@@ -116,6 +116,11 @@ test_prove_counts_the_check_that_starts_the_load() {
     sed -i 's/threshold: 3/threshold: 1/' c.yaml
     exits 4 "$coalmine" prove c.yaml --no-stories --mishaps 0 --done-within 1h
     says 'its first check comes before the load test'
+    sed -i 's/metrics: .*/metrics: [/; s/name: request-duration/name: own, templateRef: {name: own}/' c.yaml
+    template own "$(share 'code=~"5.."')" >t.yaml
+    exits 4 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m
+    template own 'max(container_memory_working_set_bytes{container="{{ target }}"}) / 1e6' >t.yaml
+    exits 0 "$coalmine" prove c.yaml t.yaml --no-stories --mishaps 0 --done-within 9m
 }
 test_prove_doubts_its_time_only_for_a_long_min_ready_seconds() {
     canary "$steps"
