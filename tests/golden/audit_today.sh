@@ -13,6 +13,11 @@ counter() { # SERIES RPS [FROM [UNTIL]]: in hours before now
 pod() { echo "namespace=\"$1\",pod=\"${2-web-primary}-5d4f8b7c9-x2k4p\",instance=\"$1${2-}\""; } # NAMESPACE [DEPLOYMENT]
 scraped() { counter "http_requests_total{$1,status=\"200\"}" 40 "${@:2}" && counter "up{$1}" 0 "${@:2}"; } # LABELS [FROM [UNTIL]]
 bucket() { counter "http_duration_seconds_bucket{$(pod buckets),status=\"200\",le=\"$1\"}" "${@:2}"; } # LE RPS [FROM]
+spell() { # NAMESPACE LE [FROM [UNTIL]]: requests take under 0.1s, but over 0.5s from 20 to 14 hours ago
+    counter "http_duration_seconds_bucket{$(pod "$1"),status=\"200\",le=\"$2\"}" 0 "${@:3}" |
+        awk -v le="$2" -v now=$now '{ slow = le ~ /^0/ && $3 > now - 20 * 3600 && $3 < now - 14 * 3600
+            print $1, n += slow ? 0 : 1200, $3 }'
+}
 {
     scraped "$(pod clusters),cluster=\"eu\"" && scraped "$(pod clusters),cluster=\"us\""
     scraped "$(pod ended),job=\"web\"" && scraped "$(pod ended),job=\"pods\"" 26 10
@@ -22,6 +27,8 @@ bucket() { counter "http_duration_seconds_bucket{$(pod buckets),status=\"200\",l
     for name in pods web-canary; do scraped "$(pod release web),job=\"$name\"" 1; done
     scraped "$(pod buckets)"
     bucket 0.1 10 && bucket 0.25 40 10 && bucket 1 40 && bucket +Inf 40
+    for ns in added replaced; do scraped "$(pod $ns)" && spell $ns 0.25 10 && spell $ns 1 && spell $ns +Inf; done
+    spell added 0.1 && spell replaced 0.5 26 10
     echo '# EOF'
 } >"$work/samples"
 serve_past "$work/samples"
@@ -102,6 +109,13 @@ test_an_added_bucket_changes_no_verdict() {
     equals "$(jq -c '.canaries[0] | [.fine, .falseRollbacks.p]' "$out")" '[true,0]'
     canary buckets 150
     asks 1 audit
+}
+test_new_buckets_hide_no_slow_period() {
+    for ns in added replaced; do
+        canary $ns 400
+        asks 1 audit -o json
+        equals "$(jq '.canaries[0].falseRollbacks.p | . > 0.1 and . < 0.4' "$out")" true # 6 of 25 hours
+    done
 }
 test_a_bound_at_the_highest_bucket_fails_the_budget() {
     canary buckets 1000
