@@ -431,6 +431,9 @@ int store_open_read(const char *path, sqlite3 **ret_db, char *reterr, size_t ret
     }
     if (kind != FILE_OURS)
         return refuse(path, kind, reterr, reterr_size);
+    if (sqlite3_table_column_metadata(db, NULL, "sweep_notes", NULL, NULL, NULL, NULL, NULL,
+                                      NULL) != SQLITE_OK) /* files of version 0.4 lack it */
+        strbuf_adds(&views, "CREATE TEMP TABLE sweep_notes (sweep, what, why);\n");
     add_views(&views, "CREATE TEMP VIEW ",
               NULL); /* temporary views hide those of the file, which is not written to */
     sqlite3_exec(db, strbuf_str(&views), NULL, NULL, NULL);

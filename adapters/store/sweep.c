@@ -180,6 +180,21 @@ static int64_t read_head(struct reader *r, int64_t sweep)
     return count;
 }
 
+static bool has_note(const struct reader *r, const char *what)
+{
+    sqlite3_stmt *st = NULL;
+    bool found = false;
+
+    if (sqlite3_prepare_v2(r->db, "SELECT 1 FROM sweep_notes WHERE sweep = ? AND what = ?", -1, &st,
+                           NULL) == SQLITE_OK) {
+        sqlite3_bind_int64(st, 1, r->data->sweep);
+        sqlite3_bind_text(st, 2, what, -1, SQLITE_STATIC);
+        found = sqlite3_step(st) == SQLITE_ROW;
+    }
+    sqlite3_finalize(st);
+    return found;
+}
+
 /* ---- the recommended setting ---- */
 
 #define MISS_MAX 0.05 /* as in the view sweep_front */
@@ -246,7 +261,7 @@ void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
         least = wrong;
         memcpy(d->best, d->points[i].place, sizeof d->best);
     }
-    d->is_one_sided = is_one_sided(d);
+    d->is_one_sided = d->sweeps_latency || is_one_sided(d);
     d->recommends = catches && !d->is_one_sided;
     d->judged_rps = rps;
     d->judged_bad = bad;
@@ -288,6 +303,7 @@ int sweep_read(sqlite3 *db, int64_t sweep, struct arena *arena, struct sweep_dat
     if (r.rc == 0) {
         struct sweep_choice any;
 
+        ret_data->sweeps_latency = has_note(&r, SWEEP_LATENCY_NOTE);
         sweep_choice_init(&any);
         sweep_recommend(ret_data, &any);
     }
@@ -417,8 +433,20 @@ void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *
         }
 }
 
-void sweep_add_one_side(struct strbuf *b, bool are_bad)
+const char *sweep_one_side_hint(bool sweeps_latency)
 {
+    return sweeps_latency
+               ? "Compare the rows of two sweeps: one with a healthy --latency, and one with a bad one."
+               : "Bounds can only be ranked with healthy and bad releases. Give --errors a rate on each side of the written bound.";
+}
+
+void sweep_add_one_side(struct strbuf *b, bool sweeps_latency, bool are_bad)
+{
+    if (sweeps_latency) {
+        strbuf_adds(b, "No setting is recommended: all simulated releases have the same latency, "
+                       "so they fall on one side of its bound");
+        return;
+    }
     strbuf_addf(
         b,
         "No setting is recommended: all simulated releases are %s, so the %s bound would always win",
@@ -430,7 +458,7 @@ void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d)
     const char *rps = d->axes[d->rps_axis].values[d->judged_rps];
 
     if (d->is_one_sided)
-        sweep_add_one_side(b, d->points[0].bad);
+        sweep_add_one_side(b, d->sweeps_latency, d->points[0].bad);
     if (d->is_one_sided || d->recommends || d->judged_bad == SWEEP_NONE)
         return;
     strbuf_addf(b, "No setting is good enough: at %s %s per second even the strictest promotes ",

@@ -49,7 +49,8 @@ struct sweep_data {
      */
     size_t best[SWEEP_AXES_MAX];
     bool recommends;
-    bool is_one_sided; /* bounds are swept, but the releases are all healthy or all bad */
+    bool is_one_sided;             /* all releases fall on one side of a swept bound */
+    bool sweeps_latency;           /* it has the note SWEEP_LATENCY_NOTE */
     double least_miss;             /* how many of these releases the strictest setting promotes */
     size_t judged_rps, judged_bad; /* which releases these are */
 };
@@ -101,10 +102,12 @@ void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *
                     size_t y);
 /* May this path of --set change a metric's bound? */
 bool sweep_path_has_bound(const char *path);
-/* Append why bounds cannot be ranked if all releases are healthy, or all are bad. */
-void sweep_add_one_side(struct strbuf *b, bool are_bad);
-#define SWEEP_ONE_SIDE_HINT                                                                        \
-    "Bounds can only be ranked with healthy and bad releases. Give --errors a rate on each side of the written bound."
+/* Append why bounds cannot be ranked: all releases are healthy, or bad, or have one latency. */
+void sweep_add_one_side(struct strbuf *b, bool sweeps_latency, bool are_bad);
+/* Return the advice for that case. */
+const char *sweep_one_side_hint(bool sweeps_latency);
+/* Marks a sweep over a latency bound. It is stored, and the view sweep_ranking looks for it too. */
+#define SWEEP_LATENCY_NOTE "the same latency for all releases"
 /* "No setting is good enough: …", where none is recommended. */
 void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d);
 /* "5 requests per second" */

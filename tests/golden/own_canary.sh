@@ -46,6 +46,7 @@ test_the_written_bound_defines_a_bad_release() {
     exits 0 "$coalmine" report s.db -o s.html
     grep -q 'the recommended one: [^ ]*min 99<' s.html
     grep -q 'more than 1% errors' s.html
+    equals "$(sqlite3 s.db 'SELECT settings FROM sweep_ranking WHERE rank = 1')" "{\"$bound\":99}"
     sweep --rps 100 --errors 0 --latency 900ms --set 'analysis.metrics[1].thresholdRange.max=500,5000' -o json
     holds '[.cells[].release] == ["bad", "bad"]'
 }
@@ -57,8 +58,17 @@ test_no_bound_is_recommended_by_releases_of_one_side() {
     exits 0 "$coalmine" report s.db -o s.html
     grep -q 'No setting is recommended' s.html
     exits 1 grep -c '(recommended)\|the best first' s.html
+    equals "$(sqlite3 s.db 'SELECT count(*), count(rank) FROM sweep_ranking')" '2|0'
     sweep --rps 100 --errors 0.1% --set analysis.threshold=2,3
     says 'With the best of 2 settings'
+}
+test_errors_do_not_rank_a_latency_bound() {
+    canary "$steps"
+    sweep --rps 20 --latency 100ms,450ms --set 'analysis.metrics[1].thresholdRange.max=500,5000' --db s.db
+    tells 'No setting is recommended: all simulated releases have the same latency'
+    equals "$(sqlite3 s.db 'SELECT count(*), count(rank) FROM sweep_ranking')" '2|0'
+    exits 0 "$coalmine" report s.db -o s.html
+    grep -q 'No setting is recommended: all simulated releases have the same latency' s.html
 }
 test_errors_at_the_bound_are_healthy() {
     canary "$steps"

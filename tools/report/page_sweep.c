@@ -124,7 +124,7 @@ static void add_headline(struct sweep_page *s)
 
     sweep_add_no_best(&head, s->sweep);
     if (s->sweep->is_one_sided) {
-        strbuf_adds(&why, SWEEP_ONE_SIDE_HINT);
+        strbuf_adds(&why, sweep_one_side_hint(s->sweep->sweeps_latency));
         found = false;
     } else if (head.len > 0) {
         page_advise_on_misses(&s->p, &why);
@@ -219,15 +219,11 @@ static void add_facts(struct sweep_page *s)
     strbuf_release(&text);
 }
 
-/* Files of version 0.4 lack the table. */
 static void add_notes(struct sweep_page *s)
 {
-    static const char has_table[] = "SELECT count(*) FROM sqlite_schema WHERE name = 'sweep_notes'";
     struct strbuf *out = page_slot(&s->p, "notes");
     sqlite3_stmt *st;
 
-    if (drawing_number(&s->p.d, has_table, 0) < 1)
-        return;
     st =
         drawing_query(&s->p.d, "SELECT what, why FROM sweep_notes WHERE sweep = ?1 ORDER BY rowid");
     while (drawing_next(&s->p.d, st)) {

@@ -1,5 +1,9 @@
 #include "tools/whatif/bad_release.h"
 
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/store/sweep.h"
 #include "engine/judge.h"
 #include "engine/least.h"
 
@@ -58,6 +62,24 @@ bool release_is_bad(const struct spec *spec, const struct whatif_metrics *metric
            (model->errors > model->old_errors && compares(spec, &o, false));
 }
 
+bool release_latency_bound_is_swept(const struct whatif_plan *plan)
+{
+    const struct spec *spec = &plan->source->canary.spec;
+    struct policy_options o;
+
+    whatif_choose_metrics(spec, plan->metrics, &o);
+    for (size_t i = 0; i < plan->grid->axis_count; i++) {
+        const struct whatif_axis *axis = &plan->grid->axes[i];
+        const char *bracket = strchr(axis->path, '[');
+        const size_t metric = bracket ? strtoul(bracket + 1, NULL, 10) : SIZE_MAX;
+
+        if (axis->count > 1 && sweep_path_has_bound(axis->path) && metric < metric_count(spec) &&
+            policy_sees_latency(o.kinds[metric]))
+            return true;
+    }
+    return false;
+}
+
 void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena)
 {
     const struct spec *spec = &plan->source->canary.spec;
@@ -80,5 +102,7 @@ void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena)
         strbuf_adds(&text, ", or a bad release in its group");
     strbuf_adds(&text, "; all others are healthy");
     whatif_note(&plan->notes, arena, arena_strdup(arena, strbuf_str(&text)), NULL);
+    if (release_latency_bound_is_swept(plan))
+        whatif_note(&plan->notes, arena, SWEEP_LATENCY_NOTE, NULL);
     strbuf_release(&text);
 }

@@ -12,5 +12,7 @@ bool release_is_bad(const struct spec *spec, const struct whatif_metrics *metric
                     const struct whatif_model *model);
 /* Add that definition to the plan's notes, with the bounds of its Canary. */
 void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena);
+/* Does --set vary a bound on latency? A sweep has one latency, so it cannot rank those. */
+bool release_latency_bound_is_swept(const struct whatif_plan *plan);
 
 #endif

@@ -1,7 +1,6 @@
 /*
  * tools/whatif/setting.h — read the Canary of one setting as if its file had been edited. A value
- * of
- * --set may change a load test, the session cookie or a query, and so the model.
+ * of --set may change a load test, the session cookie or a query, and so the model.
  */
 #ifndef COALMINE_WHATIF_SETTING_H
 #define COALMINE_WHATIF_SETTING_H
