@@ -90,10 +90,10 @@ static void add_predicate(struct eskip_predicates *all, const char *name)
 struct eskip_predicates eskip_read_predicates(const char *text)
 {
     struct eskip_predicates all = {0};
+    const char *s = skip_blanks(text);
     size_t depth = 0;
 
-    for (const char *s = skip_blanks(text); *s != '\0' && *s != ';' && !starts_with(s, "->");
-         s = next_token(s)) {
+    for (; *s != '\0' && *s != ';' && !starts_with(s, "->"); s = next_token(s)) {
         if (*s == '(')
             depth++;
         else if (*s == ')' && depth > 0)
@@ -101,6 +101,7 @@ struct eskip_predicates eskip_read_predicates(const char *text)
         else if (depth == 0 && is_letter(*s))
             add_predicate(&all, s);
     }
+    all.len = (size_t)(s - text);
     return all;
 }
 

@@ -16,6 +16,7 @@ struct eskip_string {
 };
 
 struct eskip_predicates {
+    size_t len;                 /* of their text */
     int64_t rank;               /* their number, where Weight(N) counts as N, and a path as 0 */
     bool never;                 /* False() is among them */
     struct eskip_string path;   /* of Path() or PathSubtree() */

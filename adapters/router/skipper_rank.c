@@ -11,7 +11,8 @@
 enum {
     SPLIT_RAISE = 101,  /* Weight(100), and the predicate with which Skipper splits the traffic */
     ROUTES_RAISE = 110, /* each further backend of a path adds a predicate to the split */
-    ROUTES_MAX = 1000   /* of one Ingress, because routes are compared in pairs */
+    ROUTES_MAX = 1000,  /* of one Ingress, because routes are compared in pairs */
+    ROUTE_BYTES = 512   /* a longer route counts as several */
 };
 
 /* Return what the canary Ingress adds to the rank of one of the source's skipper-routes. */
@@ -80,7 +81,7 @@ static void add_routes(struct reading *r, const char *conditions, int raise)
                                         .next = r->routes};
         route->when.rank += (*route->host != '\0') + (!is_plain && *rule->matches->path != '\0');
         r->routes = route;
-        r->count++;
+        r->count += 1 + (strlen(route->host) + strlen(route->path) + when.len) / ROUTE_BYTES;
     }
 }
 
@@ -181,6 +182,11 @@ static bool paths_compete(const struct skipper_route *other, const struct skippe
     return other->is_pattern && strncmp(other->path, own->path, a < b ? a : b) == 0;
 }
 
+static bool has_same_conditions(const struct skipper_route *a, const struct skipper_route *b)
+{
+    return a->when.len == b->when.len && memcmp(a->conditions, b->conditions, a->when.len) == 0;
+}
+
 static enum skipper_effect effect_on_route(const struct skipper_route *other,
                                            const struct skipper_route *own)
 {
@@ -196,7 +202,7 @@ static enum skipper_effect effect_on_route(const struct skipper_route *other,
         return SKIPPER_LOSES;
     if (!is_same_path(other->path, own->path)) /* such patterns work only as prefixes, too */
         return SKIPPER_KEEPS;
-    return strcmp(other->conditions, own->conditions) == 0 ? SKIPPER_TIES : SKIPPER_LOSES;
+    return has_same_conditions(other, own) ? SKIPPER_TIES : SKIPPER_LOSES;
 }
 
 enum skipper_effect skipper_effect_on(const struct skipper_route *other,

@@ -249,6 +249,18 @@ START_TEST(the_first_tick_corrects_the_canary_ingress_of_an_earlier_version)
 }
 END_TEST
 
+START_TEST(a_suspended_canary_is_corrected_when_it_is_resumed)
+{
+    install("skipper", ROUTES ": '" BLOCK "'", "");
+    opworld_patch(&w, CANARY, "{\"spec\": {\"suspend\": true}}");
+    upgrade_skipper();
+    expect_annotation(PREDICATE, "Weight(100)");
+    opworld_patch(&w, CANARY, "{\"spec\": {\"suspend\": false}}");
+    opworld_run_for(&w, 11000);
+    expect_off();
+}
+END_TEST
+
 /* clang-format off */
 static const struct { const char *predicate, *routes, *raised; } raises[] = {
     {"", "a: A() -> <shunt>;; b :* -> \"http://b\";",
@@ -271,6 +283,34 @@ START_TEST(only_routes_ahead_of_the_source_are_raised)
 }
 END_TEST
 
+static void count_key(void *ctx, const char *key)
+{
+    (void)key;
+    ++*(size_t *)ctx;
+}
+
+/* Routes are compared in pairs, so a long path must not be repeated for each of many routes. */
+START_TEST(long_routes_count_as_several)
+{
+    struct arena *arena = arena_new(0);
+    struct strbuf routes = STRBUF_INIT;
+    size_t keys = 0;
+
+    for (int i = 0; i < 100; i++)
+        strbuf_addf(&routes, "r%d: * -> <shunt>;", i);
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: "
+          "test, annotations: {" ROUTES ": '%s'}}, spec: {rules: [{http: {paths: [{path: /%0*d, "
+          "pathType: Prefix, backend: {service: {name: podinfo, port: {number: 80}}}}]}}]}}",
+          strbuf_str(&routes), 99 * 512, 0);
+    skipper_keys(
+        skipper_routes_read(arena, node_from_json(arena, arena, get(&RESOURCE_INGRESS, "web"))),
+        count_key, &keys);
+    ck_assert_uint_eq(keys, 20); /* ten routes count as 100 each, and have two keys each */
+    strbuf_release(&routes);
+    arena_free(arena);
+}
+END_TEST
+
 START_TEST(a_new_canary_waits_until_no_ingress_loses_requests)
 {
     deploy(1, HTTP(80));
@@ -290,6 +330,22 @@ START_TEST(a_new_canary_waits_until_no_ingress_loses_requests)
     ck_assert_ptr_null(get(&RESOURCE_DEPLOYMENT, "podinfo-primary"));
     annotate("m-writes", PREDICATE, "Weight(200) && " POST);
     run_until("Initialized");
+}
+END_TEST
+
+START_TEST(an_event_about_missing_values_keeps_its_earlier_words)
+{
+    deploy(1, HTTP(80));
+    ingress("web", "", "");
+    canary("skipper", "",
+           "metricsServer: 'http://empty', "
+           "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web},");
+    run_until("Initialized");
+    deploy(2, HTTP(80));
+    opworld_run_for(&w, MINUTE);
+    ck_assert(opworld_events_hold(
+        &w, "needs the series skipper_response_duration_seconds_bucket{code, le, route} or "
+            "skipper_serve_route_duration_seconds_count{code, route}"));
 }
 END_TEST
 
@@ -320,6 +376,9 @@ static const struct test tests[] = {
     TEST(the_canary_ingress_is_on_only_while_it_has_a_share),
     TEST(the_first_tick_corrects_the_canary_ingress_of_an_earlier_version),
     TEST_EACH(only_routes_ahead_of_the_source_are_raised, raises),
+    TEST(a_suspended_canary_is_corrected_when_it_is_resumed),
+    TEST(long_routes_count_as_several),
+    TEST(an_event_about_missing_values_keeps_its_earlier_words),
     TEST(a_new_canary_waits_until_no_ingress_loses_requests),
     TEST(an_installed_canary_warns_of_such_an_ingress_and_continues),
 };
