@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/url.h"
 #include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
 #include "adapters/metrics/pod_names.h"
@@ -187,6 +188,19 @@ static bool answer_builtin(const struct simkube *k, struct server_call *call, st
     return ns && name;
 }
 
+/* Return the query in the form that was posted, or NULL. */
+static const char *posted_query(const struct server_call *call, struct arena *arena)
+{
+    struct url_query form;
+    size_t len;
+
+    url_query_parse(arena, call_body(call, &len), &form);
+    for (size_t i = 0; i < form.count; i++)
+        if (strcmp(form.items[i].key, "query") == 0)
+            return form.items[i].value;
+    return NULL;
+}
+
 bool prometheus_handle(const struct simkube *k, struct server_call *call)
 {
     const char *query = call_query(call, "query");
@@ -199,6 +213,8 @@ bool prometheus_handle(const struct simkube *k, struct server_call *call)
         return true;
     }
     arena = arena_new_small(0);
+    if (!query && arena)
+        query = posted_query(call, arena);
     if (!query || !arena || !answer_builtin(k, call, arena, query))
         refuse(call, "the simulated Prometheus knows only queries about requests that select a "
                      "namespace, and pods or an Istio workload");

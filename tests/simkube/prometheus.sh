@@ -40,6 +40,10 @@ kubectl rollout status "deployment/$long-primary" --timeout=2m
 found=$(curl -sk "$(kubectl config view -o 'jsonpath={..server}')/prometheus/api/v1/query" -G --data-urlencode \
     "query=sum(rate(requests_total{namespace=\"default\", pod=~\"$long-prim[0-9a-z]{5}\"}[1m]))" | jq '.data.result | length')
 [ "$found" = 1 ] || { echo "FAILED - a primary with a long name has no value"; exit 1; }
+# The operator posts a long query.
+found=$(curl -sk "$(kubectl config view -o 'jsonpath={..server}')/prometheus/api/v1/query" --data-urlencode \
+    "query=sum(rate(requests_total{namespace=\"default\", pod=~\"$long-prim[0-9a-z]{5}\"}[1m]))" | jq '.data.result | length')
+[ "$found" = 1 ] || { echo "FAILED - a posted query has no value"; exit 1; }
 
 # Series that an annotation names are answered too.
 cat >"$dir/named.yaml" <<'Y'
