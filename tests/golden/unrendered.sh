@@ -163,4 +163,14 @@ test_diff_names_the_overlay_that_has_lost_a_canary() {
     says '? The overlay app/prod no longer includes Canary web.'
 }
 
+test_diff_names_an_overlay_on_which_another_was_built() {
+    write_app
+    cp -r app before
+    put before/dev/kustomization.yaml 'resources: [../prod]' 'namespace: dev'
+    kustomization prod 'resources: []'
+    exits 0 "$coalmine" diff before app
+    says '? The overlay `app/prod` no longer includes Canary `web`.'
+    does_not_say unchanged
+}
+
 run_cases

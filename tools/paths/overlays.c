@@ -318,6 +318,18 @@ static size_t count_deployed(const struct overlays *all, const struct our_object
     return count;
 }
 
+/*
+ * Check whether a kustomization only hands an object's file on to its overlays. One that has a base
+ * itself may be deployed too, as when staging builds on production.
+ */
+static bool is_only_base(const struct overlay_file *file, const struct included *item)
+{
+    for (const struct listing *l = file->listings; item->is_base && l; l = l->next)
+        if (l->file == item->object->file)
+            return true;
+    return false;
+}
+
 struct overlay_loss *overlays_compare(struct overlays *was, const char *old_root,
                                       const struct overlays *is, const char *new_root)
 {
@@ -337,9 +349,10 @@ struct overlay_loss *overlays_compare(struct overlays *was, const char *old_root
             const struct our_object *o = old->items[n].object;
 
             /* An overlay that is gone may only have a new name. */
-            if (old->items[n].is_base || left_out_is_argo_kind(o->kind) ||
+            if (left_out_is_argo_kind(o->kind) ||
                 (now ? count_namesakes(now, o, false) >= count_namesakes(old, o, false)
-                     : count_deployed(is, o) >= count_deployed(was, o)))
+                     : count_deployed(is, o) >= count_deployed(was, o)) ||
+                is_only_base(old, &old->items[n]))
                 continue;
             *end = or_abort(arena_alloc(was->arena, sizeof **end));
             **end = (struct overlay_loss){folder, o->kind, o->name, NULL};
