@@ -103,6 +103,18 @@ test_no_other_edit_hides_a_looser_bound() {
     done
 }
 
+test_new_names_hide_no_weaker_metric() {
+    local queue="s/100 - 100 .*'/sum(queue)'/"
+    local latency="s/100 - 100 .*'/histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket{app=\"{{ target }}\"}[1m])))'/"
+    edit 's/name: own/name: depth/; s/name: errors/name: depth/; s/max: 1}/max: 2}/' "$own; $queue"
+    marks ✗ 1 'metric own allows more than before'
+    edit 's/name: own/name: depth/; /4xx/d' "$own; $queue; s/request-duration.*/4xx, query: sum(refused), thresholdRange: {max: 5}}/"
+    marks ✗ 1 'fails only 4xx'
+    edit 's/request-duration, .*}, /slow, templateRef: {name: errors}, thresholdRange: {max: 0.51}, /' "$latency"
+    sed -i 's/series: \[/&{name: http_request_duration_seconds_bucket, labels: {app: [], le: ["0.1", "0.5", "1", "+Inf"]}}, /' series.yaml
+    marks ✗ 1 'metric request-duration allows more than before'
+}
+
 test_the_same_bound_in_other_units_is_not_looser() {
     edit "s/'1 -/'100 - 100 */; s/0\.01}/1}/" "$own; s/100 - 100 \*/1 -/; s/max: 1}/max: 0.01}/"
     marks '?' 0

@@ -36,11 +36,16 @@ static struct threshold_range bounds_of(const struct metric_spec *m)
     return bounds;
 }
 
+static const struct whatif_metric *find_known(const struct whatif_setup *s,
+                                              const struct metric_spec *m)
+{
+    return whatif_find_metric(&s->metrics, &s->source.canary.spec, m->name);
+}
+
 /* Return what a metric's values mean, or POLICY_PASSES if that is not known. */
 static enum policy_metric_kind kind_of(const struct whatif_setup *s, const struct metric_spec *m)
 {
-    const struct whatif_metric *known =
-        whatif_find_metric(&s->metrics, &s->source.canary.spec, m->name);
+    const struct whatif_metric *known = find_known(s, m);
 
     if (known)
         return known->why_not ? POLICY_PASSES : known->kind;
@@ -84,15 +89,31 @@ static bool allows_more(const struct whatif_setup *before, const struct metric_s
     return change_loosens(old, bounds_of(is));
 }
 
-static bool counts_errors(const struct whatif_setup *s, const struct metric_spec *m)
+/* Return the quantile of a latency, POLICY_MEAN for a mean, or 0 for any other metric. */
+static double quantile_of(const struct whatif_setup *s, const struct metric_spec *m)
 {
-    return kind_of(s, m) >= POLICY_SUCCESS_RATE && kind_of(s, m) <= POLICY_ERROR_SHARE;
+    const size_t index = (size_t)(m - analysis_of(s)->metrics);
+    struct policy_options o;
+
+    if (!policy_sees_latency(kind_of(s, m)) || index >= POLICY_METRICS_MAX)
+        return 0;
+    whatif_choose_metrics(&s->source.canary.spec, &s->metrics, &o);
+    return o.quantiles[index];
 }
 
-/*
- * Check whether a metric of `after` has the name of `was`, has its query under a new name, or
- * counts the errors in its place.
- */
+/* Check whether two metrics both count errors, or have the same quantile or filled-in query. */
+static bool measures_same(const struct whatif_setup *before, const struct metric_spec *was,
+                          const struct whatif_setup *after, const struct metric_spec *is)
+{
+    const struct whatif_metric *x = find_known(before, was), *y = find_known(after, is);
+    const double quantile = quantile_of(before, was);
+
+    return (policy_sees_errors(kind_of(before, was)) && policy_sees_errors(kind_of(after, is))) ||
+           (quantile != 0 && quantile == quantile_of(after, is)) ||
+           (x && y && x->query && is_same_text(x->query, y->query));
+}
+
+/* Check whether a metric of `after` has the name of `was`, or measures the same in its place. */
 static bool is_successor(const struct whatif_setup *before, const struct metric_spec *was,
                          const struct whatif_setup *after, uint32_t index)
 {
@@ -102,8 +123,8 @@ static bool is_successor(const struct whatif_setup *before, const struct metric_
         return !is->observe_only;
     if (metrics_counterpart(after, index, before))
         return false;
-    if (was == metrics_find_unpaired(before, after) && counts_errors(before, was) &&
-        counts_errors(after, is))
+    if (!metrics_counterpart(before, (uint32_t)(was - analysis_of(before)->metrics), after) &&
+        measures_same(before, was, after, is))
         return true;
     for (uint32_t i = 0; i < was->variable_count && i < is->variable_count; i++)
         if (!is_same_text(was->variables[i].value, is->variables[i].value))
@@ -131,14 +152,28 @@ const struct metric_spec *metrics_find_loosened(const struct whatif_setup *befor
     return NULL;
 }
 
-const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
-                                                const struct whatif_setup *other)
+const struct metric_spec *metrics_find_removed(const struct whatif_setup *before,
+                                               const struct whatif_setup *after)
 {
-    const struct analysis_spec *a = analysis_of(own);
+    const struct analysis_spec *was = analysis_of(before), *is = analysis_of(after);
 
-    for (uint32_t i = 0; i < a->metric_count; i++)
-        if (!a->metrics[i].observe_only && !metrics_counterpart(own, i, other))
-            return &a->metrics[i];
+    for (uint32_t k = 0; k < is->metric_count; k++) {
+        bool is_new = !is->metrics[k].observe_only && !metrics_counterpart(after, k, before);
+
+        for (uint32_t i = 0; is_new && i < was->metric_count; i++)
+            is_new =
+                was->metrics[i].observe_only || !is_successor(before, &was->metrics[i], after, k);
+        if (is_new)
+            return NULL;
+    }
+    for (uint32_t i = 0; i < was->metric_count; i++) {
+        bool is_gone = !was->metrics[i].observe_only;
+
+        for (uint32_t k = 0; is_gone && k < is->metric_count; k++)
+            is_gone = !is_successor(before, &was->metrics[i], after, k);
+        if (is_gone)
+            return &was->metrics[i];
+    }
     return NULL;
 }
 

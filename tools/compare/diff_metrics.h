@@ -21,11 +21,11 @@ const struct metric_spec *metrics_find_loosened(const struct whatif_setup *befor
                                                 const struct whatif_setup *after);
 
 /*
- * Find the first metric of `own` whose name no metric of `other` has, or return NULL. Metrics that
- * are only observed are ignored in both.
+ * Find the first metric of `before` that decides nothing in `after`, under any name. Returns NULL
+ * if there is none, or if `after` has a new metric, which may have replaced it.
  */
-const struct metric_spec *metrics_find_unpaired(const struct whatif_setup *own,
-                                                const struct whatif_setup *other);
+const struct metric_spec *metrics_find_removed(const struct whatif_setup *before,
+                                               const struct whatif_setup *after);
 /*
  * Find the first new or stricter metric of `after` that can fail a release, and whose usual values
  * are not known, or return NULL. A changed statistical test counts too. `before` is NULL for a new

@@ -69,10 +69,10 @@ static const char *find_longer_max_wait(const struct diff_pair *p)
 static const char *find_weaker_metric(const struct diff_pair *p)
 {
     const struct whatif_setup *before = &p->a.setup, *after = &p->b.setup;
-    const struct metric_spec *gone = metrics_find_unpaired(before, after);
+    const struct metric_spec *gone = metrics_find_removed(before, after);
     const struct metric_spec *loosened = metrics_find_loosened(before, after);
 
-    if (gone && !metrics_find_unpaired(after, before))
+    if (gone)
         return arena_printf(after->arena, "a release that fails only %s is no longer stopped",
                             gone->name);
     if (loosened)
