@@ -92,6 +92,7 @@ test_a_canary_with_an_encrypted_policy_is_named() {
     write_objects
     sed 's/name: web/name: api/' deploy/canary.yaml >deploy/api.yaml
     encrypt canary 'threshold|interval'
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}, spec: {series: [{name: up}]}}' >deploy/series.yaml
     passes deploy
     says 'sops --decrypt deploy/canary.yaml | coalmine test -'
 }

@@ -50,7 +50,9 @@ test_a_spare_variant_is_not_unlisted() {
 
 test_a_base_that_was_not_read_is_named_if_it_has_our_objects() {
     write_app
-    exits 3 "$coalmine" check app/prod
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}, spec: {series: [{name: up}]}}' >series.yaml
+    exits 3 "$coalmine" check app/prod series.yaml
+    does_not_say CM021
     says 'Canary web is left out, because this base was not read; run: kustomize build app/prod |'
     is_silent app/prod ./app/dev/../base
     put tests/a.yaml 'manifests: [../app/prod, ../app/base]' 'metrics: {queue: 0}' 'expect: {phase: Succeeded}'

@@ -72,6 +72,7 @@ struct check {
 
     bool has_content; /* the current file */
     struct left_outs left_out;
+    bool has_encrypted_canary;
     struct objects series,
         targets;         /* the MetricSeries, and the names by which Canaries seek them */
     struct objects argo; /* with the option: Argo's objects and those around them, in `keep` */

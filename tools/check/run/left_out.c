@@ -60,6 +60,7 @@ void check_add_left_out(struct check *c, const struct left_out *item)
 
 void check_encrypted_canary(struct check *c, const struct node *root)
 {
+    c->has_encrypted_canary = true;
     report(c,
            &(struct left_out){.reason = LEFT_ENCRYPTED,
                               .kind = "Canary",

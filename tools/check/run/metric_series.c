@@ -110,19 +110,20 @@ static const char *hint_for(struct check *c, const struct object *series)
 }
 
 /*
- * Check whether a MetricSeries may have a Canary that we cannot match: one in a chart or a hidden
- * folder, or one with a variable in its target's name.
+ * Check whether a MetricSeries may have a Canary that we cannot match: one in a chart, a hidden
+ * folder or an unread base, an encrypted one, or one with a variable in its target's name.
  */
 static bool may_have_unseen_user(const struct check *c)
 {
     for (const struct left_out *item = c->left_out.first; item; item = item->next)
-        if ((item->reason == LEFT_IN_CHART || item->reason == LEFT_HIDDEN) &&
+        if ((item->reason == LEFT_IN_CHART || item->reason == LEFT_HIDDEN ||
+             item->reason == LEFT_IN_BASE) &&
             (strcmp(item->kind, "Canary") == 0 || strcmp(item->kind, "Rollout") == 0))
             return true;
     for (size_t i = 0; i < c->targets.count; i++)
         if (check_has_variable(c->targets.items[i].name))
             return true;
-    return false;
+    return c->has_encrypted_canary;
 }
 
 void check_series_finish(struct check *c)
