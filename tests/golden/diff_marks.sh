@@ -82,6 +82,14 @@ test_a_long_deadline_is_a_doubt_and_a_day_is_worse() {
     marks '?' 0 'after 1h instead of 5m'
 }
 
+test_a_suspension_is_a_doubt_and_hides_no_other_edit() {
+    local suspend='s/^spec:/&\n  suspend: true/'
+    edit "$suspend"
+    marks '?' 0 suspended
+    edit 's/100 - 100 \*/1 -/' "$own; $suspend"
+    marks ✗ 1 'no longer stopped'
+}
+
 test_a_longer_max_wait_is_worse() {
     edit s/max-wait=2m/max-wait=12h/ "$gather"
     marks ✗ 1

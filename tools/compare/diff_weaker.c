@@ -125,6 +125,8 @@ void weaker_add_doubts(struct diff_pair *p)
     const int32_t weight = change_enlarges_step(was, is);
     struct arena *arena = p->b.setup.arena;
 
+    if (p->b.is_suspended && !p->a.is_suspended)
+        add_doubt(p, "while the Canary is suspended, no release starts or is rolled back");
     if (was->skip_analysis)
         return;
     if (weight > 0)
