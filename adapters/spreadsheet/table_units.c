@@ -185,9 +185,13 @@ static bool stands_as_unit(const struct cell *name, const struct cell *word,
            (ends_bracket && *before == ' ' && cell_is(word, "s"));
 }
 
-/* Is the name a query that multiplies its series, or divides it by 1000? Labels do not count. */
-static bool converts_series(const struct cell *name)
+/*
+ * Return the offset from which a name may state its unit: behind a division by 1000, and nowhere in
+ * a query that multiplies its series. Labels do not count.
+ */
+static size_t skip_conversion(const struct cell *name)
 {
+    size_t from = 0;
     int depth = 0;
 
     for (size_t at = 0; at < name->len; at++) {
@@ -196,10 +200,12 @@ static bool converts_series(const struct cell *name)
         const struct cell divisor = c == '/' ? next_word(name, &next) : (struct cell){.s = ""};
 
         depth += (c == '{') - (c == '}');
-        if (depth <= 0 && (c == '*' || cell_is(&divisor, "1000")))
-            return true;
+        if (depth <= 0 && c == '*')
+            return name->len;
+        if (depth <= 0 && cell_is(&divisor, "1000"))
+            from = at;
     }
-    return false;
+    return from;
 }
 
 static double duration_factor_of(const struct cell *name)
@@ -207,9 +213,7 @@ static double duration_factor_of(const struct cell *name)
     struct cell previous = {.s = ""};
     double factor = 0;
 
-    if (converts_series(name))
-        return 0;
-    for (size_t at = 0; at < name->len; at++) {
+    for (size_t at = skip_conversion(name); at < name->len; at++) {
         struct cell word = {name->s + at, 0, 0};
         double seconds;
 

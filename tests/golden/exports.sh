@@ -382,12 +382,14 @@ test_name_selects_any_column() {
 test_a_row_of_units_and_a_query_with_a_pattern_state_the_unit() {
     local name
     latency Failed '{csv: export.csv}'
-    for name in $'p99\n;s' $'p99\n;seconds' $'p99\nUTC;[s]' 'duration_seconds_bucket{pod=~"shop-.*"}'; do
+    for name in $'p99\n;s' $'p99\n;seconds' $'p99\nUTC;[s]' 'duration_seconds_bucket{pod=~"shop-.*"}' 'p99_ms / 1000 (s)'; do
         column "$name" 0.23 2.5
         says 'in seconds: 60 samples from 230ms to 2500ms'
     done
     column $'p99\n;ms' 230 2500
     says 'read column "p99" in ms: 60 samples'
+    column 'took_microseconds{pod=~"shop-.*"} / 1000' 230 2500
+    says 'in ms (assumed)'
 }
 
 test_a_file_may_state_its_unit() {
