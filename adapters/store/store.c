@@ -191,8 +191,13 @@ static void drop_table(struct store *s, const char *table)
     run_printed(s, sqlite3_mprintf("DROP TABLE IF EXISTS %s", table));
 }
 
+/* Copy a table of the temporary file, and number its runs from s->run + 1. */
 static void copy_table(struct store *s, const char *table)
 {
+    if (s->run > 0) /* in two steps, so that no two rows ever have the same key */
+        run_printed(s, sqlite3_mprintf("UPDATE ours.%s SET run = -run; "
+                                       "UPDATE ours.%s SET run = %lld - run",
+                                       table, table, (long long)s->run));
     run_printed(s, sqlite3_mprintf("INSERT INTO main.%s SELECT * FROM ours.%s", table, table));
 }
 
@@ -213,7 +218,7 @@ static void each_table_of_runs(struct store *s, void (*act)(struct store *s, con
     }
 }
 
-static void open_existing(struct store *s)
+static void open_existing(struct store *s, enum store_mode mode)
 {
     if (sqlite3_open_v2(s->path, &s->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL) !=
         SQLITE_OK) {
@@ -223,7 +228,7 @@ static void open_existing(struct store *s)
     sqlite3_busy_timeout(s->db, BUSY_MS);
     run_sql(s, "BEGIN IMMEDIATE");
     s->in_transaction = s->failed == 0;
-    if (s->mode == STORE_REPLACE)
+    if (mode == STORE_REPLACE)
         each_table_of_runs(s, drop_table);
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
     if (s->failed == 0)
@@ -254,7 +259,7 @@ int store_open(const char *path, enum store_mode mode, struct store **ret_store,
     if (mode == STORE_REPLACE && kind != FILE_OURS)
         open_temporary(s);
     else
-        open_existing(s);
+        open_existing(s, mode);
     if (s->failed == 0)
         store_prepare(s);
     if (s->failed != 0) {
@@ -358,7 +363,7 @@ void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const c
                                    cause, (long long)s->run, canary, rollout));
 }
 
-/* Copy the runs of the temporary file into the final one, which another writer may have created. */
+/* Add the runs of the temporary file to the final one, which another writer may have created. */
 static void copy_runs(struct store *s)
 {
     const enum kind_of_file kind = file_kind(s->path, s->error, sizeof s->error, NULL);
@@ -367,7 +372,7 @@ static void copy_runs(struct store *s)
         s->failed = refuse(s->path, kind, s->error, sizeof s->error);
         return;
     }
-    open_existing(s);
+    open_existing(s, STORE_APPEND);
     run_printed(s, sqlite3_mprintf("ATTACH %Q AS ours", s->temporary));
     each_table_of_runs(s, copy_table);
     if (run_sql(s, "COMMIT"))

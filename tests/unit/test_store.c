@@ -272,6 +272,27 @@ START_TEST(two_writers_of_a_new_file_keep_both_results)
 }
 END_TEST
 
+START_TEST(two_writers_of_a_new_file_keep_the_runs_of_both)
+{
+    make_directory();
+    struct store *slow = open_store(STORE_REPLACE), *fast = open_store(STORE_APPEND);
+    struct store *const writers[] = {slow, slow, fast};
+    for (size_t i = 0; i < 3; i++) {
+        struct sink sink = store_sink(writers[i], false);
+        store_begin_run(writers[i], &info, NULL);
+        put_first_tick(&sink);
+        store_end_run(writers[i], (ms_t)(2000000 + i));
+    }
+    ck_assert_int_eq(store_commit(fast), 0);
+    ck_assert_msg(store_commit(slow) == 0, "%s", store_error(slow));
+    store_close(fast);
+    store_close(slow);
+    ck_assert_str_eq(query("SELECT run, end_ms FROM runs JOIN ticks USING (run) ORDER BY run"),
+                     "1|2000002\n2|2000000\n3|2000001");
+    remove_directory();
+}
+END_TEST
+
 START_TEST(same_rows_make_the_same_bytes)
 {
     char command[512];
@@ -556,6 +577,7 @@ static const struct test tests[] = {
     TEST(what_is_written_can_be_read),
     TEST(append_adds_and_replace_replaces),
     TEST(two_writers_of_a_new_file_keep_both_results),
+    TEST(two_writers_of_a_new_file_keep_the_runs_of_both),
     TEST(same_rows_make_the_same_bytes),
     TEST_TIMES(without_commit_the_old_runs_stand, 2),
     TEST(a_commit_between_begin_and_end_of_a_tick_keeps_the_tick),
