@@ -77,6 +77,9 @@ test_a_release_that_never_began_is_in_the_headline() {
     simulate "$(timeline '{at: 20m, close: freeze, deploy: v3}')" "$(hook freeze confirm-rollout)"
     page
     says 'v2 was promoted after 8m; the next release is still waiting'
+    simulate "$(timeline '{at: 20m, close: freeze, deploy: v3}, {at: 25m, command: abort}')" "$(hook freeze confirm-rollout)"
+    leads_with "The rollback's Event: Rolling back podinfo.test aborted by a person"
+    says 'the next release was stopped before it began'
 }
 
 test_the_page_has_the_warnings() {
