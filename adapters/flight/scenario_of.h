@@ -21,7 +21,8 @@ const char *scenario_of(const struct recorded_release *r, bool anonymous, struct
  * Build a scenario's series from a metric's values, one for each interval. NaN means no value. The
  * last value is repeated for 500 more intervals.
  */
-cJSON *scenario_series(const double *values, size_t count, ms_t interval_ms);
+cJSON *scenario_series(const struct metric_spec *m, const double *values, size_t count,
+                       ms_t interval_ms);
 /* A duration as scenarios have it: "90s". */
 cJSON *scenario_time(ms_t ms);
 /* Print a scenario as YAML, with its sections in reading order. Takes ownership of `file`. */

@@ -32,6 +32,10 @@ awk -v start=$start 'function sample(name, labels, value) { printf "%s{%s} %s %d
         for (code = 200; code <= 500; code += 300)
             for (t = start + 615; t <= start + 1800; t += 15)
                 sample("http_request_duration_seconds_count", at "6c7d8f9b5-bbbbb\",status=\"" code "\"", (code == 200 ? 9 : 1) * (t - start - 615))
+        print "# TYPE istio_request_duration_milliseconds_bucket unknown" # no request takes more than 5 ms
+        at = "reporter=\"destination\",destination_workload_namespace=\"prod\",destination_workload=\"shop\",le="
+        for (i = 0; i < 2; i++)
+            for (t = start; t <= start + 1800; t += 15) sample("istio_request_duration_milliseconds_bucket", at (i ? "\"+Inf\"" : "\"5\""), 100 * (t - start))
         print "# EOF"
     }' >"$dir/metrics"
 promtool tsdb create-blocks-from openmetrics "$dir/metrics" "$dir/data" >"$dir/log" 2>&1 || { fail "no blocks"; tail -n 5 "$dir/log"; exit 1; }
@@ -65,10 +69,12 @@ spec:
     metrics:
       - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
       - {name: failures, templateRef: {name: failures}, thresholdRange: {max: 10}, interval: 1m}
+      - {name: request-duration, thresholdRange: {max: 500}, interval: 1m}
 Y
 past() { "$coalmine" scenario --prometheus "http://127.0.0.1:$port" --canary "$dir/shop.yaml" --from 2026-01-01T00:10:00Z "$@" 2>"$dir/err"; }
 past --to 2026-01-01T00:20:00Z -o "$dir/case.yaml" >/dev/null && "$coalmine" test "$dir/case.yaml" >"$dir/out" &&
     grep -q 'phase: Failed' "$dir/case.yaml" && ok "it rolls back as it did" || { fail "exit $?"; cat "$dir/err" "$dir/out" "$dir/case.yaml"; }
+grep -qE 'series: .?4[.0-9]*ms' "$dir/case.yaml" && ! grep warning "$dir/out" && ok "a short latency has its unit" || fail "no unit"
 past --to 2026-01-01T00:20:00Z --anonymous >"$dir/anonymous.yaml" && ! grep -nE 'shop|prod|monitoring|failures' "$dir/anonymous.yaml" &&
     ok "nobody's names are in the anonymous one" || fail "anonymous"
 past --to 2026-01-01T00:05:00Z >/dev/null
@@ -77,7 +83,7 @@ past --to 2026-01-01T00:05:00Z >/dev/null
 # This Canary names no provider, and only the series of the configured one have its errors.
 mkdir "$dir/own"
 echo 'provider: kubernetes' >"$dir/own/.coalmine.yaml"
-sed '1,/^---/d; /provider:/d; /name: failures/d; s|namespace: prod|&, annotations: {coalmine.dev/in-place: "true"}|' "$dir/shop.yaml" >"$dir/own/shop.yaml"
+sed '1,/^---/d; /provider:/d; /name: failures/d; /name: request-duration/d; s|namespace: prod|&, annotations: {coalmine.dev/in-place: "true"}|' "$dir/shop.yaml" >"$dir/own/shop.yaml"
 own() { # FROM TO
     env -C "$dir/own" "$(realpath "$coalmine")" scenario --prometheus "http://127.0.0.1:$port" --canary shop.yaml \
         --from "2026-01-01T$1:00Z" --to "2026-01-01T$2:00Z" >"$dir/own.yaml" 2>"$dir/err"
