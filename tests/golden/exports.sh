@@ -377,6 +377,9 @@ test_name_selects_any_column() {
     says 'no column is called "shop", so the values are read from "shop-primary"'
     column 'shop p99;canary' '80;80' '80;900'
     does_not_say warning
+    latency Succeeded '{csv: export.csv}'
+    exits 3 "$coalmine" test s.yaml
+    says 'choose it with {csv: FILE, name: COLUMN}'
 }
 
 test_a_row_of_units_and_a_query_with_a_pattern_state_the_unit() {
