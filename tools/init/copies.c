@@ -28,6 +28,15 @@ static cJSON *selector_of(const struct object *deployment)
     return selector ? node_to_json(selector) : cJSON_CreateObject();
 }
 
+/* Does the Deployment lack a selector or an image, as only a patch can? */
+static bool is_partial(const struct object *deployment)
+{
+    const struct node *containers =
+        node_at(deployment->spec, "template", "spec", "containers", NULL);
+
+    return !node_get(deployment->spec, "selector") || !node_get(node_item(containers, 0), "image");
+}
+
 /* Append `field` if its two values differ, and free them. */
 static void compare(const char *field, cJSON *own, cJSON *other, bool is_patch, struct strbuf *out)
 {
@@ -41,7 +50,7 @@ bool copy_differs(const struct app *app, const struct object *o, struct strbuf *
 {
     const struct object *own = app->deployment;
     const char *pods = text_of(own->spec, "replicas"), *other_pods = text_of(o->spec, "replicas");
-    const bool is_patch = !node_get(o->spec, "selector"); /* it keeps what it does not name */
+    const bool is_patch = is_partial(o); /* it keeps what it does not name */
 
     if (o == own || !object_is(o, "apps", "Deployment") || !text_is(o->name, own->name) ||
         !namespaces_fit(o->ns, app->ns))
