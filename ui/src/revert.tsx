@@ -8,7 +8,7 @@ function WithTool({ tool, history, rollback }: DeployTool) {
   if (!history) return <>Helm deploys it, so roll its Helm release back.</>;
   return (
     <>
-      Helm deploys it. Find the REVISION of that version with <code>{history}</code>, and then run <code>{rollback}</code>.
+      Helm deploys it. Find the newest REVISION of that version with <code>{history}</code>, and then run <code>{rollback}</code>.
     </>
   );
 }
