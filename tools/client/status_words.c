@@ -10,6 +10,7 @@
 #include "adapters/base/time.h"
 #include "adapters/flight/why.h"
 #include "engine/duration.h"
+#include "tools/terminal/line_wrap.h"
 
 void status_add_duration(struct strbuf *out, int64_t ms)
 {
@@ -109,7 +110,10 @@ void status_add_line(struct strbuf *out, const struct strbuf *line, const char *
                      const struct status_form *form, size_t indent)
 {
     strbuf_adds(out, color);
-    terminal_wrap(out, strbuf_str(line), form->columns, indent);
+    if (line_command_to_run(strbuf_str(line)))
+        line_wrap(out, strbuf_str(line), form->columns);
+    else
+        terminal_wrap(out, strbuf_str(line), form->columns, indent);
     strbuf_adds(out, *color ? STATUS_PLAIN : "");
     strbuf_addc(out, '\n');
 }

@@ -74,9 +74,20 @@ static bool is_command(const char *text)
            (text[strlen(text) - 1] != '.' || text[strlen(text) - 2] == ' ');
 }
 
+const char *line_command_to_run(const char *line)
+{
+    const char *run = strstr(line, " run ");
+    const char *command = run ? run + strlen(" run ") : "";
+
+    for (const char *at = strstr(command, " --"); at; at = strstr(at + 1, " --"))
+        if (strchr(at + 1, ' ') == strrchr(at, ' '))
+            return is_command(command) ? command : NULL;
+    return NULL;
+}
+
 /*
- * Find the command that ends the line: the whole line, or the part after a colon. Returns NULL if
- * there is none.
+ * Find the command that ends the line: the whole line, or the part after a colon or "run". Returns
+ * NULL if there is none.
  */
 static const char *find_command(const char *line)
 {
@@ -85,7 +96,7 @@ static const char *find_command(const char *line)
     while (!is_command(at)) {
         at = strstr(at, ": ");
         if (!at)
-            return NULL;
+            return line_command_to_run(line);
         at += 1 + strspn(at + 1, " ");
     }
     return at;

@@ -17,5 +17,10 @@
  * `columns` is below 30.
  */
 void line_wrap(struct strbuf *out, const char *line, size_t columns);
+/*
+ * Find the command in "… run COMMAND --OPTION VALUE", or return NULL. The option at its end tells a
+ * whole command from a sentence about one.
+ */
+const char *line_command_to_run(const char *line);
 
 #endif
