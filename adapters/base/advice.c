@@ -13,8 +13,9 @@
 /* Return the command that `text` begins with, unless options or NAMESPACE/NAME follow it. */
 static const char *bare_command(const char *text)
 {
-    static const char *const commands[] = {APPROVE, UNPAUSE, "coalmine abort", "coalmine resume",
-                                           "coalmine retry"};
+    static const char *const commands[] = {APPROVE,           UNPAUSE,          "coalmine abort",
+                                           "coalmine resume", "coalmine retry", "coalmine promote",
+                                           "coalmine status"};
 
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         const char *next;

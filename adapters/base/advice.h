@@ -1,5 +1,4 @@
-/* adapters/base/advice.h — completes the commands in a piece of advice, so that they can be pasted.
- */
+/* adapters/base/advice.h — completes the commands in our advice, so that they can be pasted. */
 #ifndef COALMINE_BASE_ADVICE_H
 #define COALMINE_BASE_ADVICE_H
 

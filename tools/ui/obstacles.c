@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/base/advice.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
 #include "adapters/operator/target_version.h"
@@ -107,7 +108,9 @@ static void find_waiting_push(struct outlook *o)
     if (o->is_pending && (o->memory.paused || o->canary.spec.suspend) && o->holder.sentence)
         o->holder.sentence = arena_printf(
             o->arena, "%s; a new version waits until you %s%s", o->holder.sentence,
-            o->canary.spec.suspend ? "remove spec.suspend" : "run coalmine resume",
+            o->canary.spec.suspend
+                ? "remove spec.suspend"
+                : advice_complete(o->arena, "run coalmine resume", o->object, ""),
             o->status.phase == PHASE_FAILED
                 ? ", but revert first if the target still has the version that was rolled back"
                 : "");
