@@ -49,12 +49,15 @@ test_2_why_takes_a_named_file_then_a_named_cluster() {
 
 test_3_copies_and_matching_requests_are_no_share_of_the_traffic() {
     until_true status_has mirrored 'of 30, a copy of 20% of the requests'
+    does_not_say '0 with traffic'
     until_true status_has matched 'of 30, matching requests'
     exits 0 "$coalmine" status matched -o json
     equals "$(jq -r 'first(.steps[] | select(.phase == "Promoting")).audience' "$out")" '100% of the traffic'
     exits 0 "$coalmine" status
     grep -qE 'default/mirrored +Progressing +a copy of 20% of the requests ' "$out"
     grep -qE 'default/matched +Progressing +matching requests ' "$out"
+    "$coalmine" status matched --wait --timeout 1s >"$out" 2>&1 || true
+    says 'Progressing with matching requests'
 }
 
 test_4_the_offered_approval_is_for_one_version() {
@@ -62,12 +65,24 @@ test_4_the_offered_approval_is_for_one_version() {
     until_true status_has manual 'coalmine approve default/manual --revision'
     read -ra first <<<"$(grep -o 'approve default/manual.*' "$out")"
     canary_of manual | grep -qF "coalmine ${first[*]}"
+    for verb in status why; do # a narrow terminal must not break the command
+        TERM=xterm SHELL=/bin/sh script -qec "stty cols 50; NO_COLOR=1 '$coalmine' $verb manual" /dev/null </dev/null >"$out"
+        says "coalmine approve default/manual --revision \\"
+    done
     deploy manual shop:3
     until_true status_has manual 'shop:3  Progressing'
     until_true status_has manual 'coalmine approve'
     read -ra second <<<"$(grep -o 'approve default/manual.*' "$out")"
     exits 1 "$coalmine" "${first[@]}" --wait
     exits 0 "$coalmine" "${second[@]}" --wait
+}
+
+test_5_only_our_own_advice_is_completed() {
+    exits 0 "$coalmine" pause matched --wait --reason 'coalmine aborted the last one'
+    equals "$(cat "$out")" 'default/matched: paused'
+    status_has matched ': coalmine aborted the last one'
+    exits 1 "$coalmine" approve chart
+    says 'coalmine status default/chart says'
 }
 
 run_cases

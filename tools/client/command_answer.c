@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "adapters/base/advice.h"
 #include "adapters/base/event_text.h"
 #include "tools/args/prove_args.h"
 #include "adapters/base/json_build.h"
@@ -15,6 +16,7 @@
 #include "adapters/manifest/group.h"
 #include "adapters/operator/command_result.h"
 #include "adapters/operator/stored.h"
+#include "tools/ui/audience.h"
 #include "tools/ui/outlook.h"
 
 #define LOOK_MS 100
@@ -198,7 +200,8 @@ static int share_of(const cJSON *canary, int64_t now_ms)
     struct outlook o;
     int share = -1;
 
-    if (outlook_read(&o, &options, canary, NULL) == 0 && phase_moves(o.status.phase))
+    if (outlook_read(&o, &options, canary, NULL) == 0 && phase_moves(o.status.phase) &&
+        !audience_now(&o))
         share = spec_share(&o.canary.spec, outlook_working_weight(&o));
     outlook_release(&o);
     return share;
@@ -267,6 +270,8 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
     a.phase = arena_strdup(arena, json_text(json_get(canary, "status"), "phase"));
     a.group = group_name_of(arena, canary);
     read_answer(sent, canary, &a);
+    if (a.refused)
+        a.said = advice_complete(arena, a.said, canary, "");
     a.is_replaced = !a.answered && !command_is_open(canary, order);
     a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
     a.promotes = a.is_done && event_text_is_promotion_by_person(a.said);

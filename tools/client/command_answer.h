@@ -16,7 +16,7 @@ struct command_answer {
     bool lacks_events;  /* the status says nothing about it, and Events cannot be listed */
     const char *images; /* of the release that the operator obeys it for; NULL = not known */
     const char *old_images; /* of the version before that release; NULL = not known */
-    int share;              /* of the new version, in percent; -1 = no release is under way */
+    int share;              /* of the new version, in percent; -1 = no release with a share runs */
     const char *phase;  /* of the Canary at the last look; "" = not known */
     const char *group;  /* its group, or NULL */
     const char *said;   /* the operator's words, or why the Canary cannot be read; "" = none */

@@ -4,6 +4,7 @@
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "tools/ui/audience.h"
 
 #define NOTICE_MS 3000 /* a running operator has noticed a push by then */
 
@@ -268,6 +269,8 @@ static const char *progress_of(const struct look *l)
         phase = "its release has not begun";
     else if (!is_ours)
         return arena_printf(o->arena, "its release has not begun; the one before is %s", phase);
+    else if (audience_now(o))
+        phase = arena_printf(o->arena, "%s with %s", phase, audience_now(o));
     else if (o->weight > 0)
         phase =
             arena_printf(o->arena, "%s at %d%%", phase, spec_share(&o->canary.spec, o->weight));

@@ -7,6 +7,7 @@
 #include "adapters/base/time.h"
 #include "adapters/workload/pod_status.h"
 #include "adapters/workload/replica_sets.h"
+#include "tools/ui/audience.h"
 #include "tools/ui/internal.h"
 #include "tools/ui/deletion.h"
 
@@ -52,7 +53,7 @@ static bool is_routed(const struct side *s)
         return !s->is_primary;
     if (s->is_primary)
         return o->weight < WEIGHT_TOTAL || o->is_matched;
-    return o->weight > 0;
+    return o->weight > 0 || audience_is_copy(o);
 }
 
 static bool has_users(const struct side *s, const cJSON *pod, bool ready)

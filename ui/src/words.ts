@@ -73,6 +73,9 @@ export const afterwards = (phase: string, what: string) =>
 
 /** A tick that ends in phase Failed. */
 export const isRollback = (step: { phase: string }) => step.phase === "Failed";
+/** "25%", or the words for an audience that is no share of the traffic. */
+export const shareOf = (row: { weight: number; audience: string; matched: boolean; mirrored?: boolean }) =>
+  row.matched || row.mirrored ? row.audience : percent(row.weight);
 
 const resting: Record<string, string> = {
   Initializing: "Is being set up",
