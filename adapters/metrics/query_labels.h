@@ -28,6 +28,7 @@ const char *query_splitting_label(struct arena *arena, const struct promql_tree 
 #define QUERY_SPLIT_TEXT                                                                           \
     "the result keeps the label '%.40s', so it can have several series, and then the metric "      \
     "cannot be read"
-#define QUERY_SPLIT_HINT "sum over the label, or take the worst series with max(…) or min(…)"
+#define QUERY_SPLIT_HINT                                                                           \
+    "take the worst series: min(…) for a success rate, max(…) for errors or a duration"
 
 #endif

@@ -2,8 +2,10 @@
 
 #include <string.h>
 
-#define BY_SERVICE "use gatewayapi:v1, with the Service under spec.service.gatewayRefs"
-#define BY_GATEWAY "use gatewayapi:v1 with a Gateway of another project"
+#define OTHER_SERIES                                                                               \
+    "; to keep a proxy's metrics, add a MetricTemplate or coalmine.dev/series (Flagger lacks that)"
+#define BY_SERVICE "use gatewayapi:v1, with the Service under spec.service.gatewayRefs" OTHER_SERIES
+#define BY_GATEWAY "use gatewayapi:v1 with a Gateway of another project" OTHER_SERIES
 
 #define SMI_FEATURES(with_gateways, what_ended)                                                    \
     {                                                                                              \

@@ -140,7 +140,7 @@ test_harmless_filters_pass() {
 test_a_minimum_of_4xx_is_a_mistake() {
     canary "$usual" 's/max: 30/min: 30/'
     exits 1 "$coalmine" check --fail-on warning canary.yaml
-    says 'write max in place of min'
+    says 'thresholdRange.max, the highest value that you accept'
 }
 
 test_convert_says_that_the_series_of_the_old_gateway_end() {

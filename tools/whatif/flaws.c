@@ -4,6 +4,7 @@
  */
 #include <string.h>
 
+#include "adapters/manifest/gateway_series.h"
 #include "adapters/metrics/promql_tree.h"
 #include "engine/num.h"
 #include "tools/files/policy_findings.h"
@@ -105,6 +106,14 @@ static void blame_load_tests(const struct whatif_files *f, const struct whatif_s
     }
 }
 
+static bool target_is_gateway(const struct manifests *files, const struct spec *spec)
+{
+    const struct document *target =
+        manifests_find(files, spec->target_kind_name, spec->ns, spec->target_name);
+
+    return target && gateway_runs_in(node_at(target->root, "spec", "template", NULL));
+}
+
 void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source *s)
 {
     const struct analysis_spec *a = &s->canary.spec.analysis;
@@ -126,6 +135,9 @@ void whatif_files_flaws(const struct whatif_files *f, const struct whatif_source
     for (size_t i = 0; i < all->count; i++) {
         const struct finding *found = &all->items[i];
 
+        /* This check has not seen the target, which may be the gateway that CM412 speaks of. */
+        if (found->rule == CM412 && found->subject && target_is_gateway(&files, &s->canary.spec))
+            continue;
         if (found->rule == CM518 || found->rule == CM519 || found->rule == CM521)
             blame_load_tests(f, s, found);
         for (size_t k = 0; k < sizeof effects / sizeof *effects; k++)

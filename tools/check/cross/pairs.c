@@ -280,7 +280,8 @@ static void check_own_service(struct pass *p, const struct canary_record *cd, co
     if (o && generates(cd, suffix))
         check_find_about(p->c, caused_by(cross_text(p->x, cd->name)),
                          cross_pair_severity(p, CM709, cd, o), CM709, o->seat.file, o->line, o->col,
-                         ".metadata.name", "leave it to the rollout, or rename it",
+                         ".metadata.name",
+                         "only the Canary may write this Service; the rule's page has the choices",
                          check_text(p->c, "Canary %s generates a Service of this name",
                                     cross_text(p->x, cd->name)));
 }

@@ -28,12 +28,15 @@ static void check_success_rate(struct check *c, const struct canary_view *v, siz
     const char *path = check_text(c, ".spec.analysis.metrics[%zu].name", i);
 
     if (named && requests_has_only_http_status(named))
-        check_find(c, CM313, name, path,
-                   "name a counter with the gRPC status in coalmine.dev/series, and add codes=grpc",
-                   "%.100s counts a failed gRPC call as a success: its HTTP status is 200",
-                   named->counter);
+        check_find(
+            c, CM313, name, path,
+            "name a counter with the gRPC status in coalmine.dev/series, and add codes=grpc" NOT_IN_FLAGGER(
+                "that"),
+            "%.100s counts a failed gRPC call as a success: its HTTP status is 200",
+            named->counter);
     else if (is_same_text(named ? named->family : family, "traefik"))
-        check_find(c, CM313, name, path, TRAEFIK_GRPC_HINT, TRAEFIK_GRPC_TEXT);
+        check_find(c, CM313, name, path, TRAEFIK_GRPC_HINT NOT_IN_FLAGGER("that"),
+                   TRAEFIK_GRPC_TEXT);
     else if (named ? named->family && exporter_of_family(named->family)->misses_grpc
                    : exporter_of_family(family)->misses_grpc)
         check_find(c, CM313, name, path, "use a MetricTemplate on the application's own metrics",

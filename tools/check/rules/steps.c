@@ -308,10 +308,10 @@ void rules_deprecated(struct check *c, const struct canary_view *v)
         if (threshold && !check_is_unknown_metric(m))
             old_threshold(c, threshold, node_is(node_get(m, "name"), "request-success-rate"), i);
         if (query)
-            check_find_member(c, CM014, query,
-                              check_text(c, ".spec.analysis.metrics[%zu].query", i),
-                              "move it to a MetricTemplate and refer to it with templateRef",
-                              "an inline query is deprecated");
+            check_find_member(
+                c, CM014, query, check_text(c, ".spec.analysis.metrics[%zu].query", i),
+                "move it to a MetricTemplate whose provider has the type prometheus and your server's address, and refer to it with templateRef",
+                "an inline query is deprecated");
     }
     for (size_t i = 0; v->webhooks && i < v->webhooks->u.list.count; i++) {
         const struct node *timeout = node_get(v->webhooks->u.list.items[i], "timeout");
