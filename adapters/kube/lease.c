@@ -23,6 +23,7 @@ struct lease {
     int64_t observed_ms; /* when it last changed, by our clock */
     char *told;          /* the holder on_leader was last told of */
     cJSON *finished;     /* for FINISHED_ANNOTATION, oldest first; NULL until we lead */
+    bool has_news;       /* `finished` has grown since the last renewal began */
     bool leading, stop;
     int64_t renewed_ms; /* when the last successful write of ours was begun */
 };
@@ -123,8 +124,10 @@ static void write_finished(const struct lease *l, cJSON *record)
 
 void lease_note_finished(struct lease *l, const char *key)
 {
-    if (l != NULL && !lease_has_finished(l, key))
-        build_set(l->finished, key, build_int(l->clock->wall_ms(l->clock->self) + FINISHED_MS));
+    if (l == NULL || lease_has_finished(l, key))
+        return;
+    build_set(l->finished, key, build_int(l->clock->wall_ms(l->clock->self) + FINISHED_MS));
+    l->has_news = true;
 }
 
 bool lease_has_finished(const struct lease *l, const char *key)
@@ -273,6 +276,15 @@ static int acquire(struct lease *l)
     return -ECANCELED;
 }
 
+static void await_renewal(struct lease *l, int64_t ms)
+{
+    if (l->options.pause == NULL)
+        l->clock->sleep_ms(l->clock->self, ms);
+    else if (!l->has_news)
+        l->options.pause(l->options.ctx, ms);
+    l->has_news = false;
+}
+
 /* Until it is lost or stopped. */
 static int renew(struct lease *l)
 {
@@ -281,8 +293,7 @@ static int renew(struct lease *l)
         int r;
         if (left_ms <= 0)
             return -ESTALE;
-        l->clock->sleep_ms(l->clock->self,
-                           l->options.retry_ms < left_ms ? l->options.retry_ms : left_ms);
+        await_renewal(l, l->options.retry_ms < left_ms ? l->options.retry_ms : left_ms);
         if (l->stop)
             return -ECANCELED;
         if (!lease_is_held(l))

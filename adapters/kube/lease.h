@@ -27,6 +27,8 @@ struct lease_options {
     void (*on_leader)(void *ctx,
                       const char *identity); /* somebody leads (we included); "" = nobody */
     void (*on_failure)(void *ctx, const struct kube_error *error);
+    /* Wait at most `ms` for the next renewal. NULL = sleep that long. */
+    void (*pause)(void *ctx, int64_t ms);
     void *ctx;
 };
 
@@ -55,7 +57,8 @@ int lease_release(struct lease *l, struct kube_error *reterr);
 const char *lease_holder(const struct lease *l);
 /*
  * Tell the leaders of the next half hour that the work called `key` is finished. The note goes out
- * with the next renewal or with the release. Both functions are for the leader; `l` may be NULL.
+ * with the next renewal, so end the current `pause`. Both functions are for the leader; `l` may be
+ * NULL.
  */
 void lease_note_finished(struct lease *l, const char *key);
 bool lease_has_finished(const struct lease *l, const char *key);

@@ -45,6 +45,8 @@ int service_finalize(const struct router_request *q, const cJSON *ports,
 /* For a Service whose target is gone: a copy as it was before the Canary, the caller's. */
 cJSON *service_as_found(const cJSON *live, bool keeps_spec);
 bool service_has_found_selector(const cJSON *live);
+/* Is the Service free of the operator's marks, and of a Canary as its owner? */
+bool service_is_unmarked(const cJSON *live);
 
 /*
  * For router_options.apex_metadata: spec.service.apex as Flagger has it in memory after the apex

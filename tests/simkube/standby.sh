@@ -6,6 +6,7 @@ tools=$("$root/tests/cluster/tools") || skip "$tools"
 export PATH=$tools:$PATH KUBECONFIG=$work/kubeconfig KUBECACHEDIR=$work/cache
 
 has() { [ "$(kubectl get "$1" -o "jsonpath={$2}")" = "$3" ]; } # OBJECT PATH VALUE
+has_two_notes() { kubectl get lease flagger-leader-election -o 'jsonpath={.metadata.annotations.coalmine\.dev/finished}' | grep ,; }
 operator() { # LOG
     "$coalmine" operator --kubeconfig "$KUBECONFIG" --address 127.0.0.1 --port 0 --provider kubernetes \
         --metrics-server "$(grep -o 'http://[0-9.:]*' url)/prometheus" --enable-leader-election --leader-election-namespace default 2>"$1" &
@@ -23,7 +24,7 @@ application() { # NAME REVERTS
 END
 }
 
-test_only_the_unfinished_deletion_is_taken_over() {
+finish_two_deletions() {
     trap 'jobs -p | xargs kill 2>/dev/null || true' EXIT
     "$coalmine" cluster --port 0 --apply "$root/crds" --write-kubeconfig "$KUBECONFIG" >url &
     until_true test -s url
@@ -39,17 +40,32 @@ test_only_the_unfinished_deletion_is_taken_over() {
     until_true grep 'plain serves again' leader.log
     for name in finalized plain; do
         until_true grep "Deleting $name.default from cache" standby.log
-        kubectl patch service $name --type merge -p '{"spec": {"selector": {"app": "successor"}}}'
         kubectl scale deployment $name --replicas 0
     done
-    kill $leader
-    wait $leader
+    until_true has_two_notes
+    kill -KILL $leader
+    wait $leader || true
+}
+take_over() { # METADATA of the Lease, which expires now
     kubectl delete canary unfinished
+    kubectl patch lease flagger-leader-election --type merge -p '{"spec": {"holderIdentity": ""}, "metadata": '"$1}"
     until_true grep 'unfinished serves again' standby.log
-    for name in finalized plain; do
-        has service/$name .spec.selector.app successor
-        has deployment/$name .spec.replicas 0
-    done
+    has deployment/unfinished .spec.replicas 2
+    for name in finalized plain; do has deployment/$name .spec.replicas 0; done
+}
+
+test_a_killed_leader_has_noted_its_deletions() {
+    finish_two_deletions
+    take_over '{}'
+}
+
+# The third deletion has got as far as the Service.
+test_without_a_note_the_service_tells() {
+    finish_two_deletions
+    for name in finalized plain; do kubectl patch service $name --type merge -p '{"spec": {"selector": {"app": "successor"}}}'; done
+    kubectl patch service unfinished --type merge -p '{"metadata": {"annotations": null}, "spec": {"selector": {"app": "unfinished"}}}'
+    take_over '{"annotations": null}'
+    for name in finalized plain; do has service/$name .spec.selector.app successor; done
 }
 
 run_cases

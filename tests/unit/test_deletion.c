@@ -690,6 +690,33 @@ START_TEST(a_finished_finalizer_is_not_repeated)
 }
 END_TEST
 
+static bool was_noted;
+
+/* The restore comes after a second, and the next regular renewal of the Lease after four. */
+static void delete_and_read_lease(struct opworld *world)
+{
+    const cJSON *lease;
+
+    opworld_delete(world, CANARY);
+    task_sleep(world->tasks, 2000);
+    lease =
+        simkube_get(world->k, "coordination.k8s.io", "leases", "test", "flagger-leader-election");
+    was_noted = json_at(lease, "metadata", "annotations", "coalmine.dev/finished", NULL) != NULL;
+}
+
+START_TEST(the_lease_gets_a_finished_deletion_at_once)
+{
+    install_plain("istio");
+    w.options.leader_election = true;
+    w.options.lease_ns = "test";
+    w.later = delete_and_read_lease;
+    w.later_ms = 6000;
+    opworld_run_for(&w, 20000);
+    ck_assert(was_noted);
+    opworld_release(&w);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("orders"),
     TEST_TIMES(a_canary_goes_in_every_order_of_its_objects, PROVIDER_COUNT + 2),
@@ -698,6 +725,7 @@ static const struct test tests[] = {
     TEST(the_next_canary_of_a_namespace_is_watched_as_the_first_was),
     GROUP("afterwards"),
     TEST(a_finished_finalizer_is_not_repeated),
+    TEST(the_lease_gets_a_finished_deletion_at_once),
     TEST_TIMES(a_target_serves_when_its_canary_has_gone, 2),
     TEST_EACH(a_target_is_left_alone, untouched),
     TEST_TIMES(the_next_canary_of_a_target_serves_at_once, 2),

@@ -81,6 +81,15 @@ static bool selects_for_canary(const cJSON *service)
     return selects;
 }
 
+bool service_has_successor(struct op_tick *t, const cJSON *service, const cJSON *target)
+{
+    const cJSON *labels = json_at(target, "spec", "template", "metadata", "labels", NULL);
+
+    return shifting_of(t)->has_service && service_is_unmarked(service) &&
+           !json_is_empty(json_at(service, "spec", "selector", NULL)) &&
+           !selects_for_canary(service) && !service_selects_labels(service, labels);
+}
+
 static int put(struct op_tick *t, const struct resource *r, cJSON *object)
 {
     struct object_plan plan = {.ns = t->job->ns};
