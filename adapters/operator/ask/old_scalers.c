@@ -96,6 +96,7 @@ static int delete_old(struct scalers *s, struct strbuf *reterr)
     for (size_t i = 0; i < s->deletions.count && code == 0; i++, one.writes++) {
         code = plan_perform(s->t, &one, reterr);
         if (code == 0) {
+            s->t->ask->has_deleted_scaler = true;
             op_log(s->t->op, LEVEL_INFO, HERE, NULL,
                    "%s %s.%s deleted: the Canary no longer names its source",
                    one.writes->resource->kind, one.writes->name, s->t->job->ns);
