@@ -91,6 +91,15 @@ test_gather_needs_a_window_that_grows() {
     metrics="{name: own, interval: 1m, thresholdRange: {min: 1}, query: '$query # five intervals'}" canary
     finds CM312
 }
+test_a_comment_names_no_version() {
+    local notes='coalmine.dev/judge.own: mann-whitney' start='name: own, interval: 1m, thresholdRange: {max: 9}' comment
+    for comment in '' '# of the target' '# {{ target }}' '{{/* all pods */}}'; do
+        metrics="{$start, query: 'sum(jobs) $comment'}" canary
+        finds 'CM312 CM413'
+        metrics="{$start, query: 'sum(jobs{pod=~\"{{ pods }}\"}) $comment'}" canary
+        finds ''
+    done
+}
 test_a_comment_does_not_delay_a_certain_rollback() {
     local notes=$gather bound='max: 0.5'
     own 'histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket{pod=~"{{ pods }}"}[{{ interval }}]))) # histogram_quantile gives seconds'
