@@ -47,6 +47,7 @@ test_a_series_of_the_workloads_own_probe_counts_no_user() {
     finds ''
     probe /up
     finds CM223
+    does_not_say 'write ignore' # users may call /up too
     notes='coalmine.dev/series: http_requests_total only.path=/' canary
     probe /
     finds ''

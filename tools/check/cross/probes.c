@@ -6,6 +6,9 @@
 #include "tools/check/cross/cross.h"
 
 #define KEY ANNOTATION_PREFIX "series"
+/* Users may call the path of a workload's probe too, as with /graphql. Then it must be counted. */
+#define SHARED_PATH_HINT                                                                           \
+    "count the paths of your users; if they call this one, give the probe another path"
 
 const struct node *cross_narrowed_series(const struct canary_view *v)
 {
@@ -38,7 +41,10 @@ void cross_check_probes(struct pass *p, const struct canary_record *cd)
         if (starts_with(word, "only.") && equals && are_probes(&a, equals + 1, probes))
             check_find_at(
                 p->c, check_rules[CM223].severity, CM223, cd->seat.file, a.node->line, a.node->col,
-                ".metadata.annotations." KEY, check_text(p->c, "write ignore%s", strchr(word, '.')),
+                ".metadata.annotations." KEY,
+                are_probes(&a, equals + 1, NULL)
+                    ? check_text(p->c, "write ignore%s", strchr(word, '.'))
+                    : SHARED_PATH_HINT,
                 check_text(p->c, "%.160s counts only probes and scrapes, and no request of a user",
                            word));
     }
