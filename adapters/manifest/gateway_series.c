@@ -5,9 +5,14 @@
 #include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
 #include "adapters/metrics/exporters.h"
+#include "adapters/metrics/model.h"
 #include "adapters/metrics/query_meaning.h"
 
-#define BY_BACKEND(what) "select the canary's " what " instead of pods, as the built-in metrics do"
+/* A gateway in front of a mesh, or of one Service for both versions, cannot tell them apart. */
+#define IF_IT_SPLITS(edit)                                                                         \
+    "if this gateway splits the traffic, " edit                                                    \
+    "; otherwise use series of the application or its mesh"
+#define BY_BACKEND(what) IF_IT_SPLITS("select the canary's " what " as the built-in metrics do")
 
 /*
  * Envoy is missing, because it is as often a sidecar. The prefix of ingress-nginx covers requests
@@ -17,7 +22,7 @@
 static const struct gateway_series gateways[] = {
     {"apisix_",                     "APISIX",        {"apisix"},  BY_BACKEND("route")},
     {"nginx_ingress_controller_re", "ingress-nginx", {"ingress-nginx", "nginx-ingress"},
-     "select canary!=\"\" in each series of this Ingress, and no pods"},
+     IF_IT_SPLITS("select the Ingress and canary!=\"\" in each series, and no pods")},
     {"skipper_",                    "Skipper",       {"skipper"}, BY_BACKEND("route")},
     {"traefik_",                    "Traefik",       {"traefik"}, BY_BACKEND("Service")},
 };
@@ -38,9 +43,12 @@ static bool names_new_pods(const struct promql_matcher *m, const char *target)
     struct promql_matcher alone = {m->label, m->op, m->value, NULL};
     const struct promql_tree selector = {.kind = PROMQL_SERIES, .name = "", .matchers = &alone};
 
-    return *m->op == '=' && exporter_label_subject(m->label) == LABEL_POD &&
-           query_selector_versions(&selector, &(struct query_target){target, target, NULL})
-                   .versions == QUERY_OF_CANARY;
+    if (*m->op != '=' || exporter_label_subject(m->label) != LABEL_POD)
+        return false;
+    if (starts_with(m->value, target) && strstr(m->value, "-" METRIC_SOME_HASH "-"))
+        return true; /* in in-place mode */
+    return query_selector_versions(&selector, &(struct query_target){target, target, NULL})
+               .versions == QUERY_OF_CANARY;
 }
 
 const struct promql_matcher *gateway_pod_matcher(const struct promql_tree *t, const char *target)

@@ -95,6 +95,12 @@ test_cm412_a_gateway_does_not_name_the_targets_pods() {
     exits 1 "$coalmine" test app.yaml
     query=$(successes "$ingress"',canary!=""') is_cured
 }
+test_cm412_leaves_a_gateway_that_splits_nothing() {
+    provider=kubernetes annotations='coalmine.dev/in-place: "true"' other=$(web_service web)
+    query=$(series=nginx_ingress_controller_requests successes "$pods") finds CM412 'otherwise use series of the application'
+    exits 1 "$coalmine" test app.yaml
+    query=$(successes "$pods") is_cured
+}
 test_cm412_spares_the_gateways_own_release() {
     series=nginx_ingress_controller_requests rule=CM412
     query=$(successes "$pods") image=registry.k8s.io/ingress-nginx/controller is_cured
