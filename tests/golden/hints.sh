@@ -157,7 +157,7 @@ test_cm713_edits_no_deployed_selector() {
 }
 selects_both() { # RULE API KIND FIELD
     other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}}") finds "$1" "replace app in matchLabels with $both"
-    other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}, $both}") finds "$1" 'replace app in matchLabels'
+    other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}, $both}") finds "$1" 'replace app in matchLabels with one more entry'
     other=$(object "$2" "$3" web "$4: {${both/web-primary/api}}") finds "$1" 'add web-primary to the values'
     other=$(object "$2" "$3" web "$4: {$both}") is_cured
 }
@@ -172,6 +172,11 @@ test_cm721_lets_the_service_follow_the_weights() {
     finds CM721 'name the Service in spec.service.name'
     service='name: public' is_cured
     keeps_serving
+}
+test_cm721_renames_nothing_for_a_service_with_another_job() {
+    other=$(web_service public) service='name: front' finds CM721 'page has the choices'
+    other=$(web_service stats | sed s/80/9090/) finds CM721 'page has the choices'
+    other=$(web_service peers | sed 's/ports:/clusterIP: None, &/') finds CM721 'page has the choices'
 }
 test_cm750_makes_room_for_the_sleep() {
     container='' pod='terminationGracePeriodSeconds: 5' finds CM750 "$container, and its pod terminationGracePeriodSeconds: 15"
