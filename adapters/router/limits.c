@@ -51,7 +51,7 @@ static void strategy(const struct search *s)
     if (f->forced_blue_green && (step || steps) && !s->by_pods)
         say(s, LIMIT_SPLIT, false,
             step ? ".spec.analysis.stepWeight" : ".spec.analysis.stepWeights",
-            "add the annotation coalmine.dev/weight-by: pods, or use iterations",
+            "add the annotation coalmine.dev/weight-by: pods (Flagger lacks that), or use iterations",
             "provider %s cannot split traffic: this becomes blue/green with 10 iterations",
             s->provider);
     if (f->forced_blue_green && s->match)

@@ -183,5 +183,8 @@ test_cm750_makes_room_for_the_sleep() {
     pod='terminationGracePeriodSeconds: 15' is_cured
     keeps_serving
 }
+test_cm606_says_that_flagger_lacks_the_annotation() {
+    provider=kubernetes finds CM606 'weight-by: pods (Flagger lacks that)'
+}
 
 run_cases

@@ -91,7 +91,8 @@ static void check_probe(struct pass *p, const struct canary_record *cd,
         check_find_at(
             p->c, check_rules[CM743].severity, CM743, cd->seat.file, cd->line, cd->col,
             ".spec.analysis.metrics",
-            "give the probes a path of their own, such as /healthz; or use the built-in metrics with coalmine.dev/series: linkerd-root",
+            "give the probes a path of their own, such as /healthz; or use the built-in metrics "
+            "with coalmine.dev/series: linkerd-root" NOT_IN_FLAGGER("that"),
             check_text(
                 p->c,
                 "a probe of %s asks for /, so Linkerd takes every GET of / for a probe, and the metrics of Canary %s leave those requests out",
