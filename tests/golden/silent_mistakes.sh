@@ -51,6 +51,8 @@ test_a_port_that_discovery_loses() {
     deployment 'ports: [{name: ui, containerPort: 8000}, {name: http, containerPort: 9003}]'
     service='port: 80, targetPort: http, portDiscovery: true' canary
     warns ''
+    service="port: 80, targetPort: '\${PORT}', portDiscovery: true" canary
+    warns ''
     service='port: 8000, portName: http-ui, portDiscovery: true' canary
     warns ''
     service='port: 8000, portDiscovery: true' canary
