@@ -126,6 +126,10 @@ sum(rate(jobs_total{pod=~"{{ pods }}"}[{{ variables.v }}]))|5i
 range_median(sum(jobs{pod=~"{{ pods }}"{{ if variables.v }}, a="b"{{ end }}}))|a
 END
 }
+test_a_condition_hides_no_mistake_in_a_vendors_template_alone() {
+    template 'sum:web.errors{kube_deployment:{{ target }}{{ if variables.env }},env:a{{ end }}}' datadog
+    finds CM409
+}
 test_a_condition_sees_the_names_of_the_canary() {
     own '{{ if eq namespace "shop" }}sum(jobs{pod=~"{{ pods }}"}){{ end }}'
     finds ''

@@ -81,8 +81,8 @@ void rules_vendor_query(struct check *c, const struct node *query, const char *p
 {
     const struct filled f = query_fill(check_scratch(c), query->text, canary, FILL_VENDOR);
 
-    if (f.is_known && strcmp(provider, "datadog") == 0)
+    if (f.text && strcmp(provider, "datadog") == 0)
         datadog(c, query, path, &f);
-    if (f.is_known && strcmp(provider, "newrelic") == 0)
+    if (f.text && strcmp(provider, "newrelic") == 0)
         new_relic(c, query, path, &f);
 }
