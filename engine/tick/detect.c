@@ -63,6 +63,8 @@ static flow_t stop_waiting(struct tick *t)
     const bool lost = memory(t)->primary_lost;
 
     RESUMABLE(t) {
+        if (memory(t)->unapproved)
+            CALL(resume_if_primary_is_down(t));
         event(t, EVENT_REVERTED);
         memory(t)->retrying = memory(t)->unmeasured = false;
         forget_waits(t);

@@ -1,0 +1,35 @@
+life: v1
+title: the revert of a waiting version stands in until the primary recovers
+canary:
+  provider: kubernetes
+  analysis:
+    stepWeights: [25, 50]
+    interval: 30s
+    threshold: 2
+    metrics: [{name: request-success-rate, interval: 30s, thresholdRange: {min: 99}}]
+    webhooks: [{name: board, type: confirm-rollout, url: "http://board.test/"}]
+world: {replicas: 4, startup: 5s}
+timeline:
+  - {at: 55s, deploy: v2}
+  - {at: 80s, close: board}
+  - {at: 100s, deploy: v3}
+  - {at: 200s, pods: {primary: down}}
+  - {at: 201s, deploy: v1}
+  - {at: 1000s, pods: {primary: up}}
+until: 1300s
+expect:
+  promoted: v1
+  phase: Succeeded
+  serving: 4
+  canaryPods: 0
+  outage: {below: 1m}
+  states:
+    - {at: 300s, serving: 4, promoted: v1}
+    - {at: 500s, serving: 4, promoted: v1}
+    - {at: 990s, serving: 4, promoted: v1}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: podinfo
+  annotations: {coalmine.dev/weight-by: pods}
