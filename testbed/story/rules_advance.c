@@ -87,6 +87,14 @@ static uint64_t rollout_gates(const cJSON *hooks)
     return gates;
 }
 
+bool advance_lacks_approval(const struct stage *s, const struct watched *w)
+{
+    const cJSON *hooks = json_at(stage_canary(s, w->name), "spec", "analysis", "webhooks", NULL);
+    const struct advance_facts *f = &w->advance;
+
+    return ((f->refusals | (f->owed & ~f->approvals)) & rollout_gates(hooks)) != 0;
+}
+
 /*
  * Record which confirm-rollout gates owe their yes to a version that has replaced another one in
  * the analysis. A return to the last promoted version needs none.

@@ -185,7 +185,8 @@ static bool is_held_back(const struct stage *s, struct watched *w, const struct 
 {
     const cJSON *canary = stage_canary(s, w->name), *status = json_get(canary, "status");
     /* A version that waits for confirm-rollout in phase Progressing is meant to stand in. */
-    const bool waits = waits_at_manual_step(status) && !memory_read(canary).unapproved;
+    const bool waits = waits_at_manual_step(status) &&
+                       !(advance_lacks_approval(s, w) && memory_read(canary).unapproved);
 
     return strcmp(json_text(status, "phase"), "Progressing") != 0 || waits ||
            json_bool(json_get(canary, "spec"), "suspend", false) ||

@@ -186,6 +186,8 @@ size_t declared_within_maximum(const struct stage *s, const struct watched *w, s
 void threshold_change(struct watched *w, const struct seen *now);
 bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);
 void advance_hear_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
+/* By the answers that the webhooks really gave, does the version lack a yes of confirm-rollout? */
+bool advance_lacks_approval(const struct stage *s, const struct watched *w);
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes);
 
 /* ---- the rules about single writes ---- */
