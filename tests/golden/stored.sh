@@ -22,6 +22,9 @@
 #   routes-0.14.0.jsonl    what its operator left in `coalmine cluster`, for tests/unit/test_route_upgrade.c
 # Of 0.15.1, before the queries of Linkerd, Skipper and Traefik changed; each service has 10 requests a second:
 #   history-0.15.1.db      coalmine audit tests/golden/stored/history-0.15.1.yaml --prometheus URL --since 1h
+# Of 0.15.1 (commit 411b8dea), from the cluster of tests/support/opworld.h:
+#   analysing-0.15.1.json  its Canary at 20 %, for tests/unit/test_history_upgrade.c
+#   flight-0.15.1.db       a second deploy restarts that release past a closed confirm-rollout gate, and is promoted
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -31,7 +34,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1; do
+for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -94,7 +97,7 @@ steps=$(sed -n '/^### Save a damaged record/,/^```$/p' docs/reference/flight.md 
 (PATH=$(realpath "${coalmine%/*}"):$PATH && cd "$work/damaged" && sh -c "$steps") >"$work/saved" 2>&1
 grep -q 'tick 6 is missing' "$work/saved" || fail "the lost ticks are not named: $(cat "$work/saved")"
 [ "$("$coalmine" why "$work/damaged/saved.db" | grep -c 'was promoted')" = 4 ] || fail 'the saved record lacks a release'
-for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1; do
+for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1 flight-0.15.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
 grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"

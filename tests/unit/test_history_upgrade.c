@@ -1,4 +1,4 @@
-/* A Canary that 0.10.1 has stored without quick-revert still recognises a revert. */
+/* A Canary that an earlier release has stored still recognises a revert, and keeps its approval. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,12 +62,9 @@ static int64_t number_in_record(const char *key)
     return number;
 }
 
-/* A downgrade reads the two hashes, so they must be those that 0.10.1 wrote at the same point. */
-static void take_over(const struct upgrade *u)
+static void restore_canary(const char *name, const char *version)
 {
-    const int64_t production = number_in_record("production");
-    const int64_t previous = number_in_record("previous");
-    char *file = build_text("tests/golden/stored/%s-0.10.1.json", u->name);
+    char *file = build_text("tests/golden/stored/%s-%s.json", name, version);
     char text[8192] = "";
     FILE *stored = fopen(file, "rb");
 
@@ -76,6 +73,15 @@ static void take_over(const struct upgrade *u)
     free(file);
     opworld_patch(&w, CANARY, text);
     opworld_patch(&w, CANARY "/status", text);
+}
+
+/* A downgrade reads the two hashes, so they must be those that 0.10.1 wrote at the same point. */
+static void take_over(const struct upgrade *u)
+{
+    const int64_t production = number_in_record("production");
+    const int64_t previous = number_in_record("previous");
+
+    restore_canary(u->name, "0.10.1");
     ck_assert_int_eq(production, number_in_record("production"));
     ck_assert_int_eq(previous, number_in_record("previous"));
 }
@@ -112,10 +118,40 @@ START_TEST(an_ordinary_promotion_is_still_turned_back)
 }
 END_TEST
 
+/* Take over podinfo:2 at its first step, and close the gate that it has passed. */
+static void take_over_analysis(void)
+{
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 15000);
+    ck_assert(opworld_events_hold(&w, "canary weight 20"));
+    restore_canary("analysing", "0.15.1");
+    w.hooks_allow = false;
+}
+
+START_TEST(a_running_release_needs_no_second_approval)
+{
+    take_over_analysis();
+    run_until("Succeeded");
+}
+END_TEST
+
+START_TEST(the_version_that_replaces_it_needs_its_own)
+{
+    take_over_analysis();
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    run_until("Waiting");
+    w.hooks_allow = true;
+    run_until("Succeeded");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("from 0.10.1", .setup = setup, .teardown = teardown),
     TEST_EACH(a_reverted_version_is_analysed_when_it_comes_again, upgrades),
     TEST(an_ordinary_promotion_is_still_turned_back),
+    GROUP("from 0.15.1", .setup = setup, .teardown = teardown),
+    TEST(a_running_release_needs_no_second_approval),
+    TEST(the_version_that_replaces_it_needs_its_own),
 };
 
 int main(void)
