@@ -20,7 +20,7 @@ cluster-check: cluster-programs
 # All the long plays, before a release and after a change of the operator or a chart
 release-check: cluster-programs
 	+@scripts/release-check $(STEPS)
-# What the operator costs beside Flagger 1.44, on the same control plane
+# What the operator costs on a real control plane, beside recorded figures of Flagger 1.44
 cluster-measure:
 	+@$(MAKE_FULL) -s $(addprefix $(FULL)/,cluster/bare cluster/world coalmine)
 	@BUILD=$(FULL) tests/cluster/measure || [ $$? -eq 77 ]
