@@ -7,6 +7,7 @@
 #include "engine/calendar.h"
 
 #define INCIDENT_MAX_MS CALENDAR_WEEK_MS
+#define PAST_SETTLED_MS 120000 /* the newest samples may still be on their way */
 
 struct incident_time {
     ms_t from_ms;

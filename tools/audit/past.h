@@ -16,7 +16,6 @@
 #include "adapters/store/store.h"
 
 #define PAST_FILE "history.db"
-#define PAST_SETTLED_MS 120000 /* the newest samples may still be on their way */
 
 /* clang-format off */
 #define PAST_OPTIONS \
