@@ -1,7 +1,7 @@
 /* Any bytes as the value of --incident: what is accepted is a period that began in the past. */
 #include <assert.h>
 
-#include "tools/audit/incident_time.h"
+#include "tools/audit/incident/incident_time.h"
 
 #define NOW_MS INT64_C(1772704800000)
 

@@ -2,7 +2,7 @@
 #include <assert.h>
 
 #include "tests/fuzz/prometheus_of_bytes.h"
-#include "tools/audit/fetching.h"
+#include "tools/audit/fetch/fetching.h"
 
 #define DAY_MS INT64_C(86400000)
 

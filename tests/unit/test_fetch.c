@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/audit/fetch.h"
+#include "tools/audit/fetch/fetch.h"
 #include "tools/init/prometheus.h"
 #include "adapters/metrics/matrix.h"
 #include "tests/support/suite.h"

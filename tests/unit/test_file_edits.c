@@ -4,7 +4,7 @@
 
 #include "adapters/yaml/yaml_edit.h"
 #include "tests/support/suite.h"
-#include "tools/audit/file_change.h"
+#include "tools/audit/advice/file_change.h"
 
 static const char *const without_annotations[] = {
     "metadata:\n  annotations: {} # stays\n  name: web\n",

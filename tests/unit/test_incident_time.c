@@ -5,7 +5,7 @@
 #include "adapters/base/time.h"
 #include "adapters/manifest/zone.h"
 #include "tests/support/suite.h"
-#include "tools/audit/incident_time.h"
+#include "tools/audit/incident/incident_time.h"
 
 #define NOW "2026-03-05T10:00:00Z" /* a Thursday */
 #define TUESDAY "2026-03-03T14:30:00Z"

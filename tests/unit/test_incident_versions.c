@@ -1,6 +1,6 @@
 /* Which release of the target `audit` suspects of an incident, at the edges of its rules. */
 #include "tests/support/suite.h"
-#include "tools/audit/versions.h"
+#include "tools/audit/incident/versions.h"
 
 enum { MINUTES = 200, FROM = 100 };
 

@@ -2,7 +2,7 @@
 #ifndef COALMINE_AUDIT_TUNE_PAST_H
 #define COALMINE_AUDIT_TUNE_PAST_H
 
-#include "tools/audit/backtest.h"
+#include "tools/audit/base/backtest.h"
 
 /*
  * Run `coalmine tune` on past traffic: get the history, search for Canary settings that meet the

@@ -1,0 +1,465 @@
+#include "tools/audit/advice/advice.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/audit/history/latency_bounds.h"
+#include "tools/audit/history/usual_past.h"
+#include "tools/whatif/faults.h"
+#include "tools/whatif/tested.h"
+#include "engine/num.h"
+
+#define HELPS 0.75       /* a change must leave at most this much of the excess ... */
+#define NOTICEABLE 0.003 /* ... and take this much off it, unless it meets the budget */
+#define FAULT_RUNS 1600u
+#define CONFIRMED_MAX 8 /* changes of one round that are played in full */
+#define PLAIN_FAULTS 3u /* the first two: half or all of the requests fail */
+
+struct search {
+    const struct whatif_setup *setup;
+    const struct budget *budget;
+    const struct backtest *today;
+    const struct kept_incident *incidents;
+    const char *rejected; /* as in struct advice */
+    unsigned caught; /* today */
+    bool knows_caught;
+    bool only_gathers; /* no other change is tried */
+};
+
+struct trial {
+    struct change change;
+    size_t place; /* in the list of changes */
+    double excess;
+};
+
+/* The Canary with some changes, ready to be simulated. Free source.object. */
+struct variant {
+    struct whatif_source source;
+    struct whatif_grid grid;
+    struct whatif_plan plan;
+};
+
+static bool make_variant(const struct search *s, const struct advice *a, struct variant *v)
+{
+    bool ok = true;
+
+    v->source = s->setup->source;
+    v->source.object = json_copy(v->source.object);
+    v->grid = s->setup->grid;
+    v->grid.axis_count = 0;
+    v->plan = s->setup->plan;
+    v->plan.source = &v->source;
+    v->plan.grid = &v->grid;
+    for (size_t i = 0; ok && i < a->count; i++)
+        ok = change_apply(&a->changes[i], s->setup->arena, v->source.object);
+    return ok && v->source.object;
+}
+
+/* Are the rates of false rollbacks and of caught faults in `f` each within the budget, or no worse
+ * than the unchanged Canary's? Neither may improve at the cost of the other. Caught faults are not
+ * checked if the unchanged Canary stops most good releases. */
+static bool is_no_worse(const struct search *s, const struct figures *f)
+{
+    const struct figures *today = &s->today->figures;
+
+    return (f->false_rollbacks <= s->budget->false_rollbacks ||
+            f->false_rollbacks <= today->false_rollbacks) &&
+           (f->caught >= s->budget->catch_share || f->caught >= today->caught ||
+            today->false_rollbacks > STOPS_MOST);
+}
+
+/* Simulate the Canary with the advised changes, and set a->figures. The advice gets the worst
+ * possible figures if it cannot be simulated, takes too long, is worse than today, or exceeds the
+ * budget of false rollbacks by more than `worth`. */
+static int measure(const struct search *s, struct advice *a, uint32_t runs, double worth)
+{
+    double limit_s = s->today->figures.duration_s > s->budget->duration_s
+                         ? s->today->figures.duration_s
+                         : s->budget->duration_s;
+    struct figures f = {.caught = 1};
+    struct whatif_result r;
+    struct variant v;
+    int rc = make_variant(s, a, &v) ? backtest_play(&v.plan, runs, 0, 1, &r) : -EINVAL;
+
+    a->figures = (struct figures){1, 0, 0};
+    if (rc == 0 && r.promoted > 0 && r.promotion.p90_s <= limit_s) {
+        f.false_rollbacks = (double)(r.runs - r.promoted) / (double)r.runs;
+        f.duration_s = r.promotion.p90_s;
+        if (budget_excess(s->budget, &f) <= worth &&
+            (rc = backtest_play(&v.plan, runs / 2, s->budget->catch_errors, 1, &r)) == 0) {
+            f.caught = (double)r.rolled_back / (double)r.runs;
+            a->figures = is_no_worse(s, &f) ? f : a->figures;
+        }
+    }
+    json_free(v.source.object);
+    return rc == -ENOMEM ? rc : 0;
+}
+
+static int find_missed(const struct search *s, const struct advice *a, unsigned among,
+                       bool first_only, unsigned *ret_missed)
+{
+    struct variant v;
+    int rc = make_variant(s, a, &v) ? 0 : -ENOMEM;
+
+    v.plan.runs = v.plan.runs < FAULT_RUNS ? v.plan.runs : FAULT_RUNS;
+    if (rc == 0)
+        rc = faults_missed(&v.plan, 0, 0, among, first_only, ret_missed);
+    json_free(v.source.object);
+    return rc;
+}
+
+/* Return a mask of all slowdown faults (bit n for faults[n]) if the service has become too slow for
+ * the Canary's latency thresholds, or else 0. Thresholds that fit a slower service cannot catch the
+ * slowdowns of its faster days. */
+static unsigned outdated_faults(const struct search *s)
+{
+    const bool is_slower = latency_bounds_cause(s->setup, s->today) != NULL;
+    unsigned outdated = 0;
+
+    for (int i = 0; is_slower && i < FAULTS; i++)
+        if (faults[i].slowdown > 1)
+            outdated |= 1u << i;
+    return outdated;
+}
+
+/* Set a->loses to the faults that the unchanged Canary catches but the advice misses. With
+ * `first_only`, stop at the first. A Canary that stops most good releases catches subtle faults by
+ * chance, so then only faults that fail half or all of the requests count. Returns 0 or -Exxx. */
+static int find_lost(struct search *s, struct advice *a, bool first_only)
+{
+    unsigned among =
+        s->today->figures.false_rollbacks > STOPS_MOST ? PLAIN_FAULTS : (1u << FAULTS) - 1;
+    unsigned missed = 0;
+    int rc = 0;
+
+    if (!s->knows_caught) {
+        among &= ~(s->budget->given_up | outdated_faults(s));
+        rc = find_missed(s, &(struct advice){.count = 0}, among, false, &missed);
+        s->caught = among & ~missed;
+        s->knows_caught = true;
+    }
+    return rc != 0 ? rc : find_missed(s, a, s->caught, first_only, &a->loses);
+}
+
+static void note_rejection(struct search *s, const struct advice *a, const char *failure,
+                           const struct incident_time *lost)
+{
+    struct strbuf text = STRBUF_INIT;
+
+    strbuf_adds(&text, "One candidate (");
+    advice_add_changes(&text, a);
+    if (lost) {
+        strbuf_adds(&text,
+                    ") was rejected, because the Canary would no longer stop the incident of ");
+        incident_time_add(&text, lost, lost->from_ms);
+    } else {
+        strbuf_addf(&text, ") was rejected, because the Canary would fail `coalmine test` (%s)",
+                    failure);
+    }
+    s->rejected = arena_printf(s->setup->arena, "%s.", strbuf_str(&text));
+    strbuf_release(&text);
+}
+
+/* Would the advice let through a stored incident that the Canary stops today, or fail a test? The
+ * first such rejection is described in s->rejected. */
+static bool is_forbidden(struct search *s, const struct advice *a)
+{
+    const struct incident_time *lost = NULL;
+    const char *failure = NULL;
+    struct variant v;
+
+    if (make_variant(s, a, &v)) {
+        lost = kept_incidents_find_lost(s->incidents, &v.source);
+        if (!lost && s->budget->test_args)
+            failure = whatif_test_failure(s->setup, s->budget->test_args, 0, v.source.object);
+    }
+    json_free(v.source.object);
+    if ((lost || failure) && !s->rejected)
+        note_rejection(s, a, failure, lost);
+    return lost || failure;
+}
+
+/* ---- one round ---- */
+
+static struct advice with(const struct advice *a, const struct change *c)
+{
+    struct advice more = *a;
+
+    more.changes[more.count++] = *c;
+    return more;
+}
+
+static bool sets(const struct change *c, const char *path)
+{
+    for (size_t i = 0; i < c->field_count; i++)
+        if (strcmp(c->fields[i].path, path) == 0)
+            return true;
+    return false;
+}
+
+static bool touches(const struct advice *a, const struct change *c)
+{
+    for (size_t i = 0; i < a->count; i++)
+        for (size_t k = 0; k < c->field_count; k++)
+            if (sets(&a->changes[i], c->fields[k].path))
+                return true;
+    return false;
+}
+
+static int by_excess(const void *a, const void *b)
+{
+    const struct trial *x = a, *y = b;
+
+    if (x->excess < y->excess || x->excess > y->excess)
+        return x->excess < y->excess ? -1 : 1;
+    return x->place < y->place ? -1 : 1;
+}
+
+static size_t list_changes(const struct search *s, const struct advice *a, struct change *ret)
+{
+    struct arena *arena = s->setup->arena;
+    struct canary canary;
+    struct diags diags;
+    struct variant v;
+    bool ok = make_variant(s, a, &v);
+
+    diags_init(&diags, arena);
+    ok = ok && canary_read(arena, &diags, document_of_json(arena, "", v.source.object),
+                           &v.source.options, &canary) == 0;
+    diags_release(&diags);
+    json_free(v.source.object);
+    if (ok && s->only_gathers)
+        return changes_that_gather(s->setup, &canary.spec, s->budget, CHANGES_MAX, ret);
+    return ok ? changes_list(s->setup, &canary.spec, s->budget, s->today, ret) : 0;
+}
+
+/* Simulate the advice `a` plus one candidate change at a time, with a quarter of the usual runs.
+ * List the candidates whose results exceed the budget by at most `worth`, the best first. Returns 0
+ * or -ENOMEM. */
+static int rank_changes(const struct search *s, const struct advice *a, double worth,
+                        struct trial *ret_trials, size_t *ret_count)
+{
+    struct change changes[CHANGES_MAX];
+    size_t count = list_changes(s, a, changes), kept = 0;
+    int rc = 0;
+
+    for (size_t i = 0; rc == 0 && i < count; i++) {
+        struct advice more = with(a, &changes[i]);
+
+        if (touches(a, &changes[i]))
+            continue;
+        rc = measure(s, &more, s->setup->plan.runs / 4, worth);
+        ret_trials[kept] = (struct trial){changes[i], i, budget_excess(s->budget, &more.figures)};
+        kept += ret_trials[kept].excess <= worth;
+    }
+    qsort(ret_trials, kept, sizeof *ret_trials, by_excess);
+    *ret_count = kept;
+    return rc;
+}
+
+/* Add to `safe` the best change that still catches the faults caught today. If there is none, set
+ * `bold` to `safe` plus the best change that misses some. */
+static int add_best(struct search *s, struct advice *safe, struct advice *bold)
+{
+    double excess = budget_excess(s->budget, &safe->figures);
+    double worth = excess * HELPS < excess - NOTICEABLE ? excess * HELPS : excess - NOTICEABLE;
+    struct trial trials[CHANGES_MAX];
+    struct advice harmful = {.count = 0};
+    size_t count, confirmed = 0;
+    int rc;
+
+    worth = worth > 0 && !s->only_gathers ? worth : 0;
+    rc = rank_changes(s, safe, worth, trials, &count);
+    for (size_t i = 0; rc == 0 && i < count && confirmed < CONFIRMED_MAX; i++) {
+        struct advice more = with(safe, &trials[i].change);
+
+        if (is_forbidden(s, &more))
+            continue;
+        rc = find_lost(s, &more, harmful.count > 0);
+        if (rc != 0 || (more.loses && harmful.count > 0))
+            continue;
+        rc = measure(s, &more, s->setup->plan.runs, worth);
+        confirmed++;
+        if (rc != 0 || budget_excess(s->budget, &more.figures) > worth)
+            continue;
+        if (!more.loses) {
+            *safe = more;
+            return 0;
+        }
+        harmful = more;
+    }
+    *bold = harmful;
+    return rc;
+}
+
+/* Look for a load test that meets the budget, and if there is one, make it the advice `a`. */
+static int find_load(const struct whatif_setup *s, const struct budget *budget, struct advice *a)
+{
+    static const double rates[] = {5, 20};
+    struct whatif_plan plan = s->plan;
+    struct whatif_result good, bad;
+    struct figures f;
+    int rc = 0;
+
+    plan.model.load_ms = 0;
+    for (size_t i = 0; rc == 0 && i < sizeof rates / sizeof *rates; i++) {
+        plan.model.load_rps = s->plan.model.load_rps + rates[i];
+        rc = backtest_play(&plan, plan.runs, 0, 1, &good);
+        if (rc == 0)
+            rc = backtest_play(&plan, plan.runs / 2, budget->catch_errors, 1, &bad);
+        if (rc != 0)
+            break;
+        f = (struct figures){(double)(good.runs - good.promoted) / (double)good.runs,
+                             (double)bad.rolled_back / (double)bad.runs, good.promotion.p90_s};
+        if (budget_excess(budget, &f) <= 0) {
+            *a = (struct advice){.figures = f, .load_rps = plan.model.load_rps};
+            return backtest_price(s, &plan, budget, f.caught, &a->price);
+        }
+    }
+    return rc;
+}
+
+/* Look for a change that makes checks wait for enough requests, in releases longer than the budget
+ * allows, as a quiet service may need. It replaces the advice `a` only if it meets the rest of the
+ * budget. Returns 0 or -Exxx. */
+static int find_longer(const struct search *s, struct advice *a)
+{
+    static const double hours[] = {1, 2, 4, 8};
+    struct budget budget = *s->budget;
+    struct search longer = *s;
+    int rc = 0;
+
+    longer.budget = &budget;
+    longer.only_gathers = true;
+    for (size_t i = 0; rc == 0 && a->needs_s <= 0 && i < sizeof hours / sizeof *hours; i++) {
+        struct advice found = {.figures = s->today->figures, .needs_s = 3600 * hours[i]}, harmful;
+
+        budget.duration_s = found.needs_s;
+        if (found.needs_s > s->budget->duration_s)
+            rc = add_best(&longer, &found, &harmful);
+        if (found.count > 0)
+            *a = found;
+    }
+    return rc;
+}
+
+static int find_price(const struct search *s, struct advice *a)
+{
+    struct variant v;
+    int rc;
+
+    if (a->count == 0)
+        return 0;
+    rc = make_variant(s, a, &v)
+             ? backtest_price(s->setup, &v.plan, s->budget, a->figures.caught, &a->price)
+             : -ENOMEM;
+    json_free(v.source.object);
+    return rc;
+}
+
+static int search_changes(struct search *s, struct advice *safe, struct advice *bold)
+{
+    int rc = 0;
+
+    *safe = *bold = (struct advice){.figures = s->today->figures};
+    for (size_t n = 0; rc == 0 && safe->count == n && n < ADVICE_CHANGES_MAX &&
+                       budget_excess(s->budget, &safe->figures) > 0;
+         n++)
+        rc = add_best(s, safe, bold);
+    if (rc == 0 && s->setup->grid.axis_count == 0 && budget_excess(s->budget, &safe->figures) > 0)
+        rc = find_longer(s, bold);
+    if (rc == 0 && safe->count == 0 && budget_excess(s->budget, &safe->figures) > 0)
+        rc = find_load(s->setup, s->budget, safe);
+    if (rc == 0)
+        rc = find_price(s, safe);
+    return rc == 0 ? find_price(s, bold) : rc;
+}
+
+static int search_briefly(struct search s, struct advice *safe, struct advice *bold)
+{
+    struct whatif_setup fewer = *s.setup;
+    const struct figures today = s.today->figures;
+    struct backtest briefly;
+    int rc = 0;
+
+    if (fewer.plan.runs > SEARCH_RUNS && budget_excess(s.budget, &today) > 0) {
+        fewer.plan.runs = SEARCH_RUNS;
+        rc = backtest_run(&fewer, s.budget, &briefly);
+        /* Only more runs show a small excess, so only they can find its cure. */
+        if (rc == 0 && budget_excess(s.budget, &briefly.figures) > 0) {
+            s.setup = &fewer;
+            s.today = &briefly;
+        }
+    }
+    if (rc == 0)
+        rc = search_changes(&s, safe, bold);
+    if (rc == 0 && !advice_is_given(safe))
+        safe->figures = today;
+    if (rc == 0 && budget_excess(s.budget, &safe->figures) > 0)
+        safe->rejected = s.rejected;
+    return rc;
+}
+
+/* ---- without the rare periods ---- */
+
+/* Simulate the advice `a` on the traffic history of `s`, and update a->figures and a->price. This
+ * is for advice that was found with a different history. Returns 0 or -Exxx. */
+static int measure_again(const struct search *s, struct advice *a)
+{
+    struct whatif_setup changed = *s->setup;
+    struct backtest b = *s->today;
+    struct variant v;
+    int rc = make_variant(s, a, &v) ? 0 : -ENOMEM;
+
+    changed.plan = v.plan;
+    changed.plan.runs = v.plan.runs < SEARCH_RUNS ? v.plan.runs : SEARCH_RUNS;
+    if (a->load_rps > 0) {
+        changed.plan.model.load_ms = 0;
+        changed.plan.model.load_rps = a->load_rps;
+    }
+    if (rc == 0 && advice_is_given(a))
+        rc = backtest_run(&changed, s->budget, &b);
+    a->figures = b.figures;
+    a->price = b.price;
+    json_free(v.source.object);
+    return rc;
+}
+
+static int search_without(const struct search *whole, const struct rare_periods *rare,
+                          struct advice *safe, struct advice *bold)
+{
+    struct whatif_setup setup = *whole->setup;
+    struct history usual = {0};
+    struct backtest today;
+    const struct search s = {&setup, whole->budget, &today, .incidents = whole->incidents};
+    int rc = usual_past_make(setup.plan.model.history, rare, &usual);
+    bool meets;
+
+    setup.plan.model.history = &usual;
+    if (rc == 0)
+        rc = backtest_run(&setup, s.budget, &today);
+    if (rc == 0)
+        rc = search_briefly(s, safe, bold);
+    history_release(&usual);
+    if (rc != 0)
+        return rc;
+    meets = budget_excess(s.budget, &safe->figures) <= 0;
+    rc = measure_again(whole, safe);
+    safe->left_out = *rare;
+    safe->meets_without_rare = meets && budget_excess(s.budget, &safe->figures) > 0;
+    return rc == 0 ? measure_again(whole, bold) : rc;
+}
+
+int advice_find(const struct whatif_setup *setup, const struct budget *budget,
+                const struct backtest *today, const struct kept_incident *incidents,
+                struct advice *ret_safe, struct advice *ret_bold)
+{
+    const struct search s = {setup, budget, today, .incidents = incidents};
+    struct rare_periods rare = {0};
+
+    if (budget_excess(budget, &today->figures) > 0 && usual_past_find_rare(setup, &rare) != 0)
+        return -ENOMEM;
+    return rare_periods_exist(&rare) ? search_without(&s, &rare, ret_safe, ret_bold)
+                                     : search_briefly(s, ret_safe, ret_bold);
+}

@@ -1,0 +1,262 @@
+/*
+ * Advice for a quiet service: let each check gather requests. The number, the wait and the steps
+ * depend on each other, so they make one change.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/manifest/annotations.h"
+#include "engine/duration.h"
+#include "engine/pace.h"
+#include "engine/pod_split.h"
+#include "tools/audit/advice/advice.h"
+#include "tools/init/objects.h"
+
+#define HOUR_MS ((ms_t)3600000)
+
+enum {
+    GATHER_MOST = 100, /* a minimum of 99 % then forgives one error */
+    GATHER_UNIT = 5,
+    THRESHOLD_LEAST = 2, /* one failed check must not end a release */
+    STEPS_LEAST = 2,     /* nor one passed check promote it */
+    TICKS_BESIDE_CHECKS = 3,
+};
+
+struct fitting {
+    const struct whatif_setup *setup;
+    const struct spec *spec;
+    const struct budget *budget;
+    bool gathers[POLICY_METRICS_MAX];
+    double rps; /* of a quiet hour */
+    struct change *changes;
+    size_t count, room;
+};
+
+/* ---- the numbers ---- */
+
+static int by_size(const void *a, const void *b)
+{
+    const double x = *(const double *)a, y = *(const double *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* Return the quantile `share` of the history's hourly averages of requests a second. */
+static double hourly_rps(const struct history *h, double share)
+{
+    const uint32_t slots = (uint32_t)((HOUR_MS + h->step_ms - 1) / h->step_ms);
+    double *rates = calloc(h->count / slots + 1, sizeof *rates), rps;
+    size_t count = 0;
+
+    if (rates == NULL)
+        return 0;
+    for (uint32_t first = 0; first + slots <= h->count; first += slots) {
+        const struct history_sum sum = history_sum(h, first, slots);
+
+        if (sum.slots > 0)
+            rates[count++] = 1000 * (double)sum.requests / (double)(sum.slots * h->step_ms);
+    }
+    qsort(rates, count, sizeof *rates, by_size);
+    rps = rates[(size_t)(share * (double)count)];
+    free(rates);
+    return rps;
+}
+
+static double canary_rps(const struct fitting *f, int32_t weight)
+{
+    const struct whatif_model *m = &f->setup->plan.model;
+
+    return (f->rps + m->routed_load_rps) * spec_share(f->spec, weight) / 100 + m->load_rps;
+}
+
+/*
+ * Return how many requests each check can gather within the budget's time, up to GATHER_MOST. A
+ * tenth of the time is reserved for chance and for failed checks.
+ */
+static int most_requests(const struct fitting *f, const struct spec *steps)
+{
+    const double interval_s = (double)steps->analysis.interval_ms / 1000;
+    double left_s = f->budget->duration_s - (double)TICKS_BESIDE_CHECKS * interval_s, each_s = 0,
+           requests;
+
+    for (int32_t before = 0, weight; (weight = pace_next_weight(steps, before)) > before;
+         before = weight) {
+        each_s += pace_step_checks(steps, weight) / canary_rps(f, weight);
+        left_s -= pace_step_checks(steps, weight) * interval_s / 2;
+    }
+    requests = left_s > 0 ? 0.9 * left_s / each_s : 0;
+    return requests < (double)GATHER_MOST ? (int)requests : GATHER_MOST;
+}
+
+/*
+ * Choose a max-wait in whole hours, up to 24. It is long enough to gather `requests` in the first
+ * step with a quarter of a quiet hour's traffic.
+ */
+static ms_t max_wait_ms(const struct fitting *f, const struct spec *steps, int requests)
+{
+    const double hours = 4 * requests / canary_rps(f, pace_next_weight(steps, 0)) / 3600;
+
+    return HOUR_MS * (hours < 23 ? (ms_t)hours + 1 : 24);
+}
+
+/* ---- the change ---- */
+
+/*
+ * Return the judge annotation `path` as a JSON string, with `words` in place of its gather,
+ * max-wait and min-samples settings.
+ */
+static const char *judge_with(const struct whatif_setup *s, const char *path, const char *words)
+{
+    const cJSON *annotations = json_at(s->source.object, "metadata", "annotations", NULL);
+    const char *key = arena_printf(s->arena, ANNOTATION_PREFIX "%s", path);
+    const char *at = key ? json_str_or(annotations, key, "threshold") : "", *judge;
+    struct strbuf kept = STRBUF_INIT;
+
+    for (; *(at += strspn(at, " \t\n")); at += strcspn(at, " \t\n"))
+        if (!text_starts(at, "gather=") && !text_starts(at, "max-wait=") &&
+            !text_starts(at, "min-samples="))
+            strbuf_addf(&kept, "%.*s ", (int)strcspn(at, " \t\n"), at);
+    judge = arena_printf(s->arena, "\"%s%s\"", strbuf_str(&kept), words);
+    strbuf_release(&kept);
+    return judge;
+}
+
+static void add_field(struct change *c, const char *path, const char *value)
+{
+    c->fields[c->field_count++] = (struct changed_field){path, value};
+}
+
+static void offer(struct fitting *f, const struct change *c)
+{
+    if (f->count < f->room)
+        f->changes[f->count++] = *c;
+}
+
+static void offer_with_thresholds(struct fitting *f, const struct change *c)
+{
+    struct arena *arena = f->setup->arena;
+    const int own = (int)f->spec->analysis.threshold;
+
+    offer(f, c);
+    for (int threshold = THRESHOLD_LEAST + 1; c->text && threshold >= THRESHOLD_LEAST;
+         threshold--) {
+        struct change lower = *c;
+
+        add_field(&lower, "analysis.threshold", arena_printf(arena, "%d", threshold));
+        lower.text = arena_printf(arena, "%s, threshold: %d → %d", c->text, own, threshold);
+        if (threshold < own)
+            offer(f, &lower);
+    }
+}
+
+static void offer_requests(struct fitting *f, const struct spec *steps, int requests,
+                           struct change c)
+{
+    struct arena *arena = f->setup->arena;
+    const char *words = arena_printf(arena, "gather=%d max-wait=%s", requests,
+                                     duration_text(max_wait_ms(f, steps, requests)).text);
+
+    if (requests == 0 || arena_failed(arena))
+        return;
+    c.annotations = "";
+    for (uint32_t i = 0; i < f->spec->analysis.metric_count; i++) {
+        const char *path = arena_printf(arena, "judge.%s", f->spec->analysis.metrics[i].name);
+        const char *judge = path && f->gathers[i] ? judge_with(f->setup, path, words) : NULL;
+
+        if (judge == NULL || c.annotations == NULL)
+            continue;
+        add_field(&c, path, judge);
+        c.annotations =
+            arena_printf(arena, "%s" ANNOTATION_PREFIX "%s: %s\n", c.annotations, path, judge);
+    }
+    c.text = arena_printf(arena, "gather %d requests for a check%s", requests, c.text);
+    offer_with_thresholds(f, &c);
+}
+
+/*
+ * Offer the change `c` twice: each check gathers either the most requests that time allows, or two
+ * thirds of them. More is not always better: a bound may allow no more errors in 90 requests than
+ * in 60, although more occur. `c` sets the Canary's steps to those of `steps`; its text is empty or
+ * begins with a comma.
+ */
+static void offer_with(struct fitting *f, const struct spec *steps, struct change c)
+{
+    const int units = most_requests(f, steps) / GATHER_UNIT;
+
+    offer_requests(f, steps, units * 2 / 3 * GATHER_UNIT, c);
+    offer_requests(f, steps, units * GATHER_UNIT, c);
+}
+
+/*
+ * Offer a change that makes each check wait for enough requests and cuts the release to two steps,
+ * because small steps wait the longest. The highest weight stays.
+ */
+static void offer_with_two_steps(struct fitting *f)
+{
+    struct arena *arena = f->setup->arena;
+    const int32_t last = pace_last_weight(f->spec);
+    struct spec steps = *f->spec;
+    struct analysis_spec *a = &steps.analysis;
+    struct change c = {0};
+    int32_t weights[STEPS_LEAST] = {last / STEPS_LEAST, last};
+
+    if (steps.step_length_count > 0 || weights[0] <= pace_next_weight(f->spec, 0))
+        return;
+    if (a->step_weight > 0 && last == spec_max_weight(f->spec) && last % STEPS_LEAST == 0) {
+        add_field(&c, "analysis.stepWeight", arena_printf(arena, "%d", (int)weights[0]));
+        c.text = arena_printf(arena, ", stepWeight: %d → %d", (int)a->step_weight, (int)weights[0]);
+    } else {
+        const char *list = arena_printf(arena, "[%d, %d]", (int)weights[0], (int)last);
+
+        add_field(&c, "analysis.stepWeights", list);
+        c.text = list ? arena_printf(arena, ", stepWeights: %s", list) : NULL;
+    }
+    a->step_weight = 0;
+    a->step_weights = weights;
+    a->step_weight_count = STEPS_LEAST;
+    offer_with(f, &steps, c);
+}
+
+/*
+ * Mark the metrics that can wait for enough requests (`gather`), and return whether one of them
+ * gets too few in the first step. Returns false if a simulated metric cannot wait, because its
+ * short window would be evaluated throughout each wait.
+ */
+static bool choose_metrics(struct fitting *f)
+{
+    struct policy_options options;
+    bool lacks_requests = false;
+
+    whatif_choose_metrics(f->spec, &f->setup->metrics, &options);
+    for (uint32_t i = 0; i < f->spec->analysis.metric_count; i++) {
+        const struct metric_spec *m = &f->spec->analysis.metrics[i];
+        const bool is_counted = m->judge_requests || metric_is_success_rate(m) || metric_is_duration(m);
+        const double requests =
+            canary_rps(f, pace_next_weight(f->spec, 0)) * (double)metric_window_ms(m) / 1000;
+
+        f->gathers[i] = is_counted && m->judge.kind == JUDGE_THRESHOLD;
+        if (!f->gathers[i] && options.kinds[i] != POLICY_PASSES)
+            return false;
+        lacks_requests =
+            lacks_requests || (f->gathers[i] && requests > 0 && requests < (double)GATHER_MOST);
+    }
+    return lacks_requests;
+}
+
+size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
+                           const struct budget *budget, size_t room, struct change *ret_changes)
+{
+    struct fitting f = {
+        .setup = s, .spec = spec, .budget = budget, .changes = ret_changes, .room = room};
+
+    if (whatif_is_for_flagger(&s->source) || !pace_has_weights(spec) ||
+        pace_next_weight(spec, 0) <= 0 || spec->analysis.metric_count > POLICY_METRICS_MAX)
+        return 0;
+    /* The budget's time holds for nine releases in ten. A release window avoids the night. */
+    f.rps = hourly_rps(s->plan.model.history, spec->calendar ? 0.4 : 0.1);
+    if (!choose_metrics(&f))
+        return 0;
+    offer_with(&f, spec, (struct change){.text = ""});
+    offer_with_two_steps(&f);
+    return arena_failed(s->arena) ? 0 : f.count;
+}

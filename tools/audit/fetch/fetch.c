@@ -1,0 +1,619 @@
+#include "tools/audit/fetch/fetching.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "adapters/base/json_build.h"
+#include "adapters/base/time.h"
+#include "adapters/base/words.h"
+#include "adapters/metrics/linkerd_probes.h"
+#include "engine/num.h"
+#include "tools/audit/fetch/means.h"
+#include "tools/audit/selectors/older_selectors.h"
+#include "tools/init/clusters.h"
+#include "tools/init/prometheus.h"
+#include "tools/init/renamed_namespace.h"
+
+#define RECENT_PROBES 2      /* tell today's scrape interval */
+#define QUIET_SLOTS 30       /* with under one request each, a gap behind them is no outage ... */
+#define IDLE_MAX_MS 28800000 /* ... unless it is longer than a night */
+
+/*
+ * The scrape interval today and earlier. They may differ, because stores thin out old samples and
+ * teams change their interval.
+ */
+struct scrapes {
+    ms_t today_ms, earlier_ms;
+    ms_t changed_ms; /* when today's began */
+};
+
+struct plan {
+    const struct primary_series *series;
+    struct origin origin;
+    struct scrapes scrapes;
+};
+
+/* ---- the server and its scrapes ---- */
+
+static int by_size(const void *a, const void *b)
+{
+    float x = *(const float *)a, y = *(const float *)b;
+
+    return (x > y) - (x < y);
+}
+
+/* Round a measured scrape interval to the nearest common one, such as 15s or 30s. */
+static ms_t round_scrape(double ms)
+{
+    static const ms_t usual_s[] = {1,  2,  3,  4,  5,  6,  10,  12,  15,  20,
+                                   25, 30, 40, 45, 60, 90, 120, 180, 300, 600};
+    size_t i = 0;
+
+    while (i + 1 < sizeof usual_s / sizeof *usual_s &&
+           ms * ms > (double)(usual_s[i] * usual_s[i + 1]) * 1e6)
+        i++;
+    return usual_s[i] * 1000;
+}
+
+static ms_t scrape_of(float samples)
+{
+    return round_scrape(PROBE_MS / (double)samples);
+}
+
+/*
+ * Estimate today's and the earlier scrape interval from the sample counts in `p`. A pod's first and
+ * last minutes have fewer samples, so one odd count is not taken for a change.
+ */
+static struct scrapes find_scrapes(const struct probes *p)
+{
+    float known[PROBES], most = 0;
+    uint32_t moments[PROBES], count = 0, start;
+    struct scrapes s = {0};
+
+    for (uint32_t i = 0; i < p->count; i++)
+        if (p->samples[i] > 0) {
+            moments[count] = i;
+            known[count++] = p->samples[i];
+        }
+    /* In a short past the probes overlap, and the last ten minutes belong to many. */
+    for (uint32_t i = count; i-- > 0 && count - i <= RECENT_PROBES + PROBE_MS / p->step_ms;)
+        most = known[i] > most ? known[i] : most;
+    s.today_ms = s.earlier_ms = scrape_of(most);
+    start = count;
+    for (uint32_t i = count, odd = 0; i-- > 0 && (odd < 3 || start == count);) {
+        odd = scrape_of(known[i]) == s.today_ms ? 0 : odd + 1;
+        start = odd == 0 ? i : start;
+    }
+    if (start >= 3 && start < count) {
+        s.changed_ms = p->first_ms + moments[start] * p->step_ms;
+        qsort(known, start, sizeof *known, by_size);
+        s.earlier_ms = scrape_of(known[start / 2]);
+    }
+    if (s.changed_ms - p->first_ms - p->first_seen * p->step_ms <= PROBE_MS)
+        s.earlier_ms = s.today_ms; /* those probes have only seen the series begin */
+    return s;
+}
+
+/*
+ * Find when the primary's series begin and how often they were scraped, and store both in `plan`.
+ * The target's series cover the time before the service had a Canary. Returns -ENOENT if the server
+ * has neither.
+ */
+static int find_origin(struct fetching *f, const char *selector, struct plan *plan)
+{
+    const char *of_target = series_of_target(f->arena, plan->series, selector);
+    const struct probes *primary = &plan->origin.primary;
+    struct probes all;
+    int rc = fetching_probe(f, selector, false, &plan->origin.primary);
+
+    all = *primary;
+    if (rc == 0 && primary->first_seen > 0 && strcmp(of_target, selector) != 0) {
+        rc = fetching_probe(f, of_target, false, &all);
+        if (all.first_seen < primary->first_seen)
+            plan->origin.target_until_ms =
+                primary->first_seen == primary->count
+                    ? MS_NEVER
+                    : primary->first_ms + primary->first_seen * primary->step_ms;
+        else
+            all.first_seen = primary->first_seen;
+        for (uint32_t i = primary->first_seen; i < all.count; i++)
+            all.samples[i] = primary->samples[i];
+    }
+    if (rc != 0)
+        return rc;
+    if (all.first_seen == all.count) {
+        f->error = arena_printf(f->arena, "the server has no series %s%s", selector,
+                                strcmp(of_target, selector) ? ", nor any of its target" : "");
+        return -ENOENT;
+    }
+    plan->scrapes = find_scrapes(&all);
+    return 0;
+}
+
+/* Detect whether the server is VictoriaMetrics, which alone knows the operator `default`. */
+static void find_kind(struct fetching *f)
+{
+    f->count = 1;
+    if (f->server->kind == SERVER_UNKNOWN)
+        f->server->kind =
+            fetching_ask(f, "vector(1) default 0", FETCH_PROBE) == 0 && f->row_count > 0
+                ? SERVER_VICTORIA
+                : SERVER_PROMETHEUS;
+}
+
+/* ---- counts ---- */
+
+/* What is counted in the series of a selector. */
+enum counting { COUNTERS, BUCKETS, NATIVE_COUNT, NATIVE_SUM, NATIVE_BUCKETS };
+
+/* Leave Linkerd's probes out of `each`, which reads `selector`, if the Canary's query does. */
+static const char *of_users(struct arena *arena, const struct primary_series *s, const char *each,
+                            const char *selector, const char *window)
+{
+    const char *matchers = strchr(selector, '{'), *users;
+
+    if (!matchers || !(starts_with(selector, LINKERD_REQUESTS) ? s->counts_users : s->times_users))
+        return each;
+    matchers = arena_strndup(arena, matchers + 1, strlen(matchers) - strlen("{}"));
+    matchers = text_replaced(arena, matchers, "," LINKERD_GOOD, "");
+    users = linkerd_without_probes(arena, each,
+                                   text_replaced(arena, matchers, "," LINKERD_SERVED, ""), window);
+    /* A minute with only probes has no requests, but is no gap in the scrapes. */
+    return users ? arena_printf(arena, "%s or 0 * %s", users, each) : NULL;
+}
+
+/*
+ * Build the expression for the rate or increase over exactly one slot. Prometheus takes a rate
+ * between the first and the last sample of a range, so the range is one scrape longer.
+ * VictoriaMetrics includes the preceding sample by itself.
+ */
+static const char *sum_of(const struct fetching *f, const struct plan *plan, const char *selector,
+                          enum counting counting, ms_t scrape_ms)
+{
+    const bool increases = f->server->kind == SERVER_VICTORIA;
+    const char *window = or_abort(arena_printf(
+        f->arena, "%llds", (long long)(f->step_ms + (increases ? 0 : scrape_ms)) / 1000));
+    const char *each =
+        arena_printf(f->arena, "%s(%s[%s])", increases ? "increase" : "rate", selector, window);
+
+    each = of_users(f->arena, plan->series, each, selector, window);
+    if (f->scrape_labels) /* unlike max, avg also takes native histograms */
+        each = arena_printf(f->arena, "avg without (%s) (%s)", f->scrape_labels, each);
+    return arena_printf(f->arena, "%s (%s)", counting == BUCKETS ? "sum by (le)" : "sum", each);
+}
+
+/*
+ * Build the query for the counts per slot. It is valid from `at_ms` until the primary takes over
+ * from the target or the scrape interval changes. Returns NULL if memory runs out.
+ */
+static const char *query_of(const struct fetching *f, const struct plan *plan, const char *selector,
+                            enum counting counting, ms_t at_ms)
+{
+    const struct scrapes *s = &plan->scrapes;
+    const ms_t longer_ms = s->earlier_ms > s->today_ms ? s->earlier_ms : s->today_ms;
+    const ms_t scrape_ms = at_ms < s->changed_ms ? longer_ms : s->today_ms;
+    const char *of_target = series_of_target(f->arena, plan->series, selector);
+    const char *sum = sum_of(f, plan, selector, counting, scrape_ms), *query;
+    struct strbuf out = STRBUF_INIT;
+
+    if (plan->origin.target_until_ms == MS_NEVER)
+        sum = sum_of(f, plan, of_target, counting, scrape_ms);
+    else if (at_ms < plan->origin.target_until_ms)
+        sum = arena_printf(f->arena, "(%s or %s)", sum,
+                           sum_of(f, plan, of_target, counting, scrape_ms));
+    if (arena_failed(f->arena))
+        return NULL;
+    if (counting == NATIVE_BUCKETS)
+        prometheus_add_native_buckets(&out, sum, plan->series->bucket_unit_ms, NULL);
+    else if (counting == NATIVE_COUNT || counting == NATIVE_SUM)
+        strbuf_addf(&out, "histogram_%s(%s)", counting == NATIVE_SUM ? "sum" : "count", sum);
+    else
+        strbuf_adds(&out, sum);
+    if (f->server->kind != SERVER_VICTORIA)
+        strbuf_addf(&out, " * %lld", (long long)f->step_ms / 1000);
+    query = out.failed ? NULL : arena_strdup(f->arena, strbuf_str(&out));
+    strbuf_release(&out);
+    return query;
+}
+
+static int ask_counts(struct fetching *f, const struct plan *plan, const char *selector,
+                      enum counting counting)
+{
+    const bool has_changed = plan->scrapes.earlier_ms > plan->scrapes.today_ms;
+    const ms_t cuts_ms[] = {has_changed ? plan->scrapes.changed_ms : 0,
+                            plan->origin.target_until_ms};
+    const bool by_bucket = counting == BUCKETS || counting == NATIVE_BUCKETS;
+    int rc = 0;
+
+    fetching_drop_rows(f);
+    for (uint32_t from = 0, to; rc == 0 && from < f->count; from = to) {
+        const ms_t at_ms = f->first_ms + from * f->step_ms;
+
+        to = f->count;
+        for (size_t i = 0; i < sizeof cuts_ms / sizeof *cuts_ms; i++)
+            if (cuts_ms[i] > at_ms && cuts_ms[i] < f->first_ms + (to - 1) * f->step_ms)
+                to = (uint32_t)((cuts_ms[i] - f->first_ms + f->step_ms - 1) / f->step_ms);
+        rc = fetching_ask_part(f, query_of(f, plan, selector, counting, at_ms),
+                               by_bucket ? FETCH_BUCKETS : FETCH_COUNTER, from, to);
+    }
+    return rc;
+}
+
+/* ---- the history ---- */
+
+static double value_at(const float *row, uint32_t i)
+{
+    return row && !isnan(row[i]) ? (double)row[i] : 0;
+}
+
+static uint32_t whole(double value)
+{
+    return value <= 0 ? 0 : (uint32_t)((value < COUNT_MAX ? value : COUNT_MAX) + 0.5);
+}
+
+static int by_bound(const void *a, const void *b)
+{
+    double x = ((const struct row *)a)->le, y = ((const struct row *)b)->le;
+
+    return (x > y) - (x < y);
+}
+
+/* Allocate the history, and fill in the fetched buckets. They are ignored if +Inf is missing. */
+static int take_buckets(struct fetching *f, const struct primary_series *s, struct history *h)
+{
+    const double unit_ms = s->bucket_unit_ms;
+    const float *all;
+    uint32_t kept = 0;
+    int rc;
+
+    for (uint32_t i = 0; i < f->row_count; i++)
+        if (f->rows[i].le * unit_ms > 0)
+            f->rows[kept++] = f->rows[i];
+        else
+            free(f->rows[i].values);
+    f->row_count = kept;
+    qsort(f->rows, kept, sizeof *f->rows, by_bound);
+    h->bound_count = 0;
+    if (kept > 1 && !num_is_finite(f->rows[kept - 1].le)) {
+        if (!s->times_natively)
+            fetching_use_newest_buckets(f);
+        h->bound_count = f->row_count - 1;
+    }
+    rc = history_allocate(h);
+    all = h->bound_count > 0 ? f->rows[h->bound_count].values : NULL;
+    for (uint32_t i = 0; rc == 0 && all && i < h->count; i++) {
+        uint32_t slower = whole(value_at(all, i));
+
+        history_column(h, HISTORY_REQUESTS)[i] = isnan(all[i]) ? HISTORY_GAP : slower;
+        history_column(h, HISTORY_TIMED)[i] = slower;
+        for (uint32_t b = 0; b < h->bound_count; b++) {
+            uint32_t above = whole(value_at(all, i) - value_at(f->rows[b].values, i));
+
+            slower = above < slower ? above : slower;
+            history_column(h, HISTORY_SLOWER + b)[i] = slower;
+        }
+    }
+    for (uint32_t b = 0; b < h->bound_count; b++)
+        h->bounds_ms[b] = f->rows[b].le * unit_ms;
+    return rc;
+}
+
+/*
+ * Fetch the sum of the latencies, and store each slot's mean in `h`. f->rows must still hold the
+ * buckets, because the last one gives the number of timed requests.
+ */
+static int fetch_means(struct fetching *f, const struct plan *plan, struct history *h)
+{
+    const struct primary_series *s = plan->series;
+    float *counts = f->rows[--f->row_count].values;
+    int rc = ask_counts(f, plan, s->sum_beside, s->times_natively ? NATIVE_SUM : COUNTERS);
+
+    if (rc == 0)
+        rc = history_add_means(h);
+    for (uint32_t i = 0; rc == 0 && f->row_count > 0 && i < h->count; i++)
+        if (value_at(counts, i) > 0 && !isnan(f->rows[0].values[i]))
+            history_set_mean(
+                h, i, value_at(f->rows[0].values, i) / value_at(counts, i) * s->bucket_unit_ms);
+    free(counts);
+    return rc;
+}
+
+static int fetch_latency(struct fetching *f, const struct plan *plan, struct history *h)
+{
+    const struct primary_series *s = plan->series;
+    const char *buckets = s->sum ? s->spread : s->buckets;
+    float *counts = NULL;
+    int rc = 0;
+
+    if (buckets)
+        rc = ask_counts(f, plan, buckets, s->times_natively ? NATIVE_BUCKETS : BUCKETS);
+    if (rc == 0)
+        rc = take_buckets(f, s, h);
+    if (rc == 0 && s->sum_beside && h->bound_count > 0)
+        return fetch_means(f, plan, h);
+    if (rc != 0 || !s->sum)
+        return rc;
+    rc = ask_counts(f, plan, s->buckets, s->times_natively ? NATIVE_COUNT : COUNTERS);
+    if (rc == 0 && f->row_count > 0)
+        counts = f->rows[--f->row_count].values;
+    if (counts)
+        rc = ask_counts(f, plan, s->sum, s->times_natively ? NATIVE_SUM : COUNTERS);
+    if (rc == 0 && counts && f->row_count > 0)
+        rc = means_spread(h, counts, f->rows[0].values, s->bucket_unit_ms);
+    else
+        h->bound_count = 0;
+    free(counts);
+    return rc;
+}
+
+/*
+ * Fetch each slot's requests and failures into `h`. A counter of failures does not exist until the
+ * first failure, so only a missing total marks a gap.
+ */
+static int fetch_counters(struct fetching *f, const struct plan *plan, struct history *h)
+{
+    const struct primary_series *s = plan->series;
+    const enum counting counting = s->counts_natively ? NATIVE_COUNT : COUNTERS;
+    const char *first = s->all ? s->all : s->succeeded,
+               *second = s->failed ? s->failed : s->succeeded;
+    const float *b;
+    float *a = NULL;
+    int rc = ask_counts(f, plan, first, counting);
+
+    if (rc == 0 && f->row_count > 0)
+        a = f->rows[--f->row_count].values;
+    if (rc == 0)
+        rc = ask_counts(f, plan, second, counting);
+    b = f->row_count > 0 ? f->rows[0].values : NULL;
+    for (uint32_t i = 0; rc == 0 && i < h->count; i++) {
+        uint32_t n = whole(value_at(a, i) + (s->all ? 0 : value_at(b, i)));
+        uint32_t failed = whole(s->failed ? value_at(b, i) : value_at(a, i) - value_at(b, i));
+        bool known = (a && !isnan(a[i])) || (!s->all && b && !isnan(b[i]));
+
+        history_column(h, HISTORY_REQUESTS)[i] = known ? n : HISTORY_GAP;
+        history_column(h, HISTORY_FAILED)[i] = failed < n ? failed : n;
+    }
+    free(a);
+    return rc;
+}
+
+static bool is_quiet_before(const struct history *h, uint32_t slot)
+{
+    const struct history_sum sum = history_sum(h, slot > QUIET_SLOTS ? slot - QUIET_SLOTS : 0,
+                                               slot > QUIET_SLOTS ? QUIET_SLOTS : slot);
+
+    return sum.slots == QUIET_SLOTS && sum.requests < sum.slots;
+}
+
+/*
+ * Turn the gaps that follow a quiet time into slots with zero requests, because new pods have no
+ * series until their first request. A gap stays if it lasts over eight hours or ends the history.
+ */
+static void fill_idle_gaps(struct history *h)
+{
+    uint32_t *requests = history_column(h, HISTORY_REQUESTS);
+
+    for (uint32_t first = 0, end; first < h->count; first = end + 1) {
+        for (end = first; end < h->count && requests[end] == HISTORY_GAP;)
+            end++;
+        if (end > first && end < h->count && (end - first) * h->step_ms <= IDLE_MAX_MS &&
+            is_quiet_before(h, first))
+            memset(requests + first, 0, (end - first) * sizeof *requests);
+    }
+}
+
+/*
+ * Choose the start, length and number of the history's slots. Checks are simulated with today's
+ * scrape interval, but slots must also fit a longer interval of the past.
+ */
+static void lay_out(struct fetching *f, const struct scrapes *s, struct history *h)
+{
+    const struct fetch_server *server = f->server;
+    const ms_t longer_ms = s->earlier_ms > s->today_ms ? s->earlier_ms : s->today_ms;
+
+    fetching_drop_rows(f);
+    h->step_ms = f->step_ms = (MINUTE_MS + longer_ms - 1) / longer_ms * longer_ms;
+    h->count = f->count = (uint32_t)(server->since_ms / h->step_ms);
+    h->start_ms = (server->until_ms / h->step_ms - h->count) * h->step_ms;
+    h->scrape_ms = server->kind == SERVER_VICTORIA ? 0 : s->today_ms;
+    f->first_ms = h->start_ms + h->step_ms;
+}
+
+/* The selector that tells whether there are any requests. */
+static const char *main_selector(const struct primary_series *s)
+{
+    return s->all ? s->all : s->succeeded ? s->succeeded : s->buckets;
+}
+
+static const struct metric_provider *main_provider(const struct fetch_request *request)
+{
+    return request->of_errors ? request->of_errors : request->of_latency;
+}
+
+/*
+ * Record when the latency series last had data, as the member `timedUntil` of `survey`. Call this
+ * before the counters are fetched, while the history's gaps are still those of the latency series.
+ */
+static void note_last_timed(const struct history *h, cJSON *survey)
+{
+    uint32_t end = h->bound_count > 0 ? h->count : 0;
+
+    while (end > 0 && history_column(h, HISTORY_REQUESTS)[end - 1] == HISTORY_GAP)
+        end--;
+    if (end > 0)
+        build_set(survey, "timedUntil", kube_time_json(incident_slot_ms(h, end)));
+}
+
+/* Fetch the latency and the request counts into `h`. The caller releases `h`, even on failure. */
+static int fetch_counts(struct fetching *f, const struct fetch_request *request,
+                        const struct plan *plan, struct history *h)
+{
+    int rc;
+
+    lay_out(f, &plan->scrapes, h);
+    f->provider = request->of_latency;
+    rc = fetch_latency(f, plan, h);
+    if (rc == 0 && request->survey && !request->versions)
+        note_last_timed(h, request->survey);
+    f->provider = request->of_errors;
+    return rc == 0 && (plan->series->all || plan->series->succeeded) ? fetch_counters(f, plan, h)
+                                                                     : rc;
+}
+
+static int fetch_version(struct fetching *f, const struct fetch_request *request,
+                         const struct plan *plan, const char *replica_set, bool of_target)
+{
+    struct recorded_version v = {.replica_set = replica_set, .of_target = of_target};
+    const int rc = arena_failed(f->arena) ? -ENOMEM : fetch_counts(f, request, plan, &v.history);
+
+    if (rc == 0 && history_sum(&v.history, 0, v.history.count).requests > 0)
+        request->versions->items[request->versions->count++] = v;
+    else
+        history_release(&v.history);
+    return rc;
+}
+
+/*
+ * Fetch a separate history for each ReplicaSet near the incident. If a target's series name no
+ * pods, its releases share one history.
+ */
+static int fetch_replica_sets(struct fetching *f, const struct fetch_request *request,
+                              const struct plan *all, bool of_target)
+{
+    const char *selector = main_selector(all->series);
+    struct replica_sets sets = {0};
+    int rc = 0;
+
+    if (all->origin.target_until_ms == MS_NEVER)
+        selector = series_of_target(f->arena, all->series, selector);
+    f->provider = main_provider(request);
+    if (!request->series->spec->runs_per_node)
+        rc = replica_sets_ask(f, request, selector, of_target, &sets);
+    for (uint32_t i = 0; rc == 0 && i < sets.count; i++) {
+        const struct primary_series pods =
+            series_narrowed(f->arena, all->series, sets.items[i].matcher);
+        const struct plan plan = {&pods, all->origin, all->scrapes};
+
+        rc = fetch_version(f, request, &plan, sets.items[i].name, of_target);
+    }
+    return rc == 0 && of_target && sets.count == 0 ? fetch_version(f, request, all, "", true) : rc;
+}
+
+/*
+ * Fetch the histories of the new versions around an incident: the target if it ran beside a
+ * primary, and each new ReplicaSet of the workload that served production.
+ */
+static int fetch_versions(struct fetching *f, const struct fetch_request *request,
+                          const struct plan *service)
+{
+    const bool target_serves = request->incident_ms < service->origin.target_until_ms;
+    struct plan plan = {.series = request->of_canary, .scrapes = service->scrapes};
+    int rc = 0;
+
+    if (!target_serves && *plan.series->key)
+        rc = fetch_replica_sets(f, request, &plan, true);
+    plan.series = request->series;
+    plan.origin.target_until_ms = target_serves ? MS_NEVER : 0;
+    return rc == 0 ? fetch_replica_sets(f, request, &plan, false) : rc;
+}
+
+/* If a scrape has renamed the missing series' namespace, say so in f->error and in the survey. */
+static void explain_missing(struct fetching *f, const struct fetch_request *request)
+{
+    const char *renamed = renamed_namespace_selector(f->arena, main_selector(request->series));
+    const char *error = f->error;
+    struct probes probes;
+
+    if (renamed && fetching_probe(f, renamed, false, &probes) == 0 &&
+        probes.first_seen < probes.count) {
+        error = RENAMED_NAMESPACE_TEXT;
+        build_set(request->survey, "isRenamed", build_bool(true));
+    }
+    f->error = error;
+}
+
+/* As fetch_history(). `written` is the main selector before --metrics-label has narrowed it. */
+static int fetch_narrowed(struct fetch_server *server, const struct fetch_request *request,
+                          const char *written, struct arena *arena, struct history *ret_history,
+                          const char **reterr)
+{
+    struct fetching f = {server, arena, .provider = main_provider(request)};
+    struct plan plan = {.series = request->series};
+    struct history h = {0};
+    int rc = find_origin(&f, main_selector(request->series), &plan);
+
+    if (rc == -ENOENT)
+        explain_missing(&f, request);
+    if (rc == 0 && request->survey) {
+        struct double_scrapes scrapes;
+
+        rc = store_faults_ask(&f, request, main_selector(request->series), written, &scrapes);
+        f.scrape_labels = scrapes.can_merge ? scrapes.labels : NULL;
+    }
+    if (rc == 0) {
+        find_kind(&f);
+        rc = fetch_counts(&f, request, &plan, &h);
+    }
+    if (rc == 0 && request->versions)
+        rc = fetch_versions(&f, request, &plan);
+    if (rc == 0)
+        fill_idle_gaps(&h);
+    if (rc == 0 && request->survey)
+        rc = survey_ask(&f, request, &plan.origin, &h);
+    fetching_drop_rows(&f);
+    *reterr = f.error;
+    if (rc == 0)
+        *ret_history = h;
+    else
+        history_release(&h);
+    return rc;
+}
+
+/* As fetch_history(), but without Skipper's fallback. */
+static int fetch_series(struct fetch_server *server, const struct fetch_request *request,
+                        struct arena *arena, struct history *ret_history, const char **reterr)
+{
+    const char *written = main_selector(request->series), *label = request->metrics_label;
+    const char *matcher = label ? clusters_matcher_for(arena, label, written) : NULL;
+    struct fetch_request narrowed = *request;
+    struct primary_series series, of_canary;
+
+    if (label && request->survey)
+        build_set(request->survey, "metricsLabel", build_str(label));
+    if (matcher) {
+        series = series_narrowed(arena, request->series, matcher);
+        narrowed.series = &series;
+    }
+    if (matcher && request->of_canary) {
+        of_canary = series_narrowed(arena, request->of_canary, matcher);
+        narrowed.of_canary = &of_canary;
+    }
+    return fetch_narrowed(server, &narrowed, written, arena, ret_history, reterr);
+}
+
+/* Copy `series`, with the counters that Skipper's success rate falls back to. */
+static struct primary_series with_fallback(struct arena *arena, const struct primary_series *series)
+{
+    struct primary_series s = series ? *series : (struct primary_series){.key = ""};
+
+    s.all = selector_of_skipper_responses(arena, s.all);
+    s.succeeded = selector_of_skipper_responses(arena, s.succeeded);
+    return s;
+}
+
+int fetch_history(struct fetch_server *server, const struct fetch_request *request,
+                  struct arena *arena, struct history *ret_history, const char **reterr)
+{
+    const struct primary_series series = with_fallback(arena, request->series);
+    const struct primary_series of_canary = with_fallback(arena, request->of_canary);
+    struct fetch_request second = *request;
+    const int rc = fetch_series(server, request, arena, ret_history, reterr);
+
+    if (rc != -ENOENT || series.all == request->series->all || arena_failed(arena))
+        return rc;
+    second.series = &series;
+    second.of_canary = &of_canary;
+    return fetch_series(server, &second, arena, ret_history, reterr);
+}

@@ -1,0 +1,436 @@
+/* What an audit says about one Canary: its line, its sentences and its JSON. */
+#include <math.h>
+#include <string.h>
+
+#include "tools/audit/audit.h"
+#include "adapters/base/time.h"
+#include "engine/calendar.h"
+#include "engine/duration.h"
+#include "tools/audit/output/gains.h"
+#include "tools/check/blind.h"
+
+const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
+                       const struct backtest *b)
+{
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, false);
+    const struct spec *spec = &s->source.canary.spec;
+    bool sees = false, sees_alone = false;
+    struct policy_options o;
+
+    if (flaw)
+        return flaw->brief;
+    if (whatif_is_silent(s) && s->plan.model.routed_load_rps <= 0 &&
+        b->figures.false_rollbacks > budget->false_rollbacks)
+        return "add a load test: no request reaches the canary";
+    if (b->figures.caught >= budget->catch_share)
+        return NULL;
+    whatif_choose_metrics(spec, &s->metrics, &o);
+    for (int i = 0; i < POLICY_METRICS_MAX; i++) {
+        sees = sees || policy_sees_errors(o.kinds[i]);
+        sees_alone = sees_alone || (policy_sees_errors(o.kinds[i]) && !o.diluted[i]);
+    }
+    if (spec->skip_analysis)
+        return "it skips the analysis";
+    if (!sees)
+        return "add a metric that sees errors";
+    return sees_alone ? NULL : "its query counts the primary too";
+}
+
+void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f)
+{
+    char good[16], bad[16];
+
+    strbuf_addf(out, "stops %s of the good releases, and %s of releases with %g%% more errors",
+                whatif_percent(good, sizeof good, f->false_rollbacks),
+                whatif_percent(bad, sizeof bad, f->caught), 100 * budget->catch_errors);
+}
+
+/* The inputs for the description of one Canary. `b` is NULL if there are no figures. */
+struct subject {
+    const struct audit_entry *entry;
+    const struct whatif_setup *setup;
+    const struct budget *budget;
+    const struct backtest *b;
+    const struct advice *safe, *bold;
+};
+
+static double mean_rps(const struct history *h, const struct history_sum *sum)
+{
+    return sum->slots > 0 ? (double)sum->requests * 1000 / (double)(sum->slots * h->step_ms) : 0;
+}
+
+static double mean_errors(const struct history_sum *sum)
+{
+    return sum->requests > 0 ? (double)sum->failed / (double)sum->requests : 0;
+}
+
+/* ---- its line ---- */
+
+static void add_stops(struct strbuf *out, const struct subject *x)
+{
+    const struct staleness *stale = &x->entry->stale;
+
+    if (stale->count > 0 && stale->items[0].kind != STALE_LOOSE) { /* the figures are outdated */
+        strbuf_adds(out, stale->items[0].kind == STALE_REPLACED ? "always, from now on"
+                                                                : "cannot tell");
+        return;
+    }
+    if (!whatif_metric_flaw(&x->setup->metrics, false) || x->b->figures.false_rollbacks <= 0.05) {
+        backtest_add_stops(out, x->b);
+        return;
+    }
+    backtest_add_share(out, x->b->figures.false_rollbacks); /* the cause may be the mistake */
+}
+
+static void add_misses(struct strbuf *out, const struct subject *x)
+{
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&x->setup->metrics, false);
+
+    if (flaw && flaw->misses)
+        strbuf_addf(out, "errors with %s", flaw->misses);
+    else
+        backtest_add_misses(out, x->budget, x->b);
+    if (x->entry->stale.loose.count > 0)
+        strbuf_addf(out, "; %d× latency", LOOSE_SLOWDOWN);
+}
+
+static void add_broken(struct strbuf *out, const struct price *p)
+{
+    char took[24];
+
+    if (p->rollback_s > 0)
+        strbuf_addf(out, "after %s", whatif_duration(took, sizeof took, p->rollback_s));
+    else
+        strbuf_adds(out, "no");
+}
+
+static const char *why_nothing_helps(const struct backtest *b)
+{
+    if (b->fails_lately || b->cause == FAILED_ALWAYS_ERRORS || b->cause == FAILED_ALWAYS_SLOW)
+        return "none: the running version breaks the bounds";
+    return b->cause == FAILED_IN_ERROR_BURSTS || b->cause == FAILED_IN_SLOW_MINUTES
+               ? "none: the service itself has bad spells"
+               : "none found";
+}
+
+static const struct advice *shown_advice(const struct subject *x)
+{
+    return advice_is_given(x->safe) && x->bold->needs_s <= 0 ? x->safe : x->bold;
+}
+
+static void add_change(struct strbuf *out, const struct subject *x)
+{
+    if (x->entry->verdict == VERDICT_TOO_SHORT) {
+        strbuf_adds(out, "too little data");
+    } else if (x->entry->verdict == VERDICT_FINE) {
+        strbuf_adds(out, x->setup->missing_counter ? "" : "none needed");
+    } else if (x->entry->verdict == VERDICT_STALE) {
+        strbuf_adds(out, x->entry->stale.items[0].brief);
+    } else if (x->entry->flaw) {
+        strbuf_adds(out, x->entry->flaw);
+    } else if (shown_advice(x) == x->safe) {
+        advice_add_changes(out, x->safe);
+    } else if (advice_is_given(x->bold)) {
+        advice_add_changes(out, x->bold);
+        strbuf_adds(out, x->bold->loses ? " (catches less)" : " (takes longer)");
+    } else if (x->safe->meets_without_rare && !x->b->fails_lately) {
+        strbuf_adds(out, "none: its bad periods are rare");
+    } else {
+        const bool stops_too_many = x->b->figures.false_rollbacks > x->budget->false_rollbacks;
+
+        strbuf_adds(out, stops_too_many ? why_nothing_helps(x->b) : "none found");
+    }
+    if (x->setup->missing_counter)
+        strbuf_addf(out, "%scheck %s: it has no series", out->len > 0 ? "; " : "",
+                    x->setup->missing_counter);
+}
+
+/* ---- sentences ---- */
+
+static void add_history(struct strbuf *out, const struct history *h, bool is_made_up)
+{
+    struct history_sum sum = history_sum(h, 0, h->count);
+
+    strbuf_adds(out, "In ");
+    backtest_add_span(out, backtest_data_ms(h));
+    strbuf_addf(out, " with data, the %sservice had %.*f requests a second and %.2f%% errors.",
+                is_made_up ? "made-up " : "",
+                mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum), 100 * mean_errors(&sum));
+    if (h->scrape_ms > 0)
+        strbuf_addf(out, " Today it is scraped every %s.", duration_text(h->scrape_ms).text);
+    strbuf_addc(out, '\n');
+}
+
+static void add_annotations(struct strbuf *out, const struct advice *a)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (a->changes[i].annotations)
+            strbuf_addf(out, "To gather requests, add these annotations to the Canary:\n%s",
+                        a->changes[i].annotations);
+}
+
+static void add_advice(struct strbuf *out, const struct subject *x, const struct advice *a)
+{
+    if (!advice_is_given(a))
+        return;
+    strbuf_adds(out, "With ");
+    advice_add_changes(out, a);
+    strbuf_adds(out, ", it ");
+    audit_add_figures(out, x->budget, &a->figures);
+    strbuf_adds(out, ". ");
+    advice_add_price(out, x->b, a);
+    advice_add_losses(out, x->budget, a);
+    strbuf_addc(out, '\n');
+    add_annotations(out, a);
+}
+
+static void add_sentences(struct strbuf *out, const struct subject *x)
+{
+    const struct whatif_setup *s = x->setup;
+    const struct backtest *b = x->b;
+    char took[24];
+
+    strbuf_adds(out, "It ");
+    audit_add_figures(out, x->budget, &b->figures);
+    strbuf_adds(out, ".\n");
+    if (b->at_night)
+        strbuf_addf(out,
+                    "Most of the good ones that it stops start between %02d:00 and %02d:00 UTC.\n",
+                    b->quiet_hour, (b->quiet_hour + QUIET_HOURS) % 24);
+    if (b->price.rollback_s > 0)
+        strbuf_addf(out,
+                    "A version that fails every request is rolled back after %s, and %.0f "
+                    "live requests fail.\n",
+                    whatif_duration(took, sizeof took, b->price.rollback_s), b->price.failed);
+    if (b->figures.false_rollbacks > STOPS_MOST)
+        return;
+    if (b->price.least_errors > 0)
+        strbuf_addf(out, "It reliably stops %g%% more errors.\n", 100 * b->price.least_errors);
+    if (b->price.least_slowdown > 0)
+        strbuf_addf(out, "It catches a release that is %g times as slow.\n",
+                    b->price.least_slowdown);
+    else if (!whatif_lacks_metric(&s->source.canary.spec, &s->metrics, true))
+        strbuf_adds(out, "It catches no slow release.\n");
+}
+
+/* Append the warnings that both the short and the wide output show. */
+static void add_warnings(struct strbuf *out, const struct subject *x)
+{
+    const struct history *h = x->setup->plan.model.history;
+    const char *slower = latency_bounds_cause(x->setup, x->b);
+
+    stale_add_lines(out, &x->entry->stale);
+    if (slower) {
+        strbuf_addf(out, "%s%s\n", x->b->fails_lately ? "No release would get through now. " : "",
+                    slower);
+    } else if (x->b->fails_lately) {
+        const uint32_t day = (uint32_t)(CALENDAR_DAY_MS / h->step_ms);
+        const struct history_sum sum = history_sum(h, h->count > day ? h->count - day : 0, day);
+
+        strbuf_addf(out,
+                    "No release would get through now. In the last day, the running version had "
+                    "%.1f requests a second and %.2f%% errors.\n",
+                    mean_rps(h, &sum), 100 * mean_errors(&sum));
+    }
+    if (rare_periods_exist(&x->safe->left_out)) {
+        advice_add_left_out(out, x->safe);
+        strbuf_addc(out, '\n');
+    }
+    if (x->safe->rejected)
+        strbuf_addf(out, "%s\n", x->safe->rejected);
+    if (x->setup->metrics.is_blind)
+        strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
+    if (x->setup->was_rollout)
+        strbuf_adds(out,
+                    "These figures describe the Canary, not the Argo Rollout, which counts "
+                    "failed checks differently. `coalmine check --argo` checks the Rollout.\n");
+}
+
+static void add_remarks(struct strbuf *out, const struct subject *x)
+{
+    const struct advice *shown = shown_advice(x);
+
+    for (const struct whatif_note *n = x->setup->plan.notes; n; n = n->next)
+        if (n->is_flaw || n->is_simplified) {
+            whatif_say_note(out, n);
+            strbuf_addc(out, '\n');
+        }
+    add_warnings(out, x);
+    if (!advice_is_given(shown))
+        return;
+    advice_add_price(out, x->b, shown);
+    advice_add_losses(out, x->budget, shown);
+    if (budget_excess(x->budget, &shown->figures) > 0)
+        strbuf_adds(out, " It is then still over the budget.");
+    if (shown != x->safe && x->safe->load_rps > 0) {
+        strbuf_adds(out, " The quicker way is ");
+        advice_add_changes(out, x->safe);
+        strbuf_addc(out, '.');
+    }
+    strbuf_addc(out, '\n');
+    add_annotations(out, shown);
+}
+
+static void add_notes(struct strbuf *out, const struct whatif_note *notes)
+{
+    for (const struct whatif_note *n = notes; n; n = n->next) {
+        whatif_say_note(out, n);
+        strbuf_addc(out, '\n');
+    }
+}
+
+/* ---- JSON ---- */
+
+static void add_text(struct strbuf *out, const char *name, const char *text)
+{
+    strbuf_addf(out, "%s\"%s\":", out->len > 0 ? "," : "", name);
+    if (text)
+        strbuf_add_json(out, text, strlen(text));
+    else
+        strbuf_adds(out, "null");
+}
+
+static void add_number(struct strbuf *out, const char *before, const char *name, double value)
+{
+    strbuf_addf(out, "%s\"%s\":", before, name);
+    whatif_add_number(out, value);
+}
+
+static void add_history_json(struct strbuf *out, const struct history *h)
+{
+    struct history_sum sum = history_sum(h, 0, h->count);
+    char from[KUBE_TIME_MAX], until[KUBE_TIME_MAX];
+
+    kube_time_format(from, h->start_ms);
+    kube_time_format(until, h->start_ms + h->count * h->step_ms);
+    strbuf_addf(out,
+                ",\"history\":{\"from\":\"%s\",\"until\":\"%s\",\"requests\":%llu,\"failed\":%llu,"
+                "\"secondsWithData\":%lld,\"secondsWithoutData\":%lld",
+                from, until, (unsigned long long)sum.requests, (unsigned long long)sum.failed,
+                (long long)backtest_data_ms(h) / 1000, (long long)(sum.gaps * h->step_ms / 1000));
+    add_number(out, ",", "scrapeSeconds",
+               h->scrape_ms > 0 ? (double)h->scrape_ms / 1000 : (double)NAN);
+    strbuf_addc(out, '}');
+}
+
+static void add_backtest_json(struct strbuf *out, const struct backtest *b)
+{
+    add_number(out, ",\"falseRollbacks\":{", "p", b->figures.false_rollbacks);
+    add_number(out, ",", "low", b->low);
+    add_number(out, ",", "high", b->high);
+    strbuf_addf(out, ",\"atNight\":%s,\"byCause\":{", b->at_night ? "true" : "false");
+    for (int i = 0; i < FAILED_CAUSES; i++)
+        add_number(out, i ? "," : "", backtest_cause_name((enum whatif_cause)i), b->causes[i]);
+    strbuf_adds(out, "},\"byHour\":[");
+    for (int hour = 0; hour < 24; hour++)
+        strbuf_addf(out, "%s%u", hour ? "," : "", b->by_hour[hour]);
+    add_number(out, "]},", "caught", b->figures.caught);
+    advice_add_price_json(out, &b->price);
+    add_number(out, ",", "promotedSeconds", b->figures.duration_s);
+}
+
+static void add_verdict_json(struct strbuf *out, const struct subject *x)
+{
+    static const char *const fine[] = {[VERDICT_TOO_SHORT] = "null",
+                                       [VERDICT_FINE] = "true",
+                                       [VERDICT_STALE] = "null",
+                                       [VERDICT_OVER] = "false"};
+    const struct advice *safe = x->safe;
+
+    if (x->entry->has_past)
+        add_history_json(out, x->setup->plan.model.history);
+    strbuf_addf(out, ",\"fine\":%s,\"tooShort\":%s", fine[x->entry->verdict],
+                x->entry->verdict == VERDICT_TOO_SHORT ? "true" : "false");
+    add_backtest_json(out, x->b);
+    add_text(out, "flaw", x->entry->flaw);
+    strbuf_adds(out, ",\"advice\":");
+    advice_add_json(out, safe);
+    add_number(out, ",", "advisedLoadRps", safe->load_rps > 0 ? safe->load_rps : (double)NAN);
+    strbuf_adds(out, ",\"bolderAdvice\":");
+    advice_add_json(out, x->bold);
+    advice_add_left_out_json(out, safe);
+}
+
+/* ---- all of it ---- */
+
+static void describe_figures(struct strbuf *texts, const struct subject *x)
+{
+    struct strbuf *details = &texts[RESULT_DETAILS];
+
+    add_stops(&texts[RESULT_STOPS], x);
+    add_misses(&texts[RESULT_MISSES], x);
+    add_broken(&texts[RESULT_BROKEN], &x->b->price);
+    add_change(&texts[RESULT_CHANGE], x);
+    add_remarks(&texts[RESULT_REMARKS], x);
+    if (x->entry->has_past) {
+        backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
+        add_history(details, x->setup->plan.model.history, x->setup->is_typical);
+    }
+    if (x->entry->has_past && x->entry->canary.is_first)
+        gains_describe(texts, x->setup->plan.model.history, x->b);
+    if (x->entry->verdict == VERDICT_TOO_SHORT)
+        strbuf_adds(details, "That is too little data. A verdict needs a whole day.\n");
+    add_sentences(details, x);
+    add_warnings(details, x);
+    add_advice(details, x, x->safe);
+    add_advice(details, x, x->bold);
+    add_verdict_json(&texts[RESULT_JSON], x);
+}
+
+static bool needs_refit(const struct audit_entry *e)
+{
+    return !e->canary.is_first && (e->verdict == VERDICT_OVER || e->stale.init_helps);
+}
+
+bool audit_describe(const struct audit *a, const struct audit_entry *e,
+                    const struct whatif_setup *s, const struct backtest *b,
+                    const struct advice *safe, const struct advice *bold)
+{
+    const struct subject x = {e, s, &a->budget, b, safe, bold};
+    struct audit_result r = {.number = e->number, .verdict = e->verdict};
+    struct strbuf texts[RESULT_TEXTS] = {STRBUF_INIT}, *json = &texts[RESULT_JSON];
+    bool ok = true;
+
+    strbuf_adds(&texts[RESULT_NAME], e->name);
+    strbuf_adds(&texts[RESULT_LABEL], e->name);
+    if (e->canary.has_namesake)
+        strbuf_addf(&texts[RESULT_LABEL], " (%s)", e->canary.doc->file);
+    add_text(json, "canary", e->name);
+    add_text(json, "file", e->canary.doc->file);
+    add_text(json, "whyNot", e->canary.why_not.text);
+    strbuf_adds(json, e->canary.is_first ? ",\"firstCanary\":true" : "");
+    strbuf_adds(json, s->was_rollout ? ",\"fromRollout\":true" : "");
+    if (e->canary.is_first && b)
+        strbuf_adds(&texts[RESULT_DETAILS],
+                    "It has no Canary. This is the one that `coalmine init` would write.\n");
+    if (b) {
+        /* A mistake comes before any figure. */
+        r.excess = budget_excess(&a->budget, &b->figures) +
+                   (whatif_metric_flaw(&s->metrics, false) ? 2 : 0);
+        r.false_rollbacks = b->figures.false_rollbacks;
+        describe_figures(texts, &x);
+    } else {
+        const char *code = obstacle_code(e->canary.why_not.obstacle);
+
+        add_text(json, "whyNotCode", code);
+        strbuf_adds(&texts[RESULT_LACK], e->canary.is_first ? code : "");
+        strbuf_addf(&texts[RESULT_STOPS], "%s%s", e->canary.why_not.text, audit_namespace_hint(e));
+        strbuf_addf(&texts[RESULT_DETAILS], "No figures: %s%s.\n", e->canary.why_not.text,
+                    audit_namespace_hint(e));
+        stale_add_lines(&texts[RESULT_REMARKS], &e->stale);
+        stale_add_lines(&texts[RESULT_DETAILS], &e->stale);
+    }
+    stale_add_json(json, &e->stale);
+    strbuf_addf(json, ",\"refit\":%s", needs_refit(e) ? "true" : "false");
+    add_notes(&texts[RESULT_DETAILS], s->plan.notes);
+    whatif_write_notes_json(json, s->plan.notes);
+    for (int i = 0; i < RESULT_TEXTS; i++) {
+        r.texts[i] = strbuf_str(&texts[i]);
+        ok = ok && !texts[i].failed;
+    }
+    if (ok)
+        spool_add_result(a->spool, &r);
+    for (int i = 0; i < RESULT_TEXTS; i++)
+        strbuf_release(&texts[i]);
+    return ok;
+}
