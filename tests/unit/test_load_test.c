@@ -1,7 +1,7 @@
 /* The rates of load generators, read from their commands. */
 #include <check.h>
 
-#include "tools/scenario/load_test.h"
+#include "tools/loadtest/load_test.h"
 #include "tests/support/suite.h"
 
 static const struct {

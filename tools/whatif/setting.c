@@ -3,7 +3,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
-#include "tools/scenario/load_test.h"
+#include "tools/loadtest/load_test.h"
 #include "tools/whatif/files.h"
 
 /* May a value at this path change what a query measures, or whether it works? */

@@ -7,7 +7,7 @@
 #include "tools/check/script_status.h"
 #include "adapters/manifest/targets.h"
 #include "adapters/metrics/builtin.h"
-#include "tools/scenario/load_test.h"
+#include "tools/loadtest/load_test.h"
 
 struct call {
     const struct node *url, *name, *cmd, *script; /* cmd: of the load tester, script: of k6 */

@@ -1,4 +1,4 @@
-/* tools/scenario/called_hosts.h — which Services the address or the command of a webhook calls. */
+/* tools/loadtest/called_hosts.h — which Services the address or the command of a webhook calls. */
 #ifndef COALMINE_SCENARIO_CALLED_HOSTS_H
 #define COALMINE_SCENARIO_CALLED_HOSTS_H
 

@@ -1,11 +1,11 @@
 /*
- * tools/scenario/load_test.h — how much load the webhooks of a Canary make, by their commands, and
+ * tools/loadtest/load_test.h — how much load the webhooks of a Canary make, by their commands, and
  * whether it reaches the new version. Every verb and the page ask here.
  */
 #ifndef COALMINE_SCENARIO_LOAD_TEST_H
 #define COALMINE_SCENARIO_LOAD_TEST_H
 
-#include "tools/scenario/called_hosts.h"
+#include "tools/loadtest/called_hosts.h"
 
 #define LOAD_ASSUMED_RPS 100 /* where an answer needs a load whose rate is not known */
 

@@ -1,4 +1,4 @@
-#include "tools/scenario/called_hosts.h"
+#include "tools/loadtest/called_hosts.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "tools/scenario/load_test.h"
+#include "tools/loadtest/load_test.h"
 
 #include <stdio.h>
 #include <string.h>
