@@ -5,7 +5,7 @@
 #include "adapters/manifest/canary.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/metrics/query_side.h"
-#include "tools/init/refit.h"
+#include "tools/init/canary_json.h"
 
 #define BLANKS " \t\r\n"
 
@@ -88,7 +88,7 @@ void former_read(struct app *app)
     diags_release(reader.diags);
     if (builtin_named_series(&canary.spec))
         app->former_counter = builtin_named_series(&canary.spec)->counter;
-    if (!app->filters && refit_has_queries(app->former))
+    if (!app->filters && canary_json_has_queries(app->former))
         read_query(app);
     for (struct series_filter **f = &app->filters; *f;)
         if (is_replaced(app, *f)) {

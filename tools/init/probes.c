@@ -398,3 +398,9 @@ struct probe_filter probe_filter_of(const struct search *s, const char *name, co
     find_missed_probes(app, &paths, label, name, series, &filter);
     return filter;
 }
+
+enum proxy app_linkerd_series(const struct app *app)
+{
+    return containers_root_probe(app->all->arena, app->deployment->root) ? PROXY_LINKERD_ROOT
+                                                                         : PROXY_LINKERD;
+}

@@ -14,10 +14,9 @@
 
 #include "adapters/base/strbuf.h"
 #include "engine/units.h"
+#include "tools/init/slots.h"
 
 #define RECURRENCE_SLOT_MS ((ms_t)300000)
-
-enum { SLOTS_AN_HOUR = 12, SLOTS_A_DAY = 24 * SLOTS_AN_HOUR };
 
 /* One figure for each slot, the newest last. A negative figure means that the slot has no data. */
 struct slot_series {

@@ -33,7 +33,8 @@ void refit_copy_without_outdated(const struct refit *r, const char *old, const c
         line = or_abort(arena_strndup(arena, edited, len));
         if (strstr(line, "# milliseconds; usually ") && !strstr(old, line))
             cut(line, "; usually ", "");
-        if (json_count(refit_metrics(r->old)) == 0 && json_count(refit_metrics(r->canary)) > 0)
+        if (json_count(canary_json_metrics(r->old)) == 0 &&
+            json_count(canary_json_metrics(r->canary)) > 0)
             cut(line, "  " NO_METRIC_COMMENT, "");
         if (is_fitted && strstr(line, "# A check waits") && !strstr(line, disaster))
             cut(line, " `disaster` rolls back at once if ", "% of them fail.");
