@@ -3,7 +3,7 @@
 
 #include "tests/fuzz/prometheus_of_bytes.h"
 #include "tools/init/app.h"
-#include "tools/init/objects.h"
+#include "tools/init/objects/objects.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "tools/audit/fetch/fetch.h"
-#include "tools/init/prometheus.h"
+#include "tools/init/series/prometheus.h"
 #include "adapters/metrics/matrix.h"
 #include "tests/support/suite.h"
 

@@ -10,7 +10,7 @@
 #include "sim/rng.h"
 #include "tests/support/prometheus.h"
 #include "tests/support/suite.h"
-#include "tools/init/prometheus.h"
+#include "tools/init/series/prometheus.h"
 
 enum { QUERIES = 600, SCRAPE_S = 16, SCRAPES = 60, STREAMS = 6 };
 

@@ -2,7 +2,7 @@
 #include <check.h>
 
 #include "tests/support/suite.h"
-#include "tools/init/recurrence.h"
+#include "tools/init/measure/recurrence.h"
 
 enum { HOUR = SLOTS_AN_HOUR, DAY = SLOTS_A_DAY, SLOTS_MAX = 30 * DAY };
 

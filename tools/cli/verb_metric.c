@@ -20,9 +20,9 @@
 #include "tools/client/metric_ask.h"
 #include "tools/client/status_words.h"
 #include "tools/files/named_canary.h"
-#include "tools/init/prometheus.h"
-#include "tools/init/store_warnings.h"
-#include "tools/init/unseen.h"
+#include "tools/init/series/prometheus.h"
+#include "tools/init/series/store_warnings.h"
+#include "tools/init/series/unseen.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 

@@ -3,7 +3,7 @@
 #define COALMINE_AUDIT_ADVICE_H
 
 #include "tools/audit/history/kept_incidents.h"
-#include "tools/init/recurrence.h"
+#include "tools/init/measure/recurrence.h"
 
 #define ADVICE_CHANGES_MAX 4
 

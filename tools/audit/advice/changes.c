@@ -6,8 +6,8 @@
 #include "engine/duration.h"
 #include "engine/pace.h"
 #include "tools/audit/history/latency_bounds.h"
-#include "tools/init/means.h"
-#include "tools/init/tail.h"
+#include "tools/init/measure/means.h"
+#include "tools/init/measure/tail.h"
 
 #define THRESHOLD_MAX 10 /* CM205 */
 #define WINDOW_MAX_MS 600000

@@ -10,7 +10,7 @@
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "tools/audit/advice/advice.h"
-#include "tools/init/objects.h"
+#include "tools/init/objects/objects.h"
 
 #define HOUR_MS ((ms_t)3600000)
 

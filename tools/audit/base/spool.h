@@ -9,7 +9,7 @@
 
 #include "adapters/base/resource.h"
 #include "tools/files/manifests.h"
-#include "tools/init/obstacle.h"
+#include "tools/init/series/obstacle.h"
 
 struct spool;
 

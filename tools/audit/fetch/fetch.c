@@ -12,9 +12,9 @@
 #include "engine/num.h"
 #include "tools/audit/fetch/means.h"
 #include "tools/audit/selectors/older_selectors.h"
-#include "tools/init/clusters.h"
-#include "tools/init/prometheus.h"
-#include "tools/init/renamed_namespace.h"
+#include "tools/init/series/clusters.h"
+#include "tools/init/series/prometheus.h"
+#include "tools/init/series/renamed_namespace.h"
 
 #define RECENT_PROBES 2      /* tell today's scrape interval */
 #define QUIET_SLOTS 30       /* with under one request each, a gap behind them is no outage ... */

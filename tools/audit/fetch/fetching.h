@@ -3,7 +3,7 @@
 #define COALMINE_AUDIT_FETCHING_H
 
 #include "tools/audit/fetch/fetch.h"
-#include "tools/init/double_scrapes.h"
+#include "tools/init/series/double_scrapes.h"
 
 #define MINUTE_MS 60000
 #define PROBE_MS 600000 /* samples are counted over so long a time, to find the scrape interval */

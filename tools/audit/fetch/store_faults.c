@@ -4,7 +4,7 @@
 #include <errno.h>
 
 #include "adapters/base/json_build.h"
-#include "tools/init/clusters.h"
+#include "tools/init/series/clusters.h"
 
 #define DAY_MS 86400000
 enum { SCRAPE_PROBES = 12 };

@@ -32,7 +32,7 @@
 #include "adapters/metrics/statuses.h"
 #include "engine/num.h"
 #include "tools/audit/fetch/fetching.h"
-#include "tools/init/clusters.h"
+#include "tools/init/series/clusters.h"
 
 static const char *const status_labels[] = {"code",
                                             "status",

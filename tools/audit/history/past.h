@@ -12,7 +12,7 @@
 #include "tools/audit/incident/incident_time.h"
 #include "tools/client/cluster_prometheus.h"
 #include "tools/client/metric_ask.h"
-#include "tools/init/obstacle.h"
+#include "tools/init/series/obstacle.h"
 #include "adapters/store/store.h"
 
 #define PAST_FILE "history.db"

@@ -2,7 +2,7 @@
 #ifndef COALMINE_AUDIT_USUAL_PAST_H
 #define COALMINE_AUDIT_USUAL_PAST_H
 
-#include "tools/init/recurrence.h"
+#include "tools/init/measure/recurrence.h"
 #include "tools/whatif/args.h"
 
 /*

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
-#include "tools/init/routes.h"
+#include "tools/init/objects/routes.h"
 
 static void add_object(void *objects, const char *file, struct file_home home, const char *json)
 {

@@ -1,0 +1,427 @@
+/* What the chosen analysis stops, what it cannot see, and how long it takes. */
+#include "adapters/base/json_build.h"
+#include "adapters/base/shell_word.h"
+#include "engine/duration.h"
+#include "tools/init/policy/forecast.h"
+
+#define NIGHT_MS (8 * HOUR_MS)
+#define INDENT "              "
+
+const char *summary_label(const struct app *app, const char *label)
+{
+    return or_abort(arena_printf(app->all->arena, "  %c%-11s",
+                                 app->former ? *label : *label - 'a' + 'A', label + 1));
+}
+
+/* ---- what it stops ---- */
+
+static void add_bounds(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+    const struct analysis *a = &app->analysis;
+    const bool is_built_in = j->metrics == METRICS_BUILT_IN;
+    const char *comma = "";
+
+    strbuf_adds(out, "  Requires    ");
+    if (!is_built_in || app_has_built_in_success_rate(app)) {
+        strbuf_addf(out, "%d%% successes", a->success_min);
+        comma = ", ";
+    }
+    if (j->duration_max_ms > 0 && (is_built_in || j->requests.is_mean))
+        strbuf_addf(out, "%s%s under %.0fms", comma, is_built_in ? "latency" : "mean",
+                    j->duration_max_ms);
+    else if (j->duration_max_ms > 0)
+        strbuf_addf(out, "%sp%d under %.0fms", comma, requests_percentile(&j->requests),
+                    j->duration_max_ms);
+    if (a->mean_max_ms > 0)
+        strbuf_addf(out, ", mean under %.0fms", a->mean_max_ms);
+    if (a->refused_max > 0)
+        strbuf_addf(out, ", under %d%% 4xx", a->refused_max);
+    strbuf_addc(out, '\n');
+}
+
+static int decimals(double rps)
+{
+    return rps < 10 ? 2 : 0;
+}
+
+static void add_traffic(const struct judging *j, struct strbuf *out)
+{
+    const struct traffic *t = &j->traffic;
+    const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
+
+    if (t->is_known) {
+        strbuf_addf(out, "%.*f requests a second", decimals(usual), usual);
+        if (t->has_nights)
+            strbuf_addf(out, " by day, %.*f at night", decimals(night), night);
+        strbuf_adds(out, t->has_days ? "; " : " today; ");
+    }
+    strbuf_addf(out, "%.2f%% succeeded", j->success);
+}
+
+static void add_probes(const struct traffic *t, struct strbuf *out)
+{
+    if (t->probes > 0)
+        strbuf_addf(out, "              %.*f more a second may be probes and scrapes; the metrics count them\n",
+                    decimals(t->probes), t->probes);
+}
+
+/*
+ * Return the smallest whole percentage of added errors that is rolled back in at least 95% of
+ * releases at `rps` requests a second, or 0 if there is none.
+ */
+static int least_caught(const struct app *app, double rps)
+{
+    const double users = forecast_users(app, &app->analysis, rps);
+
+    for (int percent = 1; percent <= 100; percent++) {
+        const struct version v = {.errors = forecast_errors(app, users * percent / 100)};
+
+        if (forecast_risk(app, &app->analysis, v).least >= CAUGHT_LEAST)
+            return percent;
+    }
+    return 0;
+}
+
+/*
+ * Append a line if probes may hide errors in quiet hours. Probes go on at night, and count towards
+ * a verdict. `by_day` is the smallest percentage of errors that the checks stop by day.
+ */
+static void add_verdict_at_night(const struct app *app, int by_day, struct strbuf *out)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const int caught = t->probes > 0 && t->has_days ? least_caught(app, t->night) : by_day;
+
+    if (caught == 0)
+        strbuf_adds(out, "              in quiet hours, probes alone may promote any version\n");
+    else if (caught > by_day + 1)
+        strbuf_addf(out, "              in quiet hours, probes may hide errors below %d%%\n",
+                    caught);
+}
+
+static void add_verdict(const struct app *app, struct strbuf *out)
+{
+    const struct analysis *a = &app->analysis;
+    const double stopped = forecast_error_risk(app, a, 0).most + a->stopped_by_latency;
+    const struct traffic *t = &app->judging.traffic;
+    const int caught = traffic_may_lack_users(t) ? 0 : least_caught(app, t->usual);
+
+    if (caught == 0) {
+        strbuf_addf(out,
+                    "  Verdict     after %d request%s, which may all be probes; any version may "
+                    "get through\n",
+                    a->gather, a->gather == 1 ? "" : "s");
+        blind_spots_add_conditions(app, INDENT, out);
+        return;
+    }
+    strbuf_addf(out, "  Stops       95%% of the versions with %d%% errors", caught);
+    if (a->slowdown > 0)
+        strbuf_addf(out, " or %d times the latency", a->slowdown);
+    strbuf_addc(out, '\n');
+    if (app->judging.gaps.needs_names) /* as in Google's store */
+        strbuf_adds(out, INDENT "fewer if the store lacks the first sample of a series "
+                                "(docs/reference/series.md)\n");
+    blind_spots_add_conditions(app, INDENT, out);
+    if (caught > (int)(100 * CATCH_ERRORS + 0.5))
+        strbuf_addf(out,
+                    "              errors below %d%% may get through; a load test would help\n",
+                    caught);
+    add_verdict_at_night(app, caught, out);
+    if (stopped > STOPPED_MOST)
+        strbuf_addf(out,
+                    "              up to %.0f%% of the good versions may be stopped; `coalmine "
+                    "audit` says why\n",
+                    stopped < 1 ? 100 * stopped : 100);
+}
+
+/*
+ * Append the summary's lines on which errors the checks stop, and on flaws of the request counter.
+ * Append only the flaws if they make verdicts unreliable, or if the checks do not wait for a number
+ * of requests.
+ */
+static void add_errors(const struct app *app, struct strbuf *out)
+{
+    const char *against = blind_spots_against_promise(app);
+
+    if (against) {
+        strbuf_addf(out, "%s%s\n", summary_label(app, "verdict"), against);
+        blind_spots_add_conditions(app, INDENT, out);
+    } else if (app->analysis.gather > 0 && !app->former) {
+        add_verdict(app, out);
+    } else {
+        blind_spots_add_conditions(app, summary_label(app, "verdict"), out);
+    }
+}
+
+static void add_way_to_buckets(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+    const char *name = j->requests.duration;
+
+    if (j->requests.proxy && !j->buckets_end_early)
+        return;
+    strbuf_addf(out, "%sa mean hides a few slow requests; for a percentile, ",
+                summary_label(app, "latency"));
+    if (j->buckets_end_early)
+        strbuf_addf(out, "give %s higher buckets\n", name);
+    else if (text_is(name, "http_server_requests_seconds"))
+        strbuf_adds(out, "set Spring Boot's\n              management.metrics.distribution."
+                         "percentiles-histogram.http.server.requests=true\n");
+    else
+        strbuf_addf(out, "export %s as a histogram with the label `le`\n", name);
+}
+
+static void add_latency(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+
+    if (j->why_no_duration)
+        strbuf_addf(out, "%snot checked: %s\n", summary_label(app, "latency"), j->why_no_duration);
+    if (j->duration_max_ms > 0 && app->analysis.slowdown == 0)
+        strbuf_addf(out, "%sa version that is many times as slow may get through\n",
+                    summary_label(app, "latency"));
+    if (j->duration_max_ms > 0 && j->requests.is_mean)
+        add_way_to_buckets(app, out);
+}
+
+static bool speaks_grpc(const struct app *app)
+{
+    const char *counter = app->judging.requests.counter;
+
+    return app->grpc || (counter && (strstr(counter, "rpc_") || strstr(counter, "rpc.")));
+}
+
+static void add_refusals(const struct app *app, struct strbuf *out)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const double percent = 100 * traffic_ordinary_refusals(t);
+    const char *when = t->has_days ? "on its worst ordinary day" : "today";
+
+    strbuf_adds(out, "  4xx         ");
+    if (speaks_grpc(app))
+        strbuf_adds(out, "not checked for gRPC: statuses such as Unauthenticated and NotFound count "
+                         "as successes\n");
+    else if (percent < 0)
+        strbuf_adds(out, "not checked: the series do not show their share\n");
+    else if (app->analysis.gather == 0)
+        strbuf_adds(out, "not checked: the checks do not wait for real traffic\n");
+    else
+        strbuf_addf(out,
+                    "not checked: no bound is safely above the %.0f%% that the service had %s\n",
+                    percent, when);
+}
+
+static void add_length(struct strbuf *out, ms_t ms)
+{
+    const ms_t hours = (ms + HOUR_MS / 2) / HOUR_MS;
+
+    if (hours >= 48)
+        strbuf_addf(out, "%d days", (int)((hours + 12) / 24));
+    else
+        strbuf_adds(out, duration_text(hours >= 2 ? hours * HOUR_MS : ms).text);
+}
+
+static bool is_history_cut(const struct search_gaps *gaps)
+{
+    return gaps->range_refusal && (gaps->history_ms == 0 || gaps->history_ms >= gaps->range_max_ms);
+}
+
+/*
+ * Return the length of the history behind the bounds, or 0 if it is a week or unknown. A service
+ * may have been idle when the week began, so half a day less is still a week.
+ */
+static ms_t short_history_ms(const struct search_gaps *gaps)
+{
+    const ms_t ms = is_history_cut(gaps) ? gaps->range_max_ms : gaps->history_ms;
+
+    return ms >= WEEK_SLOTS * RECURRENCE_SLOT_MS - 12 * HOUR_MS ? 0 : ms;
+}
+
+/* Append `before`, the length of a short history, and its cause or cure, and end the line. */
+static void add_short_history(const struct search_gaps *gaps, const char *before,
+                              struct strbuf *out)
+{
+    strbuf_adds(out, before);
+    add_length(out, short_history_ms(gaps));
+    if (is_history_cut(gaps))
+        strbuf_addf(out, ", because Prometheus refused a longer query:\n              %s\n",
+                    gaps->range_refusal);
+    else
+        strbuf_adds(out, "; refit after a week\n");
+}
+
+static void add_rare_periods(const struct app *app, struct strbuf *out)
+{
+    const struct rare_periods rare = {prometheus_last(app->wishes->prometheus, 1, 0).end_ms,
+                                      WEEK_SLOTS, app->judging.gaps.is_rare};
+
+    if (!rare_periods_exist(&rare))
+        return;
+    strbuf_addf(out, "%sthe bounds do not allow for bad periods that do not recur:\n" INDENT,
+                summary_label(app, "left out"));
+    rare_periods_add_text(out, &rare, "\n              ");
+    strbuf_addc(out, '\n');
+    if (rare.is_rare[WEEK_SLOTS - 1])
+        strbuf_adds(out, "              one is not over\n");
+}
+
+static void add_blind_spots(const struct app *app, struct strbuf *out)
+{
+    const struct analysis *a = &app->analysis;
+    const double most = 100 * forecast_users(app, a, app->judging.traffic.usual);
+
+    strbuf_adds(out, app->former ? "  cannot see  " : "  Misses      ");
+    if (app->judging.blind_spots.misses_grpc)
+        strbuf_adds(out, "failed calls, ");
+    else if (speaks_grpc(app))
+        strbuf_adds(out, "rejected calls, ");
+    else if (app_speaks_http(app) && (a->refused_max == 0 || most <= a->refused_max))
+        strbuf_adds(out, "4xx, ");
+    if (app->judging.tried && !app->judging.requests.proxy)
+        strbuf_adds(out, "uncounted panics, ");
+    strbuf_adds(out, app->former ? "requests that hang, wrong content, slow leaks, a rarely used "
+                                   "route, full load, harm to other services\n"
+                                 : "hangs, wrong content, slow leaks, rare routes\n");
+}
+
+/* ---- how long it takes ---- */
+
+static void add_duration(const struct app *app, struct strbuf *out)
+{
+    const struct analysis *a = &app->analysis;
+    const struct traffic *t = &app->judging.traffic;
+    const ms_t usual_ms = forecast_release_ms(app, a, t->usual);
+    const ms_t cold_ms = forecast_warm_ups(app, a) * forecast_warm_up_ms(app, a);
+
+    strbuf_adds(out, "  A release   ");
+    if (a->gather == 0 && app->judging.metrics != METRICS_NONE)
+        strbuf_addf(out, "takes %s with enough requests", duration_text(usual_ms).text);
+    else if (a->gather > 0 && t->usual <= 0)
+        strbuf_adds(out, "waits for requests");
+    else if (t->has_nights)
+        strbuf_addf(out, "takes %s by day", duration_text(usual_ms).text);
+    else
+        strbuf_addf(out, "usually takes %s", duration_text(usual_ms).text);
+    if (cold_ms > 0)
+        strbuf_addf(out, "; with cold pods up to %s longer", duration_text(cold_ms).text);
+    strbuf_addf(out, "; at most %s\n", duration_text(forecast_longest_ms(app, a)).text);
+}
+
+static void add_takes(const struct app *app, double rps, struct strbuf *out)
+{
+    const ms_t ms = forecast_release_ms(app, &app->analysis, rps);
+
+    strbuf_addf(out, "a release takes about %s\n",
+                duration_text(ms < 2 * HOUR_MS ? ms : (ms + HOUR_MS / 2) / HOUR_MS * HOUR_MS).text);
+}
+
+static bool is_slow_in_quiet_hours(const struct app *app)
+{
+    const struct traffic *t = &app->judging.traffic;
+    const double rps = t->has_weekend && t->weekend < t->night ? t->weekend : t->night;
+
+    return t->has_nights && forecast_release_ms(app, &app->analysis, rps) >
+                                forecast_release_ms(app, &app->analysis, t->usual) + HOUR_MS / 2;
+}
+
+static void add_quiet_hours(const struct app *app, struct strbuf *out)
+{
+    const struct analysis *a = &app->analysis;
+    const struct traffic *t = &app->judging.traffic;
+
+    strbuf_adds(out, "  At night    ");
+    if (forecast_release_ms(app, a, t->night) > NIGHT_MS)
+        strbuf_adds(out,
+                    "a release waits for requests at its first step, and ends in the morning\n");
+    else
+        add_takes(app, t->night, out);
+    strbuf_adds(out, "  Weekend     ");
+    if (!t->has_weekend)
+        strbuf_adds(out, "not known: Prometheus has no whole weekend of this service\n");
+    else if (forecast_wait_ms(app, a, t->weekend) > a->max_wait_ms)
+        strbuf_adds(out, "too few requests come for a verdict\n");
+    else
+        add_takes(app, t->weekend, out);
+}
+
+static void add_waiting(const struct app *app, struct strbuf *out)
+{
+    strbuf_addf(
+        out,
+        "  Waiting     after %s with too few requests, a release is rolled back, and tried once "
+        "more when traffic returns; `coalmine promote %s%s%s` skips every check\n",
+        duration_text(app->analysis.max_wait_ms).text, app->ns ? shell_word(app->ns).text : "",
+        app->ns ? "/" : "",
+        shell_word(app->former ? app->former->name : app->deployment->name).text);
+}
+
+void analysis_add_durations(const struct app *app, struct strbuf *out)
+{
+    add_duration(app, out);
+    if (app->analysis.gather > 0 && is_slow_in_quiet_hours(app)) {
+        add_quiet_hours(app, out);
+        add_waiting(app, out);
+    }
+}
+
+/* ---- the rows in their order ---- */
+
+static void add_verdicts(const struct app *app, struct strbuf *out)
+{
+    add_errors(app, out);
+    add_latency(app, out);
+    if (app->port && (app->analysis.refused_max == 0 || speaks_grpc(app)))
+        add_refusals(app, out);
+}
+
+static void add_basis(const struct judging *j, struct strbuf *out)
+{
+    const bool knows_traffic = !blind_spots_miscount(&j->blind_spots);
+
+    strbuf_addf(out, "  Based on    %s of %s", j->requests.counter, j->requests.counted_by);
+    if (knows_traffic) {
+        strbuf_adds(out, ": ");
+        add_traffic(j, out);
+    }
+    if (short_history_ms(&j->gaps) > 0)
+        add_short_history(&j->gaps, "; only the last ", out);
+    else
+        strbuf_addc(out, '\n');
+    if (knows_traffic)
+        add_probes(&j->traffic, out);
+}
+
+void analysis_add_first_summary(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+
+    add_bounds(app, out);
+    if (j->tried)
+        add_verdicts(app, out);
+    add_blind_spots(app, out);
+    if (j->tried) {
+        add_basis(j, out);
+        add_rare_periods(app, out);
+    } else {
+        strbuf_addf(out, "  Based on    %s, not tried\n",
+                    j->metrics == METRICS_BUILT_IN ? "the provider's built-in metrics"
+                                                   : "the success rate of the mesh or gateway");
+    }
+}
+
+void analysis_add_refit_summary(const struct app *app, struct strbuf *out)
+{
+    const struct judging *j = &app->judging;
+
+    if (!blind_spots_miscount(&j->blind_spots)) {
+        strbuf_adds(out, "  traffic     ");
+        add_traffic(j, out);
+        strbuf_addc(out, '\n');
+        add_probes(&j->traffic, out);
+    }
+    add_verdicts(app, out);
+    if (short_history_ms(&j->gaps) > 0)
+        add_short_history(&j->gaps, "  history     the bounds come from the last ", out);
+    add_rare_periods(app, out);
+    add_blind_spots(app, out);
+}

@@ -1,0 +1,13 @@
+/* tools/init/measure/breaches.h — does the running version break a bound of its new Canary right now? */
+#ifndef COALMINE_INIT_BREACHES_H
+#define COALMINE_INIT_BREACHES_H
+
+#include "tools/init/app.h"
+
+/*
+ * Ask Prometheus whether the running version breaks a chosen bound, and whether an outage has
+ * loosened one. Sets judging.breach and .outage. Returns 0, or -EIO with *reterr.
+ */
+int breaches_ask(struct app *app, const char **reterr);
+
+#endif

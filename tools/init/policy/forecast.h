@@ -1,0 +1,94 @@
+/* tools/init/policy/forecast.h — how long an analysis takes, and how often it stops a release. */
+#ifndef COALMINE_INIT_FORECAST_H
+#define COALMINE_INIT_FORECAST_H
+
+#include "tools/init/app.h"
+
+#define MINUTE_MS ((ms_t)60000)
+#define HOUR_MS (60 * MINUTE_MS)
+#define DEADLINE_MS (10 * MINUTE_MS) /* the default of progressDeadlineSeconds */
+
+#define WARM_UP_MS MINUTE_MS
+
+/* The default budget of `audit`, and the slowdown that should be stopped as often as its errors. */
+#define STOPPED_MOST 0.02
+#define CATCH_ERRORS 0.05
+#define CAUGHT_LEAST 0.95
+#define CATCH_SLOWDOWN 3
+
+bool app_has_steps(const struct app *app);
+/* The progress deadline of the new Canary. */
+ms_t forecast_deadline_ms(const struct app *app);
+
+/*
+ * forecast_wait_ms() estimates the wait for the first verdict, and forecast_release_ms() the length
+ * of a healthy release. The service gets `rps` requests a second.
+ */
+ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
+ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps);
+/*
+ * Estimate the length of a healthy release without the waits for slow pods, which no analysis can
+ * shorten.
+ */
+ms_t forecast_ticks_ms(const struct app *app, const struct analysis *a, double rps);
+/* Count the checks of one warm-up, in which high latency is no failure. 0 = no warm-up. */
+int forecast_warm_up_checks(const struct app *app, const struct analysis *a);
+/* How often a release warms up: once, or at each step that starts new pods. */
+int forecast_warm_ups(const struct app *app, const struct analysis *a);
+/* The time that one warm-up can delay a step. */
+ms_t forecast_warm_up_ms(const struct app *app, const struct analysis *a);
+/*
+ * Estimate the longest time that a release can take. Each warm-up is used up, each verdict and both
+ * waits for pods end just before their limits, and two checks fail.
+ */
+ms_t forecast_longest_ms(const struct app *app, const struct analysis *a);
+
+/* The chance of a rollback, if each verdict fails with this chance. */
+double forecast_stopped(const struct app *app, const struct analysis *a, double fails);
+/*
+ * The chance of a rollback, if each verdict on latency fails with the chance `fails`, and the
+ * warm-up excuses the first failures.
+ */
+double forecast_stopped_after_warm_up(const struct app *app, const struct analysis *a,
+                                      double fails);
+/*
+ * Return the chance that at most `percent` percent of `requests` are bad, if each request is bad
+ * with the probability `bad`.
+ */
+double forecast_within(uint64_t requests, int percent, double bad);
+/* The share of a first verdict's requests that come from users. The others may be probes. */
+double forecast_users(const struct app *app, const struct analysis *a, double rps);
+/* Estimate the smallest number of requests that a verdict is based on. */
+uint64_t forecast_requests(const struct app *app, const struct analysis *a);
+
+/*
+ * A model of a version. `errors` is the share of its requests that fail, and `slow` the share that
+ * exceed the Canary's latency bound, which applies to `percentile`.
+ */
+struct version {
+    double errors, slow;
+    int percentile;
+    bool is_excused; /* by the warm-up; only for a version without errors */
+};
+/*
+ * Return the share of errors of a version that also fails `more_errors` of the requests that
+ * succeed today.
+ */
+double forecast_errors(const struct app *app, double more_errors);
+
+/*
+ * The lowest and highest chance that a version is rolled back. It is a range because a verdict has
+ * more requests by day than by night, and 199 requests allow no more errors than 100.
+ */
+struct risk {
+    double least, most;
+};
+struct risk forecast_risk(const struct app *app, const struct analysis *a, struct version v);
+/*
+ * Estimate the chance of a rollback for errors alone. `more_errors` is the share of real requests
+ * that the version fails in addition, at the usual traffic.
+ */
+struct risk forecast_error_risk(const struct app *app, const struct analysis *a,
+                                double more_errors);
+
+#endif
