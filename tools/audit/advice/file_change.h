@@ -1,4 +1,6 @@
-/* tools/audit/advice/file_change.h — advice as a change to the user's file, which keeps its comments.
+/*
+ * tools/audit/advice/file_change.h — advice as a change to the user's file, which keeps its
+ * comments.
  */
 #ifndef COALMINE_AUDIT_FILE_CHANGE_H
 #define COALMINE_AUDIT_FILE_CHANGE_H

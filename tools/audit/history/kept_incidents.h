@@ -1,4 +1,6 @@
-/* tools/audit/history/kept_incidents.h — the incidents of a history file, which advice must keep stopped.
+/*
+ * tools/audit/history/kept_incidents.h — the incidents of a history file, which advice must keep
+ * stopped.
  */
 #ifndef COALMINE_AUDIT_KEPT_INCIDENTS_H
 #define COALMINE_AUDIT_KEPT_INCIDENTS_H

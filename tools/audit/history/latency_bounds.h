@@ -1,4 +1,7 @@
-/* tools/audit/history/latency_bounds.h — a Canary's latency bounds, beside what its service does now. */
+/*
+ * tools/audit/history/latency_bounds.h — a Canary's latency bounds, beside what its service does
+ * now.
+ */
 #ifndef COALMINE_AUDIT_LATENCY_BOUNDS_H
 #define COALMINE_AUDIT_LATENCY_BOUNDS_H
 

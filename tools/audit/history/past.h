@@ -1,6 +1,6 @@
 /*
- * tools/audit/history/past.h — where a command gets the history of a Canary: from a server, from the
- * file that keeps what was fetched, or generated.
+ * tools/audit/history/past.h — where a command gets the history of a Canary: from a server, from
+ * the file that keeps what was fetched, or generated.
  */
 #ifndef COALMINE_AUDIT_PAST_H
 #define COALMINE_AUDIT_PAST_H

@@ -1,7 +1,7 @@
 /*
- * tools/audit/history/stale.h — has the service changed under its Canary? Releases are simulated only where
- * there is data, and the budget counts only errors. So the figures show neither a series that has
- * ended nor a latency bound that has become blind.
+ * tools/audit/history/stale.h — has the service changed under its Canary? Releases are simulated
+ * only where there is data, and the budget counts only errors. So the figures show neither a series
+ * that has ended nor a latency bound that has become blind.
  */
 #ifndef COALMINE_AUDIT_STALE_H
 #define COALMINE_AUDIT_STALE_H

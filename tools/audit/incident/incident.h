@@ -1,4 +1,7 @@
-/* tools/audit/incident/incident.h — would a Canary have stopped the release that caused an incident? */
+/*
+ * tools/audit/incident/incident.h — would a Canary have stopped the release that caused an
+ * incident?
+ */
 #ifndef COALMINE_AUDIT_INCIDENT_H
 #define COALMINE_AUDIT_INCIDENT_H
 

@@ -1,4 +1,7 @@
-/* tools/audit/incident/incident_period.h — where an incident lies in a history, and what the service did. */
+/*
+ * tools/audit/incident/incident_period.h — where an incident lies in a history, and what the
+ * service did.
+ */
 #ifndef COALMINE_AUDIT_INCIDENT_PERIOD_H
 #define COALMINE_AUDIT_INCIDENT_PERIOD_H
 

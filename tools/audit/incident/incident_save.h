@@ -1,4 +1,7 @@
-/* tools/audit/incident/incident_save.h — `audit --incident --save`: a replayed incident as two scenarios. */
+/*
+ * tools/audit/incident/incident_save.h — `audit --incident --save`: a replayed incident as two
+ * scenarios.
+ */
 #ifndef COALMINE_AUDIT_INCIDENT_SAVE_H
 #define COALMINE_AUDIT_INCIDENT_SAVE_H
 

@@ -1,4 +1,6 @@
-/* tools/audit/incident/incident_time.h — the value of --incident, FROM[..TO], as people type times. */
+/*
+ * tools/audit/incident/incident_time.h — the value of --incident, FROM[..TO], as people type times.
+ */
 #ifndef COALMINE_AUDIT_INCIDENT_TIME_H
 #define COALMINE_AUDIT_INCIDENT_TIME_H
 

@@ -1,6 +1,7 @@
 /*
- * tools/audit/incident/versions.h — the versions that were deployed around an incident, each with the
- * history of its own series. A version that gets little traffic hardly shows in the whole service.
+ * tools/audit/incident/versions.h — the versions that were deployed around an incident, each with
+ * the history of its own series. A version that gets little traffic hardly shows in the whole
+ * service.
  */
 #ifndef COALMINE_AUDIT_VERSIONS_H
 #define COALMINE_AUDIT_VERSIONS_H

@@ -1,6 +1,6 @@
 /*
- * tools/audit/output/gains.h — what Deployments without a Canary would gain from the one that `init`
- * writes. These texts are for a reader who knows neither Coalmine nor its budget.
+ * tools/audit/output/gains.h — what Deployments without a Canary would gain from the one that
+ * `init` writes. These texts are for a reader who knows neither Coalmine nor its budget.
  */
 #ifndef COALMINE_AUDIT_GAINS_H
 #define COALMINE_AUDIT_GAINS_H

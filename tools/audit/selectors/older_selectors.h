@@ -1,6 +1,6 @@
 /*
- * tools/audit/selectors/older_selectors.h — selectors as earlier releases wrote them. A history is stored
- * under the text of its selectors, so that text is needed to find it again.
+ * tools/audit/selectors/older_selectors.h — selectors as earlier releases wrote them. A history is
+ * stored under the text of its selectors, so that text is needed to find it again.
  */
 #ifndef COALMINE_AUDIT_OLDER_SELECTORS_H
 #define COALMINE_AUDIT_OLDER_SELECTORS_H

@@ -1,4 +1,6 @@
-/* tools/audit/selectors/series.h — the series that a Canary's own queries read, but those of the primary.
+/*
+ * tools/audit/selectors/series.h — the series that a Canary's own queries read, but those of the
+ * primary.
  */
 #ifndef COALMINE_AUDIT_SERIES_H
 #define COALMINE_AUDIT_SERIES_H

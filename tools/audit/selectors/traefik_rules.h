@@ -1,6 +1,7 @@
 /*
- * tools/audit/selectors/traefik_rules.h — a service's series in Traefik from before it had a Canary. If a
- * rule has only one backend, Traefik names the series after the IngressRoute, and not the Service.
+ * tools/audit/selectors/traefik_rules.h — a service's series in Traefik from before it had a
+ * Canary. If a rule has only one backend, Traefik names the series after the IngressRoute, and not
+ * the Service.
  */
 #ifndef COALMINE_AUDIT_TRAEFIK_RULES_H
 #define COALMINE_AUDIT_TRAEFIK_RULES_H

@@ -1,6 +1,7 @@
 /*
- * tools/init/advice/balancers.h — the clouds' load balancers that send requests straight to pods. They
- * drop the old pods at once when a Service gets another selector, and use the new ones only later.
+ * tools/init/advice/balancers.h — the clouds' load balancers that send requests straight to pods.
+ * They drop the old pods at once when a Service gets another selector, and use the new ones only
+ * later.
  */
 #ifndef COALMINE_INIT_BALANCERS_H
 #define COALMINE_INIT_BALANCERS_H

@@ -1,4 +1,6 @@
-/* tools/init/advice/copies.h — compare the copies of a Deployment, as in folders for dev and prod. */
+/*
+ * tools/init/advice/copies.h — compare the copies of a Deployment, as in folders for dev and prod.
+ */
 #ifndef COALMINE_INIT_COPIES_H
 #define COALMINE_INIT_COPIES_H
 

@@ -1,4 +1,7 @@
-/* tools/init/advice/findings.c — run `check` on the new Canary, and keep the findings that it causes. */
+/*
+ * tools/init/advice/findings.c — run `check` on the new Canary, and keep the findings that it
+ * causes.
+ */
 #include "tools/init/command.h"
 
 #include "adapters/base/json_build.h"

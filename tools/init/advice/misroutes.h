@@ -1,4 +1,7 @@
-/* tools/init/advice/misroutes.h — find a path whose backend changes if a Canary replaces some rules. */
+/*
+ * tools/init/advice/misroutes.h — find a path whose backend changes if a Canary replaces some
+ * rules.
+ */
 #ifndef COALMINE_INIT_MISROUTES_H
 #define COALMINE_INIT_MISROUTES_H
 

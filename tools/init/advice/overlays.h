@@ -1,4 +1,7 @@
-/* tools/init/advice/overlays.h — notice that the user's files are a base, and not what gets applied. */
+/*
+ * tools/init/advice/overlays.h — notice that the user's files are a base, and not what gets
+ * applied.
+ */
 #ifndef COALMINE_INIT_OVERLAYS_H
 #define COALMINE_INIT_OVERLAYS_H
 

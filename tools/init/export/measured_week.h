@@ -1,4 +1,6 @@
-/* tools/init/export/measured_week.h — a service's requests, errors and latency over the last week. */
+/*
+ * tools/init/export/measured_week.h — a service's requests, errors and latency over the last week.
+ */
 #ifndef COALMINE_INIT_MEASURED_WEEK_H
 #define COALMINE_INIT_MEASURED_WEEK_H
 

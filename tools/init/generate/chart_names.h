@@ -1,4 +1,7 @@
-/* tools/init/generate/chart_names.h — make a Canary in a chart follow the release's name and namespace. */
+/*
+ * tools/init/generate/chart_names.h — make a Canary in a chart follow the release's name and
+ * namespace.
+ */
 #ifndef COALMINE_INIT_CHART_NAMES_H
 #define COALMINE_INIT_CHART_NAMES_H
 

@@ -1,4 +1,7 @@
-/* tools/init/generate/metadata.h — which labels and annotations of the user's objects a Canary repeats. */
+/*
+ * tools/init/generate/metadata.h — which labels and annotations of the user's objects a Canary
+ * repeats.
+ */
 #ifndef COALMINE_INIT_METADATA_H
 #define COALMINE_INIT_METADATA_H
 

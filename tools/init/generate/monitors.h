@@ -1,4 +1,7 @@
-/* tools/init/generate/monitors.h — what the operator's Services need so that their pods are scraped. */
+/*
+ * tools/init/generate/monitors.h — what the operator's Services need so that their pods are
+ * scraped.
+ */
 #ifndef COALMINE_INIT_MONITORS_H
 #define COALMINE_INIT_MONITORS_H
 

@@ -1,4 +1,7 @@
-/* tools/init/measure/breaches.h — does the running version break a bound of its new Canary right now? */
+/*
+ * tools/init/measure/breaches.h — does the running version break a bound of its new Canary right
+ * now?
+ */
 #ifndef COALMINE_INIT_BREACHES_H
 #define COALMINE_INIT_BREACHES_H
 

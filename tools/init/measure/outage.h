@@ -1,4 +1,7 @@
-/* tools/init/measure/outage.h — would a refit loosen a bound because the service has just become worse? */
+/*
+ * tools/init/measure/outage.h — would a refit loosen a bound because the service has just become
+ * worse?
+ */
 #ifndef COALMINE_INIT_OUTAGE_H
 #define COALMINE_INIT_OUTAGE_H
 

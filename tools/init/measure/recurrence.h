@@ -1,6 +1,6 @@
 /*
- * tools/init/measure/recurrence.h — tell a service's habits from its incidents. `init`, `audit` and `tune`
- * widen a bound only for what recurs.
+ * tools/init/measure/recurrence.h — tell a service's habits from its incidents. `init`, `audit` and
+ * `tune` widen a bound only for what recurs.
  *
  * The past is cut into slots of five minutes. Slots that break a bound form one episode if they are
  * up to an hour apart. The episodes recur if one of these is true:

@@ -1,4 +1,7 @@
-/* tools/init/measure/traffic.h — a service's requests in the last week: by day, by night, and their 4xx. */
+/*
+ * tools/init/measure/traffic.h — a service's requests in the last week: by day, by night, and their
+ * 4xx.
+ */
 #ifndef COALMINE_INIT_TRAFFIC_H
 #define COALMINE_INIT_TRAFFIC_H
 

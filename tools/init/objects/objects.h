@@ -1,4 +1,6 @@
-/* tools/init/objects/objects.h — how `init` reads the user's objects, and its questions about them. */
+/*
+ * tools/init/objects/objects.h — how `init` reads the user's objects, and its questions about them.
+ */
 #ifndef COALMINE_INIT_OBJECTS_H
 #define COALMINE_INIT_OBJECTS_H
 

@@ -1,4 +1,6 @@
-/* tools/init/objects/skews.h — the settings that would starve or flood new pods behind the app's Service.
+/*
+ * tools/init/objects/skews.h — the settings that would starve or flood new pods behind the app's
+ * Service.
  */
 #ifndef COALMINE_INIT_SKEWS_H
 #define COALMINE_INIT_SKEWS_H

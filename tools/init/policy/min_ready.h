@@ -1,4 +1,7 @@
-/* tools/init/policy/min_ready.h — how much longer probes' delays and minReadySeconds make a release. */
+/*
+ * tools/init/policy/min_ready.h — how much longer probes' delays and minReadySeconds make a
+ * release.
+ */
 #ifndef COALMINE_INIT_MIN_READY_H
 #define COALMINE_INIT_MIN_READY_H
 

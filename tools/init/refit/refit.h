@@ -1,6 +1,6 @@
 /*
- * tools/init/refit/refit.h — `init` on files that have a Canary. The result is that Canary, with the
- * measured values of the draft. The draft is what `init` would write as a first Canary.
+ * tools/init/refit/refit.h — `init` on files that have a Canary. The result is that Canary, with
+ * the measured values of the draft. The draft is what `init` would write as a first Canary.
  */
 #ifndef COALMINE_INIT_REFIT_H
 #define COALMINE_INIT_REFIT_H

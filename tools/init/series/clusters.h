@@ -1,4 +1,6 @@
-/* tools/init/series/clusters.h — one cluster's series, out of a store that holds those of several. */
+/*
+ * tools/init/series/clusters.h — one cluster's series, out of a store that holds those of several.
+ */
 #ifndef COALMINE_INIT_CLUSTERS_H
 #define COALMINE_INIT_CLUSTERS_H
 

@@ -1,4 +1,6 @@
-/* tools/init/series/counters.h — find the series in which an application counts its own requests. */
+/*
+ * tools/init/series/counters.h — find the series in which an application counts its own requests.
+ */
 #ifndef COALMINE_INIT_COUNTERS_H
 #define COALMINE_INIT_COUNTERS_H
 

@@ -1,4 +1,7 @@
-/* tools/init/series/double_scrapes.h — find series that a store has twice, from two scrapes of one pod. */
+/*
+ * tools/init/series/double_scrapes.h — find series that a store has twice, from two scrapes of one
+ * pod.
+ */
 #ifndef COALMINE_INIT_DOUBLE_SCRAPES_H
 #define COALMINE_INIT_DOUBLE_SCRAPES_H
 

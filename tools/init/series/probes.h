@@ -1,4 +1,6 @@
-/* tools/init/series/probes.h — tell the series of probes and scrapes from those of users' requests. */
+/*
+ * tools/init/series/probes.h — tell the series of probes and scrapes from those of users' requests.
+ */
 #ifndef COALMINE_INIT_PROBES_H
 #define COALMINE_INIT_PROBES_H
 

@@ -1,4 +1,6 @@
-/* tools/init/series/renamed_namespace.h — find ingress-nginx's series after a scrape has renamed a label.
+/*
+ * tools/init/series/renamed_namespace.h — find ingress-nginx's series after a scrape has renamed a
+ * label.
  */
 #ifndef COALMINE_INIT_RENAMED_NAMESPACE_H
 #define COALMINE_INIT_RENAMED_NAMESPACE_H

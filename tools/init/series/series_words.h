@@ -1,4 +1,7 @@
-/* tools/init/series/series_words.h — the series that init has found, as words of coalmine.dev/series. */
+/*
+ * tools/init/series/series_words.h — the series that init has found, as words of
+ * coalmine.dev/series.
+ */
 #ifndef COALMINE_INIT_SERIES_WORDS_H
 #define COALMINE_INIT_SERIES_WORDS_H
 

@@ -1,4 +1,6 @@
-/* tools/init/series/sidecars.h — tell an application's series from the others that name its pods. */
+/*
+ * tools/init/series/sidecars.h — tell an application's series from the others that name its pods.
+ */
 #ifndef COALMINE_INIT_SIDECARS_H
 #define COALMINE_INIT_SIDECARS_H
 

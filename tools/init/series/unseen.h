@@ -1,6 +1,6 @@
 /*
- * tools/init/series/unseen.h — failures that a metric cannot see, but that its series hint at. `init` and
- * `metric` warn of them.
+ * tools/init/series/unseen.h — failures that a metric cannot see, but that its series hint at.
+ * `init` and `metric` warn of them.
  */
 #ifndef COALMINE_INIT_UNSEEN_H
 #define COALMINE_INIT_UNSEEN_H
