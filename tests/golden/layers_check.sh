@@ -4,7 +4,9 @@ set -u
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failed=0
-rooms=$(echo adapters/operator/{base,tell,keep,ask,loop} tools/check/{read,findings,rules,cross,argo,run})
+rooms=$(echo adapters/operator/{base,tell,keep,ask,loop} tools/check/{read,findings,rules,cross,argo,run} \
+    tools/init/{objects,series,measure,export,policy,generate,advice,refit} \
+    tools/audit/{base,selectors,incident,fetch,history,advice,output})
 also='' # FILE:TEXT, one more file of the tree
 try() { # EXIT TEXT SIM BASE [OTHER [TELL]]: what stands in sim/s.c, adapters/base/b.c, adapters/other/o.h and adapters/operator/tell/r.c
     rm -rf "${work:?}"/*
@@ -56,6 +58,14 @@ try 1 'adapters/operator/tell calls loop_operator, which is above it' "$sim" "$b
 try 1 'is for adapters/operator/ alone' "$sim" "$base" '#include "adapters/operator/tell/r.h"'
 also='tools/check/rules/r.c:int cross_check(void);\nint rule(void) { return cross_check(); }'
 try 1 'tools/check/rules calls cross_check, which is above it' "$sim" "$base"
+also='tools/init/objects/r.h:#include "tools/init/refit/r.h"'
+try 1 'is above tools/init/objects/' "$sim" "$base"
+also='tools/audit/incident/r.c:int output_audit(void);\nint incident(void) { return output_audit(); }'
+try 1 'tools/audit/incident calls output_audit, which is above it' "$sim" "$base"
+also='tools/audit/fetch/r.h:#include "tools/init/series/r.h"'
+try 0 '' "$sim" "$base"
+also='tools/audit/fetch/r.h:#include "tools/check/read/r.h"'
+try 1 'is for tools/check/ alone' "$sim" "$base"
 also='adapters/other/o.h:#include "tools/check/read/r.h"'
 try 1 'is a tool, and tools/ stands above adapters/' "$sim" "$base"
 also='adapters/operator/ask/r.c:int read_check(void);\nint ask(void) { return read_check(); }'
