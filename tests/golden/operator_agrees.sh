@@ -141,13 +141,26 @@ test_a_condition_sees_the_names_of_the_canary() {
     echo '# coalmine: ignore-document CM403 on purpose' >>template.yaml
     finds ''
 }
+test_a_condition_sees_the_interval_of_the_metric() {
+    local query='{{ if eq interval "75s" }}sum(jobs{pod=~"{{ pods }}"}){{ end }}'
+    own "$query"
+    finds CM403
+    sed -i 's/own, interval: 1m/own, interval: 75s/' canary.yaml
+    finds ''
+    metrics="{name: own, interval: 75s, thresholdRange: {min: 1}, query: '$query'}" canary
+    finds ''
+}
 # shellcheck disable=SC2016 # for Flux and envsubst
 test_placeholders_and_a_template_alone_pass() {
     local port
-    for port in '${PORT}' '$PORT' '$(PORT)' '{{ .Values.port }}'; do
+    for port in '${PORT}' '$PORT' '$(PORT)' '{{ .Values.port }}' __PORT__ '{port}' '<port>'; do
         more="webhooks: [{name: hook, url: 'http://tester:$port/', timeout: 5s}]" canary
         finds ''
     done
+    more="webhooks: [{name: hook, url: 'http://{host}/', timeout: 5s}]" canary
+    finds ''
+    own 'sum(rate(jobs_total{pod=~"{{ pods }}"}[{{ variables.window }}]))' 'window: __WINDOW__'
+    finds ''
     own 'sum({{ variables.series }}{pod=~"{{ pods }}"}) * ${SCALE}' 'series: jobs'
     finds ''
     own 'sum(jobs{pod=~"{{ pods }}"{{ variables.more }}})' 'more: "${MORE}"'

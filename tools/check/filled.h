@@ -6,6 +6,7 @@
 #define COALMINE_CHECK_FILLED_H
 
 #include "adapters/metrics/template.h"
+#include "adapters/yaml/node.h"
 
 enum fill_style {
     FILL_MARKS,  /* names are runs of "x", which rules recognise, unless the template branches */
@@ -31,6 +32,8 @@ struct filled {
  */
 struct filled query_fill(struct arena *arena, const char *query, const struct metric_model *canary,
                          enum fill_style style);
+/* Return a metric's interval for its model, or NULL unless it is a duration. */
+const char *query_window_of(const struct node *metric);
 /* Check whether a template has this function or variable. If it is broken, its text is searched. */
 bool query_has_word(const char *query, enum template_word kind, const char *name);
 

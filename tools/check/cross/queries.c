@@ -1,5 +1,7 @@
 /* The queries of a Canary as the operator fills them in, each alone and all together. */
+#include "adapters/base/words.h"
 #include "adapters/manifest/protocol.h"
+#include "adapters/manifest/sops.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/template.h"
 #include "tools/check/cross/cross.h"
@@ -45,6 +47,15 @@ struct metric_model cross_model(struct pass *p, const struct canary_record *cd,
         .variables = all,
         .variable_count = all ? count : 0,
         .pods = {cd->in_place ? PODS_OF_HASH : PODS_OF_DEPLOYMENT, METRIC_SOME_HASH}};
+}
+
+struct metric_model cross_model_of(struct pass *p, const struct canary_record *cd,
+                                   const struct node *metric)
+{
+    struct metric_model model = cross_model(p, cd, node_get(metric, "templateVariables"));
+
+    model.interval = query_window_of(metric);
+    return model;
 }
 
 struct query_answers cross_answers(struct check *c, const struct summary *template,
@@ -149,15 +160,11 @@ static void check_gather(const struct use *u)
 static size_t check_template(struct pass *p, const struct canary_record *cd, const struct ref *r)
 {
     const struct summary *o = cross_meant(p->x, cd, KIND_METRIC_TEMPLATE, r->ns, r->name);
-    const struct use u = {p->c,
-                          cd,
-                          r,
-                          o,
-                          cross_text(p->x, r->name),
-                          cross_model(p, cd, node_get(r->metric, "templateVariables"))};
+    const struct use u = {
+        p->c, cd, r, o, cross_text(p->x, r->name), cross_model_of(p, cd, r->metric)};
     struct filled f;
 
-    if (!o || !*o->source.query)
+    if (!o || !*o->source.query || starts_with(o->source.query, SOPS_VALUE))
         return 0;
     f = query_fill(check_scratch(p->c), o->source.query, &u.model, FILL_LONGEST);
     check_variables(&u, f.missing);

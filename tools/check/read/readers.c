@@ -95,11 +95,27 @@ bool check_hook_timeout(const struct hook_spec *h, int64_t *ret_ms)
     return true;
 }
 
+/* Check whether the host or port has a placeholder, such as $PORT, __PORT__, {host} or @HOST@. */
+static bool has_placeholder(const char *url)
+{
+    const char *host = strstr(url, "://");
+    size_t len, ats = 0;
+
+    if (!host)
+        return false;
+    host += strlen("://");
+    len = strcspn(host, "/?");
+    for (size_t i = 0; i < len; i++) {
+        ats += host[i] == '@';
+        if (strchr("${<(", host[i]) || starts_with(host + i, "__") || starts_with(host + i, "[["))
+            return true;
+    }
+    return ats > 1;
+}
+
 /* Say why the operator's parser refuses a URL, without a part of it that may be a password. */
 static const char *unparsed(struct check *c, const char *url, const struct url *u)
 {
-    if (strchr(url, '$'))
-        return NULL; /* such as :$PORT */
     return strchr(url, '@') || !u->fault ? "is not a URL"
                                          : check_text(c, "is not a URL: %.80s", u->fault);
 }
@@ -120,6 +136,8 @@ const char *check_url_problem(struct check *c, const char *url)
     if (!is_same_text(u.scheme, "http") && !is_same_text(u.scheme, "https"))
         return strstr(url, "://") ? "is neither http:// nor https://"
                                   : "has no scheme: it must start with http:// or https://";
+    if (has_placeholder(url))
+        return NULL;
     if (rc != 0)
         return unparsed(c, url, &u);
     if (*u.host == '\0' || *u.host == ':')

@@ -4,6 +4,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/words.h"
+#include "adapters/manifest/sops.h"
 #include "adapters/metrics/promql_text.h"
 #include "adapters/metrics/query_tags.h"
 #include "tools/check/internal.h"
@@ -86,12 +87,20 @@ static const char *name_or_mark(const struct filling *f, const char *name, const
     return f->style == FILL_NAMES ? word : mark(f, NAME_FRAME + strlen(word));
 }
 
+/* Check whether another program fills a value in, as with ${A}, __A__, <a> or SOPS. */
+static bool is_placeholder(const char *value)
+{
+    const struct node n = {.kind = NODE_STRING, .text = value, .text_len = strlen(value)};
+
+    return check_has_variable(value) || check_is_variable(&n) || starts_with(value, SOPS_VALUE) ||
+           (starts_with(value, "__") && ends_with(value, "__")) ||
+           (*value == '<' && ends_with(value, ">"));
+}
+
 /* Add a variable. It gets a stand-in if `value` is NULL, or if another program fills it in. */
 static void add_variable(struct filling *f, const char *key, const char *value)
 {
-    if (!value || check_has_variable(value) ||
-        check_is_variable(
-            &(struct node){.kind = NODE_STRING, .text = value, .text_len = strlen(value)})) {
+    if (!value || is_placeholder(value)) {
         value = f->style == FILL_NAMES ? "canary" : mark(f, VARIABLE_FRAME + strlen(key));
         f->has_stand_in = true;
     }
@@ -160,6 +169,13 @@ static void guess_values(char *text, struct filled *result)
 
 /* ---- rendering ---- */
 
+const char *query_window_of(const struct node *metric)
+{
+    const struct node *interval = node_get(metric, "interval");
+
+    return check_duration(interval, &(int64_t){0}) ? interval->text : NULL;
+}
+
 static int render(struct filling *f, bool has_real_names)
 {
     const struct metric_model real =
@@ -188,7 +204,8 @@ static bool knows_branches(const struct filling *f)
 
     if (!m || f->has_stand_in)
         return false;
-    return (is_written(m->name) && is_written(m->name_space) && is_written(m->target)) ||
+    return (is_written(m->name) && is_written(m->name_space) && is_written(m->target) &&
+            (m->interval || count_words(f->template, TEMPLATE_FUNCTION, "interval") == 0)) ||
            (count_words(f->template, TEMPLATE_FUNCTION, "eq") == 0 &&
             count_words(f->template, TEMPLATE_FUNCTION, "ne") == 0);
 }

@@ -150,7 +150,7 @@ const struct metric_model *view_model(struct check *c, const struct canary_view 
     *model =
         metric_model_of(check_scratch(c), &v->said.spec, &v->said.spec.analysis.metrics[index]);
     model->name_space = v->ns_given ? v->ns : NULL;
-    model->interval = NULL; /* other rules check it */
+    model->interval = query_window_of(node_item(v->metrics, index));
     return model;
 }
 
