@@ -44,3 +44,16 @@ bool sops_hides_object(const struct node *root)
            has_value(node_get(root, "spec"), 0,
                      "url metricsServer hosts headers metadata templateVariables");
 }
+
+bool sops_hides_name(const struct node *root)
+{
+    return sops_has_encrypted(root) &&
+           (has_value(node_get(root, "kind"), 0, "") ||
+            has_value(node_get(root, "metadata"), 0, "annotations labels"));
+}
+
+bool sops_hides_kind_of_canary(const struct node *root)
+{
+    return sops_has_encrypted(root) && has_value(node_get(root, "kind"), 0, "") &&
+           node_at(root, "spec", "targetRef", NULL) && node_at(root, "spec", "analysis", NULL);
+}

@@ -21,5 +21,9 @@ bool sops_hides_line(const struct node *root, uint32_t line);
  * addresses, headers and the texts for other programs.
  */
 bool sops_hides_object(const struct node *root);
+/* Check whether an object's kind, name or namespace is encrypted, so that no reference finds it. */
+bool sops_hides_name(const struct node *root);
+/* Check whether an object's kind is encrypted, and its keys are those of a Canary. */
+bool sops_hides_kind_of_canary(const struct node *root);
 
 #endif

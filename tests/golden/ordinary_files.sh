@@ -51,7 +51,7 @@ END
 }
 encrypt() { # NAME KEYS
     local value='ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]'
-    sed -Ei "s/^( +($2)): .*/\1: $value/" "deploy/$1.yaml"
+    sed -Ei "s/^( *($2)): .*/\1: $value/" "deploy/$1.yaml"
     printf 'sops:\n  mac: %s\n  version: 3.9.0\n' "$value" >>"deploy/$1.yaml"
 }
 passes() { # PATH
@@ -95,6 +95,48 @@ test_a_canary_with_an_encrypted_policy_is_named() {
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}, spec: {series: [{name: up}]}}' >deploy/series.yaml
     passes deploy
     says 'sops --decrypt deploy/canary.yaml | coalmine test -'
+    exits 0 "$coalmine" diff -o json deploy deploy
+    says '"canaries":'
+}
+
+test_an_encrypted_canary_alone_passes_and_is_not_taken_for_lost() {
+    local keys
+    for keys in threshold 'apiVersion|kind|name|threshold'; do
+        write_objects
+        echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}, spec: {series: [{name: up}]}}' >deploy/series.yaml
+        echo '{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}}' >deploy/web.yaml
+        cp -rT deploy before
+        encrypt canary "$keys"
+        exits 0 "$coalmine" check --fail-on warning deploy
+        exits 0 "$coalmine" test deploy
+        says 'sops --decrypt'
+        exits 0 "$coalmine" diff deploy deploy
+        says 'Not everything was compared'
+        exits 0 "$coalmine" diff before deploy
+        says 'may only be encrypted now'
+    done
+}
+
+test_a_reference_may_mean_an_object_with_an_encrypted_kind() {
+    local file
+    write_objects
+    for file in template chat; do
+        sed 's/{name: /&other-/' deploy/$file.yaml >deploy/other-$file.yaml
+        encrypt $file 'apiVersion|kind|type|address|query'
+    done
+    passes deploy
+}
+
+test_an_encrypted_query_or_variable_is_not_rendered() {
+    local part
+    for part in template:query canary:window; do
+        write_objects
+        sed -i 's/{name: queue, /&templateVariables: {\n          window: 5m\n          }, /' deploy/canary.yaml
+        sed -Ei 's/max\((.*)\)/max(max_over_time(\1[{{ variables.window }}]))/' deploy/template.yaml
+        encrypt "${part%:*}" "${part#*:}"
+        sed -Ei 's/window: (.*)/window: "\1"/' deploy/canary.yaml
+        exits 0 "$coalmine" check --fail-on warning deploy
+    done
 }
 
 workload='{apiVersion: apps/v1, kind: Deployment, metadata: {name: cache, labels: {app: redis, app: cache}}, spec: {replicas: 4, selector: {matchLabels: {app: cache}},

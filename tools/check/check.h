@@ -112,6 +112,8 @@ void check_add_left_out(struct check *c, const struct left_out *item);
 bool finding_is_left_out(const struct finding *f);
 /* After check_finish: was a Canary left out, and none checked? */
 bool check_missed_all_canaries(const struct check *c);
+/* Count the Canaries that were left out because SOPS has encrypted them. */
+size_t check_encrypted_count(const struct check *c);
 /* Had the last file neither a document nor an error? */
 bool check_was_empty(const struct check *c);
 /* Report that as an error, because the file was a pipe. */

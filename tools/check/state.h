@@ -72,7 +72,8 @@ struct check {
 
     bool has_content; /* the current file */
     struct left_outs left_out;
-    bool has_encrypted_canary;
+    size_t encrypted_canaries;
+    bool has_nameless[KIND_COUNT]; /* an encrypted object that any reference may mean */
     struct objects series,
         targets;         /* the MetricSeries, and the names by which Canaries seek them */
     struct objects argo; /* with the option: Argo's objects and those around them, in `keep` */

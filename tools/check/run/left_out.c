@@ -60,7 +60,7 @@ void check_add_left_out(struct check *c, const struct left_out *item)
 
 void check_encrypted_canary(struct check *c, const struct node *root)
 {
-    c->has_encrypted_canary = true;
+    c->encrypted_canaries++;
     report(c,
            &(struct left_out){.reason = LEFT_ENCRYPTED,
                               .kind = "Canary",
@@ -190,6 +190,11 @@ bool check_missed_all_canaries(const struct check *c)
         if (c->items[i].hides_canary)
             return true;
     return false;
+}
+
+size_t check_encrypted_count(const struct check *c)
+{
+    return c->encrypted_canaries;
 }
 
 void check_empty_pipe(struct check *c)

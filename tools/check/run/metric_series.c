@@ -123,7 +123,7 @@ static bool may_have_unseen_user(const struct check *c)
     for (size_t i = 0; i < c->targets.count; i++)
         if (check_has_variable(c->targets.items[i].name))
             return true;
-    return c->has_encrypted_canary;
+    return c->encrypted_canaries > 0;
 }
 
 void check_series_finish(struct check *c)

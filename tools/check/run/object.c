@@ -456,6 +456,24 @@ static bool is_argos(struct check *c, const struct node *root, enum object_kind 
     return true;
 }
 
+/* Record what SOPS hides of an object. Returns true if too little is left to check it. */
+static bool skips_encrypted(struct check *c, const struct node *root, enum object_kind k)
+{
+    const struct node *spec = node_get(root, "spec");
+
+    if (sops_hides_name(root)) {
+        c->has_nameless[KIND_METRIC_TEMPLATE] |= node_get(spec, "query") != NULL;
+        c->has_nameless[KIND_ALERT_PROVIDER] |=
+            node_get(spec, "address") || node_get(spec, "secretRef");
+    }
+    if (sops_hides_kind_of_canary(root) || (k == KIND_CANARY && sops_hides_object(root)))
+        check_encrypted_canary(c, root);
+    else if (!sops_hides_object(root))
+        return false;
+    check_count_other(c, "encrypted");
+    return true;
+}
+
 void check_object(struct check *c, struct node *root, unsigned depth)
 {
     const char *api = node_text(node_get(root, "apiVersion"));
@@ -483,12 +501,8 @@ void check_object(struct check *c, struct node *root, unsigned depth)
         return;
     }
     k = kind_of(api, kind);
-    if (sops_hides_object(root)) {
-        if (k == KIND_CANARY)
-            check_encrypted_canary(c, root);
-        check_count_other(c, "encrypted");
+    if (sops_has_encrypted(root) && skips_encrypted(c, root, k))
         return;
-    }
     if (*kind)
         rules_keys(c, root, strcmp(kind, "Canary") == 0);
     bool has_wrong_group = false;
