@@ -151,6 +151,14 @@ test_a_sweep_shows_its_rate_and_its_late_fault() {
     does_not_say 'more requests:'
 }
 
+test_shards_may_spell_their_options_differently() {
+    local shard=("$coalmine" sweep "$root/docs/whatif/istio.yaml" --runs 50 --rps 5 -o json)
+    "${shard[@]}" --shard 0/2 --onset 2m >0.json
+    "${shard[@]}" --shard 1/2 --onset 120s --user-rpm 1 >1.json
+    exits 0 "$coalmine" merge 0.json 1.json
+    equals "$(cat "$out")" "$("${shard[@]}" --onset 2m)"
+}
+
 # 0.15.1 wrote the file: simulate scenarios/demo/bad.yaml, then sweep docs/whatif/istio.yaml --rps 5 --runs 20.
 test_an_older_database_is_drawn_and_takes_new_results() {
     gzip -dc "$root/tests/golden/stored/run-0.15.1.db.gz" >r.db

@@ -214,6 +214,7 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
 struct shard_text {
     const char *file, *head, *at; /* at: the next cell's line */
     size_t head_len;
+    size_t same_len; /* of the part of the head that all shards must share */
     int64_t cells, shard, shards;
 };
 
@@ -224,11 +225,11 @@ static const char *bad_shard(struct arena *arena, const char *file, const char *
     return text ? text : "out of memory";
 }
 
-/* The line `{"canary":…,"cells":[`: all but the shard must agree. */
+/* Read the line `{"canary":…,"cells":[`. The options need not agree, because 2m is also 120s. */
 static const char *read_head(struct arena *arena, const char *file, const char *text,
                              struct shard_text *s)
 {
-    const char *end = strchr(text, '\n'), *shard = NULL, *slash, *behind;
+    const char *end = strchr(text, '\n'), *shard = NULL, *slash, *behind, *options;
     struct strbuf whole = STRBUF_INIT;
     cJSON *head = NULL;
     bool has_shard, readable;
@@ -259,6 +260,8 @@ static const char *read_head(struct arena *arena, const char *file, const char *
     if (!behind || behind > end)
         return bad_shard(arena, file, "not the JSON of a sweep");
     s->head_len = (size_t)(behind - text);
+    options = strstr(text, ",\"modelOptions\":");
+    s->same_len = options && options < behind ? (size_t)(options - text) : s->head_len;
     s->at = end + 1;
     return NULL;
 }
@@ -266,7 +269,7 @@ static const char *read_head(struct arena *arena, const char *file, const char *
 static const char *check_shards(struct arena *arena, const struct shard_text *s, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (s[i].head_len != s[0].head_len || memcmp(s[i].head, s[0].head, s[0].head_len) != 0 ||
+        if (s[i].same_len != s[0].same_len || memcmp(s[i].head, s[0].head, s[0].same_len) != 0 ||
             s[i].shards != s[0].shards)
             return bad_shard(arena, s[i].file, "from a different sweep than the first file");
         for (size_t k = 0; k < i; k++)
