@@ -159,6 +159,18 @@ test_shards_may_spell_their_options_differently() {
     equals "$(cat "$out")" "$("${shard[@]}" --onset 2m)"
 }
 
+test_the_rate_of_a_trace_is_chosen_by_its_factor_or_its_mean() {
+    local pair
+    printf '%s\n' time,value 0,3 60,5 >trace.csv
+    sweep --trace trace.csv --rps 0.5,2,10 --set analysis.threshold=2,5
+    for pair in 0.5:2 2:8 10:40 40:40; do
+        page --only "rps=${pair%:*}"
+        says "${pair#*:} requests per second, errors of"
+    done
+    does_not_say traceMeans
+    exits 2 "$coalmine" report r.db -o r.html --only rps=3
+}
+
 # 0.15.1 wrote the file: simulate scenarios/demo/bad.yaml, then sweep docs/whatif/istio.yaml --rps 5 --runs 20.
 test_an_older_database_is_drawn_and_takes_new_results() {
     gzip -dc "$root/tests/golden/stored/run-0.15.1.db.gz" >r.db

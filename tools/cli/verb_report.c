@@ -163,6 +163,28 @@ static int read_axis(const struct report *r, const char *option, size_t *ret_axi
     return *ret_axis == SWEEP_NONE ? no_axis(r, option, key, strlen(key)) : 0;
 }
 
+/* Find a rate on its axis. With a trace, `value` is a factor of --rps, or else a mean rate. */
+static size_t find_rate(const struct report *r, const char *value)
+{
+    const struct sweep_point *p = NULL;
+    sqlite3_stmt *st = NULL;
+
+    /* An older file lacks `options`, and has the factors on its axis. */
+    if (sqlite3_prepare_v2(r->db,
+                           "SELECT cell FROM sweeps JOIN sweep_cells USING (sweep), "
+                           "json_each(options, '$.traceMeans') "
+                           "WHERE sweep = ?1 AND key = ?2 AND abs(rps - value) <= rps * 1e-5",
+                           -1, &st, NULL) == SQLITE_OK) {
+        sqlite3_bind_int64(st, 1, r->sweep.sweep);
+        sqlite3_bind_text(st, 2, value, -1, SQLITE_STATIC);
+        if (sqlite3_step(st) == SQLITE_ROW)
+            p = sweep_point_of(&r->sweep, sqlite3_column_int64(st, 0));
+    }
+    sqlite3_finalize(st);
+    return p ? p->place[r->sweep.rps_axis]
+             : sweep_value_find(&r->sweep.axes[r->sweep.rps_axis], value);
+}
+
 static int read_only(struct report *r)
 {
     for (size_t i = 0; args_nth(r->args, "only", i); i++) {
@@ -176,7 +198,9 @@ static int read_only(struct report *r)
         axis = sweep_axis_find(&r->sweep, key);
         if (axis == SWEEP_NONE)
             return no_axis(r, "only", key, strlen(key));
-        r->choice.only[axis] = sweep_value_find(&r->sweep.axes[axis], equals + 1);
+        r->choice.only[axis] = axis == r->sweep.rps_axis
+                                   ? find_rate(r, equals + 1)
+                                   : sweep_value_find(&r->sweep.axes[axis], equals + 1);
         if (r->choice.only[axis] == SWEEP_NONE)
             return no_value(r, text, &r->sweep.axes[axis]);
     }

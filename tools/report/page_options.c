@@ -11,7 +11,7 @@ static sqlite3_stmt *query_options(struct page *p)
     if (!drawing_has_column(&p->d, "sweeps", "options"))
         return NULL;
     return drawing_query(&p->d, "SELECT '--' || key, value FROM sweeps, json_each(options) "
-                                "WHERE sweep = ?1 ORDER BY id");
+                                "WHERE sweep = ?1 AND type = 'text' ORDER BY id");
 }
 
 void page_add_options(struct page *p, struct strbuf *out)
