@@ -377,16 +377,22 @@ static void find_value_unit(struct reading *r, const struct survey *s)
     r->columns.value_factor = is_percent && factor > 1 ? 1 : factor;
 }
 
-/* Warn of a column of labels that alternate, as those of several series do. */
+/*
+ * Warn of a column of labels that alternate or follow each other, as those of several series do.
+ * Remarks in a few rows, and texts that change with every row, do not follow each other.
+ */
 static void find_labels(struct reading *r, const struct survey *s)
 {
-    for (uint32_t i = 0; i < s->width && !r->columns.choice.labels; i++)
-        if (is_other_column(&r->columns, i) && s->columns[i].returns > 1 &&
-            s->columns[i].changes >= s->rows / 4)
+    for (uint32_t i = 0; i < s->width && !r->columns.choice.labels; i++) {
+        const struct column_kind *k = &s->columns[i];
+        const bool alternate = k->returns > 1 && k->changes >= s->rows / 4;
+        const bool follow = k->changes > 0 && k->filled == s->rows && k->changes + 1 < s->rows;
+
+        if (is_other_column(&r->columns, i) && (alternate || follow))
             r->columns.choice.labels = arena_printf(
-                r->arena,
-                "the rows are read as one series, although the labels in column %s alternate",
-                name_of(r, i));
+                r->arena, "the rows are read as one series, although the labels in column %s %s",
+                name_of(r, i), alternate ? "alternate" : "differ");
+    }
 }
 
 int table_find_columns(struct reading *r)

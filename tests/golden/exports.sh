@@ -433,6 +433,12 @@ test_single_requests_and_several_series_get_a_warning() {
     { echo time,pod,value && seq 0 60 540 | awk '{ print $1 ",a,80\n" $1 + 7 ",b,900" }'; } >export.csv
     passes_strictly
     says 'the labels in column "pod" alternate'
+    { echo time,pod,value && seq -f %g,a,80 0 60 540 && seq -f %g,b,900 600 60 900; } >export.csv
+    passes_strictly
+    says 'the labels in column "pod" differ'
+    { printf '%s\n' time,note,value 0,deploy,80 60,warm,80 && seq -f %g,,80 120 60 540; } >export.csv
+    passes
+    does_not_say warning
 }
 
 # What fits depends on the build, so every outcome is right except a rollback with exit 0.
