@@ -155,9 +155,12 @@ enum unapproved {
  * To add a member, add a line here. A member is an integer or a bool. It is stored under its key
  * unless it is zero, and cleared when a release begins or ends (forget_release(), prepare_end()).
  * Older members have bits instead of keys, and share one stored number. Those bits must not change.
+ * PACKED makes a bit-field, to keep a rollout below 1 KiB. A member with a key cannot be one,
+ * because the flight record needs its offset.
  */
+#define RELEASE_MEMORY(X) RELEASE_MEMBERS(X, X)
 /* clang-format off */
-#define RELEASE_MEMORY(X) \
+#define RELEASE_MEMBERS(X, PACKED) \
     /* Checks in a row that could not read a metric source. */ \
     X(uint16_t, unread_checks,     NULL, 0xffff0000u) \
     /* The alert about the threshold or a failed promotion has been sent. */ \
@@ -187,11 +190,11 @@ enum unapproved {
     /* The group is rolling back. Kept until all members have rolled back. */ \
     X(bool, group_failed,          NULL, 1u << 13) \
     /* It has passed all checks, and is promoted when the rest of its group has. */ \
-    X(bool, ready_with_group,      NULL, 1u << 14) \
+    PACKED(bool, ready_with_group, NULL, 1u << 14) \
     /* Rolled back because another member failed. It starts again when the group does. */ \
-    X(bool, taken_back,            NULL, 1u << 14) \
+    PACKED(bool, taken_back,       NULL, 1u << 14) \
     /* It waits for its turn. Only without release-record, where `waiting` is not kept. */ \
-    X(bool, waits_turn,            NULL, 1u << 14) \
+    PACKED(bool, waits_turn,       NULL, 1u << 14) \
     X(bool, waits_window,          NULL, 1u << 15) \
     /* The target has pods that started before the configs of this release were written. */ \
     X(bool, stale_pods,            "stalePods", 0) \
@@ -217,7 +220,9 @@ enum unapproved {
 /* All zero in profile flagger-1.44. */
 struct release_memory {
 #define MEMORY_MEMBER(type, member, key, bit) type member;
-    RELEASE_MEMORY(MEMORY_MEMBER)
+#define PACKED_MEMBER(type, member, key, bit) type member : 1;
+    RELEASE_MEMBERS(MEMORY_MEMBER, PACKED_MEMBER)
+#undef PACKED_MEMBER
 #undef MEMORY_MEMBER
 };
 

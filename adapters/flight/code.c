@@ -126,7 +126,9 @@ static const struct field save_fields[] = {
 static const struct field memory_fields[] = {
 #define MEMORY_FIELD(type, member, key, bit)                                                       \
     {key, offsetof(struct release_memory, member), TYPE_OF(struct release_memory, member), NULL},
-    RELEASE_MEMORY(MEMORY_FIELD)
+#define NO_FIELD(type, member, key, bit)
+    RELEASE_MEMBERS(MEMORY_FIELD, NO_FIELD)
+#undef NO_FIELD
 #undef MEMORY_FIELD
 };
 static const struct field judge_fields[] = {
