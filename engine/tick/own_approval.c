@@ -75,8 +75,9 @@ bool primary_needs_canary(const struct tick *t)
     /* Crash-looping pods are often ready for a moment, so a stand-in waits for all of them. */
     const bool is_recovering = memory(t)->stands_in && has(t, F_PRIMARY_SHORT);
 
-    return has_routes(t) &&
-           (t->r->primary_pods == PODS_NONE || !primary_may_serve(t) || is_recovering);
+    if (t->r->primary_pods == PODS_NONE)
+        return true; /* even without routes, the canary's Service still reaches its pods */
+    return has_routes(t) && (!primary_may_serve(t) || is_recovering);
 }
 
 static void prepare_wait(struct tick *t, bool is_new)
