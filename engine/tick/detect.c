@@ -60,7 +60,6 @@ static flow_t store_rest(struct tick *t, enum phase phase, int32_t weight, int32
 static flow_t stop_waiting(struct tick *t)
 {
     const struct status *st = &t->r->status;
-    const bool lost = memory(t)->primary_lost;
 
     RESUMABLE(t) {
         if (memory(t)->unapproved)
@@ -68,10 +67,10 @@ static flow_t stop_waiting(struct tick *t)
         event(t, EVENT_REVERTED);
         memory(t)->retrying = memory(t)->unmeasured = false;
         forget_waits(t);
-        if (!lost &&
+        if (!memory(t)->primary_lost &&
             (memory(t)->unapproved || (st->applied == st->promoted && !has(t, F_CONFIGS_REVERTED))))
             RETURN(store_rest(t, PHASE_SUCCEEDED, 0, 0, 0));
-        CALL(store_rest(t, PHASE_FAILED, lost ? st->canary_weight : 0, 0, 0));
+        CALL(store_rest(t, PHASE_FAILED, memory(t)->primary_lost ? st->canary_weight : 0, 0, 0));
     }
     return END;
 }
