@@ -203,7 +203,7 @@ static void spread(const struct pattern *p, struct step_set *set, const char *te
     }
 }
 
-static bool takes(const struct pattern *p, const struct pattern_step *step, int rune)
+static inline bool takes(const struct pattern *p, const struct pattern_step *step, int rune)
 {
     const bool is_letter = (rune | 0x20) >= 'a' && (rune | 0x20) <= 'z';
     const int twin = step->ignores_case && is_letter ? rune ^ 0x20 : rune;
@@ -231,6 +231,16 @@ static void advance(const struct pattern *p, struct step_set *now, struct step_s
     }
 }
 
+/* Skip the characters that cannot begin a match, if the first step takes a character. */
+static const char *next_start(const struct pattern *p, const char *at)
+{
+    if (p->step_count == 0 || p->steps[0].kind != STEP_RUNE)
+        return at;
+    for (const char *next = at; *at && !takes(p, &p->steps[0], pattern_next_rune(&next));)
+        at = next;
+    return at;
+}
+
 static bool matches(const struct pattern *p, const char *text, bool is_whole)
 {
     const size_t size = (size_t)p->step_count + 1;
@@ -243,6 +253,8 @@ static bool matches(const struct pattern *p, const char *text, bool is_whole)
     now = (struct step_set){items, 0, (bool *)(items + 2 * size)};
     next = (struct step_set){items + size, 0, now.has + size};
     for (const char *at = text;;) {
+        if (!is_whole && now.count == 0)
+            at = next_start(p, at);
         if (at == text || !is_whole)
             include(&now, 0);
         spread(p, &now, text, at);

@@ -100,7 +100,7 @@ static size_t plain_run(const char *s)
 {
     const char *end = s;
 
-    while (*end > ':' ? *end < 0x7f : *end >= ' ' && *end != ':' && *end != '#')
+    while ((*end > ':' && *end < 0x7f) || (*end >= ' ' && *end < ':' && *end != '#'))
         end++;
     return (size_t)(end - s);
 }
