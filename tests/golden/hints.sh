@@ -179,7 +179,7 @@ test_cm721_renames_nothing_for_a_service_with_another_job() {
     other=$(web_service peers | sed 's/ports:/clusterIP: None, &/') finds CM721 'page has the choices'
 }
 test_cm750_makes_room_for_the_sleep() {
-    container='' pod='terminationGracePeriodSeconds: 5' finds CM750 "$container, and its pod terminationGracePeriodSeconds: 15"
+    container='' pod='terminationGracePeriodSeconds: 5' finds CM750 '{sleep: {seconds: 10}}}, and its pod terminationGracePeriodSeconds: 15'
     pod='terminationGracePeriodSeconds: 15' is_cured
     keeps_serving
 }
