@@ -42,6 +42,8 @@ void side_set(struct world *w, struct side *s, revision_t revision, int32_t desi
 void side_settle(struct world *w, struct side *s, revision_t revision, int32_t desired);
 /* Does any of its pods serve? */
 bool side_up(const struct world *w, const struct side *s);
+/* Answer the same by counting the pods, which side_up() avoids where it can. */
+bool side_counts_a_pod(const struct world *w, const struct side *s);
 /* Is a pod of its present revision ready? */
 bool side_has_new_pods(const struct world *w, const struct side *s);
 /* ASK_PRIMARY_READY or ASK_CANARY_READY. */
