@@ -101,6 +101,14 @@ test_each_limit_is_named() {
     unlucky 9 'watch: 24h' >a.yaml
     lacks_odds 'too many combinations'
 }
+test_mutate_takes_seven_metrics() {
+    unlucky 7 >a.yaml
+    survives mutate a.yaml --runs 20
+    says 'kinds of bad release'
+    unlucky 8 >a.yaml
+    exits 3 "$coalmine" mutate a.yaml --runs 20
+    says 'test/web has too many combinations'
+}
 test_diff_comments_on_every_canary() {
     mkdir old new
     unlucky 10 >old/a.yaml
