@@ -158,6 +158,7 @@ test_cm713_edits_no_deployed_selector() {
 selects_both() { # RULE API KIND FIELD
     other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}}") finds "$1" "replace app in matchLabels with $both"
     other=$(object "$2" "$3" web "$4: {matchLabels: {app: web}, $both}") finds "$1" 'replace app in matchLabels with one more entry'
+    equals "$(wc -l <"$out")" 1
     other=$(object "$2" "$3" web "$4: {${both/web-primary/api}}") finds "$1" 'add web-primary to the values'
     other=$(object "$2" "$3" web "$4: {$both}") is_cured
 }
