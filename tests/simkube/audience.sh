@@ -45,6 +45,11 @@ test_2_why_takes_a_named_file_then_a_named_cluster() {
     exits 3 "$coalmine" why chart
     exits 0 "$coalmine" why chart --context simulated
     says 'default/chart is Failed'
+    does_not_say 'needs a flight record'
+    for option in --at=2026-05-01T10:00:00Z --output=html; do
+        exits 0 "$coalmine" why chart --context simulated "$option"
+        says 'needs a flight record'
+    done
 }
 
 test_3_copies_and_matching_requests_are_no_share_of_the_traffic() {
