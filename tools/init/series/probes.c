@@ -291,7 +291,7 @@ static bool is_for_health(struct arena *arena, const char *path)
             is_usual_probe(or_no_memory(arena_strndup(arena, part, 1 + len))))
             return true;
     }
-    return is_usual_probe(path);
+    return is_usual_probe(path) || text_is(path, "/status"); /* but not /orders/status */
 }
 
 /* Return the value with which `label` names `path` in `series`, or NULL. */
