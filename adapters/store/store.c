@@ -183,7 +183,8 @@ static void open_temporary(struct store *s)
             "PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; PRAGMA locking_mode = EXCLUSIVE");
     run_sql(s, "BEGIN");
     s->in_transaction = s->failed == 0;
-    create_schema(s);
+    if (s->failed == 0)
+        create_schema(s);
 }
 
 static void drop_table(struct store *s, const char *table)

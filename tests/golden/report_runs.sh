@@ -182,4 +182,13 @@ test_an_older_database_is_drawn_and_takes_new_results() {
     equals "$(sqlite3 r.db 'SELECT count(*) FROM sweeps; SELECT count(cause) FROM rollouts; PRAGMA user_version' | xargs)" '2 1 1'
 }
 
+test_a_new_database_that_sqlite_cannot_open_is_an_error() {
+    local folder
+    folder=$(printf '%0200d/' 1 2 3) # SQLite allows 512 bytes in a path
+    mkdir -p "$folder"
+    scenario 'metrics: {request-duration: 900}'
+    exits 4 "$coalmine" simulate s.yaml --db "${folder}r.db"
+    equals "$(ls "$folder")" ''
+}
+
 run_cases
