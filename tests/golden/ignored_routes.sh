@@ -47,6 +47,13 @@ test_a_probe_on_the_root_blinds_some_queries() {
     finds 0 CM743 "$(series=linkerd-root meshed)" "$(pods /)"
     finds 0 CM743 "$(canary 'provider: linkerd, service: {port: 80}')" "$(pods /)"
 }
+test_a_probe_on_another_port_hides_no_request() {
+    local series=linkerd
+    finds 0 CM743 "$(meshed 'targetPort: 8080')" "$(pods /)"
+    finds 1 CM743 "$(meshed 'targetPort: 80')" "$(pods /)"
+    finds 1 CM743 "$(meshed 'targetPort: 8080, portDiscovery: true')" "$(pods /)"
+    finds 1 CM743 "$(meshed 'targetPort: 8080')" "$(pods /)" "$(object v1 Service web 'ports: [{port: 81, targetPort: 80}]')"
+}
 
 nginx() { canary 'provider: nginx, service: {port: 80}, ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web}' "${1-}"; }
 ingress() { # NAME [SERVICE [PORT [ANNOTATIONS]]]

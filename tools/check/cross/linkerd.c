@@ -83,11 +83,21 @@ static bool misses_probe_path(struct pass *p, const struct canary_record *cd)
     return cd->drops_probe_path;
 }
 
+/* Does a probe ask for / on a port that users call? Linkerd knows probes by port and path. */
+static bool probes_root(struct pass *p, const struct canary_record *cd,
+                        const struct summary *target)
+{
+    for (struct probe_walk w = {0}; containers_next_probe(cross_pod_spec(target), &w);)
+        if (is_same_text(containers_probe_path(check_scratch(p->c), w.probe), "/") &&
+            cross_may_serve_port(p, cd, target, node_at(w.probe, "httpGet", "port", NULL)))
+            return true;
+    return false;
+}
+
 static void check_probe(struct pass *p, const struct canary_record *cd,
                         const struct summary *target)
 {
-    if (target && misses_probe_path(p, cd) &&
-        containers_root_probe(check_scratch(p->c), target->root))
+    if (target && misses_probe_path(p, cd) && probes_root(p, cd, target))
         check_find_at(
             p->c, check_rules[CM743].severity, CM743, cd->seat.file, cd->line, cd->col,
             ".spec.analysis.metrics",
