@@ -121,5 +121,11 @@ test_diff_comments_on_every_canary() {
     says 'has too many metrics (more than 9)'
     does_not_say Mann-Whitney
 }
+test_diff_comments_if_only_an_outage_is_too_large() {
+    unlucky 8 | sed 's/threshold: 1/threshold: 3/' >a.yaml
+    sed 's/max: 500/max: 499/' a.yaml >b.yaml
+    exits 0 "$coalmine" diff a.yaml b.yaml --runs 100 --exit-code
+    says 'some faults were not tried'
+}
 
 run_cases

@@ -159,6 +159,13 @@ int losses_find_by_playing(struct losses *l, const struct whatif_setup *before,
     if (rc != 0 || !was) /* then it caught every fault for the wrong reason */
         return rc;
     rc = find_failing(l, before, after, rate);
+    if (whatif_is_beyond_limits(rc)) { /* an outage of the metric server needs a larger table */
+        const char *untried = arena_printf(
+            after->arena, "some faults were not tried, as the Canary has %s", whatif_why(rc));
+
+        losses_insert(l, (struct loss){.sentence = untried, .exits_0 = true});
+        rc = 0;
+    }
     if (rc == 0 && !whatif_is_blind(after, true))
         rc = find_slow(l, before, after, rate);
     if (rc == 0 && tries_healthy)
