@@ -36,6 +36,7 @@ proves 0 'never exposes users more' old.yaml --against new.yaml
 proves 1 'more than 20%' old.yaml --against new.yaml --max-weight 20
 proves 4 'no complete answer (20 states explored)' old.yaml --max-states 20 --max-weight 30
 ! grep -q ✓ out || fail "something holds in a proof that is not complete"
+grep -q 'Not proved for profile default' out || fail "a proof that is not complete says Proved"
 proves 4 'cannot write an example' old.yaml --stories old.yaml
 proves 3 'none.yaml' old.yaml --against none.yaml
 proves 3 'named shop' old.yaml --name shop

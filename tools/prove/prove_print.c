@@ -215,7 +215,8 @@ static void add_flagger(struct strbuf *out, const struct proof_report *r, bool a
 
 static void add_profile(struct strbuf *out, const struct proof_report *r, bool all_rules)
 {
-    strbuf_addf(out, "  Proved for profile %s.", profile_name(r->spec->deviations));
+    strbuf_addf(out, "  %s for profile %s.", r->proof.incomplete ? "Not proved" : "Proved",
+                profile_name(r->spec->deviations));
     if (r->flagger_breaks + r->flagger_changes > 0)
         add_flagger(out, r, all_rules);
     else if (r->knows_flagger && !r->flagger_is_incomplete)
