@@ -298,6 +298,40 @@ START_TEST(a_release_on_top_of_another_is_explained)
 }
 END_TEST
 
+static bool add_ending(void *ctx, const struct recorded_release *r)
+{
+    if (r->is_release)
+        strbuf_addf(ctx, "%s; ", ending_name(r->ending));
+    return true;
+}
+
+START_TEST(a_version_that_waits_at_its_gate_ends_the_release_that_it_replaces)
+{
+    struct strbuf endings = STRBUF_INIT;
+    struct replay_choice all = {0};
+    struct sqlite3 *db;
+    char error[600];
+
+    start_recording((struct flight_options){0});
+    install("istio", STEPS);
+    opworld_run_for(&w, 60000);
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 25000);
+    w.hooks_allow = false;
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 30000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Waiting");
+    w.hooks_allow = true;
+    opworld_run_for(&w, 200000);
+    stop_recording();
+    ck_assert_int_eq(flight_open_read(path, &db, error, sizeof(error)), 0);
+    ck_assert_int_eq(releases_read(db, &all, add_ending, &endings, error, sizeof(error)), 0);
+    sqlite3_close(db);
+    ck_assert_str_eq(strbuf_str(&endings), "replaced; promoted; ");
+    strbuf_release(&endings);
+}
+END_TEST
+
 /* The last step counts, though no check has seen it yet. */
 START_TEST(a_release_under_way_tells_its_weight)
 {
@@ -690,6 +724,7 @@ static const struct test tests[] = {
     TEST_EACH(the_values_of_one_query_do_not_answer_another, edited_metrics),
     TEST(the_event_says_what_the_record_says),
     TEST(a_release_on_top_of_another_is_explained),
+    TEST(a_version_that_waits_at_its_gate_ends_the_release_that_it_replaces),
     TEST(a_record_with_a_gap_is_explained),
     TEST(a_failed_check_before_the_record_is_not_denied),
     TEST(a_release_under_way_tells_its_weight),
