@@ -154,6 +154,16 @@ cJSON *node_to_json(const struct node *n)
     return NULL;
 }
 
+bool node_has_same_spec(const struct node *a, const struct node *b)
+{
+    cJSON *x = node_to_json(a), *y = node_to_json(b);
+    const bool is_same = json_equal(json_get(x, "spec"), json_get(y, "spec"));
+
+    json_free(x);
+    json_free(y);
+    return is_same;
+}
+
 /* Where a tree is built, and where its texts and names are. */
 struct room {
     struct arena *nodes, *texts;

@@ -143,6 +143,8 @@ const char *node_kind_name(enum node_kind kind);      /* "a string", "an integer
 struct node *node_copy(struct arena *arena, const struct node *n, uint32_t lines);
 /* The same value as JSON, for adapters that work on API objects; NULL when memory is out. */
 cJSON *node_to_json(const struct node *n);
+/* Check whether two Kubernetes objects have the same `spec`, however it is written. */
+bool node_has_same_spec(const struct node *a, const struct node *b);
 /*
  * An API object as a tree without positions (line 0). Its texts and names are copied to an arena
  * that may live longer, because readers of the tree keep them. Without that arena they stay those

@@ -32,19 +32,9 @@ static struct namesakes namesakes_of(const struct manifests *m, const struct doc
     return all;
 }
 
-static bool has_same_spec(const struct document *a, const struct document *b)
-{
-    cJSON *x = node_to_json(a->root), *y = node_to_json(b->root);
-    const bool is_same = json_equal(json_get(x, "spec"), json_get(y, "spec"));
-
-    json_free(x);
-    json_free(y);
-    return is_same;
-}
-
 size_t namesake_likeness(const struct document *a, const struct document *b)
 {
-    return 2 * common_end(a->file, b->file) + has_same_spec(a, b);
+    return 2 * common_end(a->file, b->file) + node_has_same_spec(a->root, b->root);
 }
 
 /*
@@ -63,7 +53,8 @@ static const struct document **find_nearest(struct namesakes all, const struct d
             most = common_end((*d)->file, like->file);
         }
     for (const struct document **d = found; d && d < end; d++)
-        if (*d && common_end((*d)->file, like->file) == most && has_same_spec(*d, like))
+        if (*d && common_end((*d)->file, like->file) == most &&
+            node_has_same_spec((*d)->root, like->root))
             return d;
     return found;
 }

@@ -1,7 +1,6 @@
 /* Where the objects of an unrendered folder are not those that its overlays deploy. */
 #include "tools/paths/overlays_int.h"
 
-#include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/defaults.h"
 #include "tools/paths/folders.h"
@@ -131,16 +130,6 @@ static const struct included *find_template(const struct overlay_file *overlay, 
     return named.first != named.end ? named.first : NULL;
 }
 
-static bool has_same_spec(const struct our_object *a, const struct our_object *b)
-{
-    cJSON *x = node_to_json(a->root), *y = node_to_json(b->root);
-    const bool is_same = json_equal(json_get(x, "spec"), json_get(y, "spec"));
-
-    json_free(x);
-    json_free(y);
-    return is_same;
-}
-
 /* Say how an overlay changes what a Canary's `templateRef` means, or return NULL. */
 static const char *doubt_template(struct arena *arena, const struct overlay_file *overlay,
                                   const struct our_object *canary, const struct node *ref)
@@ -156,7 +145,8 @@ static const char *doubt_template(struct arena *arena, const struct overlay_file
                             "templateRef names",
                             name, ns);
     /* With a namespace in the reference, one overlay may deploy the template for all. */
-    if (own && other ? own->object != other->object && !has_same_spec(own->object, other->object)
+    if (own && other ? own->object != other->object &&
+                           !node_has_same_spec(own->object->root, other->object->root)
                      : own != other && !*ns)
         return arena_printf(arena, "their MetricTemplate %.253s differs", name);
     return NULL;
