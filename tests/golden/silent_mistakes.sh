@@ -110,6 +110,14 @@ test_a_configuration_that_is_not_read() {
     warns '' --config .coalmine.yml
     warns CM221 --no-config
 }
+test_severity_applies_above_and_below_a_mistake() {
+    local ignore='ignore: [{id: CM221, reason: old, namespace: legacy}]' severity='severity: {CM016: info}'
+    notes='coalmine.dev/windows: Mon' canary
+    printf '%s\n' "$severity" "$ignore" >.coalmine.yaml
+    warns ''
+    printf '%s\n' "$ignore" "$severity" >.coalmine.yaml
+    warns ''
+}
 test_what_one_namespace_of_a_cluster_leaves_out() {
     local check=("$coalmine" check --fail-on warning --kubeconfig kubeconfig)
     metrics='{name: own, interval: 1m, templateRef: {name: own, namespace: shared}, thresholdRange: {max: 1}}' canary

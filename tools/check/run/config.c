@@ -218,6 +218,19 @@ static void config_setting(struct check *c, const struct member *m, struct check
         "'%.40s' is not a setting", m->key);
 }
 
+/* Reads all settings, `severity` first, because it also applies to the mistakes in the others. */
+static void config_settings(struct check *c, const struct node *map, struct check_config *ret)
+{
+    const struct node *severity = node_get(map, "severity");
+
+    for (size_t i = 0; i < map->u.map.count; i++)
+        if (map->u.map.members[i].value == severity)
+            config_setting(c, &map->u.map.members[i], ret);
+    for (size_t i = 0; i < map->u.map.count; i++)
+        if (map->u.map.members[i].value != severity)
+            config_setting(c, &map->u.map.members[i], ret);
+}
+
 struct config_context {
     struct check *c;
     struct check_config *ret;
@@ -229,8 +242,7 @@ static bool on_config(void *ctx, const struct document *doc)
 
     x->c->document = doc;
     if (doc->root->kind == NODE_MAP)
-        for (size_t i = 0; i < doc->root->u.map.count; i++)
-            config_setting(x->c, &doc->root->u.map.members[i], x->ret);
+        config_settings(x->c, doc->root, x->ret);
     else if (doc->root->kind != NODE_NULL)
         config_problem(x->c, doc->root, "", "a map of settings is expected");
     x->c->document = NULL;
