@@ -141,6 +141,12 @@ test_a_condition_sees_the_names_of_the_canary() {
     echo '# coalmine: ignore-document CM403 on purpose' >>template.yaml
     finds ''
 }
+test_the_variables_of_one_canary_do_not_stop_another() {
+    own 'sum(jobs{pod=~"{{ pods }}", queue=~"{{ variables.v }}"})' 'v: "a"'
+    sed 's/name: web/name: cart/; s/v: "a"/v: "(a"/' canary.yaml >cart.yaml
+    exits 0 "$coalmine" prove . --name web --mishaps 0
+    exits 3 "$coalmine" prove . --name cart --mishaps 0
+}
 test_a_condition_sees_the_interval_of_the_metric() {
     local query='{{ if eq interval "75s" }}sum(jobs{pod=~"{{ pods }}"}){{ end }}'
     own "$query"

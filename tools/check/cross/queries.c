@@ -5,6 +5,7 @@
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/template.h"
 #include "tools/check/cross/cross.h"
+#include "tools/check/findings/baseline.h"
 #include "tools/check/grpc.h"
 #include "tools/check/state.h"
 
@@ -97,9 +98,22 @@ static bool has_like(const struct check *c, size_t from, size_t to, const struct
 }
 
 /*
- * Check the template with the Canary's values, and keep the findings that it does not have alone.
- * They stand at the template, so that its suppressions apply.
+ * Choose the place of a finding that only this Canary's values cause, and return its file. An error
+ * moves to the Canary unless the template suppresses it, because there it would stop the commands
+ * for all other Canaries too.
  */
+static uint32_t place_finding(const struct use *u, struct finding *f)
+{
+    if (f->severity != SEVERITY_ERROR || check_is_accepted(u->c, *f, u->template->seat.file))
+        return u->template->seat.file;
+    f->line = u->ref->line;
+    f->col = u->ref->col;
+    f->end_col = 0;
+    f->path = check_text(u->c, ".spec.analysis.metrics[%u].templateRef", u->ref->index);
+    return u->cd->seat.file;
+}
+
+/* Check the template with the Canary's values, and keep the findings that it lacks alone. */
 static void check_again(const struct use *u)
 {
     struct check *c = u->c;
@@ -121,8 +135,8 @@ static void check_again(const struct use *u)
             (has_placeholder && check_rules[f.rule].severity == SEVERITY_ERROR))
             continue;
         f.what = check_text(c, "for Canary %s: %s", u->model.name, f.what);
-        f.file = check_file_name(c, u->template->seat.file);
-        c->item_files[kept] = u->template->seat.file;
+        c->item_files[kept] = place_finding(u, &f);
+        f.file = check_file_name(c, c->item_files[kept]);
         c->items[kept++] = f;
     }
     c->count = kept;
