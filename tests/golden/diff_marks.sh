@@ -201,6 +201,14 @@ test_a_canary_that_moves_without_its_workload_is_worse() {
     marks ✗ 0 'no longer protects its workload'
 }
 
+test_a_canary_that_only_writes_out_its_namespace_is_unchanged() {
+    edit 's/^  name: cart$/&\n  namespace: shop/' '/^  namespace: shop$/d; s/, namespace: shop//'
+    exits 0 "$coalmine" diff old.yaml new.yaml
+    says 'the release policy is unchanged'
+    edit 's/^  name: cart$/&\n  namespace: shop/' '/^  namespace: shop$/d; s/, namespace: shop/, namespace: default/'
+    marks ✗ 0 'no longer protects its workload'
+}
+
 test_a_moved_canary_is_compared() {
     edit s/shop/retail/
     add_second_service

@@ -7,6 +7,11 @@ static const char *target_of(const struct document *canary, const char *field)
     return node_text(node_at(canary->root, "spec", "targetRef", field, NULL));
 }
 
+static bool names_namespace(const struct document *doc)
+{
+    return *node_text(node_at(doc->root, "metadata", "namespace", NULL)) != '\0';
+}
+
 static bool has_canary(const struct manifests *m, const struct document *workload)
 {
     struct manifests near = *m;
@@ -33,9 +38,18 @@ static bool is_unprotected(const struct manifests *m, const struct document *old
     return false;
 }
 
-static bool has_same_target(const struct document *a, const struct document *b)
+/*
+ * Check whether two Canaries have one target. A workload that names no namespace lands wherever the
+ * deploy tool puts it, so `b` may write that namespace out.
+ */
+static bool has_same_target(const struct manifests *after, const struct document *a,
+                            const struct document *b)
 {
-    return is_same_text(document_namespace(a), document_namespace(b)) &&
+    const struct document *workload =
+        manifests_find(after, target_of(a, "kind"), document_namespace(a), target_of(a, "name"));
+    const bool is_anywhere = workload && !names_namespace(workload) && !names_namespace(a);
+
+    return (is_anywhere || is_same_text(document_namespace(a), document_namespace(b))) &&
            is_same_text(target_of(a, "kind"), target_of(b, "kind")) &&
            is_same_text(target_of(a, "name"), target_of(b, "name"));
 }
@@ -48,12 +62,14 @@ bool removed_leaves_workload(const struct manifests *after, const struct documen
 bool removed_by_edit(const struct manifests *after, const struct document *old,
                      const struct document *now)
 {
-    return !has_same_target(old, now) && is_unprotected(after, old, document_namespace(old));
+    return !has_same_target(after, old, now) &&
+           is_unprotected(after, old, document_namespace(old));
 }
 
 bool removed_has_moved(const struct manifests *after, const struct document *old,
                        const struct document *now)
 {
-    return has_same_target(old, now) || (is_same_text(document_name(old), document_name(now)) &&
-                                         !removed_by_edit(after, old, now));
+    return has_same_target(after, old, now) ||
+           (is_same_text(document_name(old), document_name(now)) &&
+            !removed_by_edit(after, old, now));
 }
