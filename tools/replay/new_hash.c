@@ -6,6 +6,7 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/metrics/model.h"
 #include "adapters/metrics/promql_tree.h"
+#include "adapters/metrics/requests.h"
 
 #define TIMEOUT_MS 60000
 
@@ -22,30 +23,36 @@ static void add_value(struct strbuf *out, const char *value)
     strbuf_release(&text);
 }
 
-static void add_count_by_hash(struct strbuf *out, const struct promql_tree *series,
+static void add_count_by_hash(struct strbuf *out, struct arena *arena,
+                              const struct promql_tree *series,
                               const struct promql_matcher *of_hash)
 {
-    strbuf_addf(out, "count by (hash) (label_replace(%s{", series->name);
+    struct strbuf matchers = STRBUF_INIT;
+
     for (const struct promql_matcher *m = series->matchers; m; m = m->next) {
-        strbuf_addf(out, "%s%s", m->label, m == of_hash ? "=~" : m->op);
-        add_value(out, m->value);
-        strbuf_adds(out, m->next ? "," : "");
+        strbuf_addf(&matchers, "%s%s", prometheus_quoted(arena, m->label),
+                    m == of_hash ? "=~" : m->op);
+        add_value(&matchers, m->value);
+        strbuf_adds(&matchers, m->next ? "," : "");
     }
-    strbuf_addf(out, "}, \"hash\", \"${hash}\", \"%s\", ", of_hash->label);
+    strbuf_addf(out, "count by (hash) (label_replace(%s, \"hash\", \"${hash}\", \"%s\", ",
+                prometheus_selector(arena, series->name, "", strbuf_str(&matchers)),
+                of_hash->label);
+    strbuf_release(&matchers);
     add_value(out, of_hash->value);
     strbuf_adds(out, "))");
 }
 
 /* Append a query with a series for each hash that the selectors of a tree could match. */
-static void add_query(struct strbuf *out, const struct promql_tree *t)
+static void add_query(struct strbuf *out, struct arena *arena, const struct promql_tree *t)
 {
     for (; t; t = t->next) {
         for (const struct promql_matcher *m = t->matchers; m; m = m->next)
             if (m->op[0] == '=' && strstr(m->value, METRIC_SOME_HASH)) {
                 strbuf_adds(out, out->len > 0 ? " or " : "");
-                add_count_by_hash(out, t, m);
+                add_count_by_hash(out, arena, t, m);
             }
-        add_query(out, t->first);
+        add_query(out, arena, t->first);
     }
 }
 
@@ -108,7 +115,7 @@ const char *new_hash_find(struct asking *a, const struct metric_spec *m, struct 
     if (!asked.query || !strstr(asked.query, METRIC_SOME_HASH))
         return NULL;
     *ret_needs_hash = true;
-    add_query(&query, promql_tree(a->arena, asked.query, strlen(asked.query)));
+    add_query(&query, a->arena, promql_tree(a->arena, asked.query, strlen(asked.query)));
     if (query.len > 0)
         why = ask_hashes(a, strbuf_str(&query), &range);
     strbuf_release(&query);
