@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/router/gateway_rules.h"
+#include "adapters/router/limits.h"
 #include "engine/num.h"
 
 /* ---- durations ---- */
@@ -164,7 +165,7 @@ cJSON *gateway_spread_rules(const struct call *c, cJSON *rules)
 /* ---- limits ---- */
 
 /* sigs.k8s.io/gateway-api, apis/v1/httproute_types.go: MaxItems, and the rule on all matches */
-enum { RULES_MAX = 16, MATCHES_MAX = 64, ALL_MATCHES_MAX = 128 };
+enum { RULES_MAX = 16, ALL_MATCHES_MAX = 128 };
 
 static int too_many(struct call *c, size_t count, const char *what, size_t most)
 {
@@ -221,8 +222,8 @@ int gateway_check_rules(struct call *c, const cJSON *rules)
         if (check_paths(c, matches) != 0)
             return c->plan->code;
         all += json_count(matches);
-        if (json_count(matches) > MATCHES_MAX)
-            return too_many(c, json_count(matches), "matches in a rule", MATCHES_MAX);
+        if (json_count(matches) > GATEWAY_MATCHES_MAX)
+            return too_many(c, json_count(matches), "matches in a rule", GATEWAY_MATCHES_MAX);
         if (prefix_replacement(rule) != NULL && strcmp(type, "RegularExpression") == 0)
             return plan_fail(c->plan, -EINVAL,
                              "HTTPRoute %s.%s: rewrite.type ReplacePrefixMatch needs matches by "

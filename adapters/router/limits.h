@@ -10,6 +10,8 @@
 
 #include "adapters/manifest/canary.h"
 
+enum { GATEWAY_MATCHES_MAX = 64 }; /* in one rule of an HTTPRoute */
+
 enum limit_kind {
     LIMIT_AB,         /* no A/B test at all */
     LIMIT_MATCHER,    /* a matcher that it does not understand */

@@ -111,6 +111,14 @@ test_a_path_below_that_of_another_backend_keeps_its_match() {
     app && http_route "$(rule /api web), $(rule /api api)" # the older route wins a tie
     init 1 && says 'requests for /api would follow the rule for api'
 }
+test_a_catch_all_replaces_more_matches_than_a_rule_takes() {
+    local web='backendRefs: [{name: web, port: 80}]' matches
+    matches=$(printf '{path: {type: PathPrefix, value: /api/%d}},' {1..64})
+    app && http_route "{matches: [$matches], $web}, {$web}"
+    init 0 && does_not_say 'prefix: /api'
+    app && http_route "{matches: [$matches], $web}, {matches: [{path: {value: /api}}], backendRefs: [{name: api, port: 80}]}, {$web}"
+    init 1 && says 'requests for /api/1 would follow the rule for api'
+}
 test_istio_would_prefer_the_rules_that_stay() {
     rules() { # PREFIX=BACKEND...
         local rule list=

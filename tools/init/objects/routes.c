@@ -3,6 +3,7 @@
 #include <openssl/sha.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/router/limits.h"
 #include "adapters/yaml/node.h"
 
 /* clang-format off */
@@ -219,7 +220,7 @@ static bool matches_everything(const cJSON *entry)
 /*
  * Set `match` of spec.service to the matches of all rules, unless one of them takes every request.
  * An HTTPRoute keeps several matches even then, because /api/auth wins against the /api of another
- * backend, and / does not.
+ * backend, and / does not. It keeps them only if they fit into one rule.
  */
 static void add_matches(cJSON *service, const struct route *r, const struct route_rule *rule)
 {
@@ -240,7 +241,8 @@ static void add_matches(cJSON *service, const struct route *r, const struct rout
             cJSON_AddItemToArray(entries, entry);
         }
     }
-    if (everything && (r->kind != ROUTE_HTTP || cJSON_GetArraySize(entries) == 1))
+    if (everything && (r->kind != ROUTE_HTTP || json_count(entries) == 1 ||
+                       json_count(entries) > GATEWAY_MATCHES_MAX))
         json_free(entries);
     else
         json_set(service, "match", entries);
