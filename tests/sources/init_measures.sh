@@ -34,6 +34,7 @@ route() {
     pods=web route probed /cart 2 2:0:39 && pods=web route probed /graphql 18 2:0.5:39
     pods=web route probed /api/health 30 2:0:1 && pods=web route probed /version 0.1 2:0:1
     pods=web route balanced /cart 2 2:0:39 && pods=web route balanced /status 2 2:0:1
+    pods=web route camel /cart 2 2:0:39 && pods=web route camel /healthCheck 2 2:0:1
     pods=web route barely /cart 1000 1:1.002:39
     route outage /cart 20 60:0.1:39 30:20:200
     route monday /cart 20 200:0.1:39 163:3:39
@@ -220,6 +221,11 @@ test_a_load_balancer_may_call_the_status_path() {
     deployment 'ports: [{name: http, containerPort: 8080}], readinessProbe: {httpGet: {path: /status, port: http}}'
     init 0 balanced
     says 'ignore.path=/status,/metrics'
+}
+test_a_health_path_may_have_a_capital_letter() {
+    deployment 'ports: [{name: http, containerPort: 8080}], readinessProbe: {httpGet: {path: /healthCheck, port: http}}'
+    init 0 camel
+    says 'ignore.path=/healthCheck,/metrics'
 }
 test_metric_leads_with_verdicts_that_rounding_cannot_blur() {
     metric() { exits "$1" "$coalmine" metric --canary - --prometheus "http://$address" "${@:2}" <deploy/canary.yaml; }

@@ -1,5 +1,6 @@
 #include "tools/init/series/probes.h"
 
+#include "adapters/base/chars.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
 #include "adapters/metrics/probe_names.h"
@@ -282,16 +283,23 @@ static void find_missed_probes(const struct app *app, const struct paths *paths,
 }
 
 /* Is this probed path one for health or metrics, such as /api/health or /health/live? */
-static bool is_for_health(struct arena *arena, const char *path)
+static bool is_for_health(struct arena *arena, const char *as_written)
 {
+    char *path = arena_strdup(arena, as_written);
+
+    if (path == NULL)
+        return false;
+    for (char *c = path; *c; c++)
+        *c = lower(*c);
     for (const char *part = path; part; part = strchr(part + 1, '/')) {
         const size_t len = strcspn(part + 1, "/");
 
-        if (part_is_listed(part + 1, len, "ping up live alive healthy heartbeat") ||
+        if (part_is_listed(part + 1, len, "ping up live alive healthy heartbeat hc statusz") ||
             is_usual_probe(or_no_memory(arena_strndup(arena, part, 1 + len))))
             return true;
     }
-    return is_usual_probe(path) || text_is(path, "/status"); /* but not /orders/status */
+    /* Users call /orders/status. */
+    return is_usual_probe(path) || names_path("status", path) || names_path("api/status", path);
 }
 
 /* Return the value with which `label` names `path` in `series`, or NULL. */
