@@ -31,10 +31,10 @@ static const char *values_beside(const char *words, const char *word)
 
 static const char *with_values_of(struct arena *arena, const char *words, const char *word)
 {
-    const char *value = word + strcspn(word, "=");
+    const char *value = word + strcspn(word, "="), *known;
 
-    while (words && (*value == '=' || *value == ',')) {
-        const char *known = values_beside(words, word), *end = known + strcspn(known, " ");
+    while (words && (*value == '=' || *value == ',') && (known = values_beside(words, word))) {
+        const char *end = known + strcspn(known, " ");
         const size_t len = strcspn(++value, ", ");
 
         if (!has_value(known, value, len))
