@@ -1,10 +1,7 @@
 #include "adapters/metrics/query_probes.h"
 
-#include <stdio.h>
-
 #include "adapters/base/words.h"
 #include "adapters/metrics/exporters.h"
-#include "adapters/metrics/probe_names.h"
 #include "adapters/metrics/query_meaning.h"
 
 /* Words in the series of proxies. Probes bypass a mesh's sidecar, and pass no gateway. */
@@ -74,32 +71,19 @@ static bool tree_counts(const struct promql_tree *t, bool is_of_rate, const char
     return false;
 }
 
-/* Check whether a word of the query names a common probe. */
-static bool mentions_probe(const char *query)
-{
-    char word[32];
-
-    for (size_t len; *(query += strcspn(query, ALPHANUMERIC)); query += len) {
-        len = strspn(query, ALPHANUMERIC);
-        snprintf(word, sizeof word, "%.*s", (int)len, query);
-        if (is_usual_probe(word) && strcmp(word, "metrics") != 0)
-            return true;
-    }
-    return false;
-}
-
 /*
  * Guess from its text whether a non-PromQL query counts the probe. A query that names the probe is
  * assumed to exclude it.
  */
 static bool text_counts(const char *query, const char *path)
 {
+    static const char *const usual[] = {"health", "ready", "live", NULL};
     const char *name = path ? path + (*path == '/') : "";
 
     if (contains_one_of(query, of_proxies) || !contains_one_of(query, of_requests))
         return false;
     if (path == NULL || is_grpc(path))
-        return !mentions_probe(query);
+        return !contains_one_of(query, usual);
     return *name == '\0' || strstr(query, name) == NULL;
 }
 

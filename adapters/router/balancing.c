@@ -162,7 +162,7 @@ const struct node *balancing_next_probe(const struct node *deployment, struct pr
     static const char *const of_meshes[] = {"istio-proxy", "linkerd-proxy", NULL};
 
     while (containers_next_probe(node_at(deployment, "spec", "template", "spec", NULL), w))
-        if (!w->is_startup &&
+        if (!w->is_startup && !node_is(node_get(w->container, "restartPolicy"), "Always") &&
             (node_member_count(node_get(w->probe, "httpGet")) > 0 ||
              node_member_count(node_get(w->probe, "grpc")) > 0) &&
             !is_one_of(node_text(node_get(w->container, "name")), of_meshes))

@@ -75,7 +75,7 @@ unsigned balancing_skew_bits(struct balancing *b);
 
 /*
  * Return the Deployment's next readiness or liveness probe that uses HTTP or gRPC, or NULL after
- * the last one. Mesh sidecars are skipped.
+ * the last one. Native sidecars and those of a mesh are skipped.
  */
 const struct node *balancing_next_probe(const struct node *deployment, struct probe_walk *w);
 

@@ -190,6 +190,22 @@ test_the_query_of_the_guide_leaves_probes_out() {
     warns
 }
 
+test_the_probe_of_a_native_sidecar_is_not_counted() {
+    policy "$outliers, $anywhere"
+    sed -i 's|{containers:|{initContainers: [{name: sql, image: sql, restartPolicy: Always, livenessProbe: {httpGet: {path: /liveness, port: 9801}}}], containers:|' app.yaml
+    canary 'http_requests_total ignore.path=/readyz,/metrics'
+    warns
+}
+
+test_a_query_that_names_a_probe_leaves_it_out() {
+    probe='grpc: {port: 80}'
+    policy "$outliers, $anywhere"
+    object flagger.app/v1beta1 MetricTemplate good "provider: {type: newrelic, secretRef: {name: key}},
+      query: \"SELECT count(*) FROM Transaction WHERE request.uri != '/live' AND podName RLIKE '{{ pods }}'\""
+    canary '' 'name: good, templateRef: {name: good}'
+    warns
+}
+
 test_replica_based_steps_get_the_warnings_and_a_switch_gets_none() {
     mode='coalmine.dev/weight-by: pods'
     canary http_requests_total
