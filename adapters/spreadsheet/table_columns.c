@@ -9,6 +9,8 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
 
+#define FIRST_COLUMNS 64 /* versions up to 0.15 ignored further ones */
+
 /* How many cells of each type one column has, and whether its values rise. */
 struct column_kind {
     uint32_t filled;
@@ -339,6 +341,7 @@ static int find_values(struct reading *r, const struct survey *s)
 {
     const struct candidates plain = find_candidates(r, s, PLAIN_NUMBERS);
     struct candidates all = find_candidates(r, s, WITH_UNITS);
+    uint32_t chosen = plain.first;
 
     if (r->columns.value != COLUMN_NONE && (r->columns.names > 0 || !r->form->column))
         return 0;
@@ -351,13 +354,18 @@ static int find_values(struct reading *r, const struct survey *s)
         guess_values(r, s, all.first != COLUMN_NONE ? all.first : r->columns.key == 0);
         return 0;
     }
-    /* The only column without a unit comes first, because users' scenarios rely on that. */
-    if (plain.first < all.first || plain.first == COLUMN_NONE || plain.second != COLUMN_NONE)
+    /*
+     * The only candidate among the first columns wins, or else the only one without a unit, because
+     * users' scenarios rely on that.
+     */
+    if (all.first < FIRST_COLUMNS && all.second >= FIRST_COLUMNS)
+        chosen = all.first;
+    else if (plain.first < all.first || plain.first == COLUMN_NONE || plain.second != COLUMN_NONE)
         return two_columns(r, "values", all.first, all.second, r->form->values[0]);
-    guess_values(r, s, plain.first);
+    guess_values(r, s, chosen);
     r->columns.choice.doubt = arena_printf(
-        r->arena, "the values are read from column %s, not from %s", name_of(r, plain.first),
-        name_of(r, all.first == plain.first ? all.second : all.first));
+        r->arena, "the values are read from column %s, not from %s", name_of(r, chosen),
+        name_of(r, all.first == chosen ? all.second : all.first));
     return 0;
 }
 

@@ -17,6 +17,8 @@ static const struct table_form times = {
     .expected = "time,value",
 };
 
+#define COMMAS_64 ",,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,,"
+
 /* All of these say 99.5 at the start, and 98.25 a minute later. */
 static const char *const same[] = {
     "0,99.5\n60,98.25\n",
@@ -32,11 +34,13 @@ static const char *const same[] = {
     "  time , value \n\n 0 , 99.5 \n   \n,,\n60,\t98.25\n",
     "Checkout, requests per second\nexported by hand\n\ntime,value\n0,99.5\n60,98.25\n",
     "Report 7,2026\ntime,value\n0,99.5\n60,98.25\n",
+    "2026-03-04 09:00:00,N/A\n\ntime,value\n0,99.5\n60,98.25\n",
     "value,time\n99.5,0\n98.25,60\n",
     "Value;Zone;Time\n99,5;eu;0\n98,25;eu;60\n",
     "time,value,errors\n0,99.5,1\n60,98.25,2\n",
     "time,service,value\n0,\"cart, old\",99.5\n60,\"a\nb \"\"c\"\"\",98.25\n",
     "Time,checkout\n0,99.5\n60,98.25\n",
+    "time,checkout" COMMAS_64 "count\n0,99.5" COMMAS_64 "7\n60,98.25" COMMAS_64 "7\n",
     "time,checkout,note\n0,99.5,\n60,98.25,slow\n",
     "# value,time\n99.5,0\n98.25,60\n",
     "# saved \"by hand\n0,99.5\n# more\n60,98.25\n",
