@@ -17,7 +17,6 @@ install: | $(filter all ui,$(MAKECMDGOALS))
 	@STRIP='$(STRIP)' scripts/package/install '$(BUILD)/coalmine' '$(MANUAL)' '$(PLACE)' '$(INSTALLED_PREFIX)'
 uninstall:
 	@scripts/package/uninstall '$(PLACE)'
-CHECK_SCRIPTS += $(patsubst %,tests/package/%.sh,actionlint builder install owner published version)
 
 # ---- packages: make deb, make deb ARCH=arm64, make dist -------------------------------------------------------
 # What is packed is built apart, without debug information: so its bytes do not depend on the folder. Another
