@@ -205,6 +205,9 @@ test_a_canary_that_only_writes_out_its_namespace_is_unchanged() {
     edit 's/^  name: cart$/&\n  namespace: shop/' '/^  namespace: shop$/d; s/, namespace: shop//'
     exits 0 "$coalmine" diff old.yaml new.yaml
     says 'the release policy is unchanged'
+    echo '--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: cart, namespace: shop}, spec: {replicas: 20,
+      selector: {matchLabels: {app: cart}}, template: {metadata: {labels: {app: cart}}, spec: {containers: [{name: app, image: app}]}}}}' >>new.yaml
+    marks ✗ 0 'no longer protects its workload'
     edit 's/^  name: cart$/&\n  namespace: shop/' '/^  namespace: shop$/d; s/, namespace: shop/, namespace: default/'
     marks ✗ 0 'no longer protects its workload'
 }

@@ -40,14 +40,17 @@ static bool is_unprotected(const struct manifests *m, const struct document *old
 
 /*
  * Check whether two Canaries have one target. A workload that names no namespace lands wherever the
- * deploy tool puts it, so `b` may write that namespace out.
+ * deploy tool puts it, so `b` may write that namespace out, unless another such workload is there.
  */
 static bool has_same_target(const struct manifests *after, const struct document *a,
                             const struct document *b)
 {
     const struct document *workload =
         manifests_find(after, target_of(a, "kind"), document_namespace(a), target_of(a, "name"));
-    const bool is_anywhere = workload && !names_namespace(workload) && !names_namespace(a);
+    const struct document *target_of_b =
+        manifests_find(after, target_of(b, "kind"), document_namespace(b), target_of(b, "name"));
+    const bool is_anywhere = workload && !names_namespace(workload) && !names_namespace(a) &&
+                             (!target_of_b || target_of_b == workload);
 
     return (is_anywhere || is_same_text(document_namespace(a), document_namespace(b))) &&
            is_same_text(target_of(a, "kind"), target_of(b, "kind")) &&
