@@ -77,7 +77,7 @@ static bool tree_counts(const struct promql_tree *t, bool is_of_rate, const char
  */
 static bool text_counts(const char *query, const char *path)
 {
-    static const char *const usual[] = {"health", "ready", "live", NULL};
+    static const char *const usual[] = {"health", "ready", "readiness", "live", "actuator", NULL};
     const char *name = path ? path + (*path == '/') : "";
 
     if (contains_one_of(query, of_proxies) || !contains_one_of(query, of_requests))
