@@ -115,7 +115,9 @@ test_a_catch_all_replaces_more_matches_than_a_rule_takes() {
     local web='backendRefs: [{name: web, port: 80}]' matches
     matches=$(printf '{path: {type: PathPrefix, value: /api/%d}},' {1..64})
     app && http_route "{matches: [$matches], $web}, {$web}"
-    init 0 && does_not_say 'prefix: /api'
+    init 0 && does_not_say 'prefix: /api' && says 'no other route of the host would take their paths'
+    sed -i 's/name: site/name: web/' app.yaml # the operator takes this route over
+    init 0 && says 'no other route of the host would take their paths'
     app && http_route "{matches: [$matches], $web}, {matches: [{path: {value: /api}}], backendRefs: [{name: api, port: 80}]}, {$web}"
     init 1 && says 'requests for /api/1 would follow the rule for api'
 }

@@ -544,6 +544,20 @@ static void advise_filters(struct advice *a)
     strbuf_release(&unused);
 }
 
+/* Say so if the Canary has only the catch-all of its route. */
+static void advise_matches(struct advice *a)
+{
+    const struct route *r = &a->app->route;
+    struct route_losses lost;
+
+    json_free(route_as_service(r, a->app->ns, &lost));
+    if (lost.has_too_many_matches)
+        advise(a, LATER, r->object, r->rules[0],
+               "the Canary has only this route's catch-all, because its matches do not fit into "
+               "one rule; make sure that no other route of the host would take their paths");
+    route_losses_release(&lost);
+}
+
 static void advise_replaced_route(struct advice *a)
 {
     const struct route *r = &a->app->route;
@@ -650,8 +664,10 @@ static void advise_route(struct advice *a, const struct route *r)
     const struct app *app = a->app;
     const struct object *o = r->object;
 
-    if (o == app->route.object && app_replaces_route(app))
+    if (o == app->route.object && app_replaces_route(app)) {
         advise_filters(a);
+        advise_matches(a);
+    }
     if (o == app->route.object && app_takes_route_over(app)) /* `check` compares the two */
         return;
     if (o == app->route.object && app_replaces_route(app))

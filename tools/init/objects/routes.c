@@ -222,7 +222,8 @@ static bool matches_everything(const cJSON *entry)
  * An HTTPRoute keeps several matches even then, because /api/auth wins against the /api of another
  * backend, and / does not. It keeps them only if they fit into one rule.
  */
-static void add_matches(cJSON *service, const struct route *r, const struct route_rule *rule)
+static void add_matches(cJSON *service, const struct route *r, const struct route_rule *rule,
+                        struct route_losses *lost)
 {
     cJSON *entries = cJSON_CreateArray();
     bool everything = false;
@@ -241,8 +242,10 @@ static void add_matches(cJSON *service, const struct route *r, const struct rout
             cJSON_AddItemToArray(entries, entry);
         }
     }
-    if (everything && (r->kind != ROUTE_HTTP || json_count(entries) == 1 ||
-                       json_count(entries) > GATEWAY_MATCHES_MAX))
+    lost->has_too_many_matches =
+        everything && r->kind == ROUTE_HTTP && json_count(entries) > GATEWAY_MATCHES_MAX;
+    if (lost->has_too_many_matches ||
+        (everything && (r->kind != ROUTE_HTTP || json_count(entries) == 1)))
         json_free(entries);
     else
         json_set(service, "match", entries);
@@ -389,14 +392,14 @@ cJSON *route_as_service(const struct route *r, const char *canary_ns, struct rou
     struct arena *arena = arena_new(0);
     const struct route_view view = route_view_read(arena, r->kind, r->object->root);
     cJSON *service = cJSON_CreateObject();
-    struct route_losses lost = {STRBUF_INIT, STRBUF_INIT};
+    struct route_losses lost = {STRBUF_INIT, STRBUF_INIT, false};
 
     copy_member(service, r->kind == ROUTE_ISTIO ? "gateways" : "gatewayRefs", view.parents);
     complete_parents(service, r->object, canary_ns);
     copy_member(service, "hosts", view.hosts);
     if (r->kind == ROUTE_ISTIO && node_length(view.hosts) == 0)
         json_set_bool(service, "delegation", true);
-    add_matches(service, r, view.rules);
+    add_matches(service, r, view.rules, &lost);
     if (!namespaces_fit(r->object->ns, canary_ns)) {
         complete_gateways(arena, service, r->object->ns);
         for (cJSON *m = cJSON_GetArrayItem(json_get(service, "match"), 0); m; m = m->next)

@@ -28,6 +28,7 @@ struct route {
 struct route_losses {
     struct strbuf differing;     /* the rules differ in them */
     struct strbuf without_field; /* spec.service has no field for them */
+    bool has_too_many_matches;   /* for one rule, so the route's catch-all replaces them */
 };
 
 /*
