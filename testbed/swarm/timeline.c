@@ -142,7 +142,7 @@ static void add_summary(const struct timeline *timeline, const struct track *t)
         .at_ms = t->phase_ms, .name = t->name, .ns = STORY_NS, .phase = t->phase};
 
     timeline_verdict(timeline, &end, *t->phase == '\0');
-    strbuf_addf(timeline->out, "; the canary got at most %d%%\n", t->highest);
+    strbuf_addf(timeline->out, "; max canary traffic: %d%%\n", t->highest);
 }
 
 /* The options of the command line win over those of the file. Returns the profile's name. */

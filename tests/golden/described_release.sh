@@ -48,7 +48,7 @@ test_own_queries_see_the_release() {
 test_traffic_comes_from_the_option_or_a_metric_series() {
     canary >c.yaml
     exits 0 "$coalmine" simulate . --errors 0
-    says '100 requests a second (default)'
+    says '100 req/s (default)'
     echo '{apiVersion: coalmine.dev/v1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 0, series: []}}' >s.yaml
     exits 0 "$coalmine" simulate . --errors 0
     says 'prod/shop: Failed'

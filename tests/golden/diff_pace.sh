@@ -107,7 +107,7 @@ test_a_higher_last_step_is_worse() {
 test_a_fault_that_is_no_longer_stopped_is_worse() {
     edit '/watch/d' "$(annotate 'watch: 10m'); s/interval: 2m/interval: 1m/"
     compare 1
-    verdict_has '✗ **Worse:** a release in which 10% fail from three minutes on is no longer stopped.'
+    verdict_has '✗ **Worse:** a release in which 10% fail after 3m of traffic is no longer stopped.'
 }
 
 test_a_faster_release_hides_no_looser_check() {

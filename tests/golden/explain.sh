@@ -41,5 +41,5 @@ expect 0 "waits up to a metric's window" - < <(sed '0,/interval: 1m/s//interval:
 got=$("$coalmine" simulate - <<<"$sticky" 2>&1)
 [[ $? -eq 0 && $got == *'provider traefik has no session affinity'* ]] || { echo "simulate: $got"; failed=1; }
 expect 0 'never promoted' --profile flagger-1.44 falling-steps.yaml
-expect 0 'shortest time to promote' --profile flagger-1.44 --deviate increasing-steps falling-steps.yaml
+expect 0 'minimum duration' --profile flagger-1.44 --deviate increasing-steps falling-steps.yaml
 exit $failed

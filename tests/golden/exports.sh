@@ -468,9 +468,9 @@ sweep() { # NAME_OF_THE_COLUMN OPTION...: the mean of the column is 30
 
 test_a_sweep_prints_the_mean_rate_of_its_trace() {
     sweep RequestCount
-    says 'a mean of 30 requests a second (trace.csv)'
+    says 'a mean of 30 req/s (trace.csv)'
     sweep value --rps 2
-    says '2 times a mean of 30 requests a second'
+    says '2 times a mean of 30 req/s'
     grep -qE '^ +60 +0% ' "$out" || fail "no row for 60 requests a second: $(cat "$out")"
 }
 
@@ -484,7 +484,7 @@ test_a_sweep_reads_the_period_in_the_name_of_the_column() {
     says 'a mean of 0.1 requests'
     for name in 'requests per second' req/s 'rate(requests[5m])' 'GET /api/day' 'requests per pod' 'upper minute'; do
         sweep "$name"
-        says 'a mean of 30 requests'
+        says 'a mean of 30 req/s'
     done
 }
 

@@ -25,7 +25,7 @@ says() { tr '\n' ' ' <out | grep -q -- "$1" || fail "it does not say: $1"; }
 run 0 simulate "$scenarios/changed-config.yaml"
 says 'weight 50 is 3 of 13 pods (23%)'
 run 0 simulate "$scenarios/pre-rollout.yaml" --db run.db
-says 'the canary got at most one of ten pods'
+says 'max canary traffic: one of ten pods'
 run 0 report run.db -o report.html
 grep -q 'one of ten pods' report.html || fail 'the report lacks the pod before the first step'
 

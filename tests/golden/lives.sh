@@ -12,7 +12,7 @@ shows() { # shows CODE PATTERN ARGUMENT...
 }
 
 shows 0 '1m20s  ████░░░░░░  40%   Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
-shows 0 'test/pay: Initialized at 10s; the canary got at most 0%' tests/swarm/one-ingress.yaml
+shows 0 'test/pay: Initialized at 10s; max canary traffic: 0%' tests/swarm/one-ingress.yaml
 shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
 shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/another-target.yaml
 # Flagger releases when its options change. The timeline shows that, and does not judge it.
@@ -36,5 +36,5 @@ until: 20m
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: web}, spec: {provider: istio, service: {port: 80},
     targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 2, stepWeights: [10, 30]}}}
 END
-shows 0 'Succeeded at .*; the canary got at most 30%' "$work/takeover.yaml"
+shows 0 'Succeeded at .*; max canary traffic: 30%' "$work/takeover.yaml"
 exit $failed

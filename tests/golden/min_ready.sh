@@ -54,7 +54,7 @@ test_explain_takes_as_long_as_the_operator_in_place() {
     { application 120 && canary "$in_place" kubernetes '20, 50'; } >app.yaml
     operator_takes 6
     exits 0 "$coalmine" explain app.yaml
-    says 'shortest time to promote: 6m'
+    says 'minimum duration: 6m'
     says 'minReadySeconds (2m) is included'
     grep -qE '^ +2s .* analysis starts' "$out" || fail 'the analysis does not start with the first ready pod'
 }
@@ -62,21 +62,21 @@ test_explain_takes_as_long_as_the_operator_in_place() {
 test_explain_waits_once_for_each_side_in_copy_mode() {
     { application 0 && canary '' istio '20, 50'; } >app.yaml
     exits 0 "$coalmine" explain app.yaml
-    says 'shortest time to promote: 5m'
+    says 'minimum duration: 5m'
     does_not_say minReadySeconds
     { application 300 && canary '' istio '20, 50'; } >app.yaml
     exits 0 "$coalmine" explain app.yaml
-    says 'shortest time to promote: 13m' # each side takes five ticks instead of one
+    says 'minimum duration: 13m' # each side takes five ticks instead of one
 }
 
 # init estimates one wave more than the operator needs, because it lets each step wait for the one before.
 test_init_counts_the_waves_of_pods() {
     application 0 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually takes 5m; at most 27m'
+    says 'usually takes 5m; worst case 27m'
     application 120 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually takes 10m; at most 35m'
+    says 'usually takes 10m; worst case 35m'
     says 'stepWeights: [10, 25, 50]'
     canary "$in_place" kubernetes '10, 25, 50' >>app.yaml
     operator_takes 7

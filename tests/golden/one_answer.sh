@@ -78,7 +78,7 @@ test_an_assumed_latency_lies_within_the_bound() {
         for verb in simulate 'simulate --errors 0.1%' test {sweep,mutate,tune}' --runs 500' 'diff --runs 100 old.yaml'; do
             # shellcheck disable=SC2086 # the verb has options
             exits 0 "$coalmine" $verb c.yaml
-            says "and p99 $((bound * 4 / 10))ms (assumed, so it proves nothing about the bound)"
+            says "and p99 $((bound * 4 / 10))ms (assumed; your real latency may exceed the bound)"
             says 'requests a second (default)'
             does_not_say 'Failed'
         done
@@ -92,10 +92,10 @@ test_options_come_before_the_measurement() {
     for verb in simulate {sweep,mutate,tune}' --runs 500'; do
         # shellcheck disable=SC2086 # the verb has options
         exits 0 "$coalmine" $verb c.yaml s.yaml --rps 40 --latency 60ms,150ms
-        says 'healthy service: 40 requests a second (--rps); latency p50 60ms and p99 150ms (--latency)'
+        says 'healthy service: 40 req/s (--rps); latency p50 60ms and p99 150ms (--latency)'
     done
     exits 1 "$coalmine" test c.yaml s.yaml
-    says 'healthy service: 30 requests a second (s.yaml); latency p50 200ms and p99 900ms (s.yaml)'
+    says 'healthy service: 30 req/s (s.yaml); latency p50 200ms and p99 900ms (s.yaml)'
     exits 1 "$coalmine" mutate c.yaml s.yaml --runs 50
     exits 0 "$coalmine" simulate c.yaml s.yaml
     says 'prod/shop: Failed'
@@ -155,17 +155,17 @@ test_every_command_reads_the_configuration() {
     for verb in simulate test {sweep,mutate}' --runs 40' 'tune --runs 40 --set analysis.threshold=3' 'diff --runs 40 -o text old.yaml'; do
         # shellcheck disable=SC2086 # the verb has options
         "$coalmine" $verb c.yaml >"$out" 2>"$err" || true
-        says 'healthy service: 30 requests a second (.coalmine.yaml)'
-        says 'a scrape every 1m (.coalmine.yaml)'
+        says 'healthy service: 30 req/s (.coalmine.yaml)'
+        says 'scrape interval 1m (.coalmine.yaml)'
     done
     equals "$(sweeps --errors 0) $(sweeps --errors 0 --scrape-interval 15s)" '[1] [0]' # a window of 1m holds one scrape
     exits 0 "$coalmine" audit c.yaml --runs 100 --since 2d
     says 'always, window under two scrapes'
     exits 0 "$coalmine" test c.yaml --rps 7 --scrape-interval 15s
-    says '7 requests a second (--rps)'
+    says '7 req/s (--rps)'
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 80, series: []}}' >s.yaml
     exits 0 "$coalmine" simulate c.yaml s.yaml
-    says '80 requests a second (s.yaml)'
+    says '80 req/s (s.yaml)'
 }
 
 test_a_scenario_says_that_it_keeps_its_own_service() {
@@ -312,7 +312,7 @@ test_explain_advises_only_what_check_accepts() {
     exits 0 "$coalmine" check --fail-on warning c.yaml
     steps "$rate" 'coalmine.dev/series: http_requests_total' >c.yaml
     exits 0 "$coalmine" explain c.yaml
-    says 'requests that hang pass'
+    says 'does not detect hung requests'
     does_not_say 'add request-duration'
 }
 

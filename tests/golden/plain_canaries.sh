@@ -63,10 +63,10 @@ edit 's/max: 500/max: 5000/'
 expect 1 'ten times the latency is no longer stopped' diff deploy edited.yaml --exit-code --runs 50
 edit 's/max: 500/max: 50/'
 expect 0 'promotes a healthy release; .* 10x the assumed latency' test edited.yaml
-expect 1 'good releases are stopped too' mutate edited.yaml --latency 50,200 --runs 50
+expect 1 'healthy releases are rolled back too' mutate edited.yaml --latency 50,200 --runs 50
 edit 's/max: 500/max: 2/' # more likely seconds than a very fast service
 expect 0 'left out: its value .* assumed latency' test edited.yaml
-expect 1 'good releases are stopped too' mutate edited.yaml --runs 50
+expect 1 'healthy releases are rolled back too' mutate edited.yaml --runs 50
 edit '/request-duration/d; /^---/,$d'
 expect 0 '0 passed, .* 1 not tested' test edited.yaml
 expect 0 '<skipped' test edited.yaml -o junit

@@ -255,7 +255,7 @@ test_a_metric_of_both_versions_stops_nothing() {
         tested 1 'not tested' --require-expect
     done
     policy errors 'max: 1' "$(errors 'namespace="prod"')" latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'stops 10x latency; errors not evaluated, because metric errors counts the primary too' --require-expect
+    tested 1 'stops 10x latency; errors not evaluated, because metric errors also matches the primary' --require-expect
     policy whole 'max: 1' "$(errors 'namespace="prod"')" errors 'max: 1' "$(errors "$new")"
     tested 0 'stops 50% errors and 5% errors' --require-expect
     policy errors 'max: 30' "$(errors 'namespace="prod"')"

@@ -18,7 +18,7 @@ done
 # A plain Canary is played. What nobody has stated is assumed, and the result says so.
 "$coalmine" simulate "$here/istio.yaml" >"$work/out" 2>&1
 grep -q '✓ success-rate 100' "$work/out" || fail "the success rate is not evaluated: $(cat "$work/out")"
-grep -q '^healthy service: .*assumed, so it proves nothing' "$work/out" || fail "the latency is not marked: $(cat "$work/out")"
+grep -q '^healthy service: .*assumed; your real latency may exceed' "$work/out" || fail "the latency is not marked: $(cat "$work/out")"
 "$coalmine" simulate "$here/istio.yaml" -o json | jq -e '.[0].healthyServices[0] | contains("assumed")' >/dev/null || fail 'the JSON names no assumed latency'
 "$coalmine" simulate "$here/istio.yaml" "$here/istio-series.yaml" 2>&1 | grep -q '✓ duration 0.2' || fail 'the latency of the series file is not used'
 sed 's/ by (le)//' "$here/istio.yaml" | "$coalmine" simulate - 2>&1 | grep -q '✗ duration no value' || fail 'a quantile without le has a value'

@@ -47,7 +47,7 @@ says() { # says VERB TEXT
 
 app '"4"' '' 'replicas: 100'
 says explain 'weights are shares of 4 pods'
-says explain 'at the peak, both sides together have 5 pods'
+says explain 'peak: 5 pods, old and new'
 says simulate 'at most one of five pods'
 says prove 'at most 20%'
 

@@ -215,7 +215,7 @@ expect 2 "try 'coalmine test --help'" "$coalmine" test --output yaml scenarios
 expect 3 'No such file' "$coalmine" simulate "$work/absent.yaml"
 expect 0 'Rolling back podinfo.test failed checks threshold reached 2' "$coalmine" simulate scenarios/bad-release.yaml
 expect 0 ' · request-duration not checked' "$coalmine" simulate scenarios/bad-release.yaml
-expect 0 'got at most 1 of 20 pods (5%)' "$coalmine" simulate scenarios/strategies/weight-by-pods.yaml
+expect 0 'max canary traffic: 1 of 20 pods (5%)' "$coalmine" simulate scenarios/strategies/weight-by-pods.yaml
 expect 0 '"phase":"Failed"' "$coalmine" simulate -o json scenarios/bad-release.yaml
 "$coalmine" simulate -o json scenarios/*/*.yaml scenarios/bad-release.yaml | jq -e 'length > 60' >/dev/null || fail 'the JSON of all scenarios is no JSON'
 expect 0 'played\|Succeeded' "$coalmine" simulate scenarios/manifests/podinfo-istio.yaml

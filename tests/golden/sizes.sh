@@ -104,7 +104,7 @@ test_each_limit_is_named() {
 test_mutate_takes_seven_metrics() {
     unlucky 7 >a.yaml
     survives mutate a.yaml --runs 20
-    says 'kinds of bad release'
+    says 'fault types'
     unlucky 8 >a.yaml
     exits 3 "$coalmine" mutate a.yaml --runs 20
     says 'test/web has too many combinations'

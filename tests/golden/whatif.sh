@@ -17,7 +17,7 @@ two=tests/golden/whatif/two-metrics.yaml
 
 # a policy without a latency check promotes the slow release; with one it does not
 expect 1 '✗ ten times the latency                    yes' mutate docs/whatif/istio.yaml --runs 1000
-expect 0 'It stops all that are required' mutate "$two" --runs 1000
+expect 0 'It catches all required ones' mutate "$two" --runs 1000
 "$coalmine" mutate "$two" --runs 1000 --output json |
     jq -e '(.faults | length) == 12 and (.faults[0] | .fault == "all-errors" and .caught and .promote.p == 0)' >/dev/null ||
     fail 'mutate: JSON'
@@ -35,12 +35,12 @@ written "100 * $(requests "$pods" ',code!~"5.."') / $(requests "$pods" '')" 'max
 expect 1 'the wrong way round (CM430)' mutate "$work/written.yaml" --runs 200
 written "100 * $(requests 'canary-.*' ',code!~"5.."') / $(requests 'canary-.*' '')" 'min: 99'
 [ "$(healthy_stopped)" = 1 ] || fail 'a query about pods that never exist lets releases through'
-expect 1 'good releases are stopped too' mutate "$work/written.yaml" --runs 200
+expect 1 'healthy releases are rolled back too' mutate "$work/written.yaml" --runs 200
 written "100 * $(requests "$pods" ',code=~"5.."') / $(requests "$pods" '')" 'max: 1'
 [ "$(healthy_stopped)" = 1 ] || fail 'an error rate has a value without a series of failures'
 expect 0 '[CM409]' sweep "$work/written.yaml" --runs 200
 written "(100 * $(requests "$pods" ',code!~"5.."') / $(requests "$pods" '')) or vector(100)" 'min: 99'
-expect 1 '✗ webhooks say 200 and no request is made  yes' mutate "$work/written.yaml" --runs 200
+expect 1 '✗ webhooks pass but no traffic arrives     yes' mutate "$work/written.yaml" --runs 200
 written 'sum(increase(kube_pod_container_status_restarts_total{pod=~"{{ target }}-[0-9a-z]+-[0-9a-z]+"}[1m]))' 'max: 0'
 expect 1 '✗ every request fails                      yes' mutate "$work/written.yaml" --runs 200
 # each answer says by whose rules it was played
@@ -199,7 +199,7 @@ judged 'threshold min-samples=100'
 holds '.cells | all(.rollback.p == 1) and map(.detectionSeconds.median) == [660, 360]' sweep "$work/judged.yaml" --rps 5 --error-rate 0,0.5 --runs 100 -o json
 # faults are the new version's alone, and a greater alpha saves a third of the failed requests
 judged 'anytime bounds=ignore'
-expect 1 '✓ 10% fail in half of the minutes' mutate "$work/judged.yaml" --runs 200 --miss 0.2
+expect 1 '✓ 10% fail intermittently (half the time)' mutate "$work/judged.yaml" --runs 200 --miss 0.2
 holds '(.patch.metadata.annotations | .[]) == "anytime bounds=ignore alpha=0.15" and .settings[0].badRequests < 0.7 * .settings[1].badRequests' tune "$work/judged.yaml" \
     --set alpha=0.01,0.15 --set analysis.threshold=1 --set analysis.stepWeight=5 --rps 100 --error-rate 0.005 --catch 1%@80% --max-false-rollback 3% --runs 2000 -o json
 expect 2 'no metric has a judge with an alpha' sweep "$two" --set alpha=0.1
@@ -254,7 +254,7 @@ templated "$(share 'app="{{ target }}"' 5m)" 'min: 0.99'
 same "$(figures "$work/t.yaml")" "$(figures docs/whatif/istio.yaml --set 'analysis.metrics[0].interval=5m')" 'a window in the query'
 # half of the traffic at most fails 1.5 %, so both versions together stay near 0.8 %
 templated "$(share 'pod=~"{{ target }}-.*"')" 'min: 0.99'
-holds '.cells[0].rollback.p < 0.05 and (.modelled[0] | contains("counts the primary too"))' sweep "$work/t.yaml" --rps 100 --error-rate 0.015 --runs 200 -o json
+holds '.cells[0].rollback.p < 0.05 and (.modelled[0] | contains("also matches the primary"))' sweep "$work/t.yaml" --rps 100 --error-rate 0.015 --runs 200 -o json
 templated 'histogram_quantile(0.99, sum by (le) (rate(x_seconds_bucket{app="{{ target }}"}[1m])))' 'max: 0.5'
 expect 1 '✓ ten times the latency                    yes' mutate "$work/t.yaml" --runs 100
 # what is not modelled gets no figure, and the result says so

@@ -45,7 +45,7 @@ test_1_the_operator_starts_afresh() {
 test_2_one_record_has_both_lives() {
     until_true record_has shop:3
     exits 1 "$coalmine" replay "$work/flight.db" # the restore leaves a gap
-    says 'bit for bit the same'
+    says 'all decisions identical'
     equals "$(grep -c 'New revision detected!' "$out")" 2
     exits 0 "$coalmine" replay --verify "$work/flight.db"
 }

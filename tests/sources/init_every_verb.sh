@@ -74,10 +74,10 @@ for name in fast slow quiet; do
     ! grep -rq MetricSeries deploy || fail 'the measurement would be applied'
     folders=(deploy tests)
     service=$(sed -n 's/^  requests: \([0-9.]*\).*/\1/p' tests/series.yaml | awk '{ print $1 + 0 }')
-    service+=" requests a second (tests/series.yaml); latency $(sed -n 's/.*p50: \([0-9.]*ms\).*p99: \([0-9.]*ms\).*/p50 \1 and p99 \2/p' tests/series.yaml) (tests/series.yaml)"
+    service+=" req/s (tests/series.yaml); latency $(sed -n 's/.*p50: \([0-9.]*ms\).*p99: \([0-9.]*ms\).*/p50 \1 and p99 \2/p' tests/series.yaml) (tests/series.yaml)"
     ask_all
     folders=(deploy)
-    service=".* requests a second (default); $("$coalmine" simulate deploy 2>&1 | grep -o 'latency p50 .*(assumed')"
+    service=".* req/s (default); $("$coalmine" simulate deploy 2>&1 | grep -o 'latency p50 .*(assumed')"
     ask_all
 done
 exit $failed

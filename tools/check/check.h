@@ -183,7 +183,7 @@ void check_write(const struct check *c, enum check_format format, bool color, st
 void check_write_finding(const struct finding *f, bool color, struct strbuf *out);
 /* Where there are many findings: how many of each rule, a line each, errors last. */
 void check_counts(const struct check *c, struct strbuf *out);
-/* "2 errors, 1 warning in 3 documents (2 Canary, 1 MetricTemplate); 2 more used (…);
+/* "2 errors, 1 warning in 3 documents (2 Canary, 1 MetricTemplate); 2 more read for context (…);
  * 4 skipped (…)", without newline. */
 void check_summary(const struct check *c, struct strbuf *out);
 

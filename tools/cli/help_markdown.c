@@ -209,6 +209,8 @@ void help_markdown(FILE *out)
           "Options may appear anywhere before `--`, as `--name=value` or `--name value`.\n"
           "The first choice is the default, unless another is named.\n"
           "The file `-` is standard input. Results go to stdout, messages to stderr.\n"
+          "Text output is for people, and may change in any release. Scripts should use "
+          "`-o json`.\n"
           "Colours need a terminal, and `NO_COLOR` turns them off.\n"
           "See also the [common options](#common-options) and [exit codes](exit-codes.md).\n\n"
           "| Command | Purpose |\n| --- | --- |\n",

@@ -43,7 +43,7 @@ static void write_unknown(struct strbuf *out, const struct fault *f, bool must, 
         strbuf_addf(out, "%s{\"fault\":\"%s\",\"what\":\"%s\",\"mustCatch\":%s,\"caught\":null}",
                     f == faults ? "" : ",\n", f->name, f->what, must ? "true" : "false");
     else
-        strbuf_addf(out, "? %-40s %-8s %7s %16s  %s\n", f->what, must ? "yes" : "", "unknown", "-",
+        strbuf_addf(out, "? %-40s %-8s %11s %16s  %s\n", f->what, must ? "yes" : "", "unknown", "-",
                     f->name);
 }
 
@@ -52,7 +52,8 @@ static void write_text(struct strbuf *out, const struct fault *f, const struct w
 {
     char share[16];
 
-    strbuf_addf(out, "%s %-40s %-8s %7s %16.1f  %s", caught ? "✓" : "✗", f->what, must ? "yes" : "",
+    strbuf_addf(out, "%s %-40s %-8s %11s %16.1f  %s", caught ? "✓" : "✗", f->what,
+                must ? "yes" : "",
                 whatif_percent(share, sizeof share, (double)r->rolled_back / (double)r->runs),
                 r->bad_mean, f->name);
     if (!caught && r->unfinished > r->promoted)
@@ -142,14 +143,14 @@ static void write_answer(struct strbuf *out, const struct whatif_setup *s, const
     const struct whatif_flaw *flaw = whatif_metric_flaw(&s->metrics, true);
 
     whatif_add_name(out, &s->source);
-    strbuf_addf(out, " stops %u of %d kinds of bad release", t->caught, FAULTS);
+    strbuf_addf(out, " catches %u of %d fault types", t->caught, FAULTS);
     if (flaw || !control_is_promoted(&t->healthy))
-        strbuf_addf(out, ", but good releases are stopped too%s%s", flaw ? ": " : "",
+        strbuf_addf(out, ", but healthy releases are rolled back too%s%s", flaw ? ": " : "",
                     flaw ? flaw->brief : "");
     if (t->missed > 0)
-        strbuf_addf(out, ". It misses %u that it is required to stop", t->missed);
+        strbuf_addf(out, ". Required but missed: %u", t->missed);
     else if (t->unknown_musts == 0 && t->caught < FAULTS)
-        strbuf_adds(out, ". It stops all that are required");
+        strbuf_adds(out, ". It catches all required ones");
     if (t->unknown > 0)
         strbuf_addf(out, ". For %u, the answer is unknown", t->unknown);
     strbuf_adds(out, ".\n");
@@ -162,14 +163,16 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     write_answer(out, s, t);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-    strbuf_addf(out, "\n  %-40s %-8s %7s %16s  name\n", "bad release", "required", "stopped",
+    strbuf_addf(out, "\n  %-40s %-8s %11s %16s  name\n", "fault", "required", "rolled back",
                 "failed requests");
     for (int i = 0; i < ROW_KINDS; i++)
         strbuf_adds(out, strbuf_str(&t->rows[i]));
     strbuf_addf(
-        out, "\nA healthy release is promoted %s of the time, under profile %s.\n",
-        whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs),
-        whatif_profile(&s->source));
+        out, "\nA healthy release is promoted %s of the time",
+        whatif_percent(share, sizeof share, (double)t->healthy.promoted / (double)t->healthy.runs));
+    if (strcmp(whatif_profile(&s->source), "default") != 0)
+        strbuf_addf(out, ", under profile %s", whatif_profile(&s->source));
+    strbuf_adds(out, ".\n");
     whatif_write_notes(out, s->plan.notes, "", false);
 }
 

@@ -182,7 +182,7 @@ static int verify(struct job *j, sqlite3 *db)
         printf("✗ %llu of %llu ticks were decided differently\n", (unsigned long long)j->different,
                (unsigned long long)j->ticks);
     } else {
-        printf("✓ %llu ticks decided again, bit for bit the same%s\n", (unsigned long long)j->ticks,
+        printf("✓ %llu ticks replayed, all decisions identical%s\n", (unsigned long long)j->ticks,
                j->cut_short ? " (the last one only until its process stopped)" : "");
     }
     if (j->other_version)
@@ -229,7 +229,7 @@ static int look_ahead(struct job *j, sqlite3 *db)
         printf("✓ with this binary none of %llu Canaries would start a release\n",
                (unsigned long long)r.canaries);
     if (j->other_version && r.unhashed + r.undecided > 0)
-        fprintf(stderr, "%s: of %llu Canaries the record contains too little to be sure\n", j->file,
+        fprintf(stderr, "%s: not enough recorded data for %llu of the Canaries\n", j->file,
                 (unsigned long long)(r.unhashed > r.undecided ? r.unhashed : r.undecided));
     return r.starts ? EXIT_NO : EXIT_YES;
 }

@@ -103,7 +103,7 @@ static void add_not_known(struct strbuf *out, const struct doubted_metric *d)
                 d->mixes_versions ? "promote it" : "roll it back");
     quote_line(out, d->name);
     strbuf_adds(out,
-                d->mixes_versions ? " counts the primary too [CM413]\n" : " was not evaluated\n");
+                d->mixes_versions ? " also matches the primary [CM413]\n" : " was not evaluated\n");
 }
 
 /* What may overturn a verdict: below it, or as the last member of the JSON object. */

@@ -178,11 +178,11 @@ static void on_outcome(void *ctx, const struct replay_outcome *o)
     j->group = NULL;
     if (j->quiet)
         return;
-    printf("answers: %llu as recorded, %llu from a tick before", (unsigned long long)o->as_recorded,
-           (unsigned long long)o->carried);
+    printf("inputs: %llu as recorded, %llu reused from an earlier tick",
+           (unsigned long long)o->as_recorded, (unsigned long long)o->carried);
     if (o->oldest_ms)
-        printf(" (hooks and metrics up to %s old)", duration_text(o->oldest_ms).text);
-    printf(", %llu effects taken for done\n", (unsigned long long)o->taken_for_done);
+        printf(" (webhooks and metrics up to %s old)", duration_text(o->oldest_ms).text);
+    printf(", %llu writes assumed to succeed\n", (unsigned long long)o->taken_for_done);
 }
 
 /* ---- options ---- */
@@ -296,7 +296,7 @@ static int play(struct job *j, const struct flight_args *flight)
     if (!j->json && j->canaries > 1)
         print_verdict("all: ", j->flipped, j->release_count, j->unknown);
     if (!j->json && !j->quiet)
-        puts("The metrics are those of the traffic that the recorded rollouts sent.");
+        puts("Metric values are as recorded, at the original weights.");
     return verdict(j);
 }
 

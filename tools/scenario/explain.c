@@ -89,10 +89,9 @@ static void explain_peak(struct strbuf *out, const struct spec *spec)
 {
     if (!spec_knows_pods(spec))
         return;
-    strbuf_addf(out, "at the peak, both sides together have %lld pods",
-                (long long)spec_pods_peak(spec));
+    strbuf_addf(out, "peak: %lld pods, old and new", (long long)spec_pods_peak(spec));
     if (spec->in_place && !spec->skip_analysis && rollback_peak(spec) > spec_pods_peak(spec))
-        strbuf_addf(out, ", and %lld in a rollback", (long long)rollback_peak(spec));
+        strbuf_addf(out, "; %lld in a rollback", (long long)rollback_peak(spec));
     if (spec->has_autoscaler)
         strbuf_adds(out, ", if the autoscaler stays at its minimum");
     else if (pod_budget_of(&spec->pods, spec->pods.replicas).is_exceeded)
@@ -159,7 +158,7 @@ void explain_head(struct strbuf *out, const struct spec *spec)
     strbuf_addf(out, "%s/%s: %s on %s, %s %s\n", spec->ns, spec->name, strategy_words(spec),
                 spec->provider, spec->target_kind_name, spec->target_name);
     strbuf_addf(out,
-                "a tick every %s; rolled back after %d failed check%s; %u metric%s, %u webhook%s\n",
+                "interval %s; rolled back after %d failed check%s; %u metric%s, %u webhook%s\n",
                 duration_text(an->interval_ms).text, an->threshold, plural((uint64_t)an->threshold),
                 an->metric_count, plural(an->metric_count), an->hook_count, plural(an->hook_count));
     for (uint32_t i = 0; i < an->metric_count; i++)
@@ -238,7 +237,7 @@ static void describe_copy(struct text *t, const struct forecast *f,
                           const struct forecast_tick *tick, int canary_before)
 {
     if (tick_does(f, tick, ASK_PROMOTE))
-        add_item(t, "primary takes over the new version");
+        add_item(t, "primary is updated to the new version");
     if (tick->routed && canary_before > 0 && tick->canary == 0)
         add_item(t, "all traffic to the primary");
     else if (tick->routed && canary_before > tick->canary)
@@ -488,17 +487,14 @@ static void add_times(struct strbuf *out, const struct spec *spec, const struct 
                     duration_text(f->still_ms).text);
         return;
     }
-    strbuf_addf(out, "\nshortest time to promote: %s, %zu ticks; the first comes ",
-                duration_text(f->took_ms).text, f->tick_count);
+    strbuf_addf(out, "\nminimum duration: %s; the release starts ", duration_text(f->took_ms).text);
     if (spec->in_place)
         strbuf_adds(out, "with the deploy\n");
     else
         strbuf_addf(out, "up to %s after the deploy\n",
                     duration_text(spec->analysis.interval_ms).text);
     int64_t mean = mean_permille(f->exposed, f->took_ms);
-    strbuf_addf(out,
-                "traffic on the canary meanwhile: %lld.%lld%% on average, "
-                "which equals %s of all traffic\n",
+    strbuf_addf(out, "canary traffic: %lld.%lld%% on average, exposure %s\n",
                 (long long)(mean / 10), (long long)(mean % 10), exposed_text(f->exposed).text);
     if (spec_strategy(spec) == STRATEGY_AB)
         strbuf_adds(out, "(of the requests that match; all others stay on the primary)\n");
@@ -521,12 +517,12 @@ static void add_bad(struct strbuf *out, const struct forecast *f, const struct f
 
     strbuf_addf(out, "  %8s  %4d%%  ", duration_text(tick->at_ms).text, tick->share);
     if (!bad->caught) {
-        strbuf_addf(out, "%12s  not caught: promoted\n",
+        strbuf_addf(out, "%14s  not caught: promoted\n",
                     bad->first_failed_ms == MS_NEVER ? "never"
                                                      : duration_text(bad->first_failed_ms).text);
         return;
     }
-    strbuf_addf(out, "%12s  %11s  %9s  %11s\n", duration_text(bad->first_failed_ms).text,
+    strbuf_addf(out, "%14s  %11s  %16s  %8s\n", duration_text(bad->first_failed_ms).text,
                 duration_text(bad->back_ms).text,
                 duration_text(bad->back_ms - bad->first_failed_ms).text,
                 exposed_text(bad->exposed).text);
@@ -541,12 +537,13 @@ static void add_bads(struct strbuf *out, const struct spec *spec, const struct f
                      : "\na bad release is promoted: no metric and no rollout webhook checks it\n");
         return;
     }
-    strbuf_adds(out, "\na release that turns bad, every check failing from then on:\n\n"
-                     "      from  canary  first failed  rolled back      delay     exposure\n");
+    strbuf_adds(out,
+                "\nif every check fails from a given step:\n\n"
+                "  fault at  canary  first failure  rollback at  time to rollback  exposure\n");
     for (size_t i = 0; i < f->bad_count; i++)
         add_bad(out, f, &f->bads[i]);
-    strbuf_adds(out, "(delay: from the first failed check to the rollback)\n"
-                     "(exposure: as if the bad version had met all traffic for that long)\n");
+    strbuf_adds(out, "(time to rollback: from the first failed check)\n"
+                     "(exposure: traffic share × time, from the fault to the rollback)\n");
     if (spec->in_place && !spec->is_worker)
         strbuf_addf(out, "(its pods then serve until old ones are ready, for up to %s more)\n",
                     duration_text(PODS_WAIT_MS_MAX).text);
@@ -594,7 +591,7 @@ static void add_webhooks(struct strbuf *out, const struct spec *spec, const stru
     for (uint32_t i = 0; i < an->hook_count; i++)
         if ((int)strlen(an->hooks[i].name) > width)
             width = (int)strlen(an->hooks[i].name);
-    strbuf_addf(out, "\n  %-*s  %-24s  called in a good release\n", width, "webhook", "type");
+    strbuf_addf(out, "\n  %-*s  %-24s  calls in a healthy release\n", width, "webhook", "type");
     for (uint32_t i = 0; i < an->hook_count; i++) {
         const struct hook_spec *hook = &an->hooks[i];
         struct hook_calls calls = calls_of(f, i);
@@ -656,8 +653,9 @@ static void markdown_ladder(struct strbuf *out, const struct forecast *f)
 static void markdown_bads(struct strbuf *out, const struct forecast *f)
 {
     strbuf_adds(
-        out, "\n| Turns bad at | Canary | First failed check | Rolled back | Delay | Exposure |\n"
-             "| ---: | ---: | ---: | ---: | ---: | ---: |\n");
+        out,
+        "\n| Fault at | Canary | First failure | Rollback at | First failure to rollback | Exposure |\n"
+        "| ---: | ---: | ---: | ---: | ---: | ---: |\n");
     for (size_t i = 0; i < f->bad_count; i++) {
         const struct forecast_bad *b = &f->bads[i];
         strbuf_addf(out, "| %s | %d%% | ", duration_text(f->ticks[b->from_tick].at_ms).text,

@@ -27,7 +27,8 @@ void timeline_begin(struct timeline *t, const struct timeline_title *title)
     strbuf_addc(t->out, '\n');
     timeline_ink(t, t->out, INK_DIM);
     quote_line(t->out, strcmp(title->file, "-") == 0 ? "standard input" : title->file);
-    strbuf_addf(t->out, ", profile %s", title->profile);
+    if (strcmp(title->profile, "default") != 0)
+        strbuf_addf(t->out, ", profile %s", title->profile);
     if (title->label) {
         strbuf_adds(t->out, " (");
         quote_line(t->out, title->label);
@@ -87,11 +88,12 @@ static void add_repeats(struct timeline *t)
     if (t->repeats == 0)
         return;
     timeline_ink(t, t->out, INK_DIM);
-    strbuf_addf(t->out, "%12s  … the same %s, until ", "",
-                t->repeats == 1 ? "once more" : "again and again");
-    strbuf_adds(t->out, duration_text(t->repeat_until_ms).text);
-    if (t->repeats > 1)
-        strbuf_addf(t->out, " (%u times)", t->repeats);
+    strbuf_addf(t->out, "%12s  … repeated ", "");
+    if (t->repeats == 1)
+        strbuf_adds(t->out, "once");
+    else
+        strbuf_addf(t->out, "%u times", t->repeats);
+    strbuf_addf(t->out, ", until %s", duration_text(t->repeat_until_ms).text);
     timeline_ink(t, t->out, INK_NONE);
     strbuf_addc(t->out, '\n');
     t->repeats = 0;

@@ -44,17 +44,17 @@ static void test_nothing(struct whatif_model *m)
 
 const struct fault faults[FAULTS] = {
     {"all-errors", "every request fails", true, 1, 1, NULL},
-    {"half-errors", "every second request fails", true, 0.5, 1, NULL},
+    {"half-errors", "50% of requests fail", true, 0.5, 1, NULL},
     {"five-percent-errors", "5% of requests fail", true, 0.05, 1, NULL},
     {"two-percent-errors", "2% of requests fail", false, 0.02, 1, NULL},
-    {"late-errors", "10% fail from three minutes on", false, 0.1, 1, set_in_late},
+    {"late-errors", "10% fail after 3m of traffic", false, 0.1, 1, set_in_late},
     {"errors-under-load", "10% fail at weight 30 and above", false, 0.1, 1, set_in_at_weight},
     {"growing-errors", "errors grow to 30% within ten minutes", false, 0.3, 1, set_in_slowly},
-    {"flapping-errors", "10% fail in half of the minutes", false, 0, 1, come_and_go},
+    {"flapping-errors", "10% fail intermittently (half the time)", false, 0, 1, come_and_go},
     {"slow-3x", "three times the latency", false, 0.001, 3, NULL},
     {"slow-10x", "ten times the latency", true, 0.001, 10, NULL},
-    {"metrics-down", "the metric server never answers", true, 0.001, 1, lose_metrics},
-    {"hook-tests-nothing", "webhooks say 200 and no request is made", true, 1, 1, test_nothing},
+    {"metrics-down", "the metrics provider is down", true, 0.001, 1, lose_metrics},
+    {"hook-tests-nothing", "webhooks pass but no traffic arrives", true, 1, 1, test_nothing},
 };
 
 int fault_find(const char *name, const char **ret_near)

@@ -19,13 +19,13 @@
 
 /* clang-format off */
 #define PAST_OPTIONS \
-    {.name = "prometheus", .value = "URL", .group = "The past"}, \
+    {.name = "prometheus", .value = "URL", .group = "History"}, \
     OLD_NAME("metrics-server", "prometheus", "URL", NULL), \
-    LOGIN_OPTIONS("The past"), \
-    {.name = "since", .value = "TIME", .fallback = "30d", .group = "The past"}, \
-    {.name = "until", .value = "TIME", .fallback = "now", .group = "The past"}, \
-    {.name = "refresh", .group = "The past"}, \
-    {.name = "allow-link-local", .group = "The past"}
+    LOGIN_OPTIONS("History"), \
+    {.name = "since", .value = "TIME", .fallback = "30d", .group = "History"}, \
+    {.name = "until", .value = "TIME", .fallback = "now", .group = "History"}, \
+    {.name = "refresh", .group = "History"}, \
+    {.name = "allow-link-local", .group = "History"}
 /* clang-format on */
 
 struct past {

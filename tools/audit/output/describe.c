@@ -33,7 +33,7 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
         return "it skips the analysis";
     if (!sees)
         return "add a metric that sees errors";
-    return sees_alone ? NULL : "its query counts the primary too";
+    return sees_alone ? NULL : "its query also matches the primary";
 }
 
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f)

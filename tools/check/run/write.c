@@ -396,7 +396,7 @@ void check_summary(const struct check *c, struct strbuf *out)
     add_count(out, total_of(c, CHECKED), "document");
     add_kinds(out, c, CHECKED);
     if (total_of(c, USED) > 0)
-        strbuf_addf(out, "; %zu more used", total_of(c, USED));
+        strbuf_addf(out, "; %zu more read for context", total_of(c, USED));
     add_kinds(out, c, USED);
     if (skipped_count(c) > 0)
         strbuf_addf(out, "; %zu skipped", skipped_count(c));

@@ -281,7 +281,8 @@ static void add_blind_spots(const struct app *app, struct strbuf *out)
         strbuf_adds(out, "uncounted panics, ");
     strbuf_adds(out, app->former ? "requests that hang, wrong content, slow leaks, a rarely used "
                                    "route, full load, harm to other services\n"
-                                 : "hangs, wrong content, slow leaks, rare routes\n");
+                                 : "hangs, wrong content, slow leaks, rare routes,\n"
+                                   "              full load, harm to other services\n");
 }
 
 /* ---- how long it takes ---- */
@@ -304,7 +305,7 @@ static void add_duration(const struct app *app, struct strbuf *out)
         strbuf_addf(out, "usually takes %s", duration_text(usual_ms).text);
     if (cold_ms > 0)
         strbuf_addf(out, "; with cold pods up to %s longer", duration_text(cold_ms).text);
-    strbuf_addf(out, "; at most %s\n", duration_text(forecast_longest_ms(app, a)).text);
+    strbuf_addf(out, "; worst case %s\n", duration_text(forecast_longest_ms(app, a)).text);
 }
 
 static void add_takes(const struct app *app, double rps, struct strbuf *out)
