@@ -90,7 +90,7 @@ for my $page (glob 'docs/checks/CM*.md') {
 }
 
 # ---- figures
-my @pages = grep { !/^CHANGELOG|older-versions/ } pages();
+my @pages = grep { !/^CHANGELOG/ } pages();
 for my $file (@pages) {
     next unless $file =~ m{^(README|docs/(design|start|guides|migrate|operations))};
     # A paragraph with a measured figure names the command that measures it.

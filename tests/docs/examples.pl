@@ -64,7 +64,7 @@ sub check_sed {
     fail("$page: BSD sed needs a new line after a\\, i\\ and c\\") if $text =~ m{\bsed .*(?:['"]\d+|['"]\$|['"]/[^'"\n]*/)[aic]\\? };
 }
 
-for my $page (grep { !/^CHANGELOG|older-versions/ } pages()) {
+for my $page (grep { !/^CHANGELOG/ } pages()) {
     my $text = slurp($page);
     check_sed($page, $text);
     for my $block ($text =~ /^ *```(?:sh|bash|shell)\n(.*?)^ *```/msg) {
