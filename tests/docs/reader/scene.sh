@@ -98,5 +98,5 @@ docs/reference/load-tester.md)
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
     ;;
-docs/reference/page.md) another podinfo default ;;
+docs/operations/ui.md) another podinfo default ;;
 esac
