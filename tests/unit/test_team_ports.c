@@ -55,6 +55,8 @@ START_TEST(removing_a_repetition_changes_nothing)
     edit_canary(REMOVED);
     expect_grpc();
     ck_assert(opworld_events_hold(&w, "Service podinfo.test keeps targetPort 8080. To move it"));
+    ck_assert(opworld_events_hold(&w, "Service podinfo.test keeps name grpc."));
+    ck_assert(opworld_events_hold(&w, "Service podinfo.test keeps appProtocol grpc."));
     expect_no_writes();
     deploy(2, declared[_i]);
     run_until("Succeeded");
@@ -71,6 +73,40 @@ START_TEST(a_reverted_edit_returns_the_teams_values)
     expect_field("name", "\"web\"");
     expect_field("appProtocol", "");
     expect_field("targetPort", "9090");
+}
+END_TEST
+
+START_TEST(a_revert_after_two_edits_returns_the_teams_values)
+{
+    install("", "{name: web, port: 80, targetPort: 9090}", "");
+    edit_canary("portName: h2, appProtocol: h2c, targetPort: 8081");
+    edit_canary(REPEATED);
+    expect_grpc();
+    edit_canary(REMOVED);
+    expect_field("name", "\"web\"");
+    expect_field("appProtocol", "");
+    expect_field("targetPort", "9090");
+    ck_assert(!opworld_events_hold(&w, "no longer sets"));
+}
+END_TEST
+
+START_TEST(an_edit_of_the_service_changes_a_kept_name_and_protocol)
+{
+    install("", GRPC(8080), REPEATED);
+    edit_canary(REMOVED);
+    team_writes("{name: web, port: 80, targetPort: 8080}");
+    opworld_run_for(&w, MINUTE);
+    expect_field("name", "\"web\"");
+    expect_field("appProtocol", "");
+}
+END_TEST
+
+START_TEST(a_kept_default_name_gets_no_event)
+{
+    install("", "{name: http, port: 80, targetPort: 8080}", "portName: http");
+    edit_canary(REMOVED);
+    expect_field("name", "\"http\"");
+    ck_assert(!opworld_events_hold(&w, "no longer sets"));
 }
 END_TEST
 
@@ -173,6 +209,9 @@ static const struct test tests[] = {
     GROUP("ports", .setup = setup, .teardown = teardown),
     TEST_EACH(removing_a_repetition_changes_nothing, declared),
     TEST(a_reverted_edit_returns_the_teams_values),
+    TEST(a_revert_after_two_edits_returns_the_teams_values),
+    TEST(an_edit_of_the_service_changes_a_kept_name_and_protocol),
+    TEST(a_kept_default_name_gets_no_event),
     TEST(values_that_move_from_the_canary_to_the_service_stay),
     TEST_TIMES(one_commit_moves_the_port_in_any_order, 2 * ORDERS),
     TEST_TIMES(pods_that_declare_only_the_port_get_it_unless_they_fail, 2),
