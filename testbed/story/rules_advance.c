@@ -109,7 +109,7 @@ static void follow_approvals(struct advance_facts *f, const struct asked *a,
     if (now.phase == PHASE_INITIALIZED || now.phase == PHASE_SUCCEEDED)
         f->promoted_configs = now.configs;
     if (was.phase != PHASE_PROGRESSING && was.phase != PHASE_WAITING_PROMOTION) {
-        /* A refused version may leave phase Waiting to stand in, and still owes its approval. */
+        /* A refused version that leaves phase Waiting still owes its approval. */
         const bool still_owes = was.phase == PHASE_WAITING && now.applied != now.promoted;
 
         f->owed = still_owes ? f->owed & ~f->approvals : 0;

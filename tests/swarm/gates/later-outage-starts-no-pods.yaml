@@ -1,5 +1,5 @@
 life: v1
-title: a waiting version stands in for a primary that fails later
+title: a refused version without pods is not started when the primary fails later
 canary:
   provider: kubernetes
   analysis:
@@ -22,9 +22,9 @@ expect:
   serving: 4
   canaryPods: 0
   states:
-    - {at: 300s, serving: 4, promoted: v1}
-    - {at: 500s, serving: 4, promoted: v1}
-    - {at: 990s, serving: 4, promoted: v1}
+    - {at: 300s, canaryPods: 0, promoted: v1}
+    - {at: 500s, canaryPods: 0, promoted: v1}
+    - {at: 990s, canaryPods: 0, promoted: v1}
 ---
 apiVersion: flagger.app/v1beta1
 kind: Canary
