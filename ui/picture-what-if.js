@@ -10,7 +10,7 @@ const [address] = String(await once(server.stdout, "data")).match(/http:\S+/);
 const browser = await open();
 const page = await tab(browser, { viewport: { width: 1280, height: 905 } });
 await page.goto(address);
-await page.getByText("A bad release is promoted").waitFor();
+await page.getByText("Bad releases missed").waitFor();
 await page.locator(".chart svg").waitFor();
 await page.screenshot({ path });
 await browser.close();

@@ -118,7 +118,7 @@ export function Act({ rollout, done }: { rollout: Rollout; done: () => void }) {
     return (
       <button key={`no ${names[0]}`} disabled>
         <b>{verbs[names[0]]}</b>
-        <small>does not apply now</small>
+        <small>not available now</small>
       </button>
     );
   };

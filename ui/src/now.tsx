@@ -9,9 +9,9 @@ import { ago, atRest, byNumbers, earliest, isRollback, isUnderWay, openGates, sp
 
 const groups: [string, string, (row: Row) => boolean][] = [
   ["", "All", () => true],
-  ["trouble", "In trouble", (row) => row.trouble > 0],
-  ["person", "Need a person", (row) => row.needsPerson],
-  ["moving", "Under way", (row) => isUnderWay(row.phase)],
+  ["trouble", "Degraded", (row) => row.trouble > 0],
+  ["person", "Needs action", (row) => row.needsPerson],
+  ["moving", "In progress", (row) => isUnderWay(row.phase)],
   ["failed", "Failed", (row) => row.phase === "Failed"],
   ["gates", "Gate left open", (row) => row.openGates.length > 0],
 ];
@@ -36,10 +36,10 @@ const byTime =
 const columns: { id: string; name: string; order: Order }[] = [
   { id: "name", name: "Release", order: byName },
   { id: "phase", name: "Phase", order: (a, b) => compare(a.phase, b.phase) },
-  { id: "traffic", name: "New version gets", order: (a, b) => b.weight - a.weight },
+  { id: "traffic", name: "New version traffic", order: (a, b) => b.weight - a.weight },
   { id: "failed", name: "Failed checks", order: (a, b) => b.failedChecks - a.failedChecks },
-  { id: "state", name: "What blocks it, what comes next", order: byNeed },
-  { id: "promotion", name: "Promoted at the earliest", order: byTime((row) => row.promotionAt) },
+  { id: "state", name: "Status", order: byNeed },
+  { id: "promotion", name: "Earliest promotion", order: byTime((row) => row.promotionAt) },
   { id: "since", name: "Changed", order: (a, b) => compare(b.since ?? "", a.since ?? "") },
 ];
 
@@ -111,7 +111,7 @@ function State({ row, now }: { row: Row; now: number }) {
   if (waits)
     return (
       <span class="state" title={sentence(waits)}>
-        {row.needsPerson && row.trouble === 0 && <b class="person">Needs you: </b>}
+        {row.needsPerson && row.trouble === 0 && <b class="person">Needs action: </b>}
         <bdi>{row.needsPerson && row.trouble === 0 ? waits : sentence(waits)}</bdi>
       </span>
     );
@@ -121,7 +121,7 @@ function State({ row, now }: { row: Row; now: number }) {
         {whatComes(row, now)}
       </span>
     );
-  return <span class="state soft">{row.needsPerson ? "Needs you" : atRest(row)}</span>;
+  return <span class="state soft">{row.needsPerson ? "Needs action" : atRest(row)}</span>;
 }
 
 function Failed({ row }: { row: Row }) {
@@ -129,8 +129,8 @@ function Failed({ row }: { row: Row }) {
   if (!judged && row.failedChecks === 0) return <td class="c-failed number soft blank">–</td>;
   return (
     <td class="c-failed number">
-      {row.failedChecks > 0 ? `${row.failedChecks} of ${row.threshold}` : <span class="soft">none</span>}
-      {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} without an answer</small>}
+      {row.failedChecks > 0 ? `${row.failedChecks} (threshold ${row.threshold})` : <span class="soft">none</span>}
+      {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} with metric errors</small>}
     </td>
   );
 }

@@ -73,7 +73,7 @@ function whyBack(run: Run): string {
 export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | null; odds?: Odds }) {
   const end = run?.canaries[0];
   if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to simulate."}</p>;
-  const after = end.settledMs == null ? "" : ` after ${duration(end.settledMs)}`;
+  const after = end.settledMs == null ? "" : ` ${duration(end.settledMs)} after the start`;
   const most = Math.max(0, ...run.rows.map((row) => (row.kind === "routes" ? shareOf(row) : 0)));
   if (odds)
     return (
@@ -91,7 +91,7 @@ export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | n
     </p>
   ) : end.phase === "Failed" ? (
     <p class="verdict bad">
-      <Icon shape="bad" /> Rolled back{after}; it got {percent(most)} at most
+      <Icon shape="bad" /> Rolled back{after}; max traffic {percent(most)}
       <small>{sentence(whyBack(run))}</small>
     </p>
   ) : (
@@ -107,9 +107,9 @@ export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }
       name={name}
       note={
         <>
-          With {share(c.errors)} errors and {number(c.latencyMs)}&nbsp;ms latency ({percent(95)} interval: {share(c.low)} to{" "}
+          With {share(c.errors)} errors and {number(c.latencyMs)}&nbsp;ms latency ({percent(95)} CI: {share(c.low)} to{" "}
           {share(c.high)}).
-          {c.medianSeconds != null && ` Otherwise it is ${otherwise(duration(c.medianSeconds * 1000))}.`}
+          {c.medianSeconds != null && ` The others are ${otherwise(duration(c.medianSeconds * 1000))}.`}
         </>
       }
     >
@@ -118,8 +118,8 @@ export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }
   );
   return (
     <dl class="facts chances">
-      {one("A good release is rolled back", chances.falseRollback, (took) => `promoted after ${took}`)}
-      {one("A bad release is promoted", chances.missedFault, (took) => `rolled back after ${took}`)}
+      {one("False rollbacks", chances.falseRollback, (took) => `promoted ${took} after the start`)}
+      {one("Bad releases missed", chances.missedFault, (took) => `rolled back ${took} after the start`)}
     </dl>
   );
 }
@@ -155,7 +155,7 @@ export function Ladder({ explain }: { explain: NonNullable<Answer["explain"]> })
   return (
     <details open>
       <summary>
-        <h2>A good release, step by step</h2>
+        <h2>Steps of a healthy release</h2>
       </summary>
       <ol class="course">
         {explain.ticks.map((tick) => (
@@ -177,7 +177,7 @@ export function Happened({ run }: { run: Run }) {
   return (
     <details>
       <summary>
-        <h2>What this release does, event by event</h2>
+        <h2>Events</h2>
       </summary>
       <ol class="course">
         {run.rows
