@@ -23,9 +23,9 @@ set multiplot
 
 set label 1 title at screen 20.0 / width, screen at(30) font font_title textcolor rgb "#1f2328"
 set label 3 subtitle at screen 20.0 / width, screen at(62) textcolor rgb "#57606a"
-set label 2 "Requests a second" at graph 0, screen at(top + 14) font font_bold textcolor rgb "#1f2328"
-set label 4 "● a good release rolled back" at graph (width > 600 ? 1 : 0), screen at(top + (width > 600 ? 14 : 36)) \
-    offset (width > 600 ? -27 : 0), 0 textcolor rgb "#cf222e"
+set label 2 "Request rate (req/s)" at graph 0, screen at(top + 14) font font_bold textcolor rgb "#1f2328"
+set label 4 "● false rollback" at graph (width > 600 ? 1 : 0), screen at(top + (width > 600 ? 14 : 36)) \
+    offset (width > 600 ? -15 : 0), 0 textcolor rgb "#cf222e"
 set tmargin at screen at(top + 54)
 set bmargin at screen at(top + 250)
 set yrange [0:4 * rps_step]
@@ -37,7 +37,7 @@ plot "hours.dat" using 1:2 with filledcurves y=0 fs solid 1.0 noborder lc rgb "#
 unset label 1
 unset label 3
 unset label 4
-set label 2 "Failed requests, by the hour" at graph 0, screen at(top + 284)
+set label 2 "Error rate, hourly" at graph 0, screen at(top + 284)
 set tmargin at screen at(top + 306)
 set bmargin at screen at(top + 430)
 set yrange [0:4 * errors_step]
@@ -48,7 +48,7 @@ plot "hours.dat" using 1:3 with impulses lw 1.5 lc rgb "#8c959f", \
      "" using 1:($4 > 0 ? $3 : NaN):(0.4 + $4 / 150) with points pt 7 ps variable lc rgb "#cf222e"
 
 if (latency_step > 0) {
-    set label 2 "99th percentile of latency in milliseconds, by the hour" at graph 0, screen at(top + 464)
+    set label 2 "p99 latency (ms), hourly" at graph 0, screen at(top + 464)
     set tmargin at screen at(top + 486)
     set bmargin at screen at(top + 610)
     set yrange [0:4 * latency_step]

@@ -126,8 +126,8 @@ void claim_at_once(struct claiming *c)
 {
     if (c->spec->rolls_back_at_once &&
         never(c, users_stay_after_failure(MOVE_LAST_CHANCE),
-              "traffic can stay after the check that uses up the threshold"))
-        claim_say(c, "the check that uses up the threshold %s in the same tick",
+              "traffic can stay after the check that reaches the threshold"))
+        claim_say(c, "the check that reaches the threshold %s at once",
                   c->spec->in_place ? "begins the rollback" : "takes all traffic back");
 }
 

@@ -20,7 +20,7 @@ holds() { jq -e "$1" "$2" >/dev/null || fail "not $1: $(cat "$2")"; }
 "$coalmine" audit shop --generate --since 7d --db a.db --runs 1000 -o json >first.json || fail "audit: exit $?"
 holds '.past == "generated" and (.canaries | length) == 6 and .notModelled == 1' first.json
 holds '.canaries[-1] | .canary == "prod/mailer" and .falseRollbacks == null and .notModelled[0].what == "metric queue"' first.json
-holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and (.flaw | contains("primary too"))' first.json
+holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and (.flaw | contains("exclude the primary"))' first.json
 "$coalmine" audit shop --db a.db --runs 1000 --threads 1 -o json | cmp -s - first.json || fail 'a second run on one thread differs'
 [ "$(sqlite3 a.db "SELECT sum(releases) || ' ' || sum(rolled_back) FROM audit_hours JOIN audit_canaries USING (canary) WHERE name = 'prod/checkout'")" = \
     "1000 $(jq '.canaries[] | select(.canary == "prod/checkout") | .falseRollbacks.byHour | add' first.json)" ] || fail 'the hours do not add up'
@@ -29,9 +29,9 @@ holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and (.flaw | co
 # a budget makes it a check
 one=(audit shop/checkout.yaml --history a.db --runs 1000)
 expect 0 'prod/checkout' "${one[@]}"
-expect 1 '1 is over the budget' "${one[@]}" --max-false-rollbacks 2%
-expect 0 '1 is fine' "${one[@]}" --max-false-rollbacks 20% --catch 5%
-expect 1 '1 is over the budget' "${one[@]}" --max-false-rollbacks 20% --catch 0.2%
+expect 1 '1 Canary misses the objective' "${one[@]}" --max-false-rollbacks 2%
+expect 0 '1 Canary meets the objective' "${one[@]}" --max-false-rollbacks 20% --catch 5%
+expect 1 '1 Canary misses the objective' "${one[@]}" --max-false-rollbacks 20% --catch 0.2%
 expect 3 'not modelled: metric queue: ' audit shop/mailer.yaml --catch 5% --since 1d
 
 # --incident needs a recorded past; tests/sources/audit_incident.sh replays some
@@ -48,10 +48,10 @@ expect 1 'The exit code leaves out 1 of the 6 Canaries' "${incident[@]}" --histo
 holds '.canaries[-1] | .canary == "prod/mailer" and .stopped == null' incident.json
 
 # what it stands on is said, and what it cannot use is refused
-expect 0 'This is not your traffic' audit shop/cart.yaml --since 2d --runs 100
+expect 0 'To use your real traffic' audit shop/cart.yaml --since 2d --runs 100
 sed '/metrics:/,$d' shop/cart.yaml >blind.yaml
 expect 0 'no check can see a wrong answer' audit blind.yaml --history a.db --runs 100
-expect 0 'never                everything  no                  add a metric that sees errors' audit blind.yaml --history a.db --runs 100
+expect 0 $'✗ prod/cart  0%               0%      none     unreliable\n\nprod/cart: add a metric that sees errors' audit blind.yaml --history a.db --runs 100
 expect 0 'no check can see a wrong answer' sweep blind.yaml --runs 100
 cat blind.yaml - >pattern.yaml <<'END'
     metrics:
@@ -68,12 +68,12 @@ sed 's/provider: istio/provider: nginx\n  ingressRef: {apiVersion: networking.k8
 # This service has a mean of about 60 ms, and a 99th percentile of 200 ms.
 printf -- '---\n{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: cart}, spec: {latency: {p50: 50ms, p99: 200ms}, series: []}}\n' >>mean.yaml
 expect 0 'request-duration as a mean latency' audit mean.yaml --since 1d --runs 100 -o wide
-[[ $got != *'on its usual latency'* ]] || fail 'a mean was taken for a percentile'
+[[ $got != *'its usual latency'* ]] || fail 'a mean was taken for a percentile'
 sed -i 's/max: 100/max: 40/' mean.yaml
-expect 0 'always, on its usual latency' audit mean.yaml --since 1d --runs 100
+expect 0 '100% (its usual latency)' audit mean.yaml --since 1d --runs 100
 # a window that lies in the night is not the reason for what happens at any hour
 sed 's/min: 99/min: 99.999/; s/threshold: 5/threshold: 1/; s/interval: 1m/interval: 10m/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
-expect 0 ', on its usual errors' audit nightly.yaml --history a.db --runs 100
+expect 0 '(its usual errors)' audit nightly.yaml --history a.db --runs 100
 expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide
@@ -174,7 +174,7 @@ rm url
 "$coalmine" cluster --port 0 --apply prod.yaml --apply web.yaml --write-kubeconfig bare >url 2>err &
 cluster=$!
 until_true test -s url || fail "no cluster: $(cat err)"
-expect 0 'In 1 service, a Canary would roll a broken release back' audit --kubeconfig bare --since 2d --runs 200
+expect 0 'In 1 service, a Canary would roll back a release with 100% errors' audit --kubeconfig bare --since 2d --runs 200
 expect 0 '1 Canary against' audit web.yaml shop/cart.yaml --since 2d --runs 200
 expect 0 '1 Canary and 1 Deployment without one' audit web.yaml shop/cart.yaml --deployments --since 2d --runs 200
 
@@ -183,7 +183,7 @@ if command -v gnuplot >/dev/null; then
     [ "$(grep -c '<figure>' a.html)" = 5 ] || fail 'not a picture for each Canary with a past'
     grep -q 'metric queue is not modelled' a.html || fail 'the page hides what is not modelled'
     expect 0 '' report a.db --canary checkout -o a.svg
-    grep -q '99th percentile' a.svg || fail 'latency is not drawn'
+    grep -q 'p99 latency' a.svg || fail 'latency is not drawn'
     expect 3 'no Canary nobody' report a.db --canary nobody -o a.png
 fi
 exit $failed

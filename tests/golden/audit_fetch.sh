@@ -76,7 +76,7 @@ test_a_missing_counter_of_failures_is_named() {
     sed -i 's/100 \* /&(/; s| / | or vector(0))&|' canary.yaml
     exits 0 audit canary.yaml
     says 'Modelled: metric requests as if it sees failures'
-    grep -q 'shop/web .*check http_request_errors_total: it has no series' "$out"
+    grep -q 'shop/web: .*check http_request_errors_total: it has no series' "$out"
 }
 
 test_a_comment_may_end_a_matcher() {

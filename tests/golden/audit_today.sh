@@ -122,7 +122,7 @@ test_a_bound_at_the_highest_bucket_fails_the_budget() {
     for command in audit tune; do
         asks 1 $command
         says 'Mistake: the highest bucket ends at 1000 ms'
-        does_not_say 'is fine'
+        does_not_say '✓'
     done
 }
 test_a_load_test_that_misses_the_canary_fails_the_budget() {

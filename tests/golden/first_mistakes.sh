@@ -63,7 +63,7 @@ test_an_invalid_canary_is_counted_as_invalid() {
 test_several_rates_do_not_look_like_one_number() {
     scenario
     exits 0 "$coalmine" sweep deploy --rps 1,20,300 --runs 10
-    says '1, 20 and 300 requests a second'
+    says '1, 20 and 300 req/s'
 }
 test_the_id_of_a_rule_leads_to_its_page() {
     exits 3 "$coalmine" explain CM503

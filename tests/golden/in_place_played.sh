@@ -38,7 +38,7 @@ says 'has no routes'
 
 sed '/^  service:/d' app.yaml >worker.yaml
 run 0 explain worker.yaml
-grep -q 'have 13 pods$' out || fail "a worker's rejected pods do not stop first"
+grep -q 'peak: 13 pods, old and new$' out || fail "a worker's rejected pods do not stop first"
 
 # Three checks take three minutes, and no tick before or after them counts.
 run 0 sweep --runs 20 --rps 100 --error-rate 0 app.yaml
@@ -54,11 +54,11 @@ says 'Not covered: .*a changed ConfigMap or Secret'
 sed 's/^  replicas: 10/&\n  strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 5}}/' \
     app.yaml >tight.yaml
 run 0 prove --mishaps 0 tight.yaml
-says 'and 20% if it is bad from the start'
+says '20% if bad from the start'
 
 sed 's/type: pre-rollout/type: rollout, timeout: 1m/' app.yaml >busy.yaml
 run 0 prove --mishaps 0 busy.yaml
-says '✓ a healthy release '
+says '✓ duration of a healthy release '
 
 # With the copy, such a gate holds a release before it has users.
 sed 's/type: pre-rollout/type: confirm-traffic-increase/' app.yaml >gate.yaml

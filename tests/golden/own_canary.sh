@@ -122,7 +122,7 @@ test_prove_counts_the_check_that_starts_the_load() {
     exits 0 "$coalmine" simulate c.yaml
     says 'Succeeded at 10m'
     exits 0 "$coalmine" prove c.yaml --no-stories --mishaps 0
-    says '✓ a healthy release is done within 10m'
+    says '✓ duration of a healthy release *      at most 10m'
     sed -i 's/threshold: 3/threshold: 1/' c.yaml
     exits 4 "$coalmine" prove c.yaml --no-stories --mishaps 0 --done-within 1h
     says 'its first check comes before the load test'
@@ -195,7 +195,7 @@ test_tune_confirms_that_nothing_must_change() {
     does_not_say 'change nothing'
     tune 0 --load-rps 100
     says 'change nothing'
-    tells 'The advice holds: with a scrape every 15s'
+    tells 'Also checked: with a scrape every 15s'
 }
 test_sweep_says_when_scrapes_change_its_figures() {
     canary "$steps"

@@ -36,14 +36,14 @@ proves 0 'never exposes users more' old.yaml --against new.yaml
 proves 1 'more than 20%' old.yaml --against new.yaml --max-weight 20
 proves 4 'no complete answer (20 states explored)' old.yaml --max-states 20 --max-weight 30
 ! grep -q ✓ out || fail "something holds in a proof that is not complete"
-grep -q 'Not proved for profile default' out || fail "a proof that is not complete says Proved"
+! grep -qE 'Proved|guarantees hold' out || fail "a proof that is not complete claims success"
 proves 4 'cannot write an example' old.yaml --stories old.yaml
 proves 3 'none.yaml' old.yaml --against none.yaml
 proves 3 'named shop' old.yaml --name shop
 proves 2 'a duration such as' old.yaml --gone-within 5
 proves 4 '(--max-states)' old.yaml --max-states 20
 proves 0 'a/b/podinfo.test.gates.yaml' old.yaml --stories a/b
-proves 0 '; 1 failed check does not stop a promotion' old.yaml --no-stories
+proves 0 '  1 failed check does not stop a promotion' old.yaml --no-stories
 proves 0 'Not covered: a promotion by hand, routes changed by hand, a primary that is down, a deploy' old.yaml -o wide --no-stories
 proves 0 '"checks":3,"exceptions":["promote","routes","primary-down","edit"]' old.yaml --no-stories -o json
 sed 's/type: confirm-promotion/timeout: 10s/' old.yaml >quick.yaml
@@ -94,7 +94,7 @@ cat >pods.yaml <<'END'
     analysis: {interval: 1m, threshold: 2, stepWeights: [10, 45], metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}}}
 END
 "$coalmine" prove --mishaps 0 pods.yaml --no-stories >out 2>&1
-for words in '50% of the traffic, until a person' 'its step at 25%' 'at most 50% of the traffic when a check fails'; do
+for words in '50% of the traffic, until a person' 'its step at 25%' 'traffic when a check fails           at most 50%'; do
     grep -qF "$words" out || fail "shares of pods: $(cat out)"
 done
 "$coalmine" diff old.yaml new.yaml --rps 1 >out 2>&1

@@ -48,7 +48,7 @@ says() { # says VERB TEXT
 app '"4"' '' 'replicas: 100'
 says explain 'weights are shares of 4 pods'
 says explain 'peak: 5 pods, old and new'
-says simulate 'at most one of five pods'
+says simulate 'max canary traffic: one of five pods'
 says prove 'at most 20%'
 
 # Without the annotation, the Deployment says how many pods there are, in whichever file it is.
@@ -60,9 +60,9 @@ says simulate '██░░░░░░░░ 20% Starting'
 says simulate 'canary weight 10 weight 10 is one of five pods (20%)'
 sed '/^---/,$d' "$work/app.yaml" >"$work/canary.yaml"
 sed '1,/^---/d' "$work/app.yaml" | "$coalmine" simulate "$work/canary.yaml" - >"$work/piped" 2>&1
-shows piped 'at most one of five pods (20%)'
+shows piped 'max canary traffic: one of five pods (20%)'
 "$coalmine" simulate "$work/canary.yaml" >"$work/alone" 2>&1
-shows alone 'at most 10% (few pods can make that more)'
+shows alone 'max canary traffic: 10% (few pods can make that more)'
 
 report() { # report WORLD: a bad release, as run.db and page.html
     printf '%s\n' 'canary: canary.yaml' "world: $1" 'metrics: {request-success-rate: 90}' \
@@ -84,9 +84,9 @@ shows stored 10
 shows page.html 'rolled back after'
 
 app '"20"' '' 'strategy: {rollingUpdate: {maxSurge: 1}}'
-says explain 'together have 21 pods'
+says explain 'peak: 21 pods'
 app '"1"' '' 'strategy: {rollingUpdate: {maxSurge: 0}}'
-says explain 'together have 2 pods; the rolling update allows no new pod'
+says explain 'peak: 2 pods, old and new; the rolling update allows no new pod'
 
 app '"4"' '' '' 'trafficDistribution: PreferClose'
 says prove 'the Service prefers nearby pods'

@@ -69,11 +69,11 @@ test_check_finds_the_canary_of_the_scenarios() {
     each_way before 0 '0 errors' check
 }
 test_the_simulations_take_the_traffic_of_the_series() {
-    each_way before 0 '37 requests a second' test --require-expect
-    each_way before 0 '37 requests a second' sweep --runs 10
-    each_way before 1 '37 requests a second' mutate --runs 10
-    each_way before 0 '37 requests a second' audit --runs 100 --since 1d -o wide
-    each_way before 0 '37 requests a second' tune --runs 100 --set analysis.threshold=2 --max-false-rollbacks 50%
+    each_way before 0 '37 req/s' test --require-expect
+    each_way before 0 '37 req/s' sweep --runs 10
+    each_way before 1 '37 req/s' mutate --runs 10
+    each_way before 0 '37 req/s' audit --runs 100 --since 1d -o wide
+    each_way before 0 '37 req/s' tune --runs 100 --set analysis.threshold=2 --max-false-rollbacks 50%
 }
 test_the_other_commands_take_the_namespace() {
     each_way before 0 prod/checkout explain
@@ -99,12 +99,12 @@ test_a_scenario_takes_the_names_of_a_given_series() {
 }
 test_diff_runs_the_incident_against_each_side() {
     each_way after 1 'Failed → **Succeeded**' diff --runs 10 --exit-code before
-    says '37 requests a second'
+    says '37 req/s'
     exits 0 "$coalmine" diff --runs 10 -n prod - after --scenarios tests < <(cat before.yaml)
     says 'Failed → **Succeeded**'
-    says '37 requests a second'
+    says '37 req/s'
     exits 0 "$coalmine" diff --runs 10 -n prod before after tests/series.yaml
-    says '37 requests a second'
+    says '37 req/s'
     exits 2 "$coalmine" diff before after misspelt
     says 'only BEFORE and AFTER are compared'
     exits 3 "$coalmine" diff before after absent

@@ -66,5 +66,5 @@ stopped() { "$coalmine" sweep canary.yaml --rps 0.05 --error-rate 0 --runs 1000 
 
 canary 'threshold gather=100 max-wait=20m' 50 50=2m
 "$coalmine" explain canary.yaml | grep -q 'waits for 100 requests to the new version, for at most 20m' || fail 'explain lacks the limit'
-"$coalmine" prove canary.yaml --mishaps 0 | grep -q '✓ traffic stays on a version without a verdict for 2[01]m' || fail 'prove does not know the limit'
+"$coalmine" prove canary.yaml --mishaps 0 | grep -q '✓ traffic without a check result  *at most 2[01]m' || fail 'prove does not know the limit'
 exit $failed

@@ -50,7 +50,7 @@ for verb in mutate sweep tune prove audit; do
     "$coalmine" $verb "$two" "${few[@]}" --profile flagger-1.44 2>&1 | grep 'profile flagger-1.44' >/dev/null || fail "$verb hides the profile"
     "$coalmine" $verb "$two" "${few[@]}" -o json 2>/dev/null | jq -e '[.] | flatten | .[0].profile == "default"' >/dev/null || fail "$verb: no profile in JSON"
 done
-expect 0 "Flagger's rules would break" prove docs/whatif/istio.yaml --no-stories
+expect 0 "Flagger 1.44 would break" prove docs/whatif/istio.yaml --no-stories
 # a policy that checks nothing promotes everything that is not a matter of traffic
 sed '/metrics:/,$d' docs/whatif/istio.yaml >"$work/blind.yaml"
 expect 1 '✗ every request fails                      yes' mutate "$work/blind.yaml" --runs 100
@@ -61,7 +61,7 @@ expect 2 'did you mean all-errors' mutate docs/whatif/istio.yaml --must all-erro
 best=(tune docs/whatif/istio.yaml --rps 100 --runs 400)
 now=$(sed -n 's/^ *threshold: \([0-9]*\).*/\1/p' docs/whatif/istio.yaml)
 expect 0 'Recommended: change nothing' "${best[@]}" --set "analysis.threshold=$now"
-expect 0 'Recommended: kubectl patch' "${best[@]}" --set "analysis.threshold=$((now - 1))"
+expect 0 "Recommended: threshold $now → $((now - 1))." "${best[@]}" --set "analysis.threshold=$((now - 1))"
 
 # what tune recommends holds when it is swept with another seed
 "$coalmine" tune docs/whatif/gloo.yaml --rps 5 --runs 2000 >"$work/tuned" || fail "tune: exit $?"
@@ -73,7 +73,7 @@ step=$(sed -n 's/^    stepWeight: //p' "$work/patch.yaml") window=$(sed -n 's/^ 
     jq -e '.cells[0].rollback.p < 0.015 and .cells[1].rollback.p > 0.94 and .cells[0].durationSeconds.p90 <= 1800' >/dev/null ||
     fail "tune: the evidence does not hold: $(cat "$work/patch.yaml")"
 few=(tune docs/whatif/gloo.yaml --runs 400 --max-false-rollback 2% --set analysis.threshold=2,3 --set analysis.interval=1m)
-expect 1 'requests per second one does' "${few[@]}" --rps 0.05
+expect 1 'req/s one does' "${few[@]}" --rps 0.05
 expect 1 'more traffic does not help' "${few[@]}" --rps 30000 --max-duration 1s
 expect 2 'ERRORS@CHANCE' "${few[@]}" --catch 5%@often
 # the primary must hold when traffic returns: a smaller maxWeight, not another threshold, is the answer
@@ -205,7 +205,8 @@ holds '(.patch.metadata.annotations | .[]) == "anytime bounds=ignore alpha=0.15"
 expect 2 'no metric has a judge with an alpha' sweep "$two" --set alpha=0.1
 # tune: slow releases, and the reasons that it knows
 some=(--set "analysis.threshold=2,5" --runs 500 --rps 30)
-expect 0 'bad (3 times the latency): rolled back 100.00%' tune "$two" "${some[@]}" --latency 100,300 --slowdown 3
+expect 0 'caught at 3×' tune "$two" "${some[@]}" --latency 100,300 --slowdown 3
+grep -qE '^# ✓ +[0-9.]+% +100.00% ' <<<"$got" || fail "tune misses slow releases: $got"
 expect 1 'none can promote a release within --max-duration' tune "$two" --max-duration 1s --runs 10
 expect 1 'lower the maximum' tune "$two" "${some[@]}" --latency 10,30 --catch 'latency x3@95%'
 expect 1 'no metric of this Canary sees latency' tune docs/whatif/istio.yaml "${some[@]}" --latency 100,300 --slowdown 3

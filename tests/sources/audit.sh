@@ -109,7 +109,7 @@ holds 'Prometheus, in pieces that it accepts' "($counts) and ($both) and .canari
 cp out first.json
 jq -e '.canaries[1] | select(.whyNotCode == "noSeries").whyNot | contains("has no series") and contains("unknown-primary")' out >/dev/null || { echo "FAILED a Canary without series"; failed=1; }
 holds 'a template is turned to the primary' "$counts" template.yaml --prometheus "$address" "${past[@]}"
-holds 'APISIX counts both versions' "($counts) and (.canaries[0].modelled | tostring | contains(\"primary too\"))" apisix.yaml --prometheus "$address" "${past[@]}"
+holds 'APISIX counts both versions' "($counts) and (.canaries[0].modelled | tostring | contains(\"matches the primary\"))" apisix.yaml --prometheus "$address" "${past[@]}"
 holds "Knative's revisions add up" "($counts) and ($both)" knative.yaml --prometheus "$address" "${past[@]}"
 says 'the past of one server is not taken for that of another' 4 'answers 404' audit template.yaml --prometheus "$address/other" "${past[@]}"
 kill "$server"
@@ -128,5 +128,5 @@ holds 'VictoriaMetrics, with a login in the address' "($counts) and ($both)" bui
 holds "with the template's Secret" "$counts" template.yaml --prometheus "$address" --db a.db "${past[@]}"
 grep -q sesame a.db && { echo 'FAILED the password is in the database'; failed=1; }
 says 'without a login' 4 'the server answers 401' audit built-in.yaml --prometheus "$address" --db b.db "${past[@]}"
-says 'tune fetches by itself' 3 'In 9 hours of history, under profile default, shop/shop stops 4' tune template.yaml --prometheus "$address" --history c.db --runs 1000 "${past[@]}"
+says 'tune fetches by itself' 3 'In 9 hours of history, shop/shop has 4' tune template.yaml --prometheus "$address" --history c.db --runs 1000 "${past[@]}"
 exit $failed

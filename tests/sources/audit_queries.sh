@@ -70,7 +70,7 @@ own='app="{{ target }}"' good='code!~"5.."'
 audit=(audit canary.yaml "${past[@]}" --catch 5%)
 
 canary orders "$own" "$good"
-says 'a sound query is fine' 0 'none needed' "${audit[@]}"
+says 'a sound query is fine' 0 '1 Canary meets the objective' "${audit[@]}"
 says 'the title counts the time with data' 0 'against 30 hours of traffic' "${audit[@]}"
 canary orders "$own" 'status!~"5.."'
 says 'a label that no series has' 1 'no series has the label status; the status is in the label code' "${audit[@]}"
@@ -164,7 +164,7 @@ until_true curl -fs -u ann:sesame "$address/-/ready"
 canary orders "$own" "$good"
 login=(--metrics-header "Authorization: Basic $(printf ann:sesame | base64)")
 says 'a refusal names the options' 4 '--metrics-header sends' "${audit[@]}" --refresh
-says 'a header gets through' 0 'none needed' "${audit[@]}" "${login[@]}"
+says 'a header gets through' 0 '1 Canary meets the objective' "${audit[@]}" "${login[@]}"
 says 'also for init' 0 'kind: Canary' init app.yaml -n shop --prometheus "$address" "${login[@]}"
 asked=(metric --canary canary.yaml --at "$(date -u -d "@$((end - 36200))" +%FT%TZ)" --metrics-server "$address" "${login[@]}")
 says 'also for one metric' 0 '✓ ' "${asked[@]}"

@@ -121,7 +121,7 @@ test_a_replaced_series_is_a_mistake() {
     for case in renamed:app_requests_total histogram:http_server_request_duration_seconds_bucket 'label:a series with the label pod_name'; do
         manifests "${case%:*}"
         audit 1 '.fine == false and .refit and .stale[0].code == "seriesReplaced"'
-        says 'always, from now on'
+        says '100% (from now on)'
         says "the same pods count requests in ${case#*:}."
         init_mends_it
     done
@@ -147,8 +147,8 @@ test_a_series_that_only_ended_fails_no_budget() {
     manifests unscraped
     audit 0 ".fine == null and .refit == false and (.stale[0] | .code == \"seriesEnded\" and ((.lastSeen | fromdate) - $(ago 30 %s) | fabs) <= 300)"
     says 'http_requests_total ended at'
-    says '1 is stale'
-    does_not_say 'none needed'
+    says '1 Canary is stale'
+    does_not_say '✓'
 }
 
 test_a_missing_series_fails_no_budget() {

@@ -286,13 +286,13 @@ done >"$dir/apps.yaml"
 mv "$dir/apps.yaml" "$dir/app.yaml"
 in_cluster audit --runs 100 --since 1d --db audit.db < <(community)
 [[ $(head -n 1 "$dir/canary.yaml") == 'In 1 service, a Canary would'* ]] || fail "the headline: $(cat "$dir/canary.yaml")"
-never_says budget && never_says 'another reason' && says '8 Deployments could not be analysed'
+never_says Objective && never_says 'another reason' && says '8 Deployments could not be analysed'
 says '2  Prometheus does not scrape the pods' && says 'shop/absent, shop/gone' && says '2  the metrics do not name the pod'
 ! sed 's/→/-/' "$dir/canary.yaml" | grep '.\{101\}' || fail 'a line of more than 100 columns'
 if command -v gnuplot >/dev/null; then
     failed_requests=$(grep -oE '[0-9,]+ → [0-9,]+' "$dir/canary.yaml") || fail "no line for office: $(cat "$dir/canary.yaml")"
     "$coalmine" report "$dir/audit.db" --html -o "$dir/audit.html" 2>"$dir/said" && mv "$dir/audit.html" "$dir/canary.yaml"
-    says '<h1>In 1 service, a Canary would' && says "$failed_requests" && says 'shop/absent, shop/gone' && never_says 'over the budget'
+    says '<h1>In 1 service, a Canary would' && says "$failed_requests" && says 'shop/absent, shop/gone' && never_says 'the objective'
 fi
 
 # The smoke test runs against this Prometheus, which answers a page with 302, 404 or 503.

@@ -74,7 +74,7 @@ sweeps 0.05 0.001 '.stopped <= 0.02 and .minutes <= 31'
 sweeps 0.05 "$(sed -n 's/.*errors below \([0-9]*\)% may get through.*/\1/p' "$dir/said")%" '.stopped >= 0.95'
 
 init young
-says '0.50 requests a second today' && says 'refit after a week'
+says '0.50 req/s today' && says 'refit after a week'
 
 # The count of a gateway names the side, although the metric's own query does not.
 name=nginx

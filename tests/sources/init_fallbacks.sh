@@ -96,7 +96,7 @@ test_slow_hours_raise_the_bound_of_a_mean() {
 test_a_counter_that_can_leave_probes_out_is_preferred() {
     init 0 django
     says 'by_status_view_total of the application'
-    says '0.50 requests a second;'
+    says '0.50 req/s;'
     does_not_say 'may count as requests'
     init 0 hidden
     says 'by_status_view_total of the application'
@@ -111,7 +111,7 @@ test_probes_alone_get_a_warning_and_no_promise() {
 test_a_promise_is_about_the_errors_of_users() {
     init 0 half --save-series series.yaml
     equals "$(awk '$1 == "requests:" { printf "%.1f", $2 }' series.yaml)" 0.9
-    says '0.93 requests a second;'
+    says '0.93 req/s;'
     sweeps '. >= 0.95' --rps 1.866 --error-rate "$(jq -n "$(promised_errors) / 200")" # half of the requests are probes
     sweeps '. <= 0.02' --rps 1.866 --error-rate 0.001
 }
@@ -122,7 +122,7 @@ test_probes_fill_the_verdicts_of_a_night() {
 }
 test_fewer_requests_than_probes_show_that_those_do_not_count() {
     init 0 unprobed
-    says '0.10 requests a second;'
+    says '0.10 req/s;'
     does_not_say 'more a second may be probes'
 }
 test_refusals_of_grpc_are_said_to_succeed() {

@@ -71,7 +71,7 @@ test_a_slow_route_is_named_with_a_filter_that_works() {
     canary "$(grep -o 'ignore.path=/events[^ ]*' "$err"),/metrics"
     init 0 routes --save-series series.yaml
     diff deploy/canary.yaml "$out"
-    says '20 requests a second today; 99.90% succeeded'
+    says '20 req/s today; 99.90% succeeded'
     does_not_say 'of the total duration'
     does_not_say 'leave these out'
     grep 'requests: 20 ' series.yaml
@@ -151,7 +151,7 @@ test_one_quiet_route_gets_its_own_steps() {
     canary only.path=/pay
     sed -i 's|ports:|readinessProbe: {httpGet: {path: /, port: http}}, &|' deploy/app.yaml
     init 0 quiet
-    says '0.30 requests a second'
+    says '0.30 req/s'
     says 'stepWeights: [50]'
     grep 'max-wait=2h' "$out"
     does_not_say 'probes count'
@@ -165,10 +165,10 @@ test_a_filter_that_leaves_nothing_is_named() {
 test_the_clusters_of_the_canary_count_unless_an_option_names_another() {
     canary only.cluster=eu,us
     init 0 clusters
-    says '60 requests a second'
+    says '60 req/s'
     canary only.cluster=eu
     init 0 clusters --metrics-label cluster=us
-    says '40 requests a second'
+    says '40 req/s'
     equals "$(grep -o 'only.cluster=[a-z]*' "$out")" only.cluster=us
 }
 test_only_an_option_adds_a_cluster_and_another_server_is_a_warning() {
@@ -244,7 +244,7 @@ test_metric_leads_with_verdicts_that_rounding_cannot_blur() {
 test_a_change_to_in_place_mode_measures_the_primary() {
     canary ''
     init 0 quiet --in-place
-    says '20 requests a second'
+    says '20 req/s'
 }
 test_an_outage_gives_a_warning_and_saves_no_series() {
     for options in '' --queries; do

@@ -169,7 +169,7 @@ test_audit_counts_an_incident_and_advises_nothing() {
     jq -e --argjson from $((now - 86400)) '.canaries[0] | debug | (.falseRollbacks.p - 0.056 | fabs) < 0.015 and .advice == null and .bolderAdvice == null
         and (.leftOutPeriods | length == 1 and ((.[0].from | fromdate) - $from | fabs) <= 300)' "$out"
     ask 0 audit
-    says 'none: its bad periods are rare'
+    says 'change nothing: its bad periods are rare'
     ask 1 tune --write
     comments | grep 'only because of rare periods.* UTC for [34]h'
     grep 'max: 500' canary.yaml

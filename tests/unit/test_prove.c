@@ -320,9 +320,8 @@ START_TEST(ten_steps_with_two_metrics_and_two_gates_stay_small)
                ""),
         "promotion");
     ck_assert_str_eq(
-        c->text,
-        "nothing is promoted without 10 complete checks, the gate \"confirm-rollout\" and the gate "
-        "\"confirm-promotion\"");
+        c->text, "promotion requires 10 passed checks, the gate \"confirm-rollout\" and the gate "
+                 "\"confirm-promotion\"");
     ck_assert_pstr_eq(proof.incomplete, NULL);
     ck_assert_uint_lt(proof.states, 30000);
     ck_assert_uint_lt(proof.moves, 1500000);

@@ -94,6 +94,9 @@ int tune_make_grid(struct tuning *t);
  * t->found if the first one can be recommended. Returns 0 or an error of whatif_run.
  */
 int tune_search(struct tuning *t);
+/* Merge the results at one rate into `c`, which must meet the objective at every rate. */
+void tune_judge_rate(const struct objective *o, const struct whatif_result *healthy,
+                     const struct whatif_result *bad, struct candidate *c);
 /*
  * Simulate the unchanged Canary to learn which faults it catches (t->caught), and how it does with
  * a scrape interval of TUNE_SCRAPE_MS (t->scraped). Also allocate t->harms for `settings` entries.
@@ -111,7 +114,7 @@ int tune_find_harm(struct tuning *t, size_t setting, bool whole);
  */
 int tune_confirm(const struct tuning *t, const struct whatif_grid *grid, size_t setting,
                  uint32_t runs, struct confirmation *ret);
-/* Append "with a scrape every 15s, it rolls back …". */
+/* Append "with a scrape every 15s, it has … false rollbacks …". */
 void tune_say_confirmation(struct strbuf *out, const struct confirmation *c);
 /* Append a description of the harm, such as the faults that a setting misses. */
 void tune_say_harm(struct strbuf *out, const struct harm *h);

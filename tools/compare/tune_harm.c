@@ -111,7 +111,7 @@ void tune_say_confirmation(struct strbuf *out, const struct confirmation *c)
 {
     strbuf_addf(
         out,
-        "with a scrape every %ds (see --scrape-interval), it rolls back %.2f%% of the healthy releases and catches %.2f%% of the bad ones",
+        "with a scrape every %ds (see --scrape-interval), it has %.2f%% false rollbacks and catches %.2f%%",
         HEALTHY_SCRAPE_MS / 1000, 100 * c->false_rollback, 100 * (1 - c->missed));
 }
 

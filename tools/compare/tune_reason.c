@@ -53,7 +53,7 @@ static bool say_allowed(struct strbuf *out, const struct tuning *t, double allow
     add_percent(out, allowed);
     strbuf_adds(out, ", so a release with ");
     add_percent(out, t->errors[1]);
-    strbuf_adds(out, " is a good one: ask for at least ");
+    strbuf_adds(out, " is healthy: ask for at least ");
     add_percent(out, 1 - bound_between(t->errors[0], t->errors[1]));
     strbuf_adds(out, " that succeed");
     return true;

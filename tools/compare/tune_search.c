@@ -104,9 +104,8 @@ static double worse(double a, double b)
     return a > b ? a : b;
 }
 
-/* Merge the results at one rate into `c`, which must meet the objective at every rate. */
-static void judge_rate(const struct objective *o, const struct whatif_result *healthy,
-                       const struct whatif_result *bad, struct candidate *c)
+void tune_judge_rate(const struct objective *o, const struct whatif_result *healthy,
+                     const struct whatif_result *bad, struct candidate *c)
 {
     double took = num_is_finite(healthy->promotion.p90_s) ? healthy->promotion.p90_s : TUNE_NEVER;
     double least = healthy->capacity.worst < bad->capacity.worst ? healthy->capacity.worst
@@ -193,7 +192,7 @@ static struct candidate candidate_of(const struct tuning *t, const struct whatif
                           .capacity = TUNE_NEVER};
 
     for (size_t k = 0; k < t->grid.rps_count; k++)
-        judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
+        tune_judge_rate(&t->objective, &c.results[2 * k], &c.results[2 * k + 1], &c);
     c.meets = c.meets || (t->keeps_canary && c.may);
     c.harms = t->harms && c.meets && does_harm(t, setting);
     c.is_barred = c.harms && (t->harms[setting].test || t->harms[setting].confirmation.fails);
@@ -248,7 +247,7 @@ int tune_confirm(const struct tuning *t, const struct whatif_grid *grid, size_t 
                 rc = whatif_run_cell(&plan, cell + 1, &bad);
             if (rc != 0)
                 return rc;
-            judge_rate(&t->objective, &healthy, &bad, &c);
+            tune_judge_rate(&t->objective, &healthy, &bad, &c);
         }
     }
     *ret = (struct confirmation){true, !c.may, c.false_rollback, c.missed};
@@ -278,7 +277,7 @@ static struct candidate judge_present(const struct tuning *t, uint32_t runs)
     if (play(t, &grid, NULL, runs, &results) != 0)
         return (struct candidate){.hopeless = true};
     for (size_t k = 0; k < grid.rps_count; k++)
-        judge_rate(&t->objective, &results[2 * k], &results[2 * k + 1], &c);
+        tune_judge_rate(&t->objective, &results[2 * k], &results[2 * k + 1], &c);
     free(results);
     return c;
 }

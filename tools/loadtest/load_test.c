@@ -332,6 +332,6 @@ const char *load_remark(const struct load *load)
 {
     _Static_assert(LOAD_ASSUMED_RPS == 100, "the text below names it");
     if (load->reach == LOAD_HAS_NO_RATE)
-        return "; a load test adds 100 requests a second (assumed)";
+        return "; a load test adds 100 req/s (assumed)";
     return load->reach == LOAD_IS_KNOWN ? "" : "; no load test reaches the new version";
 }

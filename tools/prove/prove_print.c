@@ -6,6 +6,7 @@
 #include "adapters/base/quote.h"
 #include "tools/args/profile.h"
 #include "tools/prove/policy.h"
+#include "engine/duration.h"
 #include "engine/pace.h"
 #include "sim/prove/graph.h"
 
@@ -73,6 +74,8 @@ static void add_head(struct strbuf *out, const struct proof_report *r, bool all_
     quote_line(out, r->spec->ns);
     strbuf_addc(out, '/');
     quote_line(out, r->spec->name);
+    if (strcmp(profile_name(r->spec->deviations), "default") != 0)
+        strbuf_addf(out, ", profile %s", profile_name(r->spec->deviations));
     strbuf_adds(out, ": ");
     if (r->proof.incomplete)
         strbuf_adds(out, "no complete answer");
@@ -90,7 +93,67 @@ static void add_head(struct strbuf *out, const struct proof_report *r, bool all_
     else if (r->mishaps == 0)
         strbuf_adds(out, ", without faults)\n");
     else
-        strbuf_addf(out, ", with %u fault%s at a time)\n", r->mishaps, r->mishaps > 1 ? "s" : "");
+        strbuf_addf(out, ", %u fault%s at a time)\n", r->mishaps, r->mishaps > 1 ? "s" : "");
+}
+
+#define LABEL_WIDTH 37
+
+/* How a guarantee with a figure is shown in the table. */
+struct claim_row {
+    const char *id, *label, *condition;
+    bool needs_metrics;
+};
+
+/* Find the row of a claim. Returns NULL if it needs its whole sentence, as every ✗ and ? does. */
+static const struct claim_row *row_of(const struct claim *c, const struct spec *spec)
+{
+    /* clang-format off */
+    static const struct claim_row rows[] = {
+        {"max-weight",      "traffic when a check fails",        "",                         false},
+        {"gone-within",     "first failed check to no traffic",  ", if checks keep failing", true},
+        {"promotion",       "promotion requires",                "",                         false},
+        {"done-within",     "duration of a healthy release",     "",                         true},
+        {"ends",            "duration of any release",           ", if gates are open",      true},
+        {"judged-or-ended", "traffic without a check result",    "",                         false},
+        {"unread",          "traffic with unreadable metrics",   "",                         false},
+    };
+    /* clang-format on */
+    const bool counts_matching = c->unit == UNIT_PERCENT && spec_strategy(spec) == STRATEGY_AB;
+
+    if (c->verdict != CLAIM_HOLDS || c->remarks_at == 0 || counts_matching)
+        return NULL;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
+        if (strcmp(rows[i].id, c->id) == 0)
+            return &rows[i];
+    return NULL;
+}
+
+/* Append the rest of a claim's sentence. Each clause after a semicolon gets a line of its own. */
+static void add_remarks(struct strbuf *out, const struct claim *c)
+{
+    struct strbuf text = STRBUF_INIT;
+    const char *at, *end;
+
+    quote_line(&text, c->text + strnlen(c->text, c->remarks_at));
+    for (at = strbuf_str(&text); (end = strstr(at, "; ")) != NULL; at = end + 2)
+        strbuf_addf(out, "%.*s\n      ", (int)(end - at), at);
+    strbuf_adds(out, at);
+    strbuf_release(&text);
+}
+
+static void add_row(struct strbuf *out, const struct claim_row *row, const struct claim *c)
+{
+    strbuf_addf(out, "%s%-*s", row->label, LABEL_WIDTH - (int)strlen(row->label),
+                row->needs_metrics ? " *" : "");
+    if (c->unit == UNIT_MS)
+        strbuf_addf(out, "at most %s%s", duration_text(c->value).text, row->condition);
+    else if (c->unit == UNIT_CHECKS)
+        strbuf_addf(out, "%lld passed check%s", (long long)c->value, c->value == 1 ? "" : "s");
+    else
+        strbuf_addf(out, "%s%lld%%", c->value > 0 ? "at most " : "", (long long)c->value);
+    if (c->unit == UNIT_PERCENT && c->percent_if_bad < c->value)
+        strbuf_addf(out, " (%lld%% if bad from the start)", (long long)c->percent_if_bad);
+    add_remarks(out, c);
 }
 
 static void add_exception_line(struct strbuf *out, const char *head, uint32_t exceptions)
@@ -133,11 +196,14 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof)
 
     for (uint32_t i = 0; i < proof->claim_count; i++)
         all |= proof->claims[i].exceptions;
-    add_exception_line(out, "Not covered", all & unusual);
-    if (all != 0)
-        strbuf_adds(out,
-                    "  This assumes ready pods, readable metrics and no manual command. -o wide "
-                    "lists every assumption.\n");
+    if (all == 0)
+        return;
+    strbuf_adds(out, "  Times and invariants assume ready pods and no failed API call.\n"
+                     "  Not covered, unless a line names it: manual commands");
+    strbuf_adds(out, all & unusual ? ", " : "");
+    strbuf_add_exceptions(out, all & unusual);
+    strbuf_adds(out,
+                ".\n  -o wide lists every assumption, and the waits that the times include.\n");
 }
 
 /*
@@ -204,57 +270,57 @@ static void add_flagger(struct strbuf *out, const struct proof_report *r, bool a
     const uint32_t rules = all_rules ? 0 : r->flagger_breaks_rules;
     const uint32_t lines = r->flagger_breaks > 0 ? r->flagger_breaks - rules : r->flagger_changes;
 
-    strbuf_addf(out, " Flagger's rules would %s %s", r->flagger_breaks > 0 ? "break" : "change",
+    strbuf_addf(out, "  Flagger 1.44 would %s %s", r->flagger_breaks > 0 ? "break" : "change",
                 r->flagger_is_incomplete ? "at least " : "");
     if (lines > 0)
         strbuf_addf(out, "%u of these guarantees%s", lines, rules > 0 ? " and " : "");
     if (rules > 0)
-        strbuf_addf(out, "%u of the engine's other rules", rules);
-    strbuf_adds(out, " (--profile flagger-1.44).");
-}
-
-static void add_profile(struct strbuf *out, const struct proof_report *r, bool all_rules)
-{
-    strbuf_addf(out, "  %s for profile %s.", r->proof.incomplete ? "Not proved" : "Proved",
-                profile_name(r->spec->deviations));
-    if (r->flagger_breaks + r->flagger_changes > 0)
-        add_flagger(out, r, all_rules);
-    else if (r->knows_flagger && !r->flagger_is_incomplete)
-        strbuf_adds(out, " Flagger's rules give the same answer.");
-    else if (r->spec->in_place)
-        strbuf_adds(out, " Flagger has no releases in place.");
-    strbuf_addc(out, '\n');
+        strbuf_addf(out, "%u other invariant%s", rules, rules > 1 ? "s" : "");
+    strbuf_adds(out, " (--profile flagger-1.44).\n");
 }
 
 void proof_print_text(struct strbuf *out, const struct proof_report *r, struct proof_style style)
 {
     enum claim_verdict unbroken = r->proof.incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS;
     uint32_t kept = 0;
+    bool has_footnote = false;
 
     add_head(out, r, style.all_rules);
     for (uint32_t i = 0; i < r->proof.claim_count; i++) {
         const struct claim *c = &r->proof.claims[i];
+        const struct claim_row *row = style.wide ? NULL : row_of(c, r->spec);
 
         if (is_folded(&r->proof, c, style.all_rules)) {
             kept++;
             continue;
         }
         add_mark(out, c->verdict, style.color);
-        quote_line(out, c->text);
+        if (row)
+            add_row(out, row, c);
+        else
+            quote_line(out, c->text);
+        has_footnote = has_footnote || (row && row->needs_metrics);
         strbuf_adds(out, r->stories[i] ? "   → " : "");
         quote_line(out, r->stories[i] ? r->stories[i] : "");
         strbuf_addc(out, '\n');
     }
     if (kept > 0) {
         add_mark(out, unbroken, style.color);
-        strbuf_adds(out, "the engine keeps its other rules (--rules lists them)\n");
+        strbuf_adds(out, "the engine's other invariants (--rules lists them)\n");
     }
     if (r->old_story) {
         strbuf_adds(out, "    the same events under the old policy   → ");
         quote_line(out, r->old_story);
         strbuf_addc(out, '\n');
     }
-    add_profile(out, r, style.all_rules);
+    if (has_footnote)
+        strbuf_adds(out, "\n  * Only while metrics are readable and have enough data.\n");
+    if (r->flagger_breaks + r->flagger_changes > 0)
+        add_flagger(out, r, style.all_rules);
+    else if (r->knows_flagger && !r->flagger_is_incomplete)
+        strbuf_adds(out, "  Flagger 1.44 gives the same answer.\n");
+    else if (r->spec->in_place && style.wide)
+        strbuf_adds(out, "  Flagger has no releases in place.\n");
     add_old_errors(out, r->spec);
     if (!style.wide) {
         add_assumptions(out, &r->proof);

@@ -135,10 +135,11 @@ static int add_latency(struct drawing *d)
 
 static int draw_month(struct drawing *d)
 {
-    sqlite3_stmt *st = drawing_query(
-        d, "SELECT name || iif(instr(details, 'the made-up service had'), ' (made-up service)', ''), "
-           "'Stops good releases: ' || stops || '. Misses: ' || misses || '.' FROM "
-           "audit_canaries WHERE canary = ?1");
+    sqlite3_stmt *st =
+        drawing_query(d, "SELECT name || iif(instr(details, 'the synthetic service had') OR "
+                         "instr(details, 'the made-up service had'), ' (synthetic traffic)', ''), "
+                         "'False rollbacks: ' || stops || '. Misses: ' || misses || '.' FROM "
+                         "audit_canaries WHERE canary = ?1");
     int top = d->style.bare ? 0 : 90;
     bool titled = drawing_next(d, st) && !d->style.bare;
 
@@ -195,12 +196,9 @@ static bool has_gains(struct drawing *d)
 static void add_gains(struct page *p)
 {
     static const struct page_column gains[] = {
-        {"Service", PAGE_WORD},
-        {"Failed requests, today → with a Canary", PAGE_TEXT},
-        {"A broken release is undone after", PAGE_TEXT},
-        {"Faulty releases stopped", PAGE_TEXT},
-        {"A release takes", PAGE_TEXT},
-        {"Good releases stopped", PAGE_TEXT}};
+        {"Service", PAGE_WORD},          {"Failed requests, today → with a Canary", PAGE_TEXT},
+        {"Time to rollback", PAGE_TEXT}, {"Caught", PAGE_TEXT},
+        {"p90 duration", PAGE_TEXT},     {"False rollbacks", PAGE_TEXT}};
     static const struct page_column lacks[] = {
         {"Deployments", PAGE_TEXT}, {"Why", PAGE_TEXT}, {"Which", PAGE_TEXT}};
     struct strbuf *out = page_slot(p, "gains");
@@ -209,7 +207,7 @@ static void add_gains(struct page *p)
     page_table(p, out,
                drawing_query(&p->d, "SELECT name, failed, undone, caught, takes, false_alarms FROM "
                                     "audit_gains ORDER BY rank"),
-               gains, 6, "The gain, and its price", ROWS_MAX);
+               gains, 6, "Gain and cost", ROWS_MAX);
     if (drawing_next(&p->d, st)) {
         html_add(page_slot(p, "headline"), sql_column_text(st, 0));
         strbuf_adds(out, "<p>");
@@ -226,10 +224,12 @@ static void add_gains(struct page *p)
 static void add_head(struct page *p)
 {
     sqlite3_stmt *st = drawing_query(
-        &p->d,
-        "SELECT title, summary, (SELECT CASE count(*) WHEN 0 THEN 'No Canary with figures is "
-        "over the budget' WHEN 1 THEN 'One Canary is over the budget' ELSE count(*) || ' "
-        "Canaries are over the budget' END FROM audit_canaries WHERE fine = 0) FROM audits");
+        &p->d, "SELECT title, summary, (SELECT CASE count(*) "
+               "WHEN 0 THEN 'No evaluated Canary misses the objective' "
+               "WHEN 1 THEN min(name) || ' misses the objective' "
+               "ELSE count(*) || ' Canaries miss the objective' || "
+               "iif(count(*) <= 3, ': ' || group_concat(name, ', '), '') END "
+               "FROM (SELECT name FROM audit_canaries WHERE fine = 0 ORDER BY rank)) FROM audits");
 
     if (drawing_next(&p->d, st)) {
         html_add(page_slot(p, "title"), sql_column_text(st, 0));
@@ -260,9 +260,9 @@ static sqlite3_stmt *list_rows(struct page *p, const char *sql, bool with_first)
 static void add_tables(struct page *p)
 {
     static const struct page_column ranking[] = {{"Canary", PAGE_WORD},
-                                                 {"Stops good releases", PAGE_TEXT},
+                                                 {"False rollbacks", PAGE_TEXT},
                                                  {"Misses", PAGE_TEXT},
-                                                 {"Change that helps", PAGE_TEXT}};
+                                                 {"Recommendation", PAGE_TEXT}};
     static const struct page_column unmodelled[] = {{"Canary", PAGE_WORD}, {"Why", PAGE_TEXT}};
     const bool with_first = !has_gains(&p->d);
 
@@ -280,9 +280,15 @@ static void add_tables(struct page *p)
                   "SELECT name, details FROM audit_canaries WHERE fine IS NULL AND " IS_LISTED
                   " ORDER BY rank",
                   with_first),
-        unmodelled, 2, "Without a verdict", ROWS_MAX);
+        unmodelled, 2, "Not evaluated", ROWS_MAX);
 }
 
+static bool is_annotation(const char *line)
+{
+    return strncmp(line, "coalmine.dev/", strlen("coalmine.dev/")) == 0;
+}
+
+/* Append `lines` as a list. Annotations to paste stay in the item that introduces them. */
 static void add_sentences(struct strbuf *out, const char *lines)
 {
     strbuf_adds(out, "<ul>\n");
@@ -290,11 +296,12 @@ static void add_sentences(struct strbuf *out, const char *lines)
         struct strbuf line = STRBUF_INIT;
 
         strbuf_add(&line, lines, strcspn(lines, "\n"));
-        strbuf_adds(out, "<li>");
+        strbuf_adds(out, is_annotation(lines) ? "<br><code>" : "<li>");
         html_add_own(out, strbuf_str(&line));
-        strbuf_adds(out, "</li>\n");
+        strbuf_adds(out, is_annotation(lines) ? "</code>" : "");
         lines += strcspn(lines, "\n");
         lines += *lines == '\n';
+        strbuf_adds(out, is_annotation(lines) ? "" : "</li>\n");
         strbuf_release(&line);
     }
     strbuf_adds(out, "</ul>\n");
@@ -319,7 +326,7 @@ static void add_canaries(struct page *p, const char *name)
         add_sentences(out, sql_column_text(st, 2));
         page_figure(p, out, draw_for_page, &canary,
                     "Traffic, errors and latency of the service over time",
-                    "A dot marks an hour in which a good release was rolled back. It grows with "
+                    "A dot marks an hour with false rollbacks. It grows with "
                     "their share.");
     }
     sqlite3_finalize(st);

@@ -67,8 +67,9 @@ static inline bool advice_is_given(const struct advice *a)
 {
     return a->count > 0 || a->load_rps > 0;
 }
-/* Append sentences that compare today's figures and costs with those of the advice. */
-void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a);
+/* Append the figures that the advice changes, as two sentences or each on a new line. */
+void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a,
+                      bool as_lines);
 /*
  * Append a blank and a sentence on the faults that the advice lets through, or on the extra time
  * that it needs. Appends nothing if neither applies.

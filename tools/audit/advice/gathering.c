@@ -169,7 +169,7 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
         c.annotations =
             arena_printf(arena, "%s" ANNOTATION_PREFIX "%s: %s\n", c.annotations, path, judge);
     }
-    c.text = arena_printf(arena, "gather %d requests for a check%s", requests, c.text);
+    c.text = arena_printf(arena, "wait for %d requests per check%s", requests, c.text);
     offer_with_thresholds(f, &c);
 }
 

@@ -239,10 +239,10 @@ static const struct {
     [FAILED_NO_CHECK] = {"noEnd", "they never end"},
     [FAILED_BY_CHANCE] = {"chance", "by chance"},
     [FAILED_WITHOUT_REQUESTS] = {"noRequests", "too few requests"},
-    [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "in error bursts"},
-    [FAILED_IN_SLOW_MINUTES] = {"slowMinutes", "in slow minutes"},
-    [FAILED_ALWAYS_ERRORS] = {"usualErrors", "on its usual errors"},
-    [FAILED_ALWAYS_SLOW] = {"usualLatency", "on its usual latency"},
+    [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "error bursts"},
+    [FAILED_IN_SLOW_MINUTES] = {"slowMinutes", "latency spikes"},
+    [FAILED_ALWAYS_ERRORS] = {"usualErrors", "its usual errors"},
+    [FAILED_ALWAYS_SLOW] = {"usualLatency", "its usual latency"},
     [FAILED_SHORT_WINDOW] = {"shortWindow", "window under two scrapes"},
 };
 
@@ -276,27 +276,18 @@ void backtest_add_count(struct strbuf *out, uint64_t count)
 
 void backtest_add_share(struct strbuf *out, double share)
 {
-    long one_in = share > 0 ? (long)(1 / share + 0.5) : 0, digit = 1;
+    char text[16];
 
-    while (one_in / digit >= 100 || (one_in >= 100 && one_in / digit >= 10))
-        digit *= 10;
-    if (share <= 0)
-        strbuf_adds(out, "never");
-    else if (share >= 0.95)
-        strbuf_adds(out, share >= 1 ? "always" : "nearly always");
-    else if (share >= 0.36 && (share < 0.45 || share >= 0.55))
-        strbuf_addf(out, "%d in 10", (int)(share * 10 + 0.5));
-    else
-        strbuf_addf(out, "1 in %ld", (one_in + digit / 2) / digit * digit);
+    strbuf_adds(out, whatif_percent(text, sizeof text, share));
 }
 
 void backtest_add_stops(struct strbuf *out, const struct backtest *b)
 {
     backtest_add_share(out, b->figures.false_rollbacks);
     if (b->fails_lately)
-        strbuf_adds(out, "; always in the last day");
+        strbuf_adds(out, " (always in the last day)");
     else if (b->figures.false_rollbacks > 0)
-        strbuf_addf(out, ", %s", b->at_night ? "at night" : causes[b->cause].words);
+        strbuf_addf(out, " (%s)", b->at_night ? "at night" : causes[b->cause].words);
 }
 
 void backtest_add_misses(struct strbuf *out, const struct budget *budget, const struct backtest *b)
@@ -309,7 +300,7 @@ void backtest_add_misses(struct strbuf *out, const struct budget *budget, const 
         strbuf_adds(out, b->price.least_slowdown > 0 ? "all errors" : "everything");
     } else if (b->figures.caught < budget->catch_share && missed < 0.95) {
         backtest_add_share(out, missed);
-        strbuf_addf(out, " with %g%% errors", 100 * budget->catch_errors);
+        strbuf_addf(out, " of releases with %g%% errors", 100 * budget->catch_errors);
     } else {
         strbuf_addf(out, "errors below %g%%", 100 * b->price.least_errors);
     }

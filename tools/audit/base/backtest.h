@@ -74,9 +74,9 @@ bool backtest_is_too_short(const struct history *h);
 void backtest_add_span(struct strbuf *out, ms_t ms);
 /* Append a count with thousands separators, such as "12,345". */
 void backtest_add_count(struct strbuf *out, uint64_t count);
-/* Append a share in words, such as "1 in 9". */
+/* Append a share as a percentage, such as "11.1%". */
 void backtest_add_share(struct strbuf *out, double share);
-/* Append how often good releases are stopped, and when or why: "1 in 9, at night". */
+/* Append the share of false rollbacks, and when or why they happen: "11.1% (at night)". */
 void backtest_add_stops(struct strbuf *out, const struct backtest *b);
 /* Append which bad releases the Canary misses, such as "errors below 4%". */
 void backtest_add_misses(struct strbuf *out, const struct budget *budget, const struct backtest *b);

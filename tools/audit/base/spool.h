@@ -96,9 +96,11 @@ enum result_text {
     /* the columns of its line; without figures, RESULT_STOPS says why */
     RESULT_DATA,
     RESULT_STOPS,
-    RESULT_MISSES,
+    RESULT_MISSES, /* only in the database */
+    RESULT_CATCHES,
+    RESULT_DETECTS,
     RESULT_BROKEN,
-    RESULT_CHANGE,
+    RESULT_CHANGE, /* the recommendation, below the table; empty if none is needed */
     /* the columns of what a first Canary would gain; else empty */
     RESULT_FAILED,
     RESULT_UNDONE,
@@ -106,7 +108,7 @@ enum result_text {
     RESULT_TAKES,
     RESULT_FALSE_ALARMS,
     RESULT_LACK,    /* of a Deployment without figures: its obstacle's code; else empty */
-    RESULT_REMARKS, /* the sentences that always stand below its line, one on each line */
+    RESULT_REMARKS, /* the sentences that always follow the table, one on each line */
     RESULT_DETAILS, /* all sentences */
     RESULT_JSON,    /* the members of its object, without braces */
     RESULT_TEXTS

@@ -540,9 +540,10 @@ static void apply_double_scrapes(struct whatif_setup *s, const cJSON *said,
                         "scrapes differ in %s); " DOUBLE_SCRAPE_CURE,
                         counts, labels),
            NULL);
-    blame(s, is_misled, (struct whatif_flaw){.brief = "counts each request twice"},
-          "it counts each request twice, so it decides on too few, and may stop far more good "
-          "releases than these figures say");
+    blame(
+        s, is_misled, (struct whatif_flaw){.brief = "counts each request twice"},
+        "it counts each request twice, so it decides on too few, and may roll back far more healthy "
+        "releases than these figures say");
 }
 
 void survey_apply(const cJSON *survey, const struct primary_series *series, struct store_use use,

@@ -174,12 +174,12 @@ static int make_typical(struct past *p, struct arena *arena)
         p->stated.rps_is_of_config = false;
     }
     p->stated.rps = t.rps;
-    p->typical_text = arena_printf(
-        arena,
-        "%g requests a second, %g%% of the peak at night, %g%% errors, and about %g%% more in "
-        "%g%% of the minutes; a P99 of %g ms; a scrape every %ds",
-        t.rps, 100 * t.night, 100 * t.errors, 100 * t.stumble_errors, 100 * t.stumble_share,
-        t.p99_ms, (int)(t.scrape_ms / 1000));
+    p->typical_text =
+        arena_printf(arena,
+                     "%g req/s, %g%% of the peak at night, %g%% errors, and about %g%% more in "
+                     "%g%% of the minutes; p99 %g ms; scrape interval %ds",
+                     t.rps, 100 * t.night, 100 * t.errors, 100 * t.stumble_errors,
+                     100 * t.stumble_share, t.p99_ms, (int)(t.scrape_ms / 1000));
     if (!p->typical_text || service_history(&p->typical, &t, 1, days_of(p)) != 0)
         return fail(p, EXIT_WORLD, "out of memory");
     return 0;

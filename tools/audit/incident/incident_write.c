@@ -203,8 +203,8 @@ static void add_table(struct strbuf *out, const struct incident *x)
         snprintf(latency, sizeof latency, "latency (mean)");
     else if (!isnan(before->latency_ms))
         snprintf(latency, sizeof latency, "latency (P%g)", 100 * x->quantile);
-    add_row(out, "", "the hour before", "the incident", has_bounds ? "the Canary allows" : "");
-    add_row(out, "requests a second", rps_cell(before).text, rps_cell(during).text, "");
+    add_row(out, "", "the hour before", "the incident", has_bounds ? "bound" : "");
+    add_row(out, "req/s", rps_cell(before).text, rps_cell(during).text, "");
     add_row(out, "errors", errors_cell(before->errors, "unknown").text,
             errors_cell(during->errors, "unknown").text, errors_cell(x->allowed_errors, "").text);
     add_row(out, latency, latency_cell(before->latency_ms, before->exceeds_buckets, "unknown").text,
@@ -261,7 +261,7 @@ static void add_period(struct strbuf *out, const struct subject *of)
 
 #define TRY_THAT_TIME ". If the release began then, give that time to --incident."
 #define AUDIT_FIRST                                                                                \
-    " A bake time can stop good releases, so first run `coalmine audit` with it and without "      \
+    " A bake time can cause false rollbacks, so first run `coalmine audit` with it and without "   \
     "--incident."
 #define ONLY_LATER "you would need a bake time or an alert to catch so late a fault." AUDIT_FIRST
 

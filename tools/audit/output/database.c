@@ -131,7 +131,8 @@ static void add_result(void *ctx, size_t rank, const struct audit_result *r)
         sqlite3_bind_double(st, 5, r->false_rollbacks);
         sqlite3_bind_text(st, 6, r->texts[RESULT_STOPS], -1, SQLITE_STATIC);
         sqlite3_bind_text(st, 7, r->texts[RESULT_MISSES], -1, SQLITE_STATIC);
-        sqlite3_bind_text(st, 8, r->texts[RESULT_CHANGE], -1, SQLITE_STATIC);
+        sqlite3_bind_text(st, 8, *r->texts[RESULT_CHANGE] ? r->texts[RESULT_CHANGE] : "none needed",
+                          -1, SQLITE_STATIC);
     }
     sqlite3_bind_text(st, 9, r->texts[RESULT_DETAILS], -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 10, r->texts[RESULT_JSON], -1, SQLITE_STATIC);

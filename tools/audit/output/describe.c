@@ -33,16 +33,18 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
         return "it skips the analysis";
     if (!sees)
         return "add a metric that sees errors";
-    return sees_alone ? NULL : "its query also matches the primary";
+    return sees_alone ? NULL : "exclude the primary from its query";
 }
 
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f)
 {
     char good[16], bad[16];
 
-    strbuf_addf(out, "stops %s of the good releases, and %s of releases with %g%% more errors",
-                whatif_percent(good, sizeof good, f->false_rollbacks),
-                whatif_percent(bad, sizeof bad, f->caught), 100 * budget->catch_errors);
+    strbuf_addf(
+        out,
+        "has %s false rollbacks, and catches %s of releases that fail an extra %g%% of requests",
+        whatif_percent(good, sizeof good, f->false_rollbacks),
+        whatif_percent(bad, sizeof bad, f->caught), 100 * budget->catch_errors);
 }
 
 /* The inputs for the description of one Canary. `b` is NULL if there are no figures. */
@@ -71,8 +73,8 @@ static void add_stops(struct strbuf *out, const struct subject *x)
     const struct staleness *stale = &x->entry->stale;
 
     if (stale->count > 0 && stale->items[0].kind != STALE_LOOSE) { /* the figures are outdated */
-        strbuf_adds(out, stale->items[0].kind == STALE_REPLACED ? "always, from now on"
-                                                                : "cannot tell");
+        strbuf_adds(out,
+                    stale->items[0].kind == STALE_REPLACED ? "100% (from now on)" : "cannot tell");
         return;
     }
     if (!whatif_metric_flaw(&x->setup->metrics, false) || x->b->figures.false_rollbacks <= 0.05) {
@@ -94,23 +96,41 @@ static void add_misses(struct strbuf *out, const struct subject *x)
         strbuf_addf(out, "; %d× latency", LOOSE_SLOWDOWN);
 }
 
+/* Fill in the columns "caught" and "detects". */
+static void add_detection(struct strbuf *texts, const struct subject *x)
+{
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&x->setup->metrics, false);
+    const bool rolls_back_anything = x->b->figures.false_rollbacks > STOPS_MOST;
+
+    if (rolls_back_anything || (flaw && flaw->misses)) {
+        strbuf_adds(&texts[RESULT_CATCHES], "unknown");
+        strbuf_adds(&texts[RESULT_DETECTS], "unknown");
+        return;
+    }
+    backtest_add_share(&texts[RESULT_CATCHES], x->b->figures.caught);
+    if (x->b->price.least_errors > 0)
+        strbuf_addf(&texts[RESULT_DETECTS], "%g%%", 100 * x->b->price.least_errors);
+    else
+        strbuf_adds(&texts[RESULT_DETECTS], "none");
+}
+
 static void add_broken(struct strbuf *out, const struct price *p)
 {
     char took[24];
 
     if (p->rollback_s > 0)
-        strbuf_addf(out, "after %s", whatif_duration(took, sizeof took, p->rollback_s));
+        strbuf_adds(out, whatif_duration(took, sizeof took, p->rollback_s));
     else
-        strbuf_adds(out, "no");
+        strbuf_adds(out, "unreliable");
 }
 
 static const char *why_nothing_helps(const struct backtest *b)
 {
     if (b->fails_lately || b->cause == FAILED_ALWAYS_ERRORS || b->cause == FAILED_ALWAYS_SLOW)
-        return "none: the running version breaks the bounds";
+        return "no setting helps: the running version breaks the bounds";
     return b->cause == FAILED_IN_ERROR_BURSTS || b->cause == FAILED_IN_SLOW_MINUTES
-               ? "none: the service itself has bad spells"
-               : "none found";
+               ? "no setting helps: the running version has error or latency spikes"
+               : "no better setting was found";
 }
 
 static const struct advice *shown_advice(const struct subject *x)
@@ -123,7 +143,7 @@ static void add_change(struct strbuf *out, const struct subject *x)
     if (x->entry->verdict == VERDICT_TOO_SHORT) {
         strbuf_adds(out, "too little data");
     } else if (x->entry->verdict == VERDICT_FINE) {
-        strbuf_adds(out, x->setup->missing_counter ? "" : "none needed");
+        /* It needs no change. */
     } else if (x->entry->verdict == VERDICT_STALE) {
         strbuf_adds(out, x->entry->stale.items[0].brief);
     } else if (x->entry->flaw) {
@@ -134,11 +154,11 @@ static void add_change(struct strbuf *out, const struct subject *x)
         advice_add_changes(out, x->bold);
         strbuf_adds(out, x->bold->loses ? " (catches less)" : " (takes longer)");
     } else if (x->safe->meets_without_rare && !x->b->fails_lately) {
-        strbuf_adds(out, "none: its bad periods are rare");
+        strbuf_adds(out, "change nothing: its bad periods are rare");
     } else {
         const bool stops_too_many = x->b->figures.false_rollbacks > x->budget->false_rollbacks;
 
-        strbuf_adds(out, stops_too_many ? why_nothing_helps(x->b) : "none found");
+        strbuf_adds(out, stops_too_many ? why_nothing_helps(x->b) : "no better setting was found");
     }
     if (x->setup->missing_counter)
         strbuf_addf(out, "%scheck %s: it has no series", out->len > 0 ? "; " : "",
@@ -153,9 +173,9 @@ static void add_history(struct strbuf *out, const struct history *h, bool is_mad
 
     strbuf_adds(out, "In ");
     backtest_add_span(out, backtest_data_ms(h));
-    strbuf_addf(out, " with data, the %sservice had %.*f requests a second and %.2f%% errors.",
-                is_made_up ? "made-up " : "",
-                mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum), 100 * mean_errors(&sum));
+    strbuf_addf(out, " with data, the %sservice had %.*f req/s and %.2f%% errors.",
+                is_made_up ? "synthetic " : "", mean_rps(h, &sum) < 10 ? 1 : 0, mean_rps(h, &sum),
+                100 * mean_errors(&sum));
     if (h->scrape_ms > 0)
         strbuf_addf(out, " Today it is scraped every %s.", duration_text(h->scrape_ms).text);
     strbuf_addc(out, '\n');
@@ -165,8 +185,7 @@ static void add_annotations(struct strbuf *out, const struct advice *a)
 {
     for (size_t i = 0; i < a->count; i++)
         if (a->changes[i].annotations)
-            strbuf_addf(out, "To gather requests, add these annotations to the Canary:\n%s",
-                        a->changes[i].annotations);
+            strbuf_addf(out, "Add these annotations:\n%s", a->changes[i].annotations);
 }
 
 static void add_advice(struct strbuf *out, const struct subject *x, const struct advice *a)
@@ -177,8 +196,8 @@ static void add_advice(struct strbuf *out, const struct subject *x, const struct
     advice_add_changes(out, a);
     strbuf_adds(out, ", it ");
     audit_add_figures(out, x->budget, &a->figures);
-    strbuf_adds(out, ". ");
-    advice_add_price(out, x->b, a);
+    strbuf_adds(out, ".");
+    advice_add_price(out, x->b, a, false);
     advice_add_losses(out, x->budget, a);
     strbuf_addc(out, '\n');
     add_annotations(out, a);
@@ -194,23 +213,25 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
     audit_add_figures(out, x->budget, &b->figures);
     strbuf_adds(out, ".\n");
     if (b->at_night)
-        strbuf_addf(out,
-                    "Most of the good ones that it stops start between %02d:00 and %02d:00 UTC.\n",
-                    b->quiet_hour, (b->quiet_hour + QUIET_HOURS) % 24);
+        strbuf_addf(
+            out, "Most false rollbacks hit releases that start between %02d:00 and %02d:00 UTC.\n",
+            b->quiet_hour, (b->quiet_hour + QUIET_HOURS) % 24);
     if (b->price.rollback_s > 0)
-        strbuf_addf(out,
-                    "A version that fails every request is rolled back after %s, and %.0f "
-                    "live requests fail.\n",
-                    whatif_duration(took, sizeof took, b->price.rollback_s), b->price.failed);
+        strbuf_addf(
+            out,
+            "A version that fails every request is rolled back %s after the start, and %.0f "
+            "live requests fail.\n",
+            whatif_duration(took, sizeof took, b->price.rollback_s), b->price.failed);
     if (b->figures.false_rollbacks > STOPS_MOST)
         return;
     if (b->price.least_errors > 0)
-        strbuf_addf(out, "It reliably stops %g%% more errors.\n", 100 * b->price.least_errors);
+        strbuf_addf(out, "It reliably catches a version that fails an extra %g%% of requests.\n",
+                    100 * b->price.least_errors);
     if (b->price.least_slowdown > 0)
         strbuf_addf(out, "It catches a release that is %g times as slow.\n",
                     b->price.least_slowdown);
     else if (!whatif_lacks_metric(&s->source.canary.spec, &s->metrics, true))
-        strbuf_adds(out, "It catches no slow release.\n");
+        strbuf_adds(out, "It catches none of the simulated latency regressions.\n");
 }
 
 /* Append the warnings that both the short and the wide output show. */
@@ -218,7 +239,12 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
 {
     const struct history *h = x->setup->plan.model.history;
     const char *slower = latency_bounds_cause(x->setup, x->b);
+    const struct whatif_flaw *flaw = whatif_metric_flaw(&x->setup->metrics, false);
 
+    if (flaw && flaw->misses)
+        strbuf_addf(out, "It misses errors with %s.\n", flaw->misses);
+    if (x->entry->stale.loose.count > 0)
+        strbuf_addf(out, "It misses %d× latency.\n", LOOSE_SLOWDOWN);
     stale_add_lines(out, &x->entry->stale);
     if (slower) {
         strbuf_addf(out, "%s%s\n", x->b->fails_lately ? "No release would get through now. " : "",
@@ -229,7 +255,7 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
 
         strbuf_addf(out,
                     "No release would get through now. In the last day, the running version had "
-                    "%.1f requests a second and %.2f%% errors.\n",
+                    "%.1f req/s and %.2f%% errors.\n",
                     mean_rps(h, &sum), 100 * mean_errors(&sum));
     }
     if (rare_periods_exist(&x->safe->left_out)) {
@@ -258,10 +284,11 @@ static void add_remarks(struct strbuf *out, const struct subject *x)
     add_warnings(out, x);
     if (!advice_is_given(shown))
         return;
-    advice_add_price(out, x->b, shown);
+    advice_add_price(out, x->b, shown, true);
+    strbuf_addc(out, '\n');
     advice_add_losses(out, x->budget, shown);
     if (budget_excess(x->budget, &shown->figures) > 0)
-        strbuf_adds(out, " It is then still over the budget.");
+        strbuf_adds(out, " It then still misses the objective.");
     if (shown != x->safe && x->safe->load_rps > 0) {
         strbuf_adds(out, " The quicker way is ");
         advice_add_changes(out, x->safe);
@@ -359,6 +386,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
 
     add_stops(&texts[RESULT_STOPS], x);
     add_misses(&texts[RESULT_MISSES], x);
+    add_detection(texts, x);
     add_broken(&texts[RESULT_BROKEN], &x->b->price);
     add_change(&texts[RESULT_CHANGE], x);
     add_remarks(&texts[RESULT_REMARKS], x);

@@ -38,7 +38,7 @@ void gains_describe(struct strbuf *texts, const struct history *h, const struct 
     backtest_add_count(&texts[RESULT_FAILED],
               b->price.rollback_s > 0 ? failed_with_canary(b) : failed_today(h));
     add_duration(&texts[RESULT_UNDONE], b->price.rollback_s);
-    strbuf_addf(&texts[RESULT_CAUGHT], "%d%%", (int)(100 * b->figures.caught));
+    backtest_add_share(&texts[RESULT_CAUGHT], b->figures.caught);
     add_duration(&texts[RESULT_TAKES], b->figures.duration_s);
     backtest_add_share(&texts[RESULT_FALSE_ALARMS], b->figures.false_rollbacks);
 }
@@ -67,13 +67,13 @@ void gains_add_headline(struct strbuf *out, const struct audit *a)
         return;
     }
     strbuf_addf(
-        out, "In %zu service%s, a Canary would roll a broken release back by itself: on average ",
+        out, "In %zu service%s, a Canary would roll back a release with 100%% errors: on average ",
         t->services, t->services == 1 ? "" : "s");
     backtest_add_count(out, (t->failed_with_canary + t->services / 2) / t->services);
     strbuf_adds(out, " requests would fail, and not ");
     backtest_add_count(out, (t->failed_today + t->services / 2) / t->services);
     strbuf_adds(out, a->past.kind == PAST_TYPICAL || a->totals.generated > 0
-                         ? ", with made-up traffic."
+                         ? ", with synthetic traffic."
                          : ".");
 }
 
@@ -81,10 +81,9 @@ void gains_add_legend(struct strbuf *out, const struct audit *a)
 {
     strbuf_addf(
         out,
-        "A broken release starts, but fails every request. For today's figure, a person is "
-        "assumed to undo it after %d minutes. A faulty release fails %g%% of the requests. "
-        "The last two columns are the price: releases take longer, and some good ones are "
-        "stopped and must be tried again.",
+        "Failed requests and the time to rollback, from the start, are those at 100%% errors. "
+        "Today, a person is assumed to revert such a release after %d minutes. Caught: at %g%% "
+        "errors. The last two columns are the cost for healthy releases.",
         PERSON_MINUTES, 100 * a->budget.catch_errors);
     if (a->gains.too_short > 0)
         strbuf_addf(out, " The figures of %zu service%s rest on less than a day of data.",

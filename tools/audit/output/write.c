@@ -19,6 +19,7 @@ void audit_add_title(struct strbuf *out, const struct audit *a)
 {
     const struct audit_totals c = a->totals;
     const size_t canaries = a->count - c.first;
+    const bool is_synthetic = a->past.kind == PAST_TYPICAL || c.generated > 0;
 
     if (canaries > 0)
         strbuf_addf(out, "%zu %s%s", canaries, canaries == 1 ? "Canary" : "Canaries",
@@ -29,24 +30,24 @@ void audit_add_title(struct strbuf *out, const struct audit *a)
     if (c.longest_ms > 0) {
         strbuf_adds(out, has_uneven_data(&c) ? " against up to " : " against ");
         backtest_add_span(out, c.longest_ms);
-        if (a->past.kind == PAST_TYPICAL)
-            strbuf_adds(out, " of a made-up service");
-        else
-            strbuf_adds(out, c.generated > 0 ? " of generated traffic" : " of traffic");
+        strbuf_adds(out, is_synthetic ? " of synthetic traffic" : " of traffic");
     }
-    strbuf_addf(out, ", profile %s", profile_name(a->options.deviations));
+    if (strcmp(profile_name(a->options.deviations), "default") != 0)
+        strbuf_addf(out, ", profile %s", profile_name(a->options.deviations));
 }
 
-/* Count the verdicts in words: "2 are over the budget, 1 is fine, and 1 could not be modelled." */
+/* Count the verdicts in words: "2 of 4 Canaries miss the objective, 1 is stale, and 1 meets it." */
 static void add_counts(struct strbuf *out, const struct audit_totals *c)
 {
+    const bool any_misses = c->over > c->mistaken;
     const struct {
         size_t count;
         const char *one, *many;
     } parts[] = {{c->mistaken, "has a metric that cannot work", "have metrics that cannot work"},
-                 {c->over - c->mistaken, "is over the budget", "are over the budget"},
+                 {c->over - c->mistaken, "misses the objective", "miss the objective"},
                  {c->stale, "is stale", "are stale"},
-                 {c->fine, "is fine", "are fine"},
+                 {c->fine, any_misses ? "meets it" : "meets the objective",
+                  any_misses ? "meet it" : "meet the objective"},
                  {c->too_short, "has less than a day of data", "have less than a day of data"},
                  {c->unmodelled, "could not be modelled", "could not be modelled"}};
     const size_t all = c->over + c->stale + c->fine + c->too_short + c->unmodelled;
@@ -57,27 +58,36 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
             continue;
         if (told > 0)
             strbuf_adds(out, told + parts[i].count == all ? ", and " : ", ");
-        strbuf_addf(out, "%zu %s", parts[i].count,
-                    parts[i].count == 1 ? parts[i].one : parts[i].many);
+        strbuf_addf(out, "%zu ", parts[i].count);
+        if (told == 0 && parts[i].count < all)
+            strbuf_addf(out, "of %zu ", all);
+        if (told == 0)
+            strbuf_adds(out, all == 1 ? "Canary " : "Canaries ");
+        strbuf_adds(out, parts[i].count == 1 ? parts[i].one : parts[i].many);
         told += parts[i].count;
     }
     strbuf_addc(out, '.');
 }
 
-void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *totals)
+static bool has_figures(const struct audit_totals *c)
+{
+    return c->fine + c->stale + c->over + c->too_short > 0;
+}
+
+static void add_objective(struct strbuf *out, const struct budget *b)
+{
+    strbuf_addf(out, "Objective: at most %g%% false rollbacks, and %g%% caught at %g%% errors.",
+                100 * b->false_rollbacks, 100 * b->catch_share, 100 * b->catch_errors);
+}
+
+/* Append what the figures rest on, with a space before each sentence. */
+static void add_assumptions(struct strbuf *out, const struct audit *a,
+                            const struct audit_totals *totals)
 {
     const struct audit_totals c = *totals;
 
-    add_counts(out, &c);
-    if (c.over + c.stale + c.fine > c.mistaken)
-        strbuf_addf(out,
-                    " The budget: stop at most %g%% of the good releases, and at least %g%% of "
-                    "the bad releases that have %g%% errors.",
-                    100 * a->budget.false_rollbacks, 100 * a->budget.catch_share,
-                    100 * a->budget.catch_errors);
     if (c.most_scrape_ms > 0 && a->past.kind != PAST_TYPICAL) {
-        strbuf_addf(out, " Checks were simulated with today's scrape interval, %s",
-                    duration_text(c.least_scrape_ms).text);
+        strbuf_addf(out, " Scrape interval (current): %s", duration_text(c.least_scrape_ms).text);
         if (c.most_scrape_ms > c.least_scrape_ms)
             strbuf_addf(out, " to %s", duration_text(c.most_scrape_ms).text);
         strbuf_addc(out, '.');
@@ -87,8 +97,18 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
     if (a->past.lacks_means)
         strbuf_adds(out, " A history lacks the mean latency; --prometheus with --refresh adds it.");
     if (a->past.kind == PAST_TYPICAL && c.unmodelled < a->count)
-        strbuf_addf(out, " This is not your traffic; --prometheus URL takes that. The model: %s.",
+        strbuf_addf(out, " To use your real traffic, pass --prometheus URL. The model: %s.",
                     a->past.typical_text);
+}
+
+void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *c)
+{
+    add_counts(out, c);
+    if (has_figures(c)) {
+        strbuf_addc(out, ' ');
+        add_objective(out, &a->budget);
+    }
+    add_assumptions(out, a, c);
 }
 
 /* ---- the table ---- */
@@ -110,14 +130,16 @@ struct table {
     bool existing_only;       /* Canaries that init would write have no line */
     size_t widths[RESULT_TEXTS];
     enum result_text needs; /* a result without this text has no line */
-    enum result_text below; /* the sentences below a line; RESULT_TEXTS = none */
+    bool has_marks;
+    enum result_text below; /* the sentences that follow the table */
     struct strbuf text;     /* what is yet to be written */
 };
 
-static void add_row(struct table *t, const char *const *cells)
+static void add_row(struct table *t, const char *mark, const char *const *cells)
 {
-    size_t blanks = 2;
+    size_t blanks = 1;
 
+    strbuf_adds(&t->text, mark);
     for (int i = 0; i < RESULT_TEXTS; i++) {
         if (!t->head[i])
             continue;
@@ -136,8 +158,11 @@ static void add_sentences(struct strbuf *out, const char *sentences)
     for (const char *line = sentences; *line; line += strcspn(line, "\n") + 1) {
         struct strbuf sentence = STRBUF_INIT;
 
+        line += strspn(line, " ");
+        if (*line == '\n')
+            continue;
         strbuf_add(&sentence, line, strcspn(line, "\n"));
-        quote_wrapped(out, "      ", strbuf_str(&sentence), WRAP);
+        quote_wrapped(out, "  ", strbuf_str(&sentence), WRAP);
         strbuf_addc(out, '\n');
         strbuf_release(&sentence);
     }
@@ -152,7 +177,7 @@ static void add_reason(struct table *t, const struct audit_result *r)
     const char *label = r->texts[RESULT_LABEL], *reason = r->texts[RESULT_STOPS];
     const bool fits = t->widths[RESULT_LABEL] + width_of(reason) <= WRAP;
 
-    strbuf_adds(&t->text, "  ");
+    strbuf_adds(&t->text, "? ");
     quote_line(&t->text, label);
     strbuf_addf(&t->text, "%*snot modelled", (int)(t->widths[RESULT_LABEL] - width_of(label) + 2),
                 "");
@@ -190,8 +215,20 @@ static void measure_result(void *ctx, size_t rank, const struct audit_result *r)
                     r->verdict == VERDICT_NOT_MODELLED ? RESULT_LABEL + 1 : RESULT_TEXTS);
 }
 
+static void flush_text(struct table *t)
+{
+    if (t->text.failed)
+        return;
+    fputs(strbuf_str(&t->text), t->out);
+    strbuf_clear(&t->text);
+}
+
 static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 {
+    static const char *const marks[] = {[VERDICT_TOO_SHORT] = "?",
+                                        [VERDICT_FINE] = "✓",
+                                        [VERDICT_STALE] = "?",
+                                        [VERDICT_OVER] = "✗"};
     struct table *t = ctx;
 
     (void)rank;
@@ -200,16 +237,29 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
     if (r->verdict == VERDICT_NOT_MODELLED)
         add_reason(t, r);
     else
-        add_row(t, r->texts);
-    if (t->below < RESULT_TEXTS)
-        add_sentences(&t->text, r->texts[t->below]);
-    if (t->text.failed)
-        return;
-    fputs(strbuf_str(&t->text), t->out);
-    strbuf_clear(&t->text);
+        add_row(t, t->has_marks ? marks[r->verdict] : " ", r->texts);
+    flush_text(t);
 }
 
-/* Print the table and an empty line. Returns false if memory runs out. */
+/* Print a paragraph with what to do about one Canary, and its warnings, if there are any. */
+static void write_recommendation(void *ctx, size_t rank, const struct audit_result *r)
+{
+    struct table *t = ctx;
+    const char *change = r->texts[RESULT_CHANGE];
+
+    (void)rank;
+    if (!has_line(t, r) || (!*change && !*r->texts[t->below]))
+        return;
+    quote_line(&t->text, r->texts[RESULT_LABEL]);
+    strbuf_adds(&t->text, *change ? ": " : ":");
+    quote_line(&t->text, change);
+    strbuf_addc(&t->text, '\n');
+    add_sentences(&t->text, r->texts[t->below]);
+    strbuf_addc(&t->text, '\n');
+    flush_text(t);
+}
+
+/* Print the table and the recommendations. Returns false if memory runs out. */
 static bool write_table(struct table *t, const struct audit *a)
 {
     const struct audit_totals *c = t->existing_only ? &a->existing : &a->totals;
@@ -219,12 +269,14 @@ static bool write_table(struct table *t, const struct audit *a)
     spool_each_result(a->spool, measure_result, t);
     if (t->above) {
         measure_row(t, t->above, RESULT_TEXTS);
-        add_row(t, t->above);
+        add_row(t, " ", t->above);
     }
-    if (c->fine + c->stale + c->over + c->too_short > 0)
-        add_row(t, t->head);
+    if (has_figures(c))
+        add_row(t, " ", t->head);
     spool_each_result(a->spool, write_result, t);
     fputs("\n", t->out);
+    if (t->below < RESULT_TEXTS)
+        spool_each_result(a->spool, write_recommendation, t);
     ok = !t->text.failed;
     strbuf_release(&t->text);
     return ok;
@@ -247,19 +299,17 @@ static bool write_paragraph(FILE *out, struct strbuf *text, const char *end)
 
 static bool write_gain_table(FILE *out, const struct audit *a)
 {
-    static const char *const above[RESULT_TEXTS] = {[RESULT_LABEL] = "",
-                                                    [RESULT_FAILED] = "failed requests",
-                                                    [RESULT_UNDONE] = "broken one is",
-                                                    [RESULT_CAUGHT] = "faulty ones",
-                                                    [RESULT_TAKES] = "a release",
-                                                    [RESULT_FALSE_ALARMS] = "good ones"};
+    static const char *const above[RESULT_TEXTS] = {
+        [RESULT_LABEL] = "",         [RESULT_FAILED] = "failed requests",
+        [RESULT_UNDONE] = "time to", [RESULT_CAUGHT] = "",
+        [RESULT_TAKES] = "p90",      [RESULT_FALSE_ALARMS] = "false"};
     struct table t = {.out = out,
                       .head = {[RESULT_LABEL] = "",
                                [RESULT_FAILED] = "today → Canary",
-                               [RESULT_UNDONE] = "undone after",
-                               [RESULT_CAUGHT] = "stopped",
-                               [RESULT_TAKES] = "takes",
-                               [RESULT_FALSE_ALARMS] = "stopped"},
+                               [RESULT_UNDONE] = "rollback",
+                               [RESULT_CAUGHT] = "caught",
+                               [RESULT_TAKES] = "duration",
+                               [RESULT_FALSE_ALARMS] = "rollbacks"},
                       .above = above,
                       .needs = RESULT_FAILED,
                       .below = RESULT_TEXTS};
@@ -299,17 +349,32 @@ static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool exi
     struct table t = {.out = out,
                       .head = {[RESULT_LABEL] = "",
                                [RESULT_DATA] = has_uneven_data(c) ? "data" : NULL,
-                               [RESULT_STOPS] = "stops good releases",
-                               [RESULT_MISSES] = "misses",
-                               [RESULT_BROKEN] = "stops a broken one",
-                               [RESULT_CHANGE] = "change that helps"},
+                               [RESULT_STOPS] = "false rollbacks",
+                               [RESULT_CATCHES] = "caught",
+                               [RESULT_DETECTS] = "detects",
+                               [RESULT_BROKEN] = "time to rollback"},
+                      .has_marks = true,
                       .existing_only = existing_only,
                       .needs = RESULT_LABEL,
                       .below = wide ? RESULT_DETAILS : RESULT_REMARKS};
     struct strbuf text = STRBUF_INIT;
-    const bool ok = write_table(&t, a);
+    bool ok;
 
-    audit_add_summary(&text, a, c);
+    add_counts(&text, c);
+    ok = write_paragraph(out, &text, "\n");
+    if (has_figures(c)) {
+        add_objective(&text, &a->budget);
+        ok = write_paragraph(out, &text, "\n") && ok;
+    }
+    fputs("\n", out);
+    ok = write_table(&t, a) && ok;
+    if (has_figures(c))
+        fputs("detects: the lowest error rate that is caught reliably.\n"
+              "time to rollback: at 100% errors, from the start of the release.\n",
+              out);
+    audit_add_title(&text, a);
+    strbuf_addc(&text, '.');
+    add_assumptions(&text, a, c);
     if (!wide && c->partly > 0)
         strbuf_adds(&text, " -o wide says what is missing.");
     return write_paragraph(out, &text, "\n") && ok;
@@ -335,6 +400,7 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 {
     const struct audit_totals *c = &a->totals;
     const bool judges_all = wide || a->has_budget || (c->first_with_figures == 0 && !a->of_cluster);
+    const bool has_verdicts = judges_all || c->first < a->count;
     struct strbuf text = STRBUF_INIT;
     bool ok = true;
 
@@ -342,14 +408,16 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
         gains_add_headline(&text, a);
         ok = write_paragraph(out, &text, "\n\n");
     }
-    audit_add_title(&text, a);
-    ok = write_paragraph(out, &text, "\n\n") && ok &&
-         (c->first_with_figures == 0 || write_gain_table(out, a)) &&
+    if (!has_verdicts) {
+        audit_add_title(&text, a);
+        ok = write_paragraph(out, &text, "\n\n") && ok;
+    }
+    ok = ok && (c->first_with_figures == 0 || write_gain_table(out, a)) &&
          (judges_all || write_lacks(out, a));
-    if (judges_all || c->first < a->count)
+    if (has_verdicts)
         ok = ok && write_verdicts(out, a, wide, !judges_all);
     else if (a->past.kind == PAST_TYPICAL && c->first_with_figures > 0)
-        fputs("This is not your traffic; --prometheus URL takes that.\n", out);
+        fputs("To use your real traffic, pass --prometheus URL.\n", out);
     if (c->first_with_figures > 0)
         write_next_step(out, a);
     return ok;

@@ -51,7 +51,7 @@ static void add_traffic(const struct judging *j, struct strbuf *out)
     const double usual = traffic_users(t, t->usual), night = traffic_users(t, t->night);
 
     if (t->is_known) {
-        strbuf_addf(out, "%.*f requests a second", decimals(usual), usual);
+        strbuf_addf(out, "%.*f req/s", decimals(usual), usual);
         if (t->has_nights)
             strbuf_addf(out, " by day, %.*f at night", decimals(night), night);
         strbuf_adds(out, t->has_days ? "; " : " today; ");
@@ -129,7 +129,7 @@ static void add_verdict(const struct app *app, struct strbuf *out)
     add_verdict_at_night(app, caught, out);
     if (stopped > STOPPED_MOST)
         strbuf_addf(out,
-                    "              up to %.0f%% of the good versions may be stopped; `coalmine "
+                    "              up to %.0f%% of the healthy releases may roll back; `coalmine "
                     "audit` says why\n",
                     stopped < 1 ? 100 * stopped : 100);
 }

@@ -380,11 +380,12 @@ static void report(const struct file *f, struct result *result)
     }
     warn_of_new_filter(f);
     if (refit_may_check_too_early(r))
-        strbuf_addf(&result->warnings,
-                    "warning: with the new `gather`, a good release may use up its failed checks "
-                    "before its pods are scraped twice; raise `interval` or `threshold`, so that "
-                    "those checks take at least %s\n",
-                    r->app->judging.window);
+        strbuf_addf(
+            &result->warnings,
+            "warning: with the new `gather`, a healthy release may use up its failed checks "
+            "before its pods are scraped twice; raise `interval` or `threshold`, so that "
+            "those checks take at least %s\n",
+            r->app->judging.window);
     if (f->changes.len > 0)
         strbuf_adds(&result->changes, "Run `coalmine test` on it before you deploy it.\n");
     if (r->without_data.len > 0)
