@@ -2,7 +2,7 @@
 # What was written against an earlier release works with today's program. Add each release to `releases`.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-releases=(15ab749 59688ae 912de1c eacffca c5e6d2a a217d61 ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de)
+releases=(15ab749 59688ae 912de1c eacffca c5e6d2a a217d61 ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de 34464ff)
 for release in "${releases[@]}"; do
     git -C "$root" cat-file -e "$release^{commit}" 2>/dev/null || skip "this checkout lacks the history"
 done
@@ -32,7 +32,7 @@ test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
 # stored/traces-RELEASE.tar.gz holds what `coalmine test --update` of that release wrote for some of its scenarios.
 test_old_traces_pass_unless_they_hold_a_wrong_result() {
     local release traces
-    for release in 912de1c eacffca c5e6d2a ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de; do
+    for release in 912de1c eacffca c5e6d2a ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de 34464ff; do
         old_scenarios "$release"
         mapfile -t traces < <(tar -xvzf "$root/tests/golden/stored/traces-$release.tar.gz" -C "$release")
         [ "${#traces[@]}" -ge 20 ] || fail "only ${#traces[@]} traces of $release"
