@@ -55,7 +55,7 @@ dist: | $(BUILD)/.deps-package
 
 # ---- one file for every Linux: make static, make tarball, make tarball ARCH=arm64 -----------------------------------
 STATIC_ARCHES ?= $(filter amd64 arm64,$(ARCHES))
-link_static = scripts/package/root $1 $(PACK)/root-$1 $(LIBRARIES) && scripts/package/static $1 $(triplet_$1) $(PACK) $(<D) $@
+link_static = scripts/package/root $1 $(PACK)/root-$1 $(LIBRARIES) && CHECK_ALLOCATORS='$(CHECK_ALLOCATORS)' scripts/package/static $1 $(triplet_$1) $(PACK) $(<D) $@
 .PHONY: static static-check tarball tarball-macos tarballs
 .PRECIOUS: $(PACK)/%/coalmine-static
 $(PACK)/%/coalmine-static: $(PACK)/%/coalmine FORCE

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
@@ -85,13 +86,10 @@ static bool is_as_seen(const char *path, const struct file_seen *seen)
 static int open_folder_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    struct strbuf folder = STRBUF_INIT;
-    int fd;
+    char folder[PATH_MAX]; /* a failed allocation would end the command, and leave the copy */
 
-    strbuf_addf(&folder, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
-    fd = open(strbuf_str(&folder), O_RDONLY | O_CLOEXEC);
-    strbuf_release(&folder);
-    return fd;
+    (void)snprintf(folder, sizeof folder, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
+    return open(folder, O_RDONLY | O_CLOEXEC);
 }
 
 /*

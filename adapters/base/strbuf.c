@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/out_of_memory.h"
 #include "adapters/base/plain.h"
 #include "engine/text.h"
 
@@ -42,6 +43,7 @@ static bool grow(struct strbuf *b, size_t more)
         cap *= cap < CAP_STEEP ? 8 : 2;
     data = realloc(b->data, cap);
     if (!data) {
+        out_of_memory_report(); /* for systems without checked_allocators.c */
         b->failed = true;
         return false;
     }

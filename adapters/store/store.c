@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "adapters/base/out_of_memory.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/store/rows.h"
 #include "adapters/store/sql.h"
@@ -176,6 +177,7 @@ static void open_temporary(struct store *s)
     }
     close(fd);
     s->temporary = name;
+    out_of_memory_set_temporary(name);
     if (sqlite3_open_v2(name, &s->db, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK)
         store_fail(s, -EIO, "%s: %s", name, sqlite3_errmsg(s->db));
     /* Nobody else knows the file, and it is thrown away when anything fails. */
@@ -273,6 +275,14 @@ int store_open(const char *path, enum store_mode mode, struct store **ret_store,
     return 0;
 }
 
+static void remove_temporary(struct store *s)
+{
+    out_of_memory_set_temporary(NULL);
+    unlink(s->temporary);
+    free(s->temporary);
+    s->temporary = NULL;
+}
+
 void store_close(struct store *s)
 {
     if (!s)
@@ -282,8 +292,7 @@ void store_close(struct store *s)
         sqlite3_exec(s->db, "ROLLBACK", NULL, NULL, NULL);
     sqlite3_close(s->db);
     if (s->temporary)
-        unlink(s->temporary);
-    free(s->temporary);
+        remove_temporary(s);
     free(s->path);
     free(s->ticks);
     free(s->text);
@@ -395,11 +404,8 @@ static void put_in_place(struct store *s)
         close(fd);
     if (s->failed == 0 && link(s->temporary, s->path) != 0) /* a link never replaces a file */
         copy_runs(s);
-    if (s->failed == 0) {
-        unlink(s->temporary);
-        free(s->temporary);
-        s->temporary = NULL;
-    }
+    if (s->failed == 0)
+        remove_temporary(s);
 }
 
 int store_commit(struct store *s)

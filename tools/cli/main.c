@@ -1,8 +1,10 @@
 /* tools/cli/main.c — the table of verbs, and the door. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "adapters/base/diag.h"
+#include "adapters/base/out_of_memory.h"
 #include "adapters/base/words.h"
 #include "tools/cli/frame.h"
 #include "tools/cli/verbs.h"
@@ -42,11 +44,28 @@ static bool prints_prose(const struct args *args)
     return true;
 }
 
+/* End the command without stdio, because the streams of a terminal allocate. */
+static void exit_out_of_memory(void)
+{
+    static const char message[] = "coalmine: out of memory\n";
+
+    (void)!write(STDERR_FILENO, message, sizeof message - 1);
+    _exit(EXIT_WORLD);
+}
+
+static bool is_server(const struct verb *verb)
+{
+    return verb->prints == PRINTS_LOG || verb == &verb_playground;
+}
+
 static int run_verb(const struct verb *verb, int argc, const char *const *argv)
 {
     struct args args;
-    int rc = args_parse(verb, argc, argv, &args);
+    int rc;
 
+    if (!is_server(verb))
+        out_of_memory_set_handler(exit_out_of_memory);
+    rc = args_parse(verb, argc, argv, &args);
     if (rc != 0)
         return rc;
     if (args_has(&args, "help")) {
