@@ -38,4 +38,3 @@ mkdirSync(here("dist"), { recursive: true });
 writeFileSync(here("dist/notices.txt"), licences);
 writeFileSync(here("dist/index.tmp"), page);
 renameSync(here("dist/index.tmp"), here("dist/index.html"));
-console.log(`ui/dist/index.html: ${bytes} bytes`);
