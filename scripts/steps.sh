@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs the steps of a long check, and prints how long each took. A step that exits 77 was skipped, with its reason as last line.
+# Runs the steps of a long check, and prints the time and the CPU seconds of each. A step that exits 77 was skipped, with its reason as last line.
 steps_dir=$(mktemp -d) steps_beside=()
 trap 'rm -rf "$steps_dir"' EXIT
 
@@ -13,12 +13,16 @@ step_verdict() { # STATUS LAST_LINE
     esac
 }
 step() { # COMMAND...
-    local start=$SECONDS output=$steps_dir/output-$BASHPID words=$* status verdict
+    local start=$SECONDS output=$steps_dir/output-$BASHPID words=$* status verdict user system TIMEFORMAT='%0U %0S'
     echo "== $words"
-    "$@" | tee "$output"
+    # In a subshell, `time` does not count other steps that end meanwhile.
+    (
+        time "$@" 2>&3 3>&-
+    ) 3>&2 2>"$output.cpu" | tee "$output"
     status=${PIPESTATUS[0]}
+    read -r user system < <(tail -n 1 "$output.cpu")
     verdict=$(step_verdict "$status" "$(grep -av '^make.*: Leaving directory' "$output" | tail -n 1)")
-    printf '%5d s  %-7s  %s\n' $((SECONDS - start)) "$verdict" "${words:0:100}" | tee -a "$steps_dir/times"
+    printf '%5d s  %-7s %5d s of CPU  %s\n' $((SECONDS - start)) "$verdict" $((user + system)) "${words:0:100}" | tee -a "$steps_dir/times"
     return "$status"
 }
 # The same in the background. Its output follows at the end.

@@ -5,10 +5,12 @@
 # SEEDS="3 17" runs only those, and KEEP=FOLDER keeps their files. tests/unit/test_same_verdicts.c compares the models with the operator.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/sample.sh
+. "$root/tests/support/sample.sh"
 
 ALL_SEEDS=98
-seeds=${SEEDS:-$(seq 1 "${SAMPLE_STEP:-1}" $ALL_SEEDS)}
-[ "${SAMPLE_STEP:-1}" = 1 ] || echo "left out: all but one in $SAMPLE_STEP of $ALL_SEEDS drawn Canaries"
+choose_sample Canary
+seeds=${SEEDS:-$(seq $((offset + 1)) "$step" $ALL_SEEDS)}
 
 # ---- drawing ----
 

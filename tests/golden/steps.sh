@@ -32,4 +32,9 @@ test_a_failure_counts_whatever_the_step_prints() {
 test_steps_beside_each_other_have_their_own_verdicts() {
     gives 1 FAILED,ok,skipped 'beside echo "skipped: no node"; beside false; step echo done'
 }
+test_a_step_prints_its_cpu_seconds_and_keeps_its_errors() {
+    exits 0 summary 'step perl -e "warn q(complaint); 1 while (times)[0] < 1"'
+    says complaint
+    grep -qE ' ok +[1-9][0-9]* s of CPU  perl' all
+}
 run_cases

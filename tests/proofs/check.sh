@@ -3,7 +3,11 @@
 # tests/claims/check.sh demands the same of the Canaries of scenarios/, because it has to prove them anyway.
 set -eu
 build=${BUILD:-build}
-step=${SAMPLE_STEP:-1}
-[ "$step" = 1 ] || echo "left out: all but one Canary in $step"
-"$build/proofs" 1 0 $((299 / step))
-"$build/proofs" 1 1000000 $((1000000 + 9 / step)) # in place
+# shellcheck source=tests/support/sample.sh
+. tests/support/sample.sh
+choose_sample Canary
+prove() { # FIRST_SEED COUNT
+    "$build/proofs" 1 $(($1 + $2 * offset / step)) $(($1 + $2 * (offset + 1) / step - 1))
+}
+prove 0 300
+prove 1000000 10 # in place

@@ -9,13 +9,14 @@ if [ "${1-}" = --disturbances ]; then
     options=("$1")
     shift
 fi
-step=${SAMPLE_STEP:-1}
-[ "${1-}" != --update ] || step=1
-[ "$step" = 1 ] || echo "left out: all but one row in $step"
+# shellcheck source=tests/support/sample.sh
+. tests/support/sample.sh
+[ "${1-}" != --update ] || SAMPLE_STEP=1
+choose_sample row
 rows=$(mktemp)
 trap 'rm -f "$rows"' EXIT
 
-"${BUILD:-build}/sequences" "${options[@]}" --part "1/$step" >"$rows"
+"${BUILD:-build}/sequences" "${options[@]}" --part "$((offset + 1))/$step" >"$rows"
 status=$?
 [ "$status" -le 1 ] || exit "$status"
 if ! tests/sequences/compare "$table" "$rows" || { [ "$step" = 1 ] && ! diff "$table" "$rows"; }; then

@@ -55,6 +55,8 @@ struct test {
  * check` sets it, and `make check-all` does not.
  */
 unsigned suite_step(void);
+/* Return how many cases such a loop skips at its start: SAMPLE_OFFSET, modulo the step. */
+unsigned suite_offset(void);
 
 /* Run them and print what failed. Returns what main() returns: 0, 1, or 77 when this machine lacks
  * something for every test. */

@@ -246,7 +246,7 @@ START_TEST(a_read_that_fails_decides_nothing)
     begin(l);
     count = live_on(l, 0, false, FAIL_500);
     ck_assert_uint_gt(count, 5);
-    for (uint64_t n = 1; n <= count; n += suite_step()) {
+    for (uint64_t n = 1 + suite_offset(); n <= count; n += suite_step()) {
         for (int how = 0; how < FAIL_COUNT; how++)
             (void)live_on(l, n, _i % 2, (enum opworld_failure)how);
     }

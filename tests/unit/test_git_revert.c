@@ -114,7 +114,7 @@ START_TEST(killed_at_any_call_it_opens_one_request)
 
     do {
         begin("github");
-        w.kill_at = call += suite_step();
+        w.kill_at = call += call ? suite_step() : 1 + suite_offset();
         w.kill_after = true;
         opworld_run_restarting(&w, 90000);
         assert_requests(1, FILES("1"));
@@ -129,7 +129,7 @@ START_TEST(killed_at_any_call_to_gitlab_it_reverts_each_commit_once)
 {
     dies_at_git_call = 0;
     do {
-        dies_at_git_call += (int)suite_step();
+        dies_at_git_call += (int)(dies_at_git_call ? suite_step() : 1 + suite_offset());
         begin("gitlab");
         push(APP, "2.1");
         opworld_run_restarting(&w, 90000);

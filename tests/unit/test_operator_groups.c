@@ -201,7 +201,7 @@ static void kill_at_each_write(const char *annotations, void (*play)(void))
 
     do {
         install_members(annotations);
-        life.kill_at_write = write += (int)suite_step();
+        life.kill_at_write = write += (int)(write ? suite_step() : 1 + suite_offset());
         play();
         recorded_teardown();
     } while (life.writes >= write);

@@ -98,7 +98,7 @@ static void assert_same(const struct release_state *a, const struct release_stat
 
 START_TEST(decoding_returns_what_was_encoded)
 {
-    for (uint64_t seed = 1; seed <= VALUES; seed += suite_step()) {
+    for (uint64_t seed = 1 + suite_offset(); seed <= VALUES; seed += suite_step()) {
         struct rng rng = rng_init(seed, 0, 0);
         const enum phase phase = (enum phase)(rng_next(&rng) % PHASE_COUNT);
         struct release_state drawn, read;

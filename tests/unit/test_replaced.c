@@ -228,7 +228,7 @@ static unsigned cut_part(int part, struct strbuf *wrong)
         const char *path = lives.gl_pathv[i];
 
         /* By the name, so that a new life does not change where the others are cut. */
-        if (command_hash(path) % life_step == 0)
+        if (command_hash(path) % life_step == suite_offset() % life_step)
             count += cut_life(path, 1 + command_hash(path) % step, step, wrong);
     }
     globfree(&lives);

@@ -247,7 +247,7 @@ START_TEST(a_scenario_and_a_life_take_the_same_steps_at_the_same_ticks)
     struct swarm *from = swarm_new();
 
     ck_assert_ptr_nonnull(from);
-    for (uint64_t seed = 1; seed <= SEEDS + IN_PLACE_SEEDS; seed += suite_step())
+    for (uint64_t seed = 1 + suite_offset(); seed <= SEEDS + IN_PLACE_SEEDS; seed += suite_step())
         compare(from, seed);
     swarm_free(from);
 }

@@ -524,7 +524,7 @@ START_TEST(every_driver_ends_a_release_as_the_operator_does)
     struct tally tally = {0};
 
     ck_assert_ptr_nonnull(from);
-    for (uint64_t seed = 1; seed <= SEEDS; seed += suite_step())
+    for (uint64_t seed = 1 + suite_offset(); seed <= SEEDS; seed += suite_step())
         compare(from, seed, &tally);
     swarm_free(from);
     ck_assert_msg(tally.wrong == 0, "%d of %d plays differ", tally.wrong, tally.plays);

@@ -359,7 +359,7 @@ END_TEST
 static void play_seeds(void (*draw)(uint64_t, uint64_t, struct strbuf *), uint64_t troubles,
                        uint64_t count)
 {
-    for (uint64_t seed = 1; seed <= count; seed += suite_step()) {
+    for (uint64_t seed = 1 + suite_offset(); seed <= count; seed += suite_step()) {
         struct strbuf text = STRBUF_INIT;
         struct story_result r;
 

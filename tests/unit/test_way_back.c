@@ -71,7 +71,7 @@ START_TEST(a_revert_survives_a_kill_after_any_write)
     drop_timed_expectations(&story);
     story.cut.events = &restart;
     story.cut.count = 1;
-    for (uint64_t n = first; n <= whole.changes; n += suite_step()) {
+    for (uint64_t n = first + suite_offset(); n <= whole.changes; n += suite_step()) {
         story.cut.change = n;
         ck_assert_int_eq(story_play(from, &story, NULL, NULL, &cut), 0);
         ck_assert_msg(cut.wrong_count == 0, "%s, write %d: %s", lives[_i], (int)n,
