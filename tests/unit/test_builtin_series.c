@@ -61,6 +61,10 @@ static const struct series {
      "kuma_io_service=\"headless_prod_svc_80\",kuma_io_services=\",headless_prod_svc_80,shop-h-canary_prod_svc_80,\"",
      "kuma_io_service=\"shop-h-primary_prod_svc_80\",kuma_io_services=\",shop-h-primary_prod_svc_80,\"",
      "envoy_response_code=\"200\"", "envoy_response_code=\"503\""},
+    {"Kuma, with outgoing calls", "kuma", TARGET_DEPLOYMENT, "ho", "ho", "envoy_cluster_upstream_rq", "envoy_cluster_upstream_rq_time", BUCKETS_MS,
+     "envoy_cluster_name=\"localhost_8080\",kuma_io_services=\",ho-canary_prod_svc_80,\"",
+     "envoy_cluster_name=\"localhost_8080\",kuma_io_services=\",ho-primary_prod_svc_80,\"",
+     "envoy_response_code=\"200\"", "envoy_response_code=\"503\""},
     {"APISIX, with another name of the Service", "apisix", TARGET_DEPLOYMENT, "i", "shop-i", "apisix_http_status", "apisix_http_latency", BUCKETS_MS,
      "route=\"prod_rt-shop-i-canary_all\",type=\"request\"", "route=\"prod_rt_all\",type=\"request\"", "code=\"200\"", "code=\"502\""},
     {"Linkerd", "linkerd", TARGET_DEPLOYMENT, "j", "j", "response_total", "response_latency_ms", BUCKETS_MS,
@@ -187,6 +191,7 @@ static void write_pod(FILE *f, const struct series *s, const char *suffix, doubl
     }
 }
 
+#define OUTGOING "envoy_cluster_name=\"db_prod_svc_80\",kuma_io_services=\",ho-canary_prod_svc_80,\""
 #define OTHER_BACKEND "namespace=\"prod\",ingress=\"in-q\",service=\"api\""
 
 static void write_history(FILE *f)
@@ -198,6 +203,8 @@ static void write_history(FILE *f)
         write_pod(f, &cases[i], "", 1);
         write_pod(f, &cases[i], "-primary", 2);
         write_pod(f, &cases[i], "-db", 5);
+        if (strcmp(cases[i].target, "ho") == 0)
+            write_side(f, &cases[i], OUTGOING, 400, 0);
         if (strcmp(cases[i].provider, "nginx") == 0) { /* another backend of the Ingress */
             write_side(f, &cases[i], OTHER_BACKEND, 500, 500);
             write_side(f, &cases[i], OTHER_BACKEND ",canary=\"prod-api-canary-80\"", 500, 500);
