@@ -34,6 +34,13 @@ spec:
   minReplicas: 2
   maxReplicas: 4
 ---
+apiVersion: keda.sh/v1alpha1
+kind: ScaledObject
+metadata: {name: podinfo, namespace: test}
+spec:
+  scaleTargetRef: {name: podinfo}
+  minReplicaCount: 2
+---
 apiVersion: argoproj.io/v1alpha1
 kind: Rollout
 metadata: {name: shop, namespace: test}
