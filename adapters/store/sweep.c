@@ -216,7 +216,7 @@ bool sweep_path_has_bound(const char *path)
 
     if (!starts_with(path, metrics))
         return false;
-    field = strchr(path + strlen(metrics), '.');
+    field = strchr(path + strcspn(path, "]"), '.'); /* a metric's name may contain dots */
     return !field || starts_with(field, ".threshold");
 }
 

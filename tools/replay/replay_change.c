@@ -11,6 +11,7 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/time.h"
 #include "tools/files/inputs.h"
+#include "tools/whatif/set_path.h"
 #include "tools/whatif/whatif.h"
 #include "adapters/yaml/node.h"
 #include "engine/duration.h"
@@ -47,8 +48,13 @@ static const char *change_canary(void *ctx, cJSON *canary, struct arena *arena)
 
     if (j->spec)
         replay_take_policy(canary, j->spec);
-    for (size_t i = 0; !why && i < j->set_count; i++)
-        why = whatif_set(canary, arena, j->sets[i].path, j->sets[i].values[0]);
+    for (size_t i = 0; !why && i < j->set_count; i++) {
+        const struct whatif_axis *set = &j->sets[i];
+        const char *example = set_path_hint(canary, arena, set->path, set->values[0]);
+
+        why = example ? arena_printf(arena, ".spec.%s: unknown field; %s", set->path, example)
+                      : whatif_set(canary, arena, set->path, set->values[0]);
+    }
     return why;
 }
 

@@ -6,6 +6,7 @@
 #include "adapters/store/sweep.h"
 #include "engine/judge.h"
 #include "engine/least.h"
+#include "tools/whatif/set_path.h"
 
 static uint32_t metric_count(const struct spec *spec)
 {
@@ -70,8 +71,8 @@ bool release_latency_bound_is_swept(const struct whatif_plan *plan)
     whatif_choose_metrics(spec, plan->metrics, &o);
     for (size_t i = 0; i < plan->grid->axis_count; i++) {
         const struct whatif_axis *axis = &plan->grid->axes[i];
-        const char *bracket = strchr(axis->path, '[');
-        const size_t metric = bracket ? strtoul(bracket + 1, NULL, 10) : SIZE_MAX;
+        const int index = set_path_metric(plan->source->object, axis->path);
+        const size_t metric = index >= 0 ? (size_t)index : SIZE_MAX;
 
         if (axis->count > 1 && sweep_path_has_bound(axis->path) && metric < metric_count(spec) &&
             policy_sees_latency(o.kinds[metric]))

@@ -8,6 +8,7 @@
 #include "tools/whatif/whatif.h"
 #include "engine/fleet.h"
 #include "engine/judge.h"
+#include "tools/whatif/set_path.h"
 
 #define METRICS "analysis.metrics["
 
@@ -97,16 +98,17 @@ static int find_metric(const struct spec *spec, const char *name)
     return -1;
 }
 
-static const char *metric_path(const struct spec *own, const struct spec *other,
+static const char *metric_path(const struct whatif_source *s, const struct spec *other,
                                struct arena *arena, const char *path)
 {
-    char *rest;
-    unsigned long index = strtoul(path + strlen(METRICS), &rest, 10);
-    int found = index < own->analysis.metric_count
-                    ? find_metric(other, own->analysis.metrics[index].name)
-                    : -1;
+    const struct analysis_spec *own = &s->canary.spec.analysis;
+    const int index = set_path_metric(s->object, path);
+    const char *name =
+        index >= 0 && index < (int)own->metric_count ? own->metrics[index].name : NULL;
 
-    return found < 0 ? NULL : arena_printf(arena, METRICS "%d%s", found, rest);
+    if (!name || find_metric(other, name) < 0)
+        return NULL;
+    return arena_printf(arena, METRICS "%s%s", name, path + strcspn(path, "]"));
 }
 
 static bool has_alpha(const struct spec *spec)
@@ -126,7 +128,7 @@ const char *whatif_member_path(const struct whatif_source *s, size_t member, str
     if (member == 0)
         return path;
     if (starts_with(path, METRICS))
-        return metric_path(own, other, arena, path);
+        return metric_path(s, other, arena, path);
     if (starts_with(path, "judge."))
         shared = find_metric(other, path + strlen("judge.")) >= 0;
     else if (strcmp(path, "alpha") == 0)
