@@ -48,6 +48,25 @@ CREATE TABLE IF NOT EXISTS rollouts (
     PRIMARY KEY (run, canary, rollout)
 ) WITHOUT ROWID;
 
+-- The table of `coalmine simulate --set`. A result that is not known has no run.
+CREATE TABLE IF NOT EXISTS compared_runs (
+    run INTEGER,
+    setting TEXT NOT NULL,
+    scenario TEXT NOT NULL,
+    expect TEXT,
+    ends_s REAL,
+    max_weight INTEGER,
+    result TEXT NOT NULL
+);
+
+-- Its closing lines, with the last of its runs.
+CREATE TABLE IF NOT EXISTS comparisons (
+    run INTEGER NOT NULL,
+    version TEXT,
+    conclusion TEXT NOT NULL,
+    notes TEXT NOT NULL
+);
+
 CREATE TABLE IF NOT EXISTS ticks (
     run INTEGER NOT NULL,
     seq INTEGER NOT NULL,

@@ -11,6 +11,7 @@
 
 #include "adapters/base/out_of_memory.h"
 #include "adapters/base/strbuf.h"
+#include "adapters/store/comparison.h"
 #include "adapters/store/rows.h"
 #include "adapters/store/sql.h"
 #include "reports/schema.sql.h"
@@ -371,6 +372,27 @@ void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const c
     run_printed(s, sqlite3_mprintf("UPDATE rollouts SET cause = %Q WHERE run = %lld AND "
                                    "canary = %u AND rollout = %u",
                                    cause, (long long)s->run, canary, rollout));
+}
+
+int64_t store_last_run(const struct store *s)
+{
+    return s->run;
+}
+
+void store_put_compared_run(struct store *s, const struct compared_run *r)
+{
+    run_printed(s, sqlite3_mprintf("INSERT INTO compared_runs SELECT run, %Q, %Q, %Q, "
+                                   "iif(run, %lld / 1000.0, NULL), iif(run, %d, NULL), %Q "
+                                   "FROM (SELECT nullif(%lld, 0) AS run)",
+                                   r->setting, r->scenario, r->expect, (long long)r->ends_ms,
+                                   r->max_weight, r->result, (long long)r->run));
+}
+
+void store_put_comparison(struct store *s, const char *conclusion, const char *notes)
+{
+    run_printed(s, sqlite3_mprintf("INSERT INTO comparisons SELECT run, version, %Q, %Q FROM runs "
+                                   "WHERE run = %lld",
+                                   conclusion, notes, (long long)s->run));
 }
 
 /* Add the runs of the temporary file to the final one, which another writer may have created. */

@@ -10,6 +10,7 @@
 
 #include "adapters/base/diag.h"
 #include "adapters/base/terminal.h"
+#include "adapters/base/words.h"
 
 const struct option_spec common_options[] = {
     {.name = "help", .letter = 'h', .group = "General"},
@@ -61,6 +62,9 @@ static int unknown_option(const struct args *a, const char *dashes, const char *
     const char *names[128];
     size_t count = 0;
 
+    if (part_is(name, len, "set"))
+        return usage_error(a, "no option %sset; `coalmine simulate --set` tries other settings",
+                           dashes);
     for (const struct option_spec *o = option_next(a->verb, NULL); o; o = option_next(a->verb, o))
         if (count < sizeof names / sizeof *names - 1)
             names[count++] = o->name;

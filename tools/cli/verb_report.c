@@ -45,11 +45,13 @@ struct report {
 
 /* All Canaries that match, the first of them chosen. Returns how many there are. */
 static int choose_canary(struct report *r, const char *run, const char *canary, char *name,
-                         size_t name_size)
+                         size_t name_size, int *ret_runs)
 {
     sqlite3_stmt *st = NULL;
+    int64_t last_run = -1;
     int count = 0;
 
+    *ret_runs = 0;
     sqlite3_prepare_v2(
         r->db,
         "SELECT runs.run, canary, runs.name || ': ' || namespace || '/' || canaries.name "
@@ -61,12 +63,15 @@ static int choose_canary(struct report *r, const char *run, const char *canary, 
         -1, &st, NULL);
     sqlite3_bind_text(st, 1, run, -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, canary, -1, SQLITE_STATIC);
-    while (sqlite3_step(st) == SQLITE_ROW)
+    while (sqlite3_step(st) == SQLITE_ROW) {
+        *ret_runs += sqlite3_column_int64(st, 0) != last_run;
+        last_run = sqlite3_column_int64(st, 0);
         if (count++ == 0) {
             r->run = sqlite3_column_int64(st, 0);
             r->canary = sqlite3_column_int64(st, 1);
             snprintf(name, name_size, "%s", (const char *)sqlite3_column_text(st, 2));
         }
+    }
     sqlite3_finalize(st);
     return count;
 }
@@ -98,7 +103,7 @@ static int choose_run(struct report *r)
 {
     const char *run = args_get(r->args, "run", NULL), *canary = args_get(r->args, "canary", NULL);
     char name[256] = "";
-    int count = choose_canary(r, run, canary, name, sizeof name);
+    int runs, count = choose_canary(r, run, canary, name, sizeof name, &runs);
 
     if (count == 0) {
         fprintf(stderr, "coalmine report: %s: no such run or Canary\n", r->file);
@@ -107,10 +112,11 @@ static int choose_run(struct report *r)
                      "SELECT DISTINCT namespace || '/' || name FROM canaries ORDER BY 1");
         return EXIT_INPUT;
     }
+    r->origin.is_chosen = run != NULL;
     if (count > 1 && strcmp(args_get(r->args, "picture", ""), "fleet") != 0)
-        fprintf(stderr,
-                "coalmine report: %d Canaries in %s; this is %s (choose with --run and --canary)\n",
-                count, r->file, name);
+        fprintf(stderr, "coalmine report: %d %s in %s; %s %s (choose with --run and --canary)\n",
+                runs > 1 ? runs : count, runs > 1 ? "runs" : "Canaries", r->file,
+                r->html && runs > 1 ? "the timeline is of" : "this is", name);
     return 0;
 }
 

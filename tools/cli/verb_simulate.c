@@ -18,6 +18,7 @@
 #include "tools/scenario/show.h"
 #include "tools/scenario/stated.h"
 #include "tools/scenario/timeline.h"
+#include "tools/settings/comparison.h"
 #include "tools/whatif/odds.h"
 #include "adapters/store/store.h"
 #include "testbed/swarm/timeline.h"
@@ -32,6 +33,7 @@ struct simulation {
     const struct args *args;
     struct scenario_options options;
     struct described_release described;
+    struct settings settings; /* of --set */
     struct manifests objects; /* of the files that are no scenarios */
     struct scenario_checker checker;
     const struct document *const *chosen; /* the Canaries of a described release, meanwhile */
@@ -150,9 +152,10 @@ static void add_doubts(struct simulation *x, const struct scenario *s, const str
 }
 
 /* Store the recorded run, its warnings and the causes. Returns false when memory is out. */
-static bool store_run(struct simulation *x, const struct scenario_file *f,
+static bool store_run(void *simulation, const struct scenario_file *f,
                       const struct scenario_run *run)
 {
+    struct simulation *x = simulation;
     struct strbuf text = STRBUF_INIT;
     struct rollback rollback;
     bool is_whole;
@@ -253,32 +256,49 @@ static void add_other_scrape(struct strbuf *talk, const struct simulation *x,
     strbuf_release(&what);
 }
 
-/* What `coalmine check` calls an error is refused in its words. */
-static int simulate_scenario(struct simulation *x, const char *path)
+static bool is_life_file(const struct scenario_file *f)
+{
+    return f->source && is_life(f->source, f->source_len);
+}
+
+/*
+ * Read a scenario, and print its mistakes. What `coalmine check` calls an error is refused in its
+ * words. A life file is no mistake. Returns an exit code.
+ */
+static int read_scenario(struct simulation *x, const char *path,
+                         const struct scenario_options *options, struct scenario_file *f)
 {
     struct strbuf own = STRBUF_INIT, talk = STRBUF_INIT;
-    struct scenario_file file;
-    int rc = scenario_file_read(path, &x->options, &file, &own, color_wanted(stderr));
+    int rc = scenario_file_read(path, options, f, &own, color_wanted(stderr));
+    /* `check` does not know the metrics and webhooks that --set adds. */
+    const bool stands_alone = f->source && !x->has_manifests && !options->editor;
 
-    if (file.source && is_life(file.source, file.source_len)) {
-        rc = simulate_life(x, path, &file);
-    } else {
-        if (rc == 0 ? scenario_file_refuse(x->args, &x->checker, &file, &talk)
-                    : file.source && !x->has_manifests &&
-                          manifests_refuse(x->args, NULL, path, file.source, file.source_len, true,
-                                           &talk))
-            rc = EXIT_INPUT;
-        else
-            strbuf_add(&talk, strbuf_str(&own), own.len);
-        if (rc == 0)
-            add_other_scrape(&talk, x, file.scenario);
-        fwrite(strbuf_str(&talk), 1, talk.len, stderr);
-        if (rc == 0)
-            rc = simulate_runs(x, &file);
+    if (is_life_file(f)) {
+        strbuf_release(&own);
+        return 0;
     }
-    scenario_file_close(&file);
+    if (rc == 0 ? scenario_file_refuse(x->args, &x->checker, f, &talk)
+                : stands_alone &&
+                      manifests_refuse(x->args, NULL, path, f->source, f->source_len, true, &talk))
+        rc = EXIT_INPUT;
+    else
+        strbuf_add(&talk, strbuf_str(&own), own.len);
+    if (rc == 0)
+        add_other_scrape(&talk, x, f->scenario);
+    fwrite(strbuf_str(&talk), 1, talk.len, stderr);
     strbuf_release(&own);
     strbuf_release(&talk);
+    return rc;
+}
+
+static int simulate_scenario(struct simulation *x, const char *path)
+{
+    struct scenario_file file;
+    int rc = read_scenario(x, path, &x->options, &file);
+
+    if (rc == 0)
+        rc = is_life_file(&file) ? simulate_life(x, path, &file) : simulate_runs(x, &file);
+    scenario_file_close(&file);
     return rc;
 }
 
@@ -335,6 +355,9 @@ static int simulate_described(struct simulation *x, const struct scenario *plain
         fprintf(stderr, "%s: error: %s\n", plain->file, file.diags.items[i].what);
     for (uint32_t i = 0; rc == 0 && i < file.scenario->canary_count; i++)
         tell_assumed(&file.scenario->canaries[i].readings);
+    if (rc == 0 && x->settings.count > 1)
+        file.scenario->title = file.scenario->runs[0].plan.info.title =
+            arena_printf(file.arena, "%s, with %s", file.scenario->title, x->settings.labels[1]);
     if (rc == 0)
         rc = simulate_runs(x, &file);
     scenario_file_close(&file);
@@ -358,10 +381,18 @@ static struct place place_of(const char *file, const struct node *canary)
     return place;
 }
 
+/* Check whether this is a Canary that --name allows, and that no scenario simulates. */
+static bool lacks_scenario(const struct simulation *x, const struct document *doc)
+{
+    const char *name = args_get(x->args, "name", NULL);
+
+    return document_is(doc, "Canary") && (!name || document_is_named(doc, name)) &&
+           !json_get(x->played, place_of(doc->file, doc->root).text);
+}
+
 /* The Canaries of one file are played together, with what all files say about them. */
 static int simulate_canaries(struct simulation *x, const char *path)
 {
-    const char *name = args_get(x->args, "name", NULL);
     const struct document **chosen = calloc(x->objects.count + 1, sizeof(const struct document *));
     struct scenario_options options = x->options;
     struct strbuf talk = STRBUF_INIT;
@@ -373,9 +404,7 @@ static int simulate_canaries(struct simulation *x, const char *path)
     for (size_t i = 0; chosen && i < x->objects.count; i++) {
         const struct document *doc = &x->objects.items[i];
 
-        if (strcmp(doc->file, path) == 0 && document_is(doc, "Canary") &&
-            (!name || document_is_named(doc, name)) &&
-            !json_get(x->played, place_of(path, doc->root).text))
+        if (strcmp(doc->file, path) == 0 && lacks_scenario(x, doc))
             chosen[options.chosen_count++] = doc;
     }
     if (options.chosen_count > 0)
@@ -397,7 +426,10 @@ static int simulate_file(struct simulation *x, const char *path, enum input_kind
                 path);
     if (kind != INPUT_SCENARIO)
         return x->has_wrong_scenario ? SKIPPED : simulate_canaries(x, path);
-    return x->described.is_given ? pass_over_scenario(x, path) : simulate_scenario(x, path);
+    if (x->described.is_given)
+        return pass_over_scenario(x, path);
+    /* With --set, only the scenarios that --name leaves out get here. */
+    return x->settings.count > 1 ? SKIPPED : simulate_scenario(x, path);
 }
 
 /* What is left out depends on what the scenarios name. Their mistakes are told later. */
@@ -446,21 +478,89 @@ static int read_objects(struct simulation *x, struct inputs *in, enum input_kind
     return x->objects.code == 0 && in->failed ? EXIT_INPUT : x->objects.code;
 }
 
-static int simulate_all(struct simulation *x, struct arena *arena)
-{
-    struct inputs in = {.args = x->args};
-    enum input_kind *kinds;
-    size_t played = 0;
-    int worst;
+/* ---- --set and --start ---- */
 
-    x->played = build_object(NULL);
-    inputs_find(&in, x->args->values, x->args->value_count);
-    kinds = arena_alloc(arena, (in.count + 1) * sizeof *kinds);
-    worst = kinds ? read_objects(x, &in, kinds, arena) : EXIT_WORLD;
+static int read_compared(void *simulation, const char *path, const struct scenario_options *options,
+                         struct scenario_file *f)
+{
+    struct simulation *x = simulation;
+    const int rc = read_scenario(x, path, options, f);
+
+    if (!is_life_file(f))
+        return rc;
+    fprintf(stderr,
+            "coalmine simulate: %s is left out: a run of the whole operator takes neither "
+            "--set nor --start\n",
+            path);
+    return input_is_named(x->args, path) ? EXIT_USAGE : 0;
+}
+
+/* Compare the settings on the scenarios among the files. Returns SKIPPED if none is meant. */
+static int compare_settings(struct simulation *x, const struct inputs *in,
+                            const enum input_kind *kinds, struct arena *arena)
+{
+    const struct comparison_job job = {.settings = &x->settings,
+                                       .options = x->options,
+                                       .sim = x->sim,
+                                       .record = &x->record,
+                                       .json = x->json,
+                                       .color = x->color,
+                                       .store = x->store,
+                                       .read = read_compared,
+                                       .store_run = store_run,
+                                       .ctx = x};
+    const char **paths = or_abort(arena_alloc(arena, (in->count + 1) * sizeof *paths));
+    size_t count = 0;
+
+    for (size_t i = 0; i < in->count; i++)
+        if (kinds[i] == INPUT_SCENARIO || kinds[i] == INPUT_LIST)
+            paths[count++] = in->items[i];
+    if (count == 0 || x->described.is_given)
+        return SKIPPED;
+    for (size_t i = 0; !x->has_wrong_scenario && i < x->objects.count; i++) {
+        if (!lacks_scenario(x, &x->objects.items[i]))
+            continue;
+        if (args_has(x->args, "name"))
+            return SKIPPED;
+        fprintf(stderr, "coalmine simulate: Canary %s is left out, because it has no scenario\n",
+                document_name(&x->objects.items[i]));
+    }
+    return comparison_run(&job, paths, count);
+}
+
+/* Write the only setting into the Canaries without a scenario. Returns an exit code. */
+static int apply_setting(struct simulation *x)
+{
+    if (args_has(x->args, "start"))
+        return usage_error(x->args, "--start needs a scenario with an export, and no option that "
+                                    "describes the release; see docs/whatif/export.md");
+    if (x->settings.count > 2)
+        return usage_error(x->args, "without a scenario, --set takes one value; `coalmine sweep "
+                                    "--set` compares a list");
+    for (size_t i = 0; i < x->objects.count; i++) {
+        struct document *doc = &x->objects.items[i];
+
+        if (!lacks_scenario(x, doc))
+            continue;
+        if (!settings_check(&x->settings, doc, x->options.provider, NULL))
+            return EXIT_USAGE;
+        doc->root = settings_apply(&x->settings, 1, doc, x->objects.arena);
+    }
+    return 0;
+}
+
+/* ---- all files ---- */
+
+/* Simulate each file. `worst` is the exit code so far, and the new one is returned. */
+static int simulate_files(struct simulation *x, const struct inputs *in,
+                          const enum input_kind *kinds, int worst)
+{
+    size_t played = 0;
+
     if (x->json)
         fputs("[", stdout);
-    for (size_t i = 0; kinds && i < in.count; i++) {
-        int rc = simulate_file(x, in.items[i], kinds[i]);
+    for (size_t i = 0; i < in->count; i++) {
+        int rc = simulate_file(x, in->items[i], kinds[i]);
 
         played += rc != SKIPPED;
         if (rc > worst)
@@ -474,10 +574,40 @@ static int simulate_all(struct simulation *x, struct arena *arena)
         manifests_point_to_init(&x->objects, x->args->values, x->args->value_count);
         worst = EXIT_INPUT;
     }
+    return worst;
+}
+
+static int simulate_settings(struct simulation *x, const struct inputs *in,
+                             const enum input_kind *kinds, struct arena *arena)
+{
+    int rc = compare_settings(x, in, kinds, arena);
+
+    if (rc != SKIPPED)
+        return rc;
+    rc = apply_setting(x);
+    return rc == 0 ? simulate_files(x, in, kinds, EXIT_YES) : rc;
+}
+
+static int simulate_all(struct simulation *x, struct arena *arena)
+{
+    struct inputs in = {.args = x->args};
+    enum input_kind *kinds;
+    int rc = settings_read(&x->settings, x->args, arena);
+
+    if (rc != 0)
+        return rc;
+    x->played = build_object(NULL);
+    inputs_find(&in, x->args->values, x->args->value_count);
+    kinds = or_abort(arena_alloc(arena, (in.count + 1) * sizeof *kinds));
+    rc = read_objects(x, &in, kinds, arena);
+    if (!args_has(x->args, "set") && !args_has(x->args, "start"))
+        rc = simulate_files(x, &in, kinds, rc);
+    else if (rc == 0)
+        rc = simulate_settings(x, &in, kinds, arena);
     json_free(x->played);
     manifests_release(&x->objects);
     inputs_release(&in);
-    return worst;
+    return rc;
 }
 
 static int run_simulate(const struct args *a)
@@ -490,6 +620,8 @@ static int run_simulate(const struct args *a)
 
     if (!scenario_options_of(a, &x.options) || !described_release_of(a, &x.described))
         return EXIT_USAGE;
+    if (strcmp(args_get(a, "start", "any"), "any") != 0)
+        return usage_error(a, "--start takes only `any`; for one time, set the scenario's `clock`");
     names = arena_new(0);
     x.options.provider = names ? manifests_provider(a, names) : NULL;
     x.options.paths = names ? named_paths_new(names) : NULL;
@@ -513,6 +645,7 @@ static int run_simulate(const struct args *a)
             rc = EXIT_WORLD;
         }
     }
+    settings_release(&x.settings);
     scenario_checker_release(&x.checker);
     store_close(x.store);
     record_release(&x.record);
@@ -523,6 +656,8 @@ static int run_simulate(const struct args *a)
 }
 
 static const struct option_spec options[] = {
+    {.name = "set", .value = "PATH=VALUES", .repeats = true},
+    {.name = "start", .value = "any"},
     {.name = "errors", .value = "PERCENT"},
     {.name = "error-rate", .value = "SHARE", .hidden = true},
     {.name = "latency", .value = "TIME", .repeats = true},

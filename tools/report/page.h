@@ -22,6 +22,7 @@ struct page_artist {
 struct page_origin {
     const char *change;  /* "app:1 → app:2" */
     const char *command; /* that prints the page's figures */
+    bool is_chosen;      /* the user asked for this run, so no comparison comes first */
 };
 
 /*

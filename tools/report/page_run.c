@@ -9,6 +9,7 @@
 #include "adapters/base/strbuf.h"
 #include "adapters/store/sql.h"
 #include "tools/report/page_cause.h"
+#include "tools/report/page_comparison.h"
 #include "tools/report/share.h"
 #include "reports/page-run.html.h"
 
@@ -250,10 +251,13 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
 {
     struct run_of_page of = {run, canary};
     struct page p;
+    bool has_comparison;
 
     page_begin(&p, db, artist, reterr, reterr_size);
     p.d.keys[0] = run;
     p.d.keys[1] = canary;
+    has_comparison = !origin->is_chosen && page_add_comparison(&p);
+    strbuf_adds(page_slot(&p, "heading"), has_comparison ? "h2" : "h1");
     add_facts(&p);
     add_names(&p);
     page_add_cause(&p, origin->change);

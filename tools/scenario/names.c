@@ -1,11 +1,13 @@
 /* Names in a scenario that none of its Canaries has. */
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
 #include "adapters/router/router.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/editor.h"
 
 /* ---- metrics and webhooks ---- */
 
@@ -45,6 +47,8 @@ static void unknown(struct loader *l, enum name_kind kind, const char *const *na
     const char *near = nearest_name(name, strlen(name), names), *hint = NULL;
     struct strbuf list = STRBUF_INIT;
 
+    if (l->options->editor && json_list_holds(l->options->editor->other_names, name))
+        return;
     for (size_t i = 0; !near && names[i]; i++)
         strbuf_addf(&list, "%s%s", i > 0 ? ", " : "it has ", names[i]);
     if (near)

@@ -1,0 +1,237 @@
+#!/usr/bin/env bash
+# `simulate --set` and `--start any`, and the paths of --set in other commands.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+rate=request-success-rate
+bound="metrics[$rate].thresholdRange.min"
+latency='metrics[request-duration]={"thresholdRange":{"max":500}}'
+
+# The Canary has threshold 5. A flawless release is checked at 2m, 3m, 4m, 5m and 6m.
+scenario() { # NAME LINE...
+    if [ ! -e canary.yaml ]; then
+        cp "$root/docs/whatif/exports/canary.yaml" .
+        echo '    webhooks: [{name: smoke.v1, type: rollout, url: "http://tester.test/"}]' >>canary.yaml
+    fi
+    printf '%s\n' 'canary: canary.yaml' "${@:2}" >"$1.yaml"
+}
+export_of() { # MINUTES BAD_MINUTE...: writes s.yaml, a healthy scenario whose export begins at 10:00
+    local m
+    for ((m = 0; m < $1; m++)); do
+        printf '2026-03-02 10:%02d:00,' $m
+        if [[ " ${*:2} " == *" $m "* ]]; then echo 95; else echo 100; fi
+    done >s.csv
+    scenario s "metrics: {$rate: {csv: s.csv}}" 'expect: {phase: Succeeded}'
+}
+two_releases() {
+    scenario bad "metrics: {$rate: [95, 95, 95, 100]}" 'expect: {phase: Failed}'
+    scenario good "metrics: {$rate: [95, 100]}" 'expect: {phase: Succeeded}'
+}
+simulates() { exits 0 "$coalmine" simulate "$@"; }
+refuses() { exits 2 "$coalmine" simulate "$@" && equals "$(cat "$out")" ''; }
+ends_with() { equals "$(tail -n 1 "$out")" "$1"; }
+is_not_known() { # SETTING REASON LINE
+    scenario s "$3" 'expect: {phase: Succeeded}'
+    simulates s.yaml --set "$1"
+    says '0 of 1 as expected, 1 not known'
+    says "$2"
+    ends_with '1 setting meets every expectation: as written'
+}
+
+test_the_table_ends_with_the_settings_that_pass() {
+    two_releases
+    simulates . --set analysis.threshold=1..4
+    ends_with '2 settings meet every expectation: analysis.threshold=2; analysis.threshold=3'
+    does_not_say 'noise'
+    simulates . --set analysis.threshold=1,4
+    ends_with 'No setting meets every expectation.'
+}
+test_a_long_table_hides_only_the_runs_that_pass() {
+    two_releases
+    scenario open "metrics: {$rate: 100}"
+    simulates . --set analysis.threshold=1..10
+    does_not_say '✓'
+    equals "$(grep -c '✗ .*good.yaml' "$out") $(grep -c '^    .*open.yaml' "$out")" '1 11'
+    simulates open.yaml --set analysis.threshold=1,2
+    tail -n 1 "$out" | grep -q 'Add .expect'
+}
+test_the_right_phase_alone_is_no_pass() {
+    scenario s "metrics: {$rate: 90}" 'expect: {phase: Failed, never: {canaryWeight: {above: 5}}}'
+    simulates s.yaml --set analysis.stepWeight=5,50
+    says 'analysis.stepWeight=50: 0 of 1 as expected, 1 with only the right phase'
+    says 'Stated values do not follow the weight'
+    ends_with '1 setting meets every expectation: analysis.stepWeight=5'
+}
+test_every_failure_is_counted() {
+    scenario s "metrics: {$rate: 90}" 'hooks: {smoke.v1: [500, 500, 200]}'
+    simulates s.yaml --set analysis.threshold=3,4
+    says "smoke.v1 failed 2 checks, $rate failed 3 checks"
+}
+test_values_that_do_not_apply_give_no_answer() {
+    is_not_known "metrics[$rate].interval=5m" 'its written window' "metrics: {$rate: 100}"
+    is_not_known series=http_requests_total 'its written query' "metrics: {$rate: 100}"
+    is_not_known "$latency" 'request-duration has no values' "metrics: {$rate: 100}"
+    is_not_known "$bound=99.9" "$rate has no values" ''
+    is_not_known "$bound=99.9" 'at any bound' "metrics: {$rate: good}"
+    is_not_known analysis.interval=2m 'the written interval' "metrics: {$rate: [95, 100]}"
+    is_not_known 'webhooks[smoke.v1].retries=2' 'include its retries' 'hooks: {smoke.v1: [500, 200]}'
+    is_not_known analysis.stepWeight=2 'no value broke a bound' "metrics: {$rate: 100x8}"
+    export_of 7
+    is_not_known analysis.maxWeight=60 's.csv ends before' "metrics: {$rate: {csv: s.csv}}"
+}
+test_values_that_apply_give_an_answer() {
+    export_of 7
+    scenario s "metrics: {$rate: {csv: s.csv, lookback: 24h}}"
+    scenario same "metrics: {$rate: [100, 100]}"
+    scenario model 'model: {requests: 100, versions: {v2: {errors: 0.5%}}}' 'hooks: {smoke.v1: {chance: 1%}}'
+    simulates . --set analysis.interval=2m --set "$bound=99.9"
+    does_not_say 'not known'
+    says 'was 99.50% (min 99.9%)'
+    says 'has no noise'
+    says 'is one draw'
+}
+test_a_scenario_may_name_what_only_a_setting_has() {
+    scenario s 'metrics: {request-duration: 0.9s}' 'expect: {phase: Failed}'
+    simulates s.yaml --set "$latency"
+    says 'because request-duration was 900ms'
+    exits 3 "$coalmine" simulate s.yaml --set analysis.threshold=2
+    says 'has no metric "request-duration"'
+}
+test_null_removes_an_element() {
+    scenario s 'hooks: {smoke.v1: 500}' 'expect: {phase: Succeeded}'
+    simulates s.yaml --set 'spec.analysis.webhooks[smoke.v1]=null'
+    ends_with '1 setting meets every expectation: analysis.webhooks[smoke.v1]=null'
+}
+test_name_chooses_among_several_canaries() {
+    two_releases
+    sed s/shop/cart/ canary.yaml >cart.yaml
+    simulates . --set analysis.threshold=2
+    says 'Canary cart is left out'
+    simulates . --set analysis.threshold=2 --name cart
+    says 'prod/cart: Succeeded'
+    does_not_say prod/shop
+    printf '%s\n' 'canary: [canary.yaml, cart.yaml]' "metrics: {$rate: 95}" >both.yaml
+    refuses both.yaml --set 'metrics[0].thresholdRange.min=90'
+    simulates both.yaml good.yaml --set 'metrics[0].thresholdRange.min=90' --name cart
+    says 'cart promoted'
+    does_not_say 'shop promoted'
+    does_not_say good.yaml
+    exits 3 "$coalmine" simulate both.yaml --set analysis.threshold=2 --name crat
+}
+test_a_canary_alone_runs_as_its_edited_file() {
+    scenario s
+    simulates canary.yaml --errors 1% --set analysis.threshold=2
+    says 'chance decides'
+    sed 's/, with analysis.threshold=2//' "$out" >with-set
+    sed -i 's/threshold: 5/threshold: 2/' canary.yaml
+    simulates canary.yaml --errors 1%
+    diff with-set "$out"
+    refuses canary.yaml --set analysis.threshold=2,3
+    says 'coalmine sweep --set'
+    refuses canary.yaml --start any
+}
+test_json_has_no_result_where_it_is_not_known() {
+    export_of 7
+    simulates s.yaml --set analysis.maxWeight=60 --start any -o json
+    equals "$(perl -MJSON::PP -0777 -ne 'print join(",", %{$_->{set}}, $_->{expect}, 0 + @{$_->{canaries}},
+        $_->{starts}{rate} // "no rate"), ";" for @{decode_json($_)}' "$out")" \
+        'met,1,0;analysis.maxWeight,60,not known,0,no rate;'
+}
+test_the_report_opens_with_the_comparison() {
+    two_releases
+    mv good.yaml '<good>.yaml'
+    simulates . --set analysis.threshold=2 --set analysis.interval=1m,2m --db runs.db
+    equals "$(sqlite3 runs.db 'SELECT count(*), count(run) FROM compared_runs')" '6|4'
+    equals "$(sqlite3 runs.db "SELECT run_name FROM summary WHERE result = 'failed'")" \
+        'bad analysis.threshold=2 analysis.interval=1m'
+    exits 0 "$coalmine" report runs.db -o page.html
+    says '4 runs in runs.db'
+    equals "$(grep '<h1' page.html)" '<h1>1 setting meets every expectation: analysis.threshold=2 analysis.interval=1m</h1>'
+    exits 1 grep '<good>' page.html
+    simulates bad.yaml --db runs.db
+    equals "$(sqlite3 runs.db 'SELECT count(*) FROM comparisons')" 0
+}
+
+test_any_start_counts_each_minute() {
+    export_of 60 30 31
+    # The starts from 10:24 to 10:28 read both bad rows, and those after 10:53 outlast the export.
+    simulates s.yaml --start any --set analysis.threshold=2
+    ends_with '  analysis.threshold=2, with 5 of 54 starts rolled back (9.3%), 49 promoted, 6 more undecided'
+    says 'first failing start: 2026-03-02T10:24:00Z'
+    echo 'clock: 2026-03-02T10:24:00Z' >>s.yaml
+    simulates s.yaml --start any --set analysis.threshold=2
+    says 'analysis.threshold=2: 0 of 1 as expected'
+    says '5 of 54 starts'
+}
+test_there_is_a_rate_only_if_a_promotion_fits() {
+    export_of 6 {1..5}
+    simulates s.yaml --start any --set analysis.threshold=1
+    says '4 starts rolled back, 0 promoted, 2 undecided; no rate'
+    export_of 20 {1..19}
+    simulates s.yaml --start any
+    says '14 of 14 starts rolled back (100%)'
+}
+test_missing_rows_are_no_false_rollback() {
+    export_of 60
+    sed -i '/10:[23]/d' s.csv
+    simulates s.yaml --start any
+    says 'starts rolled back (0%)'
+}
+test_an_incident_keeps_its_start() {
+    export_of 20 {1..19}
+    for expect in 'phase: Failed' 'never: {phase: Succeeded}'; do
+        scenario s "metrics: {$rate: {csv: s.csv}}" "expect: {$expect}"
+        simulates s.yaml --start any
+        says 'keeps its own start'
+        does_not_say undecided
+    done
+}
+test_a_request_beyond_a_limit_is_refused() {
+    scenario s
+    simulates s.yaml --set analysis.threshold=1..200
+    refuses s.yaml --set analysis.threshold=1..201
+    says 'at most 200'
+    refuses s.yaml --set={a..i}=1
+    says 'at most 8'
+    scenario s runs: '  - seed: '{1..100}
+    refuses s.yaml --set analysis.threshold=1..200
+    says '20100 runs, and the limit is 20000'
+    printf '%s\n' 0,100 60000000,100 >s.csv
+    scenario s "metrics: {$rate: {csv: s.csv}}"
+    refuses s.yaml --start any
+    says '1000001 starts, and the limit is 1000000'
+}
+
+test_a_setting_that_check_refuses_is_refused() {
+    scenario s
+    refuses s.yaml --set analysis.maxWeight=40,120
+    says '--set analysis.maxWeight=120: error'
+}
+test_a_wrong_path_gets_an_example_that_works() {
+    scenario s
+    for wrong in analysis.treshold=3 errors=1 "$rate.min=9" "analysis.metrics.$rate.min=9" "metrics[name=$rate].interval=2m" \
+        "metrics[$rate]=9" 'webhooks[smoke]=null' 'webhooks[7].retries=1' analysis..threshold=1 metadata.annotations.a=b; do
+        exits 2 "$coalmine" sweep canary.yaml --set "$wrong"
+        says 'for example, --set'
+        refuses s.yaml --set "$wrong"
+        simulates s.yaml --set "$(sed -n 's/.*for example, --set //p' "$err" | tr -d "'")"
+    done
+}
+test_sweep_takes_a_name_as_it_takes_an_index() {
+    for key in 0 $rate; do
+        exits 0 "$coalmine" sweep "$root/scenarios/many/group-good.yaml" --rps 20 --errors 2% --runs 50 -o json \
+            --set "analysis.metrics[$key].thresholdRange.min=90,99"
+        sed "s/metrics\[$key\]/metrics[]/g" "$out" >"$key.json"
+    done
+    diff 0.json $rate.json
+}
+test_a_command_without_set_names_simulate() {
+    for command in test audit diff prove; do
+        exits 2 "$coalmine" $command --set analysis.threshold=2 .
+        says 'coalmine simulate --set'
+        does_not_say 'did you mean'
+    done
+}
+
+command -v sqlite3 >/dev/null && command -v gnuplot >/dev/null || skip 'needs sqlite3 and gnuplot'
+run_cases

@@ -1,0 +1,48 @@
+/* tools/settings/table.h — the results of all scenarios under all settings, and their conclusion.
+ */
+#ifndef COALMINE_SETTINGS_TABLE_H
+#define COALMINE_SETTINGS_TABLE_H
+
+#include "adapters/store/store.h"
+#include "tools/settings/settings.h"
+#include "tools/settings/starts.h"
+
+/* How a run compares with its scenario's `expect`. */
+enum mark {
+    MARK_NONE, /* it expects nothing */
+    MARK_MET,
+    MARK_PHASE_ONLY, /* it ends in the right phase, but misses another expectation */
+    MARK_MISSED,
+    MARK_NOT_KNOWN,
+    MARK_COUNT
+};
+/* Return a mark's name in JSON and in the database, or NULL for MARK_NONE. */
+const char *mark_name(enum mark mark);
+
+/* Its texts are escaped to stay on one line. */
+struct settings_row {
+    size_t setting;
+    const char *scenario;
+    enum mark mark;
+    bool is_known;
+    const char *result; /* or why it is not known */
+    const char *missed; /* the first missed expectation other than the final phase, or NULL */
+    ms_t ends_ms;
+    int max_weight;
+    int64_t stored_run; /* its number in the database, or 0 */
+    struct starts starts;
+};
+
+struct settings_table {
+    const struct settings *settings;
+    struct settings_row *rows;
+    size_t count, cap;
+    cJSON *notes; /* a list of lines */
+};
+
+/* Append the rows of each setting, the notes, and the conclusion. */
+void settings_table_say(struct strbuf *out, const struct settings_table *t);
+void settings_table_say_notes(struct strbuf *out, const struct settings_table *t);
+void settings_table_store(struct store *store, const struct settings_table *t);
+
+#endif

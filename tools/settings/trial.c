@@ -1,0 +1,73 @@
+#include "tools/settings/trial.h"
+
+#include "adapters/base/json_build.h"
+#include "engine/least.h"
+#include "tools/scenario/endings.h"
+#include "tools/scenario/show_parts.h"
+
+bool trial_run(const struct trial *t)
+{
+    const struct sink sink = record_sink(t->record, t->wants_gauges);
+    ms_t end_ms;
+
+    record_clear(t->record);
+    t->record->info = t->run->plan.info;
+    if (sim_run(t->sim, &t->run->plan, &t->run->options, &sink, t->results, &end_ms) != 0)
+        return false;
+    t->record->info.end_ms = t->record->info.epoch_ms + end_ms;
+    return !t->record->failed;
+}
+
+/* Return the name of the metric or webhook that failed in this row, or NULL. */
+static const char *failed_name(const struct row *row)
+{
+    if (!row || !part_is_failure(row))
+        return NULL;
+    if (row->kind == ROW_CHECK)
+        return part_metric(row);
+    return row->u.note.id == EVENT_CRASHED ? NULL
+                                           : row->spec->analysis.hooks[row->u.note.index].name;
+}
+
+void trial_say_result(struct strbuf *out, const struct trial *t)
+{
+    cJSON *counts = build_object(NULL);
+    struct rollback rollback = {0};
+    bool is_named_as_cause;
+
+    for (size_t i = 0; i < t->record->count; i++) {
+        const char *name = failed_name(&t->record->rows[i]);
+        const cJSON *count = name ? json_get(counts, name) : NULL;
+
+        if (name)
+            build_set(counts, name, cJSON_CreateNumber(count ? count->valueint + 1 : 1));
+        (void)rollback_at(t->record, i, &rollback);
+    }
+    endings_say(out, t->run, t->record, t->results);
+    is_named_as_cause = json_count(counts) == 1 && failed_name(rollback.failure);
+    for (const cJSON *c = counts->child; c; c = c->next) {
+        const char *checks = c->valueint == 1 ? "check" : "checks";
+
+        strbuf_adds(out, c == counts->child ? "; " : ", ");
+        if (is_named_as_cause)
+            strbuf_addf(out, "%d failed %s", c->valueint, checks);
+        else
+            strbuf_addf(out, "%s failed %d %s", c->string, c->valueint, checks);
+    }
+    json_free(counts);
+}
+
+int trial_max_weight(const struct trial *t)
+{
+    int64_t highest = 0;
+
+    for (size_t i = 0; i < t->record->count; i++) {
+        const struct row *row = &t->record->rows[i];
+
+        if (row->kind == ROW_ROUTES && row->u.routes.outcome == OUTCOME_OK)
+            highest =
+                most(highest, spec_knows_pods(row->spec) ? pod_split_percent(row_pod_split(row))
+                                                         : row->u.routes.canary);
+    }
+    return (int)highest;
+}
