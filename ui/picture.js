@@ -19,7 +19,7 @@ await page.goto(world.page);
 await page.getByRole("link", { name: "cart" }).click();
 await page.getByText("Advance cart.prod canary weight 30").waitFor();
 world.values.cart = 96.5;
-await page.getByText("2 of 5").waitFor();
+await page.getByText("2 (threshold 5)").waitFor();
 // It ends below the chart, because the README shows it on its first screen.
 const chart = await page.locator(".chart").boundingBox();
 const clip = { x: 0, y: 0, width: page.viewportSize().width, height: chart.y + chart.height + 12 };

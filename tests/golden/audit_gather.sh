@@ -38,7 +38,7 @@ test_one_request_a_second_meets_the_budget_in_time() {
 test_less_traffic_is_told_the_time_that_it_needs() {
     canary 'stepWeight: 10'
     exits 0 audit --rps 0.1
-    says 'requests for a check'
+    says 'requests per check'
     says 'coalmine.dev/judge.request-success-rate: "threshold gather='
     says 'coalmine.dev/judge.request-duration: "threshold gather='
     says '(takes longer)'

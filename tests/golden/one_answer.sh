@@ -63,7 +63,7 @@ test_an_error_beside_the_policy_blocks_no_answer() {
         # shellcheck disable=SC2086 # the verb has options
         exits 3 "$coalmine" $verb .
         says CM702
-        grep -q 'healthy\|Succeeded\|promote' "$out" || fail "$verb does not answer"
+        grep -q 'healthy\|Succeeded\|promote\|minimum duration' "$out" || fail "$verb does not answer"
     done
 }
 

@@ -54,7 +54,7 @@ sqlite3 "$work/run-1.db" "DROP VIEW summary; CREATE VIEW summary AS SELECT 'left
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"
 for how in --history --db; do # the first only reads the file, and the second adds the new tables
     "$coalmine" audit tests/golden/stored/audit-1.yaml $how "$work/audit-1.db" --runs 100 --profile flagger-1.44 >"$work/audit" 2>&1
-    grep -q 'prod/reports .*on its usual latency' "$work/audit" || fail "an old history, $how: $(cat "$work/audit")"
+    grep -q 'prod/reports .*its usual latency' "$work/audit" || fail "an old history, $how: $(cat "$work/audit")"
 done
 
 # A history has had no mean beside its buckets. The real one is 206 ms, but this bound must not be judged by a guess.

@@ -342,7 +342,7 @@ test_sweep_and_tune_call_their_error_rate_assumed() {
     edit ''
     for verb in sweep tune; do
         exits 0 "$coalmine" $verb "${options[@]}"
-        says 'about the bound); 0.1% errors (assumed)'
+        says 'exceed the bound); 0.1% errors (assumed)'
         exits 0 "$coalmine" $verb "${options[@]}" series.yaml -o json
         says '0.1% errors (assumed; for those of series.yaml, add --errors 0.4%)'
         exits 0 "$coalmine" $verb "${options[@]}" series.yaml --errors 0.4%

@@ -79,7 +79,8 @@ expect 2 'ERRORS@CHANCE' "${few[@]}" --catch 5%@often
 # the primary must hold when traffic returns: a smaller maxWeight, not another threshold, is the answer
 hold=(tune docs/whatif/istio.yaml --rps 100 --runs 400 --set analysis.maxWeight=20,50 --pods 3..30 --pod-rps 10 --pod-load 1 --scale-down-after 0s --pod-start 2m)
 expect 0 'maxWeight: 20' "${hold[@]}" --min-capacity 80%
-expect 0 '# the primary can serve 80% of its load' "${hold[@]}" --min-capacity 80%
+expect 0 ' 80%  20  (recommended)' "${hold[@]}" --min-capacity 80%
+[[ $got == *'misses late-errors'*'# Objective'* ]] || fail "the harm is not part of tune's answer: $got"
 expect 1 'more traffic does not help' "${hold[@]}" --min-capacity 95%
 expect 2 'needs --pods' tune docs/whatif/istio.yaml --min-capacity 90%
 
@@ -266,7 +267,7 @@ for verb in sweep tune mutate; do
 done
 sed 's/threshold: [0-9]*/&0/' "$work/t.yaml" | "$coalmine" diff "$work/t.yaml" - 2>/dev/null >"$work/t.md"
 { grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q '% |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
-expect 3 '? ten times the latency                    yes      unknown' mutate "$work/queue.yaml" --runs 100
+expect 3 '? ten times the latency                    yes          unknown' mutate "$work/queue.yaml" --runs 100
 # the load test, the cookie and a trace count as the files say
 loaded() { sed "s|^  analysis:|&\n    webhooks: [{name: load, url: 'http://tester/', metadata: {cmd: '$1 http://podinfo-canary.test:9898/'}}]|" "$work/green.yaml" >"$work/loaded.yaml"; }
 loaded 'hey -z 1m -q 10 -c 2'

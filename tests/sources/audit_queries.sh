@@ -147,7 +147,7 @@ Y
     says 'a native histogram counts requests' 0 'In 10 hours with data, the service had 10' audit canary.yaml "${past[@]}" -o wide --db native.db
     [ "$(sqlite3 native.db 'SELECT avg(p99_ms) BETWEEN 200 AND 250 FROM audit_latency')" = 1 ] || { echo 'FAILED its latency'; failed=1; }
     sed -i -E 's|histogram_quantile\(0.99, (.*)\)$|histogram_sum(\1) / histogram_count(\1)|; s/max: 0.5/max: 0.05/' canary.yaml
-    says 'and has a mean' 0 'on its usual latency' audit canary.yaml "${past[@]}" --db native.db
+    says 'and has a mean' 0 'its usual latency' audit canary.yaml "${past[@]}" --db native.db
     sed -i 's/max: 0.05/max: 0.09/' canary.yaml
     says 'which is below 90 ms' 0 'never' audit canary.yaml "${past[@]}" --db native.db
     kill "$server"

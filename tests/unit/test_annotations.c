@@ -189,7 +189,7 @@ START_TEST(a_release_takes_as_long_as_its_window_reckons)
 END_TEST
 
 static const char *const claims[][3] = {
-    {"rollback: at-once", "at-once", "in the same tick"},
+    {"rollback: at-once", "at-once", "takes all traffic back at once"},
     {"step-lengths: 10=3m, 50=90s", "step-lengths",
      "after 3m of passed checks, the one at 50% after 5m"},
     {"observe-only: request-duration", "observe-only", "neither delay"},

@@ -88,8 +88,7 @@ test("a rollback shows before its phase is written", limit, async () => {
     lastTimestamp: at,
   });
   await page.getByRole("heading", { name: /web.*Rolling back/ }).waitFor();
-  assert.doesNotMatch(await page.locator("main").innerText(),
-                      /Next|Planned steps|remaining|Earliest promotion/);
+  assert.doesNotMatch(await page.locator("main").innerText(), /Next|Planned steps|remaining|Earliest promotion/);
   assert.deepEqual([...page.faults, ...(await barriers(page))], []);
 });
 
@@ -226,7 +225,7 @@ test("a release whose first Event was dropped lists none of the release before",
   await page.locator("details", { hasText: "Promotion completed!" }).getByText("Before this release").waitFor();
   await page.setViewportSize({ width: 390, height: 800 });
   await page.getByRole("button", { name: /^Abort/ }).waitFor();
-  assert.equal(await page.getByRole("button", {name : /not available now/}).count(), 0);
+  assert.equal(await page.getByRole("button", { name: /not available now/ }).count(), 0);
 });
 
 test("the list shows the whole new version, however long the image's name is", limit, async () => {

@@ -106,16 +106,17 @@ test("tell the versions of a release in place apart", async () => {
 
 /** What stands on the page of one rollout: without the times, which are others each time, and what was before its release. */
 async function textOf(page) {
-    await page.getByRole("heading", {name : "Release history"}).waitFor();
-    const text = (await page.locator("main").innerText()).replaceAll("\u00a0", " ");
-    return text.replaceAll(world.options, "OPTIONS")
-        .replace(/(New revision detected! Scaling up .*)[^]*?(?=\nRelease history)/, "$1")
-        .replace(/\d\d? [A-Z][a-z]{2}, \d\d:\d\d/g, "DAY")
-        .replace(/\d\d:\d\d:\d\d/g, "TIME")
-        .replace(/\b(\d+m(\d+s)?|\d+s)\b/g, "LONG")
-        .replace(/\nnow(?=\n)/g, "\nLONG ago")
-        .replace(/(\nTIME){2,}\n/g, "\nTIMES\n")
-        .replace(/\s*[\t\n]\s*/g, "\n");
+  await page.getByRole("heading", { name: "Release history" }).waitFor();
+  const text = (await page.locator("main").innerText()).replaceAll("\u00a0", " ");
+  return text
+    .replaceAll(world.options, "OPTIONS")
+    .replace(/(New revision detected! Scaling up .*)[^]*?(?=\nRelease history)/, "$1")
+    .replace(/\d\d? [A-Z][a-z]{2}, \d\d:\d\d/g, "DAY")
+    .replace(/\d\d:\d\d:\d\d/g, "TIME")
+    .replace(/\b(\d+m(\d+s)?|\d+s)\b/g, "LONG")
+    .replace(/\nnow(?=\n)/g, "\nLONG ago")
+    .replace(/(\nTIME){2,}\n/g, "\nTIMES\n")
+    .replace(/\s*[\t\n]\s*/g, "\n");
 }
 
 test("read a failed release word by word", async () => {
@@ -179,7 +180,7 @@ test("follow a chat's link to what it asks", async () => {
 test("open the gate that holds a release", async () => {
   const page = await tab(browser, { viewport: { width: 400, height: 850 } });
   await page.goto(world.page);
-  await page.getByRole("button", {name : /^Needs action/}).click();
+  await page.getByRole("button", { name: /^Needs action/ }).click();
   await row(page, "checkout")
     .getByText(/gate "release-gate" has not approved/i)
     .waitFor();
@@ -238,11 +239,10 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.setViewportSize({ width: 1280, height: 500 }); // lower than the text
   await page.getByText(/Rolled back .* after the start;/).waitFor(); // as it was measured
   await page.getByRole("columnheader", { name: "would have been" }).waitFor();
-  await page.getByRole("slider", { name: /errors/ }).press("Home");
+  await page.getByRole("slider", {name : /Error rate/}).press("Home");
   // One failed check rolls it back, and the first may come before the first scrape. So chance decides.
-  await page.getByText(/The release below has average requests, and is promoted .* after the start/)
-      .waitFor();
-  await page.getByRole("slider", { name: /errors/ }).press("End");
+  await page.getByText(/The release below has average requests, and is promoted .* after the start/).waitFor();
+  await page.getByRole("slider", {name : /Error rate/}).press("End");
   await page.getByText(/Rolled back .* after the start;/).waitFor();
 
   const editor = page.getByRole("textbox", { name: /Canary as YAML/ });
@@ -307,7 +307,7 @@ test("the picture of a second release begins with it", async () => {
     const [first] = (await page.locator(".chart text").allTextContents()).filter((text) => /^\d\d:\d\d:\d\d$/.test(text));
     return first && (seconds(first) - began + 86_400) % 86_400 < 43_200; // also around midnight
   });
-  const happened = page.locator("section", {has : page.getByRole("heading", {name : "Events"})});
+  const happened = page.locator("section", { has: page.getByRole("heading", { name: "Events" }) });
   const start = happened.locator("> ol > li").last();
   await start.locator(`time[datetime="${begin}"]`).waitFor();
   assert.match(await start.innerText(), /New revision detected! Scaling up cart\.prod\s*$/); // without "2 times"

@@ -192,9 +192,9 @@ static void add_advice(struct strbuf *out, const struct subject *x, const struct
 {
     if (!advice_is_given(a))
         return;
-    strbuf_adds(out, "With ");
+    strbuf_adds(out, a == shown_advice(x) ? "Recommended: " : "Alternative: ");
     advice_add_changes(out, a);
-    strbuf_adds(out, ", it ");
+    strbuf_adds(out, ". It then ");
     audit_add_figures(out, x->budget, &a->figures);
     strbuf_adds(out, ".");
     advice_add_price(out, x->b, a, false);
