@@ -88,7 +88,7 @@ test_a_lost_metric_may_stop_what_the_others_miss() {
     rollout 's/5\.\./4../; s/^  metrics:/&\n    - {name: smoke, successCondition: result, provider: {web: {url: "http:\/\/shop-canary\/"}}}/'
     exits 0 "$coalmine" test --argo r.yaml
     says 'errors not evaluated, because metric smoke was not converted'
-    does_not_say 'lets through'
+    does_not_say 'misses'
     exits 1 "$coalmine" test --argo --require-expect r.yaml
 }
 

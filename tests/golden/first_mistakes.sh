@@ -25,7 +25,7 @@ is_refused() { # HINT
 test_values_by_time_get_an_example_that_works() {
     scenario 'metrics: {request-success-rate: {0s: 100, 2m: 96}}'
     is_refused 'write values by time as'
-    scenario "metrics: {request-success-rate: $(grep -o '{during.*' "$out")}" 'expect: {phase: Failed}'
+    scenario "metrics: {request-success-rate: $(grep -o '{during.*}' "$out")}" 'expect: {phase: Failed}'
     exits 0 "$coalmine" test --require-expect tests/s.yaml
     says 'was 96.00%'
 }

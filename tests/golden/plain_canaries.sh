@@ -55,7 +55,7 @@ edit '/^---/,$d'
 expect 0 'MetricTemplate prod/success is not in the files' simulate edited.yaml
 expect 0 '^hint: name the file of the template' simulate edited.yaml
 edit 's/min: 99/min: 90/'
-expect 0 'lets through 5% errors' test edited.yaml
+expect 0 'misses 5% errors' test edited.yaml
 expect 1 '"better":0,"worse":[1-4],"of":4' diff deploy edited.yaml -o json --exit-code --runs 200
 sed 's/name: shop/name: cart/; /^---/,$d' edited.yaml >cart.yaml
 expect 1 '^prod/cart' mutate deploy cart.yaml --runs 50

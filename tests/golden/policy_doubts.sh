@@ -199,13 +199,13 @@ test_a_proxy_has_its_own_label_for_the_status() {
 }
 test_a_metric_for_refused_logins_need_not_see_errors() {
     policy auth-failures 'max: 5' "$(errors "$new" 'code=~"401|403"')"
-    tested 0 'lets through 50% errors'
+    tested 0 'misses 50% errors'
 }
 test_scenarios_replace_the_four_releases_and_say_so_once() {
     policy errors 'max: 90' "$(errors "$new")"
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
     tested 0 '2 passed' a.yaml b.yaml
-    equals "$(grep -c 'not with the standard releases' "$out")" 1
+    equals "$(grep -c 'not with the built-in tests' "$out")" 1
 }
 test_a_scenario_hides_no_misspelt_name() {
     policy errors 'max: 1' "$(errors "$new")"
@@ -217,10 +217,10 @@ test_with_require_expect_a_scenario_hides_no_failure() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' >a.yaml
     policy errors 'max: 90' "$(errors "$new")"
     tested 1 'promotes a release with 50% errors' a.yaml --require-expect
-    does_not_say 'not with the standard releases'
+    does_not_say 'not with the built-in tests'
     exits 0 "$coalmine" test --require-expect a.yaml
     policy latency 'max: 0.5' "$(latency "$new")"
-    tested 1 'lets through 50% errors' a.yaml --require-expect
+    tested 1 'misses 50% errors' a.yaml --require-expect
     does_not_say 'or a scenario'
 }
 test_with_require_expect_a_scenario_settles_a_doubt() {
@@ -282,7 +282,7 @@ test_a_latency_must_move_the_right_way() {
     tested 1 'does not move'
     says 'app/latency.yaml:3: metric latency: pod=~"shop-primary-.*" selects only the old version'
     policy old 'max: 0.5' "$(latency 'pod=~"shop-primary-.*"')" new 'max: 30' "$(latency "$new")"
-    tested 0 'lets through'
+    tested 0 'misses'
 }
 test_the_time_between_scrapes_can_be_stated() {
     window=30s policy errors 'max: 1' "$(errors "$new")"

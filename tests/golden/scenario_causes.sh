@@ -107,7 +107,9 @@ test_a_rollback_webhook_needs_a_stated_answer() {
     rate 80 97 'hooks: {stop: [closed, open]}'
     passes 'rolled back because webhook stop asked for it'
     scenario 80
-    passes 'rolled back because webhook stop asked for it'
+    exits 0 "$coalmine" test --require-expect s.yaml
+    says 'rolled back because webhook stop asked for it'
+    says 'answered 200 by default'
 }
 
 test_an_unknown_answer_of_a_webhook_points_to_statuses() {

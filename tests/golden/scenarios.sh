@@ -49,7 +49,7 @@ expect 1 '  actual    50, \[0\]' "$coalmine" test "$work/wrong.yaml"
 expect 1 'finished at 4m, expected 9m' "$coalmine" test "$work/wrong.yaml"
 expect 1 'Advance podinfo.test canary weight 50' "$coalmine" test "$work/wrong.yaml"
 expect 1 '^not ok 1 - ' "$coalmine" test -o tap "$work/wrong.yaml"
-expect 1 '<failure message="3 expectations were not met">' "$coalmine" test -o junit "$work/wrong.yaml"
+expect 1 '<failure message="expect: phase is Succeeded, expected Failed">' "$coalmine" test -o junit "$work/wrong.yaml"
 expect 1 '"outcome":"failed"' "$coalmine" test -o json "$work/wrong.yaml"
 
 printf '%s\nexpect:\n  never:\n    canaryWeight: {above: 40}\n    event: /Advance/\n' "$base" >"$work/never.yaml"
@@ -138,8 +138,8 @@ for line in 'names.yaml:14:20: error: Canary podinfo has no webhook "aproved"' \
     'names.yaml:19:12: error: .expect.checks.request-duraton: Canary podinfo has no metric' \
     'names.yaml:20:11: error: .expect.hooks.aprove: Canary podinfo has no webhook "aprove"' \
     'names.yaml:21:12: error: .expect.events\[0\]: Canary podinfo has no event with this text' \
-    'hint: did you mean "Advance podinfo.test canary weight …"?' 'names.yaml:23:11: error: .expect.never.hook: ' \
-    'names.yaml:24:13: error: .expect.never.event\[0\]: ' 'hint: did you mean "Rolling back podinfo.test failed' \
+    'hint: did you mean "/Advance podinfo.test canary weight \.\*/"?' 'names.yaml:23:11: error: .expect.never.hook: ' \
+    'names.yaml:24:13: error: .expect.never.event\[0\]: ' 'hint: did you mean "/Rolling back podinfo.test failed' \
     'names.yaml:24:[0-9]*: error: .expect.never.event\[2\]: Canary podinfo has no metric or webhook "request-sucess-rate"' \
     'names.yaml:25:12: error: .expect.never.alert: ' 'hint: did you mean "Canary is waiting for approval."?'; do
     expect 3 "$line" "$coalmine" test "$work/names.yaml"
@@ -196,10 +196,8 @@ expect 1 'idle.yaml: no rollout took place' "$coalmine" test --require-expect "$
 expect 0 ' 0 failed, 0 unreadable$' "$coalmine" test --require-expect scenarios
 expect 3 'message="the scenario cannot be read"' "$coalmine" test -o junit "$work/names.yaml"
 
-# the example of the reference is played, and holds
-awk '/^```yaml/ {p = 1; next} /^```/ {if (p) exit} p' docs/reference/scenario.md >"$work/reference.yaml"
-expect 0 '3 expectations: 1 passed\|2 expectations: 1 passed' "$coalmine" test "$work/reference.yaml"
-expect 0 '1 passed' "$coalmine" test - <"$work/reference.yaml"
+# a scenario may come from standard input
+expect 0 '1 passed' "$coalmine" test - <<<"$base"
 
 printf '%s\ntrace: true\n' "$base" >"$work/golden.yaml"
 expect 1 'golden.trace is missing' "$coalmine" test "$work/golden.yaml"

@@ -246,7 +246,7 @@ test_a_file_of_series_tests_the_query_like_a_written_one() {
 test_a_wrong_unit_needs_no_file_of_series() {
     canary "$usual unit=ms"
     exits 0 "$coalmine" test canary.yaml
-    says 'lets through 10x latency'
+    says 'misses 10x latency'
 }
 
 is_respelt() { # WORD RIGHT [COUNTER]: check warns of the word, and not of the one in its hint

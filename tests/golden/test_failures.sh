@@ -162,7 +162,7 @@ test_an_assumed_latency_is_not_blamed() {
 test_a_skipped_analysis_is_the_cause() {
     project 's/skipAnalysis: false/skipAnalysis: true/'
     fails_with '8: skipAnalysis promotes every version without a check' --require-expect
-    hints_show 2 'was promoted; 0 checks'
+    hints_show 2 '(promoted); 0 checks'
 }
 
 test_an_unexpected_rollback_names_its_check() {

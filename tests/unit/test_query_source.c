@@ -186,9 +186,8 @@ START_TEST(a_query_that_cannot_be_judged_needs_a_source)
 
     ck_assert_int_ne(load(unjudged[_i].query, "", false), 0);
     ck_assert_msg(strstr(diags.items[0].what, unjudged[_i].why), "%s", diags.items[0].what);
-    ck_assert_ptr_nonnull(strstr(diags.items[0].hint, "`m: {versions: {v2: bad, default: good}}`"));
-    ck_assert_int_eq(
-        load(unjudged[_i].query, "metrics: {m: {versions: {v2: bad, default: good}}}\n", false), 0);
+    ck_assert_ptr_nonnull(strstr(diags.items[0].hint, "`m: -1` to let it fail"));
+    ck_assert_int_eq(load(unjudged[_i].query, "metrics: {m: -1}\n", false), 0);
     ck_assert_int_eq(load(unjudged[_i].query, "", true), 0);
     reading = scenario->canaries[0].readings.items;
     ck_assert(reading->how == READ_ASSUMED && !reading->sees_errors && !reading->sees_latency);

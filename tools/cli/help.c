@@ -3,6 +3,7 @@
 #include "tools/cli/frame.h"
 #include "tools/cli/help_text.h"
 #include "tools/cli/verbs.h"
+#include "tools/scenario/guesses.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -201,6 +202,8 @@ void help_verb(FILE *out, const struct verb *verb)
     fputs("\nExample:\n  ", out);
     put_placed(out, help_text(verb->name, "example").text);
     putc('\n', out);
+    if (verb == &verb_test)
+        guess_print_example(out);
     if (others.file != NULL) {
         walk_main_options(&w);
         putc('\n', out);

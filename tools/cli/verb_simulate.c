@@ -12,6 +12,7 @@
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/endings.h"
+#include "tools/scenario/guesses.h"
 #include "tools/scenario/idle_faults.h"
 #include "tools/scenario/named_paths.h"
 #include "tools/scenario/objects.h"
@@ -40,6 +41,7 @@ struct simulation {
     cJSON *played;           /* the places of the Canaries that scenarios play, as its keys */
     bool has_manifests;      /* a scenario may need them, so it cannot be checked alone */
     bool has_wrong_scenario; /* so it is not known which Canaries that one plays */
+    bool needs_example;      /* a scenario has an unknown field or a wrong shape */
     struct sim *sim;
     struct record record;
     struct strbuf out;
@@ -445,6 +447,7 @@ static void read_named_paths(struct simulation *x, const char *path)
         build_set(x->played, place_of(c->file, c->object).text, build_bool(true));
     }
     x->has_wrong_scenario |= rc != 0 && file.source && !is_life(file.source, file.source_len);
+    x->needs_example |= file.has_wrong_form && !is_life(file.source, file.source_len);
     scenario_file_close(&file);
     strbuf_release(&unused);
 }
@@ -604,6 +607,8 @@ static int simulate_all(struct simulation *x, struct arena *arena)
         rc = simulate_files(x, &in, kinds, rc);
     else if (rc == 0)
         rc = simulate_settings(x, &in, kinds, arena);
+    if (x->needs_example)
+        guess_print_example(stderr);
     json_free(x->played);
     manifests_release(&x->objects);
     inputs_release(&in);

@@ -44,9 +44,11 @@ static bool begin_file(struct scenario_file *f)
 static int load(const char *path, const struct scenario_options *options, struct scenario_file *f,
                 struct strbuf *talk, bool color)
 {
+    struct scenario_options own = *options;
     int rc;
 
-    rc = scenario_load(f->arena, &f->diags, path, f->source, f->source_len, options, &f->scenario);
+    own.reterr_wrong_form = &f->has_wrong_form;
+    rc = scenario_load(f->arena, &f->diags, path, f->source, f->source_len, &own, &f->scenario);
     diags_sort(&f->diags);
     talk_diags(f, path, talk, color);
     if (rc == -ENOMEM) {

@@ -23,6 +23,7 @@ struct scenario_file {
     const char *source;
     size_t source_len;
     struct scenario *scenario; /* NULL when it could not be read */
+    bool has_wrong_form;       /* it has an unknown field, or a value of the wrong shape */
 };
 
 /*

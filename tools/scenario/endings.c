@@ -1,6 +1,7 @@
 /* Finds the cause of each rollback in a record, and words how the releases ended. */
 #include "tools/scenario/endings.h"
 
+#include "adapters/base/words.h"
 #include "tools/scenario/show_parts.h"
 
 #define PHRASES_MAX 4 /* of rollbacks, and as many of other endings */
@@ -94,6 +95,51 @@ bool rollback_at(const struct record *record, size_t index, struct rollback *ret
     return true;
 }
 
+bool rollback_latest(const struct record *record, uint16_t canary, ms_t until_ms,
+                     struct rollback *ret_rollback)
+{
+    for (size_t i = record->count; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary == canary && row->at_ms - record->info.epoch_ms <= until_ms &&
+            (row->kind == ROW_ROLLOUT || row->kind == ROW_ROLLOUT_END))
+            return rollback_at(record, i, ret_rollback);
+    }
+    return false;
+}
+
+const char *failure_name(const struct row *row)
+{
+    if (is_event(row, EVENT_PRE_FAIL) || is_event(row, EVENT_RO_FAIL))
+        return row->spec->analysis.hooks[row->u.note.index].name;
+    if (row->kind == ROW_CHECK && part_is_failure(row) && !part_waits_for_traffic(row))
+        return part_metric(row);
+    return NULL;
+}
+
+bool rollback_has_cause(const struct record *record, size_t index, const char *name)
+{
+    struct rollback r;
+
+    if (!rollback_at(record, index, &r) || is_event(r.trigger, EVENT_PROMO_FAILED))
+        return false;
+    if (r.hook && is_same_text(part_hook(r.hook), name))
+        return true;
+    if (r.failure && r.failure->kind == ROW_CHECK && is_same_text(part_metric(r.failure), name))
+        return true; /* it may have used up the time, and not the threshold */
+    for (size_t i = index; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary != record->rows[index].canary)
+            continue;
+        if (row->kind == ROW_ROLLOUT)
+            break;
+        if (is_same_text(failure_name(row), name))
+            return true;
+    }
+    return false;
+}
+
 static void say_check(struct strbuf *out, const struct row *row)
 {
     const struct check_row *c = &row->u.check;
@@ -148,7 +194,7 @@ void rollback_say_cause(struct strbuf *out, const struct rollback *r)
         strbuf_adds(out, trigger->words);
 }
 
-static void say_rollback(struct strbuf *out, const struct rollback *r)
+void rollback_say(struct strbuf *out, const struct rollback *r)
 {
     if (!r->trigger)
         strbuf_adds(out, r->error ? "failed: " : "failed");
@@ -199,7 +245,7 @@ void endings_say(struct strbuf *out, const struct scenario_run *run, const struc
 
         if (rollback_at(record, i, &rollback)) {
             if (begin_phrase(&p, &p.rollbacks, row->canary))
-                say_rollback(out, &rollback);
+                rollback_say(out, &rollback);
         } else if (row->kind == ROW_ROLLOUT_END && begin_phrase(&p, &p.others, row->canary)) {
             strbuf_adds(out, words[row->u.rollout_end.result]);
         }

@@ -19,6 +19,9 @@ struct field_reader {
         size_t index;
     } path[FIELD_DEPTH_MAX];
     uint32_t depth;
+    /* Returns a hint for a word that is none of `names`, or NULL. The function may be NULL too. */
+    const char *(*guess_hint)(const char *word, const char *const *names);
+    bool has_wrong_form; /* a field was unknown, or a value had the wrong shape */
 };
 
 void field_enter(struct field_reader *r, const char *key);
@@ -28,6 +31,9 @@ void field_leave(struct field_reader *r);
 /* A finding at `n` (NULL: without a place); the hint may be NULL. */
 void field_error(struct field_reader *r, const struct node *n, const char *hint, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
+/* The same for a value of the wrong shape, such as a list in place of a map. */
+void field_form_error(struct field_reader *r, const struct node *n, const char *hint,
+                      const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* What has no effect, and may be left over from an edit: the file is played all the same. */
 void field_warning(struct field_reader *r, const struct node *n, const char *hint,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));

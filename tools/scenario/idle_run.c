@@ -81,7 +81,8 @@ static struct expected_end expected_end_of(const struct scenario_run *run, uint1
                          (is_final && (v->phases || v->canary_weight > 0 || v->status_weight > 0));
         end.names_phase |= e->kind == EXPECT_STATE && (v->phases >> last_phase & 1);
         end.has_deadline |= e->kind == EXPECT_FINISHED && e->before_ms < MS_NEVER - 1;
-        end.spans_the_rest |= is_final || e->kind == EXPECT_NEVER || e->kind == EXPECT_COUNTS;
+        end.spans_the_rest |= is_final || e->kind == EXPECT_NEVER || e->kind == EXPECT_COUNTS ||
+                              e->kind == EXPECT_MAX_WEIGHT;
     }
     return end;
 }

@@ -9,16 +9,30 @@
 #include "tools/scenario/draft.h"
 #include "tools/scenario/editor.h"
 
-/* ---- metrics and webhooks ---- */
+/* ---- metrics, webhooks and alerts ---- */
+
+static const char *const kind_words[] = {[NAME_METRIC] = "metric",
+                                         [NAME_HOOK] = "webhook",
+                                         [NAME_ALERT] = "alert",
+                                         [NAME_CAUSE] = "metric or webhook"};
 
 static uint32_t name_count(const struct spec *spec, enum name_kind kind)
 {
-    return kind == NAME_METRIC ? spec->analysis.metric_count : spec->analysis.hook_count;
+    const struct analysis_spec *an = &spec->analysis;
+
+    if (kind == NAME_ALERT)
+        return an->alert_count;
+    return (kind == NAME_HOOK ? 0 : an->metric_count) + (kind == NAME_METRIC ? 0 : an->hook_count);
 }
 
 static const char *name_at(const struct spec *spec, enum name_kind kind, uint32_t i)
 {
-    return kind == NAME_METRIC ? spec->analysis.metrics[i].name : spec->analysis.hooks[i].name;
+    const struct analysis_spec *an = &spec->analysis;
+    const uint32_t metrics = kind == NAME_HOOK ? 0 : an->metric_count;
+
+    if (kind == NAME_ALERT)
+        return or_default(an->alerts[i].name, "");
+    return i < metrics ? an->metrics[i].name : an->hooks[i - metrics].name;
 }
 
 size_t collect_names(const struct canary_draft *c, enum name_kind kind, const char **names,
@@ -56,8 +70,7 @@ static void unknown(struct loader *l, enum name_kind kind, const char *const *na
     else if (list.len > 0)
         hint = arena_strdup(l->arena, strbuf_str(&list));
     strbuf_release(&list);
-    field_error(&l->r, &at, hint, "%s has no %s \"%s\"", whose,
-                kind == NAME_METRIC ? "metric" : "webhook", name);
+    field_error(&l->r, &at, hint, "%s has no %s \"%s\"", whose, kind_words[kind], name);
 }
 
 static const char *whose_name(struct loader *l, const struct canary_draft *c)

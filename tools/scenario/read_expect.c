@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/pattern.h"
 #include "tools/scenario/draft.h"
 
@@ -94,7 +95,7 @@ static void read_texts(struct expecting *x, const struct node *n, enum expect_ki
             field_int32(&l->r, node_get(item, "count"), 0, 1000000, &w->count);
             if (node_get(item, "count") && w->count == 0)
                 field_error(&l->r, item, "write it under never", "a count of 0 is no event");
-            if (!node_get(item, "text"))
+            if (!text && !node_get(item, "name")) /* that field has its own error */
                 field_error(&l->r, item, NULL, "text is missing");
             count += read_matcher(l, text, &w->matcher);
         }
@@ -441,6 +442,26 @@ static void read_count(struct expecting *x, const struct node *n, enum count_fie
     field_int32(&x->l->r, n, 0, 1000000, &e->total);
 }
 
+/* A weight is in percent, with or without the sign. */
+static void read_max_weight(struct expecting *x, const struct node *n)
+{
+    struct expectation *e = add(x, EXPECT_MAX_WEIGHT, n, "expect.maxWeight");
+    int32_t weight;
+
+    if (e && ends_with(node_text(n), "%"))
+        field_share(&x->l->r, n, &e->share);
+    else if (e && field_int32(&x->l->r, n, 0, WEIGHT_TOTAL, &weight))
+        e->share = weight / 100.0;
+}
+
+static void read_cause(struct expecting *x, const struct node *n)
+{
+    struct expectation *e = add(x, EXPECT_CAUSE, n, "expect.cause");
+
+    if (e && field_text(&x->l->r, n, &e->name))
+        check_expected_name(x->l, x->canary, NAME_CAUSE, e->name, n->line, n->col);
+}
+
 static void read_member(struct expecting *x, const char *key, const struct node *n)
 {
     struct expectation *e;
@@ -449,6 +470,10 @@ static void read_member(struct expecting *x, const char *key, const struct node 
         read_phases(x, n);
     } else if (strcmp(key, "weights") == 0) {
         read_weights(x, n);
+    } else if (strcmp(key, "maxWeight") == 0) {
+        read_max_weight(x, n);
+    } else if (strcmp(key, "cause") == 0) {
+        read_cause(x, n);
     } else if (strcmp(key, "events") == 0) {
         read_texts(x, n, EXPECT_EVENTS, "expect.events");
     } else if (strcmp(key, "alerts") == 0) {
@@ -483,31 +508,58 @@ static void read_member(struct expecting *x, const char *key, const struct node 
 }
 
 static const char *const expect_names[] = {
-    "phase",      "canaryWeight", "primaryWeight", "statusWeight", "failedChecks",
-    "iterations", "mirror",       "applied",       "promoted",     "phases",
-    "weights",    "events",       "alerts",        "hooks",        "checks",
-    "states",     "never",        "finished",      "ticks",        "rollouts",
-    "succeeded",  "failed",       "outage",        "capacity",     "canaries",
-    NULL};
+    "phase",        "canaryWeight", "primaryWeight", "statusWeight",
+    "failedChecks", "iterations",   "mirror",        "applied",
+    "promoted",     "phases",       "weights",       "events",
+    "alerts",       "hooks",        "checks",        "states",
+    "never",        "finished",     "ticks",         "rollouts",
+    "succeeded",    "failed",       "outage",        "capacity",
+    "canaries",     "maxWeight",    "cause",         NULL};
 
+/* The fields of the final state make one expectation, which stands where the first of them does. */
 static void read_block(struct expecting *x, const struct node *n)
 {
     struct state_values state = {0};
-    struct expectation *e;
-    const struct node *first = NULL;
+    size_t state_index = SIZE_MAX;
 
     for (size_t i = 0; i < n->u.map.count; i++) {
         const struct member *m = &n->u.map.members[i];
 
         field_enter(&x->l->r, m->key);
-        if (read_state_field(x->l, &state, m->key, m->value))
-            first = first ? first : m->value;
-        else
+        if (!read_state_field(x->l, &state, m->key, m->value))
             read_member(x, m->key, m->value);
+        else if (state_index == SIZE_MAX && add(x, EXPECT_STATE, m->value, "expect"))
+            state_index = x->list->count - 1;
         field_leave(&x->l->r);
     }
-    if (state.fields != 0 && (e = add(x, EXPECT_STATE, first, "expect")) != NULL)
-        e->state = state;
+    if (state_index != SIZE_MAX)
+        ((struct expectation *)x->list->items)[state_index].state = state;
+}
+
+/*
+ * Read a block for each Canary. A mistake in the block itself shows with the first Canary, so the
+ * others add only their own errors, such as a name that they lack.
+ */
+static void read_block_for_all(struct expecting *x, const struct node *n)
+{
+    struct loader *l = x->l;
+    const size_t errors_before = l->diags->errors;
+    struct diags others;
+
+    read_block(x, n);
+    if (l->diags->errors > errors_before)
+        return;
+    diags_init(&others, l->arena);
+    l->r.diags = &others;
+    for (size_t i = 1; i < l->canaries.count; i++) {
+        x->canary = (uint16_t)i;
+        read_block(x, n);
+    }
+    l->r.diags = l->diags;
+    for (size_t i = 0; i < others.count; i++)
+        if (others.items[i].severity == SEVERITY_ERROR)
+            diags_add(l->diags, &others.items[i]);
+    diags_release(&others);
 }
 
 void read_expect(struct loader *l, const struct node *n, struct grow *expectations)
@@ -520,11 +572,10 @@ void read_expect(struct loader *l, const struct node *n, struct grow *expectatio
     field_enter(&l->r, "expect");
     if (field_map(&l->r, n, expect_names)) {
         canaries = node_get(n, "canaries");
-        if (!canaries && l->canaries.count > 1)
-            field_error(&l->r, n, "write `canaries: {NAME: {…}}`",
-                        "there are several Canaries: say which one is meant");
-        else if (l->canaries.count > 0)
+        if (canaries)
             read_block(&x, n);
+        else
+            read_block_for_all(&x, n);
         if (canaries && l->canaries.count > 1 && n->u.map.count > 1)
             field_warning(&l->r, n, "write them under each Canary that they are meant for",
                           "the expectations beside `canaries` are checked only for Canary %s",

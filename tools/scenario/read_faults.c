@@ -1,5 +1,6 @@
 /* Faults of a scenario: asks that fail, and when. */
 #include "tools/scenario/draft.h"
+#include "tools/scenario/guesses.h"
 
 static bool read_ask(struct loader *l, const struct node *n, uint8_t *ret_ask)
 {
@@ -101,7 +102,11 @@ void read_faults(struct loader *l, struct canary_draft *c, const struct node *n)
     if (!n)
         return;
     field_enter(&l->r, "faults");
-    for (size_t i = 0; field_is_list(&l->r, n) && i < n->u.list.count; i++) {
+    if (n->kind != NODE_LIST)
+        field_form_error(&l->r, n,
+                         "these are faults of the operator. For a bad version, " HINT_ERRORS,
+                         "expected a list, got %s", node_kind_name(n->kind));
+    for (size_t i = 0; n->kind == NODE_LIST && i < n->u.list.count; i++) {
         const struct node *item = n->u.list.items[i];
         struct fault_plan f = {0};
 

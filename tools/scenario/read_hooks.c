@@ -21,9 +21,9 @@ bool read_reply(struct loader *l, const struct node *n, struct hook_reply *out)
     }
     if (n->kind == NODE_STRING || n->kind == NODE_BOOL) {
         if (n->kind == NODE_BOOL || !nearest_name(n->text, n->text_len, words)) {
-            field_error(&l->r, n,
-                        "write an HTTP status such as 200 or 500, or open, closed or timeout",
-                        "unknown answer \"%.60s\"", n->text);
+            field_form_error(&l->r, n,
+                             "write an HTTP status such as 200 or 500, or open, closed or timeout",
+                             "unknown answer \"%.60s\"", n->text);
             return false;
         }
         if (!field_choice(&l->r, n, words, "answer", &word))
@@ -168,6 +168,7 @@ void read_hooks(struct loader *l, struct canary_draft *c, const struct node *n)
 {
     if (!n)
         return;
+    c->stated.has_hooks = true;
     field_enter(&l->r, "hooks");
     if (field_is_map(&l->r, n))
         for (size_t i = 0; i < n->u.map.count; i++) {

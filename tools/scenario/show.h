@@ -21,6 +21,10 @@ void show_trace(struct strbuf *out, const struct scenario_run *run, const struct
 /* The timeline that `coalmine simulate` prints. */
 void show_timeline(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                    const struct record *record, const struct canary_result *results, bool color);
+/* The timeline of one Canary that has failed its test, without the run's warnings. */
+void show_failed_test(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
+                      const struct record *record, const struct canary_result *results,
+                      uint16_t canary);
 /* The run as one JSON object without a newline. */
 void show_json(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                const struct record *record, const struct canary_result *results);

@@ -113,6 +113,22 @@ bool part_is_failure(const struct row *row)
             row->u.note.id == EVENT_CRASHED);
 }
 
+bool part_waits_for_traffic(const struct row *row)
+{
+    return row->kind == ROW_CHECK && row->u.check.event == EVENT_M_QUIET;
+}
+
+bool part_has_routes(const struct row *row)
+{
+    return (row->kind == ROW_ROUTES || row->kind == ROW_WORLD) && row->u.routes.stands;
+}
+
+int part_share(const struct row *routes)
+{
+    return spec_knows_pods(routes->spec) ? pod_split_percent(row_pod_split(routes))
+                                         : routes->u.routes.canary;
+}
+
 const char *part_metric(const struct row *row)
 {
     const struct analysis_spec *an = &row->spec->analysis;

@@ -29,6 +29,12 @@ bool part_is_assumed(const struct scenario_run *run, const struct row *check);
  * observe-only, or the Event of a crash or of a failed pre-rollout or rollout webhook.
  */
 bool part_is_failure(const struct row *row);
+/* Check whether a check has failed for lack of traffic, which does not count as a failure. */
+bool part_waits_for_traffic(const struct row *row);
+/* Check whether a row says how the routes stand, whoever has changed them. */
+bool part_has_routes(const struct row *row);
+/* Return the canary's share in percent. With replica-based steps, one pod of five is 20. */
+int part_share(const struct row *routes);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
 const char *part_phase(uint8_t phase); /* "-" = none */

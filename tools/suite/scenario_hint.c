@@ -1,0 +1,133 @@
+/* The scenario that tests a Canary for which the built-in tests cannot run. */
+#include "adapters/base/quote.h"
+#include "engine/duration.h"
+#include "tools/scenario/snippet.h"
+#include "tools/suite/test_suite.h"
+
+#define INDENT "    "
+#define HOUR_MS 3600000
+
+/* Choose the metric that is to fail, if possible one for errors. Returns NULL if none can. */
+static const struct metric_spec *choose_metric(const struct analysis_spec *an,
+                                               const struct metric_readings *readings)
+{
+    const struct metric_spec *first = NULL;
+
+    for (size_t i = 0; i < readings->count; i++) {
+        if (!snippet_can_fail(&an->metrics[i]))
+            continue;
+        if (readings->items[i].is_for_errors || readings->items[i].sees_errors)
+            return &an->metrics[i];
+        first = first ? first : &an->metrics[i];
+    }
+    return first;
+}
+
+/* Choose the webhook that is to fail, if possible a smoke test. Returns NULL if none can. */
+static const struct hook_spec *choose_webhook(const struct spec *spec)
+{
+    const enum hook_type type =
+        spec_has_hooks(spec, HOOK_PRE_ROLLOUT) ? HOOK_PRE_ROLLOUT : HOOK_ROLLOUT;
+
+    for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
+        if (spec->analysis.hooks[i].type == type)
+            return &spec->analysis.hooks[i];
+    return NULL;
+}
+
+static bool file_repeats_name(const struct manifests *files, const struct document *canary)
+{
+    for (const struct document *doc = files->items; doc < files->items + files->count; doc++)
+        if (doc != canary && strcmp(doc->file, canary->file) == 0 && document_is(doc, "Canary") &&
+            document_is_named(doc, document_name(canary)))
+            return true;
+    return false;
+}
+
+static void add_canary(struct strbuf *out, const struct suite *s, const struct document *canary)
+{
+    struct strbuf word = STRBUF_INIT;
+
+    if (strcmp(canary->file, "-") == 0 || input_is_piped(canary->file))
+        strbuf_adds(&word, "-");
+    else
+        strbuf_addf(&word, "%s%s", canary->file[0] == '/' ? "" : "../", canary->file);
+    strbuf_adds(out, INDENT "canary: {from: ");
+    snippet_text(out, strbuf_str(&word));
+    strbuf_clear(&word);
+    if (file_repeats_name(&s->files, canary))
+        strbuf_addf(&word, "%s/", document_namespace(canary));
+    strbuf_adds(&word, document_name(canary));
+    strbuf_adds(out, ", name: ");
+    snippet_text(out, strbuf_str(&word));
+    strbuf_adds(out, "}\n");
+    strbuf_release(&word);
+}
+
+static void add_metrics(struct strbuf *out, const struct analysis_spec *an,
+                        const struct metric_spec *failing)
+{
+    for (uint32_t i = 0; i < an->metric_count; i++) {
+        strbuf_adds(out, i == 0 ? INDENT "metrics:\n" INDENT "  " : INDENT "  ");
+        snippet_metric(out, &an->metrics[i], &an->metrics[i] == failing ? WANTED_BAD : WANTED_GOOD);
+        strbuf_addc(out, '\n');
+    }
+}
+
+/* Append the answer of the failing webhook, and close those that would ask for a rollback. */
+static void add_webhooks(struct strbuf *out, const struct analysis_spec *an,
+                         const struct hook_spec *failing)
+{
+    size_t count = 0;
+
+    for (uint32_t i = 0; i < an->hook_count; i++) {
+        if (&an->hooks[i] != failing && an->hooks[i].type != HOOK_ROLLBACK)
+            continue;
+        strbuf_adds(out, count++ == 0 ? INDENT "hooks:\n" INDENT "  " : INDENT "  ");
+        snippet_text(out, an->hooks[i].name);
+        strbuf_adds(out, &an->hooks[i] == failing ? ": 500\n" : ": closed\n");
+    }
+}
+
+static void add_expectation(struct strbuf *out, const struct spec *spec, const char *cause)
+{
+    const ms_t rollback_ms = ((ms_t)spec->analysis.threshold + 2) * spec->analysis.interval_ms;
+
+    if (rollback_ms > HOUR_MS) /* by default, a run ends after two hours */
+        strbuf_addf(out, INDENT "limit: %s\n", duration_text(2 * rollback_ms).text);
+    strbuf_adds(out, INDENT "expect: {phase: Failed, cause: ");
+    snippet_text(out, cause);
+    strbuf_adds(out, "}\n");
+}
+
+static void add_quoted_lines(struct strbuf *out, const char *text)
+{
+    for (; *text; text = line_end(text)) {
+        quote_source(out, text, strcspn(text, "\n"));
+        strbuf_addc(out, '\n');
+    }
+}
+
+void suite_offer_scenario(const struct suite *s, struct test_case *c, const struct spec *spec,
+                          const struct metric_readings *readings)
+{
+    const struct metric_spec *metric = choose_metric(&spec->analysis, readings);
+    const struct hook_spec *hook = metric ? NULL : choose_webhook(spec);
+    const char *cause = metric ? metric->name : hook ? hook->name : NULL;
+    struct strbuf text = STRBUF_INIT;
+
+    if (!spec->suspend && (!cause || spec->skip_analysis))
+        return;
+    strbuf_adds(&text, "  to test it, save this scenario in tests/, and add that folder to the "
+                       "command:\n");
+    add_canary(&text, s, c->canary);
+    add_metrics(&text, &spec->analysis, metric);
+    if (spec->suspend) {
+        strbuf_adds(&text, INDENT "expect: {rollouts: 0}\n");
+    } else {
+        add_webhooks(&text, &spec->analysis, hook);
+        add_expectation(&text, spec, cause);
+    }
+    add_quoted_lines(&c->report, strbuf_str(&text));
+    strbuf_release(&text);
+}
