@@ -102,6 +102,10 @@ test_the_second_edit_closes_the_latency_gap() {
     step '4. Test and check it'
     says 'stops 50% errors, 5% errors and 10x latency'
     says 'no findings'
+    mkdir tests
+    section '5. Write a scenario' | sed '1,/^```yaml$/d; /^```$/,$d' >tests/errors.yaml
+    step '5. Write a scenario'
+    says 'analysis.threshold=4: 0 of 1 as expected'
 }
 test_the_example_exports_the_series_of_the_quick_start() {
     local series
