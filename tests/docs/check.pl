@@ -111,7 +111,7 @@ for my $file (@code, @pages) {
         next if index($text, "--save-series $name") >= 0; # the reader's own file
         next if index($text, "<!-- file: $name -->") >= 0; # and one that the page writes
         next if $file =~ m{^docs/(?:whatif|ci)/} && $name =~ m{^tests/[\w-]+\.yaml$}; # and the reader's scenarios
-        (my $source = $name) =~ s/(\.(?:sql|gp|html))\.h$/$1/; # made by scripts/embed.sh
+        (my $source = $name) =~ s/(\.(?:sql|gp|html|yaml))\.h$/$1/; # made by scripts/embed.sh
         fail("$file names $name, which is not there") unless $name =~ /[A-Z]{2}/ || -e $source || -e "$dir$name";
     }
 }
