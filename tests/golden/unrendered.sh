@@ -48,6 +48,22 @@ test_a_spare_variant_is_not_unlisted() {
     is_silent
 }
 
+test_a_kustomization_may_be_the_only_changed_file() {
+    write_app
+    echo 'images: [{name: web, newTag: "2"}]' >>app/prod/kustomization.yaml
+    exits 0 "$coalmine" check --fail-on warning app/prod/kustomization.yaml
+    exits 0 "$coalmine" check --fail-on warning app/base/kustomization.yaml
+}
+
+test_configurations_alone_change_no_canary() {
+    write_app
+    echo 'configurations: [names.yaml]' >>app/prod/kustomization.yaml
+    is_silent app
+    echo 'namePrefix: eu-' >>app/prod/kustomization.yaml
+    exits 1 "$coalmine" check --fail-on warning app
+    says CM020
+}
+
 test_a_base_that_was_not_read_is_named_if_it_has_our_objects() {
     write_app
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: web}, spec: {series: [{name: up}]}}' >series.yaml
