@@ -188,4 +188,13 @@ test_cm606_says_that_flagger_lacks_the_annotation() {
     provider=kubernetes finds CM606 'weight-by: pods (Flagger lacks that)'
 }
 
+test_convert_names_the_annotation_that_keeps_a_header_route_and_the_weights() {
+    object argoproj.io/v1alpha1 Rollout web 'selector: {matchLabels: {app: web}},
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: web, ports: [{containerPort: 80}]}]}},
+  strategy: {canary: {stableService: web, canaryService: web-canary, trafficRouting: {istio: {virtualService: {name: web}}, managedRoutes: [{name: qa}]},
+    steps: [{setWeight: 10}, {setHeaderRoute: {name: qa, match: [{headerName: x-tester, headerValue: {exact: a}}]}}, {pause: {}}]}}' >rollout.yaml
+    exits 1 "$coalmine" convert rollout.yaml
+    says coalmine.dev/testers
+}
+
 run_cases

@@ -66,6 +66,7 @@ monitor 'selector: {matchExpressions: [{key: app, operator: In, values: [web, we
 init 0 --gateway infra/public
 monitor 'selector: {matchLabels: {app: web}}, endpoints: [{port: metrics}]'
 init 0 && finds 'finds no port metrics in Service web' canary.yaml
+finds "give the container's metrics port that name, and set spec.service.portDiscovery" canary.yaml
 
 # The Service's own label goes with the hand-over, and the operator's has another value.
 service eu-web 'labels: {app: web}' >service.yaml

@@ -54,7 +54,7 @@ static const char *hint_for_lost(const char *field)
         {"rollbackWindow", "coalmine.dev/quick-revert does this for a length of time"},
         {"paused",         "run 'coalmine pause' after the Canary is installed"},
         {"antiAffinity",   "write a podAntiAffinity into the pod template"},
-        {"setHeaderRoute", "analysis.match sends chosen requests to the new version, without weights"},
+        {"setHeaderRoute", "with Istio or the Gateway API, coalmine.dev/testers sends one exact header to the new version at every weight above 0; analysis.match replaces the weights"},
         {"setMirrorRoute", "analysis.mirror copies requests before the first step"},
         {"secretRef",      "the MetricTemplate names its own Secret"},
         {"profile",        "the MetricTemplate names its own Secret"},

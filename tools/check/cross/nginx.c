@@ -158,8 +158,7 @@ static void check_neighbours(struct search *s)
     for (const struct summary *o; (o = *list++) != NULL;)
         if (is_neighbour(s, o))
             report(
-                s, CM742, o,
-                "remove that rule; testers can reach the new version with a header in analysis.match",
+                s, CM742, o, "remove that rule",
                 check_text(
                     s->p->c,
                     "leads to Service %s, so ingress-nginx either ignores the Canary's weights or answers that Ingress with 404",

@@ -441,11 +441,14 @@ static void past_the_ingress(struct check *c, const struct canary_view *v, const
     while ((at = host_next(at, &h)) != NULL) {
         if (!host_is_own(callee_of(v), &h, "-canary") && !host_is_own(callee_of(v), &h, ""))
             continue;
-        check_find(c, CM517, call->cmd, CALL_PATH(".metadata.cmd"),
-                   "send the load to the ingress, with the host name of the service",
-                   "provider %s counts what passes the ingress, and this load does not: without "
-                   "other traffic the metrics have no value, and the checks fail",
-                   v->provider);
+        check_find(
+            c, CM517, call->cmd, CALL_PATH(".metadata.cmd"),
+            load_is_needed(&v->said.spec)
+                ? "name the application's own series in coalmine.dev/series, because the ingress does not lead to the new version in blue/green"
+                : "send the load to the ingress, with the host name of the service",
+            "provider %s counts what passes the ingress, and this load does not: without "
+            "other traffic the metrics have no value, and the checks fail",
+            v->provider);
         return;
     }
 }
