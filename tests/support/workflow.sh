@@ -11,3 +11,13 @@ services_in() { grep '^| `' "$1" | cut -d'`' -f2 | paste -sd' '; }
 row_has() { # FILE SERVICE TEXT
     grep "^| \`$2\` " "$1" | grep -qF -- "$3" || fail "expected '$3' in the row of $2:"$'\n'"$(cat "$1")"
 }
+# Commit the current folder, and prepare a runner for a pull request that has no comment yet.
+push() {
+    git init -q
+    git add -A
+    git -c user.name=test -c user.email=test@example.com commit -qm change
+    RUNNER_TEMP=$(mktemp -d -p "$work")
+    export RUNNER_TEMP GITHUB_STEP_SUMMARY=$RUNNER_TEMP/summary.md GITHUB_OUTPUT=$RUNNER_TEMP/output
+    export GH_STORE=$RUNNER_TEMP/comments.json GITHUB_REPOSITORY=me/shop NUMBER=7
+    echo '[]' >"$GH_STORE"
+}

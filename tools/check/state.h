@@ -59,6 +59,7 @@ struct check {
     bool no_memory;
 
     enum severity severities[RULE_COUNT];
+    bool is_severity_configured[RULE_COUNT];
     struct baseline_entry *baseline;
     size_t baseline_count;
 

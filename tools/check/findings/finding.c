@@ -196,15 +196,27 @@ void check_find(struct check *c, enum rule_id rule, const struct node *where, co
     va_end(args);
 }
 
+/*
+ * Apply the configuration to a finding that has a severity of its own. Naming the rule's usual
+ * severity lowers its errors, but does not raise its infos.
+ */
+static enum severity configured_severity(const struct check *c, enum rule_id rule,
+                                         enum severity own)
+{
+    const bool is_changed = c->severities[rule] != check_rules[rule].severity;
+    const bool is_lowered = c->is_severity_configured[rule] && own == SEVERITY_ERROR;
+
+    return is_changed || is_lowered ? c->severities[rule] : own;
+}
+
 void check_find_as(struct check *c, enum severity severity, enum rule_id rule,
                    const struct node *where, const char *path, const char *hint, const char *format,
                    ...)
 {
-    bool changed = c->severities[rule] != check_rules[rule].severity;
     va_list args;
 
     va_start(args, format);
-    add_node(c, changed ? c->severities[rule] : severity, rule, where, path, hint, format, args);
+    add_node(c, configured_severity(c, rule, severity), rule, where, path, hint, format, args);
     va_end(args);
 }
 
@@ -226,8 +238,7 @@ void check_find_at(struct check *c, enum severity severity, enum rule_id rule, u
                    uint32_t line, uint32_t col, const char *path, const char *hint,
                    const char *what)
 {
-    bool changed = c->severities[rule] != check_rules[rule].severity;
-    struct finding f = {.rule = rule, .severity = changed ? c->severities[rule] : severity};
+    struct finding f = {.rule = rule, .severity = configured_severity(c, rule, severity)};
 
     if (rule >= CM701 && rule <= CM730 && (check_has_variable(what) || strstr(what, SOPS_VALUE)))
         return; /* names that are not yet written cannot be compared */

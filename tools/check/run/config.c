@@ -104,6 +104,7 @@ static void config_severity(struct check *c, const struct node *map)
             config_problem(c, m->value, path, "one of error, warning, info is expected");
         else
             c->severities[rule - check_rules] = (enum severity)k;
+        c->is_severity_configured[rule - check_rules] |= k < 3;
     }
 }
 
