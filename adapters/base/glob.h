@@ -10,4 +10,11 @@
  */
 bool glob_matches(const char *pattern, const char *path);
 
+/* A file, folder or glob whose files are matched as if they lay at `as`. */
+struct path_alias {
+    const char *path, *as;
+};
+/* Match as glob_matches() does, after replacing the beginning of `path`. `alias` may be NULL. */
+bool glob_matches_alias(const char *pattern, const char *path, const struct path_alias *alias);
+
 #endif

@@ -78,7 +78,8 @@ test_only_the_edit_and_its_verdict_stay_unfolded() {
     equals "$(sed '/^<details>/,$d; /^$/d' "$out" | cut -d' ' -f1 | paste -sd' ')" '`shop/web`: ✗'
     says '✗ **Worse:** a release in which 5% of requests fail is no longer stopped.'
     equals "$(grep -c '5% of requests fail' "$out")" 1
-    says '| users exposed |'
+    says '| first traffic to rollback |'
+    does_not_say '| users exposed |'
     equals "$(tail -n 1 "$out")" '</details>'
 }
 

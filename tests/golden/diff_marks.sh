@@ -66,9 +66,11 @@ test_a_longer_worst_case_wait_is_no_weaker_check() {
 
 test_a_slow_webhook_of_each_check_is_a_doubt() {
     edit "$(hook 'rollback, timeout: 61s')"
-    marks '?' 0 'longer than the interval'
+    marks '?' 0 'New warning CM504'
+    says 'longer than the interval'
     edit s/60s/1h/ "$(hook 'rollout, timeout: 60s')"
-    marks '?' 0 'may take 1h'
+    marks '?' 0 'New warning'
+    says 'webhook "extra" may take 1h'
     edit 's/max: 500/max: 400/' "$(hook 'rollout, timeout: 1h')"
     marks ✓ 0
 }
@@ -132,7 +134,7 @@ test_one_more_step_is_worse_only_before_a_manual_gate() {
     edit 's/5, 50/&, 75/'
     marks ✓ 0
     edit 's/5, 50/&, 75/; s/^    interval: 1m/    interval: 55s/'
-    marks ✓ 0
+    marks '?' 0 'New warning CM204'
     edit 's/5, 50/&, 75/' "$(hook confirm-promotion)"
     marks ✗ 1 '75% of the traffic instead of 50%'
 }

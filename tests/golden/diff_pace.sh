@@ -45,13 +45,13 @@ faster='s/interval: 2m/interval: 90s/'
 test_a_faster_release_says_what_it_buys() {
     edit "$faster"
     compare 0
-    verdict_has '✓ **Faster:** a good release takes 9m instead of 12m.'
-    says '| A version with 5% errors is stopped after | 4m | **3m** |'
-    grep -E '^\| Requests that it fails \| (239|240|241) \| \*\*(179|180|181)\*\* \|$' "$out"
+    verdict_has '✓ **Faster:** a healthy release takes 9m instead of 12m.'
+    says '| First traffic to rollback | 4m | **3m** |'
+    grep -E '^\| Failed requests \| (239|240|241) \| \*\*(179|180|181)\*\* \|$' "$out"
     does_not_say 'users more'
     does_not_say ✗
     compare 0 -o text
-    says '  A good release takes: 12m → 9m'
+    says '  Duration of a healthy release: 12m → 9m'
     compare 0 -o json
     jq -e '.proof.verdict == "broken" and .losses == []' "$out"
     exits 1 "$coalmine" prove new.yaml --against old.yaml
@@ -60,10 +60,10 @@ test_a_faster_release_says_what_it_buys() {
 test_a_bad_release_may_cost_a_tenth_more() {
     edit 's/interval: 2m/interval: 130s/'
     compare 0
-    verdict_has '✓ **Slower:** a good release takes 13m instead of 12m.'
+    verdict_has '✓ **Slower:** a healthy release takes 13m instead of 12m.'
     edit 's/interval: 2m/interval: 135s/'
     compare 1
-    verdict_has '✗ **Worse:** a version with 5% errors is stopped after 4m30s instead of 4m, and fails 2'
+    verdict_has '✗ **Worse:** a version with 5% errors is rolled back after 4m30s of traffic instead of 4m, and fails 2'
 }
 
 test_a_smaller_first_step_pays_for_a_longer_interval() {
@@ -75,7 +75,7 @@ test_a_smaller_first_step_pays_for_a_longer_interval() {
 test_a_larger_first_step_can_cost_more_than_a_shorter_interval_saves() {
     edit "$faster; s/20, 30/30/"
     compare 1
-    verdict_has '✗ **Worse:** a version with 5% errors is stopped sooner, but fails 2'
+    says '✗ **Worse:** a version with 5% errors is rolled back sooner, but fails 2'
 }
 
 # At a low rate, a shorter release has fewer requests in which to see the errors.
@@ -85,9 +85,9 @@ test_a_bad_release_may_be_stopped_a_tenth_less_often() {
     compare 0 --rps 3 --runs 10000 -o json
     jq -e '.a.sweep.cells[1].rollback.low > .b.sweep.cells[1].rollback.high and .losses == []' "$out"
     compare 1 --rps 1 --runs 10000
-    verdict_has '✗ **Worse:** at 1 requests/s, a bad release with 5% errors is rolled back in'
+    verdict_has '✗ **Worse:** at 1 req/s, a bad release with 5% errors is rolled back in'
     exits 1 "$coalmine" diff --exit-code old.yaml new.yaml
-    verdict_has '? **May be worse:** at 1 requests/s, a bad release with 5% errors is rolled back in'
+    verdict_has '? **May be worse:** at 1 req/s, a bad release with 5% errors is rolled back in'
 }
 
 test_a_single_pod_is_worse() {
@@ -126,7 +126,7 @@ test_a_faster_release_hides_no_edit_that_the_proof_cannot_see() {
     edit "$faster; s/port: 80/&, timeout: 1s/"
     compare 0
     verdict_has '? It is not known whether the new policy exposes users more'
-    says '| A good release takes | 12m | **9m** |'
+    says '| Duration of a healthy release | 12m | **9m** |'
 }
 
 test_a_removed_approval_is_no_change_of_pace() {
@@ -138,20 +138,20 @@ test_a_removed_approval_is_no_change_of_pace() {
 test_an_edit_that_is_proved_safe_is_worse_only_by_good_releases() {
     edit 's/threshold: 2/threshold: 1/'
     compare 0
-    verdict_has '✓ A good release still takes 12m.'
+    verdict_has '✓ A healthy release still takes 12m.'
     does_not_say 'users more'
     sed -i 's/requests: 100, errors: 0.1%/requests: 10, errors: 0.5%/' series.yaml
     compare 1
-    says 'of good releases are rolled back'
+    says 'of healthy releases are rolled back'
 }
 
 test_the_cost_is_that_of_a_fault_that_the_policy_stops() {
     edit 's/threshold: 2/threshold: 4/' 's/min: 99/min: 90/'
     compare 1
-    verdict_has '✗ **Worse:** a version with 50% errors is stopped after 8m instead of 4m'
+    verdict_has '✗ **Worse:** a version with 50% errors is rolled back after 8m of traffic instead of 4m'
     edit 's/threshold: 2/threshold: 4/' /success-rate/d
     compare 1
-    verdict_has '✗ **Worse:** a version with 10x latency is stopped after 8m instead of 4m, and slows'
+    verdict_has '✗ **Worse:** a version with 10x latency is rolled back after 8m of traffic instead of 4m, and slows'
 }
 
 test_metrics_without_a_model_still_have_a_cost() {
@@ -161,7 +161,7 @@ test_metrics_without_a_model_still_have_a_cost() {
     verdict_has '✗ **Worse:** a version that fails every check has 20% of the traffic for 8m, instead of 20% for 4m.'
     edit "$faster" "$own"
     compare 0
-    verdict_has '? **Faster:** a good release takes 9m instead of 12m. It is not known whether good releases still pass'
+    verdict_has '? **Faster:** a healthy release takes 9m instead of 12m. It is not known whether healthy releases still pass'
 }
 
 test_blue_green_without_a_simulated_fault_may_not_forgive_more_checks() {
@@ -184,7 +184,7 @@ test_blue_green_with_a_load_test_may_not_forgive_more_checks() {
     compare 1
     verdict_has '✗ **Worse:** a version is rolled back after 6 failed checks instead of 2.'
     says 'Modelled: the load test'
-    does_not_say 'is stopped after | 0s'
+    does_not_say 'First traffic to rollback | 0s'
     edit "$faster" "$blue_green"
     compare 0
 }
@@ -193,7 +193,7 @@ test_the_errors_of_a_saved_week_are_not_the_cost_of_a_bad_version() {
     edit 's/threshold: 2/threshold: 3/'
     sed -i 's/series: \[\]/&, week: {end: 2026-03-09T00:00:00Z, columns: [start, requests, errors], rows: [[2026-03-02T00:00:00Z, 100, 50%], [2026-03-02T10:00:00Z, 100, 0%]]}/' series.yaml
     compare 1
-    grep -E '^\| Requests that it fails \| (239|240|241) \| \*\*(359|360|361)\*\* \|$' "$out"
+    grep -E '^\| Failed requests \| (239|240|241) \| \*\*(359|360|361)\*\* \|$' "$out"
 }
 
 run_cases

@@ -276,7 +276,7 @@ test_diff_leads_with_a_release_that_is_no_longer_stopped() {
     sed 's/min: 99/min: 90/' old/c.yaml >new/c.yaml
     exits 1 "$coalmine" diff --exit-code --runs 200 old new
     equals "$(first_line)" '✗ **Worse:** a release in which 5% of requests fail is no longer stopped.'
-    says '| 100.0% → **0.0%** |'
+    says '| 100% → **0%** |'
     sed 's/max: 30/max: 100/' old/c.yaml >new/c.yaml
     exits 1 "$coalmine" diff --exit-code --runs 200 old new -o text
     equals "$(first_line)" '✗ Worse: a version that answers only 404 is no longer stopped.'
@@ -300,7 +300,7 @@ test_diff_tells_doubt_from_harm() {
         # A larger step is worse whatever the changed part answers.
         sed -i 's/20, 50/30, 50/' new.yaml
         exits 1 "$coalmine" diff --exit-code --runs 200 old.yaml new.yaml
-        says '✗ **Worse:** at 20 requests/s, a version with 5% errors fails'
+        says '✗ **Worse:** at 20 req/s, a version with 5% errors fails'
     done
 }
 

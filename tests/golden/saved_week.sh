@@ -103,7 +103,7 @@ test_an_incident_that_loses_over_a_tenth_gives_a_question_mark() {
     week 'day == 3 ? "200, 30%, '"$fast"'" : day == 5 && hour < 3 ? failing : good'
     edit "$stricter"
     compare 0 --runs 20000 # so many show that 1.8 points more are no chance
-    verdict_has '?' 'Many good releases are lost, with or without this edit.'
+    verdict_has '?' 'Many healthy releases are lost, with or without this edit.'
     says 'mostly from 2026-03-05 00:00 to 2026-03-06 00:00 and from 2026-03-07 00:00 to 03:00 UTC'
 }
 

@@ -95,7 +95,7 @@ test_the_fold_has_what_a_change_of_pace_costs() {
     sed -i 's/threshold: 3/threshold: 4/' prod/shop/web/canary.yaml
     run_workflow 0
     row_has "$comment" prod/shop/web 'threshold: 3 → 4'
-    sed -n '/^<details>/,$p' "$comment" | grep '^| A good release takes '
+    sed -n '/^<details>/,$p' "$comment" | grep '^| Duration of a healthy release '
 }
 test_a_scenario_for_another_canary_does_not_hide_later_services() {
     repository

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../support/cases.sh"
 
 old_series=$root/tests/golden/stored/series-0.13.1.yaml
-doubt='? It is not known whether good releases still pass, because'
+doubt='? It is not known whether healthy releases still pass, because'
 
 service() { # REQUESTS ERRORS
     sed "s/  requests: .*/  requests: $1\n  errors: $2/" "$old_series" >series.yaml
@@ -90,7 +90,7 @@ test_a_small_loss_is_no_cross_but_keeps_the_exit_code_of_an_older_file() {
 test_an_assumed_service_gets_a_question_mark_with_the_proof() {
     edit 's/max: 40/max: 15/'
     compare 0
-    verdict_is "$doubt the service is assumed. *init --save-series*request-mean-duration*below 15. In the new policy, no check is weaker."
+    verdict_is "$doubt no traffic data was given. *request-mean-duration*below 15. In the new policy, no check is weaker."
     compare 0 -o json
     jq -e '.proof.verdict == "holds" and .losses == [] and .goodReleases.assumesErrors and .goodReleases.doubt' "$out"
 }
@@ -195,7 +195,8 @@ test_a_new_canary_says_what_it_stops() {
     edit ''
     : >old.yaml
     compare 0
-    verdict_is "? *$stops*are assumed)*--save-series*"
+    verdict_is "? *$stops*are assumed)."
+    says --save-series
     service 200 0.1%
     compare 0 series.yaml
     verdict_is "✓ *$stops latency. This verdict knows only one moment*"
@@ -222,15 +223,15 @@ test_a_misspelt_series_is_named() {
     verdict_is "$doubt the new query of *"
     service 200 0.1%
     compare 1 series.yaml
-    verdict_is '✗ *100% of good releases*asks for a name that its series lack.'
+    verdict_is '✗ *100% of healthy releases*asks for a name that its series lack.'
 }
 
 test_a_canary_that_already_loses_good_releases_gets_no_check_mark() {
     service 200 3%
     edit 's/min: 98/min: 99.5/'
     compare 0 series.yaml
-    verdict_is '? Many good releases are lost, with or without this edit. *'
-    says '100% of good releases are rolled back (before: 100%)'
+    verdict_is '? Many healthy releases are lost, with or without this edit. *'
+    says '100% of healthy releases are rolled back (before: 100%)'
 }
 
 test_a_neighbour_in_the_group_is_not_judged_by_these_errors() {
@@ -240,7 +241,7 @@ test_a_neighbour_in_the_group_is_not_judged_by_these_errors() {
     sed '1s/^/---\n/; s/cart/pay/; s/min: 98/min: 99.9/; s/max: 40/max: 9/' old.yaml >pay.txt
     tee -a old.yaml <pay.txt >>new.yaml
     compare 1 series.yaml
-    verdict_is '✗ * good releases are rolled back (before: 0%) *'
+    verdict_is '✗ * healthy releases are rolled back (before: 0%) *'
 }
 
 pods='namespace="shop",pod=~"cart-[0-9a-z]+-[0-9a-z]+"'
@@ -304,17 +305,17 @@ test_an_edit_that_harms_only_at_night_gets_a_cross() {
     compare 0 series.yaml
     service '200\n  requestsAtNight: 2' 1%
     compare 1 series.yaml
-    verdict_is '✗ * at 2 requests/s (at night) and the usual 1% errors*'
+    verdict_is '✗ * at 2 req/s (at night) and the usual 1% errors*'
     says '| 2 (at night) | 1% | healthy |'
     compare 0 series.yaml --rps 200
     # The series also count if only the old side has them.
     { echo ---; cat series.yaml; } >>old.yaml
     compare 1 -o text
-    says '2 requests/s (at night), 1% errors, healthy'
+    says '2 req/s (at night), 1% errors, healthy'
     # They come before the rate in the settings there, too.
     echo 'rps: 500' >.coalmine.yaml
     compare 1 -o text
-    says '2 requests/s (at night), 1% errors, healthy'
+    says '2 req/s (at night), 1% errors, healthy'
 }
 
 test_a_file_of_0_14_0_keeps_its_night() {

@@ -119,7 +119,7 @@ jq -ne "$day > 15 * $night and $any > 5 * $night and $any < 0.7 * $day" >/dev/nu
 expect 2 'needs --diurnal or --trace' sweep "$two" --start 6h
 
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/nginx.yaml --runs 2000 >"$work/diff.md" || fail "diff: exit $?"
-grep -q '^| 20 (assumed) | 5% | bad | 100.0% | 0.0% | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
+grep -q '^| 20 (assumed) | 5% | bad | 100% | 1m10s → \*\*2m\*\* |' "$work/diff.md" || fail "diff: $(cat "$work/diff.md")"
 "$coalmine" diff docs/whatif/gloo.yaml docs/whatif/gloo.yaml --runs 500 -o json | jq -e '.a.sweep and .a == .b' >/dev/null || fail 'diff of one with itself'
 
 # diff over a corpus: what the releases in it come to under either policy
@@ -153,9 +153,9 @@ jq -e '.corpus.releases[2].a | .highestWeight == 5 and .canaryTrafficSeconds == 
     fail "diff --scenarios: what users see: $(jq -c '.corpus.releases[2]' "$work/corpus.json")"
 "$coalmine" "${corpus[@]}" >"$work/corpus.md"
 grep -q '^| one bad minute \\| and no more<br>`.*/blip.yaml` | Failed → \*\*Succeeded\*\* |' "$work/corpus.md" || fail "diff --scenarios: $(cat "$work/corpus.md")"
-grep -q '^Of 3 releases in the corpus 1 ends differently, 1 ends the same way at another time or cost, 0 play out the same, and 1 cannot' "$work/corpus.md" ||
+grep -q '^3 releases replayed: 1 with a different result, 1 cannot be simulated with both policies, 1 with different timing or impact' "$work/corpus.md" ||
     fail "diff --scenarios: $(head -4 "$work/corpus.md")"
-expect 1 'ends Failed → Succeeded; at ' "${corpus[@]}" --output text --exit-code
+expect 1 'result Failed → Succeeded; ended at ' "${corpus[@]}" --output text --exit-code
 expect 0 '"same":1' diff -o json "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios "$work/corpus/blip.yaml" --exit-code
 printf 'gibt: es\ncanary: {analysis: {interval: 1m}}\n' >"$work/broken.yaml"
 expect 3 'gibt: unknown field' diff "$work/mild.yaml" "$work/mild.yaml" --runs 50 --scenarios "$work/broken.yaml"

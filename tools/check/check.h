@@ -35,6 +35,7 @@ struct check_options {
     const char *verb;          /* that reads the files, if it is not `check` */
     struct named_paths *paths; /* what the caller's scenarios have named, or NULL */
     struct check *schemas;     /* use the schemas of this check, which must outlive ours; or NULL */
+    const struct path_alias *alias; /* for the paths in the configuration; or NULL */
 };
 
 /* What a finding is about, for code that must not search its text. Each name may be NULL. */

@@ -15,7 +15,9 @@ struct corpus_end {
     enum phase phase;
     bool gone;
     ms_t settled_ms, outage_ms;
-    uint32_t checks, failed_checks, succeeded, failed;
+    uint32_t checks, failed_checks; /* each metric counts */
+    uint32_t failed_intervals;      /* the failed checks, as `threshold` counts them */
+    uint32_t succeeded, failed;
     int highest;     /* weight of the canary */
     int64_t exposed; /* percent times ms */
     bool has_users;  /* the scenario has a model of traffic: the next counts */
@@ -32,6 +34,7 @@ enum corpus_change {
 struct corpus_row {
     const char *file, *title, *run; /* run: of its `runs:`, NULL = the only one */
     enum corpus_change change;
+    const char *doubt; /* why its values cannot show the whole edit, or NULL */
     bool is_own; /* see struct corpus */
     struct corpus_end a, b;
 };
@@ -70,6 +73,8 @@ void corpus_release(struct corpus *c);
 
 /* At most `room` characters of releases; what does not fit is counted. */
 void corpus_write_markdown(struct strbuf *out, const struct corpus *c, size_t room);
+/* Append a line for each reason why scenarios cannot show the whole edit. */
+void corpus_write_doubts(struct strbuf *out, const struct corpus *c, bool markdown);
 size_t characters_in(const char *text);
 void corpus_write_text(struct strbuf *out, const struct corpus *c);
 /* `"corpus":{…}`, for the inside of an object. */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/glob.h"
 #include "adapters/base/json_build.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/paths/overlays.h"
@@ -85,7 +86,7 @@ int diff_inputs_find(struct diff_inputs *in)
 }
 
 struct side_reading {
-    const struct diff_inputs *in;
+    struct diff_inputs *in;
     enum diff_side side;
     struct manifests_want wanted;
 };
@@ -112,6 +113,13 @@ static void tell_left_out(void *ctx, const struct finding *f)
     strbuf_release(&talk);
 }
 
+static void keep_finding(void *ctx, const struct finding *f)
+{
+    const struct side_reading *r = ctx;
+
+    side_findings_add(&r->in->findings[r->side], r->in->arena, f);
+}
+
 static bool has_file(const struct inputs *files, const char *path)
 {
     for (size_t i = 0; i < files->count; i++)
@@ -123,6 +131,8 @@ static bool has_file(const struct inputs *files, const char *path)
 void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manifests_want want,
                       struct manifests *ret)
 {
+    const struct path_alias as_after = {in->args->values[DIFF_BEFORE],
+                                        in->args->values[DIFF_AFTER]};
     struct side_reading reading = {in, side, want};
     struct strbuf told_later = STRBUF_INIT;
     struct inputs own = {.talk = &told_later};
@@ -147,6 +157,9 @@ void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manife
     inputs_release(&own);
     strbuf_release(&told_later);
     want.on_left_out = tell_left_out;
+    want.on_finding = keep_finding;
+    want.alias = side == DIFF_BEFORE ? &as_after : NULL;
     want.ctx = &reading;
     manifests_read(ret, in->args, words, count, &want);
+    side_findings_locate(&in->findings[side], ret, words[0]);
 }

@@ -5,6 +5,7 @@
 #ifndef COALMINE_COMPARE_DIFF_INPUTS_H
 #define COALMINE_COMPARE_DIFF_INPUTS_H
 
+#include "tools/compare/diff_findings.h"
 #include "tools/files/manifests.h"
 
 enum diff_side { DIFF_BEFORE, DIFF_AFTER, DIFF_SIDES };
@@ -23,6 +24,7 @@ struct diff_inputs {
     struct diff_file *shared;              /* files of objects, such as a MetricSeries */
     struct named_paths *paths[DIFF_SIDES]; /* in which a scenario's "-" means that side */
     struct overlays *overlays[DIFF_SIDES]; /* NULL = that side has no kustomization */
+    struct side_findings findings[DIFF_SIDES];
 };
 
 /*
@@ -32,7 +34,8 @@ struct diff_inputs {
 int diff_inputs_find(struct diff_inputs *in);
 /*
  * Read the old or the new manifests, together with the files of in->shared, into `ret`. Of the
- * callbacks in `want`, only on_left_out may use want.ctx.
+ * callbacks in `want`, only on_left_out may use want.ctx. The findings of `check` go to
+ * in->findings.
  */
 void diff_inputs_read(struct diff_inputs *in, enum diff_side side, struct manifests_want want,
                       struct manifests *ret);

@@ -10,6 +10,8 @@
  */
 const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, uint32_t index,
                                               const struct whatif_setup *other);
+/* Check whether a metric is not built in and has no query, so that every check fails (CM302). */
+bool metrics_is_undefined(const struct metric_spec *m);
 /* Check whether a metric is known to have other units now, as when a ratio becomes a percentage. */
 bool metrics_change_units(const struct whatif_setup *before, const struct metric_spec *was,
                           const struct whatif_setup *after, const struct metric_spec *is);

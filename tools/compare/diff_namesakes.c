@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 
 static size_t common_end(const char *a, const char *b)
 {
@@ -30,6 +31,13 @@ static struct namesakes namesakes_of(const struct manifests *m, const struct doc
         if (strcmp(document_namespace(doc), document_namespace(like)) == 0)
             all.items[all.count++] = doc;
     return all;
+}
+
+const char *diff_path_below(const char *folder, const char *file)
+{
+    const char *rest = starts_with(file, folder) ? file + strlen(folder) : file;
+
+    return rest + strspn(rest, "/");
 }
 
 size_t namesake_likeness(const struct document *a, const struct document *b)

@@ -7,6 +7,8 @@
 
 #include "adapters/manifest/lookup.h"
 
+/* Return the part of a file's path that lies below `folder`, the argument of its side. */
+const char *diff_path_below(const char *folder, const char *file);
 /* Rate how alike two Canaries are: first by the ends of their paths, and then by their specs. */
 size_t namesake_likeness(const struct document *a, const struct document *b);
 /*

@@ -5,6 +5,7 @@
 #include "adapters/base/json_build.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
+#include "tools/compare/diff_namesakes.h"
 #include "tools/paths/overlays.h"
 
 enum { ROOM = 2000, KEPT_MAX = 100 }; /* in bytes; of each side, and more than fit into the room */
@@ -16,13 +17,6 @@ struct omission {
     const char *inner; /* the file's path below the side's folder */
     struct omission *next;
 };
-
-static const char *path_below(const char *folder, const char *file)
-{
-    const char *rest = starts_with(file, folder) ? file + strlen(folder) : file;
-
-    return rest + strspn(rest, "/");
-}
 
 void diff_omissions_note(void *ctx, const struct finding *f)
 {
@@ -48,7 +42,7 @@ void diff_omissions_note(void *ctx, const struct finding *f)
     **end = (struct omission){.side = all->side,
                               .file = or_abort(arena_strdup(arena, f->file)),
                               .what = or_abort(arena_strdup(arena, f->what))};
-    (*end)->inner = path_below(all->inputs->args->values[all->side], (*end)->file);
+    (*end)->inner = diff_path_below(all->inputs->args->values[all->side], (*end)->file);
 }
 
 static bool is_repeated_after(const struct omission *o)

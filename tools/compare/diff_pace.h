@@ -19,6 +19,8 @@ struct bad_release {
     enum cost_unit { COST_FAILED_REQUESTS, COST_SLOW_REQUESTS, COST_TRAFFIC } unit;
     double rps; /* at which it was simulated, if the table has several rates; else 0 */
     double runs_s[2], cost[2]; /* before and after; COST_TRAFFIC is in percent times seconds */
+    double rolled_back[2];     /* the share of these releases; not with COST_TRAFFIC */
+    const char *other_end;     /* "mostly promoted"; NULL if the new policy stops most */
 };
 
 struct pace_change {
@@ -37,7 +39,7 @@ int pace_compare(struct diff_pair *p, const struct exposure_side *a, const struc
 bool pace_is_stopped(const struct whatif_result *r);
 /* Check whether the new pace stops at least nine tenths as many bad releases as the old one. */
 bool pace_still_stops(const struct whatif_result *was, const struct whatif_result *is);
-/* Append a sentence on how long a good release takes, such as "Faster: ... 3m instead of 6m." */
+/* Append a sentence on how long a healthy release takes, such as "Faster: ... 3m instead of 6m." */
 void pace_say_duration(struct strbuf *out, const struct diff_pair *p, bool markdown);
 /* Append the figures of a good and a bad release, before and after the edit. */
 void pace_write_table(struct strbuf *out, const struct diff_pair *p, bool markdown);

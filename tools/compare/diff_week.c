@@ -10,7 +10,7 @@
 #include "tools/whatif/week.h"
 
 #define SURE_Z 3.0
-#define CLEARLY_MORE 0.05 /* of the good releases */
+#define CLEARLY_MORE 0.05 /* of the healthy releases */
 
 /* A release takes longer to simulate in a history, so WEEK_RUNS are spent only on a close call. */
 enum { FIRST_RUNS = 1000, BAD_RUNS = 400 };
@@ -69,7 +69,7 @@ static int simulate_again(struct side *side)
     return diff_week_simulate(side);
 }
 
-/* The share of good releases that a policy loses, give or take three standard deviations. */
+/* The share of healthy releases that a policy loses, give or take three standard deviations. */
 struct range {
     double low, high;
 };
@@ -83,7 +83,8 @@ static struct range lost_range(const struct side *side)
     return lost;
 }
 
-/* Check whether the good releases so far leave the mark open, or are too few to name the hours. */
+/* Check whether the healthy releases so far leave the mark open, or are too few to name the hours.
+ */
 static bool needs_more_runs(const struct diff_pair *p)
 {
     const struct range was = lost_range(&p->a), is = lost_range(&p->b);

@@ -4,7 +4,7 @@
 
 #include "tools/compare/diff_pair.h"
 
-/* What a ✓ adds if good releases were simulated at constant figures. */
+/* What a ✓ adds if healthy releases were simulated at constant figures. */
 #define DIFF_ONE_MOMENT "This verdict knows only one moment of the service, not its week."
 
 /*
@@ -19,14 +19,15 @@ void diff_week_share(struct diff_pair *p, const struct args *args);
 int diff_week_simulate(struct side *side);
 /*
  * Simulate again where the first results do not settle the verdict: without the week if only one
- * side could use it, or with more good releases. Returns 0 or an error of whatif_run.
+ * side could use it, or with more healthy releases. Returns 0 or an error of whatif_run.
  */
 int diff_week_settle(struct diff_pair *p);
 /*
- * Append the hours in which the edit loses good releases; or else those in which both policies do.
+ * Append the hours in which the edit loses healthy releases; or else those in which both policies
+ * do.
  */
 void diff_week_say_hours(struct strbuf *out, const struct diff_pair *p, bool is_worse);
-/* Return the metric that rolls back the most good releases in the week, or NULL. */
+/* Return the metric that rolls back the most healthy releases in the week, or NULL. */
 const char *diff_week_failing_metric(const struct side *side);
 /* Build the JSON object with the week's `from` and `to`, or return NULL without a week. */
 cJSON *diff_week_json(const struct side *side);

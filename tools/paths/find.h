@@ -17,6 +17,7 @@ struct inputs {
     const struct args *args;    /* whose verb speaks, and whose --exclude counts; or NULL */
     struct strbuf *talk;        /* without `args`, it gets what would go to stderr; or NULL */
     const char *const *exclude; /* globs of the configuration, ends with NULL; or NULL */
+    const struct path_alias *alias; /* for those globs; or NULL */
     bool may_be_empty;          /* a folder without manifests is no mistake */
     /* Is told each patch that is left out, or stands in a kustomization; or NULL. */
     void (*on_patch)(void *ctx, const char *text);

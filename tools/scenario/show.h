@@ -25,6 +25,9 @@ void show_timeline(struct strbuf *out, const struct scenario *s, const struct sc
 void show_failed_test(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                       const struct record *record, const struct canary_result *results,
                       uint16_t canary);
+/* Count a Canary's failed checks as the timeline does: once for all metrics and webhooks. */
+uint32_t show_failed_checks(const struct scenario_run *run, const struct record *record,
+                            uint16_t canary);
 /* The run as one JSON object without a newline. */
 void show_json(struct strbuf *out, const struct scenario *s, const struct scenario_run *run,
                const struct record *record, const struct canary_result *results);

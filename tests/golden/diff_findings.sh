@@ -1,0 +1,175 @@
+#!/usr/bin/env bash
+# shellcheck disable=SC2016 # the backticks are Markdown
+# `diff` names the findings of `check` that an edit adds, is fair to repairs, and says what it could not compare.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/cart.sh
+. "$root/tests/support/cart.sh"
+
+edit() { # SED-SCRIPT-BEFORE SED-SCRIPT-AFTER [NAME]
+    local name=${3-cart}
+    mkdir -p before/deploy deploy
+    cart "$1" | sed "s/cart/$name/g" >"before/deploy/$name.yaml"
+    cart "$2" | sed "s/cart/$name/g" >"deploy/$name.yaml"
+    echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: cart, namespace: shop}, spec: {requests: 50, errors: 0.05%, series: []}}' >series.yaml
+}
+compare() { exits "$1" "$coalmine" diff --exit-code --runs 100 before/deploy deploy "${@:2}"; }
+marks_are() { equals "$(sed '1d; /^<details>/,$d' "$out" | grep -o '^✗\|^✓\|^?' | paste -sd' ')" "$1"; }
+second_test='/name: smoke/{p; s/smoke/pages/}'
+misspelt='s/success-rate/succes-rate/'
+
+test_an_error_beside_an_unedited_canary_is_worse() {
+    edit '' "$wrong_autoscaler"
+    compare 1
+    marks_are ✗
+    says '✗ **New error CM702:**'
+    compare 1 -o json
+    jq -e '.newFindings | map([.id, .severity, .count, .file]) == [["CM702", "error", 1, "deploy/cart.yaml"]]' "$out"
+    exits 0 "$coalmine" diff before/deploy deploy
+    rm before/deploy/cart.yaml
+    compare 1
+    says CM702
+}
+
+test_a_new_warning_removes_every_tick() {
+    edit '' "$second_test"
+    compare 0 series.yaml
+    marks_are ✓
+    edit '' '/name: smoke/{p; s/smoke/pages/; s/canary.shop/canary/}'
+    compare 0 series.yaml
+    marks_are '?'
+    says '? **New warning CM519:**'
+    does_not_say '0% of healthy releases'
+    edit '' "$second_test"
+    edit '' "$closed_port" search
+    compare 0 series.yaml
+    marks_are '?'
+}
+
+test_an_old_finding_may_move_and_change_its_text() {
+    edit "$wrong_autoscaler" "$wrong_autoscaler; s/other/another/"
+    mv deploy/{cart,moved}.yaml
+    compare 0
+    equals "$(cat "$out")" '`shop/cart`: the release policy is unchanged.'
+}
+
+test_a_rule_has_one_line_that_names_a_new_place() {
+    edit "$disarmed_test" "$disarmed_test"
+    edit '' "$disarmed_test" search
+    edit '' "$disarmed_test" web
+    compare 0
+    equals "$(grep -c CM505 "$out")" 1
+    says '(`Canary shop/search` in `deploy/search.yaml`, line 17; and 1 more).'
+    compare 0 --name cart
+    does_not_say CM505
+    compare 0 --name shop/web
+    says '`deploy/web.yaml`, line 17).'
+}
+
+test_the_configuration_counts_for_both_sides() {
+    edit '' "$disarmed_test"
+    edit "$disarmed_test" "$disarmed_test" legacy
+    echo '{severity: {CM505: error}, ignore: [{id: CM505, paths: [deploy/legacy.yaml], reason: old}]}' >.coalmine.yaml
+    compare 1
+    says 'New error CM505'
+    echo 'ignore: [{id: CM505, reason: old}]' >.coalmine.yaml
+    compare 0
+    does_not_say CM505
+    echo 'exclude: [deploy/cart.yaml]' >.coalmine.yaml
+    for end in '' / '/*.yaml'; do
+        exits 0 "$coalmine" diff "./before/deploy$end" "deploy$end"
+        equals "$(cat "$out")" '`shop/legacy`: the release policy is unchanged.'
+    done
+}
+
+test_no_credential_in_a_url_reaches_the_comment() {
+    for change in 's|http://tester.test/|tester.test/hook/T0KEN|' \
+        's|^  provider:|  metricsServer: "prometheus.test/T0KEN"\n&|' \
+        's|http://cart-canary.shop/items|http://me:T0KEN@cart-canary/items?key=T0KEN|' \
+        '3s|}|, annotations: {link: "https://me:T0KEN@ci.test"}}|' \
+        '$a--- {apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: chat}, spec: {type: slack, address: chat.test/T0KEN}}'; do
+        edit '' "$change"
+        for form in json text markdown; do
+            exits 0 "$coalmine" diff --runs 20 -o $form before/deploy deploy
+            equals "$(grep T0KEN "$out")" ''
+        done
+    done
+    says '**New error CM802:** alert address is not a URL'
+}
+
+test_a_repaired_metric_is_worse_only_if_a_check_goes_too() {
+    edit "$misspelt" ''
+    compare 0 series.yaml
+    does_not_say ✗
+    edit "$misspelt" '/webhooks:/d; /name: smoke/d'
+    compare 1 series.yaml
+    marks_are ✗
+}
+
+test_an_autoscaler_needs_a_mark_only_for_its_replicas() {
+    edit '/autoscalerRef/s/v2/v2beta2/' ''
+    compare 0
+    marks_are ''
+    edit '' '/autoscalerRef/s/}/, primaryScalerReplicas: {minReplicas: 1, maxReplicas: 1}}/'
+    compare 0
+    marks_are '?'
+}
+
+test_saving_series_is_advised_once_and_only_if_it_can_help() {
+    edit '' 's/tester.test/other.test/'
+    compare 0
+    marks_are '?'
+    does_not_say save-series
+    edit '' "$second_test"
+    edit '' "$second_test" search
+    cart s/cart/web/g >deploy/web.yaml
+    compare 0
+    equals "$(grep -c save-series "$out")" 1
+}
+
+test_a_missed_fault_comes_before_a_higher_cost() {
+    edit 's/threshold: 2/threshold: 5/; s/20, 40/10, 20, 30, 40/' 's/threshold: 2/threshold: 5/; s/20, 40/25/'
+    compare 1 --rps 50
+    grep -m 1 '^✗' "$out" | grep 'is no longer stopped'
+}
+
+test_a_version_that_is_mostly_promoted_has_no_time_to_rollback() {
+    edit '' 's/threshold: 2/threshold: 15/'
+    compare 1 --rps 1
+    grep -E '^\| First traffic to rollback \| [0-9]+m \| \*\*mostly promoted\*\* \|$' "$out"
+    says '| Rolled back with 5% errors |'
+    does_not_say '| Failed requests'
+}
+
+test_an_export_is_replayed_with_a_note_on_what_it_cannot_show() {
+    mkdir tests
+    { echo time,rate; printf '2026-03-02T10:%s:00Z,99.5\n' {10..40}; } >tests/day.csv
+    echo '{canary: {from: ../deploy, name: cart}, metrics: {request-success-rate: {csv: day.csv}}, expect: {phase: Succeeded}}' >tests/day.yaml
+    edit '' 's/1m, thresholdRange: {min: 99}/2m, thresholdRange: {min: 99.9}/'
+    compare 1 tests
+    says 'ends differently: Succeeded → **Failed**'
+    sed '/^<details>/q' "$out" | grep '^Not fully compared: `tests/day.yaml`, because .*window'
+    edit '' '/  metrics:/a\      - {name: request-duration, thresholdRange: {max: 500}}'
+    compare 0 tests -o json
+    jq -e '.corpus.releases[0].doubt | contains("request-duration has no values")' "$out"
+    edit '' "$second_test"
+    compare 0 tests
+    does_not_say 'Not fully compared'
+}
+
+test_failed_checks_count_as_the_threshold_does() {
+    edit '' 's/threshold: 2/threshold: 3/'
+    echo '{canary: {from: deploy, name: cart}, hooks: {smoke: 500}, expect: {phase: Failed}}' >smoke.yaml
+    compare 1 smoke.yaml -o text
+    says 'failed checks 2 → 3;'
+}
+
+test_a_name_that_neither_side_has_gets_one_line() {
+    edit '' "$wrong_autoscaler"
+    compare 0 --name crat
+    equals "$(cat "$out")" '`crat`: neither side has a Canary of this name, so nothing was compared.'
+    compare 0 --name crat -o json
+    grep 'neither side' "$err"
+}
+
+run_cases
