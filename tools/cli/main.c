@@ -9,6 +9,7 @@
 #include "tools/cli/frame.h"
 #include "tools/cli/verbs.h"
 #include "adapters/http/poller.h"
+#include "tools/files/wrong_command.h"
 #include "tools/terminal/screen.h"
 
 #define VERB_ROW(name) &verb_##name,
@@ -74,6 +75,7 @@ static int run_verb(const struct verb *verb, int argc, const char *const *argv)
         if (verb->prints != PRINTS_LOG)
             screen_open(prints_prose(&args));
         rc = runs_here(verb) ? verb->run(&args) : EXIT_WORLD;
+        wrong_command_hint(&args, rc);
         screen_close();
     }
     args_release(&args);

@@ -11,8 +11,11 @@
  */
 struct test_case whatif_test(const struct whatif_setup *s, const struct args *args,
                              const struct manifests *files);
-/* Remember which scenarios among the command's files test the Canary, or its group, and pass. */
-void whatif_find_scenarios(struct whatif_setup *s, const struct args *args);
+/*
+ * Remember which scenarios among the command's files test the Canary, or its group, and pass.
+ * Append the paths of those that fail to `failing`.
+ */
+void whatif_find_scenarios(struct whatif_setup *s, const struct args *args, struct strbuf *failing);
 /*
  * Run `coalmine test` with `object` in place of the setup's Canary number `member`: at the request
  * rate that `test` would take, at each one of --rps, and in the scenarios that passed before.

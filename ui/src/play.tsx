@@ -174,6 +174,12 @@ export function Play({ about }: { about: About | null }) {
                   <p class="soft">Only the first Canary, {run.canaries[0].name}, is simulated.</p>
                 )}
                 {scenario && <p class="soft">This is the release in the scenario. Move a slider to simulate another release.</p>}
+                {touched && taken.file?.run && (
+                  <p>
+                    The scenario's data is no longer used: this release comes from the sliders. To try settings on that data, run{" "}
+                    <code>coalmine simulate --set</code>.
+                  </p>
+                )}
               </div>
               {run && <Course run={run} />}
               {shown.chances && <Chances chances={shown.chances} />}

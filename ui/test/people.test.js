@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, afterEach, before, test as unlimited } from "node:test";
+import { fileURLToPath } from "node:url";
 import { barriers, closeTabs, open, tab } from "./browser.js";
 import { application, byPods, gate, inPlace } from "./objects.js";
 import { eventually, start, until } from "./world.js";
@@ -276,6 +277,20 @@ test("a link that is broken is told of", async () => {
   await row(page, "cart").waitFor(); // what is not drawn in between is no change
   await go("#/play?rollout=prod/gone");
   await page.getByRole("alert").getByText("prod/gone cannot be read").waitFor();
+});
+
+test("an edit of a scenario says that its data is no longer used", async (t) => {
+  const file = fileURLToPath(new URL("../../scenarios/demo/bad.yaml", import.meta.url));
+  const own = await start({ objects: application("cart", {}), operate: false, uiOptions: [file] });
+  t.after(() => own.stop());
+  const page = await tab(browser);
+  await page.goto(own.page);
+  await page.getByRole("link", { name: "Simulate", exact: true }).click();
+  await page.getByText("This is the release in the scenario").waitFor();
+  const note = page.getByText(/data is no longer used.*coalmine simulate --set/);
+  assert.equal(await note.count(), 0);
+  await page.getByRole("textbox").press("Enter");
+  await note.waitFor();
 });
 
 test("an API server that is away is told of until it is back", async () => {
