@@ -3,7 +3,7 @@
 # `coalmine report` writes the variables used here in front of this file, and the .dat files beside it:
 #   title, subtitle, x_title, y_title          texts
 #   panels, name[]                             cells1.dat, ...: column, row, value, colour, colour of the text, label
-#                                              best.dat: column and row of the recommended setting, which gets a frame
+#                                              best.dat: column and row of the most accurate setting, which gets a frame
 #   x_count, y_count and the tics              the values of the two parameters
 #   left, top, panel_width, panel_height, below   pixels
 #   labelled                                   0 = the figures do not fit; scale1.dat and marks1.dat say what colours mean

@@ -15,7 +15,9 @@ CREATE TABLE IF NOT EXISTS runs (
     epoch_ms INTEGER NOT NULL,
     end_ms INTEGER,
     version TEXT NOT NULL,
-    warnings TEXT
+    warnings TEXT,
+    notes TEXT,
+    assumed TEXT
 );
 
 CREATE TABLE IF NOT EXISTS canaries (
@@ -313,7 +315,9 @@ CREATE TABLE IF NOT EXISTS sweeps (
     version TEXT NOT NULL,
     seed INTEGER NOT NULL,
     cells INTEGER NOT NULL,
-    options TEXT
+    options TEXT,
+    written TEXT,
+    caveat TEXT
 );
 
 CREATE TABLE IF NOT EXISTS sweep_notes (

@@ -6,6 +6,7 @@
 #   left, right                               margins, in pixels
 #   height, top_traffic, bottom_traffic, ...  where the panels stand, in pixels from the upper edge
 #   metrics, name[], unit[], y0[], y1[], ...  one panel per metric
+#   assumed[]                                 1 if the metric has no data
 #   left_out                                  the number of metrics without a panel
 #   hooks, hook[]                             one lane per webhook
 #   traffic                                   what the weights are shares of
@@ -87,24 +88,25 @@ do for [i = 1:metrics] {
     gaps = sprintf("gaps%d.dat", i)
     set label 10 name[i] at screen margin / width, screen at(top_metric[i] - 14) font font_bold textcolor rgb "#1f2328"
     set label 11 bound_text[i] at screen 1.0 - right / width, screen at(top_metric[i] - 14) right textcolor rgb "#cf222e"
+    set label 12 (assumed[i] ? "assumed: no data" : "") at graph 0.5, graph 0.3 center front font font_bold textcolor rgb "#57606a"
     plot bounds using 1:(y0[i]):($2 > y0[i] ? $2 : y0[i]) with filledcurves lc rgb "#fdeceb", \
          bounds using 1:(y1[i]):($3 < y1[i] ? $3 : y1[i]) with filledcurves lc rgb "#fdeceb", \
          gaps using 1:(y0[i]):1:2:(y0[i]):(y1[i]) with boxxyerror fs solid noborder lc rgb "#eef0f3", \
          gaps using (($1 + $2) / 2):((y0[i] + y1[i]) / 2):3 with labels textcolor rgb "#8c959f", \
          bounds using 1:($2 > y0[i] ? $2 : NaN) with lines dt 2 lw 1.5 lc rgb "#cf222e", \
          bounds using 1:($3 < y1[i] ? $3 : NaN) with lines dt 2 lw 1.5 lc rgb "#cf222e", \
-         file using 1:2 with lines lw 2 lc rgb "#57606a", \
-         file using 1:($3 == 0 ? $2 : NaN) with points pt 7 ps 1.1 * mark lc rgb "#009e73", \
+         file using 1:2 with lines dt 1 + 2 * assumed[i] lw 2 lc rgb "#57606a", \
+         file using 1:($3 == 0 ? $2 : NaN) with points pt 7 ps 1.1 * mark lc rgb (assumed[i] ? "#afb8c1" : "#009e73"), \
          file using 1:($3 == 1 ? $2 : NaN) with points pt 13 ps 1.7 * mark lc rgb "#cf222e", \
          file using 1:($3 == 3 ? $2 : NaN) with points pt 6 ps 1.2 * mark lw 1.5 lc rgb "#57606a", \
          file using 1:($3 == 2 ? y0[i] + 0.08 * (y1[i] - y0[i]) : NaN) with points pt 2 ps 1.4 * mark lw 2.5 lc rgb "#cf222e", \
          file using 1:($3 == 2 ? y0[i] + 0.08 * (y1[i] - y0[i]) : $2):4 with labels left offset 0.5,0.9 textcolor rgb "#cf222e", \
          "marks.dat" using 1:(y0[i]):(0):(y1[i] - y0[i]):2 with vectors nohead lw 1.5 lc rgb variable
-    unset label 10; unset label 11
+    unset label 10; unset label 11; unset label 12
 }
 
 # ---- webhooks ----------------------------------------------------------------------------------------------
-set grid xtics noytics
+unset grid # no line may cross a webhook's name
 if (hooks > 0) {
     set tmargin at screen at(top_hooks)
     set bmargin at screen at(top_hooks + hooks * hook_height)
@@ -119,7 +121,7 @@ if (hooks > 0) {
     set for [i = 1:hooks] label hook[i] at screen margin / width, first i - 0.45 front textcolor rgb "#57606a"
     lane(word) = strcol(3) eq word ? column(2) : NaN
     plot for [i = 1:hooks] i with lines lw 1 lc rgb "#d0d7de", \
-         "marks.dat" using 1:(0.25):(0):(hooks):($2 + 0xa0000000) with vectors nohead lw 1.5 lc rgb variable, \
+         for [i = 1:hooks] "marks.dat" using 1:(i - 0.18):(0):(0.36):2 with vectors nohead lw 1.5 lc rgb variable, \
          "hooks.dat" using 1:(lane("none")) with points pt 6 ps 1.1 * mark lw 1.5 lc rgb ink[4], \
          "" using 1:(lane("passes")) with points pt 7 ps 1.3 * mark lc rgb ink[1], \
          "" using 1:(lane("blocks")) with points pt 5 ps 1.3 * mark lc rgb ink[2], \
@@ -128,6 +130,7 @@ if (hooks > 0) {
 }
 
 # ---- warnings, alerts --------------------------------------------------------------------------------------
+set grid xtics noytics lt 1 lw 1 lc rgb "#e6e9ed"
 if (left_out > 0) {
     set label sprintf("%d more %s left out", left_out, left_out == 1 ? "metric is" : "metrics are") at screen margin / width, screen at(top_left_out + 26) font font_bold textcolor rgb "#57606a"
 }

@@ -61,6 +61,7 @@ struct table_choice {
     /* A warning if a few odd cells ruled out another column, or a name matched only in part. */
     const char *near_miss;
     const char *labels; /* a warning if the rows alternate between several series */
+    const char *rate;   /* the first cell such as "45 req/s", if the form has a unit */
     double factor;      /* from the values' unit to that of the form; 0 = they have none */
     bool mixes_units;   /* the cells have different ones */
 };

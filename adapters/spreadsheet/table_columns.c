@@ -22,7 +22,7 @@ struct column_kind {
     bool exceeds_one;                         /* a number is clearly above 1 */
     double last;
     uint32_t absent, scaled; /* N/A or undefined; 1.02K */
-    struct cell odd;         /* the first of those */
+    struct cell odd;         /* the first text that is no value, such as those or "timeout" */
     uint32_t odd_line;
     /* Of other texts: how often they change from row to row, and how often back to the first. */
     uint32_t changes, returns;
@@ -68,7 +68,7 @@ static void note_text(const struct reading *r, struct column_kind *k, const stru
 
     k->absent += is_absent;
     k->scaled += is_scaled;
-    if ((is_absent || is_scaled) && k->odd_line == 0) {
+    if (k->odd_line == 0 && !table_is_value(r, c)) {
         k->odd = *c;
         k->odd_line = r->rows.line;
     }
@@ -308,6 +308,14 @@ static bool is_other_column(const struct columns *c, uint32_t column)
     return column != c->value && column != c->key && column != c->clock;
 }
 
+/* Check whether at least half of a column is meant as values, although some texts rule it out. */
+static bool has_few_odd_cells(const struct column_kind *k)
+{
+    const uint32_t meant = k->values + k->absent + k->scaled;
+
+    return k->odd_line > 0 && (meant == k->filled || (k->values > 0 && 2 * meant >= k->filled));
+}
+
 /* Take `column` for the values. Note the other columns, and the first that only just failed. */
 static void guess_values(struct reading *r, const struct survey *s, uint32_t column)
 {
@@ -322,8 +330,7 @@ static void guess_values(struct reading *r, const struct survey *s, uint32_t col
             continue;
         if (i < r->header.count)
             strbuf_addf(&others, "%s%s", others.len > 0 ? ", " : "", name_of(r, i));
-        if (!c->choice.near_miss && k->odd_line > 0 &&
-            k->values + k->absent + k->scaled == k->filled)
+        if (!c->choice.near_miss && has_few_odd_cells(k))
             c->choice.near_miss = arena_printf(
                 r->arena, "the values are read from column %s, because %s has \"%.*s\" in line %u",
                 name_of(r, column), name_of(r, i), cell_shown(&k->odd), k->odd.s, k->odd_line);

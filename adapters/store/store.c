@@ -132,11 +132,16 @@ static void add_views(struct strbuf *out, const char *create, const char *before
     strbuf_adds(out, at);
 }
 
+static bool has_column(sqlite3 *db, const char *table, const char *column)
+{
+    return sqlite3_table_column_metadata(db, NULL, table, column, NULL, NULL, NULL, NULL, NULL) ==
+           SQLITE_OK;
+}
+
 /* Add a column of texts to a table, if an older version has created the table without it. */
 static void add_column(struct store *s, const char *table, const char *column)
 {
-    if (sqlite3_table_column_metadata(s->db, NULL, table, column, NULL, NULL, NULL, NULL, NULL) !=
-        SQLITE_OK)
+    if (!has_column(s->db, table, column))
         run_printed(s, sqlite3_mprintf("ALTER TABLE %s ADD %s TEXT", table, column));
 }
 
@@ -150,8 +155,12 @@ static void create_schema(struct store *s)
     run_sql(s, sql);
     run_sql(s, schema_sql);
     add_column(s, "runs", "warnings");
+    add_column(s, "runs", "notes");
+    add_column(s, "runs", "assumed");
     add_column(s, "rollouts", "cause");
     add_column(s, "sweeps", "options");
+    add_column(s, "sweeps", "written");
+    add_column(s, "sweeps", "caveat");
     add_views(&views, "CREATE VIEW ", "DROP VIEW IF EXISTS ");
     if (views.failed)
         store_fail(s, -ENOMEM, "out of memory");
@@ -367,6 +376,13 @@ void store_put_warnings(struct store *s, const char *lines)
                                    lines, (long long)s->run));
 }
 
+void store_put_notes(struct store *s, const char *lines, const char *assumed)
+{
+    run_printed(s, sqlite3_mprintf("UPDATE runs SET notes = nullif(rtrim(%Q, char(10)), ''), "
+                                   "assumed = nullif(%Q, '[]') WHERE run = %lld",
+                                   lines, assumed, (long long)s->run));
+}
+
 void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const char *cause)
 {
     run_printed(s, sqlite3_mprintf("UPDATE rollouts SET cause = %Q WHERE run = %lld AND "
@@ -465,9 +481,11 @@ int store_open_read(const char *path, sqlite3 **ret_db, char *reterr, size_t ret
     }
     if (kind != FILE_OURS)
         return refuse(path, kind, reterr, reterr_size);
-    if (sqlite3_table_column_metadata(db, NULL, "sweep_notes", NULL, NULL, NULL, NULL, NULL,
-                                      NULL) != SQLITE_OK) /* files of version 0.4 lack it */
+    if (!has_column(db, "sweep_notes", "what")) /* files of version 0.4 lack it */
         strbuf_adds(&views, "CREATE TEMP TABLE sweep_notes (sweep, what, why);\n");
+    if (!has_column(db, "sweeps", "written")) /* files before version 0.17 lack both */
+        strbuf_adds(&views, "CREATE TEMP VIEW sweeps AS SELECT *, NULL AS written, NULL AS caveat "
+                            "FROM main.sweeps;\n");
     add_views(&views, "CREATE TEMP VIEW ",
               NULL); /* temporary views hide those of the file, which is not written to */
     sqlite3_exec(db, strbuf_str(&views), NULL, NULL, NULL);

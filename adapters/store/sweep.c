@@ -195,7 +195,7 @@ static bool has_note(const struct reader *r, const char *what)
     return found;
 }
 
-/* ---- the recommended setting ---- */
+/* ---- the most accurate setting ---- */
 
 #define MISS_MAX 0.05 /* as in the view sweep_front */
 
@@ -204,9 +204,30 @@ static bool same_setting(const struct sweep_data *d, const size_t *a, const size
     return memcmp(a, b, d->rps_axis * sizeof *a) == 0;
 }
 
-static double wrong_of(const struct sweep_point *p)
+/* Read the most accurate setting, and how many share its rank. */
+static void read_best(struct reader *r)
 {
-    return p->bad ? 1 - p->rollback : 1 - p->promote;
+    static const char sql[] =
+        "SELECT first_cell, count(*) OVER (PARTITION BY round(wrong, 9)), settings IS written, "
+        "caveat FROM sweep_ranking JOIN sweeps USING (sweep) WHERE sweep = ?1 "
+        "ORDER BY rank, wrong, first_cell LIMIT 1";
+    struct sweep_data *d = r->data;
+    const struct sweep_point *p = NULL;
+    sqlite3_stmt *st = NULL;
+
+    if (sqlite3_prepare_v2(r->db, sql, -1, &st, NULL) == SQLITE_OK &&
+        sqlite3_bind_int64(st, 1, d->sweep) == SQLITE_OK && sqlite3_step(st) == SQLITE_ROW)
+        p = sweep_point_of(d, sqlite3_column_int64(st, 0));
+    d->best_points = p ? p : d->points;
+    d->caveat = p ? copy(r, (const char *)sqlite3_column_text(st, 3)) : "";
+    if (p) {
+        d->ties = (size_t)sqlite3_column_int64(st, 1);
+        d->best_is_written = sqlite3_column_int(st, 2);
+        memcpy(d->best, p->place, sizeof d->best);
+        for (; p < d->points + d->point_count && same_setting(d, p->place, d->best); p++)
+            d->best_count++;
+    }
+    sqlite3_finalize(st);
 }
 
 bool sweep_path_has_bound(const char *path)
@@ -232,37 +253,21 @@ static bool is_one_sided(const struct sweep_data *d)
     return has_bound;
 }
 
-/* Points of one setting follow each other: the settings are its slower axes. */
 void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
 {
     size_t rps = sweep_held(d, c, d->rps_axis), bad = sweep_hardest(d, c, true);
-    double least = 0;
-    bool found = false, catches = false;
+    bool found = false;
 
-    for (size_t i = 0, next; i < d->point_count; i = next) {
-        double wrong = 0, miss = 0;
-
-        for (next = i;
-             next < d->point_count && same_setting(d, d->points[i].place, d->points[next].place);
-             next++) {
-            const struct sweep_point *p = &d->points[next];
-
-            wrong += wrong_of(p);
-            if (p->place[d->rps_axis] == rps && p->place[d->error_axis] == bad)
-                miss = p->promote;
-        }
-        if (!found || miss < d->least_miss)
-            d->least_miss = miss;
-        if (found &&
-            (catches > (miss <= MISS_MAX) || (catches == (miss <= MISS_MAX) && wrong >= least)))
+    d->least_miss = 0;
+    for (const struct sweep_point *p = d->points; p < d->points + d->point_count; p++) {
+        if (p->place[d->rps_axis] != rps || p->place[d->error_axis] != bad)
             continue;
+        if (!found || p->promote < d->least_miss)
+            d->least_miss = p->promote;
         found = true;
-        catches = miss <= MISS_MAX;
-        least = wrong;
-        memcpy(d->best, d->points[i].place, sizeof d->best);
     }
     d->is_one_sided = d->sweeps_latency || is_one_sided(d);
-    d->recommends = catches && !d->is_one_sided;
+    d->recommends = d->least_miss <= MISS_MAX && !d->is_one_sided;
     d->judged_rps = rps;
     d->judged_bad = bad;
 }
@@ -304,6 +309,7 @@ int sweep_read(sqlite3 *db, int64_t sweep, struct arena *arena, struct sweep_dat
         struct sweep_choice any;
 
         ret_data->sweeps_latency = has_note(&r, SWEEP_LATENCY_NOTE);
+        read_best(&r);
         sweep_choice_init(&any);
         sweep_recommend(ret_data, &any);
     }
@@ -340,7 +346,7 @@ size_t sweep_value_find(const struct sweep_axis *a, const char *value)
 const char *sweep_axis_label(const struct sweep_axis *a)
 {
     if (strcmp(a->key, "rps") == 0)
-        return "requests per second";
+        return "req/s";
     if (strcmp(a->key, "error-rate") == 0)
         return "true error rate of the new version";
     return strncmp(a->key, "analysis.", 9) == 0 ? a->key + 9 : a->key;
@@ -422,7 +428,7 @@ void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *
     if (settings.len > 0)
         strbuf_addf(b, "; %s%s", strbuf_str(&settings),
                     x >= d->rps_axis && y >= d->rps_axis && sweep_is_best(d, place)
-                        ? " (recommended)"
+                        ? " (most accurate)"
                         : "");
     strbuf_release(&settings);
     for (size_t i = 0; i < d->point_count && x != d->rps_axis && y != d->rps_axis; i++)
@@ -461,8 +467,7 @@ void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d)
         sweep_add_one_side(b, d->sweeps_latency, d->points[0].bad);
     if (d->is_one_sided || d->recommends || d->judged_bad == SWEEP_NONE)
         return;
-    strbuf_addf(b, "No setting is good enough: at %s %s per second even the strictest promotes ",
-                rps, strcmp(rps, "1") == 0 ? "request" : "requests");
+    strbuf_addf(b, "Too many misses: at %s req/s, even the strictest setting promotes ", rps);
     strbuf_addf(b, "%.0f%% of the bad releases", d->least_miss * 100);
 }
 
@@ -473,7 +478,7 @@ void sweep_add_traffic(struct strbuf *b, double rps)
 
     text_init(&t, text, sizeof text);
     text_add_float(&t, rps);
-    strbuf_addf(b, "%s %s per second", text, strcmp(text, "1") == 0 ? "request" : "requests");
+    strbuf_addf(b, "%s req/s", text);
 }
 
 void sweep_add_percent(struct strbuf *b, double share)

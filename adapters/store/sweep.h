@@ -42,12 +42,14 @@ struct sweep_data {
     size_t axis_count, rps_axis, error_axis;
     struct sweep_point *points; /* in the order of cells */
     size_t point_count;
-    /*
-     * The recommended setting, as places of its axes: of those that promote at most 5 % of the bad
-     * releases that are hardest to tell, the one that errs least over all cells. Where none does,
-     * nothing is recommended, and pictures show the one that errs least.
-     */
-    size_t best[SWEEP_AXES_MAX];
+    /* The most accurate setting: the first of the view sweep_ranking. */
+    size_t best[SWEEP_AXES_MAX]; /* as places of its axes */
+    const struct sweep_point *best_points;
+    size_t best_count;
+    size_t ties; /* how many settings are as accurate, including this one */
+    bool best_is_written;
+    const char *caveat; /* a sentence on its false rollbacks with scrapes, or "" */
+    /* Some setting promotes at most 5 % of the bad releases that are hardest to tell. */
     bool recommends;
     bool is_one_sided;             /* all releases fall on one side of a swept bound */
     bool sweeps_latency;           /* it has the note SWEEP_LATENCY_NOTE */
@@ -72,12 +74,12 @@ struct sweep_choice {
     enum sweep_figure figure;
 };
 void sweep_choice_init(struct sweep_choice *c);
-/* Choose the recommended setting anew, for the traffic and the errors that are shown. */
+/* Find the fewest misses anew, for the traffic and the errors that are shown. */
 void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c);
 /* By key or by its last part; SWEEP_NONE. */
 size_t sweep_axis_find(const struct sweep_data *d, const char *key);
 size_t sweep_value_find(const struct sweep_axis *a, const char *value);
-/* "threshold", "requests per second", "error rate". */
+/* "threshold", "req/s", "error rate". */
 const char *sweep_axis_label(const struct sweep_axis *a);
 
 /* The point at these values of all axes, or NULL. */
@@ -87,16 +89,16 @@ const struct sweep_point *sweep_point_of(const struct sweep_data *d, int64_t cel
 bool sweep_point_chosen(const struct sweep_data *d, const struct sweep_choice *c,
                         const struct sweep_point *p);
 /* The value at which an axis stands that a picture does not vary: the chosen one, else that of the
- * recommended setting; of the rates of traffic the middle one. */
+ * most accurate setting; of the rates of traffic the middle one. */
 size_t sweep_held(const struct sweep_data *d, const struct sweep_choice *c, size_t axis);
 /* The hardest error rate of its kind: the highest healthy one, the lowest bad one; SWEEP_NONE. */
 size_t sweep_hardest(const struct sweep_data *d, const struct sweep_choice *c, bool bad);
 /* "threshold 5, interval 10s": all swept fields but `x` and `y` at their places; "" for none. */
 void sweep_add_settings(struct strbuf *b, const struct sweep_data *d, const size_t *place, size_t x,
                         size_t y);
-/* Is this setting the recommended one, and one of several? */
+/* Is this setting the most accurate one, and one of several? */
 bool sweep_is_best(const struct sweep_data *d, const size_t *place);
-/* "; at 5 requests per second; threshold 5": everything that a picture of axes `x` and `y`
+/* "; at 5 req/s; threshold 5": everything that a picture of axes `x` and `y`
  * holds. */
 void sweep_add_held(struct strbuf *b, const struct sweep_data *d, const size_t *place, size_t x,
                     size_t y);
@@ -108,9 +110,9 @@ void sweep_add_one_side(struct strbuf *b, bool sweeps_latency, bool are_bad);
 const char *sweep_one_side_hint(bool sweeps_latency);
 /* Marks a sweep over a latency bound. It is stored, and the view sweep_ranking looks for it too. */
 #define SWEEP_LATENCY_NOTE "the same latency for all releases"
-/* "No setting is good enough: …", where none is recommended. */
+/* "Too many misses: …", where none is recommended. */
 void sweep_add_no_best(struct strbuf *b, const struct sweep_data *d);
-/* "5 requests per second" */
+/* "5 req/s" */
 void sweep_add_traffic(struct strbuf *b, double rps);
 /* "0.5%" */
 void sweep_add_percent(struct strbuf *b, double share);

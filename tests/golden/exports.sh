@@ -478,10 +478,10 @@ test_a_sweep_reads_the_period_in_the_name_of_the_column() {
     local name
     for name in 'requests per minute' 'Requests (per min)' requests_per_minute requestsPerMinute 'req/min' 'Requests / m' RPM 'per pod per 60s'; do
         sweep "$name"
-        says 'a mean of 0.5 requests'
+        says 'a mean of 0.5 req/s'
     done
     sweep 'requests per 5 minutes'
-    says 'a mean of 0.1 requests'
+    says 'a mean of 0.1 req/s'
     for name in 'requests per second' req/s 'rate(requests[5m])' 'GET /api/day' 'requests per pod' 'upper minute'; do
         sweep "$name"
         says 'a mean of 30 req/s'

@@ -41,10 +41,10 @@ test_the_written_bound_defines_a_bad_release() {
     canary "$steps"
     sweep --rps 100 --set "$bound=90,99,99.95" --db s.db
     grep -xF "1. $bound=99" "$out"
-    tells 'bad if it has more than 1% errors, or request-duration above 500 ms'
+    tells 'a bad release has more than 1% errors, or request-duration above 500 ms'
     equals "$(sqlite3 s.db 'SELECT DISTINCT error_rate, release FROM sweep_cells ORDER BY 1' | xargs)" '0.001|healthy 0.05|bad'
     exits 0 "$coalmine" report s.db -o s.html
-    grep -q 'the recommended one: [^ ]*min 99<' s.html
+    grep -q 'Most accurate of 3 settings: [^ ]*min 99<' s.html
     grep -q 'more than 1% errors' s.html
     equals "$(sqlite3 s.db 'SELECT settings FROM sweep_ranking WHERE rank = 1')" "{\"$bound\":99}"
     sweep --rps 100 --errors 0 --latency 900ms --set 'analysis.metrics[1].thresholdRange.max=500,5000' -o json
@@ -57,10 +57,10 @@ test_no_bound_is_recommended_by_releases_of_one_side() {
     does_not_say "1. $bound"
     exits 0 "$coalmine" report s.db -o s.html
     grep -q 'No setting is recommended' s.html
-    exits 1 grep -c '(recommended)\|the best first' s.html
+    exits 1 grep -c '(most accurate)\|ranked by accuracy' s.html
     equals "$(sqlite3 s.db 'SELECT count(*), count(rank) FROM sweep_ranking')" '2|0'
     sweep --rps 100 --errors 0.1% --set analysis.threshold=2,3
-    says 'With the best of 2 settings'
+    says 'Most accurate of 2 settings'
 }
 test_errors_do_not_rank_a_latency_bound() {
     canary "$steps"
@@ -201,9 +201,9 @@ test_sweep_says_when_scrapes_change_its_figures() {
     canary "$steps"
     sweep --rps 20 --errors 0.5% --scrape-interval 15s
     does_not_say 'With --scrape-interval'
-    scraped=$(grep -o 'stops [0-9.]*% of healthy' "$out")
+    scraped=$(grep -o '[0-9.]*% false rollbacks' "$out")
     sweep --rps 20 --errors 0.5%
-    says "With --scrape-interval 15s, it $scraped"
+    says "With --scrape-interval 15s, it has $scraped"
     sweep --rps 500 --errors 0.1%
     does_not_say 'With --scrape-interval'
 }
@@ -245,7 +245,7 @@ test_a_name_that_fits_several_canaries_names_the_others() {
     sweep prod.yaml --rps 100 --name shop
     grep -qF 'takes test/shop (c.yaml), and not prod/shop (prod.yaml)' "$err"
     sweep prod.yaml --rps 100 --name shop -n prod
-    says 'prod/shop stops'
+    says 'prod/shop, worst case'
     does_not_say warning
 }
 test_a_named_canary_keeps_the_errors_of_its_template() {

@@ -20,9 +20,9 @@ grep -q 'request-success-rate' bad.svg || fail "bad.svg does not name the metric
 grep -q 'this is good: test/podinfo' err || fail "which one it drew: $(cat err)"
 "$coalmine" report run.db --run 2 -o x.svg --keep kept || fail "--keep: exit $?"
 [ -s kept/picture.gp ] && [ -s kept/traffic.dat ] || fail "--keep left nothing"
-# the bad release fails its first metric from 4:00 to 8:00, and the second one is not asked then
+# the bad release fails its first metric from 4:00 to 8:00, and the second one is not checked then
 "$coalmine" report run.db --run bad -o x.svg --keep kept || fail "--keep: exit $?"
-tail -n +3 kept/gaps2.dat | grep -qx '210 510 "not asked"' || fail "the picture does not say what was not asked: $(cat kept/gaps2.dat)"
+tail -n +3 kept/gaps2.dat | grep -qx '210 510 "not checked"' || fail "the picture does not say what was not checked: $(cat kept/gaps2.dat)"
 # runs without a rollout, without a check, without a value: gnuplot has nothing to draw in some panel
 cat >idle.yaml <<'Y'
 canary: {provider: istio, analysis: {interval: 1m, threshold: 1, stepWeight: 50, maxWeight: 50}}

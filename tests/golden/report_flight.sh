@@ -36,7 +36,7 @@ page shares bg # without routes, no user meets the new version
 says 'rolled back after 50s, at 0% of the traffic'
 page shares good
 says "$image:1.2.0 was promoted after 25s"
-says 'highest share three of six pods (50%)'
+says 'max share three of six pods (50%)'
 
 for picture in timeline:traffic fleet:weights fan:fan1; do
     "$coalmine" report "$work/shares.db" --canary inplace --picture "${picture%:*}" --keep "$work/kept" -o "$work/picture.svg" ||

@@ -146,7 +146,7 @@ test_a_sweep_shows_its_rate_and_its_late_fault() {
     printf '%s\n' time,value 0,300 60,328 >trace.csv
     sweep --trace trace.csv --onset 20m --set analysis.threshold=2,5
     page
-    says 'at 314 requests per second'
+    says 'at 314 req/s'
     says 'too late for the checks (--onset 20m)'
     does_not_say 'more requests:'
 }
@@ -165,7 +165,7 @@ test_the_rate_of_a_trace_is_chosen_by_its_factor_or_its_mean() {
     sweep --trace trace.csv --rps 0.5,2,10 --set analysis.threshold=2,5
     for pair in 0.5:2 2:8 10:40 40:40; do
         page --only "rps=${pair%:*}"
-        says "${pair#*:} requests per second, errors of"
+        says "${pair#*:} req/s, errors of"
     done
     does_not_say traceMeans
     exits 2 "$coalmine" report r.db -o r.html --only rps=3

@@ -25,6 +25,9 @@
 # Of 0.15.1 (commit 411b8dea), from the cluster of tests/support/opworld.h:
 #   analysing-0.15.1.json  its Canary at 20 %, for tests/unit/test_history_upgrade.c
 #   flight-0.15.1.db       a second deploy restarts that release past a closed confirm-rollout gate, and is promoted
+# Of 0.16.1 (commit 34464ffe), for tests/golden/report_sources.sh:
+#   run-and-sweep-0.16.1.db  coalmine simulate scenarios/demo/bad.yaml --db, and
+#                            coalmine sweep docs/whatif/istio.yaml --set analysis.threshold=2,5 --rps 1,20 --runs 200 --db
 # And an audit with the tables of commit 15ab749:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u

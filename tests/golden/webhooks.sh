@@ -61,7 +61,7 @@ test_a_failed_webhook_is_a_failed_check() {
     equals "$(query 'SELECT at_s, metric, hook, weight, verdict FROM failed_checks')" $'180.0||tests|50|fail\n240.0||tests|50|fail'
     says '3 checks, 2 failed'
     exits 0 "$coalmine" report run.db --html -o run.html
-    grep -q 'Checks that failed' run.html
+    grep -q '<h2>Failed checks' run.html
     grep -q 'Webhook tests (rollout) failed 2 of 3 calls' run.html
     equals "$(grep -o '>webhook tests<' run.html | wc -l)" 2
 }

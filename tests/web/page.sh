@@ -33,7 +33,7 @@ for words in 'v2 was promoted after 8m' 'All 5 checks of 2 metrics passed.' 'at 
     grep -q "$words" "$work/good.html" || fail "good: does not say $words"
 done
 grep -q '<h2>Which releases\|<h2>What is worth\|<h2>Two settings' "$work/one.html" && fail 'one cell: parts without a picture'
-grep -q '<h2>Checks that failed' "$work/good.html" && fail 'good: a part without rows'
+grep -q '<h2>Failed checks' "$work/good.html" && fail 'good: a part without rows'
 [ $failed -eq 0 ] || exit 1
 
 # the checker itself: each of these faults is seen
@@ -53,6 +53,6 @@ perl tests/web/look.pl --text 'v2<i> was caught and rolled back after 8m, at 30%
     --text '<script>document.title = "taken"</script> & "it'"'"'s" {{main}} </title>' \
     --text '<img src=x onerror=alert(1)> fell to 97.00 where at least 99 is required' \
     --text '</td></table><h1>gone</h1> a-word-of' --text '"><svg onload=alert(2)>' "$work/hostile.html" || fail "hostile: exit $?"
-perl tests/web/look.pl --text 'Of 6 settings, the recommended one: threshold 10, interval 1m' --text 'What-if of <script>alert(3)</script>' \
-    --text 'interval <b onclick=alert(4)>10s</b>' --text 'How far a release comes' "$work/sweep.html" || fail "sweep: exit $?"
+perl tests/web/look.pl --text 'Most accurate of 6 settings: threshold 10, interval 1m' --text 'Sweep of <script>alert(3)</script>' \
+    --text 'interval <b onclick=alert(4)>10s</b>' --text 'Traffic over time' "$work/sweep.html" || fail "sweep: exit $?"
 exit $failed

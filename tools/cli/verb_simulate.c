@@ -12,6 +12,7 @@
 #include "tools/files/described_release.h"
 #include "tools/files/scenario_inputs.h"
 #include "tools/scenario/endings.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/guesses.h"
 #include "tools/scenario/idle_faults.h"
 #include "tools/scenario/named_paths.h"
@@ -163,6 +164,7 @@ static bool store_run(void *simulation, const struct scenario_file *f,
     bool is_whole;
 
     store_put_record(x->store, &x->record);
+    exports_store_notes(x->store, f->scenario, &x->record);
     scenario_file_add_warnings(f, &text);
     (void)stated_warn(&text, f->scenario, run, &x->record);
     store_put_warnings(x->store, strbuf_str(&text));

@@ -8,6 +8,7 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/store/sql.h"
+#include "tools/report/assumed.h"
 #include "tools/report/page_cause.h"
 #include "tools/report/page_comparison.h"
 #include "tools/report/share.h"
@@ -54,9 +55,9 @@ static void add_pod_facts(struct page *p, struct strbuf *out, int weight_max)
                "rollout = " LAST_ROLLOUT);
 
     share_add_words(&p->d, &text, weight_max, (double)INFINITY);
-    page_fact(out, "highest share", strbuf_str(&text));
+    page_fact(out, "max share", strbuf_str(&text));
     if (drawing_next(&p->d, st))
-        add_fact_time(out, "as if it had served all traffic for", st, 0);
+        add_fact_time(out, "exposure (traffic share × time)", st, 0);
     sqlite3_finalize(st);
     strbuf_release(&text);
 }
@@ -75,20 +76,20 @@ static void add_facts(struct page *p)
     if (drawing_next(&p->d, st)) {
         page_fact(out, "Canary", sql_column_text(st, 0));
         page_fact(out, "strategy", sql_column_text(st, 1));
-        add_fact_time(out, "a check every", st, 2);
+        add_fact_time(out, "interval", st, 2);
         if (by_pods)
             add_pod_facts(p, out, sqlite3_column_int(st, 4));
         else
-            add_fact_number(out, "highest weight", st, 4,
-                            of_matches ? "% of matching requests" : "%");
-        add_fact_time(out, "first failed check after", st, 5);
-        add_fact_time(out, "from there to the end", st, 6);
+            add_fact_number(out, "max weight", st, 4, of_matches ? "% of matching requests" : "%");
+        add_fact_time(out, "start to first failed check", st, 5);
+        add_fact_time(out, "first failed check to end", st, 6);
         if (!by_pods)
             add_fact_time(out,
-                          of_matches ? "as if it had served all matching requests for"
-                                     : "as if it had served all traffic for",
+                          of_matches ? "exposure (share of matching requests × time)"
+                                     : "exposure (traffic share × time)",
                           st, 7);
-        page_fact(out, "profile", sql_column_text(st, 8));
+        if (strcmp(sql_column_text(st, 8), "default") != 0)
+            page_fact(out, "profile", sql_column_text(st, 8));
         struct strbuf *threshold = page_slot(p, "threshold");
         strbuf_addf(threshold, "%d", sqlite3_column_int(st, 3));
     } else {
@@ -97,7 +98,7 @@ static void add_facts(struct page *p)
     sqlite3_finalize(st);
 }
 
-static void add_names(struct page *p)
+static void add_names(struct page *p, bool is_simulated)
 {
     struct strbuf *title = page_slot(p, "title"), *kicker = page_slot(p, "kicker");
     struct strbuf words = STRBUF_INIT;
@@ -111,6 +112,7 @@ static void add_names(struct page *p)
         words_add_own(&words, sql_column_text(st, 1));
         html_add(title, strbuf_str(&words)); /* a title holds no tags */
         strbuf_release(&words);
+        strbuf_adds(kicker, is_simulated ? "Simulated release of " : "");
         html_add_own(kicker, sql_column_text(st, 0));
         strbuf_adds(kicker, " · ");
         html_add_own(kicker, sql_column_text(st, 1));
@@ -142,7 +144,7 @@ static void add_failed_checks(struct page *p)
         share_is_by_pods(&p->d) ? FAILED_CHECKS(SHARE_OF_PODS) : FAILED_CHECKS("weight || '%'");
 
     page_table(p, page_slot(p, "checks"), drawing_query(&p->d, sql), columns, 6,
-               "Time since the run began; the share of the new version meanwhile", ROWS_MAX);
+               "Time since the start, and canary traffic at that time", ROWS_MAX);
 }
 
 /*
@@ -187,10 +189,10 @@ static void add_tables(struct page *p)
     static const struct page_column metrics[] = {{"metric", PAGE_TEXT},   {"bound", PAGE_TEXT},
                                                  {"checks", PAGE_NUMBER}, {"failed", PAGE_NUMBER},
                                                  {"lowest", PAGE_NUMBER}, {"highest", PAGE_NUMBER}};
-    static const struct page_column hooks[] = {{"webhook", PAGE_TEXT},    {"type", PAGE_TEXT},
-                                               {"calls", PAGE_NUMBER},    {"agreed", PAGE_NUMBER},
-                                               {"first", PAGE_DURATION},  {"last", PAGE_DURATION},
-                                               {"last answer", PAGE_TEXT}};
+    static const struct page_column hooks[] = {{"webhook", PAGE_TEXT},      {"type", PAGE_TEXT},
+                                               {"calls", PAGE_NUMBER},      {"passed", PAGE_NUMBER},
+                                               {"first", PAGE_DURATION},    {"last", PAGE_DURATION},
+                                               {"last response", PAGE_TEXT}};
     static const struct page_column rollouts[] = {{"run", PAGE_TEXT},
                                                   {"Canary", PAGE_TEXT},
                                                   {"release", PAGE_TEXT},
@@ -198,11 +200,12 @@ static void add_tables(struct page *p)
                                                   {"took", PAGE_DURATION},
                                                   {"metric queries", PAGE_NUMBER},
                                                   {"failed checks", PAGE_NUMBER},
-                                                  {"most weight", PAGE_TEXT}};
+                                                  {"max weight", PAGE_TEXT}};
 
     page_table(p, page_slot(p, "metrics"),
-               drawing_query(
-                   &p->d, "SELECT metric, ltrim(iif(min(min) IS NULL, '', 'at least ' || "
+               assumed_query(
+                   &p->d, "SELECT metric || iif(metric IN assumed, ' (assumed)', ''), "
+                          "ltrim(iif(min(min) IS NULL, '', 'at least ' || "
                           "printf('%.10g', min(min))) || iif(max(max) IS NULL, '', ' at most ' "
                           "|| printf('%.10g', max(max)))) || CASE kind WHEN 'success-rate' THEN "
                           "'%' WHEN 'duration' THEN ' ms' ELSE '' END, count(*), "
@@ -259,7 +262,7 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
     has_comparison = !origin->is_chosen && page_add_comparison(&p);
     strbuf_adds(page_slot(&p, "heading"), has_comparison ? "h2" : "h1");
     add_facts(&p);
-    add_names(&p);
+    add_names(&p, origin->command == NULL);
     page_add_cause(&p, origin->change);
     html_add(page_slot(&p, "again"),
              origin->command ? origin->command : "sqlite3 -box run.db \"SELECT * FROM summary\"");
@@ -269,8 +272,8 @@ int page_run(struct strbuf *out, sqlite3 *db, int64_t run, int64_t canary,
         "Timeline of the release: phases, share of the traffic on the new version, each "
         "metric against its bounds, webhooks, warnings and alerts. The tables below give "
         "the same figures.",
-        "Phases, share of the traffic, metrics against their bounds (the shaded side is "
-        "forbidden), webhooks, warnings and alerts. Round marks: the check or webhook passed; "
+        "Phases, share of the traffic, metrics against their bounds (shaded: out of "
+        "bounds), webhooks, warnings and alerts. Round marks: the check or webhook passed; "
         "diamonds: it failed, or asked for a rollback; squares: a closed gate; crosses: no value.");
     return page_end(&p, out, page_run_html);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/store/sql.h"
+#include "adapters/store/sweep_answer.h"
 #include "reports/page-sweep.html.h"
 #include "tools/report/page_options.h"
 
@@ -46,7 +47,7 @@ static void add_best(const struct sweep_page *s, struct strbuf *out)
         place[i] = sweep_held(s->sweep, s->choice, i);
     sweep_add_settings(out, s->sweep, place, SWEEP_NONE, SWEEP_NONE);
     if (out->len > 0 && sweep_is_best(s->sweep, place))
-        strbuf_adds(out, " (recommended)");
+        strbuf_adds(out, " (most accurate)");
 }
 
 /* ?3 = requests per second, ?4 and ?5 = the two error rates. */
@@ -90,7 +91,7 @@ static void add_settings(struct page *p, struct strbuf *out, int64_t cell)
     if (q)
         sweep_add_settings(out, s->sweep, q->place, SWEEP_NONE, SWEEP_NONE);
     if (out->len == before)
-        strbuf_adds(out, "as it stands");
+        strbuf_adds(out, "as written");
 }
 
 /* ---- words ---- */
@@ -104,69 +105,59 @@ static size_t settings_count(const struct sweep_data *d)
     return count;
 }
 
-static bool is_best_cell(const struct sweep_page *s, int64_t cell)
+/* Add `text` as a paragraph unless it is empty, and clear it. */
+static void add_paragraph(struct strbuf *out, struct strbuf *text)
 {
-    const struct sweep_point *p = sweep_point_of(s->sweep, cell);
-
-    return p && sweep_is_best(s->sweep, p->place);
+    if (text->len == 0)
+        return;
+    strbuf_adds(out, "<p>");
+    html_add(out, strbuf_str(text));
+    strbuf_adds(out, "</p>\n");
+    strbuf_clear(text);
 }
 
 static void add_headline(struct sweep_page *s)
 {
-    sqlite3_stmt *st = query_pair(
-        s,
-        "SELECT r.first_cell, false_rollback, miss FROM sweep_ranking r LEFT JOIN sweep_policies p "
-        "ON p.sweep = r.sweep AND p.settings = r.settings AND p.rps = ?3 AND "
-        "healthy_error_rate = ?4 AND bad_error_rate = ?5 WHERE r.sweep = ?1 ORDER BY rank");
-    struct strbuf head = STRBUF_INIT, why = STRBUF_INIT;
-    size_t count = settings_count(s->sweep), rank = 1;
-    bool found = drawing_next(&s->p.d, st);
+    const struct sweep_data *d = s->sweep;
+    struct strbuf text = STRBUF_INIT;
 
-    sweep_add_no_best(&head, s->sweep);
-    if (s->sweep->is_one_sided) {
-        strbuf_adds(&why, sweep_one_side_hint(s->sweep->sweeps_latency));
-        found = false;
-    } else if (head.len > 0) {
-        page_advise_on_misses(&s->p, &why);
-        strbuf_adds(&why, " The pictures show the setting that errs least.");
-        found = false;
+    if (d->is_one_sided) {
+        sweep_add_no_best(&text, d);
+    } else if (settings_count(d) > 1) {
+        strbuf_addf(&text, "Most accurate of %zu settings%s: ", settings_count(d),
+                    d->ties > 1 ? ", in a tie" : "");
+        sweep_add_settings(&text, d, d->best, SWEEP_NONE, SWEEP_NONE);
+    } else {
+        strbuf_addf(&text, "False rollbacks and misses of %s", d->canary);
     }
-    while (found && count > 1 && !is_best_cell(s, sqlite3_column_int64(st, 0))) {
-        found = drawing_next(&s->p.d, st);
-        rank++;
-    }
-    if (found) {
-        if (count > 1) {
-            strbuf_addf(&head, "Of %zu settings, the recommended one: ", count);
-            add_settings(&s->p, &head, sqlite3_column_int64(st, 0));
-        } else {
-            strbuf_addf(&head, "How often does the policy of %s err?", s->sweep->canary);
+    html_add(page_slot(&s->p, "headline"), strbuf_str(&text));
+    strbuf_release(&text);
+}
+
+/* Add the sentences that the terminal begins with, and advice if every setting misses too much. */
+static void add_answer(struct sweep_page *s)
+{
+    const struct sweep_data *d = s->sweep;
+    struct strbuf *out = page_slot(&s->p, "why"), text = STRBUF_INIT;
+
+    if (d->is_one_sided) {
+        strbuf_adds(&text, sweep_one_side_hint(d->sweeps_latency));
+    } else {
+        strbuf_adds(&text, "Worst case: ");
+        sweep_add_worst_case(&text, d->best_points, d->best_count);
+        add_paragraph(out, &text);
+        sweep_add_tie(&text, d->best_points, d->best_count, d->ties, d->best_is_written);
+        add_paragraph(out, &text);
+        strbuf_adds(&text, d->caveat);
+        add_paragraph(out, &text);
+        sweep_add_no_best(&text, d);
+        if (text.len > 0) {
+            strbuf_adds(&text, ". ");
+            page_advise_on_misses(&s->p, &text);
         }
-        if (sqlite3_column_type(st, 1) != SQLITE_NULL) {
-            strbuf_adds(&why, "With ");
-            sweep_add_traffic(&why, s->rps);
-            strbuf_addf(&why, " it rolls back %.2f%% of the releases in which ",
-                        sqlite3_column_double(st, 1) * 100);
-            sweep_add_percent(&why, s->healthy);
-            strbuf_addf(&why, " of the requests fail, and promotes %.2f%% of those in which ",
-                        sqlite3_column_double(st, 2) * 100);
-            sweep_add_percent(&why, s->bad);
-            strbuf_adds(&why, " do.");
-            if (rank > 1)
-                strbuf_adds(&why, " Those above it in the table err less over all rates, but let "
-                                  "more than 5% of these bad releases through.");
-        }
     }
-    sqlite3_finalize(st);
-    html_add(page_slot(&s->p, "headline"), strbuf_str(&head));
-    struct strbuf *out = page_slot(&s->p, "why");
-    if (why.len > 0) {
-        strbuf_adds(out, "<p>");
-        html_add(out, strbuf_str(&why));
-        strbuf_adds(out, "</p>");
-    }
-    strbuf_release(&head);
-    strbuf_release(&why);
+    add_paragraph(out, &text);
+    strbuf_release(&text);
 }
 
 static void add_list(struct strbuf *b, const struct sweep_axis *a)
@@ -211,7 +202,7 @@ static void add_facts(struct sweep_page *s)
         drawing_add_rounded(&text, most);
     }
     html_add(page_slot(&s->p, "runs"), strbuf_str(&text));
-    page_fact(out, "releases for each combination", strbuf_str(&text));
+    page_fact(out, "runs per combination", strbuf_str(&text));
     strbuf_clear(&text);
     strbuf_addf(&text, "%lld", (long long)d->seed);
     page_fact(out, "seed", strbuf_str(&text));
@@ -243,8 +234,8 @@ static void add_names(struct sweep_page *s)
     struct strbuf *title = page_slot(&s->p, "title"), *kicker = page_slot(&s->p, "kicker");
 
     html_add(title, s->sweep->canary);
-    strbuf_adds(title, ": what-if");
-    strbuf_adds(kicker, "What-if of ");
+    strbuf_adds(title, ": sweep");
+    strbuf_adds(kicker, "Sweep of ");
     html_add(kicker, s->sweep->canary);
     strbuf_addf(kicker, " · sweep %lld, %zu combinations", (long long)s->sweep->sweep,
                 s->sweep->point_count);
@@ -277,22 +268,22 @@ static void add_tables(struct sweep_page *s)
 {
     static const struct page_column ranking[] = {{"rank", PAGE_NUMBER},
                                                  {"settings", PAGE_SETTINGS},
-                                                 {"healthy, rolled back", PAGE_TEXT},
-                                                 {"bad, promoted", PAGE_TEXT},
-                                                 {"rolled back after", PAGE_DURATION},
+                                                 {"false rollbacks", PAGE_TEXT},
+                                                 {"misses", PAGE_TEXT},
+                                                 {"time to rollback", PAGE_DURATION},
                                                  {"failed requests", PAGE_NUMBER},
-                                                 {"promoted after", PAGE_DURATION}};
+                                                 {"time to promotion", PAGE_DURATION}};
     static const struct page_column front[] = {{"no.", PAGE_NUMBER},
                                                {"settings", PAGE_SETTINGS},
-                                               {"healthy, rolled back", PAGE_PERCENT},
-                                               {"bad, promoted", PAGE_PERCENT},
+                                               {"false rollbacks", PAGE_PERCENT},
+                                               {"misses", PAGE_PERCENT},
                                                {"failed requests", PAGE_NUMBER},
-                                               {"rolled back after", PAGE_DURATION},
-                                               {"promoted after", PAGE_DURATION}};
+                                               {"time to rollback", PAGE_DURATION},
+                                               {"time to promotion", PAGE_DURATION}};
 
     page_table(&s->p, page_slot(&s->p, "ranking"), query_pair(s, sql_ranking), ranking, 7,
-               "In brackets: where the true share lies, 95% sure. Times are medians; that of a "
-               "rollback counts from when the fault first gets traffic",
+               "Brackets: 95% confidence interval. Times are medians: from the first faulty "
+               "traffic to rollback, and from the start to promotion",
                ROWS_MAX);
     page_table(&s->p, page_slot(&s->p, "front"), query_pair(s, sql_front), front, 7,
                "The settings on the line, by their numbers in the picture", ROWS_MAX);
@@ -321,11 +312,25 @@ static void add_picture(struct sweep_page *s, const char *slot, page_drawing *dr
 
     add_best(s, &best);
     strbuf_adds(&text, caption);
-    if (best.len > 0)
+    if (shows && best.len > 0)
         strbuf_addf(&text, " %s: %s.", shows, strbuf_str(&best));
     page_figure(&s->p, page_slot(&s->p, slot), drawing, s, alt, strbuf_str(&text));
     strbuf_release(&text);
     strbuf_release(&best);
+}
+
+/* Check whether both axes of the heat maps are swept fields, and one cell is the most accurate. */
+static bool has_frame(const struct sweep_page *s)
+{
+    const struct sweep_data *d = s->sweep;
+    const struct sweep_choice *c = s->choice;
+    size_t place[SWEEP_AXES_MAX] = {0}, fields = 0;
+
+    for (size_t i = 0; i < d->rps_axis; i++) {
+        fields += d->axes[i].count > 1 && c->only[i] == SWEEP_NONE;
+        place[i] = sweep_held(d, c, i);
+    }
+    return fields >= 2 && c->x != d->rps_axis && c->y != d->rps_axis && sweep_is_best(d, place);
 }
 
 static void add_pictures(struct sweep_page *s)
@@ -334,13 +339,13 @@ static void add_pictures(struct sweep_page *s)
         add_picture(s, "curve", draw_curve,
                     "Operating curve: the chance of a rollback rises with the true error rate of "
                     "the release; one line for each rate of traffic.",
-                    "The true line lies within its band with 95% certainty.", "Shown");
+                    "Bands: 95% confidence intervals.", "Shown");
     add_picture(
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "
         "failed requests. The table of settings gives the same figures.",
         "Lighter is better. Failed requests: those of the new version before the verdict.",
-        "With a frame");
+        has_frame(s) ? "With a frame" : NULL);
     if (settings_count(s->sweep) > 1)
         add_picture(s, "pareto", draw_pareto,
                     "Settings by their false rollbacks and the failed requests before the verdict "
@@ -364,6 +369,7 @@ int page_sweep(struct strbuf *out, sqlite3 *db, const struct sweep_data *sweep,
     choose_pair(&s);
     add_names(&s);
     add_headline(&s);
+    add_answer(&s);
     add_facts(&s);
     add_notes(&s);
     add_pair(&s);

@@ -186,7 +186,7 @@ static void add_header(struct curve *c)
     drawing_add_text_variable(&c->d.script, "key_title", sweep_axis_label(&c->sweep->axes[c->by]));
     strbuf_adds(&text, c->sweep->canary);
     sweep_add_held(&text, c->sweep, c->place, c->by, c->sweep->error_axis);
-    strbuf_adds(&text, "; bands: intervals of 95%");
+    strbuf_adds(&text, "; bands: 95% confidence intervals");
     if (c->sweep->axes[c->by].count > LINES_MAX && c->choice->only[c->by] == SWEEP_NONE)
         strbuf_addf(&text, "; the first %d of %zu", LINES_MAX, c->sweep->axes[c->by].count);
     drawing_add_text_variable(&c->d.script, "subtitle", strbuf_str(&text));

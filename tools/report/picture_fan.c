@@ -148,7 +148,7 @@ int picture_fan(sqlite3 *db, const struct sweep_data *sweep, const struct sweep_
         place[i] = sweep_held(sweep, choice, i);
     strbuf_adds(&text, sweep->canary);
     sweep_add_held(&text, sweep, place, sweep->error_axis, SWEEP_NONE);
-    rc = end(&f, "How far does the new version come?", strbuf_str(&text));
+    rc = end(&f, "Traffic over time", strbuf_str(&text));
     strbuf_release(&text);
     return rc;
 }
@@ -186,7 +186,7 @@ int picture_run_fan(sqlite3 *db, int64_t run, int64_t canary, const struct pictu
         add_steps(&f, drawing_query(&f.d, sql), true);
     add_panel_name(&f, "recorded releases", strbuf_str(&outcome));
     strbuf_adds(&f.d.script, "shade[1] = 0\n");
-    rc = end(&f, "How far does the new version come?", strbuf_str(&text));
+    rc = end(&f, "Traffic over time", strbuf_str(&text));
     strbuf_release(&text);
     strbuf_release(&outcome);
     return rc;

@@ -44,12 +44,22 @@ static size_t choose_axis(const struct heatmap *h, size_t wanted, size_t other, 
     return SWEEP_NONE;
 }
 
+/* Check whether one map has healthy and bad releases, so that no shade is the better one. */
+static bool has_error_axis(const struct heatmap *h)
+{
+    return h->x == h->sweep->error_axis || h->y == h->sweep->error_axis;
+}
+
 static bool choose_axes(struct heatmap *h)
 {
     const struct sweep_choice *c = h->choice;
 
     h->x = choose_axis(h, c->x, c->y, SWEEP_NONE);
     h->y = choose_axis(h, c->y, h->x, SWEEP_NONE);
+    if (h->d.style.bare && has_error_axis(h)) {
+        drawing_fail(&h->d, -ENOENT, "a page shows the error rates as a curve");
+        return false;
+    }
     if (h->x != SWEEP_NONE && h->y != SWEEP_NONE && h->x != h->y)
         return true;
     drawing_fail(&h->d, -ENOENT,
@@ -179,7 +189,7 @@ static void add_panel(struct heatmap *h, enum shown shown, const char *what)
 
     h->panels++;
     strbuf_adds(&text, what);
-    if (h->x != s->error_axis && h->y != s->error_axis) {
+    if (!has_error_axis(h)) {
         double rate = 0;
         for (size_t i = 0; i < s->point_count; i++)
             if (s->points[i].place[s->error_axis] == h->place[s->error_axis])
@@ -202,17 +212,17 @@ static void add_panels(struct heatmap *h)
     const struct sweep_data *s = h->sweep;
     size_t healthy = sweep_hardest(s, h->choice, false), bad = sweep_hardest(s, h->choice, true);
 
-    if (h->x == s->error_axis || h->y == s->error_axis) {
+    if (has_error_axis(h)) {
         add_panel(h, SHOWN_ROLLBACK, "rolled back");
         return;
     }
     if (healthy != SWEEP_NONE) {
         h->place[s->error_axis] = healthy;
-        add_panel(h, SHOWN_FALSE_ROLLBACK, "healthy, rolled back");
+        add_panel(h, SHOWN_FALSE_ROLLBACK, "false rollbacks");
     }
     if (bad != SWEEP_NONE) {
         h->place[s->error_axis] = bad;
-        add_panel(h, SHOWN_MISS, "bad, promoted");
+        add_panel(h, SHOWN_MISS, "misses");
         add_panel(h, SHOWN_BAD_REQUESTS, "failed requests");
     }
 }
@@ -262,26 +272,25 @@ static void add_header(struct heatmap *h)
 {
     struct strbuf text = STRBUF_INIT;
 
-    drawing_add_text_variable(&h->d.script, "title",
-                              h->d.style.bare ? "" : "Which settings err, and how?");
+    drawing_add_text_variable(&h->d.script, "title", h->d.style.bare ? "" : "Results by setting");
     strbuf_adds(&text, h->sweep->canary);
     sweep_add_held(&text, h->sweep, h->place, h->x, h->y);
-    strbuf_adds(&text, "; lighter is better");
+    strbuf_adds(&text, has_error_axis(h) ? "; darker is more rollbacks" : "; lighter is better");
     if (h->x < h->sweep->rps_axis && h->y < h->sweep->rps_axis && sweep_is_best(h->sweep, h->place))
-        strbuf_adds(&text, "; framed: the recommended setting");
+        strbuf_adds(&text, "; framed: the most accurate setting");
     drawing_add_text_variable(&h->d.script, "subtitle", strbuf_str(&text));
     drawing_add_text_variable(&h->d.script, "x_title", sweep_axis_label(&h->sweep->axes[h->x]));
     drawing_add_text_variable(&h->d.script, "y_title", sweep_axis_label(&h->sweep->axes[h->y]));
     strbuf_release(&text);
 }
 
-/* Where the recommended setting stands, if the axes are settings. */
+/* Where the most accurate setting stands, if the axes are settings. */
 static void add_best(struct heatmap *h)
 {
     const struct sweep_data *s = h->sweep;
     struct strbuf *b = drawing_file(&h->d, "best.dat");
 
-    strbuf_adds(b, "# column and row of the recommended setting\n" NOWHERE " 0\n");
+    strbuf_adds(b, "# column and row of the most accurate setting\n" NOWHERE " 0\n");
     if (h->x < s->rps_axis)
         h->place[h->x] = s->best[h->x];
     if (h->y < s->rps_axis)
@@ -295,7 +304,7 @@ static int count_panels(const struct heatmap *h)
 {
     const struct sweep_data *s = h->sweep;
 
-    if (h->x == s->error_axis || h->y == s->error_axis)
+    if (has_error_axis(h))
         return 1;
     return (sweep_hardest(s, h->choice, false) != SWEEP_NONE) +
            2 * (sweep_hardest(s, h->choice, true) != SWEEP_NONE);

@@ -19,10 +19,10 @@ static const struct {
 } figures[] = {
     [FIGURE_BAD_REQUESTS] = {"bad_requests", "failed requests before the verdict on a bad release",
                              "failed requests before the verdict", "failed requests", ""},
-    [FIGURE_DETECTION] = {"detection_s", "minutes until a bad release is rolled back (median)",
-                          "minutes until rolled back", "rolled back after", "m"},
-    [FIGURE_DURATION] = {"duration_s", "minutes until a healthy release is promoted (median)",
-                         "minutes until promoted", "promoted after", "m"},
+    [FIGURE_DETECTION] = {"detection_s", "minutes from first faulty traffic to rollback (median)",
+                          "minutes until rolled back", "time to rollback", "m"},
+    [FIGURE_DURATION] = {"duration_s", "minutes from start to promotion, if healthy (median)",
+                         "minutes until promoted", "time to promotion", "m"},
 };
 
 struct policy_point {
@@ -157,7 +157,7 @@ static void add_legend(struct pareto *p, struct strbuf *b, const struct policy_p
 
     sweep_add_settings(&text, p->sweep, q->at->place, SWEEP_NONE, SWEEP_NONE);
     if (text.len == 0)
-        strbuf_adds(&text, "as it stands");
+        strbuf_adds(&text, "as written");
     strbuf_addf(b, "%d ", p->numbered);
     drawing_add_data_string(b, strbuf_str(&text), text.len);
     strbuf_addf(b, " \"%.2f%%\" \"%.2f%%\" \"%.1f%s\"\n", q->x, q->miss * 100, q->y,
@@ -211,12 +211,12 @@ static void add_best(struct pareto *p)
     struct strbuf *b = drawing_file(&p->d, "best.dat"), text = STRBUF_INIT;
 
     strbuf_adds(b,
-                "# the recommended setting: false rollbacks in percent, figure\n" NOWHERE " 0\n");
+                "# the most accurate setting: false rollbacks in percent, figure\n" NOWHERE " 0\n");
     for (size_t i = 0; i < p->count; i++)
         if (sweep_is_best(p->sweep, p->points[i].at->place)) {
             add_pair(b, &p->points[i]);
             strbuf_addc(b, '\n');
-            strbuf_adds(&text, "○ recommended: ");
+            strbuf_adds(&text, "○ most accurate: ");
             sweep_add_settings(&text, p->sweep, p->points[i].at->place, SWEEP_NONE, SWEEP_NONE);
         }
     drawing_add_text_variable(&p->d.script, "best", strbuf_str(&text));
@@ -284,16 +284,14 @@ static void add_header(struct pareto *p)
 {
     struct strbuf *b = &p->d.script, text = STRBUF_INIT;
 
-    drawing_add_text_variable(b, "title",
-                              p->d.style.bare ? "" : "Which settings are worth having?");
+    drawing_add_text_variable(b, "title", p->d.style.bare ? "" : "Trade-offs");
     strbuf_addf(&text, "%s; ", p->sweep->canary);
     sweep_add_traffic(&text, p->rps);
     strbuf_adds(&text, "; healthy: ");
     sweep_add_percent(&text, p->healthy);
     strbuf_adds(&text, " errors, bad: ");
     sweep_add_percent(&text, p->bad);
-    strbuf_adds(&text,
-                ". Wrong too often: promotes over 5% of bad, or stops half of healthy releases");
+    strbuf_adds(&text, ". Wrong too often: over 5% misses, or over 50% false rollbacks");
     drawing_add_text_variable(b, "subtitle", strbuf_str(&text));
     drawing_add_text_variable(b, "y_title",
                               p->narrow ? figures[p->choice->figure].short_words

@@ -2,6 +2,7 @@
 #include "adapters/base/measured.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/store/sql.h"
+#include "tools/report/assumed.h"
 #include "tools/report/drawing.h"
 #include "tools/report/share.h"
 
@@ -150,11 +151,12 @@ static void add_header(struct timeline *t)
     drawing_add_quoted_cut(&t->d.script, t->d.style.bare ? "" : sql_column_text(st, 0),
                            (t->d.style.width - VERDICT_WIDTH) / TITLE_CHAR_WIDTH);
     strbuf_addc(&t->d.script, '\n');
-    strbuf_addf(&text, "%s: %s on %s, a tick every ", sql_column_text(st, 1),
-                sql_column_text(st, 2), sql_column_text(st, 3));
+    strbuf_addf(&text, "%s: %s on %s, interval ", sql_column_text(st, 1), sql_column_text(st, 2),
+                sql_column_text(st, 3));
     drawing_add_duration_text(&text, sqlite3_column_double(st, 4));
-    strbuf_addf(&text, ", threshold %d, profile %s", sqlite3_column_int(st, 5),
-                sql_column_text(st, 6));
+    strbuf_addf(&text, ", threshold %d", sqlite3_column_int(st, 5));
+    if (strcmp(sql_column_text(st, 6), "default") != 0)
+        strbuf_addf(&text, ", profile %s", sql_column_text(st, 6));
     drawing_add_text_variable(&t->d.script, "subtitle", t->d.style.bare ? "" : strbuf_str(&text));
     strbuf_release(&text);
     sqlite3_finalize(st);
@@ -428,7 +430,7 @@ struct gap {
 
 static void end_gap(struct timeline *t, struct gap *gap, struct strbuf *b)
 {
-    static const char words[] = "not asked";
+    static const char words[] = "not checked";
     double half = t->interval_s / 2, width = gap->to - gap->from + 2 * half;
     bool fits =
         width / (t->to_s - t->from_s) * t->plot_width > (double)((sizeof words) * CHAR_WIDTH);
@@ -536,7 +538,7 @@ static void add_bound_text(struct strbuf *b, const struct range *r, const char *
     strbuf_release(&text);
 }
 
-static void add_metric(struct timeline *t, const char *metric, const char *kind)
+static void add_metric(struct timeline *t, const char *metric, const char *kind, bool is_assumed)
 {
     int n = ++t->metrics;
     const char *unit = strcmp(kind, "success-rate") == 0 ? "%"
@@ -544,7 +546,7 @@ static void add_metric(struct timeline *t, const char *metric, const char *kind)
                                                          : "";
     struct range range = add_metric_data(t, metric, kind);
 
-    strbuf_addf(&t->d.script, "name[%d] = ", n);
+    strbuf_addf(&t->d.script, "assumed[%d] = %d\nname[%d] = ", n, is_assumed, n);
     drawing_add_quoted_cut(&t->d.script, metric,
                            (t->d.style.width - BOUND_WIDTH) / NAME_CHAR_WIDTH);
     strbuf_addf(&t->d.script, "\nbound_text[%d] = ", n);
@@ -563,19 +565,20 @@ static void add_metric(struct timeline *t, const char *metric, const char *kind)
 /* Add a panel for each metric. If they are too many, those with the most failures stay. */
 static void add_metrics(struct timeline *t)
 {
-    static const char *const arrays[] = {"name", "unit",   "bound_text", "y0",
-                                         "y1",   "y_step", "top_metric", "bottom_metric"};
-    sqlite3_stmt *st = drawing_query(
+    static const char *const arrays[] = {"name",   "unit",       "bound_text",    "y0",     "y1",
+                                         "y_step", "top_metric", "bottom_metric", "assumed"};
+    sqlite3_stmt *st = assumed_query(
         &t->d, "SELECT metric, kind, row_number() OVER (ORDER BY total(verdict IN ('fail', 'none', "
                "'error') AND ifnull(event, '') NOT LIKE 'M_OBSERVED%') DESC, "
-               "total(verdict <> 'pass') DESC, min(seq)) FROM checks WHERE run = ?1 AND "
-               "canary = ?2 GROUP BY metric, kind ORDER BY min(seq)");
+               "total(verdict <> 'pass') DESC, min(seq)), metric IN assumed FROM checks "
+               "WHERE run = ?1 AND canary = ?2 GROUP BY metric, kind ORDER BY min(seq)");
 
     for (size_t i = 0; i < sizeof arrays / sizeof *arrays; i++)
         strbuf_addf(&t->d.script, "array %s[%d]\n", arrays[i], PICTURE_METRICS_MAX);
     while (drawing_next(&t->d, st)) {
         if (sqlite3_column_int(st, 2) <= PICTURE_METRICS_MAX)
-            add_metric(t, sql_column_text(st, 0), sql_column_text(st, 1));
+            add_metric(t, sql_column_text(st, 0), sql_column_text(st, 1),
+                       sqlite3_column_int(st, 3));
         else
             t->metrics_left_out++;
     }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "sim/record.h"
+#include "tools/scenario/exports.h"
 #include "tools/scenario/stated.h"
 #include "tools/scenario/show.h"
 #include "engine/num.h"
@@ -291,21 +292,30 @@ static void put_assumed(struct strbuf *out, const struct scenario *s)
     strbuf_adds(out, any ? "]" : "");
 }
 
-/* The key is there only if a verdict may have a cause that the scenario does not state. */
-static void put_warnings(struct strbuf *out, const struct scenario *s,
-                         const struct scenario_run *run, const struct record *record)
+/* Add the lines as a list, unless there are none. */
+static void put_lines(struct strbuf *out, const char *name, const struct strbuf *lines)
+{
+    if (lines->len > 0)
+        key(out, name);
+    for (size_t at = 0, len = 0; at < lines->len; at += len + 1) {
+        len = strcspn(lines->data + at, "\n");
+        strbuf_addc(out, at > 0 ? ',' : '[');
+        strbuf_add_json(out, lines->data + at, len);
+    }
+    strbuf_adds(out, lines->len > 0 ? "]" : "");
+}
+
+/* Add the lines that a terminal shows below the verdict: notes on exports, and warnings. */
+static void put_remarks(struct strbuf *out, const struct scenario *s,
+                        const struct scenario_run *run, const struct record *record)
 {
     struct strbuf lines = STRBUF_INIT;
 
+    exports_tell_rows(&lines, s, record);
+    put_lines(out, "notes", &lines);
+    strbuf_clear(&lines);
     (void)stated_warn(&lines, s, run, record);
-    if (lines.len > 0)
-        key(out, "warnings");
-    for (size_t at = 0, len = 0; at < lines.len; at += len + 1) {
-        len = strcspn(lines.data + at, "\n");
-        strbuf_addc(out, at > 0 ? ',' : '[');
-        strbuf_add_json(out, lines.data + at, len);
-    }
-    strbuf_adds(out, lines.len > 0 ? "]" : "");
+    put_lines(out, "warnings", &lines);
     strbuf_release(&lines);
 }
 
@@ -330,7 +340,7 @@ void show_json(struct strbuf *out, const struct scenario *s, const struct scenar
     strbuf_addc(out, ']');
     put_healthy(out, s);
     put_assumed(out, s);
-    put_warnings(out, s, run, record);
+    put_remarks(out, s, run, record);
     key(out, "rows");
     strbuf_addc(out, '[');
     for (size_t i = 0; i < record->count; i++)

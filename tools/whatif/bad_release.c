@@ -89,7 +89,7 @@ void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena)
     double bound_ms;
 
     whatif_choose_metrics(spec, plan->metrics, &o);
-    strbuf_adds(&text, "by the Canary as written, a release is bad if it has more than ");
+    strbuf_adds(&text, "by the Canary's current bounds, a bad release has more than ");
     whatif_add_number(&text, 100 * whatif_allowed_errors(spec, &o));
     strbuf_adds(&text, "% errors");
     for (uint32_t i = 0; i < metric_count(spec) && !plan->model.history; i++)
@@ -101,7 +101,6 @@ void release_note_what_is_bad(struct whatif_plan *plan, struct arena *arena)
         strbuf_adds(&text, ", or a higher latency than the old version");
     if (plan->source->other_count > 0)
         strbuf_adds(&text, ", or a bad release in its group");
-    strbuf_adds(&text, "; all others are healthy");
     whatif_note(&plan->notes, arena, arena_strdup(arena, strbuf_str(&text)), NULL);
     if (release_latency_bound_is_swept(plan))
         whatif_note(&plan->notes, arena, SWEEP_LATENCY_NOTE, NULL);

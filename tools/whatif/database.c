@@ -1,4 +1,6 @@
 /* A sweep in a Coalmine database: its JSON, row by row. */
+#include "tools/whatif/database.h"
+
 #include <errno.h>
 #include <sqlite3.h>
 #include <stdio.h>
@@ -12,6 +14,7 @@ struct writer {
     sqlite3 *db;
     sqlite3_stmt *cell, *weight, *curve, *note;
     int64_t sweep;
+    const char *caveat;
 };
 
 /* The columns of sweep_cells behind the cell's number, as members; "a.b" is member b of member
@@ -176,17 +179,16 @@ static int put_notes(struct writer *w, const cJSON *notes)
 
 static int put_sweep(struct writer *w, const cJSON *head)
 {
-    static const char *const members[] = {"canary", "version", "seed", "cellCount", "modelOptions"};
+    static const char *const members[] = {"canary",    "version",      "seed",
+                                          "cellCount", "modelOptions", "written"};
+    static const char sql[] = "INSERT INTO sweeps (canary, version, seed, cells, options, written, "
+                              "caveat) VALUES (?, ?, ?, ?, ?, ?, nullif(?, ''))";
     sqlite3_stmt *st = NULL;
-    int rc =
-        sqlite3_prepare_v2(
-            w->db,
-            "INSERT INTO sweeps (canary, version, seed, cells, options) VALUES (?, ?, ?, ?, ?)", -1,
-            &st, NULL) == SQLITE_OK
-            ? 0
-            : -EIO;
+    int rc = sqlite3_prepare_v2(w->db, sql, -1, &st, NULL) == SQLITE_OK ? 0 : -EIO;
 
-    for (int i = 0; i < 5 && rc == 0; i++)
+    if (rc == 0)
+        sqlite3_bind_text(st, 7, w->caveat, -1, SQLITE_STATIC);
+    for (int i = 0; i < 6 && rc == 0; i++)
         rc = bind(st, i + 1, json_get(head, members[i]));
     if (rc == 0)
         rc = put(st);
@@ -255,8 +257,14 @@ static int put_lines(struct writer *w, const char *json)
 
 int whatif_write_db(const char *path, const char *json, struct strbuf *reterr)
 {
+    return whatif_store_sweep(path, json, "", reterr);
+}
+
+int whatif_store_sweep(const char *path, const char *json, const char *caveat,
+                       struct strbuf *reterr)
+{
     struct store *store;
-    struct writer w = {0};
+    struct writer w = {.caveat = caveat};
     char error[256];
     int rc = store_open(path, STORE_APPEND, &store, error, sizeof error);
 

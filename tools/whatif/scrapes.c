@@ -42,7 +42,7 @@ void whatif_say_scrapes(struct strbuf *out, const struct whatif_plan *plan,
     if (!worst)
         return;
     whatif_cell_place(plan->grid, worst->cell, axes, &rps, &error);
-    strbuf_addf(out, "With --scrape-interval %ds, it stops %s of healthy releases, not %s",
+    strbuf_addf(out, "With --scrape-interval %ds, it has %s false rollbacks, not %s",
                 HEALTHY_SCRAPE_MS / 1000, whatif_percent(shares[0], sizeof shares[0], with_scrapes),
                 whatif_percent(shares[1], sizeof shares[1], lost(worst)));
     if (plan->grid->rps_count > 1 && !plan->model.trace)

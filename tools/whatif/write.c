@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/whatif/ranking.h"
 #include "tools/whatif/trace.h"
 #include "tools/whatif/whatif.h"
 #include "engine/num.h"
@@ -188,6 +189,7 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
                        const struct whatif_result *results, size_t count)
 {
     const char *name = json_str_or(json_get(plan->source->object, "metadata"), "name", "");
+    const size_t written = ranking_written_cell(plan);
 
     strbuf_adds(out, "{\"canary\":");
     strbuf_add_json(out, name, strlen(name));
@@ -195,6 +197,10 @@ void whatif_write_json(struct strbuf *out, const struct whatif_plan *plan,
                 (unsigned long long)plan->seed, whatif_cell_count(plan->grid));
     strbuf_addf(out, ",\"profile\":\"%s\"", whatif_profile(plan->source));
     whatif_write_notes_json(out, plan->notes);
+    if (written != SIZE_MAX) {
+        strbuf_adds(out, ",\"written\":");
+        whatif_write_set(out, plan->grid, written);
+    }
     if (plan->model_options && plan->model_options->child) {
         strbuf_adds(out, ",\"modelOptions\":");
         json_add_to(out, plan->model_options);

@@ -1,0 +1,114 @@
+#!/usr/bin/env bash
+# The terminal, the JSON, the database and the page agree on where a result comes from.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+# shellcheck source=tests/support/replayed_export.sh
+. "$root/tests/support/replayed_export.sh"
+command -v gnuplot >/dev/null || skip 'gnuplot is missing'
+
+page() { # OPTION...: its text is then the output; the pictures are left out
+    PATH=/nonexistent exits 0 "$coalmine" report r.db -o r.html "$@"
+    sed -n '/<header/,$s/<[^>]*>//gp' r.html | sed 's/&quot;/"/g' >"$out"
+}
+sweep() { # OPTION...: sets `answer` to the sentences above the table
+    canary
+    exits 0 "$coalmine" sweep c.yaml --runs 200 --db r.db "$@"
+    answer=$(sed '/^$/,$d' "$out" | paste -sd ' ')
+}
+ranking() { sqlite3 r.db 'SELECT value FROM sweep_ranking, json_each(settings) WHERE sweep = (SELECT max(sweep) FROM sweeps) ORDER BY rank' | xargs; }
+
+test_the_notes_on_an_export_are_everywhere() {
+    panel p99 '230 ms'
+    scenario 'request-duration: {csv: panel.csv}' 'clock: 2026-03-13 13:00:00'
+    exits 0 "$coalmine" simulate s.yaml --db r.db
+    says 'clock is outside the rows'
+    says 'request-success-rate has no data, so its values are assumed'
+    sed -n '/^panel.csv/,$p' "$out" >notes
+    sqlite3 r.db 'SELECT notes FROM runs' | diff notes -
+    "$coalmine" simulate s.yaml -o json | jq -r '.[0].notes[]' | diff notes -
+    page
+    grep -Fxf notes "$out" | diff notes -
+    says 'Simulated release of prod/shop'
+    says 'request-success-rate (assumed)'
+    does_not_say 'request-duration (assumed)'
+    exits 0 "$coalmine" report r.db -o r.svg
+    equals "$(grep -c 'assumed: no data' r.svg)" 1
+}
+test_stated_numbers_are_not_called_assumed() {
+    panel p99 '230 ms'
+    scenario 'request-duration: {csv: panel.csv}, request-success-rate: 99.5'
+    exits 0 "$coalmine" simulate s.yaml
+    does_not_say assumed
+}
+test_a_recorded_release_is_not_called_simulated() {
+    gzip -dc "$root/tests/golden/stored/flight-1.db.gz" >r.db
+    page
+    says default/web
+    does_not_say Simulated
+}
+
+test_the_page_of_a_sweep_opens_with_the_worst_case() {
+    sweep --set analysis.threshold=3,5 --rps 1,5,20 --errors 0.5%,2%
+    local missed
+    missed=$(sqlite3 r.db "SELECT printf('%.1f', 100 - 100 * min(p_rollback)) FROM sweep_points JOIN sweep_ranking USING (settings) WHERE rank = 1 AND release = 'bad'")
+    [[ $answer == *"misses $missed% of bad releases (at 1 req/s and 2% errors)"* ]]
+    page
+    [[ $(paste -sd ' ' "$out") == *"Worst case: ${answer#*worst case: }"* ]]
+}
+test_the_page_has_the_caveat_on_scrapes() {
+    sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3
+    [[ $answer == *'With --scrape-interval 15s'* ]]
+    page
+    says "With --${answer#*With --}"
+}
+test_a_map_of_healthy_and_bad_releases_has_no_better_shade() {
+    sweep --set analysis.threshold=2,5 --rps 100
+    page
+    does_not_say 'Heat maps'
+    exits 0 "$coalmine" report r.db --picture heatmap -o r.svg
+    grep -q 'darker is more rollbacks' r.svg
+}
+
+test_the_written_setting_wins_a_tie() {
+    sweep --rps 200 --set 'analysis.metrics[0].thresholdRange.min=97,98,99,90'
+    [[ $answer == *'min=99 '*'3 settings tie at 0.1% and 5% errors, so your current one comes first'* ]]
+    equals "$(sed -n 's/^[0-9]\. .*=//p' "$out" | xargs)" '99 97 98 90'
+    equals "$(ranking)" '99 97 98 90'
+    page
+    says 'in a tie: metrics[0].thresholdRange.min 99'
+    says '3 settings tie at 0.1% and 5% errors'
+}
+test_the_written_setting_may_be_spelt_differently() {
+    sweep --rps 200 --set analysis.interval=2m,60s
+    equals "$(ranking)" '60s 2m'
+    sweep --rps 200 --set watch=5m,null
+    says '1. watch=null'
+}
+test_a_tie_of_other_settings_keeps_their_order() {
+    sweep --rps 200 --set analysis.threshold=4,2
+    [[ $answer == *'they keep the order of --set'* ]]
+    equals "$(ranking)" '4 2'
+}
+test_a_better_setting_beats_the_written_one() {
+    sweep --rps 1 --set analysis.threshold=5,2
+    says 'Most accurate of 2 settings: analysis.threshold=2'
+    does_not_say ' tie'
+}
+
+test_a_database_of_0_16_1_is_drawn_and_takes_new_results() {
+    gzip -dc "$root/tests/golden/stored/run-and-sweep-0.16.1.db.gz" >r.db
+    exits 0 "$coalmine" report r.db --run bad -o r.svg
+    page --run bad
+    says 'rolled back after 9m'
+    page --sweep 1
+    says 'Most accurate of 2 settings: threshold 2'
+    says 'of bad releases (at 1 req/s and 5% errors)'
+    sweep --rps 200 --set analysis.threshold=3,5
+    equals "$(ranking)" '5 3'
+    panel p99 '230 ms'
+    scenario 'request-duration: {csv: panel.csv}'
+    exits 0 "$coalmine" simulate s.yaml --db r.db
+    equals "$(sqlite3 r.db 'SELECT count(notes), (SELECT count(*) FROM sweeps) FROM runs')" '1|2'
+}
+
+run_cases
