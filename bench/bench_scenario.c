@@ -145,10 +145,10 @@ static void measure_starts(const char *program)
     enum { MINUTES = 1440, STARTS = 2 * MINUTES };
     char csv[512], yaml[512], arguments[600];
     FILE *rows = fopen(built(csv, "bench/day.csv"), "w");
-    FILE *scenario = fopen(built(yaml, "bench/day.yaml"), "w");
+    FILE *replay = fopen(built(yaml, "bench/day.yaml"), "w");
     double ms;
 
-    if (!rows || !scenario)
+    if (!rows || !replay)
         die(strerror(errno));
     for (int minute = 0; minute < MINUTES; minute++)
         fprintf(rows, "%d,%d\n", 60 * minute, minute % 100 < 2 ? 98 : 100);
@@ -157,8 +157,8 @@ static void measure_starts(const char *program)
           "  analysis: {interval: 1m, threshold: 5, stepWeight: 10, maxWeight: 50,\n"
           "    metrics: [{name: request-success-rate, thresholdRange: {min: 99}}]}\n"
           "metrics: {request-success-rate: {csv: day.csv}}\n",
-          scenario);
-    if (fclose(rows) != 0 || fclose(scenario) != 0)
+          replay);
+    if (fclose(rows) != 0 || fclose(replay) != 0)
         die(strerror(errno));
     ms = command_ms((const char *const[]){program, "simulate", yaml, "--start=any",
                                           "--set=analysis.threshold=2", NULL});

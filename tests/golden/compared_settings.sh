@@ -97,6 +97,20 @@ test_a_scenario_may_name_what_only_a_setting_has() {
     exits 3 "$coalmine" simulate s.yaml --set analysis.threshold=2
     says 'has no metric "request-duration"'
 }
+test_an_incident_that_no_run_reaches_is_named() {
+    export_of 60 {40..59}
+    sed -i s/Succeeded/Failed/ s.yaml
+    simulates s.yaml --set analysis.threshold=1,2
+    says 'set clock: 2026-03-02T10:40:00Z'
+}
+test_an_assumed_latency_is_named() {
+    scenario s 'model: {requests: 100, versions: {v2: {errors: 0.1%}}}'
+    simulates s.yaml --set "$latency"
+    says 'an assumed one is used'
+    scenario s 'model: {requests: 100, versions: {v2: {latency: {p50: 50ms, p99: 90ms}}}}'
+    simulates s.yaml --set "$latency"
+    does_not_say 'an assumed one is used'
+}
 test_null_removes_an_element() {
     scenario s 'hooks: {smoke.v1: 500}' 'expect: {phase: Succeeded}'
     simulates s.yaml --set 'spec.analysis.webhooks[smoke.v1]=null'
@@ -179,7 +193,7 @@ test_missing_rows_are_no_false_rollback() {
 }
 test_an_incident_keeps_its_start() {
     export_of 20 {1..19}
-    for expect in 'phase: Failed' 'never: {phase: Succeeded}'; do
+    for expect in 'phase: Failed' 'never: {phase: Succeeded}' "cause: $rate"; do
         scenario s "metrics: {$rate: {csv: s.csv}}" "expect: {$expect}"
         simulates s.yaml --start any
         says 'keeps its own start'
@@ -224,6 +238,13 @@ test_sweep_takes_a_name_as_it_takes_an_index() {
         sed "s/metrics\[$key\]/metrics[]/g" "$out" >"$key.json"
     done
     diff 0.json $rate.json
+}
+test_replay_takes_names_and_gives_an_example() {
+    gzip -dc "$root/tests/golden/stored/flight-0.15.1.db.gz" >flight.db
+    exits 0 "$coalmine" replay flight.db --set "$bound=99" --assume-last --fail-on flip
+    exits 1 "$coalmine" replay flight.db --set "$bound=100.5" --assume-last --fail-on flip
+    exits 3 "$coalmine" replay flight.db --set analysis.treshold=1
+    says "for example, --set 'analysis.threshold="
 }
 test_a_command_without_set_names_simulate() {
     for command in test audit diff prove; do

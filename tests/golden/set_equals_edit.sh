@@ -12,8 +12,8 @@ edit_library() {
         srand($ENV{SEED} // 1);
         for my $file (map { chomp; $_ } <STDIN>) {
             my $text = do { local (@ARGV, $/) = $file; <> };
-            my $canaries = () = $text =~ /\banalysis:/g;
-            next if !$canaries || $text !~ /^\s*expect:/m || $text =~ /canaryAnalysis|\.yaml|^timeline:.*\banalysis:/ms;
+            my $canaries = () = $text =~ /\b(?:analysis|canaryAnalysis):/g;
+            next if !$canaries || $text !~ /^\s*expect:/m || $text =~ /\.yaml|^timeline:.*\banalysis:/ms;
             my $ways = grep { $text =~ /\b$_:/ } qw(stepWeight stepWeights iterations);
             my $is_plain = $ways == 1 && $text !~ /step-lengths|^(expect|runs):.*\b(maxWeight|iterations):/ms;
             my @fit = grep { ($is_plain || $_->[0] eq "threshold") && $canaries == (() = $text =~ /\b$_->[0]: \d+/g) } @edits;
@@ -29,7 +29,7 @@ edit_library() {
 test_the_library_runs_as_if_it_were_edited() {
     cp -R "$root/scenarios" .
     edit_library >edits
-    for setting in $(cut -d ' ' -f 1 edits | sort -u); do
+    cut -d ' ' -f 1 edits | sort -u | while read -r setting; do
         mapfile -t files < <(sed -n "s/^$setting //p" edits)
         "$coalmine" simulate -o json "${files[@]}" >>edited.json
         (cd "$root" && "$coalmine" simulate -o json "${files[@]}" --set "$setting") >>set.json

@@ -28,10 +28,10 @@ static void add_paragraphs(struct strbuf *out, const char *lines)
 
 bool page_add_comparison(struct page *p)
 {
-    static const struct page_column columns[] = {
-        {"setting", PAGE_TEXT},  {"scenario", PAGE_TEXT},      {"expect", PAGE_WORD},
-        {"ends", PAGE_DURATION}, {"max weight", PAGE_PERCENT}, {"result", PAGE_TEXT},
-        {"run", PAGE_NUMBER}};
+    static const struct page_column columns[] = {{"setting", PAGE_TEXT},    {"scenario", PAGE_TEXT},
+                                                 {"expect", PAGE_WORD},     {"ends", PAGE_DURATION},
+                                                 {"max weight", PAGE_WORD}, {"result", PAGE_TEXT},
+                                                 {"run", PAGE_NUMBER}};
     sqlite3_stmt *st = NULL;
     /* An older version lacks the table, and leaves it behind when it replaces the runs. */
     const bool is_found =
@@ -44,13 +44,15 @@ bool page_add_comparison(struct page *p)
     if (is_found) {
         struct strbuf *out = page_slot(p, "comparison");
 
+        strbuf_adds(out, "<header>\n<p class=\"kicker\">Comparison of simulated releases</p>\n");
         add_paragraphs(out, add_line(out, "h1", sql_column_text(st, 0)));
+        strbuf_adds(out, "</header>\n");
         page_table(
             p, out,
             drawing_query(&p->d,
                           "SELECT setting, scenario, CASE expect WHEN 'met' THEN '✓ ' "
                           "WHEN 'missed' THEN '✗ ' ELSE '' END || expect, ends_s, "
-                          "max_weight / 100.0, result, run FROM compared_runs ORDER BY rowid"),
+                          "max_weight || '%', result, run FROM compared_runs ORDER BY rowid"),
             columns, sizeof columns / sizeof *columns,
             "Each scenario under each setting. The first run follows, and --run shows another",
             ROWS_MAX);

@@ -50,7 +50,9 @@ static bool expects_rollback(const struct expectation *e)
         return (phases & (1U << PHASE_SUCCEEDED | 1U << PHASE_PROMOTING)) != 0;
     if (e->kind == EXPECT_PHASES)
         return e->count > 0 && e->phases[e->count - 1] == PHASE_FAILED;
-    return e->kind == EXPECT_COUNTS && e->counted == COUNT_FAILED && e->total > 0;
+    if (e->kind == EXPECT_COUNTS)
+        return e->counted == COUNT_FAILED && e->total > 0;
+    return e->kind == EXPECT_CAUSE;
 }
 
 const char *starts_obstacle(const struct scenario *s, const struct scenario_run *run)

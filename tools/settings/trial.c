@@ -4,6 +4,7 @@
 #include "engine/least.h"
 #include "tools/scenario/endings.h"
 #include "tools/scenario/show_parts.h"
+#include "tools/scenario/traffic_peak.h"
 
 bool trial_run(const struct trial *t)
 {
@@ -61,13 +62,7 @@ int trial_max_weight(const struct trial *t)
 {
     int64_t highest = 0;
 
-    for (size_t i = 0; i < t->record->count; i++) {
-        const struct row *row = &t->record->rows[i];
-
-        if (row->kind == ROW_ROUTES && row->u.routes.outcome == OUTCOME_OK)
-            highest =
-                most(highest, spec_knows_pods(row->spec) ? pod_split_percent(row_pod_split(row))
-                                                         : row->u.routes.canary);
-    }
+    for (uint32_t i = 0; i < t->run->plan.canary_count; i++)
+        highest = most(highest, traffic_peak_of(t->record, (uint16_t)i).percent);
     return (int)highest;
 }

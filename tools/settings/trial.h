@@ -19,7 +19,7 @@ struct trial {
 bool trial_run(const struct trial *t);
 /* Append how the recorded run ended, and how often each metric and webhook failed. */
 void trial_say_result(struct strbuf *out, const struct trial *t);
-/* Return the new version's largest share of the traffic in the recorded run, in percent. */
+/* Return the largest share of the traffic in the recorded run, as expect.maxWeight counts it. */
 int trial_max_weight(const struct trial *t);
 
 #endif
