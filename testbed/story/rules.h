@@ -58,6 +58,7 @@
     X(ABORTED,     NULL, "an aborted release is not promoted") \
     X(ANSWERED,    NULL, "a command is obeyed or refused") \
     X(ONCE,        NULL, "a command is done once") \
+    X(BLOCKED,     NULL, "Held stays until an approval") \
     /* objects */ \
     X(FOREIGN,     NULL, "no foreign object is touched") \
     X(OWNED,       NULL, "what is made belongs to the Canary") \

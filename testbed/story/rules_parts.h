@@ -15,7 +15,7 @@
  *     rules_fleet.c, git_host.c   the set of a group, turns, reverts in Git
  * The others hold however late the operator is:
  *     rules_objects.c   whose object it writes, and in which order; hands each write on to
- *     rules_routes.c, rules_release.c, rules_advance.c and rules_commands.c
+ *     rules_routes.c, rules_release.c, rules_advance.c, rules_held.c and rules_commands.c
  *     rules_serving.c   ports, hosts, Services and autoscalers that served before it came
  *     rules_end.c       how it leaves things
  * A release in place has those of rules_in_place.h instead of the ones about routes and copies.
@@ -219,6 +219,7 @@ void commands_event(const struct stage *s, struct watched *w, const struct story
 void rules_of_routes(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_release(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_write *write);
+void rules_of_held(struct stage *s, const struct watched *w, const struct simkube_write *write);
 void rules_of_commands(struct stage *s, struct watched *w, const struct simkube_write *write);
 void rules_of_event(struct stage *s, struct watched *w, const cJSON *event);
 /* The primary has got another version. */

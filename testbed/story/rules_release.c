@@ -141,6 +141,7 @@ void rules_of_release(struct stage *s, struct watched *w, const struct simkube_w
         judge_phase(s, w, write);
         judge_flags(s, w, write->after);
         rules_of_advance(s, w, write);
+        rules_of_held(s, w, write);
     }
     if (!write_is_workload(write) || !name_is_joined(write->name, w->target, "-primary"))
         return;

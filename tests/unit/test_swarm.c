@@ -649,6 +649,16 @@ static void break_once(struct court *c)
         "ann\",\"involvedObject\":{\"namespace\":\"test\",\"uid\":\"THE-UID\"}}");
 }
 
+#define HELD_SINCE(time)                                                                           \
+    "{\"status\":{\"conditions\":[{\"type\":\"Held\",\"status\":\"True\",\"reason\":\"Gate\","     \
+    "\"lastTransitionTime\":\"2026-01-01T" time "Z\"}]}}"
+
+static void break_age_of_wait(struct court *c)
+{
+    say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status", HELD_SINCE("00:00:01"));
+    say(c, "coalmine-1", "PATCH", CANARY "/podinfo/status", HELD_SINCE("00:00:02"));
+}
+
 static const struct crime {
     void (*commit)(struct court *c);
     const char *rule;
@@ -683,6 +693,7 @@ static const struct crime {
     {break_abort, "an aborted release is not promoted"},
     {break_beginning, "a rollout begins with a release"},
     {break_once, "a command is done once"},
+    {break_age_of_wait, "Held stays until an approval"},
     {break_successor, "an installed Canary has a primary"},
 };
 

@@ -1,0 +1,9 @@
+life: v1
+title: a manual step in in-place mode stays Held, also after a pause
+canary: {provider: kubernetes, analysis: {interval: 1m, threshold: 3, stepWeights: [25, 50], webhooks: [{name: office, type: confirm-promotion, url: "http://office/"}]}}
+world: {replicas: 4, traffic: 80}
+hooks: {office: 403}
+timeline: [{at: 2m, deploy: v2}, {at: 45m10s, command: pause}, {at: 47m10s, command: resume}]
+until: 55m
+expect: {states: [{at: 40m30s, held: Approval}, {at: 41m30s, held: Approval}, {at: 42m30s, held: Approval}, {at: 43m30s, held: Approval}, {at: 53m30s, held: Approval}]}
+--- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/in-place: "true", coalmine.dev/judge.request-success-rate: "threshold gather=100", coalmine.dev/step-lengths: "25=manual"}}}
