@@ -94,3 +94,115 @@ tests:
       exp_annotations:
         summary: "Coalmine's flight record has gaps; check its volume and --record-size"
         description: "The disk is full or slow. Releases continue."
+- name: alerts outlast a gap of two minutes and a new pod, and clear after a fix at 140m
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="gated", namespace="shop", canary="gated", reason="Releasing", pod="a"}', values: 1x129 stale}
+  - {series: 'coalmine_canary_held{name="gated", namespace="shop", canary="gated", reason="Gate", planned="false", pod="a"}', values: 1x129 stale}
+  - {series: 'coalmine_canary_in_sync{name="gated", namespace="shop", canary="gated", reason="Releasing", pod="b"}', values: _x132 1x20}
+  - {series: 'coalmine_canary_held{name="gated", namespace="shop", canary="gated", reason="Gate", planned="false", pod="b"}', values: _x132 1x7 stale}
+  - {series: 'coalmine_canary_in_sync{name="bad", namespace="shop", canary="bad", reason="Rejected", pod="a"}', values: 1x129 stale}
+  - {series: 'coalmine_canary_in_sync{name="bad", namespace="shop", canary="bad", reason="Rejected", pod="b"}', values: _x132 1x7 stale}
+  - {series: 'coalmine_canary_in_sync{name="bad", namespace="shop", canary="bad", reason="Releasing", pod="b"}', values: _x140 1x10}
+  promql_expr_test:
+  - expr: &firing count by (alertname, name) (ALERTS{alertstate="firing", alertname!="OperatorDown"})
+    eval_time: 131m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="gated"}', value: 1}
+    - {labels: '{alertname="RolloutFailed", name="bad"}', value: 1}
+  - expr: *firing
+    eval_time: 139m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="gated"}', value: 1}
+    - {labels: '{alertname="RolloutFailed", name="bad"}', value: 1}
+  - expr: *firing
+    eval_time: 140m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="gated"}', value: 1}
+  - expr: *firing
+    eval_time: 146m
+    exp_samples: []
+- name: a closed traffic gate alerts, although its checks gather requests in between
+  interval: 2m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="web", namespace="shop", canary="web", reason="Releasing", pod="a"}', values: 1x64}
+  - {series: 'coalmine_canary_held{name="web", namespace="shop", canary="web", reason="Gate", planned="false", pod="a"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+  - {series: 'coalmine_canary_held{name="web", namespace="shop", canary="web", reason="Requests", planned="true", pod="a"}', values: stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 122m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="web"}', value: 1}
+- name: an installation, a deletion and a deleted target alert after two hours, and a suspended Canary never
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="new", namespace="shop", canary="new", reason="Initializing", pod="a"}', values: 1x130}
+  - {series: 'coalmine_canary_in_sync{name="leaving", namespace="shop", canary="leaving", reason="Terminating", pod="a"}', values: 1x130}
+  - {series: 'coalmine_canary_in_sync{name="orphan", namespace="shop", canary="orphan", reason="Promoted", pod="a"}', values: 1x130}
+  - {series: 'coalmine_canary_held{name="orphan", namespace="shop", canary="orphan", reason="Objects", planned="false", pod="a"}', values: 1x130}
+  - {series: 'coalmine_canary_in_sync{name="asleep", namespace="shop", canary="asleep", reason="Promoted", pod="a"}', values: 1x130}
+  - {series: 'coalmine_canary_held{name="asleep", namespace="shop", canary="asleep", reason="Suspended", planned="false", pod="a"}', values: 1x130}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 115m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 125m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="new"}', value: 1}
+    - {labels: '{alertname="RolloutStuck", name="leaving"}', value: 1}
+    - {labels: '{alertname="RolloutStuck", name="orphan"}', value: 1}
+- name: a refused rollback alerts after ten minutes, outlasts a new pod, and clears with the rollback at 30m
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="web", namespace="shop", canary="web", reason="Releasing", pod="a"}', values: 1x14 stale}
+  - {series: 'coalmine_canary_held{name="web", namespace="shop", canary="web", reason="Objects", planned="false", pod="a"}', values: 1x14 stale}
+  - {series: 'flagger_canary_weight{workload="web", namespace="shop", pod="a"}', values: 50x14 stale}
+  - {series: 'coalmine_canary_in_sync{name="web", namespace="shop", canary="web", reason="Releasing", pod="b"}', values: _x17 1x20}
+  - {series: 'coalmine_canary_held{name="web", namespace="shop", canary="web", reason="Objects", planned="false", pod="b"}', values: _x17 1x20}
+  - {series: 'flagger_canary_weight{workload="web", namespace="shop", pod="b"}', values: _x30 0x7}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 10m
+    exp_samples:
+    - {labels: '{alertname="TrafficStuck", name="web"}', value: 1}
+  - expr: *firing
+    eval_time: 29m
+    exp_samples:
+    - {labels: '{alertname="TrafficStuck", name="web"}', value: 1}
+  - expr: *firing
+    eval_time: 30m
+    exp_samples: []
+- name: a short refusal, a refusal without traffic and a slow gateway stay quiet
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="short", namespace="shop", canary="short", reason="Releasing", pod="a"}', values: 1x15}
+  - {series: 'coalmine_canary_held{name="short", namespace="shop", canary="short", reason="Objects", planned="false", pod="a"}', values: 1x8 stale}
+  - {series: 'flagger_canary_weight{workload="short", namespace="shop", pod="a"}', values: 50x15}
+  - {series: 'coalmine_canary_held{name="idle", namespace="shop", canary="idle", reason="Objects", planned="false", pod="a"}', values: 1x15}
+  - {series: 'flagger_canary_weight{workload="idle", namespace="shop", pod="a"}', values: 0x15}
+  - {series: 'flagger_canary_weight{workload="idle-primary", namespace="shop", pod="a"}', values: 100x15}
+  - {series: 'coalmine_canary_held{name="slow", namespace="shop", canary="slow", reason="Routes", planned="false", pod="a"}', values: 1x15}
+  - {series: 'flagger_canary_weight{workload="slow", namespace="shop", pod="a"}', values: 10x15}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 11m
+    exp_samples: []
+- name: a lost notification alerts for an hour
+  interval: 1m
+  input_series:
+  - {series: 'coalmine_alerts_lost_total{pod="a"}', values: 0x9 1x70}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 9m
+    exp_samples: []
+  - expr: *firing
+    eval_time: 11m
+    exp_samples:
+    - {labels: '{alertname="NotificationsLost"}', value: 1}
+  - expr: *firing
+    eval_time: 75m
+    exp_samples: []

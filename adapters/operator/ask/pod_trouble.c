@@ -64,6 +64,8 @@ void pod_trouble_add(struct op_tick *t, const struct ask *ask, const struct answ
         return;
     if (ask->kind == ASK_CANARY_READY)
         (void)add_refusal(t, true);
+    else if (ask->kind == ASK_PRIMARY_INIT && ask->flag)
+        (void)add_refusal(t, false);
     else if (ask->kind == ASK_CAPACITY)
         (void)(add_refusal(t, true) || add_refusal(t, false));
     else if (ask->kind == ASK_PRIMARY_READY && !add_refusal(t, false) &&
