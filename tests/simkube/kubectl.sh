@@ -68,6 +68,7 @@ expect "a Deployment becomes available" 'condition met' wait --for=condition=Ava
 expect "get prints columns" 'web +2/2 +2 +2' get deployment web
 expect "get prints a Service" 'web +ClusterIP +10\.96\.' get service web
 expect "get prints a Canary's columns" 'NAME +STATUS +WEIGHT +LASTTRANSITIONTIME +SYNC' get canary web
+expect "a wide list ends with HELD" 'SYNC +HELD' get canary web -o wide
 (k get canaries --watch --no-headers --output-watch-events >"$dir/watch") & watcher=$!
 sleep 1
 expect "apply patches" 'deployment.apps/web configured' apply -f "$dir/new.yaml"

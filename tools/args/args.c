@@ -11,6 +11,7 @@
 #include "adapters/base/diag.h"
 #include "adapters/base/terminal.h"
 #include "adapters/base/words.h"
+#include "tools/args/rollout_args.h"
 
 const struct option_spec common_options[] = {
     {.name = "help", .letter = 'h', .group = "General"},
@@ -87,12 +88,25 @@ static bool choice_ok(const char *choices, const char *value)
     return false;
 }
 
+/* Return what to use for an output format that kubectl has and `status` lacks, or NULL. */
+static const char *kubectl_format_advice(const struct args *a, const char *format)
+{
+    if (strcmp(a->verb->name, "status") != 0)
+        return NULL;
+    if (strcmp(format, "wide") == 0)
+        return "for details, run 'coalmine status NAME' or 'kubectl get canary -o wide'";
+    return strcmp(format, "yaml") == 0 ? "use -o json, or run 'kubectl get canary -o yaml'" : NULL;
+}
+
 static int choice_error(const struct args *a, const struct option_spec *o, const char *value)
 {
     char copy[256];
     const char *names[32];
     size_t count = 0;
 
+    if (kubectl_format_advice(a, value))
+        return usage_error(a, "--%s=%s: must be one of %s; %s", o->name, value, o->choices,
+                           kubectl_format_advice(a, value));
     snprintf(copy, sizeof copy, "%s", o->choices);
     for (char *c = copy, *next; c && count < 31; c = next) {
         next = strchr(c, '|');
@@ -142,6 +156,14 @@ static void option_forget(struct args *a, const struct option_spec *o)
     a->option_count = kept;
 }
 
+/* Is the value of this option the name of a Canary? */
+static bool names_canary(const struct args *a, const struct option_spec *o)
+{
+    const struct option_spec *ns = option_by_name(a->verb, "namespace", strlen("namespace"));
+
+    return ns && ns->qualifies && strcmp(ns->qualifies, o->name) == 0;
+}
+
 static int option_add(struct args *a, const struct option_spec *o, const char *value)
 {
     if (o->same_as)
@@ -159,6 +181,8 @@ static int option_add(struct args *a, const struct option_spec *o, const char *v
         value = go_bool(value) ? "true" : "false";
     if (o->choices && value && !choice_ok(o->choices, value))
         return choice_error(a, o, value);
+    if (value && names_canary(a, o))
+        value = rollout_without_kind(value);
     a->options[a->option_count++] = (struct arg){o, value};
     return 0;
 }

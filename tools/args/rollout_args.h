@@ -11,6 +11,8 @@ struct rollout_name {
     const char *ns; /* NULL = the context says */
     const char *name;
 };
+/* Skip the kind in "canary.flagger.app/NAME", as kubectl prints it. Other texts stay whole. */
+const char *rollout_without_kind(const char *text);
 /* Parse NAMESPACE/NAME, or NAME with --namespace. Returns false after printing a usage error. */
 bool rollout_args_read(const struct args *args, struct arena *arena, const char *text,
                        struct rollout_name *ret_name);

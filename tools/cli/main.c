@@ -118,9 +118,42 @@ static int run_main(int argc, const char *const *argv)
     return run_verb(verb, argc - 2, argv + 2);
 }
 
+/* Return how many words a cluster option takes that begins with `word`, or 0 for any other word. */
+static int cluster_option_words(const char *word)
+{
+    static const char *const options[] = {"-n", "--namespace", "--context", "--kubeconfig", NULL};
+
+    if (is_one_of(word, options))
+        return 2;
+    for (const char *const *o = options; *o; o++) {
+        if (starts_with(word, *o) && word[strlen(*o)] == '=')
+            return 1;
+    }
+    return starts_with(word, "-n") ? 1 : 0;
+}
+
+/*
+ * Move the command before any cluster options, which kubectl accepts in front of it. Returns the
+ * new argc, which is 1 if no command follows them.
+ */
+static int put_command_first(int argc, char **argv)
+{
+    int at = 1;
+
+    while (at < argc && cluster_option_words(argv[at]) > 0)
+        at += cluster_option_words(argv[at]);
+    if (at >= argc)
+        return 1;
+    for (char *command = argv[at]; at > 1; at--) {
+        argv[at] = argv[at - 1];
+        argv[at - 1] = command;
+    }
+    return argc;
+}
+
 int main(int argc, char **argv)
 {
-    int rc = run_main(argc, (const char *const *)argv);
+    int rc = run_main(put_command_first(argc, argv), (const char *const *)argv);
 
     /* Whoever reads our output has not got the answer when it could not be written. */
     if (fflush(stdout) != 0 || ferror(stdout)) {

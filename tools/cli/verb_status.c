@@ -301,7 +301,7 @@ static cJSON *read_with_gates(struct view *v, int64_t now_ms)
 /*
  * Print the Deployments that in-place mode has left blocked or paused although their Canary is
  * gone. Skip this with --watch, which would list all Deployments at each change. Ignore errors,
- * because the user may lack permission to read them.
+ * because the user may lack permission to read them. A selector hides Canaries that exist.
  */
 static void name_held_deployments(struct view *v)
 {
@@ -310,7 +310,7 @@ static void name_held_deployments(struct view *v)
     const struct kube_entry *entry;
     struct kube_error unused;
 
-    if (args_has(v->args, "watch"))
+    if (args_has(v->args, "watch") || args_has(v->args, "selector"))
         return;
     for (size_t i = 0; (entry = kube_cache_at(v->canaries, i)) != NULL; i++)
         (void)held_note_canary(&held, kube_cache_look(v->canaries, entry));
@@ -352,8 +352,9 @@ static int show_all(struct view *v, const struct status_form *form)
         v->unseen = unseen_pushes_find(v->kube, v->canaries, v->ns);
     rows = read_with_gates(v, form->now_ms);
     if (json_count(rows) == 0)
-        fprintf(stderr, "there is no Canary in %s%s\n", v->ns ? "namespace " : "this cluster",
-                v->ns ? v->ns : "");
+        fprintf(stderr, "there is no Canary %sin %s%s\n",
+                args_has(v->args, "selector") ? "with these labels " : "",
+                v->ns ? "namespace " : "this cluster", v->ns ? v->ns : "");
     print(v, rows, false, form);
     json_free(rows);
     name_held_deployments(v);
@@ -438,7 +439,10 @@ static void run_view(void *arg)
 static bool open_caches(struct view *v)
 {
     struct kube_cache_options canaries = {
-        .watch = {.resource = &RESOURCE_CANARY, .ns = v->ns, .page_size = 500},
+        .watch = {.resource = &RESOURCE_CANARY,
+                  .ns = v->ns,
+                  .label_selector = args_get(v->args, "selector", NULL),
+                  .page_size = 500},
         .on_change = on_change,
         .on_synced = on_synced,
         .on_failure = on_failure,
@@ -514,6 +518,8 @@ static int show_status(const struct args *args)
 
 static int run(const struct args *args)
 {
+    if (args_has(args, "selector") && args->value_count > 0)
+        return usage_error(args, "give either a name or --selector");
     if (args_has(args, "wait") || args_has(args, "timeout") || args_has(args, "version"))
         return status_wait(args);
     return show_status(args);
@@ -533,6 +539,7 @@ const struct verb verb_status = {
              .value = "NAME",
              .fallback = "all; of a name without one, the context's"},
             {.name = "all-namespaces", .letter = 'A'},
+            {.name = "selector", .letter = 'l', .value = "LABELS"},
             OUTPUT_OPTION("text|json|name"),
             {.name = "kubeconfig", .value = "FILE"},
             {.name = "context", .value = "NAME"},

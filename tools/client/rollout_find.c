@@ -15,7 +15,7 @@
  */
 static bool begins_with_kind(const char *text)
 {
-    static const char *const kinds[] = {"canary/", "canaries/", "canary.flagger.app/"};
+    static const char *const kinds[] = {"canary/", "canaries/"};
 
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
         if (strncmp(text, kinds[i], strlen(kinds[i])) == 0)
