@@ -25,6 +25,7 @@ struct explaining {
     struct pod_total pods;
     const char *held; /* under way: what was said last to hold it, or NULL */
     const struct release_tick *held_tick;
+    unsigned wait;               /* enum release_wait, after the last tick */
     uint32_t crashes;            /* checks that crashed pods have failed */
     const char *crash_cause;     /* of the last one */
     uint32_t rollback_hook;      /* WHY_HOOK: its index */

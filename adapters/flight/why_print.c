@@ -259,7 +259,7 @@ static void print_page(struct page *p, const struct why *w, const char *next)
     print_checks(p, w, PART_EXTRA, "Bad as well: asked for information, and not counted");
     print_changes(p, w);
     if (next) {
-        heading(p, "Make a test of it");
+        heading(p, "Save as a regression test");
         item(p, next, "");
     }
     end_list(p);

@@ -137,7 +137,7 @@ test_7_with_an_operator_an_abort_shows_at_once_and_reports_its_result() {
     exits 0 sed -n '/Progressing, rolling back/,$p' screens
     says 'rolling back, no traffic'
     says 'rolling back after an abort'
-    does_not_say 'Nothing blocks it'
+    does_not_say 'Not blocked'
 }
 
 run_cases

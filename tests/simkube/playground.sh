@@ -61,7 +61,7 @@ printed status Succeeded || fail "status: $(cat answer)"
 coalmine why --kubeconfig tmp/*/kubeconfig shop | grep -q 'is Succeeded: its last release was promoted' || fail 'why, without a record'
 printed --latency 'deployed shop:5' || fail "--push: $(cat answer)"
 eventually says 'request duration 900ms > 500ms'
-eventually printed status ' [2-9] of 10 '
+eventually printed status ' [2-9]/10 '
 [ "$(coalmine pause --wait --kubeconfig tmp/*/kubeconfig shop)" = 'default/shop: paused at 20%' ] || fail 'the answer of pause'
 printed abort '^default/shop: abort' || fail "abort: $(cat answer)"
 eventually printed why '^default/shop was rolled back at 20% of the traffic: a person'

@@ -142,7 +142,7 @@ status() { "$coalmine" status --kubeconfig "$dir/kubeconfig" "$@" 2>&1; }
 status | grep -qE '^shop/web +Initialized +no traffic +- +paused by ann: lunch; gates release, finish are open for every release$' && ok 'status has the table' || fail "status: $(status)"
 is 'and the names alone' shop/web "$(status -o name)"
 is 'one rollout as JSON' '["web","Initialized"]' "$(status web -n shop -o json | jq -c '[.name, .phase]')"
-status shop/web | grep -q '^Now  *this version serves now' && ok 'one rollout says what serves' || fail "status shop/web: $(status shop/web)"
+status shop/web | grep -q '^Now  *this version is serving' && ok 'one rollout says what serves' || fail "status shop/web: $(status shop/web)"
 is 'and its open gate' 'Gates    gates release, finish are open for every release' "$(status shop/web | grep gate)"
 is 'a rollout that is not there' '3 coalmine status: there is no Canary default/nobody' "$(said=$(status nobody); echo "$? $said")"
 why() { (cd "$dir" && "$coalmine" why --kubeconfig "$dir/kubeconfig" "$@" 2>&1); }

@@ -568,7 +568,7 @@ static void follow_advice(void)
         return;
     }
     user_awaits("Succeeded");
-    expect_on_screen("this version serves now: podinfo:1");
+    expect_on_screen("this version is serving: podinfo:1");
     ck_assert(!is_bad_promoted);
 }
 
@@ -616,10 +616,10 @@ static void promote_and_await(const char *image, const char *serving)
 static void deploy_reverted_version_again(void)
 {
     settle();
-    promote_and_await("podinfo:2", "this version serves now: podinfo:2");
+    promote_and_await("podinfo:2", "this version is serving: podinfo:2");
     opworld_set_image(&w, "podinfo", "podinfo:1");
     user_awaits("To release it without any check, run coalmine promote test/podinfo");
-    promote_and_await("podinfo:1", "this version serves now: podinfo:1");
+    promote_and_await("podinfo:1", "this version is serving: podinfo:1");
     is_bad_promoted = false;
     deploy_bad_until_its_first_step();
     expect_no_offer_of_promote();

@@ -278,7 +278,7 @@ START_TEST(a_long_step_tells_its_checks_from_the_next_step)
     opworld_run_for(&w, 12000);
     ask(status);
     expect_text("Progressing, step 2 of 3, one of four pods (25%)\n");
-    expect_text("\nNothing blocks it; next check in ");
+    expect_text("\nNot blocked; next check in ");
     expect_text("; next: two of four pods (50%), in 29m.\nIf all goes well, it succeeds in 30m.\n");
     refuse_text(" steps");
 }
@@ -291,7 +291,7 @@ START_TEST(a_rollback_that_is_due_is_not_called_well)
     opworld_set_image(&w, "podinfo", "podinfo:2");
     run_until("failedChecks", 2);
     ask(status);
-    expect_text("\n2 checks have failed.\nNext comes the rollback in ");
+    expect_text("\n2 checks have failed.\nNext: rollback in ");
     refuse_text("all goes well");
     ck_assert_uint_eq(json_count(json_get(detail, "steps")), 1);
 }
@@ -375,7 +375,7 @@ START_TEST(a_primary_at_zero_does_not_serve)
     opworld_patch(&w, TARGET "-primary", "{\"spec\":{\"replicas\":0}}");
     opworld_run_for(&w, MINUTE_MS);
     ask(status);
-    refuse_text("serves now");
+    refuse_text("is serving");
     expect_text(SCALE_COMMAND "4\n");
     ck_assert(!opworld_said(&w, event));
     opworld_patch(&w, TARGET, "{\"spec\":{\"replicas\":3}}");
@@ -386,12 +386,12 @@ START_TEST(a_primary_at_zero_does_not_serve)
     ck_assert_ptr_null(strstr(told + 1, event));
     ck_assert(opworld_events_hold(&w, SCALE_COMMAND "3"));
     ask(status);
-    refuse_text("serves now");
+    refuse_text("is serving");
     expect_text(SCALE_COMMAND "3\n");
     opworld_patch(&w, TARGET "-primary", "{\"spec\":{\"replicas\":3}}");
     opworld_run_for(&w, MINUTE_MS);
     ask(status);
-    expect_text("this version serves now");
+    expect_text("this version is serving");
     expect_text("podinfo-primary (podinfo:1): 3 of 3 ready, 3 with traffic");
     refuse_text("kubectl");
 }
@@ -463,8 +463,8 @@ START_TEST(after_a_rollback_both_versions_are_named)
     fail_a_release();
     forbidden = _i == 1 ? "/deployments" : NULL;
     ask(status);
-    expect_text("the old version serves now: podinfo:1, in Deployment podinfo-primary\n");
-    expect_text("Deployment podinfo still names podinfo:2, which was rolled back\n");
+    expect_text("the old version is serving: podinfo:1, in Deployment podinfo-primary\n");
+    expect_text("Deployment podinfo still specifies podinfo:2, which was rolled back\n");
     expect_text("deploy a fix, or revert your manifest");
     refuse_text("if you delete it, ");
 }
@@ -490,8 +490,8 @@ START_TEST(after_the_revert_nothing_is_pending)
     opworld_set_image(&w, "podinfo", "podinfo:1");
     opworld_run_for(&w, MINUTE_MS);
     ask(status);
-    expect_text("Deployment podinfo names the same version again, so nothing is pending\n");
-    refuse_text("still names");
+    expect_text("Deployment podinfo specifies the same version again, so nothing is pending\n");
+    refuse_text("still specifies");
     ck_assert(!json_bool(detail, "needsPerson", true));
 }
 END_TEST
@@ -579,8 +579,8 @@ START_TEST(a_primary_that_was_changed_by_hand_is_no_success)
     ask(status);
     ck_assert_int_eq(json_int(detail, "weight", -1), 0);
     expect_text("the primary was changed without a release");
-    expect_text("another version serves now: podinfo:1, in Deployment podinfo-primary\n");
-    expect_text("Deployment podinfo still names podinfo:2");
+    expect_text("another version is serving: podinfo:1, in Deployment podinfo-primary\n");
+    expect_text("Deployment podinfo still specifies podinfo:2");
     refuse_text("if you delete it, ");
     ck_assert(json_bool(detail, "needsPerson", false));
 }
@@ -743,7 +743,7 @@ START_TEST(in_place_a_promotion_counts_the_pods_that_it_has_replaced)
     expect_text("\n         old      podinfo-");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
-    expect_text("this version serves now: podinfo:2, in Deployment podinfo\n");
+    expect_text("this version is serving: podinfo:2, in Deployment podinfo\n");
     refuse_text("no pods");
     ask(list_events);
     expect_text("Normal: Promotion completed");
@@ -795,8 +795,8 @@ START_TEST(in_place_a_push_that_the_operator_has_not_seen_does_not_serve)
     opworld_set_image(&w, "podinfo", "podinfo:2");
     opworld_run_for(&w, MINUTE_MS);
     ask_in_place();
-    expect_text("the old version serves now: podinfo:1\n");
-    expect_text("names another version (podinfo:2), whose release has not begun");
+    expect_text("the old version is serving: podinfo:1\n");
+    expect_text("specifies another version (podinfo:2), whose release has not begun");
     refuse_text("nothing is pending");
 }
 END_TEST
@@ -839,8 +839,8 @@ START_TEST(in_place_the_deployment_serves_another_version_than_it_names)
     fail_a_release();
     forbidden = _i == 1 ? "/deployments" : NULL;
     ask_in_place();
-    expect_text("the old version serves now: podinfo:1, in Deployment podinfo\n");
-    expect_text("Deployment podinfo still names podinfo:2, which was rolled back\n");
+    expect_text("the old version is serving: podinfo:1, in Deployment podinfo\n");
+    expect_text("Deployment podinfo still specifies podinfo:2, which was rolled back\n");
     expect_text("or the Deployment is left paused\n");
     opworld_set_image(&w, "podinfo", "podinfo:1");
     opworld_run_for(&w, MINUTE_MS);
@@ -860,7 +860,7 @@ START_TEST(in_place_a_version_that_is_let_through_is_not_called_old)
     refuse_text("the old version serves");
     opworld_run_for(&w, 2 * MINUTE_MS);
     ask_in_place();
-    expect_text("this version serves now: podinfo:2, in Deployment podinfo\n");
+    expect_text("this version is serving: podinfo:2, in Deployment podinfo\n");
     expect_text("it has rolled out without a verdict\n");
     refuse_text("was late");
     read_the_record();

@@ -57,7 +57,7 @@ START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
     status_print_one(&out, detail, &(struct status_form){.columns = 80, .now_ms = 10000});
     ck_assert_str_eq(strbuf_str(&out),
                      "prod/shop  shop:2 → shop:3  Progressing, step 2 of 5, 10% of the traffic\n"
-                     "\nNothing blocks it; next: 15% of the traffic, in 5s.\n"
+                     "\nNot blocked; next: 15% of the traffic, in 5s.\n"
                      "If all goes well, it succeeds in 35s.\n"
                      "\nEarlier  shop:2 promoted (began 9s ago); "
                      "configmap/a changed: rolled back (began\n           10s ago)\n");
@@ -70,17 +70,17 @@ static const struct {
     size_t columns;
     const char *want;
 } tables[] = {
-    {60, "RELEASE    PHASE             NEW VERSION GETS   FAILED\n"
-         "prod/shop  Progressing       matching requests  1 of 3\n"
+    {60, "RELEASE    PHASE             NEW VERSION TRAFFIC  FAILED\n"
+         "prod/shop  Progressing       matching requests    1/3\n"
          "    next: 100% of the traffic, in 5s; gates a, b are open\n"
          "    for every release\n"
-         "prod/cart  Initialized       no traffic         -\n"},
-    {100, "RELEASE    PHASE             NEW VERSION GETS   FAILED     HELD BY, OR NEXT\n"
-          "prod/shop  Progressing       matching requests  1 of 3     "
+         "prod/cart  Initialized       no traffic           -\n"},
+    {109, "RELEASE    PHASE             NEW VERSION TRAFFIC  FAILED/THRESHOLD  STATUS\n"
+          "prod/shop  Progressing       matching requests    1/3               "
           "next: 100% of the traffic, in 5s; gates\n"
-          "                                                           "
+          "                                                                    "
           "a, b are open for every release\n"
-          "prod/cart  Initialized       no traffic         -          \n"},
+          "prod/cart  Initialized       no traffic           -                 \n"},
 };
 
 START_TEST(the_table_fits_its_terminal)

@@ -171,7 +171,7 @@ START_TEST(a_late_step_is_not_called_fine)
     settle(STEPS);
     release("podinfo:2", 25000);
     look();
-    expect_text("Nothing blocks it");
+    expect_text("Not blocked");
     w.now_ms += 2 * MINUTE_MS;
     look();
     expect_text("Its next step is late");

@@ -189,7 +189,8 @@ static void add_holder(struct screen *s)
     const char *more = strstr(waits, "; "); /* other problems follow the cause of the wait */
     const bool has_own_line = is_held_by(s, "hook") || has_line_for_holder(s);
     const bool is_cause = is_in(s, "Failed") && !cJSON_IsObject(s->holder);
-    const bool holds = !has_own_line && (is_under_way(s) || is_in(s, "Initializing"));
+    const bool holds =
+        !has_own_line && (is_under_way(s) || is_in(s, "Initializing") || is_in(s, "Terminating"));
     struct status_rows rows = rows_of(s, is_cause ? "Why" : holds ? "Held" : "Note");
     struct status_rows advice = rows_of(s, "Next");
     struct strbuf line = STRBUF_INIT;
@@ -371,7 +372,7 @@ static void add_forecast(struct screen *s)
         strbuf_addf(&line, "Its next %s is late; check that the operator runs",
                     json_bool(next, "onlyChecks", false) ? "check" : "step");
     } else if (status_is_rollback(next)) {
-        strbuf_adds(&line, "Next comes the ");
+        strbuf_adds(&line, "Next: ");
         status_add_next(&line, s->detail, s->form->now_ms);
     } else if (json_str(s->detail, "waits") || json_bool(s->detail, "checksFail", false)) {
         return;
@@ -379,7 +380,7 @@ static void add_forecast(struct screen *s)
         strbuf_addf(&line, "The old version stands by during the bake time: %d of %d checks passed",
                     (int)json_int(stay, "done", 0), (int)json_int(stay, "of", 0));
     } else {
-        strbuf_adds(&line, "Nothing blocks it; ");
+        strbuf_adds(&line, "Not blocked; ");
         status_add_next(&line, s->detail, s->form->now_ms);
         add_promotion(&line, s);
     }

@@ -48,14 +48,15 @@ static void add_side(struct status_rows *rows, const char *role, const cJSON *si
 {
     struct strbuf line = STRBUF_INIT;
     const cJSON *images = json_get(side, "images"), *pod;
-    int64_t count = json_int(side, "count", 0);
+    int64_t count = json_int(side, "count", 0), outdated = json_int(side, "outdated", 0);
+    const char *before_images = outdated > 0 ? " (changing to " : " (";
 
     if (!cJSON_IsObject(side))
         return;
     strbuf_addf(&line, "%-7s  ", json_str_or(side, "role", role));
     quote_line(&line, json_text(side, "workload"));
     for (const cJSON *image = build_members(images); image; image = image->next) {
-        strbuf_adds(&line, image == images->child ? " (" : ", ");
+        strbuf_adds(&line, image == images->child ? before_images : ", ");
         quote_line(&line, json_text(images, image->string));
         strbuf_adds(&line, image->next ? "" : ")");
     }
@@ -67,6 +68,9 @@ static void add_side(struct status_rows *rows, const char *role, const cJSON *si
     if (count > 0 && cJSON_IsNumber(json_get(side, "withUsers")))
         strbuf_addf(&line, ", %lld with traffic", (long long)json_int(side, "withUsers", 0));
     add_restarts(&line, side);
+    if (count > 0 && outdated > 0)
+        strbuf_addf(&line, "; %lld still %s the previous version", (long long)outdated,
+                    outdated == 1 ? "runs" : "run");
     status_add_row(rows, &line);
     cJSON_ArrayForEach(pod, json_get(side, "pods"))
     {

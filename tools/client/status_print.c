@@ -12,6 +12,7 @@
 #define NAME_COLUMNS 40u
 #define STATE_COLUMNS_MIN 40u /* with less room, what holds a rollout gets lines of its own */
 #define MARGIN 4u
+#define CHECKS_HEADING "FAILED/THRESHOLD"
 
 /* ---- words ---- */
 
@@ -110,11 +111,11 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int 
         strbuf_clear(&name);
     }
     if (failed > 0)
-        snprintf(checks, sizeof checks, "%d of %d", (int)failed,
-                 (int)json_int(row, "threshold", 0));
+        snprintf(checks, sizeof checks, "%d/%d", (int)failed, (int)json_int(row, "threshold", 0));
     strbuf_addf(&line, "%-*s  %-16s  %-*s  %-*s", name_columns, strbuf_str(&name),
                 *json_text(row, "phase") ? json_text(row, "phase") : "New", audience_columns,
-                json_text(row, "audience"), state_column > 0 ? 9 : 0, checks);
+                json_text(row, "audience"), state_column > 0 ? (int)strlen(CHECKS_HEADING) : 0,
+                checks);
     add_state(&state, row, form->now_ms);
     if (state_column > 0)
         strbuf_addf(&line, "  %s", strbuf_str(&state));
@@ -129,11 +130,12 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int 
 
 void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form)
 {
-    static const char gap[] = "     ", gets[] = "NEW VERSION GETS";
+    static const char gap[] = "  ", gets[] = "NEW VERSION TRAFFIC";
     size_t widest = strlen(gets);
     size_t count = json_count(rows), longest = strlen("RELEASE"), i = 0, state_column = 0;
     const cJSON **sorted = calloc(count + 1, sizeof *sorted);
     struct strbuf head = STRBUF_INIT;
+    bool is_narrow;
 
     for (const cJSON *row = rows->child; sorted && row; row = row->next) {
         size_t len = strlen(json_text(row, "namespace")) + strlen(json_text(row, "name")) + 1;
@@ -146,11 +148,12 @@ void status_print_all(struct strbuf *out, const cJSON *rows, const struct status
     longest = longest < NAME_COLUMNS ? longest : NAME_COLUMNS;
     if (i > 1)
         qsort(sorted, i, sizeof *sorted, in_order);
-    strbuf_addf(&head, "%-*s  %-16s  %-*s  FAILED", (int)longest, "RELEASE", "PHASE", (int)widest,
-                gets);
+    strbuf_addf(&head, "%-*s  %-16s  %-*s  ", (int)longest, "RELEASE", "PHASE", (int)widest, gets);
+    is_narrow = form->columns > 0 && head.len + strlen(CHECKS_HEADING) > form->columns;
+    strbuf_adds(&head, is_narrow ? "FAILED" : CHECKS_HEADING);
     if (form->columns == 0 || head.len + strlen(gap) + STATE_COLUMNS_MIN <= form->columns) {
         state_column = head.len + strlen(gap);
-        strbuf_addf(&head, "%sHELD BY, OR NEXT", gap);
+        strbuf_addf(&head, "%sSTATUS", gap);
     }
     status_add_line(out, &head, "", form, MARGIN);
     for (size_t n = 0; n < i; n++)

@@ -1,12 +1,13 @@
 /*
- * What stands above everything else that holds a rollout: an open command, an invalid spec, and a
- * primary that somebody has changed.
+ * What stands above everything else that holds a rollout: an open command, an invalid spec, a
+ * deletion, and a primary that somebody has changed.
  */
 #include <string.h>
 
 #include "adapters/base/advice.h"
 #include "adapters/base/json_build.h"
 #include "adapters/base/time.h"
+#include "adapters/operator/operator.h"
 #include "adapters/operator/target_version.h"
 #include "tools/ui/outlook.h"
 
@@ -131,6 +132,43 @@ static void find_changed_primary(struct outlook *o)
         o->holder.sentence = change;
 }
 
+/* Return the operator's newest Event about what blocks the deletion, or NULL. */
+static const char *deletion_error(const struct outlook *o, int64_t deleted_ms)
+{
+    for (size_t i = o->events.count; i > 0; i--) {
+        const struct canary_event *e = &o->events.items[i - 1];
+
+        if (e->at_ms > deleted_ms && strcmp(e->reason, HELD_TYPE) == 0)
+            return e->message;
+    }
+    return NULL;
+}
+
+/* If the Canary is deleted, report in o->holder which finalizer keeps it, and why. */
+static void find_deletion(struct outlook *o)
+{
+    const cJSON *metadata = json_get(o->object, "metadata");
+    const cJSON *finalizers = json_get(metadata, "finalizers");
+    const char *first = cJSON_GetStringValue(cJSON_GetArrayItem(finalizers, 0));
+    struct holder h = {.kind = HOLDER_PERSON, .since_ms = json_time(metadata, "deletionTimestamp")};
+
+    if (h.since_ms == 0 || first == NULL)
+        return;
+    if (json_list_holds(finalizers, FINALIZER_NAME)) {
+        const char *error = deletion_error(o, h.since_ms);
+
+        h.sentence = error ? error : "its deletion waits for the operator to hand the target back";
+        h.advice = error ? "remove that cause; the operator keeps trying"
+                         : "if that lasts, read the Canary's Events and the operator's log";
+        h.needs_person = h.is_stuck = error != NULL;
+    } else {
+        h.sentence = arena_printf(o->arena, "its deletion waits for the finalizer %s", first);
+        h.advice = "check the controller that owns this finalizer";
+        h.needs_person = true;
+    }
+    o->holder = h;
+}
+
 void obstacles_find(struct outlook *o, int64_t now_ms)
 {
     find_changed_primary(o);
@@ -150,12 +188,15 @@ void obstacles_find(struct outlook *o, int64_t now_ms)
                                      phase_moves(o->status.phase) ? "the release cannot go on"
                                                                   : "no release starts")};
     find_command(o, now_ms);
+    find_deletion(o);
 }
 
 void obstacles_name_unseen_push(struct outlook *o, const char *images)
 {
     if (o->holder.kind == HOLDER_COMMAND)
         return; /* that says the same */
+    if (json_at(o->object, "metadata", "deletionTimestamp", NULL))
+        return;
     if (o->is_rolling_back)
         return; /* the operator looks at the target after the rollback */
     o->holder = (struct holder){

@@ -244,6 +244,20 @@ static void set_version_in_place(cJSON *side, const struct side *s)
     }
 }
 
+/* Set in `side` how many pods still have an older template, and why new pods are refused. */
+static void set_update(cJSON *side, const struct side *s)
+{
+    const struct target_traits *kind = target_traits(s->o->canary.spec.target_kind);
+    const cJSON *status = json_get(s->workload, "status");
+    const int64_t outdated =
+        json_int(status, kind->current, 0) - json_int(status, kind->updated, 0);
+
+    if (outdated > 0 && !s->o->canary.spec.in_place)
+        build_set(side, "outdated", build_int(outdated));
+    build_set(side, "refusal",
+              build_str(json_str(condition_find(status, "ReplicaFailure"), "message")));
+}
+
 static cJSON *build_side(struct side *s, struct kube_client *kube, const char **problem)
 {
     const struct outlook *o = s->o;
@@ -269,6 +283,7 @@ static cJSON *build_side(struct side *s, struct kube_client *kube, const char **
     else if (target_traits(o->canary.spec.target_kind)->has_replicas)
         build_set(side, "replicas",
                   build_int(json_int(json_get(s->workload, "spec"), "replicas", 1)));
+    set_update(side, s);
     json_free(s->first_pod);
     json_free(s->troubled);
     json_free(s->well);
@@ -374,6 +389,8 @@ static cJSON *build_in_place(const struct outlook *o, struct kube_client *kube)
 
     if (deployment)
         set_sides_in_place(pods, side, kube, &problem);
+    else if (problem == NULL)
+        build_set(pods, "targetMissing", build_bool(true));
     json_free(service);
     build_set(pods, "problem", build_text_or_null(problem));
     json_free(deployment);
@@ -389,6 +406,8 @@ static cJSON *build_with_copy(const struct outlook *o, struct kube_client *kube)
     service = read_deciding_service(o, kube);
     side.selector = json_at(service, "spec", "selector", NULL);
     pods = build_object("canary", read_side(side, kube, &problem), NULL);
+    if (cJSON_IsNull(json_get(pods, "canary")) && problem == NULL)
+        build_set(pods, "targetMissing", build_bool(true));
     side.is_primary = true;
     build_set(pods, "primary", read_side(side, kube, &problem));
     build_set(pods, "problem", build_text_or_null(problem));
@@ -414,10 +433,41 @@ static bool waits_for_primary(const struct outlook *o)
     return o->record ? o->waiting.what == FOR_PRIMARY : o->holder.is_about_primary;
 }
 
+/*
+ * Report in o->holder that the target is missing between releases, or that the cluster refuses the
+ * pods of an installation. Returns whether it did.
+ */
+static bool name_workload_trouble(struct outlook *o, const cJSON *pods)
+{
+    const struct spec *spec = &o->canary.spec;
+    const char *refusal = json_str(json_get(pods, "primary"), "refusal");
+    const bool has_other_cause = o->holder.kind != HOLDER_NONE && o->holder.kind != HOLDER_PODS;
+    struct holder h = {.kind = HOLDER_PODS,
+                       .needs_person = true,
+                       .is_stuck = true,
+                       .since_ms = o->holder.since_ms};
+
+    if (has_other_cause || phase_moves(o->status.phase))
+        return false;
+    if (json_bool(pods, "targetMissing", false)) {
+        h.sentence = arena_printf(o->arena, "its target, %s %s, does not exist",
+                                  spec->target_kind_name, spec->target_name);
+        h.advice = "create the target, or correct spec.targetRef";
+    } else if (refusal && o->status.phase <= PHASE_INITIALIZING) {
+        h.sentence = arena_printf(o->arena, "its pods cannot be created: %s", refusal);
+    } else {
+        return false;
+    }
+    o->holder = h;
+    return true;
+}
+
 void pods_name_holder(struct outlook *o, const cJSON *pods)
 {
     const cJSON *pod;
 
+    if (name_workload_trouble(o, pods))
+        return;
     if (!pods || o->holder.kind != HOLDER_PODS || !o->holder.sentence || o->holder.failed_check ||
         o->waiting.what == FOR_OBJECTS || o->waiting.what == FOR_ROUTES)
         return;

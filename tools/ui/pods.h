@@ -11,7 +11,7 @@
  * cluster or a readable spec, or for a target without pods of its own. Waits for the API server.
  */
 cJSON *pods_build(const struct outlook *o, struct kube_client *kube);
-/* If the rollout waits for pods, put the first one that is not ready into o->holder. */
+/* Put into o->holder a missing target, a refusal of pods, or the first pod that is awaited. */
 void pods_name_holder(struct outlook *o, const cJSON *pods);
 
 #endif

@@ -374,6 +374,8 @@ static const struct canary_event *telling_event(const struct outlook *o,
         if (canary_event_is_aside(t))
             continue;
         *ret_heard = event_text_read(&o->canary.spec, t->message);
+        if (ret_heard->id == EVENT_PROV_OK || ret_heard->id == EVENT_PROV_ERR)
+            continue; /* each tick of an installation says so, whatever blocks it */
         kind = event_holder(ret_heard);
         if (since_ms != 0 && (kind == HOLDER_PODS || t->at_ms < since_ms))
             return NULL;
@@ -524,7 +526,7 @@ static struct holder by_events(const struct outlook *o, int64_t now_ms)
         return (struct holder){.kind = HOLDER_TURN,
                                .since_ms = o->status.transition_ms,
                                .sentence = "it waits for a window or for other releases"};
-    if ((!phase_moves(o->status.phase) && o->status.phase != PHASE_INITIALIZING) || !last)
+    if ((!phase_moves(o->status.phase) && o->status.phase > PHASE_INITIALIZING) || !last)
         return by_gate(o);
     telling = telling_event(o, &heard);
     if (telling)
@@ -565,7 +567,8 @@ static struct holder by_release(const struct outlook *o, int64_t now_ms)
                                .since_ms = o->waiting.since_ms,
                                .sentence = "its spec says suspend",
                                .advice = advice_if_under_way(o, FOR_UNSUSPEND)};
-    if (o->record && (o->last_check.message || o->waiting.what != FOR_NOTHING))
+    if (o->record &&
+        (o->last_check.message || o->waiting.what != FOR_NOTHING || outlook_awaits_approval(o)))
         return unless_silent(o, holder_of_record(o), record_due_ms(o), now_ms);
     return by_events(o, now_ms);
 }

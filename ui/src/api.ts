@@ -156,6 +156,8 @@ export interface Version {
   count: number;
   ready: number;
   withUsers: number | null;
+  /** Pods that still run the previous version. */
+  outdated?: number;
   restarts: number | null;
   /** Not all, if there are many; those in trouble come first. */
   pods: Pod[];

@@ -79,6 +79,7 @@ function VersionRow({ role, version, now }: { role: string; version: Version | n
       </th>
       <td data-label="images" class="change">
         <bdi title={images}>{shortChange(images)}</bdi>
+        {!!version.outdated && <div class="soft">pods with the previous version: {version.outdated}</div>}
       </td>
       <td data-label="ready" class="short">
         {version.count > 0 ? `${version.ready} of ${version.count}` : "no pods"}
