@@ -6,7 +6,7 @@ timeline:
   - {at: 90s, deploy: v2}
   - {at: 4m30s, metrics: {request-success-rate: {versions: {v2: 50, default: 100}}}}
   - {at: 4m30s, fail: update VirtualService, status: 403}
-  - {at: 10m40s, operator: restart}
+  - {at: 10m40s, restart: true}
 until: 20m
 expect:
   canaryWeight: 20
