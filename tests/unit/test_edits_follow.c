@@ -254,9 +254,11 @@ static void note_names(struct life *l, const uint32_t *before)
 
     for (size_t i = 0; i < COUNT(choices); i++)
         l->was_named[i] |= l->now[i] != 0;
-    /* A value that the Canary changes stays. */
+    /* A value that the Canary changes stays, if the team's Service agreed with the Canary. */
     for (int f = TARGET_PORT; f <= APP_PROTOCOL && was_on_teams_port && is_on_teams_port; f++) {
-        if (before[f] != 0 && l->now[f] != 0 && before[f] != l->now[f])
+        const bool agreed = strcmp(l->port.fields[f], port_values[before[f]].fields[f]) == 0;
+
+        if (before[f] != 0 && l->now[f] != 0 && agreed)
             l->port.fields[f] = port_values[l->now[f]].fields[f];
     }
     /* If the Canary moves to another port, the team's port keeps leading to the same pods. */
