@@ -169,8 +169,8 @@ static bool leads_to(const cJSON *v, const char *service, enum story_side side)
     return false;
 }
 
-/* ingress-nginx: the share of a second Ingress. */
-static void add_nginx(const cJSON *annotation, struct users *u)
+/* ingress-nginx: the share of a second Ingress, which leads to the canary or to the primary. */
+static void add_nginx(const cJSON *annotation, bool to_canary, struct users *u)
 {
     static const char suffix[] = "/canary-weight";
     size_t len = strlen(annotation->string);
@@ -181,8 +181,8 @@ static void add_nginx(const cJSON *annotation, struct users *u)
         !num_parse(annotation->valuestring, strlen(annotation->valuestring), &weight))
         return;
     u->known = u->by_nginx = true;
-    u->share[SIDE_CANARY] = (int)weight;
-    u->share[SIDE_PRIMARY] = 100 - (int)weight;
+    u->share[SIDE_CANARY] = to_canary ? (int)weight : 0;
+    u->share[SIDE_PRIMARY] = 100 - u->share[SIDE_CANARY];
 }
 
 /* Skipper: {"podinfo-canary":20,"podinfo-primary":80}. */
@@ -208,11 +208,13 @@ static bool add_ingress(void *ctx, const cJSON *ingress)
 {
     struct ingresses *i = ctx;
     const cJSON *annotations = json_at(ingress, "metadata", "annotations", NULL), *m;
+    const cJSON *rules = json_at(ingress, "spec", "rules", NULL);
+    const bool to_canary = leads_to(rules, i->service, SIDE_CANARY);
 
-    if (!leads_to(json_at(ingress, "spec", "rules", NULL), i->service, SIDE_CANARY))
-        return true;
-    cJSON_ArrayForEach(m, annotations) add_nginx(m, i->users);
-    add_skipper(annotations, i->service, i->users);
+    if (to_canary || leads_to(rules, i->service, SIDE_PRIMARY))
+        cJSON_ArrayForEach(m, annotations) add_nginx(m, to_canary, i->users);
+    if (to_canary)
+        add_skipper(annotations, i->service, i->users);
     return true;
 }
 

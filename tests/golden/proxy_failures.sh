@@ -13,7 +13,7 @@ istio() { echo "istio_requests_total{reporter=\"destination\",destination_worklo
 pod() { echo "namespace=\"$1\",pod=\"web-6d5f8c7b9d-x2k4q\""; }
 {
     { # These series grow by their value in each minute.
-        recorded traefik && recorded envoy
+        recorded traefik && recorded envoy && recorded gloo | sed 's/cluster_name="/&gloo-/'
         as_service hang web && as_service grpc-good web && as_service good web-primary
         echo "$traefik{service=\"few-web-80@kubernetescrd\",code=\"200\"} 999"
         echo "$traefik{service=\"few-web-80@kubernetescrd\",code=\"499\"} 1"
@@ -45,7 +45,7 @@ canary() { # NAMESPACE PROVIDER METRICS [SERIES]; KIND and PORT_NAME change it
 metric() { "$coalmine" metric --canary canary.yaml --prometheus "http://$address" --at "$(date -u -d "@$now" +%FT%TZ)" "$@"; }
 reads() { # VALUE [ARGUMENT]...
     metric -o json "${@:2}" >"$out" || true
-    equals "$(jq -r '.value | if . then round else . end' "$out")" "$1"
+    equals "$(jq -r '.value | if . then round + 0 else . end' "$out")" "$1"
 }
 
 test_each_kind_of_answer_counts_as_the_guide_says() {
@@ -103,6 +103,16 @@ test_the_templates_of_the_guide_count_hangs() {
         exits 0 metric hangs.yaml request-success-rate
         does_not_say warning
     done <<<$'hang traefik 50\ngood traefik 0\nmesh istio 20'
+}
+
+# Of 186 requests to `hang`, 88 ended. Of 389 to `retry`, 286 ended and 103 were retried.
+test_envoys_template_counts_hangs_but_no_errors_or_retries() {
+    for kind in hang:53 hangto:0 retry:0 err:0 allerr:0 drop:0 slow:0 absent:null; do
+        sed "s,http://prometheus.monitoring:9090,http://$address,; s/-hangs}/-hangs, namespace: gloo-${kind%:*}}/" "$root/docs/guides/gateway-metrics/hangs.yaml" >hangs.yaml
+        canary "gloo-${kind%:*}" gloo "$success, {name: hangs, templateRef: {name: envoy-hangs}, interval: 2m, thresholdRange: {max: 5}}"
+        reads "${kind#*:}" hangs.yaml hangs
+    done
+    exits 0 "$coalmine" check --fail-on warning canary.yaml hangs.yaml
 }
 
 test_check_and_metric_say_what_traefik_hides_of_grpc() {

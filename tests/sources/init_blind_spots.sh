@@ -18,6 +18,9 @@ scrape() { # APP POD LABELS
     local labels="namespace=\"shop\",pod=\"$1-5d4f8b7c9-$2\",$3"
     series up "$labels" 1 && series http_requests_total "$labels,code=\"200\"" '300 * n'
 }
+meshed() { # APP CALLER REQUESTS: in 30 seconds
+    own "$1" istio_requests_total "reporter=\"destination\",destination_workload_namespace=\"shop\",destination_workload=\"$1\",source_workload=\"$2\",response_code=\"200\"" "$3 * n"
+}
 {
     for app in dotnet both; do
         histogram $app http_server_request_duration_seconds 'http_route="/shop.Cart/Add",http_response_status_code="200"'
@@ -45,6 +48,9 @@ scrape() { # APP POD LABELS
     scrape spread x2k4p 'env="eu"' && scrape spread q8w2z 'env="us"'
     for region in north south; do own regional http_requests_total "env=\"prod\",region=\"$region\",code=\"200\"" '300 * n'; done
     histogram sumless http_request_duration_seconds 'code="200"' | grep -v _sum
+    meshed lonely unknown 2 && meshed outside unknown 300
+    meshed quiet unknown 2 && meshed quiet front 6
+    meshed busy unknown 2 && meshed busy front 300
     echo '# EOF'
 } >"$work/history"
 serve_past "$work/history"
@@ -74,6 +80,22 @@ test_a_grpc_service_with_http_statuses_gets_no_promise() {
     exits 1 "$coalmine" test --require-expect canary.yaml app.yaml
     init 0 dotnet
     says '95% of the versions'
+}
+test_scrapes_through_an_istio_sidecar_are_named() {
+    for name in lonely outside; do
+        init 1 $name --provider istio
+        says 'warning: all its requests come from callers without a sidecar'
+        does_not_say '95% of the versions'
+    done
+    init 0 quiet --provider istio
+    says '25% of its requests come from callers without a sidecar'
+    does_not_say istio-caller
+    init 0 lonely --in-place
+    says '100% of its requests come from callers without a sidecar'
+    init 0 busy --provider istio
+    does_not_say 'without a sidecar'
+    init 0 outside --in-place
+    does_not_say 'without a sidecar'
 }
 test_a_grpc_status_is_preferred() {
     port=grpc init 0 both

@@ -11,12 +11,16 @@
  * --namespace. Prints what went wrong to stderr and returns false.
  */
 bool check_cluster(struct check *c, const struct args *args);
+/* Routes and other kinds around an application, with NULL at the end. A cluster may lack any. */
+extern const struct resource *const kinds_of_neighbours[];
 /* Kinds that may miss the primary. A cluster may lack any of them. The last has no plural. */
 extern const struct resource kinds_that_select_pods[];
 /* The same for well-known policies of routes and Services. */
 extern const struct resource kinds_that_attach[];
 
 struct cluster_reader;
+/* Read the IngressClasses, if the user may see them. */
+void read_ingress_classes(struct cluster_reader *reader);
 /* Monitors may select the Services of `ns` from any namespace. Reads those that the user may see.
  */
 void read_service_monitors(struct cluster_reader *reader, const char *ns);

@@ -10,7 +10,6 @@
 #include "tools/check/state.h"
 
 #define RULE_KIND "DestinationRule"
-#define ANY_HOST "*host" /* no Service has this name */
 #define OR_ROUTER ", or use copy mode with a router"
 
 /* The query of a metric that can fail a release and has no MetricTemplate. */

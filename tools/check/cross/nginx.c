@@ -1,14 +1,18 @@
 /*
  * Ingresses that defeat a release with ingress-nginx: CM629 for a host without series, CM742 for
- * one that leads to NAME-canary, and CM735 for one that spells the port differently.
+ * one that leads to NAME-canary, CM735 for one that spells the port differently, and CM774 for one
+ * of another controller.
  */
 #include <stdlib.h>
 
 #include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/metrics/builtin.h"
+#include "adapters/router/ingress_class.h"
 #include "adapters/router/route_view.h"
 #include "tools/check/cross/cross.h"
+
+#define CLASS_KIND "IngressClass"
 
 struct search {
     struct pass *p;
@@ -18,6 +22,19 @@ struct search {
     struct route_view view; /* of the source */
     const char *apex;
 };
+
+void cross_read_ingress_class(struct cross *x, const struct node *root, struct seat seat)
+{
+    const char *name = node_text(node_at(root, "metadata", "name", NULL));
+    struct compared o = {.seat = seat};
+
+    if (!node_is(node_get(root, "kind"), CLASS_KIND) || *name == '\0')
+        return;
+    o.key = cross_key(CLASS_KIND, name);
+    o.name = cross_name(x, name);
+    o.root = cross_keep(x, root, 0);
+    cross_push(x, &x->compared, &o);
+}
 
 bool cross_reads_nginx(const struct spec *s)
 {
@@ -69,6 +86,36 @@ static void report(const struct search *s, enum rule_id rule, const struct summa
         s->p->c, caused_by(cross_text(x, s->cd->name)), check_rules[rule].severity, rule,
         o->seat.file, o->line, o->col, ".spec.rules", hint,
         check_text(s->p->c, "Ingress %s %s", cross_full_name(s->p, o->ns, o->name), what));
+}
+
+/* Find the IngressClass of the Canary's Ingress, or return NULL. */
+static const struct node *find_class(const struct search *s)
+{
+    const void *const *list =
+        cross_around(s->p, &s->p->compared, s->cd, cross_key(CLASS_KIND, s->view.ingress_class));
+
+    for (const struct compared *o; (o = *list++) != NULL;) {
+        if (cross_belongs(s->p->x, s->cd, &o->seat)) {
+            cross_use(s->p->x, CLASS_KIND, &o->seat, 0, o->name);
+            return o->root;
+        }
+    }
+    return NULL;
+}
+
+static void check_controller(const struct search *s)
+{
+    const char *other =
+        ingress_other_controller(s->source->root, s->view.ingress_class, find_class(s));
+
+    if (other != NULL)
+        report(s, CM774, s->source,
+               "use a class whose controller reads the annotations of ingress-nginx, or change to "
+               "replica-based steps or the Gateway API",
+               check_text(s->p->c,
+                          "belongs to %s, which ignores the weights of provider nginx, so a new "
+                          "version gets all requests or none",
+                          other));
 }
 
 static void check_hosts(const struct search *s)
@@ -183,6 +230,7 @@ void cross_check_nginx(struct pass *p)
         is_indexed = true;
         s.view = view_of(&s, s.source);
         s.apex = cross_text(p->x, s.cd->apex);
+        check_controller(&s);
         if (s.cd->reads_nginx)
             check_hosts(&s);
         check_neighbours(&s);

@@ -130,6 +130,8 @@ static const struct loss {
     {CM737, "the policy of a route"},
     {CM739, "a setting of your Service or route"},
     {CM753, "a variable that reads a pod label"},
+    {CM771, "the paths of callers in the mesh"},
+    {CM775, "the pods of an Upstream"},
 };
 /* clang-format on */
 

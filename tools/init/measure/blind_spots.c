@@ -3,6 +3,8 @@
 #include "tools/init/series/counters.h"
 
 #define INDENT "              "
+#define UNMESHED_PERCENT_MIN 10
+#define SCRAPES_PER_S_MAX 0.5 /* of one pod */
 
 bool blind_to_grpc_status(const struct app *app, const struct requests *r)
 {
@@ -76,6 +78,36 @@ static struct unseen ask_unseen(struct search *s, const struct requests *r)
     return unseen_in(r->counter, query ? search_ask(s, query, "") : NULL);
 }
 
+/*
+ * Return the percentage of requests that Istio's sidecars got from callers without a proxy, such as
+ * Prometheus, or 0 if it is small. Unless Istio splits the traffic, such callers reach both
+ * versions, so the result is also 0 if they send more than scrapes explain.
+ */
+static int ask_unmeshed_percent(struct search *s, const struct requests *r)
+{
+    struct arena *arena = s->app->all->arena;
+    const char *matchers = arena_printf(arena, "%s, source_workload=\"unknown\"", r->matchers);
+    const char *unmeshed = prometheus_selector(arena, r->counter, "", matchers);
+    const char *share =
+        arena_printf(arena, "round(100 * sum(rate(%s[1h])) / sum(rate(%s[1h])))", unmeshed,
+                     prometheus_selector(arena, r->counter, "", r->matchers));
+    const char *rate =
+        arena_printf(arena, "max(sum by (instance, " POD_LABELS ") (rate(%s[1h])))", unmeshed);
+    double percent = 0;
+    double per_pod = 0;
+
+    if (!search_value(s, share, "", &percent) || percent < UNMESHED_PERCENT_MIN || percent > 100)
+        return 0;
+    if (!text_is(s->app->provider, "istio"))
+        (void)search_value(s, rate, "", &per_pod);
+    return per_pod > SCRAPES_PER_S_MAX ? 0 : (int)percent;
+}
+
+bool blind_spots_lack_meshed_callers(const struct app *app)
+{
+    return app->judging.blind_spots.unmeshed_percent == 100 && text_is(app->provider, "istio");
+}
+
 bool blind_spots_miscount(const struct blind_spots *spots)
 {
     return spots->resets > 0 || spots->is_scraped_twice;
@@ -87,6 +119,8 @@ struct blind_spots blind_spots_ask(struct search *s, const struct requests *tria
 
     found.resets = ask_resets(s, trial);
     found.is_scraped_twice = is_scraped_twice(s, trial);
+    if (text_is(trial->proxy, "istio"))
+        found.unmeshed_percent = ask_unmeshed_percent(s, trial);
     found.unseen = ask_unseen(s, trial);
     found.has_no_failures = has_no_failures(s, trial);
     return found;
@@ -100,6 +134,8 @@ const char *blind_spots_against_promise(const struct app *app)
         return "the counter resets all the time, so any verdict may be wrong";
     if (spots->is_scraped_twice)
         return "each request counts twice, so checks decide too early";
+    if (blind_spots_lack_meshed_callers(app))
+        return "no caller follows the weights, so a new version may get only scrapes";
     if (spots->misses_grpc)
         return "a failed gRPC call has the HTTP status 200, so it counts as a success;\n" INDENT
                "export a counter with the gRPC status, and run init again";

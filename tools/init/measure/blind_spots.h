@@ -15,6 +15,7 @@ struct blind_spots {
     bool misses_grpc;     /* it has only the HTTP status of gRPC calls */
     int resets;           /* of one series in the last hour, if they are too many; else 0 */
     bool is_scraped_twice;
+    int unmeshed_percent; /* of Istio's requests, if they are many and may mislead; else 0 */
     bool has_no_failures; /* in the whole history */
     struct unseen unseen; /* in the last hour */
 };
@@ -25,6 +26,8 @@ bool blind_to_grpc_status(const struct app *app, const struct requests *r);
  * double scrapes. `trial` names the counter, with matchers for the pods that serve today.
  */
 struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial);
+/* Does Istio split the traffic, although no caller has a proxy that follows its route? */
+bool blind_spots_lack_meshed_callers(const struct app *app);
 /* Does the counter show more requests than there were? */
 bool blind_spots_miscount(const struct blind_spots *spots);
 /*

@@ -1,0 +1,232 @@
+#!/usr/bin/env bash
+# Behind Istio, Gloo or another controller than ingress-nginx, a Canary cuts off no caller without a warning, and is not stopped.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+# Each function writes one file, and replaces the last version of it.
+object() { printf -- '---\n{apiVersion: %s, kind: %s, metadata: {namespace: test, name: %s}, spec: {%s}}\n' "$@"; }
+application() { # [PORT [CONTAINER [ANNOTATIONS]]]
+    {
+        object apps/v1 Deployment web "replicas: 4, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web, team: shop}},
+          spec: {containers: [{name: app, image: 'web:v1', ${2-}}]}}"
+        object v1 Service "web, annotations: {${3-}}" "selector: {app: web}, ports: [{port: 80, ${1-name: http}}]"
+    } >app.yaml
+}
+canary() { # PROVIDER [SERVICE [SPEC]]; reads $steps and $notes
+    object flagger.app/v1beta1 Canary "web, annotations: {${notes-}}" "provider: $1, revertOnDeletion: true, service: {port: 80, ${2-}},
+      targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, analysis: {interval: 1m, threshold: 3, ${steps-stepWeights: [25, 50]},
+        metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}, ${3-}" >canary.yaml
+}
+finds() { # RULES: the warnings of `check` across objects
+    exits 0 "$coalmine" check ./*.yaml -o json
+    [ "$(jq -r '[.findings[] | select(.severity != "info").id | select(startswith("CM7"))] | sort | join(" ")' "$out")" = "$1" ] ||
+        fail "expected '$1' in: $(cat "$out" ./*.yaml)"
+}
+init() { rm -f canary.yaml && exits "$1" "$coalmine" init ./*.yaml "${@:2}"; } # CODE [OPTION]...
+# Run the operator with pods that start slowly. The Service must keep its pods through the takeover. `says` then searches the trace.
+life() { # TIMELINE [EXPECT]; reads $profile
+    printf 'life: v1\nuntil: 30m\nworld: {startup: 40s}\noperator: {profile: %s}\ntimeline: [%s]\nexpect: {states: [%s], %s}\n' \
+        "${profile-default}" "$1" "$(printf '{at: %ds, serving: {above: 3}}, ' {45..195..10} 1190)" "${2-}" | cat - ./*.yaml >life.yml
+    exits 0 "$coalmine" swarm --trace life.yml
+}
+release='{at: 10m, deploy: v2}' deletion='{at: 20m, delete: true}'
+
+# ---- Istio ----
+
+virtual_service() { object networking.istio.io/v1beta1 VirtualService "$1" "$2, http: [{route: [{destination: {host: $1}}], ${3-}}]" >"route-$1.yaml"; } # NAME PLACES [RULE]
+repeated() { virtual_service web "$1" "$2" && canary istio "$1, $2"; }                                                                                    # PLACES RULE
+public='hosts: [shop.test, www.test], gateways: [public]' both='hosts: [shop.test], gateways: [public, mesh]' shop='match: [{uri: {prefix: /shop/}}]'
+
+test_paths_and_rewrites_for_internal_callers_get_a_warning() {
+    application
+    repeated 'hosts: [shop.test]' "$shop" && finds CM771 && says 'use replica-based steps'
+    repeated "$both" 'rewrite: {uri: /public/}' && finds CM771
+    repeated "$both" "$shop" && finds CM771 && says 'of both your route and the Canary'
+    life "$release" 'promoted: v2, event: inside the mesh'
+    profile=flagger-1.44 life "$release" && does_not_say 'inside the mesh'
+    init 1 && says CM771
+}
+test_routes_that_leave_internal_callers_alone_get_none() {
+    application
+    repeated "$both" 'rewrite: {uri: /}' && finds ''
+    repeated "$both" 'match: [{port: 80}]' && finds ''
+    repeated "$both" 'match: [{uri: {prefix: /shop/}, gateways: [public]}]' && finds ''
+    virtual_service web "${both/shop.test/shop.test, web}" "$shop" && canary istio "$both, $shop" && finds ''
+    rm route-web.yaml && finds ''
+}
+test_each_remedy_for_internal_callers_installs_and_releases() {
+    works() { finds '' && life "$release" 'promoted: v2' && does_not_say 'inside the mesh'; }
+    application
+    repeated "$public" "$shop" && works
+    virtual_service web "$both" "$shop"
+    canary istio "${both/shop.test/shop.test, web}, $shop" && works
+    canary istio "$both, match: [{uri: {prefix: /shop/}}, {gateways: [mesh]}]" && works
+}
+test_unnamed_grpc_gets_a_warning() {
+    canary istio
+    application '' 'readinessProbe: {grpc: {port: 9000}}' && finds ''
+    application '' 'ports: [{name: grpc, containerPort: 80}]' && finds CM772
+    application '' 'readinessProbe: {grpc: {port: 80}}' && finds CM772
+    for setting in 'portName: auto' 'appProtocol: grpc' 'trafficPolicy: {connectionPool: {http: {h2UpgradePolicy: UPGRADE}}}'; do
+        canary istio "$setting" && finds ''
+    done
+    canary kuma && finds ''
+}
+test_init_keeps_the_detection_of_a_protocol() {
+    application ''
+    init 0 --provider istio && cp "$out" canary.yaml && finds ''
+    equals "$("$coalmine" render -o json canary.yaml app.yaml | jq -r '.items[] | select(.kind == "Service" and .metadata.name == "web-primary").spec.ports[].name')" auto
+    canary istio 'portName: auto' && life "$release" 'promoted: v2'
+    canary istio && exits 0 "$coalmine" init app.yaml canary.yaml && does_not_say portName
+    application '' 'readinessProbe: {httpGet: {port: 80}}'
+    init 0 --provider istio && does_not_say portName
+}
+test_a_conditional_rule_for_the_root_names_its_neighbour() {
+    local sticky='stepWeights: [25, 50], sessionAffinity: {cookieName: new}' neighbour
+    application
+    virtual_service api "$public" 'match: [{uri: {prefix: /api}}]'
+    canary istio "$public" && finds ''
+    steps='iterations: 3, match: [{sourceLabels: {app: cron}}]' canary istio "$public" && finds ''
+    steps=$sticky canary istio "$public, match: [{uri: {exact: /}}, {uri: {prefix: /shop/}}]" && finds ''
+    steps='iterations: 3, match: [{headers: {x-beta: {exact: "1"}}}]' canary istio "$public" && finds CM773
+    notes='coalmine.dev/testers: x-tester=yes' canary istio "$public" && finds CM773
+    steps=$sticky canary istio "$public" && finds CM773
+    life "$release" && does_not_say 'is younger'
+    neighbour=$(sed 1d route-api.yaml) && rm route-api.yaml
+    life "{at: 5m, apply: $neighbour}, $release" 'promoted: v2, event: loses some requests for shop.test/api'
+}
+test_a_deletion_ends_although_its_route_cannot_be_written() {
+    application && canary istio
+    for status in 403 422 500; do
+        life "{at: 19m, fail: update VirtualService, status: $status, for: 1h}, $deletion"
+        says 'deleted canaries/web'
+    done
+}
+test_only_the_wildcard_rule_that_applies_is_compared() {
+    rule() { object networking.istio.io/v1 DestinationRule "$1" "host: '$3', trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}" | sed "s/: test,/: $2,/" >"$1.yaml"; } # NAME NAMESPACE HOST
+    application && canary istio
+    rule outside test '*.example.com' && rule foreign other '*.local' && finds '' && does_not_say CM739
+    rule mesh istio-system '*.local' && finds '' && says 'DestinationRule mesh: trafficPolicy.tls.mode'
+    rule near test '*.test.svc.cluster.local' && finds '' && says 'DestinationRule near' && does_not_say 'DestinationRule mesh'
+    canary istio 'trafficPolicy: {tls: {mode: ISTIO_MUTUAL}}' && finds '' && does_not_say CM739
+}
+test_init_names_a_policy_that_may_deny_the_load_tester() {
+    application
+    while read -r expectation spec; do
+        object security.istio.io/v1 AuthorizationPolicy guard "$spec" >policy.yaml
+        init 0 --provider istio --load-tester http://loadtester.ci/
+        $expectation 'AuthorizationPolicy guard may deny the load tester'
+    done <<END
+says
+says         rules: [{from: [{source: {namespaces: [ingress]}}]}]
+says         action: DENY, rules: [{from: [{source: {notNamespaces: [ingress]}}]}]
+does_not_say rules: [{}]
+does_not_say rules: [{from: [{source: {namespaces: [ci]}}]}]
+does_not_say rules: [{from: [{source: {principals: [cluster.local/ns/ci/sa/loadtester]}}]}]
+does_not_say selector: {matchLabels: {app: db}}
+does_not_say action: DENY, rules: [{to: [{operation: {paths: [/admin]}}]}]
+END
+}
+test_check_reads_the_destination_rules_of_a_cluster() {
+    application && canary istio
+    echo '{apiVersion: v1, kind: Namespace, metadata: {name: test}}
+---
+{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: destinationrules.networking.istio.io},
+  spec: {group: networking.istio.io, scope: Namespaced, names: {kind: DestinationRule, plural: destinationrules},
+    versions: [{name: v1beta1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}' >first.yaml
+    mkfifo url
+    "$coalmine" cluster --port 0 --apply "$root/crds" --apply first.yaml --apply app.yaml --write-kubeconfig kubeconfig >url &
+    trap 'kill $(jobs -p)' EXIT
+    exec 3<url
+    read -r line <&3
+    curl -fsS "$(grep -o 'http://[0-9.:]*' <<<"$line")/apis/networking.istio.io/v1beta1/namespaces/test/destinationrules" -H 'Content-Type: application/json' \
+        -d '{"apiVersion": "networking.istio.io/v1beta1", "kind": "DestinationRule", "metadata": {"name": "web"},
+          "spec": {"host": "web", "trafficPolicy": {"loadBalancer": {"consistentHash": {"httpHeaderName": "x-user"}}}}}'
+    exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml
+    says CM720
+}
+
+# ---- provider nginx ----
+
+ingress() { # CLASS [ANNOTATIONS]
+    object networking.k8s.io/v1 Ingress "web, annotations: {${2-}}" "ingressClassName: $1,
+      rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: web, port: {number: 80}}}}]}}]" >ingress.yaml
+    canary nginx '' 'ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: web}'
+}
+test_check_and_init_recognise_another_controller() {
+    application
+    while read -r finding provider class controller annotations; do
+        ingress "$class" "$annotations"
+        [ "$controller" = - ] || echo $'---\n'"{apiVersion: networking.k8s.io/v1, kind: IngressClass, metadata: {name: $class}, spec: {controller: $controller}}" >>ingress.yaml
+        finds "${finding#-}"
+        init 0 && says "provider: $provider"
+    done <<END
+CM774 kubernetes traefik       -
+CM774 kubernetes public        traefik.io/ingress-controller
+CM774 kubernetes nginx         nginx.org/ingress-controller
+CM774 kubernetes nginx         -                    nginx.org/hsts: x
+-     nginx      nginx         -                    nginx.org/hsts: x, nginx.ingress.kubernetes.io/proxy-body-size: 8m
+-     nginx      nginx         k8s.io/ingress-nginx nginx.org/hsts: x
+-     nginx      nginx         example.com/internal
+-     nginx      traefik-nginx -
+-     kubernetes traefik       k8s.io/ingress-nginx
+END
+}
+test_a_release_behind_another_controller_warns_and_ends() {
+    application && ingress traefik
+    life "$release" 'promoted: v2, event: has the class traefik'
+    profile=flagger-1.44 life "$release" && does_not_say 'has the class'
+}
+
+# ---- Gloo ----
+
+upstream() { object gloo.solo.io/v1 Upstream "$1" "kube: {serviceName: web, serviceNamespace: test, servicePort: 80, ${2-}}, ${3-}" >upstream.yaml; } # NAME [KUBE [SPEC]]
+site() { object gateway.solo.io/v1 VirtualService site "virtualHost: {routes: [{$1}]}" >site.yaml; }
+table() { object gateway.solo.io/v1 RouteTable "$1" "routes: [{$2}]" >table.yaml; }
+to() { echo "routeAction: {single: {upstream: {name: $1}}}"; }
+
+test_a_route_to_an_upstream_with_a_selector_gets_a_warning() {
+    application && site "$(to test-web-80)"
+    init 1 && says 'before Gloo 1.22, the selector of Upstream test-web-80'
+    init 0 --in-place
+    canary gloo
+    upstream test-web-80 'selector: {app: web-primary}' && finds CM735
+    site "$(to mine)"
+    upstream mine 'selector: {team: shop}' && finds ''
+    upstream mine 'selector: {app: web}' && finds CM775 && does_not_say 'before Gloo'
+    site "$(to 'mine, namespace: other')" && finds ''
+    table web "$(to test-web-80)" && finds ''
+}
+test_lost_http2_or_tls_gets_a_warning() {
+    canary gloo
+    application 'name: grpc' '' 'gloo.solo.io/h2_service: "false"' && finds ''
+    application 'name: http' '' 'gloo.solo.io/h2_service: "true"' && finds CM776
+    application 'name: http' '' "gloo.solo.io/upstream_config: '{\"sslConfig\": {}}'" && finds CM776 && says 'with TLS'
+    application && upstream test-web-80 '' 'sslConfig: {sni: web}' && finds ''
+    table web "$(to test-web-80)" && finds CM776
+    canary gloo '' 'upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, name: test-web-80, namespace: test}' && finds ''
+    rm table.yaml && application 'name: grpc'
+    init 1 --provider gloo && says CM776
+}
+test_conditions_of_a_delegation_must_be_inherited() {
+    local narrow='matchers: [{prefix: /, methods: [GET]}], delegateAction: {ref: {name: web}}'
+    application && canary gloo
+    site "$narrow, inheritableMatchers: true" && finds ''
+    site "${narrow/web/web, namespace: other}" && finds ''
+    table middle "$narrow" && site 'delegateAction: {ref: {name: middle}}' && finds CM777
+    site 'delegateAction: {ref: {name: middle}}, inheritableMatchers: true' && finds ''
+    site "$narrow" && init 1 --provider gloo && says CM777
+}
+# tests/unit/test_route_backends.c counts the pods at each of these steps.
+test_the_guides_order_for_gloo_gets_no_warning() {
+    block() { awk -v n="$1" '/^## / { on = $2 == "Gloo" } on && /^```/ { fences++; next } on && fences == 2 * n - 1' "$root/docs/guides/providers.md" | sed 's/: shop/: test/'; }
+    application
+    { echo --- && block 1; } >upstream.yaml
+    canary gloo '' "$(block 3 | grep upstreamRef)"
+    for routes in 2 4; do
+        printf 'apiVersion: gateway.solo.io/v1\nkind: VirtualService\nmetadata: {name: site, namespace: test}\nspec:\n  virtualHost:\n%s\n' "$(block $routes)" >site.yaml
+        finds ''
+    done
+}
+
+run_cases

@@ -1,0 +1,220 @@
+/* A route of the operator never leads to a Service that has no pods, or is about to go. */
+#include "testbed/simkube/controllers.h"
+#include "tests/support/serving_world.h"
+#include "tests/support/suite.h"
+
+#define REF(name) "ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: " name "},"
+#define PATH_TO(name)                                                                              \
+    "{path: /" name ", pathType: Prefix, backend: {service: {name: " name ", port: {number: 80}}}}"
+
+static int sightings; /* of what the test waits for */
+
+static int64_t slow_start_ms(void *ctx, const cJSON *pod, int64_t otherwise)
+{
+    (void)ctx;
+    (void)pod;
+    (void)otherwise;
+    return 25000;
+}
+
+static void setup_slow_pods(void)
+{
+    setup();
+    simkube_set_world(w.k, &(struct simkube_world){.pod_start_ms = slow_start_ms});
+}
+
+static bool spec_has(const struct resource *r, const char *name, const char *text)
+{
+    return strstr(shown(json_get(get(r, name), "spec")), text) != NULL;
+}
+
+static int64_t ready_pods(const char *deployment)
+{
+    return json_int(json_get(get(&RESOURCE_DEPLOYMENT, deployment), "status"), "readyReplicas", 0);
+}
+
+static int64_t pods_of_service(void)
+{
+    const cJSON *selector = json_at(get(&RESOURCE_SERVICE, "podinfo"), "spec", "selector", NULL);
+
+    return ready_pods(json_text(selector, "app"));
+}
+
+static void before_next_call(void (*act)(struct opworld *world))
+{
+    w.act = act;
+    w.act_at = w.calls + 1;
+}
+
+/* ---- provider nginx behind another controller ---- */
+
+static void ingress(const char *name, const char *class)
+{
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: %s, namespace: "
+          "test}, spec: {ingressClassName: %s, rules: [{http: {paths: [%s, %s]}}]}}",
+          name, class, PATH_TO("podinfo"), PATH_TO("other"));
+}
+
+static void expect_pods_behind_ingress(struct opworld *world)
+{
+    (void)world;
+    if (spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-primary"))
+        ck_assert_int_gt(ready_pods("podinfo-primary"), 0);
+    if (spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-canary")) {
+        ck_assert_int_gt(ready_pods("podinfo"), 0);
+        sightings++;
+    }
+    before_next_call(expect_pods_behind_ingress);
+}
+
+static const struct release {
+    const char *analysis, *end;
+    double success_rate;
+} releases[] = {
+    {"{\"iterations\": null, \"stepWeights\": [10, 50]}", "Succeeded", 100},
+    {"{\"iterations\": null, \"stepWeights\": [10, 50]}", "Failed", 50},
+    {"{\"match\": [{\"headers\": {\"x-beta\": {\"exact\": \"1\"}}}]}", "Succeeded", 100},
+};
+
+START_TEST(an_ingress_of_another_controller_always_has_pods)
+{
+    char patch[200];
+
+    sightings = 0;
+    before_next_call(expect_pods_behind_ingress);
+    deploy(1, HTTP(80));
+    ingress("web", "traefik");
+    canary("nginx", "", REF("web"));
+    snprintf(patch, sizeof patch, "{\"spec\": {\"analysis\": %s}}", releases[_i].analysis);
+    opworld_patch(&w, CANARY, patch);
+    run_until("Initialized");
+    ck_assert_int_eq(sightings, 0);
+    w.metric = releases[_i].success_rate;
+    deploy(2, HTTP(80));
+    opworld_run_for(&w, 2 * MINUTE);
+    run_until(releases[_i].end);
+    ck_assert_int_gt(sightings, 0);
+    ck_assert(opworld_events_hold(&w, "has the class traefik"));
+    expect_no_writes();
+    ingress("web", "traefik-nginx");
+    w.act_at = 0;
+    run_until(releases[_i].end);
+    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-canary"));
+}
+END_TEST
+
+START_TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary)
+{
+    w.options.separate_mesh = true;
+    deploy(1, HTTP(80));
+    ingress("web", "traefik");
+    canary("nginx", "", REF("web"));
+    run_until("Initialized");
+    apply("{apiVersion: apps/v1, kind: Deployment, metadata: {name: other, namespace: test}, spec: "
+          "{selector: {matchLabels: {app: other}}, template: {metadata: {labels: {app: other}}, "
+          "spec: {containers: [{name: app, image: 'other:1'}]}}}}");
+    apply(
+        "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: other, namespace: "
+        "test}, spec: {provider: nginx, targetRef: {apiVersion: apps/v1, kind: Deployment, name: "
+        "other}, service: {port: 80}, %s analysis: {interval: 10s, threshold: 2, iterations: 2}}}",
+        REF("web"));
+    run_until("Initialized");
+    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-primary"));
+    ck_assert(spec_has(&RESOURCE_INGRESS, "web-other-canary", "other-primary"));
+    ingress("shop", "traefik");
+    canary("nginx", "", REF("shop"));
+    run_until("Initialized");
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
+}
+END_TEST
+
+/* ---- the VirtualService of a deleted Canary ---- */
+
+static void watch_virtual_service(struct opworld *world)
+{
+    (void)world;
+    if (spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "\"host\":\"podinfo\"")) {
+        ck_assert(!spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "podinfo-"));
+        ck_assert_int_eq(pods_of_service(), 4);
+        sightings++;
+    }
+    before_next_call(watch_virtual_service);
+}
+
+START_TEST(a_deletion_leads_the_route_only_to_a_service_that_stays)
+{
+    const bool service_stays = _i == 0;
+
+    deploy(1, HTTP(80));
+    if (service_stays)
+        service("podinfo", "app: podinfo", "{name: http, port: 80}");
+    canary("istio", "", "revertOnDeletion: true,");
+    run_until("Initialized");
+    sightings = 0;
+    before_next_call(watch_virtual_service);
+    opworld_delete(&w, CANARY);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    ck_assert_ptr_null(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"));
+    ck_assert((sightings > 0) == service_stays);
+}
+END_TEST
+
+/* ---- the order of steps for Gloo in docs/guides/providers.md ---- */
+
+static bool delegates; /* the user's route leads to the operator's table, not to their Upstream */
+
+static void expect_pods_behind_gloo(struct opworld *world)
+{
+    const char *name = delegates ? "test-podinfo-primaryupstream-80" : "podinfo";
+    const cJSON *kube = json_at(get(&RESOURCE_GLOO_UPSTREAM, name), "spec", "kube", NULL);
+
+    (void)world;
+    ck_assert(!delegates || spec_has(&RESOURCE_GLOO_ROUTE_TABLE, "podinfo", name));
+    ck_assert_str_eq(json_text(kube, "serviceName"), delegates ? "podinfo-primary" : "podinfo");
+    ck_assert_ptr_null(json_get(kube, "selector"));
+    ck_assert_int_eq(delegates ? ready_pods("podinfo-primary") : pods_of_service(), 4);
+    before_next_call(expect_pods_behind_gloo);
+}
+
+static void delegate_once_initialized(struct opworld *world)
+{
+    delegates = strcmp(opworld_status(world, "podinfo", "phase"), "Initialized") == 0;
+    expect_pods_behind_gloo(world);
+    before_next_call(delegate_once_initialized);
+}
+
+START_TEST(gloo_has_all_pods_from_the_installation_to_the_deletion)
+{
+    deploy(1, HTTP(80));
+    service("podinfo", "app: podinfo", "{name: http, port: 80}");
+    opworld_run_for(&w, MINUTE);
+    apply("{apiVersion: gloo.solo.io/v1, kind: Upstream, metadata: {name: podinfo, namespace: "
+          "test}, spec: {kube: {serviceName: podinfo, serviceNamespace: test, servicePort: 80}}}");
+    before_next_call(delegate_once_initialized);
+    canary("gloo", "",
+           "revertOnDeletion: true, upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, "
+           "name: podinfo, namespace: test},");
+    run_until("Initialized");
+    ck_assert(delegates);
+    delegates = false;
+    expect_pods_behind_gloo(&w);
+    opworld_delete(&w, CANARY);
+    opworld_run_for(&w, 3 * MINUTE);
+    ck_assert_ptr_null(get(&RESOURCE_CANARY, "podinfo"));
+    expect_pods_behind_gloo(&w);
+}
+END_TEST
+
+static const struct test tests[] = {
+    GROUP("backends", .setup = setup_slow_pods, .teardown = teardown),
+    TEST_EACH(an_ingress_of_another_controller_always_has_pods, releases),
+    TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary),
+    TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
+    TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
+};
+
+int main(void)
+{
+    return suite_run("route backends", tests, COUNT(tests));
+}
