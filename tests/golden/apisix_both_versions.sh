@@ -24,7 +24,7 @@ YAML
 test_small_steps_hide_few_errors() { # 5% of 15% are 0.75%
     canary '5, 10, 15'
     exits 0 "$coalmine" test canary.yaml
-    says 'stops 50% errors; lets through 5% errors'
+    says 'stops 50% errors; misses 5% errors'
 }
 test_a_large_step_shows_them() { # 5% of 50% are 2.5%
     canary '10, 50'

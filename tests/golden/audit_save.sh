@@ -233,7 +233,7 @@ test_a_new_rollback_webhook_or_other_metric_gets_its_line() {
     says 'hooks: {stop: closed}'
     canary <<<'      - {name: memory, query: "sum(container_memory_usage_bytes)", thresholdRange: {max: 500}}'
     tests 3
-    says 'memory: good'
+    says 'memory: 250'
 }
 
 test_a_day_needs_its_time() {
