@@ -134,7 +134,7 @@ test_a_value_keeps_the_digits_that_decide() {
 
 test_an_ab_test_speaks_of_matching_requests() {
     steps='iterations: 5, match: [{headers: {x-team: {exact: qa}}}]' simulate 'metrics: {request-success-rate: 90}'
-    says 'at most 100% of matching requests'
+    says 'max canary traffic: 100% of matching requests'
     page
     says 'at 100% of matching requests'
     does_not_say 'all traffic'

@@ -202,7 +202,7 @@ static const char *query(const char *sql)
 
 /* clang-format off */
 static const struct read_case { const char *sql, *want; } read_cases[] = {
-    {"SELECT * FROM runs", "1|bad-release|scenarios/bad.yaml||default|keep-revision safe-rollback|-1|1000000|1120000|" COALMINE_VERSION "|"},
+    {"SELECT * FROM runs", "1|bad-release|scenarios/bad.yaml||default|keep-revision safe-rollback|-1|1000000|1120000|" COALMINE_VERSION "|||"},
     {"SELECT * FROM canaries", "1|0|test|podinfo|Deployment|podinfo|istio|canary|60000|5|100"},
     {"SELECT canary, rollout, revision, from_revision, to_revision, began_ms, ended_ms, result FROM rollouts", "0|1|v2||0000000000000abc|1000000|1060000|failed"},
     {"SELECT tick, at_ms, ended_ms, kind, phase, phase_after FROM ticks ORDER BY seq", "1|1000000|1000005|analysis|Initialized|Progressing\n2|1060000|1060004|analysis|Progressing|Failed"},
@@ -255,7 +255,7 @@ END_TEST
 
 START_TEST(two_writers_of_a_new_file_keep_both_results)
 {
-    static const char sweep[] = "INSERT INTO sweeps VALUES (1, 'web', 'v', 1, 1, NULL)";
+    static const char sweep[] = "INSERT INTO sweeps VALUES (1, 'web', 'v', 1, 1, NULL, NULL, NULL)";
 
     make_directory();
     struct store *slow = open_store(STORE_REPLACE), *fast = open_store(STORE_APPEND);
@@ -526,7 +526,8 @@ END_TEST
 static int steps_of_summary(int rollouts)
 {
     static const char fill[] =
-        "INSERT INTO runs VALUES (1, 'r', NULL, NULL, 'default', '', 1, 0, 9e9, 'v', NULL);"
+        "INSERT INTO runs VALUES (1, 'r', NULL, NULL, 'default', '', 1, 0, 9e9, 'v', NULL, NULL, "
+        "NULL);"
         "INSERT INTO canaries VALUES (1, 0, 'n', 'c', 'Deployment', 'c', 'istio', 'canary', 1, 1, "
         "50);"
         "CREATE TEMP TABLE n AS WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n "
