@@ -240,10 +240,10 @@ test("tune a policy, and hand it on in a link", async () => {
   await page.setViewportSize({ width: 1280, height: 500 }); // lower than the text
   await page.getByText(/Rolled back .* after the start;/).waitFor(); // as it was measured
   await page.getByRole("columnheader", { name: "would have been" }).waitFor();
-  await page.getByRole("slider", {name : /Error rate/}).press("Home");
+  await page.getByRole("slider", { name: /Error rate/ }).press("Home");
   // One failed check rolls it back, and the first may come before the first scrape. So chance decides.
   await page.getByText(/The release below has average requests, and is promoted .* after the start/).waitFor();
-  await page.getByRole("slider", {name : /Error rate/}).press("End");
+  await page.getByRole("slider", { name: /Error rate/ }).press("End");
   await page.getByText(/Rolled back .* after the start;/).waitFor();
 
   const editor = page.getByRole("textbox", { name: /Canary as YAML/ });
