@@ -37,7 +37,7 @@ const columns: { id: string; name: string; order: Order }[] = [
   { id: "name", name: "Release", order: byName },
   { id: "phase", name: "Phase", order: (a, b) => compare(a.phase, b.phase) },
   { id: "traffic", name: "New version traffic", order: (a, b) => b.weight - a.weight },
-  { id: "failed", name: "Failed checks", order: (a, b) => b.failedChecks - a.failedChecks },
+  { id: "failed", name: "Failed / threshold", order: (a, b) => b.failedChecks - a.failedChecks },
   { id: "state", name: "Status", order: byNeed },
   { id: "promotion", name: "Earliest promotion", order: byTime((row) => row.promotionAt) },
   { id: "since", name: "Changed", order: (a, b) => compare(b.since ?? "", a.since ?? "") },
@@ -129,7 +129,7 @@ function Failed({ row }: { row: Row }) {
   if (!judged && row.failedChecks === 0) return <td class="c-failed number soft blank">–</td>;
   return (
     <td class="c-failed number">
-      {row.failedChecks > 0 ? `${row.failedChecks} (threshold ${row.threshold})` : <span class="soft">none</span>}
+      {row.failedChecks > 0 ? `${row.failedChecks}/${row.threshold}` : <span class="soft">none</span>}
       {judged && row.unreadChecks > 0 && <small> {row.unreadChecks} with metric errors</small>}
     </td>
   );
