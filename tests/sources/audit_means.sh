@@ -94,7 +94,7 @@ spec:
 END
 holds 'a mean beside a quantile' '.notModelled[0] | .what == "metric request-duration" and (.why | contains("that of metric p99"))' "${fetch[@]}"
 "$coalmine" audit canary.yaml --runs 100 "${fetch[@]}" >out 2>err
-grep -q 'only in part' out || { echo "FAILED the table hides it: $(cat out)"; failed=1; }
+tr '\n' ' ' <out | grep -q 'only in part' || { echo "FAILED the table hides it: $(cat out)"; failed=1; }
 
 # With the same series, the mean is the recorded one, although the buckets cannot tell 110 ms from 240 ms.
 sed -i 's/{ingress="busy",/{namespace="shop",ingress="busy",/; s/{max: 100}/{max: 125}/' canary.yaml

@@ -149,7 +149,7 @@ Y
     sed -i -E 's|histogram_quantile\(0.99, (.*)\)$|histogram_sum(\1) / histogram_count(\1)|; s/max: 0.5/max: 0.05/' canary.yaml
     says 'and has a mean' 0 'its usual latency' audit canary.yaml "${past[@]}" --db native.db
     sed -i 's/max: 0.05/max: 0.09/' canary.yaml
-    says 'which is below 90 ms' 0 'shop/native  0% ' audit canary.yaml "${past[@]}" --db native.db
+    says 'which is below 90 ms' 0 'shop/native 0% ' audit canary.yaml "${past[@]}" --db native.db
     kill "$server"
     wait
 fi

@@ -108,7 +108,7 @@ test_a_counter_that_keeps_resetting_is_a_warning() {
     init 1 workers
     grep -E 'http_requests_total has reset (39|40) times in the last hour' "$err"
     does_not_say '95% of the versions'
-    does_not_say 'requests a second'
+    does_not_say 'req/s'
     exits 3 "$coalmine" audit app.yaml --prometheus "http://$address" -o wide
     says 'resets all the time'
     init 0 restarted
@@ -126,7 +126,7 @@ test_a_pod_that_is_scraped_twice_is_a_warning() {
         init 1 $app
         says 'warning: a pod is scraped twice'
         does_not_say '95% of the versions'
-        does_not_say 'requests a second'
+        does_not_say 'req/s'
     done
     init 1 twice --in-place
     init 0 sidecar
