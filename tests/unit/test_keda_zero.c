@@ -159,11 +159,16 @@ START_TEST(a_canary_with_an_empty_query_is_released_and_gets_its_minimum_back)
 }
 END_TEST
 
+/* Index 1 also edits the trigger, which reaches the primary only with the promotion. */
 START_TEST(an_idle_release_with_shared_triggers_waits_for_load)
 {
     start_service(SHARED_QUERY);
     add_canary();
     service.is_busy = false;
+    if (_i)
+        opworld_patch(&w, SCALED,
+                      "{\"spec\":{\"triggers\":[{\"type\":\"prometheus\","
+                      "\"metadata\":{\"query\":\"sum(backlog)\",\"threshold\":\"9\"}}]}}");
     deploy(300);
     ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Progressing");
     ck_assert_int_eq(scaler_field("podinfo", "minReplicaCount"), 0);
@@ -220,7 +225,7 @@ static const struct test tests[] = {
     GROUP("keda", .teardown = teardown),
     TEST_TIMES(an_installation_keeps_all_pods_and_the_primary_still_falls_asleep, 2),
     TEST(a_canary_with_an_empty_query_is_released_and_gets_its_minimum_back),
-    TEST(an_idle_release_with_shared_triggers_waits_for_load),
+    TEST_TIMES(an_idle_release_with_shared_triggers_waits_for_load, 2),
     TEST_TIMES(a_deletion_keeps_all_pods_if_the_minimum_is_one, 2),
     TEST(an_installation_reports_the_pause_that_it_drops),
     TEST_TIMES(a_stopped_primary_stays_stopped_only_if_its_canary_is_suspended, 2),
