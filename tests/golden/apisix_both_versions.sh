@@ -31,4 +31,15 @@ test_a_large_step_shows_them() { # 5% of 50% are 2.5%
     exits 0 "$coalmine" simulate canary.yaml --errors 5%
     says 'request-success-rate 97.50% < min 99%'
 }
+test_a_series_of_the_application_shows_them() {
+    canary '5, 10, 15'
+    sed -i 's|namespace: shop|&, annotations: {coalmine.dev/series: http_requests_total status=code}|' canary.yaml
+    exits 0 "$coalmine" simulate canary.yaml --errors 5%
+    says 'request-success-rate 95.00% < min 99%'
+}
+test_a_scenario_needs_no_model() {
+    canary '10, 50'
+    printf 'canary: {from: canary.yaml}\nexpect: {phase: Succeeded}\n' >good.yaml
+    exits 0 "$coalmine" test good.yaml
+}
 run_cases
