@@ -55,8 +55,8 @@ int init_write_with_prometheus(struct init *in, const struct object *deployment,
     wishes.prometheus = &server;
     if (suits_operator(in->all.arena, asking.metrics_server))
         wishes.prometheus_address = asking.metrics_server;
-    if (asking.login.header_count > 0 || asking.login.token_file ||
-        has_password(in->all.arena, asking.metrics_server))
+    wishes.has_password = has_password(in->all.arena, asking.metrics_server);
+    if (asking.login.header_count > 0 || asking.login.token_file || wishes.has_password)
         wishes.login = &asking.login;
     if (server.provider && http)
         rc = init_write_canary(in, deployment, &wishes);
