@@ -43,6 +43,15 @@ test_a_new_database_is_whole_or_absent() {
     fail_in_turn database_is_whole_or_absent simulate "$root"/scenarios/demo/{good,bad}.yaml --db files/runs.db
 }
 
+# A journal may stay beside it, as after a crash.
+database_is_readable() {
+    equals "$(sqlite3 -readonly runs.db 'SELECT count(*) FROM rollouts')" 1
+}
+test_an_existing_database_stays_readable() {
+    exits 0 "$coalmine" simulate "$root"/scenarios/demo/good.yaml --db runs.db
+    fail_in_turn database_is_readable simulate "$root"/scenarios/demo/good.yaml --db runs.db
+}
+
 trace_is_whole_or_absent() {
     [ ! -e files/good.trace ] || cmp files/good.trace whole
     rm -f files/good.trace

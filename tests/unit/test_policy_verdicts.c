@@ -340,10 +340,11 @@ START_TEST(test_agrees_with_prometheus_or_says_what_it_did_not_judge)
 {
     struct http_client *http = http_client_curl_new();
     const uint32_t count = COUNT(edits) * ((ROUNDS + suite_step() - 1) / suite_step());
+    const uint32_t first = COUNT(edits) * (ROUNDS * suite_offset() / suite_step());
     uint32_t wrong = 0;
 
     (void)prometheus_wait(arena, http);
-    for (uint32_t seed = 0; seed < count; seed++) {
+    for (uint32_t seed = first; seed < first + count; seed++) {
         const struct policy p = draw_policy(seed);
         cJSON *report;
         const int code = run_test(&p, &report);
