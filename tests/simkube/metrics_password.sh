@@ -19,7 +19,7 @@ LOGIN=$(printf %s "123456:$password" | base64) perl -MIO::Socket::INET -e '
         my $head = do { local $/ = "\r\n\r\n"; <$client> };
         read $client, my $form, $head =~ /^Content-Length: (\d+)/mi ? $1 : 0;
         my $status = $head =~ m{ /api/prom/api/v1/} && $head =~ /^Authorization: Basic \Q$ENV{LOGIN}\E\r/m ? 200 : 401;
-        my $value = "$head$form" =~ /resets/ ? 0 : 100;
+        my $value = "$head$form" =~ /resets|%3D%22unknown/ ? 0 : 100; # init warns of resets and of unknown callers
         my $data = $head =~ /query_range/ ? qq("resultType":"matrix","result":[{"metric":{},"values":[[1,"$value"]]}])
             : q("resultType":"vector","result":[{"metric":{},"value":[1,"1"]}]);
         my $body = $status == 200 ? qq({"status":"success","data":{$data}}) : "Unauthorized";
