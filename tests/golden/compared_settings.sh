@@ -75,6 +75,7 @@ test_values_that_do_not_apply_give_no_answer() {
     is_not_known "$bound=99.9" 'at any bound' "metrics: {$rate: good}"
     is_not_known analysis.interval=2m 'the written interval' "metrics: {$rate: [95, 100]}"
     is_not_known 'webhooks[smoke.v1].retries=2' 'include its retries' 'hooks: {smoke.v1: [500, 200]}'
+    is_not_known "judge.$rate=threshold min-samples=9000" 'states no traffic' "metrics: {$rate: 100}"
     is_not_known analysis.stepWeight=2 'no value broke a bound' "metrics: {$rate: 100x8}"
     export_of 7
     is_not_known analysis.maxWeight=60 's.csv ends before' "metrics: {$rate: {csv: s.csv}}"
@@ -113,7 +114,7 @@ test_an_assumed_latency_is_named() {
 }
 test_null_removes_an_element() {
     scenario s 'hooks: {smoke.v1: 500}' 'expect: {phase: Succeeded}'
-    simulates s.yaml --set 'spec.analysis.webhooks[smoke.v1]=null'
+    simulates s.yaml --set '.spec.analysis.webhooks[smoke.v1]=null'
     ends_with '1 setting meets every expectation: analysis.webhooks[smoke.v1]=null'
 }
 test_name_chooses_among_several_canaries() {
@@ -172,6 +173,7 @@ test_any_start_counts_each_minute() {
     simulates s.yaml --start any --set analysis.threshold=2
     ends_with '  analysis.threshold=2, with 5 of 54 starts rolled back (9.3%), 49 promoted, 6 more undecided'
     says 'first failing start: 2026-03-02T10:24:00Z'
+    says '2 settings meet every expectation, but 1 of them not from every start:'
     echo 'clock: 2026-03-02T10:24:00Z' >>s.yaml
     simulates s.yaml --start any --set analysis.threshold=2
     says 'analysis.threshold=2: 0 of 1 as expected'
@@ -190,6 +192,38 @@ test_missing_rows_are_no_false_rollback() {
     sed -i '/10:[23]/d' s.csv
     simulates s.yaml --start any
     says 'starts rolled back (0%)'
+}
+test_a_closed_window_starts_no_release() {
+    export_of 60 32
+    # Only the start at 10:30 reads the bad row. The 30 before it would wait, and read it too.
+    simulates s.yaml --start any --set window=10:30-12 --set analysis.threshold=1
+    says '1 of 24 starts rolled back (4.2%), 23 promoted, 6 more undecided, 30 outside the release window'
+    says 'at which the release window is open'
+}
+test_several_exports_are_read_at_the_same_date() {
+    export_of 60
+    sed '1,20d; /10:40/s/100$/900/' s.csv >slow.csv
+    scenario s "metrics: {$rate: {csv: s.csv}, request-duration: {csv: slow.csv}}"
+    simulates s.yaml --start any --set "$latency" --set analysis.threshold=1
+    says 'its exports begin at different times'
+    does_not_say undecided
+    echo 'clock: 2026-03-02 10:25:00' >>s.yaml
+    simulates s.yaml --start any --set "$latency" --set analysis.threshold=1
+    says '5 of 34 starts rolled back'
+    says 'first failing start: 2026-03-02T10:34:00Z'
+}
+test_values_that_run_out_are_no_false_rollback() {
+    export_of 60
+    scenario s "metrics: {$rate: {csv: s.csv}, request-duration: 100x2}"
+    simulates s.yaml --start any --set "$latency"
+    says 'not known: no value broke a bound'
+    does_not_say 'first failing start'
+}
+test_a_comparison_without_a_known_run_explains_itself() {
+    export_of 3
+    simulates s.yaml --set analysis.threshold=1,2 --db runs.db
+    says '3 samples'
+    says 'stores no run'
 }
 test_an_incident_keeps_its_start() {
     export_of 20 {1..19}
@@ -220,6 +254,8 @@ test_a_setting_that_check_refuses_is_refused() {
     scenario s
     refuses s.yaml --set analysis.maxWeight=40,120
     says '--set analysis.maxWeight=120: error'
+    refuses s.yaml --set analysis.interval=30
+    says "for example, --set 'analysis.interval=1m'"
 }
 test_a_wrong_path_gets_an_example_that_works() {
     scenario s
@@ -238,6 +274,16 @@ test_sweep_takes_a_name_as_it_takes_an_index() {
         sed "s/metrics\[$key\]/metrics[]/g" "$out" >"$key.json"
     done
     diff 0.json $rate.json
+}
+test_a_metric_of_a_group_may_have_a_number_as_its_name() {
+    scenario s
+    sed -i 's|prod}|prod, annotations: {coalmine.dev/group: g}}|
+        /webhooks/i\      - {name: "404", query: "sum(not_found)", thresholdRange: {max: 5}}' canary.yaml
+    { cat canary.yaml && echo --- && sed s/shop/cart/ canary.yaml; } >group.yaml
+    for key in 1 404; do
+        exits 0 "$coalmine" sweep group.yaml --name shop --rps 20 --errors 2% --runs 10 \
+            --set "analysis.metrics[$key].thresholdRange.max=3,9"
+    done
 }
 test_replay_takes_names_and_gives_an_example() {
     gzip -dc "$root/tests/golden/stored/flight-0.15.1.db.gz" >flight.db

@@ -8,6 +8,8 @@
 bool not_known_for_setting(struct strbuf *out, const struct trial *t);
 /* If the verdict of the recorded run does not follow from the data, append why and return true. */
 bool not_known_for_run(struct strbuf *out, const struct trial *t);
+/* Check whether the recorded run has a doubt that other starts would share, as a wrong scale. */
+bool not_known_for_any_start(const struct trial *t);
 /* Append a line for each simplification that matters to this trial, but leaves its result known. */
 void not_known_footnotes(struct strbuf *out, const struct trial *t);
 /* Check whether a check of the recorded run came when another row of this export was due. */

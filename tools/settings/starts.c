@@ -40,6 +40,26 @@ size_t starts_possible(const struct scenario *s)
     return span.to_ms < span.from_ms ? 0 : (size_t)((span.to_ms - span.from_ms) / STEP_MS) + 1;
 }
 
+static bool has_dates(const struct metric_export *e)
+{
+    return e->samples.start.kind >= START_LOCAL;
+}
+
+/* Return the date in an export at which the scenario begins. */
+static ms_t date_of_start(const struct metric_export *e)
+{
+    return e->first_ms - e->zone_ms - e->source.start_ms;
+}
+
+/* Check whether `later` begins within `e`, but a run reads the two at different dates. */
+static bool are_misaligned(const struct metric_export *e, const struct metric_export *later)
+{
+    const ms_t apart_ms = date_of_start(later) - date_of_start(e);
+
+    return has_dates(e) && has_dates(later) && later->source.start_ms == 0 && apart_ms >= STEP_MS &&
+           apart_ms <= e->source.start_ms + e->source.points[e->source.count - 1].at_ms;
+}
+
 static bool expects_rollback(const struct expectation *e)
 {
     const uint32_t phases = e->state.fields & STATE_PHASE ? e->state.phases : 0;
@@ -62,6 +82,11 @@ const char *starts_obstacle(const struct scenario *s, const struct scenario_run 
     for (uint32_t i = 0; i < run->expect_count; i++)
         if (expects_rollback(&run->expects[i]))
             return "it expects a rollback";
+    for (size_t i = 0; i < s->export_count; i++)
+        for (size_t k = 0; k < s->export_count; k++)
+            if (are_misaligned(s->exports[i], s->exports[k]))
+                return "its exports begin at different times; set `clock` to a time that all of "
+                       "them include";
     return starts_possible(s) == 0 ? "its exports do not overlap" : NULL;
 }
 
@@ -71,8 +96,32 @@ struct start_outcome {
     bool is_rolled_back, is_promoted, outlasts_export, lacks_row;
 };
 
-/* Move the exports, so that a run begins `by_ms` later in them. The plans point to these sources.
+/* Return the date of the start that is `at_ms` after the scenario's own. */
+static ms_t epoch_at(const struct trial *t, ms_t at_ms)
+{
+    const struct metric_export *e = t->scenario->exports[0];
+
+    return (has_dates(e) ? date_of_start(e) : t->run->plan.info.epoch_ms) + at_ms;
+}
+
+/*
+ * Check whether the release windows of all Canaries with an export are closed. All starts of a
+ * night would wait for the same minute, and count its result hundreds of times.
  */
+static bool is_outside_window(const struct trial *t, ms_t at_ms)
+{
+    const ms_t date_ms = epoch_at(t, at_ms);
+
+    for (size_t i = 0; i < t->scenario->export_count; i++) {
+        const struct spec *spec = t->run->plan.canaries[t->scenario->exports[i]->canary].specs[0];
+
+        if (!spec->calendar || calendar_closes(spec->calendar, date_ms) > date_ms)
+            return false;
+    }
+    return true;
+}
+
+/* Move the exports, to which the plans point, so that a run begins `by_ms` later in them. */
 static void shift_exports(const struct scenario *s, ms_t by_ms)
 {
     for (size_t i = 0; i < s->export_count; i++)
@@ -106,9 +155,7 @@ static bool run_from(struct trial t, ms_t at_ms, struct start_outcome *ret_outco
     struct scenario_run later = *t.run;
     bool has_run;
 
-    if (e->samples.start.kind >= START_LOCAL)
-        later.plan.info.epoch_ms = e->first_ms - e->zone_ms - e->source.start_ms;
-    later.plan.info.epoch_ms += at_ms;
+    later.plan.info.epoch_ms = epoch_at(&t, at_ms);
     if (spec->calendar && !later.states_end) /* this start may wait longer for its release window */
         later.plan.limit_ms += least(CALENDAR_WEEK_MS, span_of(t.scenario).to_ms - at_ms);
     t.run = &later;
@@ -164,6 +211,11 @@ bool starts_run(const struct trial *t, struct starts *ret_starts)
     struct start_outcome o;
 
     for (ms_t at_ms = span.from_ms; at_ms <= span.to_ms; at_ms += STEP_MS) {
+        screen_count_releases(1);
+        if (is_outside_window(t, at_ms)) {
+            s.outside_window++;
+            continue;
+        }
         if (!run_from(*t, at_ms, &o))
             return false;
         if (o.is_promoted && !o.outlasts_export)
@@ -172,7 +224,6 @@ bool starts_run(const struct trial *t, struct starts *ret_starts)
             s.undecided++;
         else if (s.rolled_back++ == 0)
             note_first_rollback(&s, t->scenario->exports[0], at_ms);
-        screen_count_releases(1);
     }
     if (s.promoted == 0) {
         if (!run_flawless_from(*t, span.from_ms, &o))
@@ -202,6 +253,8 @@ void starts_say(struct strbuf *out, const struct starts *s)
     else
         strbuf_addf(out, "%zu start%s rolled back, %zu promoted, %zu undecided", s->rolled_back,
                     s->rolled_back == 1 ? "" : "s", s->promoted, s->undecided);
+    if (s->outside_window > 0)
+        strbuf_addf(out, ", %zu outside the release window", s->outside_window);
     if (s->lacks_room)
         strbuf_adds(out, "; no rate, because no promotion fits into the export");
     if (*s->first_rollback)
@@ -214,7 +267,8 @@ cJSON *starts_json(const struct starts *s)
         return NULL;
     return build_object("rolledBack", build_int((int64_t)s->rolled_back), "promoted",
                         build_int((int64_t)s->promoted), "undecided",
-                        build_int((int64_t)s->undecided), "rate",
+                        build_int((int64_t)s->undecided), "outsideWindow",
+                        build_int((int64_t)s->outside_window), "rate",
                         has_rate(s) ? cJSON_CreateNumber(rate_of(s)) : NULL, "firstRolledBack",
                         build_given(s->first_rollback), NULL);
 }

@@ -6,6 +6,7 @@
 
 struct starts {
     size_t rolled_back, promoted, undecided;
+    size_t outside_window;   /* minutes at which the release window is closed */
     bool lacks_room;         /* no promotion fits into the export, so a rate would mislead */
     char first_rollback[40]; /* the time of that start, as `clock` takes it; or "" */
 };
@@ -19,7 +20,7 @@ bool starts_run(const struct trial *t, struct starts *ret_starts);
 
 static inline size_t starts_total(const struct starts *s)
 {
-    return s->rolled_back + s->promoted + s->undecided;
+    return s->rolled_back + s->promoted + s->undecided + s->outside_window;
 }
 /* Append the counts, and the rate of rollbacks if there is one. */
 void starts_say(struct strbuf *out, const struct starts *s);

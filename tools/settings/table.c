@@ -40,6 +40,7 @@ static struct tally tally_of(const struct settings_table *t, size_t setting)
         sum.starts.rolled_back += r->starts.rolled_back;
         sum.starts.promoted += r->starts.promoted;
         sum.starts.undecided += r->starts.undecided;
+        sum.starts.outside_window += r->starts.outside_window;
         sum.starts.lacks_room |= r->starts.lacks_room;
     }
     return sum;
@@ -74,18 +75,24 @@ static void list_settings(struct strbuf *out, const struct settings_table *t, bo
 
 static void say_conclusion(struct strbuf *out, const struct settings_table *t)
 {
-    size_t winners = 0, open = 0, with_starts = 0;
+    size_t winners = 0, with_rollbacks = 0, open = 0, with_starts = 0;
 
     for (size_t i = 0; i < t->settings->count; i++) {
         const struct tally sum = tally_of(t, i);
 
         winners += meets_all(&sum);
+        with_rollbacks += meets_all(&sum) && sum.starts.rolled_back > 0;
         open += sum.marks[MARK_MISSED] + sum.marks[MARK_PHASE_ONLY] == 0;
         with_starts += starts_total(&sum.starts) > 0;
     }
     if (winners > 0) {
-        strbuf_addf(out, "%zu %s every expectation:", winners,
+        strbuf_addf(out, "%zu %s every expectation", winners,
                     winners == 1 ? "setting meets" : "settings meet");
+        if (with_rollbacks == winners)
+            strbuf_adds(out, ", but not from every start");
+        else if (with_rollbacks > 0)
+            strbuf_addf(out, ", but %zu of them not from every start", with_rollbacks);
+        strbuf_addc(out, ':');
         list_settings(out, t, true, winners <= (with_starts > 0 ? 1 : INLINE_MAX));
         return;
     }

@@ -66,9 +66,8 @@ static void offer_elements(struct example *e, const cJSON *list, bool removes)
     }
 }
 
-/* Return "for example, --set PATH=VALUE", with the Canary's field that is most like `typed`. */
-static const char *example_for(const cJSON *canary, struct arena *arena, const char *typed,
-                               const cJSON *value)
+const char *set_path_example(const cJSON *canary, struct arena *arena, const char *typed,
+                             const cJSON *value)
 {
     const cJSON *analysis = json_at(canary, "spec", "analysis", NULL);
     struct example e = {arena, typed, "analysis.threshold=3", 0};
@@ -112,7 +111,7 @@ const char *set_path_hint(const cJSON *canary, struct arena *arena, const char *
         count_unknown_fields(edited, arena) > count_unknown_fields(canary, arena);
 
     json_free(edited);
-    return is_unknown ? example_for(canary, arena, path, value) : NULL;
+    return is_unknown ? set_path_example(canary, arena, path, value) : NULL;
 }
 
 /* ---- elements of lists ---- */
@@ -126,17 +125,21 @@ static int index_in(const char *key)
     return is_number && index >= 0 && index <= INT_MAX ? (int)index : -1;
 }
 
-/* Return the index that `key` stands for. A new name stands for the next free one. */
+/*
+ * Return the index that `key` stands for. A new name stands for the next free one. A number beyond
+ * the list may be a name, such as 404.
+ */
 static int find_element(const cJSON *list, const char *key)
 {
+    const int number = index_in(key), count = (int)json_count(list);
     int index = 0;
 
-    if (index_in(key) >= 0)
-        return index_in(key);
+    if (number >= 0 && number < count)
+        return number;
     for (const cJSON *item = cJSON_IsArray(list) ? list->child : NULL;
          item && !part_is(key, strcspn(key, "]"), json_text(item, "name")); item = item->next)
         index++;
-    return index;
+    return number >= 0 && index == count ? number : index;
 }
 
 int set_path_metric(const cJSON *canary, const char *path)
@@ -281,5 +284,5 @@ const char *set_path_apply(cJSON *canary, struct arena *arena, const char *path,
     if (!wrong)
         return NULL;
     return or_no_memory(
-        arena_printf(arena, "%s; %s", wrong, example_for(canary, arena, path, value)));
+        arena_printf(arena, "%s; %s", wrong, set_path_example(canary, arena, path, value)));
 }

@@ -20,6 +20,9 @@ int set_path_metric(const cJSON *canary, const char *path);
 bool set_path_overlaps(const cJSON *canary, const char *path, const char *indexed);
 /* Check whether `path` chooses a metric or a webhook by its index. */
 bool set_path_has_index(const char *path);
+/* Return "for example, --set PATH=VALUE", with the Canary's field that is most like `typed`. */
+const char *set_path_example(const cJSON *canary, struct arena *arena, const char *typed,
+                             const cJSON *value);
 /* Return a working example if setting `path` adds a field that Canaries lack, or else NULL. */
 const char *set_path_hint(const cJSON *canary, struct arena *arena, const char *path,
                           const cJSON *value);
