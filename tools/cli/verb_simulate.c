@@ -171,7 +171,7 @@ static bool store_run(void *simulation, const struct scenario_file *f,
     for (size_t i = 0; i < x->record.count && !text.failed; i++) {
         const struct row *row = &x->record.rows[i];
 
-        if (!rollback_at(&x->record, i, &rollback))
+        if (row->kind != ROW_ROLLOUT_END || !rollback_at(&x->record, i, &rollback))
             continue;
         strbuf_clear(&text);
         rollback_say_cause(&text, &rollback);

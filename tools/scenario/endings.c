@@ -75,10 +75,41 @@ static void note_row(struct rollback *r, const struct row *row)
         r->hook = row;
 }
 
+/*
+ * Explain the Event at `index`, a rollback by a webhook, if the release still waited for its start.
+ * Such a release has no ROW_ROLLOUT_END. Returns false for any other release.
+ */
+static bool rollback_before_start(const struct record *record, size_t index,
+                                  struct rollback *ret_rollback)
+{
+    const struct row *event = &record->rows[index];
+    struct rollback found = {.trigger = event};
+    bool is_waiting = false;
+
+    for (size_t i = index; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary != event->canary)
+            continue;
+        if (row->kind == ROW_ROLLOUT)
+            return false;
+        if (row->kind == ROW_ROLLOUT_END)
+            break;
+        if (row->kind == ROW_HOOK && !found.hook)
+            found.hook = row;
+        is_waiting |= row->kind == ROW_TICK && row->u.tick.phase == PHASE_WAITING;
+    }
+    if (is_waiting)
+        *ret_rollback = found;
+    return is_waiting;
+}
+
 bool rollback_at(const struct record *record, size_t index, struct rollback *ret_rollback)
 {
     const struct row *end = &record->rows[index];
 
+    if (is_event(end, EVENT_RB_MANUAL))
+        return rollback_before_start(record, index, ret_rollback);
     if (end->kind != ROW_ROLLOUT_END || end->u.rollout_end.result != ROLLOUT_FAILED)
         return false;
     *ret_rollback = (struct rollback){0};
@@ -102,7 +133,8 @@ bool rollback_latest(const struct record *record, uint16_t canary, ms_t until_ms
         const struct row *row = &record->rows[i];
 
         if (row->canary == canary && row->at_ms - record->info.epoch_ms <= until_ms &&
-            (row->kind == ROW_ROLLOUT || row->kind == ROW_ROLLOUT_END))
+            (row->kind == ROW_ROLLOUT || row->kind == ROW_ROLLOUT_END ||
+             is_event(row, EVENT_RB_MANUAL)))
             return rollback_at(record, i, ret_rollback);
     }
     return false;
@@ -132,7 +164,7 @@ bool rollback_has_cause(const struct record *record, size_t index, const char *n
 
         if (row->canary != record->rows[index].canary)
             continue;
-        if (row->kind == ROW_ROLLOUT)
+        if (row->kind == ROW_ROLLOUT || row->kind == ROW_ROLLOUT_END)
             break;
         if (is_same_text(failure_name(row), name))
             return true;

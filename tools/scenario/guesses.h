@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #define HINT_PHASE "write `phase: Succeeded` for a promotion, or `phase: Failed` for a rollback"
+#define HINT_ALERTS "write `alerts: [NAME]` or `never: {alert: NAME}`"
 #define HINT_ERRORS "at the top level, write `model: {requests: 100, versions: {v2: {errors: 5%}}}`"
 
 /*

@@ -5,6 +5,7 @@
 #include "adapters/base/chars.h"
 #include "adapters/base/pattern.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/guesses.h"
 
 /* The Canary and the list that an `expect:` block fills. */
 struct expecting {
@@ -72,8 +73,11 @@ static void read_texts(struct expecting *x, const struct node *n, enum expect_ki
     struct event_want *wants;
     uint32_t count = 0;
 
-    if (!field_is_list(&l->r, n))
+    if (n->kind != NODE_LIST) {
+        field_form_error(&l->r, n, kind == EXPECT_ALERTS ? HINT_ALERTS : NULL,
+                         "expected a list, got %s", node_kind_name(n->kind));
         return;
+    }
     if (n->u.list.count == 0)
         field_warning(&l->r, n, "to expect none, list it under `never`",
                       "every run matches an empty list: this cannot fail");

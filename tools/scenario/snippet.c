@@ -66,7 +66,8 @@ void snippet_metric(struct strbuf *out, const struct metric_spec *m, enum wanted
     double value;
 
     snippet_text(out, m->name);
-    if (metric_is_compared(m) || !verdict_value(m, kind, wanted, &value)) { /* no bound decides */
+    /* A comparison with the primary needs more data than one number. */
+    if (metric_is_compared(m) || !verdict_value(m, kind, wanted, &value)) {
         strbuf_adds(out, wanted == WANTED_BAD ? ": bad" : ": good");
         return;
     }

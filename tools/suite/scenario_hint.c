@@ -70,6 +70,8 @@ static void add_metrics(struct strbuf *out, const struct analysis_spec *an,
     for (uint32_t i = 0; i < an->metric_count; i++) {
         strbuf_adds(out, i == 0 ? INDENT "metrics:\n" INDENT "  " : INDENT "  ");
         snippet_metric(out, &an->metrics[i], &an->metrics[i] == failing ? WANTED_BAD : WANTED_GOOD);
+        if (&an->metrics[i] == failing && metric_is_compared(failing))
+            strbuf_adds(out, "   # fails at any bound, so the bound itself is not tested");
         strbuf_addc(out, '\n');
     }
 }
