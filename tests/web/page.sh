@@ -32,7 +32,7 @@ grep -q "{{" "$work/good.html" "$work/sweep.html" && fail "a slot of the templat
 for words in 'v2 was promoted after 8m' 'All 5 checks of 2 metrics passed.' 'at most 500 ms'; do
     grep -q "$words" "$work/good.html" || fail "good: does not say $words"
 done
-grep -q '<h2>Which releases\|<h2>What is worth\|<h2>Two settings' "$work/one.html" && fail 'one cell: parts without a picture'
+grep -q '<h2>Rollback probability\|<h2>Trade-offs\|<h2>Heat maps' "$work/one.html" && fail 'one cell: parts without a picture'
 grep -q '<h2>Failed checks' "$work/good.html" && fail 'good: a part without rows'
 [ $failed -eq 0 ] || exit 1
 
