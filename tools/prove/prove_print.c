@@ -114,7 +114,7 @@ static const struct claim_row *row_of(const struct claim *c, const struct spec *
         {"promotion",       "promotion requires",                "",                         false},
         {"done-within",     "duration of a healthy release",     "",                         true},
         {"ends",            "duration of any release",           ", if gates are open",      true},
-        {"judged-or-ended", "traffic without a check result",    "",                         false},
+        {"judged-or-ended", "traffic without a check result",    ", with readable metrics",  false},
         {"unread",          "traffic with unreadable metrics",   "",                         false},
     };
     /* clang-format on */
