@@ -157,6 +157,13 @@ test_an_export_is_replayed_with_a_note_on_what_it_cannot_show() {
     does_not_say 'Not fully compared'
 }
 
+test_the_note_on_a_scenario_without_an_export_is_folded() {
+    echo '{canary: {from: deploy, name: cart}, metrics: {request-success-rate: bad}, expect: {phase: Failed}}' >bad.yaml
+    edit '' 's/min: 99/&.5/'
+    compare 0 bad.yaml
+    equals "$(grep -o '^<details>\|^Not fully compared' "$out" | paste -sd' ')" '<details> Not fully compared'
+}
+
 test_failed_checks_count_as_the_threshold_does() {
     edit '' 's/threshold: 2/threshold: 3/'
     echo '{canary: {from: deploy, name: cart}, hooks: {smoke: 500}, expect: {phase: Failed}}' >smoke.yaml

@@ -98,5 +98,5 @@ for words in '50% of the traffic, until a person' 'its step at 25%' 'traffic whe
     grep -qF "$words" out || fail "shares of pods: $(cat out)"
 done
 "$coalmine" diff old.yaml new.yaml --rps 1 >out 2>&1
-grep -q '^✗ ..Worse:.. a version with 5% errors is rolled back after 6m of traffic instead of 5m' out || fail "diff: $(cat out)"
+grep -q '^✗ ..Worse:.. a version with 5% errors is mostly promoted, and fails .* even before the verdict' out || fail "diff: $(cat out)"
 exit $failed

@@ -35,6 +35,7 @@ struct corpus_row {
     const char *file, *title, *run; /* run: of its `runs:`, NULL = the only one */
     enum corpus_change change;
     const char *doubt; /* why its values cannot show the whole edit, or NULL */
+    bool has_export;
     bool is_own; /* see struct corpus */
     struct corpus_end a, b;
 };
@@ -73,8 +74,11 @@ void corpus_release(struct corpus *c);
 
 /* At most `room` characters of releases; what does not fit is counted. */
 void corpus_write_markdown(struct strbuf *out, const struct corpus *c, size_t room);
-/* Append a line for each reason why scenarios cannot show the whole edit. */
-void corpus_write_doubts(struct strbuf *out, const struct corpus *c, bool markdown);
+/*
+ * Append, as Markdown, why an export or a scenario with a different result cannot show the whole
+ * edit. corpus_write_markdown() does that for the other scenarios.
+ */
+void corpus_write_major_doubts(struct strbuf *out, const struct corpus *c);
 size_t characters_in(const char *text);
 void corpus_write_text(struct strbuf *out, const struct corpus *c);
 /* `"corpus":{…}`, for the inside of an object. */
