@@ -66,7 +66,7 @@ static void impossible_strategy(const struct search *s)
     if (s->match && s->analysis->iterations > 0 && f->ab == MATCH_LOGIC_NONE &&
         !f->forced_blue_green)
         say(s, LIMIT_AB, true, ".spec.analysis.match",
-            "remove match and release by weights, or use another provider",
+            "replace match and iterations with stepWeights, or use another provider",
             "provider %s cannot do A/B testing: every user, not only the matching ones, gets the "
             "new version",
             s->provider);

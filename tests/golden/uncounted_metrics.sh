@@ -31,6 +31,19 @@ test_weights_matches_a_mesh_and_a_preview_route_are_counted() {
 spec: {virtualhost: {fqdn: preview.test}, routes: [{services: [{name: cart-canary, port: 80}]}]}}"
 }
 
+test_an_operator_for_linkerd_reads_the_mesh_behind_any_ingress() {
+    echo 'provider: linkerd' >.coalmine.yaml
+    warnings 0 "$blue_green; s/istio/contour/; $load"
+}
+
+test_the_hint_for_an_impossible_ab_test_keeps_the_metrics_counted() {
+    cart "$blue_green; s/istio/traefik/; s/stepWeightPromotion.*/match: [{headers: {x-beta: {exact: a}}}]/" >app.yaml
+    exits 1 "$coalmine" check app.yaml
+    says 'replace match and iterations with stepWeights'
+    sed -i '/ match:/d; s/iterations.*/stepWeights: [20, 40, 50]/' app.yaml
+    exits 0 "$coalmine" check --fail-on warning app.yaml
+}
+
 test_istio_counts_no_requests_on_a_tcp_port() {
     warnings 1 's/port: 80,/& portName: tcp,/'
     warnings 0 "s/port: 80,/& portName: tcp,/; $own_series"

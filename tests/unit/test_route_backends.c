@@ -206,12 +206,74 @@ START_TEST(gloo_has_all_pods_from_the_installation_to_the_deletion)
 }
 END_TEST
 
+/* ---- the hints of CM735 and CM727 ---- */
+
+enum { PODS_MIN = 3 }; /* of 4, because a rolling update may take a quarter away */
+
+static void expect_pods_behind_istio(struct opworld *world)
+{
+    (void)world;
+    ck_assert_int_ge(pods_of_service(), PODS_MIN);
+    if (spec_has(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo", "podinfo-primary"))
+        ck_assert_int_ge(ready_pods("podinfo-primary"), PODS_MIN);
+    sightings++;
+    before_next_call(expect_pods_behind_istio);
+}
+
+static void install_and_count_pods(void)
+{
+    deploy(1, HTTP(80) ", {containerPort: 9090}");
+    canary("istio", "", "");
+    run_until("Initialized");
+    sightings = 0;
+    before_next_call(expect_pods_behind_istio);
+}
+
+START_TEST(a_merged_route_serves_the_gateway_and_the_mesh)
+{
+    const cJSON *route;
+
+    install_and_count_pods();
+    apply(
+        "{apiVersion: networking.istio.io/v1beta1, kind: VirtualService, metadata: {name: public, "
+        "namespace: test}, spec: {hosts: [shop.test], gateways: [web], http: [{route: "
+        "[{destination: {host: podinfo}}]}]}}");
+    run_until("Initialized");
+    ck_assert(opworld_events_hold(&w, "or callers in the mesh lose the weights"));
+    canary("istio", "hosts: [shop.test], gateways: [web, mesh]", "");
+    opworld_delete(&w, "/apis/networking.istio.io/v1beta1/namespaces/test/virtualservices/public");
+    opworld_run_for(&w, 10000); /* one interval */
+    route = json_get(get(&RESOURCE_ISTIO_VIRTUAL_SERVICE, "podinfo"), "spec");
+    ck_assert_str_eq(shown(json_get(route, "gateways")), "[\"web\",\"mesh\"]");
+    ck_assert_str_eq(shown(json_get(route, "hosts")), "[\"shop.test\",\"podinfo\"]");
+    run_until("Initialized");
+    ck_assert_ptr_null(routed());
+    ck_assert_int_gt(sightings, 0);
+}
+END_TEST
+
+START_TEST(a_newly_named_metrics_port_is_discovered_before_its_release_is_analysed)
+{
+    install_and_count_pods();
+    deploy(1, HTTP(80) ", {name: metrics, containerPort: 9090}");
+    canary("istio", "portDiscovery: true", "");
+    opworld_run_for(&w, 25000); /* no new pod is ready yet */
+    ck_assert(spec_has(&RESOURCE_SERVICE, "podinfo-canary", "\"metrics\",\"port\":9090"));
+    opworld_run_for(&w, 2 * MINUTE);
+    run_until("Succeeded");
+    ck_assert(spec_has(&RESOURCE_SERVICE, "podinfo", "\"metrics\",\"port\":9090"));
+    ck_assert_int_gt(sightings, 0);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("backends", .setup = setup_slow_pods, .teardown = teardown),
     TEST_EACH(an_ingress_of_another_controller_always_has_pods, releases),
     TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary),
     TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
     TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
+    TEST(a_merged_route_serves_the_gateway_and_the_mesh),
+    TEST(a_newly_named_metrics_port_is_discovered_before_its_release_is_analysed),
 };
 
 int main(void)
