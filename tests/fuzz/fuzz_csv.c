@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     size_t lines = 1;
 
     for (size_t i = 0; i < size; i++)
-        lines += data[i] == '\n';
+        lines += data[i] == '\n' || (data[i] == '\r' && (i + 1 == size || data[i + 1] != '\n'));
     if (arena && csv_parse(arena, (const char *)data, size, NULL, (enum table_unit)(size % 3), 0,
                            &got, &error) == 0) {
         for (size_t i = 1; i < got.count; i++)
