@@ -9,6 +9,14 @@ bool ingress_class_is_foreign(const char *name)
     return is_one_of(name, names);
 }
 
+bool ingress_annotation_is_foreign(const char *key)
+{
+    static const char *const domains[] = {"traefik.ingress.kubernetes.io", "konghq.com",
+                                          "haproxy.org", "haproxy-ingress.github.io", NULL};
+
+    return part_is_one_of(key, strcspn(key, "/"), domains);
+}
+
 static bool has_annotation_below(const struct node *ingress, const char *prefix)
 {
     const struct node *annotations = node_at(ingress, "metadata", "annotations", NULL);

@@ -11,6 +11,11 @@
 /* Is `name` the usual class of another controller? The operator knows only this name. */
 bool ingress_class_is_foreign(const char *name);
 /*
+ * Does this annotation configure a route of Traefik, Kong or HAProxy? The annotations of cloud load
+ * balancers do not count, because they claim names and addresses that two Ingresses cannot share.
+ */
+bool ingress_annotation_is_foreign(const char *key);
+/*
  * Name the other controller that serves `ingress`, or return NULL. `class_name` is the class of
  * the Ingress. Its IngressClass `class_object` decides first, and may be NULL.
  */

@@ -211,7 +211,8 @@ static bool add_ingress(void *ctx, const cJSON *ingress)
     const cJSON *rules = json_at(ingress, "spec", "rules", NULL);
     const bool to_canary = leads_to(rules, i->service, SIDE_CANARY);
 
-    if (to_canary || leads_to(rules, i->service, SIDE_PRIMARY))
+    /* An Ingress that rests on the primary must not hide the share of another route. */
+    if (to_canary || (!i->users->known && leads_to(rules, i->service, SIDE_PRIMARY)))
         cJSON_ArrayForEach(m, annotations) add_nginx(m, to_canary, i->users);
     if (to_canary)
         add_skipper(annotations, i->service, i->users);

@@ -1,4 +1,6 @@
 /* A route of the operator never leads to a Service that has no pods, or is about to go. */
+#include "adapters/base/words.h"
+#include "adapters/yaml/node.h"
 #include "testbed/simkube/controllers.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
@@ -103,6 +105,33 @@ START_TEST(an_ingress_of_another_controller_always_has_pods)
 }
 END_TEST
 
+START_TEST(a_resting_ingress_gets_the_authentication_of_its_new_controller)
+{
+    static const char key[] = "traefik.ingress.kubernetes.io/router.middlewares";
+    const cJSON *annotations;
+
+    deploy(1, HTTP(80));
+    ingress("web", "nginx");
+    canary("nginx", "", REF("web"));
+    run_until("Initialized");
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: "
+          "test, annotations: {%s: auth, cert-manager.io/issuer: ca}}, spec: {ingressClassName: "
+          "traefik, rules: [{http: {paths: [%s]}}]}}",
+          key, PATH_TO("podinfo"));
+    run_until("Initialized");
+    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-primary"));
+    annotations = json_at(get(&RESOURCE_INGRESS, "web-canary"), "metadata", "annotations", NULL);
+    ck_assert_str_eq(json_text(annotations, key), "auth");
+    ck_assert_ptr_null(json_get(annotations, "cert-manager.io/issuer"));
+    expect_no_writes();
+    ingress("web", "nginx");
+    run_until("Initialized");
+    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-canary"));
+    ck_assert_ptr_null(
+        json_at(get(&RESOURCE_INGRESS, "web-canary"), "metadata", "annotations", key, NULL));
+}
+END_TEST
+
 START_TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary)
 {
     w.options.separate_mesh = true;
@@ -184,17 +213,31 @@ static void delegate_once_initialized(struct opworld *world)
     before_next_call(delegate_once_initialized);
 }
 
+/* Return the guide's YAML from `start` to the end of its block, with the names of this test. */
+static const char *from_guide(struct arena *arena, const char *start)
+{
+    const char *text;
+    size_t len;
+
+    ck_assert_int_eq(file_read(arena, "docs/guides/providers.md", 0, &text, &len), 0);
+    text = strstr(arena_printf(arena, "%.*s", (int)len, text), start);
+    ck_assert_ptr_nonnull(text);
+    text = arena_printf(arena, "%.*s", (int)strcspn(text, "`") - 1, text);
+    return text_replaced(arena, text_replaced(arena, text, "web", "podinfo"), "shop", "test");
+}
+
 START_TEST(gloo_has_all_pods_from_the_installation_to_the_deletion)
 {
+    struct arena *arena = arena_new(SIZE_MAX);
+
     deploy(1, HTTP(80));
     service("podinfo", "app: podinfo", "{name: http, port: 80}");
     opworld_run_for(&w, MINUTE);
-    apply("{apiVersion: gloo.solo.io/v1, kind: Upstream, metadata: {name: podinfo, namespace: "
-          "test}, spec: {kube: {serviceName: podinfo, serviceNamespace: test, servicePort: 80}}}");
+    apply("%s", from_guide(arena, "apiVersion: gloo.solo.io/v1\nkind: Upstream"));
     before_next_call(delegate_once_initialized);
     canary("gloo", "",
-           "revertOnDeletion: true, upstreamRef: {apiVersion: gloo.solo.io/v1, kind: Upstream, "
-           "name: podinfo, namespace: test},");
+           arena_printf(arena, "revertOnDeletion: true, %s,", from_guide(arena, "upstreamRef: {")));
+    arena_free(arena);
     run_until("Initialized");
     ck_assert(delegates);
     delegates = false;
@@ -269,6 +312,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("backends", .setup = setup_slow_pods, .teardown = teardown),
     TEST_EACH(an_ingress_of_another_controller_always_has_pods, releases),
+    TEST(a_resting_ingress_gets_the_authentication_of_its_new_controller),
     TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary),
     TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
     TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
