@@ -88,7 +88,8 @@ test_a_tls_port_gets_no_smoke_test_in_plain_http() {
 }
 test_istio_needs_the_name_of_a_port_that_is_not_http() {
     app '{port: 50051}' 'sidecar.istio.io/inject: "true"'
-    init 0 && says 'Istio will treat it as HTTP/1.1'
+    init 0 && says 'portName: auto'
+    init 0 --provider kubernetes && says 'Istio will treat it as HTTP/1.1'
     sed -i 's/port: 50051/name: grpc, &/' app.yaml
     init 0 && does_not_say HTTP/1.1
     app '{port: 50051}'

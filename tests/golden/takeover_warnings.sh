@@ -29,6 +29,15 @@ life() { # TIMELINE [EXPECT]; reads $profile
         "${profile-default}" "$1" "$(printf '{at: %ds, serving: {above: 3}}, ' {45..195..10} 1190)" "${2-}" | cat - ./*.yaml >life.yml
     exits 0 "$coalmine" swarm --trace life.yml
 }
+serve() { # FILE...: start a simulated cluster, write its kubeconfig, and set $url
+    mkfifo url
+    "$coalmine" cluster --port 0 --apply "$root/crds" "${@/#/--apply=}" --write-kubeconfig kubeconfig >url &
+    trap 'kill $(jobs -p)' EXIT
+    exec 3<url
+    read -r line <&3
+    url=$(grep -o 'http://[0-9.:]*' <<<"$line")
+}
+create() { jq -n "{apiVersion: \"$1\", $3}" | curl -fsS "$url/apis/$1/$2" -H 'Content-Type: application/json' -d @-; } # VERSION PATH FIELDS
 release='{at: 10m, deploy: v2}' deletion='{at: 20m, delete: true}'
 
 # ---- Istio ----
@@ -97,7 +106,7 @@ test_a_conditional_rule_for_the_root_names_its_neighbour() {
 }
 test_a_deletion_ends_although_its_route_cannot_be_written() {
     application && canary istio
-    for status in 403 422 500; do
+    for status in 403 409 422 500; do
         life "{at: 19m, fail: update VirtualService, status: $status, for: 1h}, $deletion"
         says 'deleted canaries/web'
     done
@@ -134,14 +143,9 @@ test_check_reads_the_destination_rules_of_a_cluster() {
 {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: destinationrules.networking.istio.io},
   spec: {group: networking.istio.io, scope: Namespaced, names: {kind: DestinationRule, plural: destinationrules},
     versions: [{name: v1beta1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}' >first.yaml
-    mkfifo url
-    "$coalmine" cluster --port 0 --apply "$root/crds" --apply first.yaml --apply app.yaml --write-kubeconfig kubeconfig >url &
-    trap 'kill $(jobs -p)' EXIT
-    exec 3<url
-    read -r line <&3
-    curl -fsS "$(grep -o 'http://[0-9.:]*' <<<"$line")/apis/networking.istio.io/v1beta1/namespaces/test/destinationrules" -H 'Content-Type: application/json' \
-        -d '{"apiVersion": "networking.istio.io/v1beta1", "kind": "DestinationRule", "metadata": {"name": "web"},
-          "spec": {"host": "web", "trafficPolicy": {"loadBalancer": {"consistentHash": {"httpHeaderName": "x-user"}}}}}'
+    serve first.yaml app.yaml
+    create networking.istio.io/v1beta1 namespaces/test/destinationrules 'kind: "DestinationRule", metadata: {name: "web"},
+      spec: {host: "web", trafficPolicy: {loadBalancer: {consistentHash: {httpHeaderName: "x-user"}}}}'
     exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml
     says CM720
 }
@@ -171,6 +175,28 @@ CM774 kubernetes nginx         -                    nginx.org/hsts: x
 -     nginx      traefik-nginx -
 -     kubernetes traefik       k8s.io/ingress-nginx
 END
+}
+test_a_cluster_is_asked_for_its_ingress_classes_if_the_role_permits() {
+    application && ingress nginx
+    cat >first.yaml <<END
+{apiVersion: v1, kind: Namespace, metadata: {name: test}}
+---
+{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: ingressclasses.networking.k8s.io},
+  spec: {group: networking.k8s.io, scope: Cluster, names: {kind: IngressClass, plural: ingressclasses},
+    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}
+END
+    serve first.yaml app.yaml ingress.yaml
+    create networking.k8s.io/v1 ingressclasses 'kind: "IngressClass", metadata: {name: "nginx"}, spec: {controller: "nginx.org/ingress-controller"}'
+    create rbac.authorization.k8s.io/v1 namespaces/test/roles 'kind: "Role", metadata: {name: "ci"}, rules: [
+      {apiGroups: ["apps", "autoscaling", "flagger.app", "keda.sh", "serving.knative.dev"], resources: ["*"], verbs: ["list"]},
+      {apiGroups: ["", "networking.k8s.io"], resources: ["services", "secrets", "ingresses"], verbs: ["list"]}]'
+    create rbac.authorization.k8s.io/v1 namespaces/test/rolebindings 'kind: "RoleBinding", metadata: {name: "ci"},
+      roleRef: {apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "ci"}, subjects: [{kind: "User", name: "ci"}]'
+    exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml && says CM774
+    exits 0 "$coalmine" init --kubeconfig kubeconfig test/web && says 'provider: kubernetes'
+    sed -i 's/token: admin/as: ci/' kubeconfig
+    exits 0 "$coalmine" check --kubeconfig kubeconfig -n test canary.yaml && does_not_say CM774
+    exits 0 "$coalmine" init --kubeconfig kubeconfig test/web && says 'provider: nginx'
 }
 test_a_release_behind_another_controller_warns_and_ends() {
     application && ingress traefik
