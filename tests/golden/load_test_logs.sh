@@ -46,13 +46,24 @@ test_the_queries_of_the_manual_give_tables_that_replay() {
 test_a_refused_log_leads_to_the_queries() {
     local source
     logs
-    for source in {k6,jmeter,hey,locust}.csv 'k6.csv, name: metric_value' 'jmeter.csv, name: elapsed' 'hey.csv, name: response-time' 'locust.csv, name: Failures/s'; do
+    for source in {k6,jmeter,hey,locust}.csv 'k6.csv, name: metric_value' 'jmeter.csv, name: '{elapsed,success} 'hey.csv, name: response-time' 'locust.csv, name: Failures/s'; do
         scenario "request-duration: {csv: $source}"
         exits 3 "$coalmine" simulate s.yaml
         says 'docs/reference/tables.md#logs-of-load-tests'
         does_not_say 'keep the rows'
     done
     grep -x '## Logs of load tests' "$root/docs/reference/tables.md"
+}
+test_a_mistake_in_a_panel_gets_its_own_advice() {
+    panel latency 230
+    scenario 'request-duration: {csv: panel.csv, name: latancy}'
+    exits 3 "$coalmine" simulate s.yaml
+    says 'did you mean'
+    does_not_say 'load test'
+    printf '%s\n' time,pod,value 0,a,230 0,b,240 60,a,230 60,b,240 >panel.csv
+    scenario 'request-duration: {csv: panel.csv}'
+    exits 3 "$coalmine" simulate s.yaml
+    says 'give each series its own column'
 }
 test_a_request_rate_is_no_percentage_or_latency() {
     panel 2xx,5xx '45 req/s,0 req/s'
