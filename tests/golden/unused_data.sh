@@ -45,14 +45,15 @@ test_an_ignored_profile_is_named() {
     exits 0 "$coalmine" explain s.yaml --profile flagger-1.44
     does_not_say ignored
 }
-test_tune_names_the_scenarios_that_fail() {
+test_tune_names_the_scenarios_that_it_ignores() {
     scenario 'request-success-rate: [90, 90, 90, 100]' 'expect: {phase: Failed}'
     sed s/Failed/Succeeded/ s.yaml >passes.yaml
-    exits 0 "$coalmine" tune c.yaml s.yaml passes.yaml --rps 100 --runs 500
-    grep -x '# This advice ignores the scenarios that fail today: s.yaml' "$out"
+    sed /expect/d s.yaml >idle.yaml
+    exits 0 "$coalmine" tune c.yaml s.yaml passes.yaml idle.yaml --rps 100 --runs 500
+    grep -x '# This advice ignores these scenarios: s.yaml (fails today), idle.yaml (expects nothing)' "$out"
     exits 0 "$coalmine" tune c.yaml s.yaml --rps 100 --runs 500 -o json
     jq -e .changesNothing "$out"
-    says 'fail today: s.yaml'
+    says 's.yaml (fails today)'
 }
 
 hints() { # CODE TEXT ARGUMENT...

@@ -13,9 +13,9 @@ struct test_case whatif_test(const struct whatif_setup *s, const struct args *ar
                              const struct manifests *files);
 /*
  * Remember which scenarios among the command's files test the Canary, or its group, and pass.
- * Append the paths of those that fail to `failing`.
+ * Append the paths of those that fail or expect nothing to `ignored`, each with that reason.
  */
-void whatif_find_scenarios(struct whatif_setup *s, const struct args *args, struct strbuf *failing);
+void whatif_find_scenarios(struct whatif_setup *s, const struct args *args, struct strbuf *ignored);
 /*
  * Run `coalmine test` with `object` in place of the setup's Canary number `member`: at the request
  * rate that `test` would take, at each one of --rps, and in the scenarios that passed before.
