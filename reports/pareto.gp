@@ -30,7 +30,7 @@ set label 3 "false rollbacks" at graph 0.5, screen (table + (narrow ? 90 : 52)) 
 set label 4 y_title at screen (narrow ? 4 : 36) / width, graph 1 offset 0,1 font font_bold textcolor rgb "#1f2328"
 set key at screen 0.5, screen (table + (narrow ? 40.0 : 30.0)) / height center horizontal samplen 1 width (narrow ? -2 : 1) maxrows (narrow ? 3 : 1) Left reverse
 if (best ne "" && !narrow) {
-    set label 6 best at graph 1, graph 1 right offset -0.5,-0.8 font font_bold textcolor rgb "#00795a"
+    set label 6 best at graph 1, graph 1 right offset -0.5,(numbered > 0 ? -0.8 : -3.6) font font_bold textcolor rgb "#00795a"
 }
 if (numbered == 0) {
     set label 5 (none ne "" && !narrow ? none : "All are wrong too often") at graph 0.5, graph 1 center offset 0,-0.8 font font_bold textcolor rgb "#a84300"

@@ -9,6 +9,7 @@
 
 #include "adapters/base/json.h"
 #include "adapters/base/words.h"
+#include "adapters/store/sweep_answer.h"
 #include "engine/num.h"
 #include "engine/text.h"
 
@@ -197,8 +198,6 @@ static bool has_note(const struct reader *r, const char *what)
 
 /* ---- the most accurate setting ---- */
 
-#define MISS_MAX 0.05 /* as in the view sweep_front */
-
 static bool same_setting(const struct sweep_data *d, const size_t *a, const size_t *b)
 {
     return memcmp(a, b, d->rps_axis * sizeof *a) == 0;
@@ -267,7 +266,7 @@ void sweep_recommend(struct sweep_data *d, const struct sweep_choice *c)
         found = true;
     }
     d->is_one_sided = d->sweeps_latency || is_one_sided(d);
-    d->recommends = d->least_miss <= MISS_MAX && !d->is_one_sided;
+    d->recommends = d->least_miss <= SWEEP_MISS_MAX && !d->is_one_sided;
     d->judged_rps = rps;
     d->judged_bad = bad;
 }

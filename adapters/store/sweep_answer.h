@@ -4,6 +4,8 @@
 
 #include "adapters/store/sweep.h"
 
+#define SWEEP_MISS_MAX 0.05 /* more misses are too many, as in the view sweep_front */
+
 /* Format a share as a percentage, such as "8.5%", "<0.1%" or "100%". Returns `out`. */
 const char *sweep_share_text(char *out, size_t cap, double share);
 /* Append the highest rates of false rollbacks and of misses among the points of one setting. */

@@ -61,6 +61,17 @@ test_the_page_has_the_caveat_on_scrapes() {
     page
     says "With --${answer#*With --}"
 }
+test_the_most_accurate_setting_may_still_miss_too_much() {
+    sweep --rps 5 --errors 0.9%,2% --set analysis.threshold=1,5
+    page
+    says 'Most accurate of 2 settings: threshold 5'
+    says 'At 5 req/s, this setting misses over 5% of the bad releases'
+    exits 0 "$coalmine" report r.db --picture pareto -o r.svg
+    grep -q 'most accurate, but wrong too often' r.svg
+    sweep --rps 200 --set analysis.threshold=3,5
+    page --sweep 2
+    does_not_say 'this setting misses'
+}
 test_a_map_of_healthy_and_bad_releases_has_no_better_shade() {
     sweep --set analysis.threshold=2,5 --rps 100
     page
@@ -83,6 +94,13 @@ test_the_written_setting_may_be_spelt_differently() {
     equals "$(ranking)" '60s 2m'
     sweep --rps 200 --set watch=5m,null
     says '1. watch=null'
+}
+test_an_omitted_annotation_equals_its_default() {
+    sweep --rps 200 --runs 10 --set watch=5m,0s --set judge.request-duration=consecutive,threshold
+    says '1. watch=0s judge.request-duration=threshold'
+    sed -i 's|namespace: prod|&, annotations: {coalmine.dev/watch: 5m}|' c.yaml
+    exits 0 "$coalmine" sweep c.yaml --rps 200 --runs 10 --set watch=0s,5m
+    says '1. watch=5m'
 }
 test_a_tie_of_other_settings_keeps_their_order() {
     sweep --rps 200 --set analysis.threshold=4,2

@@ -134,7 +134,24 @@ static void add_headline(struct sweep_page *s)
     strbuf_release(&text);
 }
 
-/* Add the sentences that the terminal begins with, and advice if every setting misses too much. */
+/* Append a warning if the most accurate setting misses too much, although another one does not. */
+static void warn_of_misses(struct strbuf *text, const struct sweep_data *d)
+{
+    for (size_t i = 0; d->recommends && i < d->best_count; i++) {
+        const struct sweep_point *p = &d->best_points[i];
+        const bool is_shown =
+            p->place[d->rps_axis] == d->judged_rps && p->place[d->error_axis] == d->judged_bad;
+
+        if (!is_shown || p->promote <= SWEEP_MISS_MAX)
+            continue;
+        strbuf_adds(text, "At ");
+        sweep_add_traffic(text, p->rps);
+        strbuf_adds(text, ", this setting misses over 5% of the bad releases. A lower-ranked "
+                          "setting stays within 5%.");
+    }
+}
+
+/* Add the sentences that the terminal begins with, and advice if a setting misses too much. */
 static void add_answer(struct sweep_page *s)
 {
     const struct sweep_data *d = s->sweep;
@@ -155,6 +172,7 @@ static void add_answer(struct sweep_page *s)
             strbuf_adds(&text, ". ");
             page_advise_on_misses(&s->p, &text);
         }
+        warn_of_misses(&text, d);
     }
     add_paragraph(out, &text);
     strbuf_release(&text);
@@ -350,7 +368,8 @@ static void add_pictures(struct sweep_page *s)
         add_picture(s, "pareto", draw_pareto,
                     "Settings by their false rollbacks and the failed requests before the verdict "
                     "on a bad release; the table below lists those that no other beats.",
-                    "Left is fewer false rollbacks, down is fewer failed requests.", "With a ring");
+                    "Left is fewer false rollbacks, down is fewer failed requests.",
+                    s->sweep->recommends ? "With a ring" : NULL);
     add_picture(s, "fan", draw_fan,
                 "Fan chart: quantiles of the share of the traffic on the new version over time, of "
                 "a healthy release and of a bad one.",

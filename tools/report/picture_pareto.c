@@ -7,12 +7,12 @@
 #include <string.h>
 
 #include "adapters/base/strbuf.h"
+#include "adapters/store/sweep_answer.h"
 #include "reports/pareto.gp.h"
 
 #define NUMBERED_MAX 12
 #define LABEL_NEAR 15 /* pixels: numbers of points closer than that stand side by side */
-#define MISS_MAX 0.05 /* as in the view sweep_front, and in percent: */
-#define FALSE_MAX 50
+#define FALSE_MAX 50  /* percent, as in the view sweep_front */
 
 static const struct {
     const char *column, *words, *short_words, *heading, *unit;
@@ -119,7 +119,7 @@ static void read_policies(struct pareto *p)
 /* Who never looks is cheap, and so is who never releases. */
 static bool is_usable(const struct policy_point *q)
 {
-    return q->miss <= MISS_MAX && q->x <= FALSE_MAX;
+    return q->miss <= SWEEP_MISS_MAX && q->x <= FALSE_MAX;
 }
 
 /* As the view sweep_front has it, but among the settings shown: less than all with fewer false
@@ -216,7 +216,8 @@ static void add_best(struct pareto *p)
         if (sweep_is_best(p->sweep, p->points[i].at->place)) {
             add_pair(b, &p->points[i]);
             strbuf_addc(b, '\n');
-            strbuf_adds(&text, "○ most accurate: ");
+            strbuf_addf(&text, "○ most accurate%s: ",
+                        is_usable(&p->points[i]) ? "" : ", but wrong too often");
             sweep_add_settings(&text, p->sweep, p->points[i].at->place, SWEEP_NONE, SWEEP_NONE);
         }
     drawing_add_text_variable(&p->d.script, "best", strbuf_str(&text));

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adapters/base/json_build.h"
+#include "adapters/base/words.h"
 #include "adapters/store/sweep_answer.h"
 #include "engine/num.h"
 #include "tools/whatif/bad_release.h"
@@ -19,9 +20,23 @@ static bool read_duration(const cJSON *value, int64_t *ret_ns)
     return text && duration_parse(text, strlen(text), ret_ns, NULL, NULL) == DURATION_OK;
 }
 
+/* Check whether a member of an object is an annotation that only states its default. */
+static bool is_default_annotation(const cJSON *member)
+{
+    static const char *const lengths[] = {"coalmine.dev/watch", "coalmine.dev/warm-up", NULL};
+    const char *key = member->string, *text = cJSON_GetStringValue(member);
+    int64_t ns;
+
+    if (is_one_of(key, lengths))
+        return read_duration(member, &ns) && ns == 0;
+    if (starts_with(key, "coalmine.dev/judge."))
+        return is_same_text(text, "threshold");
+    return is_same_text(key, "coalmine.dev/rollback") && is_same_text(text, "next-tick");
+}
+
 static bool is_unset(const cJSON *value)
 {
-    return !value || cJSON_IsNull(value);
+    return !value || cJSON_IsNull(value) || (value->string && is_default_annotation(value));
 }
 
 /* Check whether `other` has all that `value` sets. Null sets nothing, and 60s is also 1m. */
