@@ -68,6 +68,8 @@ test_the_most_accurate_setting_may_still_miss_too_much() {
     says 'At 5 req/s, this setting misses over 5% of the bad releases'
     exits 0 "$coalmine" report r.db --picture pareto -o r.svg
     grep -q 'most accurate, but wrong too often' r.svg
+    exits 0 "$coalmine" report r.db --picture curve -o r.svg
+    grep -q '5 (most accurate)' r.svg
     sweep --rps 200 --set analysis.threshold=3,5
     page --sweep 2
     does_not_say 'this setting misses'

@@ -147,7 +147,7 @@ static void warn_of_misses(struct strbuf *text, const struct sweep_data *d)
         strbuf_adds(text, "At ");
         sweep_add_traffic(text, p->rps);
         strbuf_adds(text, ", this setting misses over 5% of the bad releases. A lower-ranked "
-                          "setting stays within 5%.");
+                          "setting stays within 5%, but compare its false rollbacks.");
     }
 }
 

@@ -110,7 +110,7 @@ static void add_line(struct curve *c, size_t value)
     c->place[c->by] = value;
     strbuf_adds(&words, by->values[value]);
     if (c->by < c->sweep->rps_axis && sweep_is_best(c->sweep, c->place))
-        strbuf_adds(&words, " (recommended)");
+        strbuf_adds(&words, " (most accurate)");
     drawing_add_quoted(&c->d.script, strbuf_str(&words));
     strbuf_addc(&c->d.script, '\n');
     strbuf_release(&words);
