@@ -56,7 +56,7 @@ says 1 'the windows of the members do not overlap' check hours.yaml
 sed -i 's|Asia/Tokyo|Europe/Berlin|' hours.yaml
 says 0 '' check hours.yaml
 sed 's/threshold: 1/threshold: 2/' hours.yaml >patient.yaml
-says 0 '| 0% | bad | 100.0% |' diff hours.yaml patient.yaml --error-rate 0 --group-error-rate 0.5 --runs 50
+says 0 '| 0% | bad | 100% |' diff hours.yaml patient.yaml --error-rate 0 --group-error-rate 0.5 --runs 50
 
 says 0 'together with pay.test' simulate "$many/group-bad.yaml" --db run.db
 says 0 '' report run.db --picture fleet --keep kept -o run.svg
