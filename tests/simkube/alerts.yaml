@@ -191,6 +191,16 @@ tests:
   - expr: *firing
     eval_time: 11m
     exp_samples: []
+- name: the weight of a pod that ended during an earlier release does not count
+  interval: 1m
+  input_series:
+  - {series: 'flagger_canary_weight{workload="web", namespace="shop", pod="a"}', values: 50x4 stale}
+  - {series: 'flagger_canary_weight{workload="web", namespace="shop", pod="b"}', values: _x6 0x4 stale}
+  - {series: 'coalmine_canary_held{name="web", namespace="shop", canary="web", reason="Objects", planned="false", pod="c"}', values: _x12 1x20}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 30m
+    exp_samples: []
 - name: a lost notification alerts for an hour
   interval: 1m
   input_series:
