@@ -126,6 +126,11 @@ enum ending {
 };
 const char *ending_name(enum ending e); /* "promoted", "rolled back", ... */
 /*
+ * Name an ending for people. A promotion that has missed its deadline (`is_late`) also ends as
+ * ENDING_ROLLED_BACK, although the primary keeps the new version.
+ */
+const char *ending_text(enum ending e, bool is_late);
+/*
  * Tell from the status before and after a tick how it ended the release, if it did. `reverted` says
  * whether the engine has reported a revert (EVENT_REVERTED).
  */

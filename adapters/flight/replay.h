@@ -55,6 +55,7 @@ struct replay_end {
     enum phase phase;
     int32_t weight, failed_checks;
     int64_t at_ms;
+    bool is_late; /* its promotion has missed the deadline */
 };
 /* One release, as it ended and as it would have; borrowed for the call. */
 struct replay_release {

@@ -165,7 +165,8 @@ static const struct spec *changed_spec(void *ctx, const struct spec *recorded)
 static struct replay_end end_of(const struct status *status, int64_t at_ms)
 {
     return (struct replay_end){(enum phase)status->phase, status->canary_weight,
-                               status->failed_checks, at_ms};
+                               status->failed_checks, at_ms,
+                               status->stage == RELEASE_PROMOTION_LATE};
 }
 
 static const char *pod_share_of(const struct story *s, const struct recorded_release *r,

@@ -98,7 +98,7 @@ struct why {
 
 static inline const char *why_ending_name(const struct why *w)
 {
-    return w->is_late ? "promotion was late" : ending_name(w->ending);
+    return ending_text(w->ending, w->is_late);
 }
 
 /* How often a check has failed in one way: too low, too high, or by a metric or webhook failure. */

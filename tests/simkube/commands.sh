@@ -2,7 +2,7 @@
 # promote and abort as a person types them: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start aborted config fix idle narrow replaced slow gated paused pay-billing
+playground_start aborted config fix idle narrow replaced slow gated paused pay-billing unapproved
 
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
@@ -78,6 +78,21 @@ test_why_and_status_name_a_pause_that_keeps_a_deploy_waiting() {
     until_true eval 'canary_of paused | grep -q Pending'
     exits 0 "$coalmine" why paused
     says 'now paused by bob; a new version waits until you run coalmine resume default/paused, but revert first'
+}
+
+test_status_and_why_name_a_closed_gate_beside_a_failed_check() {
+    local command gate='{"name": "boss", "type": "confirm-promotion", "url": "'$api'/missing"}'
+    local check='{"name": "smoke", "type": "rollout", "url": "'$api'/missing"}'
+    edit_canary unapproved '{"spec": {"analysis": {"iterations": 1, "threshold": 100, "webhooks": ['"$gate"']}}}'
+    deploy unapproved shop:2
+    until_true has_phase unapproved WaitingPromotion
+    edit_canary unapproved '{"spec": {"analysis": {"webhooks": ['"$gate, $check"']}}}'
+    until_true eval 'canary_of unapproved | jq -e ".status.failedChecks > 1"'
+    for command in status why; do
+        exits 0 "$coalmine" $command unapproved
+        says smoke
+        says 'gate "boss" has not approved'
+    done
 }
 
 test_promote_needs_the_revision_of_a_push_that_replaces_a_release() {

@@ -1,10 +1,11 @@
-/* A release, an installation or a deletion that does not end shows its cause to whoever is on call.
- */
+/* A release, an installation or a deletion that does not end shows its cause. */
 #include <check.h>
+#include <sqlite3.h>
 #include <string.h>
 
 #include "adapters/base/held.h"
 #include "adapters/base/json_build.h"
+#include "adapters/flight/scenario_of.h"
 #include "tests/support/recorded_release.h"
 #include "tests/support/suite.h"
 #include "tests/support/user.h"
@@ -111,6 +112,26 @@ START_TEST(an_approval_keeps_its_name_and_age_while_checks_gather)
 }
 END_TEST
 
+static void wait_at_two_gates(void)
+{
+    user_awaits("Initialized");
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    w.hooks_allow = false;
+    user_awaits(AT_GATE);
+    user_awaits("it waits for an approval (boss or qa)");
+}
+
+START_TEST(several_gates_are_named_between_their_calls)
+{
+    install_healthy(OPWORLD_BLUE_GREEN);
+    opworld_patch(&w, USER_CANARY,
+                  "{\"spec\":{\"analysis\":{\"webhooks\":["
+                  "{\"name\":\"boss\",\"type\":\"confirm-promotion\",\"url\":\"http://hook/\"},"
+                  "{\"name\":\"qa\",\"type\":\"confirm-promotion\",\"url\":\"http://hook/\"}]}}}");
+    user_acts(&w, wait_at_two_gates);
+}
+END_TEST
+
 /* ---- installations and deletions ---- */
 
 static void await_the_quota(void)
@@ -212,15 +233,63 @@ START_TEST(a_stuck_promotion_shows_its_refusal_and_its_old_pods)
 }
 END_TEST
 
+static bool add_scenario(void *out, const struct recorded_release *r)
+{
+    struct arena *arena = arena_new(0);
+
+    if (r->is_release)
+        ck_assert_pstr_eq(scenario_of(r, false, arena, out), NULL);
+    arena_free(arena);
+    return true;
+}
+
+static const char *change_nothing(void *ctx, cJSON *recorded, struct arena *arena)
+{
+    (void)ctx;
+    (void)recorded;
+    (void)arena;
+    return NULL;
+}
+
+static void add_endings(void *out, const struct replay_release *r)
+{
+    strbuf_addf(out, "%s, then %s", ending_text(r->was, r->recorded.is_late),
+                ending_text(r->would, r->changed.is_late));
+}
+
+START_TEST(the_record_of_a_stuck_promotion_names_no_rollback)
+{
+    const struct replay_choice all = {0};
+    const struct replay_change same = {.change = change_nothing, .on_release = add_endings};
+    struct strbuf out = STRBUF_INIT;
+    struct sqlite3 *db;
+    char error[300];
+
+    start_recording((struct flight_options){0});
+    install_healthy(OPWORLD_STEPS);
+    user_acts(&w, promote_into_a_full_quota);
+    stop_recording();
+    ck_assert_int_eq(flight_open_read(path, &db, error, sizeof error), 0);
+    ck_assert_int_eq(replay_whatif(db, &all, &same, NULL, NULL, &out, error, sizeof error), 0);
+    ck_assert_str_eq(strbuf_str(&out), "promotion was late, then promotion was late");
+    ck_assert_int_eq(releases_read(db, &all, add_scenario, &out, error, sizeof error), 0);
+    expect_in(strbuf_str(&out), "podinfo.test was stuck in its promotion");
+    sqlite3_close(db);
+    strbuf_release(&out);
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("stuck", .setup = recorded_setup, .teardown = recorded_teardown),
     TEST_EACH(an_approval_keeps_its_name_and_age_while_checks_gather, approvals),
+    TEST(several_gates_are_named_between_their_calls),
     TEST(an_installation_names_its_quota),
     TEST(a_suspended_installation_has_no_series),
     TEST_TIMES(a_missing_target_is_named_before_and_after_the_installation, 2),
     TEST(a_deletion_names_a_foreign_finalizer),
     TEST(a_deletion_that_the_operator_cannot_finish_gets_an_event),
     TEST(a_stuck_promotion_shows_its_refusal_and_its_old_pods),
+    TEST(the_record_of_a_stuck_promotion_names_no_rollback),
 };
 
 int main(void)

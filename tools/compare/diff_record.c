@@ -32,6 +32,8 @@ static void on_release(void *ctx, const struct replay_release *r)
     struct playing *p = ctx;
     struct recorded_change *c = p->c;
     bool flipped = r->would != ENDING_UNKNOWN && r->would != r->was;
+    const char *was = ending_text(r->was, r->recorded.is_late);
+    const char *would = ending_text(r->would, r->changed.is_late);
     char began[KUBE_TIME_MAX];
 
     c->releases++;
@@ -40,9 +42,8 @@ static void on_release(void *ctx, const struct replay_release *r)
     if (!flipped || c->flipped > LINES_MAX)
         return;
     kube_time_format(began, r->began_ms);
-    strbuf_addf(&c->markdown, "| %s | %s | **%s** |\n", began, ending_name(r->was),
-                ending_name(r->would));
-    strbuf_addf(&c->text, "  %s  %s → %s\n", began, ending_name(r->was), ending_name(r->would));
+    strbuf_addf(&c->markdown, "| %s | %s | **%s** |\n", began, was, would);
+    strbuf_addf(&c->text, "  %s  %s → %s\n", began, was, would);
     strbuf_addf(&c->json, "%s{\"began\":\"%s\",\"recorded\":\"%s\",\"changed\":\"%s\"}",
                 c->json.len > 0 ? "," : "", began, ending_name(r->was), ending_name(r->would));
 }

@@ -118,10 +118,11 @@ static void on_release(void *ctx, const struct replay_release *r)
         j->group = arena_strdup(j->arena, r->group);
     if (r->was == r->would && r->recorded.at_ms == r->changed.at_ms)
         return;
-    strbuf_addf(&j->lines, "  %s  %s at %.8s → %s at %.8s", began, ending_name(r->was),
-                kube_time_format(was, r->recorded.at_ms) + 11,
-                r->would == ENDING_UNKNOWN ? "not known" : ending_name(r->would),
-                kube_time_format(would, r->changed.at_ms) + 11);
+    strbuf_addf(
+        &j->lines, "  %s  %s at %.8s → %s at %.8s", began, ending_text(r->was, r->recorded.is_late),
+        kube_time_format(was, r->recorded.at_ms) + 11,
+        r->would == ENDING_UNKNOWN ? "not known" : ending_text(r->would, r->changed.is_late),
+        kube_time_format(would, r->changed.at_ms) + 11);
     if (r->undecided) {
         if (r->pod_share)
             strbuf_addf(&j->lines, ": it goes on to %s and asks for ", r->pod_share);

@@ -1,11 +1,15 @@
 // The past releases of a rollout, decided again with the spec in the editor (`coalmine replay --spec`).
 import { useEffect, useState } from "preact/hooks";
 import { post } from "./api";
-import { Ending, sentence } from "./parts";
+import { Ending, LATE_PROMOTION, sentence } from "./parts";
 import { day } from "./words";
 
+interface End {
+  at: string;
+  late?: boolean;
+}
 interface Decided {
-  releases: { id: string; was: string; would: string; undecided: string | null; group?: string; recorded: { at: string } }[];
+  releases: { id: string; was: string; would: string; undecided: string | null; group?: string; recorded: End; changed: End }[];
 }
 
 export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
@@ -51,10 +55,10 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
               <tr key={r.id}>
                 <th scope="row">{day(r.recorded.at)}</th>
                 <td data-label="was">
-                  <Ending words={r.was} />
+                  <Ending words={r.recorded.late ? LATE_PROMOTION : r.was} />
                 </td>
                 <td data-label="would have been">
-                  <Ending words={r.would} />
+                  <Ending words={r.changed.late ? LATE_PROMOTION : r.would} />
                   {r.undecided && <small>{r.undecided}</small>}
                   {r.group && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
                 </td>

@@ -33,6 +33,7 @@ export function Phase({ row }: { row: Row }) {
 }
 export const phaseWords = (row: Row) => (row.rollingBack ? "Rolling back" : row.phase || "New");
 
+export const LATE_PROMOTION = "promotion was late";
 const endings: Record<string, Mood> = { promoted: "good", "rolled back": "bad" };
 /** How a release ended, in the words of the flight record. */
 export const Ending = ({ words }: { words: string }) => (
