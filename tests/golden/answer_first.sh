@@ -21,6 +21,10 @@ test_audit_marks_each_canary_and_shows_the_figures_of_its_json() {
     says 'time to rollback: at 100% errors, from the start'
     does_not_say profile
 }
+test_audit_calls_no_deployment_a_canary() {
+    exits 3 "$coalmine" audit "$root/docs/guides/shop/app.yaml"
+    begins '1 service could not be modelled.'
+}
 test_audit_tells_gains_from_costs() { # a higher threshold forgives more, and reacts later
     exits 0 "$coalmine" audit "$examples/shop/checkout.yaml" --generate --runs 1000
     says 'prod/checkout: threshold: 2 → '
@@ -38,6 +42,14 @@ test_tune_shows_the_current_setting_outside_its_grid() {
     tune 0 --set analysis.threshold=8
     grep '^# ✗ .*s  (current)$' "$out"
 }
+test_tune_has_the_slow_requests_of_the_current_setting_in_its_json() {
+    local shown
+    set -- --latency 50ms,200ms --catch 'latency x3@95%' --set analysis.threshold=8
+    tune 1 "$@"
+    shown=$(awk '/\(current\)/ {print $5}' "$out")
+    tune 1 "$@" -o json
+    jq -e ".present[0].bad.canaryRequests - $shown | fabs < 0.06" "$out"
+}
 test_tune_begins_with_the_reason_if_no_setting_is_left() {
     tune 1 --max-duration 1s
     begins '# No setting of the grid meets the objective: '
@@ -48,6 +60,10 @@ test_prove_names_the_condition_of_its_longest_release() {
     says '* Only while metrics are readable'
     prove -o wide
     grep '✓ every release ends within .* metrics have enough data' "$out"
+}
+test_prove_names_a_wait_that_is_most_of_a_time() {
+    exits 0 "$coalmine" prove "$root/scenarios/whole-release/window-good.yaml" --mishaps 0
+    grep -A1 'duration of a healthy release' "$out" | grep -x ' *including the wait for a window; otherwise 30m'
 }
 test_prove_names_another_profile_and_calls_nothing_broken_proved() {
     prove --profile flagger-1.44

@@ -20,7 +20,7 @@ holds() { jq -e "$1" "$2" >/dev/null || fail "not $1: $(cat "$2")"; }
 "$coalmine" audit shop --generate --since 7d --db a.db --runs 1000 -o json >first.json || fail "audit: exit $?"
 holds '.past == "generated" and (.canaries | length) == 6 and .notModelled == 1' first.json
 holds '.canaries[-1] | .canary == "prod/mailer" and .falseRollbacks == null and .notModelled[0].what == "metric queue"' first.json
-holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and (.flaw | contains("exclude the primary"))' first.json
+holds '.canaries[0] | .canary == "prod/search" and .caught < 0.5 and .flaw == "its query counts the primary too"' first.json
 "$coalmine" audit shop --db a.db --runs 1000 --threads 1 -o json | cmp -s - first.json || fail 'a second run on one thread differs'
 [ "$(sqlite3 a.db "SELECT sum(releases) || ' ' || sum(rolled_back) FROM audit_hours JOIN audit_canaries USING (canary) WHERE name = 'prod/checkout'")" = \
     "1000 $(jq '.canaries[] | select(.canary == "prod/checkout") | .falseRollbacks.byHour | add' first.json)" ] || fail 'the hours do not add up'

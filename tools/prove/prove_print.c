@@ -128,14 +128,19 @@ static const struct claim_row *row_of(const struct claim *c, const struct spec *
     return NULL;
 }
 
-/* Append the rest of a claim's sentence. Each clause after a semicolon gets a line of its own. */
+/* Append the rest of a claim's sentence. The waits, and each clause, get a line of their own. */
 static void add_remarks(struct strbuf *out, const struct claim *c)
 {
     struct strbuf text = STRBUF_INIT;
     const char *at, *end;
 
     quote_line(&text, c->text + strnlen(c->text, c->remarks_at));
-    for (at = strbuf_str(&text); (end = strstr(at, "; ")) != NULL; at = end + 2)
+    at = strbuf_str(&text);
+    if (strncmp(at, " (", 2) == 0 && (end = strchr(at, ')')) != NULL) {
+        strbuf_addf(out, "\n      %.*s", (int)(end - at - 2), at + 2);
+        at = end + 1;
+    }
+    for (; (end = strstr(at, "; ")) != NULL; at = end + 2)
         strbuf_addf(out, "%.*s\n      ", (int)(end - at), at);
     strbuf_adds(out, at);
     strbuf_release(&text);
@@ -199,7 +204,7 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof)
     if (all == 0)
         return;
     strbuf_adds(out, "  Times and invariants assume ready pods and no failed API call.\n"
-                     "  Not covered, unless a line names it: manual commands");
+                     "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");
     strbuf_add_exceptions(out, all & unusual);
     strbuf_adds(out,

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/terminal.h"
 #include "tools/args/profile.h"
 #include "tools/whatif/whatif.h"
 
@@ -105,8 +106,10 @@ const struct whatif_note *whatif_write_service(struct strbuf *out, const struct 
 {
     if (!notes || !notes->is_service)
         return notes;
-    strbuf_adds(out, markdown ? "" : prefix);
-    (markdown ? quote_markdown : quote_line)(out, notes->what);
+    if (markdown)
+        quote_markdown(out, notes->what);
+    else
+        quote_wrapped(out, prefix, notes->what, terminal_width(stdout, SIZE_MAX));
     strbuf_adds(out, markdown ? "\n\n" : "\n");
     return notes->next;
 }

@@ -9,6 +9,9 @@
 #include "tools/audit/output/gains.h"
 #include "tools/check/blind.h"
 
+/* A value of `flaw` in the JSON, which scripts may compare. The text gives the cure instead. */
+#define COUNTS_PRIMARY "its query counts the primary too"
+
 const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget,
                        const struct backtest *b)
 {
@@ -33,7 +36,7 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
         return "it skips the analysis";
     if (!sees)
         return "add a metric that sees errors";
-    return sees_alone ? NULL : "exclude the primary from its query";
+    return sees_alone ? NULL : COUNTS_PRIMARY;
 }
 
 void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f)
@@ -146,6 +149,8 @@ static void add_change(struct strbuf *out, const struct subject *x)
         /* It needs no change. */
     } else if (x->entry->verdict == VERDICT_STALE) {
         strbuf_adds(out, x->entry->stale.items[0].brief);
+    } else if (x->entry->flaw && strcmp(x->entry->flaw, COUNTS_PRIMARY) == 0) {
+        strbuf_adds(out, "exclude the primary from its query");
     } else if (x->entry->flaw) {
         strbuf_adds(out, x->entry->flaw);
     } else if (shown_advice(x) == x->safe) {

@@ -61,7 +61,9 @@ static void add_counts(struct strbuf *out, const struct audit_totals *c)
         strbuf_addf(out, "%zu ", parts[i].count);
         if (told == 0 && parts[i].count < all)
             strbuf_addf(out, "of %zu ", all);
-        if (told == 0)
+        if (told == 0 && c->first > 0) /* some have no Canary */
+            strbuf_adds(out, all == 1 ? "service " : "services ");
+        else if (told == 0)
             strbuf_adds(out, all == 1 ? "Canary " : "Canaries ");
         strbuf_adds(out, parts[i].count == 1 ? parts[i].one : parts[i].many);
         told += parts[i].count;
