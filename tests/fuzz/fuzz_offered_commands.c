@@ -8,25 +8,35 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Count the bytes of `text` that belong to the option, in kubectl's or in Helm's spelling. */
+static size_t option_bytes(const char *text)
+{
+    static const char *const spellings[] = {" --context c", " --kube-context c", NULL};
+    size_t bytes = 0;
+
+    for (const char *const *option = spellings; *option; option++)
+        for (const char *at = text; (at = strstr(at, *option)) != NULL; at++)
+            bytes += strlen(*option);
+    return bytes;
+}
+
 static void add_options(const char *text)
 {
-    static const char option[] = " --context c";
+    const size_t before = option_bytes(text);
     const struct cluster_options options = {.context = "c"};
     struct strbuf once = STRBUF_INIT, twice = STRBUF_INIT;
-    size_t added = 0, places = 0;
+    size_t added = 0;
 
     offered_add(&once, options, text);
     offered_add(&twice, options, strbuf_str(&once));
     assert(strcmp(strbuf_str(&once), strbuf_str(&twice)) == 0);
-    for (const char *at = strbuf_str(&once); (at = strstr(at, option)) != NULL; at++)
-        places++;
     for (const char *at = strbuf_str(&once); *at; at++) {
         if (*at == *text)
             text++;
         else
             added++;
     }
-    assert(*text == '\0' && added % strlen(option) == 0 && added / strlen(option) <= places);
+    assert(*text == '\0' && before + added == option_bytes(strbuf_str(&once)));
     strbuf_release(&once);
     strbuf_release(&twice);
 }
