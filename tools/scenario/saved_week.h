@@ -1,6 +1,6 @@
 /*
  * tools/scenario/saved_week.h — the table `week` of a MetricSeries: a service's requests, errors
- * and latency over time. The format is docs/reference/queries-in-tests.md.
+ * and latency over time. The format is docs/reference/metricseries.md.
  */
 #ifndef COALMINE_SCENARIO_SAVED_WEEK_H
 #define COALMINE_SCENARIO_SAVED_WEEK_H
