@@ -240,7 +240,7 @@ peak() { # PODS KIND EDIT FILE
     grep -q ": $2: .*at the peak" err || fail "$3: the peak is not named as $2"
     mv out peak.yaml
     run 0 explain peak.yaml
-    has "together have $1 pods"
+    has "peak: $1 pods"
 }
 surge='s/canary: {steps/canary: {maxSurge: 1, steps/'
 peak 8 note '' fixed

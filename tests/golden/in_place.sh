@@ -145,9 +145,9 @@ for name in plain worker istio gateway nginx linkerd; do
     init_passes canary.yaml advice || fail "init --in-place $name.yaml"
 done
 for name in istio gateway nginx linkerd; do
-    run 0 init --in-place "$apps/$name.yaml" && says 'if your proxy balances' && never_says 'keep their connections'
+    run 0 init --in-place "$apps/$name.yaml" && says 'if your proxy balances' && never_says 'keep-alive clients'
 done
-run 0 init --in-place "$apps/plain.yaml" && says 'keep their connections'
+run 0 init --in-place "$apps/plain.yaml" && says 'keep-alive clients'
 sed '1i# Source: shop/templates/app.yaml' app.yaml >chart.yaml
 run 0 init --in-place chart.yaml && says templates/canary.yaml && never_says "$about_the_copy"
 sed 's/replicas: 10/strategy: {type: Recreate}/' app.yaml >recreate.yaml && run 3 init --in-place recreate.yaml && says 'Recreate.*-primary copy'
