@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
-#include "adapters/base/terminal.h"
 #include "tools/args/profile.h"
 #include "tools/whatif/whatif.h"
 
@@ -108,8 +107,10 @@ const struct whatif_note *whatif_write_service(struct strbuf *out, const struct 
         return notes;
     if (markdown)
         quote_markdown(out, notes->what);
+    else if (*prefix) /* a comment in a patch, which no terminal wraps */
+        quote_wrapped(out, prefix, notes->what, 80);
     else
-        quote_wrapped(out, prefix, notes->what, terminal_width(stdout, SIZE_MAX));
+        quote_line(out, notes->what);
     strbuf_adds(out, markdown ? "\n\n" : "\n");
     return notes->next;
 }
