@@ -62,7 +62,7 @@ test_a_young_series_is_named() {
 }
 test_the_first_minutes_of_a_series_do_not_lower_its_traffic() {
     init 0 recent
-    grep -qE 'Based on .*: 10(\.00)? requests' "$err"
+    grep -qE 'Based on .*: 10(\.00)? req/s' "$err"
     says 'interval: 1m'
 }
 test_a_failing_scrape_is_named() {

@@ -95,7 +95,7 @@ test_office_hours_get_the_canary_of_their_days() {
     says 'Weekend     a release takes about 6h'
     sweeps '.rollback.p <= 0.02 and (.durationSeconds.median / 3600 | round) == 6' --rps 0.05 --error-rate 0.001
     exits 0 "$coalmine" prove canary.yaml app.yaml --max-weight 50 --mishaps 0
-    says 'manual commands, a quick revert'
+    says 'manual commands, a second deploy, a quick revert'
 }
 
 test_a_release_outlasts_a_night_without_requests_but_no_weekend() {
