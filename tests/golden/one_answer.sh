@@ -92,6 +92,7 @@ test_options_come_before_the_measurement() {
     for verb in simulate {sweep,mutate,tune}' --runs 500'; do
         # shellcheck disable=SC2086 # the verb has options
         exits 0 "$coalmine" $verb c.yaml s.yaml --rps 40 --latency 60ms,150ms
+        sed -zi 's/\n# / /g' "$out" # tune wraps its comments
         says 'healthy service: 40 req/s (--rps); latency p50 60ms and p99 150ms (--latency)'
     done
     exits 1 "$coalmine" test c.yaml s.yaml

@@ -37,7 +37,7 @@ asks() { # PATTERN VERB OPTION...: it exits 0, and prints the pattern and the he
     local said
     said=$("$coalmine" "${@:2}" "${folders[@]}" 2>&1) || fail "${*:2} exits $?: $said"
     grep -q -- "$1" <<<"$said" || fail "${*:2} does not say '$1': $said"
-    grep -q -- "healthy service: $service" <<<"$said" || fail "${*:2} has another service than '$service': $said"
+    grep -q -- "healthy service: $service" <<<"${said//$'\n# '/ }" || fail "${*:2} has another service than '$service': $said"
 }
 ask_the_page() {
     local page url key answer
