@@ -78,6 +78,7 @@ test_an_assumed_latency_lies_within_the_bound() {
         for verb in simulate 'simulate --errors 0.1%' test {sweep,mutate,tune}' --runs 500' 'diff --runs 100 old.yaml'; do
             # shellcheck disable=SC2086 # the verb has options
             exits 0 "$coalmine" $verb c.yaml
+            sed -zi 's/\n# / /g' "$out" # tune wraps its comments
             says "and p99 $((bound * 4 / 10))ms (assumed; your real latency may exceed the bound)"
             says 'req/s (default)'
             does_not_say 'Failed'
