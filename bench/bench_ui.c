@@ -56,7 +56,7 @@ static int row(void)
     struct kube_config *config = kube_config_plain("http://127.0.0.1:1", NULL);
     struct kube_client *client = kube_client_new(config, NULL, clock_real(), NULL);
     struct kube_cache_options events = {.watch = {.resource = &RESOURCE_EVENT},
-                                        .keep = canary_events_keep};
+                                        .keep = canary_events_trim};
     struct kube_cache *cache = kube_cache_new(client, &events);
     const struct watch_sink *sink = kube_cache_sink(cache);
     size_t len;

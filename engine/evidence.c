@@ -240,7 +240,7 @@ struct missed {
 };
 
 static struct missed missed_in(uint64_t traffic_per_hour, const struct spec *spec,
-                               struct audience audience, const struct answer *a)
+                               struct evidence_audience audience, const struct answer *a)
 {
     const int32_t weight = audience.weight;
     const int32_t share = weight > 0 && weight < WEIGHT_TOTAL ? spec_share(spec, weight) : 0;
@@ -278,7 +278,7 @@ static bool waits_for_testers(const struct spec *spec, const struct metric_spec 
 }
 
 enum silence evidence_of_silence(struct judge_state *state, const struct spec *spec,
-                                 const struct metric_spec *m, struct audience audience,
+                                 const struct metric_spec *m, struct evidence_audience audience,
                                  const struct answer *a)
 {
     const bool has_value = a->outcome == OUTCOME_OK, gathers = judge_gathers(&m->judge);

@@ -67,7 +67,7 @@ enum silence {
 };
 
 /* The traffic that the canary had during a query's window. `watching` = in the bake time. */
-struct audience {
+struct evidence_audience {
     int32_t weight;
     bool watching;
     ms_t window_ms;
@@ -75,7 +75,7 @@ struct audience {
 
 /* Classify a silence. Call it for every readable answer, because `state` keeps running sums. */
 enum silence evidence_of_silence(struct judge_state *state, const struct spec *spec,
-                                 const struct metric_spec *m, struct audience audience,
+                                 const struct metric_spec *m, struct evidence_audience audience,
                                  const struct answer *a);
 /*
  * Must this check measure the total request rate? It must if the next step gives the canary all

@@ -15,7 +15,7 @@ struct metric_check {
     const struct metric_spec *metric;
     enum metric_ask query;
     int32_t weight;           /* of the routes; 0 if no release is under way */
-    struct audience audience; /* the canary's traffic during the query's window */
+    struct evidence_audience audience; /* the canary's traffic during the query's window */
     bool awaits_traffic; /* the release has ended for lack of requests, and may be tried again */
     bool is_warming_up;  /* the check lies in the warm-up of new pods */
     bool was_unread;     /* the check before could not read its metrics */

@@ -162,7 +162,7 @@ static void keep(const struct search *s, const char *expiration)
     struct cloud_token t = {s->c->id, s->c->secret, s->c->token, 0};
 
     if (expiration && kube_time_parse(expiration, &t.until_ms))
-        tokens_keep(s->p->spec.tokens, s->c->name, &t);
+        tokens_put(s->p->spec.tokens, s->c->name, &t);
 }
 
 static const char *sts_endpoint(const struct search *s)

@@ -40,7 +40,7 @@ const char *oauth_ask(struct oauth *o, struct http_request *req)
     if (life_s > 0)
         t.until_ms = o->now_ms + (life_s < LIFE_S_MAX ? life_s : LIFE_S_MAX) * 1000;
     if (!why && !arena_failed(o->arena))
-        tokens_keep(o->p->spec.tokens, o->name, &t);
+        tokens_put(o->p->spec.tokens, o->name, &t);
     json_free(json);
     http_response_release(&r);
     return why;

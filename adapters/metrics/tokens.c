@@ -75,7 +75,7 @@ void tokens_drop(struct token_store *s, const char *name)
 }
 
 /* Cache the token in the entry that expires first. Free entries expire at 0, so they go first. */
-void tokens_keep(struct token_store *s, const char *name, const struct cloud_token *token)
+void tokens_put(struct token_store *s, const char *name, const struct cloud_token *token)
 {
     struct entry *place;
     struct arena *arena;

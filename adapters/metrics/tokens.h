@@ -24,7 +24,7 @@ void tokens_free(struct token_store *s); /* NULL is fine, here and below: nothin
  */
 bool tokens_find(const struct token_store *s, const char *name, int64_t now_ms, struct arena *arena,
                  struct cloud_token *ret_token);
-void tokens_keep(struct token_store *s, const char *name, const struct cloud_token *token);
+void tokens_put(struct token_store *s, const char *name, const struct cloud_token *token);
 /* Remove a token that a server has refused from the cache, even if it has not expired. */
 void tokens_drop(struct token_store *s, const char *name);
 

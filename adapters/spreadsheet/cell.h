@@ -9,13 +9,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct cell {
+struct spreadsheet_cell {
     const char *s;
     size_t len;
     uint32_t col; /* where it begins, from 1, in bytes */
 };
 
-bool cell_is(const struct cell *c, const char *word); /* without regard to case */
+bool cell_is(const struct spreadsheet_cell *c, const char *word); /* without regard to case */
 
 /* What one number says about the decimal sign of its file. */
 enum decimal_sign {
@@ -25,9 +25,9 @@ enum decimal_sign {
     DECIMAL_POINT_OR_THOUSANDS, /* 1.234 */
     DECIMAL_COMMA_OR_THOUSANDS, /* 1,234 */
 };
-enum decimal_sign cell_decimal(const struct cell *c);
+enum decimal_sign cell_decimal(const struct spreadsheet_cell *c);
 /* `decimal` is '.' or ','; the other one, blanks and apostrophes may stand between thousands. */
-bool cell_number(const struct cell *c, char decimal, double *ret_value);
+bool cell_number(const struct spreadsheet_cell *c, char decimal, double *ret_value);
 
 /* Of 03/04/2026, and of 26/03/04. */
 enum date_order { MONTH_FIRST, DAY_FIRST, YEAR_FIRST, DATE_ORDERS };
@@ -50,9 +50,9 @@ struct cell_time {
     bool yearless;  /* Mar 4 10:00, which is put into 2000 */
     bool ordered;   /* a date whose numbers depend on the order */
 };
-bool cell_time(const struct cell *c, char decimal, enum date_order order,
+bool cell_time(const struct spreadsheet_cell *c, char decimal, enum date_order order,
                struct cell_time *ret_time);
 /* In any order of its date. */
-bool cell_is_time(const struct cell *c, struct cell_time *ret_time);
+bool cell_is_time(const struct spreadsheet_cell *c, struct cell_time *ret_time);
 
 #endif

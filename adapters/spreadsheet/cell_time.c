@@ -394,7 +394,7 @@ static bool compact(struct reader *r, struct cell_time *out)
     return true;
 }
 
-static bool dated(const struct cell *c, enum date_order order, struct cell_time *out)
+static bool dated(const struct spreadsheet_cell *c, enum date_order order, struct cell_time *out)
 {
     struct reader r = {.s = c->s, .end = c->s + c->len}, again;
     double clock = 0, zone;
@@ -437,7 +437,7 @@ static bool dated(const struct cell *c, enum date_order order, struct cell_time 
     return true;
 }
 
-bool cell_time(const struct cell *c, char decimal, enum date_order order,
+bool cell_time(const struct spreadsheet_cell *c, char decimal, enum date_order order,
                struct cell_time *ret_time)
 {
     struct cell_time t = {.kind = TIME_ELAPSED};
@@ -472,7 +472,7 @@ bool cell_time(const struct cell *c, char decimal, enum date_order order,
     return true;
 }
 
-bool cell_is_time(const struct cell *c, struct cell_time *ret_time)
+bool cell_is_time(const struct spreadsheet_cell *c, struct cell_time *ret_time)
 {
     for (int order = 0; order < DATE_ORDERS; order++)
         if (cell_time(c, '.', (enum date_order)order, ret_time))

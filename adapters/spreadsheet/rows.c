@@ -18,7 +18,7 @@ static size_t blank_at(const char *s, size_t len, char separator)
                                                                                                 : 0;
 }
 
-static void trim(struct cell *c, char separator)
+static void trim(struct spreadsheet_cell *c, char separator)
 {
     size_t n;
 
@@ -70,9 +70,9 @@ static void count_lines(struct rows *r, size_t from, size_t to)
 }
 
 /* One cell; `at` stands on its separator or the end of the line afterwards. */
-static struct cell next_cell(struct rows *r, size_t line_start, bool *ret_quoted)
+static struct spreadsheet_cell next_cell(struct rows *r, size_t line_start, bool *ret_quoted)
 {
-    struct cell c;
+    struct spreadsheet_cell c;
     size_t start = r->at, n, close;
 
     while ((n = blank_at(r->text + r->at, r->len - r->at, r->separator)) > 0)
@@ -83,8 +83,8 @@ static struct cell next_cell(struct rows *r, size_t line_start, bool *ret_quoted
         r->unpaired = close == r->len;
         if (!r->unpaired) {
             count_lines(r, r->at, close);
-            c = (struct cell){r->text + r->at + 1, close - r->at - 1,
-                              (uint32_t)(r->at + 1 - line_start) + 1};
+            c = (struct spreadsheet_cell){r->text + r->at + 1, close - r->at - 1,
+                                          (uint32_t)(r->at + 1 - line_start) + 1};
             r->at = close + 1;
             while ((n = blank_at(r->text + r->at, r->len - r->at, r->separator)) > 0)
                 r->at += n;
@@ -97,7 +97,8 @@ static struct cell next_cell(struct rows *r, size_t line_start, bool *ret_quoted
     }
     while (!at_end(r) && r->text[r->at] != r->separator)
         r->at++;
-    c = (struct cell){r->text + start, r->at - start, (uint32_t)(start - line_start) + 1};
+    c = (struct spreadsheet_cell){r->text + start, r->at - start,
+                                  (uint32_t)(start - line_start) + 1};
     trim(&c, r->separator);
     return c;
 }
@@ -136,7 +137,7 @@ bool rows_next(struct rows *r, struct row_cells *ret_row)
     }
     for (;;) {
         bool quoted;
-        struct cell c = next_cell(r, line_start, &quoted);
+        struct spreadsheet_cell c = next_cell(r, line_start, &quoted);
 
         if (ret_row->count < ROW_CELLS_MAX) {
             ret_row->cells[ret_row->count] = c;

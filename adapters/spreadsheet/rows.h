@@ -16,7 +16,7 @@ struct rows {
 };
 struct row_cells {
     /* Both have room for ROW_CELLS_MAX, and belong to the caller. */
-    struct cell *cells; /* trimmed, without their quotes */
+    struct spreadsheet_cell *cells; /* trimmed, without their quotes */
     bool *quoted;
     uint32_t count;  /* of cells kept */
     uint32_t filled; /* the last one that is not empty, from 1; 0 = a blank row */

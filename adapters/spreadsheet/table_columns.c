@@ -22,11 +22,11 @@ struct column_kind {
     bool exceeds_one;                         /* a number is clearly above 1 */
     double last;
     uint32_t absent, scaled; /* N/A or undefined; 1.02K */
-    struct cell odd;         /* the first text that is no value, such as those or "timeout" */
+    struct spreadsheet_cell odd; /* the first text that is no value, such as those or "timeout" */
     uint32_t odd_line;
     /* Of other texts: how often they change from row to row, and how often back to the first. */
     uint32_t changes, returns;
-    struct cell first_text, last_text;
+    struct spreadsheet_cell first_text, last_text;
 };
 
 struct survey {
@@ -47,23 +47,24 @@ static bool is_epoch(double seconds)
  * Could the cell be a ratio, at most about 1, when read with a decimal comma? The decimal sign is
  * not known yet, and 0,999 also reads as 999.
  */
-static bool is_share_with_comma(const struct cell *c)
+static bool is_share_with_comma(const struct spreadsheet_cell *c)
 {
     double number;
 
     return cell_number(c, ',', &number) && number <= SHARE_MAX;
 }
 
-static bool same_cells(const struct cell *a, const struct cell *b)
+static bool same_cells(const struct spreadsheet_cell *a, const struct spreadsheet_cell *b)
 {
     return a->len == b->len && memcmp(a->s, b->s, a->len) == 0;
 }
 
 /* Count a cell that is neither a plain number nor a time. */
-static void note_text(const struct reading *r, struct column_kind *k, const struct cell *c)
+static void note_text(const struct reading *r, struct column_kind *k,
+                      const struct spreadsheet_cell *c)
 {
     const bool is_absent = table_is_absent(r, c), is_scaled = cell_is_scaled(c);
-    struct cell number;
+    struct spreadsheet_cell number;
     double value;
 
     k->absent += is_absent;
@@ -84,7 +85,8 @@ static void note_text(const struct reading *r, struct column_kind *k, const stru
     k->last_text = *c;
 }
 
-static void note_cell(const struct reading *r, struct column_kind *k, const struct cell *c)
+static void note_cell(const struct reading *r, struct column_kind *k,
+                      const struct spreadsheet_cell *c)
 {
     struct cell_time t;
     double number;
@@ -172,7 +174,7 @@ static void find_clock(struct columns *columns, const struct survey *s)
 
 static const char *name_of(struct reading *r, uint32_t column)
 {
-    struct cell name = cell_at(&r->header, column);
+    struct spreadsheet_cell name = cell_at(&r->header, column);
 
     if (r->columns.names == 0 || name.len == 0)
         return arena_printf(r->arena, "%u", column + 1);
@@ -193,11 +195,11 @@ static int two_columns(struct reading *r, const char *what, uint32_t a, uint32_t
 /* Does the column's name start with "end" or "stop", like "End time" beside "Begin time"? */
 static bool is_end(struct reading *r, uint32_t column)
 {
-    struct cell name = cell_at(&r->header, column);
+    struct spreadsheet_cell name = cell_at(&r->header, column);
 
     return r->columns.names > 0 && name.len >= 3 &&
-           (cell_is(&(struct cell){name.s, 3, 0}, "end") ||
-            (name.len >= 4 && cell_is(&(struct cell){name.s, 4, 0}, "stop")));
+           (cell_is(&(struct spreadsheet_cell){name.s, 3, 0}, "end") ||
+            (name.len >= 4 && cell_is(&(struct spreadsheet_cell){name.s, 4, 0}, "stop")));
 }
 
 /*
@@ -378,14 +380,14 @@ static int find_values(struct reading *r, const struct survey *s)
 
 static void find_value_unit(struct reading *r, const struct survey *s)
 {
-    const struct cell name = cell_at(&r->header, r->columns.value);
+    const struct spreadsheet_cell name = cell_at(&r->header, r->columns.value);
     double factor = table_factor_of(r->form->unit, &name);
     /* People call percentages a ratio too. */
     const bool is_percent =
         r->form->unit == TABLE_PERCENT && s->columns[r->columns.value].exceeds_one;
 
     if (factor <= 0 && r->units.text && rows_next(&r->units, &r->other)) {
-        const struct cell unit = cell_at(&r->other, r->columns.value);
+        const struct spreadsheet_cell unit = cell_at(&r->other, r->columns.value);
 
         factor = table_factor_of_cell(r->form->unit, &unit);
     }
@@ -423,7 +425,7 @@ int table_find_columns(struct reading *r)
         find_clock(&r->columns, s);
     }
     if (r->columns.names > 0) {
-        struct cell name = cell_at(&r->header, r->columns.key);
+        struct spreadsheet_cell name = cell_at(&r->header, r->columns.key);
 
         if (r->columns.unit <= 0)
             r->columns.unit = table_unit_of(&name);

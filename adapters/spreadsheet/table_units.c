@@ -5,7 +5,8 @@
 
 #include "adapters/base/chars.h"
 
-struct cell cell_unit(const struct cell *c, struct cell *ret_number)
+struct spreadsheet_cell cell_unit(const struct spreadsheet_cell *c,
+                                  struct spreadsheet_cell *ret_number)
 {
     size_t end = c->len, start;
 
@@ -21,12 +22,12 @@ struct cell cell_unit(const struct cell *c, struct cell *ret_number)
         else
             break;
     }
-    *ret_number = (struct cell){c->s, end, c->col};
-    return (struct cell){c->s + start, c->len - start, 0};
+    *ret_number = (struct spreadsheet_cell){c->s, end, c->col};
+    return (struct spreadsheet_cell){c->s + start, c->len - start, 0};
 }
 
 /* Return the length in seconds of the time unit `word`, such as "min", or 0 if it is not one. */
-static double seconds_of(const struct cell *word)
+static double seconds_of(const struct spreadsheet_cell *word)
 {
     for (size_t i = 0; i < word->len; i++)
         if (!(word->s[i] & 0x80) && (lower(word->s[i]) < 'a' || lower(word->s[i]) > 'z'))
@@ -36,7 +37,7 @@ static double seconds_of(const struct cell *word)
 
 double table_unit_factor(enum table_unit unit, const char *word, size_t len)
 {
-    const struct cell cell = {word, len, 0};
+    const struct spreadsheet_cell cell = {word, len, 0};
 
     if (unit == TABLE_PERCENT)
         return cell_is(&cell, "%") ? 1 : 0;
@@ -49,10 +50,11 @@ double table_convert(double value, double factor)
     return value > 0 && value < 1e9 ? (double)(int64_t)(value * 1e6 + 0.5) / 1e6 : value;
 }
 
-struct cell table_value_of(const struct reading *r, const struct cell *c, double *ret_factor)
+struct spreadsheet_cell table_value_of(const struct reading *r, const struct spreadsheet_cell *c,
+                                       double *ret_factor)
 {
-    struct cell number;
-    const struct cell unit = cell_unit(c, &number);
+    struct spreadsheet_cell number;
+    const struct spreadsheet_cell unit = cell_unit(c, &number);
     const double factor = number.len > 0 ? table_unit_factor(r->form->unit, unit.s, unit.len) : 0;
 
     if (ret_factor)
@@ -60,19 +62,19 @@ struct cell table_value_of(const struct reading *r, const struct cell *c, double
     return factor > 0 ? number : *c;
 }
 
-bool table_is_value(const struct reading *r, const struct cell *c)
+bool table_is_value(const struct reading *r, const struct spreadsheet_cell *c)
 {
-    const struct cell number = table_value_of(r, c, NULL);
+    const struct spreadsheet_cell number = table_value_of(r, c, NULL);
     double value;
 
     return cell_is_number(&number, &value);
 }
 
-bool cell_is_scaled(const struct cell *c)
+bool cell_is_scaled(const struct spreadsheet_cell *c)
 {
     static const char *const words[] = {"k", "K", "M", "Mil", "G", "Bil", "Tri"};
-    struct cell number;
-    const struct cell unit = cell_unit(c, &number);
+    struct spreadsheet_cell number;
+    const struct spreadsheet_cell unit = cell_unit(c, &number);
     const char *blank = memchr(unit.s, ' ', unit.len);
     const size_t len = blank ? (size_t)(blank - unit.s) : unit.len;
     double value;
@@ -87,7 +89,7 @@ bool cell_is_scaled(const struct cell *c)
  * Return the next word of `name` from offset `*at`, and advance `*at`. A word is a run of digits, a
  * run of letters, or a slash; camelCase is split. The result is empty at the end.
  */
-static struct cell next_word(const struct cell *name, size_t *at)
+static struct spreadsheet_cell next_word(const struct spreadsheet_cell *name, size_t *at)
 {
     const char *s = name->s;
     size_t start = *at, end;
@@ -105,13 +107,13 @@ static struct cell next_word(const struct cell *name, size_t *at)
         end++;
     }
     *at = end;
-    return (struct cell){s + start, end - start, 0};
+    return (struct spreadsheet_cell){s + start, end - start, 0};
 }
 
 /* Parse a period such as "minute" or "5 min" at offset `at`. Returns its seconds, or 0. */
-static double period_at(const struct cell *name, size_t at)
+static double period_at(const struct spreadsheet_cell *name, size_t at)
 {
-    struct cell word = next_word(name, &at);
+    struct spreadsheet_cell word = next_word(name, &at);
     double count = 1;
 
     if (cell_is_number(&word, &count))
@@ -119,14 +121,14 @@ static double period_at(const struct cell *name, size_t at)
     return count * (cell_is(&word, "m") ? 60 : cell_is(&word, "second") ? 1 : seconds_of(&word));
 }
 
-double table_period_of(const struct cell *name)
+double table_period_of(const struct spreadsheet_cell *name)
 {
     size_t slashes = 0; /* several make a path */
 
     for (size_t i = 0; i < name->len; i++)
         slashes += name->s[i] == '/';
     for (size_t at = 0; at < name->len;) {
-        const struct cell word = next_word(name, &at);
+        const struct spreadsheet_cell word = next_word(name, &at);
         const bool is_per =
             cell_is(&word, "per") || cell_is(&word, "pro") || (cell_is(&word, "/") && slashes == 1);
 
@@ -138,12 +140,12 @@ double table_period_of(const struct cell *name)
     return 0;
 }
 
-static double percent_factor_of(const struct cell *name)
+static double percent_factor_of(const struct spreadsheet_cell *name)
 {
     double factor = 0;
 
     for (size_t at = 0; at < name->len;) {
-        const struct cell word = next_word(name, &at);
+        const struct spreadsheet_cell word = next_word(name, &at);
 
         if (cell_is(&word, "percent"))
             return 1;
@@ -163,8 +165,8 @@ static bool is_word_byte(char c)
  * spelled out and no unit came before it (`is_first`). "5 s" is a window, "req/s" a rate, and
  * "web-us" a region, so these do not count.
  */
-static bool stands_as_unit(const struct cell *name, const struct cell *word,
-                           const struct cell *previous, bool is_first)
+static bool stands_as_unit(const struct spreadsheet_cell *name, const struct spreadsheet_cell *word,
+                           const struct spreadsheet_cell *previous, bool is_first)
 {
     const char *end = word->s + word->len, *before = word->s > name->s ? word->s - 1 : " ";
     const bool is_last = end == name->s + name->len || *end == '{';
@@ -189,7 +191,7 @@ static bool stands_as_unit(const struct cell *name, const struct cell *word,
  * Return the offset from which a name may state its unit: behind a division by 1000, and nowhere in
  * a query that multiplies its series. Labels do not count.
  */
-static size_t skip_conversion(const struct cell *name)
+static size_t skip_conversion(const struct spreadsheet_cell *name)
 {
     size_t from = 0;
     int depth = 0;
@@ -197,7 +199,8 @@ static size_t skip_conversion(const struct cell *name)
     for (size_t at = 0; at < name->len; at++) {
         const char c = name->s[at];
         size_t next = at + 1;
-        const struct cell divisor = c == '/' ? next_word(name, &next) : (struct cell){.s = ""};
+        const struct spreadsheet_cell divisor =
+            c == '/' ? next_word(name, &next) : (struct spreadsheet_cell){.s = ""};
 
         depth += (c == '{') - (c == '}');
         if (depth <= 0 && c == '*')
@@ -208,13 +211,13 @@ static size_t skip_conversion(const struct cell *name)
     return from;
 }
 
-static double duration_factor_of(const struct cell *name)
+static double duration_factor_of(const struct spreadsheet_cell *name)
 {
-    struct cell previous = {.s = ""};
+    struct spreadsheet_cell previous = {.s = ""};
     double factor = 0;
 
     for (size_t at = skip_conversion(name); at < name->len; at++) {
-        struct cell word = {name->s + at, 0, 0};
+        struct spreadsheet_cell word = {name->s + at, 0, 0};
         double seconds;
 
         for (; at < name->len && is_word_byte(name->s[at]); at++)
@@ -230,14 +233,14 @@ static double duration_factor_of(const struct cell *name)
     return factor;
 }
 
-double table_factor_of(enum table_unit unit, const struct cell *name)
+double table_factor_of(enum table_unit unit, const struct spreadsheet_cell *name)
 {
     if (unit == TABLE_PERCENT)
         return percent_factor_of(name);
     return unit == TABLE_MILLISECONDS ? duration_factor_of(name) : 0;
 }
 
-double table_factor_of_cell(enum table_unit unit, const struct cell *c)
+double table_factor_of_cell(enum table_unit unit, const struct spreadsheet_cell *c)
 {
     return unit == TABLE_MILLISECONDS && (cell_is(c, "s") || cell_is(c, "us") || cell_is(c, "ns"))
                ? table_unit_factor(unit, c->s, c->len)

@@ -193,7 +193,7 @@ static enum split_activity activity_of(const struct sides *s, const struct split
     const bool goes_on =
         promotes && !moment->is_ending && (moment->is_outdated || replicas_of(s->target) == 0);
 
-    if (moment->users_flee && !goes_on)
+    if (moment->evacuates_canary && !goes_on)
         return SPLIT_FLIGHT;
     if (s->notes.promotion == PROMOTION_NONE && !promotes)
         return SPLIT_STEPS;

@@ -38,7 +38,7 @@ int split_note(const struct workload_request *q, int32_t weight, int32_t prepare
 struct split_moment {
     enum phase phase;
     int64_t serving;  /* pods of the canary that are ready and have users */
-    bool users_flee;  /* they go back to the primary, and cannot wait for a trade of pods */
+    bool evacuates_canary; /* they go back to the primary, and cannot wait for a trade of pods */
     bool is_ending;   /* they do so because the release has failed */
     bool is_outdated; /* in a promotion: an edit takes the judged version from the canary */
     bool is_pushed;   /* that edit replaces its pods */

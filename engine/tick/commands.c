@@ -60,7 +60,7 @@ static flow_t pause_or_resume(struct tick *t)
 
 /* ---- abort ---- */
 
-bool person_aborts(const struct tick *t)
+bool abort_is_requested(const struct tick *t)
 {
     return t->r->command == COMMAND_ABORT || (memory(t)->rolling_back && memory(t)->aborted);
 }
@@ -131,7 +131,7 @@ static bool rests_paused(const struct tick *t)
            !has(t, F_INITIALISING | F_IN_PROGRESS);
 }
 
-flow_t obey_command(struct tick *t)
+flow_t run_user_command(struct tick *t)
 {
     struct rollout *r = t->r;
 

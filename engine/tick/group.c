@@ -83,7 +83,7 @@ void mark_group_failed(const struct tick *t, struct save *end)
     if (!t->r->membership.in_group)
         return;
     end->memory.group_failed = true;
-    end->memory.taken_back = was_taken_back(memory(t)) && !person_aborts(t);
+    end->memory.taken_back = was_taken_back(memory(t)) && !abort_is_requested(t);
 }
 
 static flow_t clear_failure_if_all_are_back(struct tick *t)

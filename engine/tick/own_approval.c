@@ -122,7 +122,7 @@ flow_t ask_own_approval_again(struct tick *t)
             return NEXT;
         if (has_routes(t) && t->r->canary > 0)
             event(t, EVENT_TO_PRIMARY);
-        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(shift_traffic(t, USERS_LEAVE, 0));
         CALL(wait_for_own_approval(t, false));
     }
     return END;

@@ -71,7 +71,7 @@ static void prepare_failure(struct tick *t, int32_t weight, bool primary_is_lost
     save->memory.primary_lost = primary_is_lost && memory(t)->primary_lost;
     save->memory.stands_in = primary_is_lost && memory(t)->stands_in;
     save->memory.unmeasured = tries_again;
-    save->memory.aborted = person_aborts(t) && deviates(t->s, KEEP_WORD);
+    save->memory.aborted = abort_is_requested(t) && deviates(t->s, KEEP_WORD);
     mark_group_failed(t, save);
     if (deviates(t->s, KEEP_REVISION) && has(t, F_ANALYSING | F_PROMOTING | F_FINALISING))
         save->revision = REVISION_APPLIED;
@@ -138,7 +138,7 @@ flow_t fail_to_canary(struct tick *t)
         if (canary_takes_over(t) && t->r->primary_pods == PODS_NONE)
             memory(t)->stands_in = true;
         if (canary_takes_over(t) && !primary_keeps_users(t))
-            CALL(move_users(t, USERS_FLEE, WEIGHT_TOTAL));
+            CALL(shift_traffic(t, USERS_FLEE, WEIGHT_TOTAL));
         if (remembers_lost_primary(t))
             memory(t)->primary_lost = true;
         if (primary_keeps_users(t))
@@ -205,7 +205,7 @@ flow_t roll_back(struct tick *t)
     RESUMABLE(t) {
         note_wait(t, FOR_NOTHING);
         CALL(call_off_if_promoted(t));
-        if (!person_aborts(t))
+        if (!abort_is_requested(t))
             memory(t)->aborted = false; /* in phase Waiting, the flag is the previous release's */
         if (deviates(t->s, FINISH_ROLLBACK))
             memory(t)->rolling_back = true;

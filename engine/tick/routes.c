@@ -280,7 +280,7 @@ flow_t try_routes(struct tick *t, enum user_move why, int32_t primary, int32_t c
     return NEXT;
 }
 
-flow_t move_users(struct tick *t, enum user_move why, int32_t canary)
+flow_t shift_traffic(struct tick *t, enum user_move why, int32_t canary)
 {
     RESUMABLE(t) {
         CALL(try_routes(t, why, WEIGHT_TOTAL - canary, canary, false));
@@ -295,7 +295,7 @@ flow_t return_users_to_primary(struct tick *t)
 {
     RESUMABLE(t) {
         event(t, EVENT_TO_PRIMARY);
-        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(shift_traffic(t, USERS_LEAVE, 0));
         prepare_weight(t, 0);
         MUST(ASK_SAVE);
     }

@@ -202,7 +202,7 @@ flow_t set_up(struct tick *t)
         if (!s->provider_is_appmesh)
             CALL(reconcile_routes(t));
         if (has(t, F_INITIALISING) && users_first && (t->r->canary > 0 || t->r->mirrored))
-            CALL(move_users(t, USERS_LEAVE, 0));
+            CALL(shift_traffic(t, USERS_LEAVE, 0));
         if (has(t, F_INITIALISING) && users_first && s->has_autoscaler)
             MUST(ASK_SCALER_PAUSE);
         if (has(t, F_INITIALISING) && users_first)

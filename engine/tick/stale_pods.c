@@ -34,7 +34,7 @@ flow_t start_over_if_stale(struct tick *t)
         if (t->r->canary == 0 && !t->r->mirrored && t->r->status.iterations == 0)
             RETURN(replace_stale_pods(t));
         if (has_routes(t))
-            CALL(move_users(t, USERS_LEAVE, 0));
+            CALL(shift_traffic(t, USERS_LEAVE, 0));
         CALL(store_start_over(t));
     }
     return END;

@@ -42,7 +42,7 @@ flow_t run_tick(struct tick *t)
         if (has(t, F_ANALYSING))
             CALL(end_if_unjudged(t));
         if (has(t, F_COMMAND))
-            CALL(obey_command(t));
+            CALL(run_user_command(t));
         if (has(t, F_SUSPEND)) /* G02 */
             event(t, EVENT_SUSPEND);
         if (has(t, F_UNCHECKED))

@@ -46,7 +46,7 @@ static flow_t leave_silent_canary(struct tick *t)
             RETURN(fail_check(t));
         event(t, EVENT_SILENT);
         lose_place_in_group(t);
-        CALL(move_users(t, USERS_LEAVE, 0));
+        CALL(shift_traffic(t, USERS_LEAVE, 0));
         memory(t)->fell_silent = true;
         CALL(store_start_over(t));
     }
@@ -127,7 +127,7 @@ void forget_unread_checks(struct tick *t)
  */
 bool deserves_another_try(const struct tick *t)
 {
-    return deviates(t->s, JUDGED_OR_ENDED) && !memory(t)->unmeasured && !person_aborts(t) &&
+    return deviates(t->s, JUDGED_OR_ENDED) && !memory(t)->unmeasured && !abort_is_requested(t) &&
            (memory(t)->unread_checks >= spec_unread_checks(t->s) || lacks_requests(t) ||
             has(t, F_ROUTE_REFUSED));
 }

@@ -469,7 +469,7 @@ struct story_answer answers_hook(const struct stage *s, const char *name)
     return (struct story_answer){name, 200, "ok", 0};
 }
 
-static bool is_due(struct awaited *a, const char *hook, bool to_api)
+static bool is_due(struct story_awaited *a, const char *hook, bool to_api)
 {
     if (a->event->during)
         return hook && strcmp(a->event->during, hook) == 0;

@@ -73,7 +73,7 @@ static cJSON *commit_json(const struct stage *s, const struct watched *w, size_t
 /* Can only its metrics fail a check? */
 static bool is_judged_by_metrics(const struct stage *s, const struct watched *w)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
 
     return !release_has(s, PODS_FALL) && !asked_has_hook(&a, "rollout") &&
            !asked_has_hook(&a, "pre-rollout");

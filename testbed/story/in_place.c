@@ -97,9 +97,9 @@ struct owned_sets owned_sets_of(const struct simkube *k, const char *target)
     return o;
 }
 
-struct users owned_sets_users(const struct simkube *k, const struct owned_sets *o)
+struct story_users owned_sets_users(const struct simkube *k, const struct owned_sets *o)
 {
-    struct users u = {.known = o->replicas > 0, .fixed = true, .work = true};
+    struct story_users u = {.known = o->replicas > 0, .fixed = true, .work = true};
 
     u.ready[SIDE_CANARY] = ready_pods_of(k, o->canary);
     u.ready[SIDE_PRIMARY] = ready_pods_of(k, o->deployment) - u.ready[SIDE_CANARY];

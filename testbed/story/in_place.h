@@ -20,7 +20,7 @@ struct owned_sets {
     size_t count;
 };
 struct owned_sets owned_sets_of(const struct simkube *k, const char *target);
-struct users owned_sets_users(const struct simkube *k, const struct owned_sets *o);
+struct story_users owned_sets_users(const struct simkube *k, const struct owned_sets *o);
 /* The one whose hash is a part of this query or pod name, or NULL. */
 const cJSON *owned_set_named_in(const struct owned_sets *o, const char *text);
 /* The stable ReplicaSet of the Deployment, or NULL. */

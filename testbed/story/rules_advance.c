@@ -62,7 +62,7 @@ static unsigned advance_of(const cJSON *was, const cJSON *now)
     return grows(was, now, "iterations") ? ITERATES : 0;
 }
 
-static void judge_refusals(struct stage *s, const struct watched *w, const struct asked *a,
+static void judge_refusals(struct stage *s, const struct watched *w, const struct story_asked *a,
                            unsigned advance)
 {
     uint64_t left = w->advance.revision == w->seen.revision[SIDE_CANARY] ? w->advance.refusals : 0;
@@ -99,7 +99,7 @@ bool advance_lacks_approval(const struct stage *s, const struct watched *w)
  * Record which confirm-rollout gates owe their yes to a version that has replaced another one in
  * the analysis. A return to the last promoted version needs none.
  */
-static void follow_approvals(struct advance_facts *f, const struct asked *a,
+static void follow_approvals(struct advance_facts *f, const struct story_asked *a,
                              const struct simkube_write *write)
 {
     struct status was, now;
@@ -125,7 +125,7 @@ static void follow_approvals(struct advance_facts *f, const struct asked *a,
 }
 
 /* A canary that stands in gets traffic without its approval, but only a person may promote it. */
-static void judge_own_approval(struct stage *s, struct watched *w, const struct asked *a,
+static void judge_own_approval(struct stage *s, struct watched *w, const struct story_asked *a,
                                unsigned advance)
 {
     const bool may_get_traffic = release_has(s, PODS_FALL | BY_HAND) || is_disturbed(s);
@@ -167,7 +167,7 @@ static bool window_is_closed(const char *window, ms_t now_ms)
 }
 
 /* A person's promote, a repair and users who follow the pods all pass gates on purpose. */
-static bool may_pass_gates(const struct stage *s, const struct asked *a)
+static bool may_pass_gates(const struct stage *s, const struct story_asked *a)
 {
     return a->skips || is_disturbed(s) ||
            release_has(s, PROMOTES | PODS_FALL | BY_HAND | OTHER_TARGET | CLOCK_JUMPS);
@@ -179,7 +179,7 @@ void rules_of_advance(struct stage *s, struct watched *w, const struct simkube_w
     const struct deviations deviations = story_deviations(&s->options);
     const unsigned advance = advance_of(was, now);
     const ms_t spent_ms = stage_now(s) - w->advance.stepped_ms;
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     if (advance == STEPS_UP)
         w->advance.stepped_ms = stage_now(s);

@@ -267,7 +267,7 @@ void declared_change(const struct stage *s, struct watched *w, const struct seen
         f->gap = find_gap(s, w, now);
 }
 
-void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+void declared_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     struct declared_facts *f = &w->declared;
     const bool is_suspended =

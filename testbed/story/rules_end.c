@@ -124,7 +124,7 @@ static void judge_rest(struct stage *s, struct watched *w, const char *end)
 {
     const cJSON *status = status_of(s, w);
     const char *phase = json_text(status, "phase");
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     const enum quality quality = quality_of_release(s, w, &a);
     const bool failed = strcmp(phase, "Failed") == 0, same = sides_run_alike(s, w);
     const bool is_installed = side_revision(s, w, SIDE_CANARY) == w->written.installed;

@@ -52,7 +52,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
     bool promoted = w->seen.revision[SIDE_PRIMARY] &&
                     now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY];
     bool is_repaired = w->progress.pushed_while_down;
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     if (strcmp(now->phase, w->seen.phase) != 0 ||
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
@@ -72,7 +72,7 @@ void fleet_change(struct stage *s, struct watched *w, const struct seen *now)
 /* ---- turns ---- */
 
 static bool waits_only_for_a_turn(const struct stage *s, const struct watched *w,
-                                  const struct asked *a)
+                                  const struct story_asked *a)
 {
     return s->options.max_rollouts > 0 && strcmp(w->seen.phase, "Waiting") == 0 &&
            !is_halted(s, w) && !w->cannot_run && !refusals_of(s).go_on &&
@@ -81,7 +81,7 @@ static bool waits_only_for_a_turn(const struct stage *s, const struct watched *w
 }
 
 /* A release that has a turn may wait for its pods twice, and for metrics that cannot be read. */
-void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+void fleet_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     ms_t moved_ms = 0, most_ms = 0;
 
@@ -90,7 +90,7 @@ void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t 
         return;
     for (size_t i = 0; i < s->watched_count; i++) {
         const struct watched *other = &s->watched[i];
-        struct asked its = asked_by(s, other);
+        struct story_asked its = asked_by(s, other);
 
         if (is_analysing(&other->seen) &&
             json_get(annotations_of(s, other), "coalmine.dev/step-lengths") && !is_halted(s, other))

@@ -5,7 +5,7 @@
 static bool is_left_out(const struct stage *s, const struct watched *w, struct watched *other)
 {
     size_t i = checked_index(other, other->seen.revision[SIDE_CANARY]);
-    struct asked a = asked_by(s, other);
+    struct story_asked a = asked_by(s, other);
 
     /* rules_fleet.c judges what may follow a failure. Edited configs wait after an abort, and a
      * reverted member releases its own alone. */
@@ -22,7 +22,7 @@ static bool is_left_out(const struct stage *s, const struct watched *w, struct w
 
 void group_change(struct stage *s, struct watched *w, const struct seen *now)
 {
-    struct asked a;
+    struct story_asked a;
 
     if (now->revision[SIDE_CANARY] != w->seen.revision[SIDE_CANARY] || is_rest(now->phase) ||
         now->users.share[SIDE_CANARY] < w->seen.users.share[SIDE_CANARY])
@@ -50,7 +50,7 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now)
  * ends the tick. */
 void group_pre_rollout(struct stage *s, struct watched *w, bool says_yes)
 {
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     if (!says_yes && w->progress.prepared > 0 && *group_of(s, w) && lost_ticks(s) == 0 &&
         !refusals_of(s).any && !release_has(s, COMMANDS | BY_HAND) && w->failed == 0 &&

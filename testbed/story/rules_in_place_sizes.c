@@ -36,7 +36,7 @@ static bool may_stand_in(const struct resizing *r)
 {
     const struct stage *s = r->stage;
     const struct watched *w = r->watched;
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
     const ms_t read_ms = stage_now(s) - in_place_lag_ms(s);
     const bool is_newest = r->set == r->sets->newest || w->in_place.pushed_ms >= read_ms;
     const bool is_paused = w->paused_ms != MS_NEVER && w->paused_ms + TICK_MS < read_ms;
@@ -102,7 +102,7 @@ static void judge_floor(const struct resizing *r)
 
 /* ---- steps ---- */
 
-static int64_t weight_after(const struct asked *a, unsigned checks)
+static int64_t weight_after(const struct story_asked *a, unsigned checks)
 {
     const cJSON *step = cJSON_GetArrayItem(a->step_weights, (int)checks);
 
@@ -112,7 +112,7 @@ static int64_t weight_after(const struct asked *a, unsigned checks)
 }
 
 /* A quick revert or a person's promote may start as many pods at once as a rolling update. */
-static bool is_within_wave(const struct resizing *r, const struct asked *a, size_t version)
+static bool is_within_wave(const struct resizing *r, const struct story_asked *a, size_t version)
 {
     const int64_t replicas = r->replicas.most;
     const int64_t stopped = least(replicas - in_place_floor(r->sets, replicas), replicas / 4);
@@ -128,7 +128,7 @@ static bool is_within_wave(const struct resizing *r, const struct asked *a, size
 static void judge_step(const struct resizing *r)
 {
     struct watched *w = r->watched;
-    const struct asked a = asked_by(r->stage, w);
+    const struct story_asked a = asked_by(r->stage, w);
     const size_t version = in_place_version_index(w, r->set);
     int64_t weight = recent_of(r->stage, w->in_place.weight).most;
 
@@ -153,7 +153,7 @@ static void judge_starts(const struct resizing *r)
     struct stage *s = r->stage;
     struct watched *w = r->watched;
     const struct in_place_facts *f = &w->in_place;
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
     int64_t weight = most(recent_of(s, f->weight).least, weight_after(&a, 0));
 
     if (r->set != r->sets->newest || stage_now(s) <= f->pushed_ms + in_place_lag_ms(s))

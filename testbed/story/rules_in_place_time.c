@@ -34,7 +34,7 @@ bool in_place_is_at_rest(const struct stage *s, const struct watched *w)
 
 static bool may_wait_to_begin(const struct stage *s, const struct watched *w)
 {
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     return asked_has_hook(&a, "confirm-rollout") || has_gate(s, &a, "rollback", true) ||
            s->options.max_rollouts > 0 || json_get(annotations_of(s, w), "coalmine.dev/window") ||

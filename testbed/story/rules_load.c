@@ -14,7 +14,8 @@ static size_t pods_for(const struct watched *w, int share)
 }
 
 /* Half of the pods are too few for any service, and one missing pod may be its rounding. */
-static bool is_overloaded(const struct watched *w, const struct users *u, enum story_side side)
+static bool is_overloaded(const struct watched *w, const struct story_users *u,
+                          enum story_side side)
 {
     size_t needed = pods_for(w, u->share[side]);
 
@@ -27,9 +28,9 @@ static bool is_overloaded(const struct watched *w, const struct users *u, enum s
  * only for a moment, unless a watch follows. Users who flee a bad version wait a minute at most.
  */
 static void judge_move(struct stage *s, const struct watched *w, const struct seen *seen,
-                       const struct asked *a)
+                       const struct story_asked *a)
 {
-    const struct users *was = &w->seen.users, *now = &seen->users;
+    const struct story_users *was = &w->seen.users, *now = &seen->users;
 
     if (now->share[SIDE_CANARY] == 100 && now->share[SIDE_PRIMARY] == 0 &&
         was->share[SIDE_PRIMARY] > 0 &&
@@ -51,7 +52,7 @@ static void judge_move(struct stage *s, const struct watched *w, const struct se
  */
 static void judge_changed_load(struct stage *s, const struct watched *w, const struct seen *seen)
 {
-    const struct users *was = &w->seen.users, *now = &seen->users;
+    const struct story_users *was = &w->seen.users, *now = &seen->users;
     const cJSON *bounds = json_get(stage_scaler(s, w->name, SIDE_PRIMARY), "spec");
     const int64_t needed = s->load * now->share[SIDE_PRIMARY] / 100;
 
@@ -69,7 +70,7 @@ static void judge_changed_load(struct stage *s, const struct watched *w, const s
 
 /* With Recreate, all users move to the canary before the primary restarts. */
 static bool is_recreated_without_steps(const struct stage *s, struct watched *w,
-                                       const struct seen *now, const struct asked *a)
+                                       const struct seen *now, const struct story_asked *a)
 {
     const uint64_t revision = now->revision[SIDE_CANARY];
     const bool reverts =
@@ -95,7 +96,7 @@ static bool both_sides_are_scaled_up(const struct stage *s, const struct watched
 void load_change(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
     int was = w->seen.users.share[SIDE_CANARY], share = now->users.share[SIDE_CANARY];
-    struct asked a;
+    struct story_asked a;
 
     /* A canary that stands in for the primary keeps its users: they have nowhere else to go.
      * The primary's own image is nothing new to them. */
@@ -127,9 +128,9 @@ void load_change(struct stage *s, struct watched *w, const struct seen *now, boo
         rule_broken(s, RULE_SHARE, w, "a version gets all users back without its steps");
 }
 
-void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+void load_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
     int fitting = a->matches ? 100 : u->share[SIDE_PRIMARY] + u->share[SIDE_CANARY] / 2;
     bool has_room = u->ready[SIDE_PRIMARY] > 0 && fitting <= 100 &&
                     u->ready[SIDE_PRIMARY] >= pods_for(w, fitting),

@@ -40,7 +40,7 @@ void rule_broken(struct stage *s, enum story_rule rule, const struct watched *w,
 
 /* ---- what the Canary asks for: rules_spec.c ---- */
 
-struct asked {
+struct story_asked {
     ms_t interval_ms, deadline_ms;
     int64_t threshold;
     int64_t step;       /* 0 = it has no equal steps */
@@ -62,19 +62,19 @@ struct asked {
 
 const cJSON *annotations_of(const struct stage *s, const struct watched *w);
 const cJSON *status_of(const struct stage *s, const struct watched *w);
-struct asked asked_by(const struct stage *s, const struct watched *w);
+struct story_asked asked_by(const struct stage *s, const struct watched *w);
 bool reading_is_bad(const struct story_reading *r, const cJSON *metric);
 const char *asked_metric_name(const cJSON *metric);
 bool is_only_observed(const struct stage *s, const struct watched *w, const cJSON *metric);
 bool asked_no_mesh(const struct stage *s, const cJSON *canary);
-unsigned asked_count_hooks(const struct asked *a, const char *type);
-bool asked_has_hook(const struct asked *a, const char *type);
+unsigned asked_count_hooks(const struct story_asked *a, const char *type);
+bool asked_has_hook(const struct story_asked *a, const char *type);
 /* What the newest answer of the gates of this type is: open or not. */
-bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open);
+bool has_gate(const struct stage *s, const struct story_asked *a, const char *type, bool open);
 /* May a webhook fail a check, or roll the release back? */
-bool hooks_may_fail(const struct stage *s, const struct asked *a);
+bool hooks_may_fail(const struct stage *s, const struct story_asked *a);
 /* For how long the webhooks take together. */
-ms_t hooks_take_ms(const struct stage *s, const struct asked *a);
+ms_t hooks_take_ms(const struct stage *s, const struct story_asked *a);
 
 /* ---- a deploy during the analysis: rules_second_deploy.c ---- */
 
@@ -89,9 +89,10 @@ bool replaced_pods_must_serve(const struct stage *s, const struct watched *w);
 enum quality { QUALITY_GOOD, QUALITY_UNCLEAR, QUALITY_BAD };
 /* What the life now says about the metrics of the target's version. */
 enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
-                                const struct asked *a);
+                                const struct story_asked *a);
 /* The same, unless something else may decide its release. */
-enum quality quality_of_release(const struct stage *s, struct watched *w, const struct asked *a);
+enum quality quality_of_release(const struct stage *s, struct watched *w,
+                                const struct story_asked *a);
 
 /* ---- what is so, and what has happened in this release or still lasts: rules_past.c ---- */
 
@@ -142,7 +143,7 @@ size_t checked_index(struct watched *w, uint64_t revision);
 /* Is the target back at the version that a promotion is replacing? */
 bool is_turned_back(const struct watched *w);
 /* That, or did the primary run the target's revision within the time of a quick revert? */
-bool may_be_quick_revert(const struct watched *w, const struct asked *a);
+bool may_be_quick_revert(const struct watched *w, const struct story_asked *a);
 /* The checks of the target, as it was seen last, count for this revision too. */
 void checks_carry_over(struct watched *w, uint64_t revision);
 ms_t longer_ms(ms_t a, ms_t b);
@@ -152,14 +153,14 @@ void count_time(ms_t *clock, bool runs, bool stands, ms_t ms);
 /* ---- for rules_time, rules_change, rules_event and rules_hook ---- */
 
 bool awaits_successor(const struct stage *s, struct watched *w);
-void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void progress_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 void progress_change(struct stage *s, struct watched *w, const struct seen *now);
 void progress_event(const struct stage *s, struct watched *w, const struct story_event *e);
 void pods_change(struct stage *s, struct watched *w, const struct seen *now,
                  const struct simkube_write *write);
-void pods_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void pods_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 void pods_event(struct watched *w, const struct story_event *e);
-void load_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void load_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 void replicas_time(struct stage *s, struct watched *w, ms_t ms);
 void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
                      const struct simkube_write *write);
@@ -177,14 +178,15 @@ void group_change(struct stage *s, struct watched *w, const struct seen *now);
 void fleet_change(struct stage *s, struct watched *w, const struct seen *now);
 /* Has its version failed together with another that was reverted since? */
 bool fleet_lacks_partner(const struct stage *s, const struct watched *w);
-void fleet_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void fleet_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 void declared_event(const struct stage *s, struct watched *w, const struct story_event *e);
 void declared_change(const struct stage *s, struct watched *w, const struct seen *now);
-void declared_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms);
+void declared_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms);
 /* These pods, or the lower maximum that the primary's autoscaler has got from Git. */
 size_t declared_within_maximum(const struct stage *s, const struct watched *w, size_t pods);
 void threshold_change(struct watched *w, const struct seen *now);
-bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a);
+bool threshold_may_be_reached(const struct stage *s, const struct watched *w,
+                              const struct story_asked *a);
 void advance_hear_hook(const struct stage *s, struct watched *w, const char *url, bool says_yes);
 /* By the answers that the webhooks really gave, does the version lack a yes of confirm-rollout? */
 bool advance_lacks_approval(const struct stage *s, const struct watched *w);

@@ -253,7 +253,7 @@ bool is_turned_back(const struct watched *w)
     return w->progress.is_promoted_to && w->seen.revision[SIDE_CANARY] == w->progress.settled;
 }
 
-bool may_be_quick_revert(const struct watched *w, const struct asked *a)
+bool may_be_quick_revert(const struct watched *w, const struct story_asked *a)
 {
     if (is_turned_back(w))
         return true;

@@ -103,9 +103,9 @@ void pods_change(struct stage *s, struct watched *w, const struct seen *now,
 }
 
 /* Neither a pause nor `suspend` stops these clocks. */
-void pods_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+void pods_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
     const ms_t most_ms = SLACK_MS + lost_ticks(s) * a->interval_ms;
     const bool is_rejected = strcmp(w->seen.phase, "Failed") == 0 && !w->seen.alike &&
                              json_int(status_of(s, w), "canaryWeight", 0) == 0;

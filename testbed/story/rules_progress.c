@@ -14,7 +14,8 @@ static bool has_annotation(const struct stage *s, const struct watched *w, const
     return json_get(annotations_of(s, w), name) != NULL;
 }
 
-static bool is_at_manual_step(const struct stage *s, const struct watched *w, const struct asked *a)
+static bool is_at_manual_step(const struct stage *s, const struct watched *w,
+                              const struct story_asked *a)
 {
     const cJSON *status = status_of(s, w);
     int64_t weight = json_int(status, "canaryWeight", 0);
@@ -37,7 +38,7 @@ static bool waits_for_approval(const struct stage *s, const struct watched *w)
 
 /* A person must act, or the API server lets nobody. */
 static bool waits_for_somebody(const struct stage *s, const struct watched *w,
-                               const struct asked *a)
+                               const struct story_asked *a)
 {
     return is_halted(s, w) || w->cannot_run || refusals_of(s).go_on ||
            (is_at_manual_step(s, w, a) && !w->progress.approved) ||
@@ -96,7 +97,8 @@ static bool is_unstarted(const struct stage *s, const struct watched *w)
              !in_place_stays_rejected(w) && !differs_by_lost_config(s, w)));
 }
 
-static void judge_standstill(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_standstill(struct stage *s, struct watched *w, const struct story_asked *a,
+                             ms_t ms)
 {
     bool unstarted = is_unstarted(s, w),
          due = unstarted || is_analysing(&w->seen) ||
@@ -114,7 +116,7 @@ static void judge_standstill(struct stage *s, struct watched *w, const struct as
         rule_broken(s, RULE_ENDS, w, unstarted ? "a release never starts" : "a release never ends");
 }
 
-static void judge_repair(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_repair(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     count_time(&w->progress.repair_ms,
                repairs(w) && is_unstarted(s, w) && !waits_for_somebody(s, w, a), false, ms);
@@ -124,7 +126,7 @@ static void judge_repair(struct stage *s, struct watched *w, const struct asked 
 
 /* Could nothing but its metrics have ended a release, and does it have requests enough? */
 static bool only_metrics_decide(const struct stage *s, const struct watched *w,
-                                const struct asked *a)
+                                const struct story_asked *a)
 {
     return !release_has(s, PODS_FALL | COMMANDS | BY_HAND) && !refusals_of(s).any &&
            !*group_of(s, w) && !asked_has_hook(a, "rollout") && !asked_has_hook(a, "pre-rollout") &&
@@ -132,7 +134,8 @@ static bool only_metrics_decide(const struct stage *s, const struct watched *w,
            s->story->traffic == 0;
 }
 
-static void judge_second_try(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_second_try(struct stage *s, struct watched *w, const struct story_asked *a,
+                             ms_t ms)
 {
     bool owed = is_in(&w->seen, "Failed") && !w->seen.alike && w->progress.failures == 1 &&
                 !w->progress.was_bad && only_metrics_decide(s, w, a);
@@ -147,9 +150,10 @@ static void judge_second_try(struct stage *s, struct watched *w, const struct as
 }
 
 /* The operator looks once in an interval. A pod that is ready for less may still be starting. */
-static void note_readiness(const struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void note_readiness(const struct stage *s, struct watched *w, const struct story_asked *a,
+                           ms_t ms)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
     const cJSON *status = status_of(s, w);
     struct progress *p = &w->progress;
     /* Until the tick after a deploy, the status has the iterations of the version before. */
@@ -164,7 +168,7 @@ static void note_readiness(const struct stage *s, struct watched *w, const struc
 }
 
 /* A slow webhook or a wait for pods may hold the tick up. */
-static void judge_turn(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_turn(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     struct progress *p = &w->progress;
     const bool promotes_revert = strcmp(w->seen.version[SIDE_PRIMARY], p->earlier_image) == 0;
@@ -177,7 +181,7 @@ static void judge_turn(struct stage *s, struct watched *w, const struct asked *a
         rule_broken(s, RULE_EMERGENCY, w, "a promotion goes on although it is reverted");
 }
 
-void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+void progress_time(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     note_readiness(s, w, a, ms);
     judge_standstill(s, w, a, ms);
@@ -187,7 +191,7 @@ void progress_time(struct stage *s, struct watched *w, const struct asked *a, ms
 }
 
 /* The version that the primary ran last needs no checks within the time of a quick revert. */
-static void judge_revert(struct stage *s, const struct watched *w, const struct asked *a)
+static void judge_revert(struct stage *s, const struct watched *w, const struct story_asked *a)
 {
     const struct progress *p = &w->progress;
 
@@ -199,7 +203,7 @@ static void judge_revert(struct stage *s, const struct watched *w, const struct 
 }
 
 static void judge_approval(struct stage *s, struct watched *w, const struct seen *now,
-                           const struct asked *a)
+                           const struct story_asked *a)
 {
     size_t i = checked_index(w, now->revision[SIDE_PRIMARY]);
 
@@ -225,7 +229,8 @@ static void note_settled(struct progress *p, const struct seen *now)
 }
 
 /* After configs that were promoted by themselves, the earlier image keeps what it has passed. */
-static void carry_checks_to_revert(struct watched *w, const struct seen *now, const struct asked *a)
+static void carry_checks_to_revert(struct watched *w, const struct seen *now,
+                                   const struct story_asked *a)
 {
     const struct progress *p = &w->progress;
     size_t from, to;
@@ -260,7 +265,7 @@ void progress_change(struct stage *s, struct watched *w, const struct seen *now)
          promoted = w->seen.revision[SIDE_PRIMARY] &&
                     now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY],
          moved_on = strcmp(now->phase, w->seen.phase) != 0;
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
 
     if (pushed || promoted || moved_on ||
         now->users.share[SIDE_CANARY] != w->seen.users.share[SIDE_CANARY])
@@ -316,7 +321,7 @@ void progress_event(const struct stage *s, struct watched *w, const struct story
     if (e->action == ACTION_COMMAND && strcmp(e->text, "retry") == 0)
         p->aborted = false;
     if (e->action == ACTION_COMMAND && strcmp(e->text, "approve") == 0) {
-        struct asked a = asked_by(s, w);
+        struct story_asked a = asked_by(s, w);
 
         p->approved |= is_at_manual_step(s, w, &a) &&
                        (w->seen.users.ready[SIDE_PRIMARY] > 0 || waits_for_approval(s, w));

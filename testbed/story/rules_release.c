@@ -37,7 +37,7 @@ void release_note_primary(const struct stage *s, struct watched *w, const cJSON 
 
 void release_judge_promotion(struct stage *s, struct watched *w)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     uint64_t revision = side_revision(s, w, SIDE_PRIMARY);
     size_t i = checked_index(w, revision);
     unsigned needed = a.has_steps && w->written.held ? 1 : a.checks;
@@ -113,7 +113,7 @@ static void judge_phase(struct stage *s, struct watched *w, const struct simkube
 
 bool primary_is_unused(const struct watched *w)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
 
     return strcmp(w->seen.phase, "Initializing") == 0 && !w->is_in_place &&
            (u->share[SIDE_PRIMARY] == 0 || u->ready[SIDE_PRIMARY] == 0);

@@ -119,7 +119,7 @@ int64_t rolling_budget(const cJSON *deployment, const char *name, int64_t replic
 
 static bool has_budget(const struct stage *s, const struct watched *w)
 {
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     return splits_pods(s, w) && a.last_step > 0 && a.last_step < 100 && !a.watches &&
            json_at(stage_workload(s, w->target), "spec", "strategy", "rollingUpdate", NULL);
@@ -338,7 +338,7 @@ void replicas_change(struct stage *s, struct watched *w, const struct seen *now,
 static bool lacks_replicas(const struct stage *s, const struct watched *w)
 {
     const struct seen *seen = &w->seen;
-    const struct users *u = &seen->users;
+    const struct story_users *u = &seen->users;
 
     if (!is_progressing(seen) || w->replicas.scaled || !splits_pods(s, w) || is_autoscaled(s, w) ||
         declared_pods(s, w) >= 0)

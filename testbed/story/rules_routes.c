@@ -57,7 +57,7 @@ void rules_note_ready(const struct stage *s, struct watched *w)
 /* How long after a side has lost its last pod may a write still send it more traffic? */
 static ms_t ready_grace_ms(const struct stage *s, const struct watched *w)
 {
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
 
     if (s->story->has_delays || refusals_of(s).were_met)
         return GRACE_MS;
@@ -81,7 +81,7 @@ static void judge_sides(struct stage *s, const struct watched *w, const struct r
     }
 }
 
-static bool is_step(const struct asked *a, int weight)
+static bool is_step(const struct story_asked *a, int weight)
 {
     const cJSON *step;
 
@@ -118,7 +118,7 @@ static bool primary_lacks_pods(struct stage *s, const struct watched *w, int wei
  */
 static void judge_steps(struct stage *s, const struct watched *w, int was, int now)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
 
     if (!a.has_steps || is_step(&a, now) || release_has(s, BY_HAND))
         return;
@@ -244,7 +244,7 @@ static void judge_status(struct stage *s, const struct watched *w,
     bool saves_cookie = strcmp(json_text(before, "sessionAffinityCookie"),
                                json_text(after, "sessionAffinityCookie")) != 0;
     int routes = canary_weight_seen(s, w);
-    struct asked a;
+    struct story_asked a;
 
     if (routes < 0 || now == routes || (was == now && (!s->settled || saves_cookie)))
         return;

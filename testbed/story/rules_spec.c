@@ -28,12 +28,12 @@ const cJSON *status_of(const struct stage *s, const struct watched *w)
 }
 
 /* So many checks fit into a length of time. */
-static unsigned checks_in(ms_t length_ms, const struct asked *a)
+static unsigned checks_in(ms_t length_ms, const struct story_asked *a)
 {
     return (unsigned)((length_ms + a->interval_ms - 1) / a->interval_ms);
 }
 
-static void add_annotations(const cJSON *annotations, struct asked *a)
+static void add_annotations(const cJSON *annotations, struct story_asked *a)
 {
     const char *lengths = json_text(annotations, "coalmine.dev/step-lengths"),
                *step = strchr(lengths, '=');
@@ -62,20 +62,20 @@ bool asked_no_mesh(const struct stage *s, const cJSON *canary)
     return strcmp(*provider ? provider : s->options.mesh_provider, "kubernetes") == 0;
 }
 
-struct asked asked_by(const struct stage *s, const struct watched *w)
+struct story_asked asked_by(const struct stage *s, const struct watched *w)
 {
     const cJSON *spec = json_get(stage_canary(s, w->name), "spec"),
                 *analysis = json_get(spec, "analysis"), *steps = json_get(analysis, "stepWeights");
     int64_t step = json_int(analysis, "stepWeight", 0), most = json_int(analysis, "maxWeight", 100);
-    struct asked a = {.interval_ms = duration_of(json_text(analysis, "interval"), 60000),
-                      .deadline_ms = json_int(spec, "progressDeadlineSeconds", 600) * 1000,
-                      .threshold = json_int(analysis, "threshold", 0),
-                      .step = step,
-                      .weight_max = step > 0 ? most + step - 1 : 100,
-                      .checks = (unsigned)json_int(analysis, "iterations", 0),
-                      .metrics = json_get(analysis, "metrics"),
-                      .webhooks = json_get(analysis, "webhooks"),
-                      .skips = json_bool(spec, "skipAnalysis", false)};
+    struct story_asked a = {.interval_ms = duration_of(json_text(analysis, "interval"), 60000),
+                            .deadline_ms = json_int(spec, "progressDeadlineSeconds", 600) * 1000,
+                            .threshold = json_int(analysis, "threshold", 0),
+                            .step = step,
+                            .weight_max = step > 0 ? most + step - 1 : 100,
+                            .checks = (unsigned)json_int(analysis, "iterations", 0),
+                            .metrics = json_get(analysis, "metrics"),
+                            .webhooks = json_get(analysis, "webhooks"),
+                            .skips = json_bool(spec, "skipAnalysis", false)};
 
     a.has_steps = a.checks == 0 && (steps || step > 0) && !w->has_no_mesh;
     a.matches = json_get(analysis, "match") != NULL;
@@ -125,7 +125,7 @@ bool is_only_observed(const struct stage *s, const struct watched *w, const cJSO
     return false;
 }
 
-unsigned asked_count_hooks(const struct asked *a, const char *type)
+unsigned asked_count_hooks(const struct story_asked *a, const char *type)
 {
     unsigned count = 0;
 
@@ -134,12 +134,12 @@ unsigned asked_count_hooks(const struct asked *a, const char *type)
     return count;
 }
 
-bool asked_has_hook(const struct asked *a, const char *type)
+bool asked_has_hook(const struct story_asked *a, const char *type)
 {
     return asked_count_hooks(a, type) > 0;
 }
 
-bool has_gate(const struct stage *s, const struct asked *a, const char *type, bool open)
+bool has_gate(const struct stage *s, const struct story_asked *a, const char *type, bool open)
 {
     const cJSON *hook;
 
@@ -152,13 +152,13 @@ bool has_gate(const struct stage *s, const struct asked *a, const char *type, bo
     return false;
 }
 
-bool hooks_may_fail(const struct stage *s, const struct asked *a)
+bool hooks_may_fail(const struct stage *s, const struct story_asked *a)
 {
     return has_gate(s, a, "pre-rollout", false) || has_gate(s, a, "rollout", false) ||
            has_gate(s, a, "rollback", true);
 }
 
-ms_t hooks_take_ms(const struct stage *s, const struct asked *a)
+ms_t hooks_take_ms(const struct stage *s, const struct story_asked *a)
 {
     ms_t sum_ms = 0;
 

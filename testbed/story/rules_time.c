@@ -10,7 +10,8 @@
 
 /* For how long users may be on a version that fails: until `threshold` checks have, or one check
  * during the watch. */
-static ms_t failing_ms_max(const struct stage *s, const struct watched *w, const struct asked *a)
+static ms_t failing_ms_max(const struct stage *s, const struct watched *w,
+                           const struct story_asked *a)
 {
     bool watching = a->watches && w->seen.users.share[SIDE_CANARY] == 100 && !is_disturbed(s);
     const int64_t checks = watching ? 1 : a->at_once ? a->threshold : a->threshold + 1;
@@ -50,7 +51,7 @@ bool awaits_successor(const struct stage *s, struct watched *w)
 }
 
 /* Users on the new version, while the primary could take them. */
-static void judge_serving(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_serving(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     bool new = serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0 &&
                !w->in_place.only_leaving_serve && !primary_is_unused(w),
@@ -98,7 +99,7 @@ static bool end_is_refused(const struct stage *s, const struct watched *w)
 }
 
 /* A person wants the release back, or its switch does, whether it has users or not. */
-static void judge_way_back(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_way_back(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     bool new = !w->seen.alike,
          called = w->called_back &&serves_new(&w->seen) && w->seen.users.ready[SIDE_PRIMARY] > 0,
@@ -124,7 +125,7 @@ static bool promote_is_refused(const struct stage *s, struct watched *w)
 }
 
 /* A release that has no users yet, and lacks pods: it gets them in time, or is given up. */
-static void judge_waiting(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_waiting(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     bool waits = strcmp(w->seen.phase, "Progressing") == 0 && !serves_new(&w->seen) &&
                  w->seen.lacks_pods && !w->seen.alike && w->seen.users.ready[SIDE_PRIMARY] > 0,
@@ -156,9 +157,9 @@ static enum story_rule rule_of_nowhere(const struct stage *s)
 }
 
 /* One side has no pods, and the other has some. */
-static void judge_nowhere(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_nowhere(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
     bool lost = false, at_once, rests = is_rest(w->seen.phase), same = w->seen.alike,
          unreleased = (!same && (rests || strcmp(w->seen.phase, "Waiting") == 0)) ||
                       (strcmp(w->seen.phase, "Failed") == 0 && !w->overwritten) ||
@@ -207,12 +208,12 @@ static int64_t weight_reached(const struct stage *s, const struct watched *w)
 }
 
 /* Has another member of its group taken fewer steps, though it has more to take? */
-static bool is_ahead(const struct stage *s, const struct watched *w, const struct asked *a)
+static bool is_ahead(const struct stage *s, const struct watched *w, const struct story_asked *a)
 {
     for (size_t i = 0; a->step > 0 && i < s->watched_count; i++) {
         const struct watched *other = &s->watched[i];
         int64_t share = weight_reached(s, other);
-        struct asked b;
+        struct story_asked b;
 
         if (!is_partner(s, w, other) || !is_analysing(&other->seen))
             continue;
@@ -228,7 +229,7 @@ static bool is_ahead(const struct stage *s, const struct watched *w, const struc
 
 /* Copies of configs and the pods that read them are written one after the other: what stands for a
  * while counts. */
-static void judge_primary(struct stage *s, struct watched *w, const struct asked *a, ms_t ms)
+static void judge_primary(struct stage *s, struct watched *w, const struct story_asked *a, ms_t ms)
 {
     size_t i;
 
@@ -267,7 +268,7 @@ static bool is_out_of_reach(const struct stage *s, const struct watched *w, ms_t
 
 void rules_time(struct stage *s, struct watched *w, ms_t ms)
 {
-    struct asked a;
+    struct story_asked a;
 
     if (!clocks_run(s) || !w->seen.there)
         return;

@@ -44,7 +44,7 @@ static enum quality quality_of_reading(const struct stage *s, const struct watch
 }
 
 enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
-                                const struct asked *a)
+                                const struct story_asked *a)
 {
     enum quality worst = QUALITY_GOOD;
 
@@ -60,7 +60,7 @@ enum quality quality_of_metrics(const struct stage *s, const struct watched *w,
 }
 
 /* May a command, a revert, a webhook or a fault decide the release instead of its metrics? */
-static bool others_may_decide(const struct stage *s, struct watched *w, const struct asked *a)
+static bool others_may_decide(const struct stage *s, struct watched *w, const struct story_asked *a)
 {
     const struct story_faults *f = &s->story->faults;
 
@@ -72,7 +72,8 @@ static bool others_may_decide(const struct stage *s, struct watched *w, const st
            (f->hook_error > 0 || f->hook_late > 0 || f->api.silence > 0);
 }
 
-enum quality quality_of_release(const struct stage *s, struct watched *w, const struct asked *a)
+enum quality quality_of_release(const struct stage *s, struct watched *w,
+                                const struct story_asked *a)
 {
     const enum quality quality = quality_of_metrics(s, w, a);
     /* Too few requests or slow pods may fail a good version, but never promote a bad one. */
@@ -92,7 +93,8 @@ static bool is_undisturbed(const struct stage *s)
 
 /* Only the plain threshold is counted exactly. Anything else may end a release at its first check.
  */
-bool threshold_may_be_reached(const struct stage *s, const struct watched *w, const struct asked *a)
+bool threshold_may_be_reached(const struct stage *s, const struct watched *w,
+                              const struct story_asked *a)
 {
     const bool is_exact = is_undisturbed(s) && !a->watches && !w->checks.is_inexact;
 
@@ -117,8 +119,8 @@ static bool is_empty_by_chance(const struct stage *s, const struct watched *w,
 }
 
 /* `w->failed` counts the checks that may have failed, and `checks.bad` those that must have. */
-static void count_check(struct stage *s, struct watched *w, const struct asked *a, bool may_fail,
-                        bool must_fail)
+static void count_check(struct stage *s, struct watched *w, const struct story_asked *a,
+                        bool may_fail, bool must_fail)
 {
     struct check_facts *c = &w->checks;
     const ms_t now_ms = stage_now(s); /* a check asks for each metric, and may ask twice */
@@ -141,7 +143,7 @@ static void count_check(struct stage *s, struct watched *w, const struct asked *
 }
 
 /* Returns whether the reading is bad. */
-static bool hear_metric(struct stage *s, struct watched *w, const struct asked *a,
+static bool hear_metric(struct stage *s, struct watched *w, const struct story_asked *a,
                         const cJSON *metric, const struct story_reading *r)
 {
     const char *judge = judge_of(s, w, metric);
@@ -164,7 +166,7 @@ static bool hear_metric(struct stage *s, struct watched *w, const struct asked *
 
 void rules_heard(struct stage *s, struct watched *w, const struct story_reading *r)
 {
-    const struct asked a = asked_by(s, w);
+    const struct story_asked a = asked_by(s, w);
     uint64_t all = 0;
     bool is_bad = false, is_answer = r->kind == READING_VALUE;
 

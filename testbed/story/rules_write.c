@@ -53,9 +53,9 @@ static size_t lasting_pods(const struct watched *w, const struct seen *seen, enu
 }
 
 /* Does a canary get users that it had not? In an A/B test, those are the ones that do not match. */
-static bool is_led_astray(const struct users *was, const struct seen *seen)
+static bool is_led_astray(const struct story_users *was, const struct seen *seen)
 {
-    const struct users *now = &seen->users;
+    const struct story_users *now = &seen->users;
 
     if (was->share[SIDE_PRIMARY] == 100 && now->share[SIDE_PRIMARY] < 100)
         return true;
@@ -65,7 +65,7 @@ static bool is_led_astray(const struct users *was, const struct seen *seen)
 
 /* Has the load grown beyond the pods that last served everybody, and do pods serve it by now? */
 static bool grown_load_is_served(const struct stage *s, const struct watched *w,
-                                 const struct users *u)
+                                 const struct story_users *u)
 {
     const size_t analysed = w->progress.inherited ? 0 : u->ready[SIDE_CANARY];
 
@@ -81,7 +81,7 @@ static bool grown_load_is_served(const struct stage *s, const struct watched *w,
  */
 static void judge_return(struct stage *s, struct watched *w, const struct seen *seen, bool foreign)
 {
-    const struct users *was = &w->seen.users, *now = &seen->users;
+    const struct story_users *was = &w->seen.users, *now = &seen->users;
     const size_t all = s->load > 0 && (size_t)s->load < w->served ? (size_t)s->load : w->served;
     size_t needed = (all * (size_t)now->share[SIDE_PRIMARY] + 99) / 100;
     bool is_relief = (size_t)now->share[SIDE_PRIMARY] * now->ready[SIDE_CANARY] <=
@@ -110,9 +110,9 @@ static void judge_return(struct stage *s, struct watched *w, const struct seen *
 }
 
 /* Blue/green moves all users on a yes, and copies in the next tick. */
-static ms_t yes_lasts_ms(const struct watched *w, const struct asked *a)
+static ms_t yes_lasts_ms(const struct watched *w, const struct story_asked *a)
 {
-    const struct users *u = &w->seen.users;
+    const struct story_users *u = &w->seen.users;
 
     return TICK_MS + (u->fixed || u->share[SIDE_PRIMARY] == 0 ? a->interval_ms : 0);
 }
@@ -131,7 +131,7 @@ static bool is_undone(const struct stage *s, bool foreign)
 
 static void judge_word(struct stage *s, struct watched *w, const struct seen *now, bool foreign)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     bool is_undo = is_undone(s, foreign);
     bool is_takeover =
         w->in_place.was_opened && w->written.installed == now->revision[SIDE_PRIMARY];
@@ -171,7 +171,7 @@ static void judge_word(struct stage *s, struct watched *w, const struct seen *no
 }
 
 /* Can its judge have waited for requests for as long as the Canary allows? */
-static bool has_gathered_in_vain(const struct watched *w, const struct asked *a)
+static bool has_gathered_in_vain(const struct watched *w, const struct story_asked *a)
 {
     return a->gather_ms > 0 && w->unchecked_ms + TICK_MS >= a->gather_ms;
 }
@@ -179,7 +179,7 @@ static bool has_gathered_in_vain(const struct watched *w, const struct asked *a)
 /* Has a check failed, or has there been none for the deadline and for `threshold` intervals? */
 static bool may_fail(const struct stage *s, const struct watched *w)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     bool budget = json_get(annotations_of(s, w), "coalmine.dev/metric-error-budget") != NULL;
     ms_t least_ms = longer_ms(a.threshold * a.interval_ms, budget ? 0 : a.deadline_ms);
 
@@ -251,7 +251,7 @@ static bool gateway_refuses(const struct stage *s, const struct watched *w)
 static void judge_deadline(struct stage *s, struct watched *w, const struct seen *now,
                            const struct simkube_write *write)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     bool promotes = strcmp(w->seen.phase, "Promoting") == 0,
          starts = strcmp(w->seen.phase, "Progressing") == 0 && w->failed == 0 &&
                   json_int(json_get(write->before, "status"), "failedChecks", 0) == 0 &&
@@ -313,7 +313,7 @@ static void judge_start(struct stage *s, struct watched *w, const struct seen *n
 /* A check that the group's rollback cuts short has no verdict, whatever its source answers. */
 static bool failed_by_itself(const struct stage *s, const struct watched *w)
 {
-    struct asked a = asked_by(s, w);
+    struct story_asked a = asked_by(s, w);
     bool cut_short = !a.at_once && stage_now(s) < w->checks.bad_ms + PODS_DRAIN_MS + SAVE_MS;
 
     return w->checks.bad >= a.threshold + cut_short;
@@ -442,7 +442,7 @@ void rules_change(struct stage *s, struct watched *w, const struct seen *now,
         now->revision[SIDE_PRIMARY]) /* installed */
         w->checked[checked_index(w, now->revision[SIDE_PRIMARY])].vouched = true;
     if (now->revision[SIDE_PRIMARY] != w->seen.revision[SIDE_PRIMARY]) {
-        struct asked a = asked_by(s, w);
+        struct story_asked a = asked_by(s, w);
 
         if (!is_undone(s, is_foreign(write))) /* an undo gives a promotion no new deadline */
             w->promoted_ms = 0;

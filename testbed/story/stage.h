@@ -71,7 +71,7 @@ struct stage {
     size_t past_count;
     ms_t rested_ms; /* when the last release ended */
     /* Those that happen during a webhook, or with a request: */
-    struct awaited {
+    struct story_awaited {
         const struct story_event *event;
         int64_t requests; /* so many before */
     } * awaited;

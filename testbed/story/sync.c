@@ -16,7 +16,7 @@ struct tool {
     cJSON *object;
 };
 
-static bool is_at_work(const struct tool *t)
+static bool sync_is_active(const struct tool *t)
 {
     return !t->stage->over && !t->stage->healed && stage_now(t->stage) < t->event->sync.until_ms;
 }
@@ -59,7 +59,7 @@ static void heal(void *arg)
     ms_t due_ms = MS_NEVER, synced_ms = 0;
     size_t attempt = 0;
 
-    while (task_sleep(t->stage->tasks, LOOK_MS) == 0 && is_at_work(t)) {
+    while (task_sleep(t->stage->tasks, LOOK_MS) == 0 && sync_is_active(t)) {
         ms_t now = stage_now(t->stage);
 
         if (due_ms == MS_NEVER && differs(t)) {

@@ -152,7 +152,7 @@ struct route_shares users_in_routes(const struct simkube *k, const char *service
 
 struct ingresses {
     const char *service;
-    struct users *users;
+    struct story_users *users;
 };
 
 static bool leads_to(const cJSON *v, const char *service, enum story_side side)
@@ -170,7 +170,7 @@ static bool leads_to(const cJSON *v, const char *service, enum story_side side)
 }
 
 /* ingress-nginx: the share of a second Ingress, which leads to the canary or to the primary. */
-static void add_nginx(const cJSON *annotation, bool to_canary, struct users *u)
+static void add_nginx(const cJSON *annotation, bool to_canary, struct story_users *u)
 {
     static const char suffix[] = "/canary-weight";
     size_t len = strlen(annotation->string);
@@ -186,7 +186,7 @@ static void add_nginx(const cJSON *annotation, bool to_canary, struct users *u)
 }
 
 /* Skipper: {"podinfo-canary":20,"podinfo-primary":80}. */
-static void add_skipper(const cJSON *annotations, const char *service, struct users *u)
+static void add_skipper(const cJSON *annotations, const char *service, struct story_users *u)
 {
     const char *text = json_str_or(annotations, "zalando.org/backend-weights", "");
     cJSON *weights = json_parse(text, strlen(text), NULL);
@@ -221,7 +221,7 @@ static bool add_ingress(void *ctx, const cJSON *ingress)
 
 /* ---- all of them ---- */
 
-static void add_routes(const struct simkube *k, const char *service, struct users *u)
+static void add_routes(const struct simkube *k, const char *service, struct story_users *u)
 {
     struct ingresses ingresses = {service, u};
 
@@ -243,7 +243,7 @@ static const cJSON *selector_of(const struct simkube *k, const char *service, co
     return json_at(story_get(k, "", "services", name), "spec", "selector", NULL);
 }
 
-void users_spread(struct users *u, const size_t pods[SIDES])
+void users_spread(struct story_users *u, const size_t pods[SIDES])
 {
     size_t all = pods[SIDE_PRIMARY] + pods[SIDE_CANARY];
 
@@ -253,7 +253,7 @@ void users_spread(struct users *u, const size_t pods[SIDES])
 
 /* A Service that selects pods of both sides spreads its users evenly over the ready ones. */
 static void add_pods(const struct simkube *k, const cJSON *apex, const cJSON *const sides[SIDES],
-                     struct users *u)
+                     struct story_users *u)
 {
     size_t serving[SIDES];
 
@@ -269,9 +269,9 @@ static void add_pods(const struct simkube *k, const cJSON *apex, const cJSON *co
 }
 
 /* A worker has no Service: every ready pod takes its part of the work. */
-static struct users work_of(const struct simkube *k, const char *target)
+static struct story_users work_of(const struct simkube *k, const char *target)
 {
-    struct users u = {.known = true, .fixed = true, .work = true};
+    struct story_users u = {.known = true, .fixed = true, .work = true};
 
     for (int i = 0; i < SIDES; i++) {
         const cJSON *labels;
@@ -291,7 +291,7 @@ static struct users work_of(const struct simkube *k, const char *target)
  * before it looks at the canary's weight (get_balancer in its balancer.lua).
  */
 static void add_main_ingress(const struct simkube *k, const cJSON *apex, const cJSON *to_canary,
-                             struct users *u)
+                             struct story_users *u)
 {
     u->is_cut_off = story_ready_pods(k, apex) == 0;
     if (json_equal(apex, to_canary)) {
@@ -300,13 +300,13 @@ static void add_main_ingress(const struct simkube *k, const cJSON *apex, const c
     }
 }
 
-static struct users users_of_service(const struct simkube *k, const cJSON *canary)
+static struct story_users users_of_service(const struct simkube *k, const cJSON *canary)
 {
     const char *service = users_service(canary);
     const cJSON *sides[SIDES] = {selector_of(k, service, "-primary"),
                                  selector_of(k, service, "-canary")},
                 *apex = selector_of(k, service, "");
-    struct users u = {0};
+    struct story_users u = {0};
 
     add_routes(k, service, &u);
     for (int i = 0; i < SIDES; i++) {
@@ -323,7 +323,7 @@ static struct users users_of_service(const struct simkube *k, const cJSON *canar
     return u;
 }
 
-struct users users_of(const struct simkube *k, const cJSON *canary)
+struct story_users users_of(const struct simkube *k, const cJSON *canary)
 {
     const cJSON *spec = json_get(canary, "spec");
     const char *phase = json_text(json_get(canary, "status"), "phase");
@@ -339,7 +339,7 @@ struct users users_of(const struct simkube *k, const cJSON *canary)
     return users_of_service(k, canary);
 }
 
-bool users_are_lost(const struct users *u)
+bool users_are_lost(const struct story_users *u)
 {
     return u->is_cut_off || (u->share[SIDE_PRIMARY] > 0 && u->ready[SIDE_PRIMARY] == 0) ||
            (u->share[SIDE_CANARY] > 0 && u->ready[SIDE_CANARY] == 0);

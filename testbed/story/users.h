@@ -13,7 +13,7 @@
 #include "testbed/story/namespaces.h"
 
 /* Percent of the users that each side gets, and the pods that may answer them there. */
-struct users {
+struct story_users {
     bool known; /* something routes them */
     bool fixed; /* by one Service alone, which knows no shares: they stay at the primary */
     bool work;  /* a worker: the share follows the ready pods, whoever has started them */
@@ -40,11 +40,11 @@ struct route_shares users_in_routes(const struct simkube *k, const char *service
                                     bool with_service);
 
 /* `canary`: the object; sides as in enum story_side. */
-struct users users_of(const struct simkube *k, const cJSON *canary);
+struct story_users users_of(const struct simkube *k, const cJSON *canary);
 /* Set the shares as if each of these pods had as many users. */
-void users_spread(struct users *u, const size_t pods[SIDES]);
+void users_spread(struct story_users *u, const size_t pods[SIDES]);
 /* Is some share led to a side without a ready pod? */
-bool users_are_lost(const struct users *u);
+bool users_are_lost(const struct story_users *u);
 /* The name of a Canary's Services, before -primary and -canary. */
 const char *users_service(const cJSON *canary);
 /* Another hand leads the users elsewhere: the object of the routes with these shares. False when it

@@ -139,7 +139,7 @@ static void pass(struct stage *s, struct watched *w)
     sync_time(s, w, ms);
 }
 
-static void tell_users(struct stage *s, const struct watched *w, const struct users *u)
+static void tell_users(struct stage *s, const struct watched *w, const struct story_users *u)
 {
     stage_tell(s, "%s: %d%% of the users at %zu pods of the primary, %d%% at %zu of the canary",
                w->name, u->share[SIDE_PRIMARY], u->ready[SIDE_PRIMARY], u->share[SIDE_CANARY],

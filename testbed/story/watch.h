@@ -15,7 +15,7 @@ enum { CHECKED_MAX = 32 };
 /* How things stand for one Canary. */
 struct seen {
     bool there; /* the Canary */
-    struct users users;
+    struct story_users users;
     char version[SIDES][24];
     uint64_t revision[SIDES]; /* of version and tracked configs, 0 = no such workload */
     uint64_t whole;           /* the target's with its configs, tracked or not */

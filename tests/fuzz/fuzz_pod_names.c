@@ -30,7 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         struct fetch_server server = {
             .http = &p.http, .clock = p.clock, .since_ms = DAY_MS, .until_ms = PROMETHEUS_NOW_MS};
         struct fetching f = {.server = &server, .arena = arena, .provider = p.provider};
-        struct replica_sets sets;
+        struct audit_replica_sets sets;
 
         if (replica_sets_ask(&f, &request, "requests_total{pod=~\"shop-.+\"}", size % 2 == 1,
                              &sets) == 0) {

@@ -29,7 +29,7 @@ static struct kube_client *client(void)
 static struct kube_cache *cache_of(const cJSON *events)
 {
     struct kube_cache_options options = {.watch = {.resource = &RESOURCE_EVENT},
-                                         .keep = canary_events_keep};
+                                         .keep = canary_events_trim};
     struct kube_cache *cache = kube_cache_new(client(), &options);
     const struct watch_sink *sink = kube_cache_sink(cache);
 

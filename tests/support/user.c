@@ -78,7 +78,7 @@ const char *user_status(void)
     detail = detail_build(&o, NULL, NULL);
     detail_add_pods(detail, &o, pods);
     strbuf_clear(&screen);
-    status_print_one(&screen, detail, &(struct status_form){.now_ms = options.now_ms});
+    status_print_one(&screen, detail, &(struct client_status_form){.now_ms = options.now_ms});
     json_free(detail);
     json_free(pods);
     outlook_release(&o);

@@ -63,7 +63,7 @@ static const char *status(void)
     detail = detail_build(&o, NULL, NULL);
     outlook_release(&o);
     strbuf_clear(&text);
-    status_print_one(&text, detail, &(struct status_form){.now_ms = options.now_ms});
+    status_print_one(&text, detail, &(struct client_status_form){.now_ms = options.now_ms});
     json_free(detail);
     return strbuf_str(&text);
 }

@@ -427,7 +427,7 @@ START_TEST(a_store_of_tokens_is_bounded)
 
     for (int i = 0; i < 1000; i++) {
         t.until_ms = 1000000 + i;
-        tokens_keep(s, arena_printf(arena, "%d", i), &t);
+        tokens_put(s, arena_printf(arena, "%d", i), &t);
     }
     ck_assert(!tokens_find(s, "900", 0, arena, &got));
     ck_assert(tokens_find(s, "999", 0, arena, &got));

@@ -84,7 +84,7 @@ static void status(struct kube_client *kube)
     json_free(detail);
     detail = detail_build(&o, NULL, NULL);
     detail_add_pods(detail, &o, pods);
-    status_print_one(&text, detail, &(struct status_form){.now_ms = options.now_ms});
+    status_print_one(&text, detail, &(struct client_status_form){.now_ms = options.now_ms});
     json_free(pods);
     outlook_release(&o);
     json_free(canary);

@@ -54,7 +54,7 @@ START_TEST(one_rollout_shows_its_step_the_next_one_and_earlier_releases)
     cJSON *detail = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_one(&out, detail, &(struct status_form){.columns = 80, .now_ms = 10000});
+    status_print_one(&out, detail, &(struct client_status_form){.columns = 80, .now_ms = 10000});
     ck_assert_str_eq(strbuf_str(&out),
                      "prod/shop  shop:2 → shop:3  Progressing, step 2 of 5, 10% of the traffic\n"
                      "\nNot blocked; next: 15% of the traffic, in 5s.\n"
@@ -93,7 +93,7 @@ START_TEST(the_table_fits_its_terminal)
     cJSON *rows = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_all(&out, rows, &(struct status_form){.columns = tables[_i].columns});
+    status_print_all(&out, rows, &(struct client_status_form){.columns = tables[_i].columns});
     ck_assert_str_eq(strbuf_str(&out), tables[_i].want);
     strbuf_release(&out);
     json_free(rows);
@@ -108,7 +108,7 @@ START_TEST(the_table_shows_images_without_their_registry)
     cJSON *rows = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_all(&out, rows, &(struct status_form){0});
+    status_print_all(&out, rows, &(struct client_status_form){0});
     ck_assert_pstr_eq(strstr(strbuf_str(&out), "  shop:1"),
                       "  shop:1 → shop@sha256:ab, configmap/settings changed\n");
     strbuf_release(&out);
@@ -148,7 +148,7 @@ START_TEST(a_failure_stands_above_a_pause_at_rest)
     cJSON *rows = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_all(&out, rows, &(struct status_form){0});
+    status_print_all(&out, rows, &(struct client_status_form){0});
     ck_assert_ptr_nonnull(strstr(strbuf_str(&out), "  it was rolled back\n/idle"));
     strbuf_release(&out);
     json_free(rows);
@@ -164,7 +164,7 @@ START_TEST(a_metric_that_was_not_asked_again_has_no_verdict)
     cJSON *detail = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_one(&out, detail, &(struct status_form){.columns = 80});
+    status_print_one(&out, detail, &(struct client_status_form){.columns = 80});
     ck_assert_pstr_eq(strstr(strbuf_str(&out), "✗"), "✗ rate  90, must be at least 99\n"
                                                      "- time  was 230, must be at most 500\n");
     strbuf_release(&out);
@@ -179,7 +179,7 @@ START_TEST(a_metric_that_cannot_be_read_shows_the_error)
     cJSON *detail = json_parse(json, strlen(json), NULL);
     struct strbuf out = STRBUF_INIT;
 
-    status_print_one(&out, detail, &(struct status_form){.columns = 80});
+    status_print_one(&out, detail, &(struct client_status_form){.columns = 80});
     ck_assert_pstr_eq(strstr(strbuf_str(&out), "✗"), "✗ rate  no answer: bad gateway\n");
     strbuf_release(&out);
     json_free(detail);

@@ -102,7 +102,7 @@ static void look(void)
     const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
                                             .now_ms = w.start_ms + w.now_ms};
     const struct kube_cache_options events = {.watch = {.resource = &RESOURCE_EVENT},
-                                              .keep = canary_events_keep};
+                                              .keep = canary_events_trim};
     struct http_client http = {.perform = perform};
     struct kube_config *config = kube_config_plain("http://api", NULL);
     struct kube_client *kube = kube_client_new(config, &http, clock_real(), NULL);

@@ -51,7 +51,7 @@ static void look(struct opworld *v, struct outlook *ret)
     const struct outlook_options options = {.canary = {.deviations = PROFILE_DEFAULT},
                                             .now_ms = v->start_ms + v->now_ms};
     struct kube_cache_options events = {.watch = {.resource = &RESOURCE_EVENT},
-                                        .keep = canary_events_keep};
+                                        .keep = canary_events_trim};
     struct kube_config *config = kube_config_plain("http://api", NULL);
     struct kube_client *kube = kube_client_new(config, &v->api, &v->clock, NULL);
     struct kube_cache *cache = kube_cache_new(kube, &events);

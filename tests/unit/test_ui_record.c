@@ -43,7 +43,7 @@ static void look(void)
     detail = detail_build(&o, NULL, NULL);
     outlook_release(&o);
     strbuf_clear(&text);
-    status_print_one(&text, detail, &(struct status_form){.now_ms = options.now_ms});
+    status_print_one(&text, detail, &(struct client_status_form){.now_ms = options.now_ms});
 }
 
 static void expect_text(const char *words)

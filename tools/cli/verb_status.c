@@ -163,13 +163,13 @@ static bool wants_names(const struct view *v)
     return strcmp(args_get(v->args, "output", "text"), "name") == 0;
 }
 
-static struct status_form form_of(const struct view *v)
+static struct client_status_form form_of(const struct view *v)
 {
     const struct clock *clock = loop_clock(v->loop);
 
-    return (struct status_form){.columns = terminal_columns(),
-                                .color = color_wanted(stdout),
-                                .now_ms = clock->wall_ms(clock->self)};
+    return (struct client_status_form){.columns = terminal_columns(),
+                                       .color = color_wanted(stdout),
+                                       .now_ms = clock->wall_ms(clock->self)};
 }
 
 static int read_outlook(struct outlook *o, const struct view *v, const cJSON *canary,
@@ -230,7 +230,7 @@ static cJSON *read_detail(struct view *v, int64_t now_ms)
  * rollouts in trouble are.
  */
 static void print_screen(const struct view *v, const struct strbuf *out,
-                         const struct status_form *form)
+                         const struct client_status_form *form)
 {
     size_t len = terminal_fit(strbuf_str(out), args_has(v->args, "watch") ? terminal_rows() : 0);
 
@@ -239,7 +239,8 @@ static void print_screen(const struct view *v, const struct strbuf *out,
         printf("%s… more without -w\n", form->color ? "\033[0m" : "");
 }
 
-static void print(const struct view *v, cJSON *answer, bool whole, const struct status_form *form)
+static void print(const struct view *v, cJSON *answer, bool whole,
+                  const struct client_status_form *form)
 {
     struct strbuf out = STRBUF_INIT;
 
@@ -317,7 +318,7 @@ static void name_held_deployments(struct view *v)
     (void)held_print(&held, v->kube, &unused);
 }
 
-static int show_one(struct view *v, const struct status_form *form)
+static int show_one(struct view *v, const struct client_status_form *form)
 {
     cJSON *detail = read_with_gates(v, form->now_ms);
 
@@ -344,7 +345,7 @@ static int print_names(const struct view *v)
     return EXIT_YES;
 }
 
-static int show_all(struct view *v, const struct status_form *form)
+static int show_all(struct view *v, const struct client_status_form *form)
 {
     cJSON *rows;
 
@@ -369,7 +370,7 @@ static bool is_ready(const struct view *v)
 
 static int show(struct view *v)
 {
-    struct status_form form = form_of(v);
+    struct client_status_form form = form_of(v);
 
     if (*v->problem) {
         fprintf(stderr, "coalmine status: %s\n", v->problem);
@@ -452,7 +453,7 @@ static bool open_caches(struct view *v)
                                                   .ns = v->ns,
                                                   .field_selector = "involvedObject.kind=Canary",
                                                   .page_size = 500},
-                                        .keep = canary_events_keep,
+                                        .keep = canary_events_trim,
                                         .on_change = on_change,
                                         .on_synced = on_synced,
                                         .on_failure = on_events_failure,

@@ -78,7 +78,7 @@ static bool read_options(struct page *p, struct server_options *listen)
 /*
  * Extract the simulation's state, "s=...", from a dashboard link. NULL if `text` is no such link.
  */
-static const char *played_of(struct arena *arena, const char *text)
+static const char *state_from_link(struct arena *arena, const char *text)
 {
     static const char place[] = "#/play?", state[] = "s=";
     const char *at = strstr(text, place);
@@ -102,7 +102,7 @@ static int read_files(struct page *p)
     if (!p->demo || !words)
         return EXIT_WORLD;
     for (size_t i = 0; i < p->args->value_count; i++) {
-        const char *played = played_of(p->arena, p->args->values[i]);
+        const char *played = state_from_link(p->arena, p->args->values[i]);
 
         if (played)
             p->played = played;

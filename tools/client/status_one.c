@@ -15,7 +15,7 @@
 
 struct screen {
     const cJSON *detail, *holder;
-    const struct status_form *form;
+    const struct client_status_form *form;
     struct strbuf block; /* the lines since the last empty one */
 };
 
@@ -474,7 +474,8 @@ static void add_background(struct screen *s)
     add_earlier(&earlier, json_get(s->detail, "earlier"));
 }
 
-void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form)
+void status_print_one(struct strbuf *out, const cJSON *detail,
+                      const struct client_status_form *form)
 {
     struct screen s = {detail, json_get(detail, "holder"), form, STRBUF_INIT};
 

@@ -99,7 +99,7 @@ static int in_order(const void *left, const void *right)
  * and gets its own line.
  */
 static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int audience_columns,
-                    size_t state_column, const struct status_form *form)
+                    size_t state_column, const struct client_status_form *form)
 {
     struct strbuf line = STRBUF_INIT, name = STRBUF_INIT, state = STRBUF_INIT;
     int64_t failed = json_int(row, "failedChecks", 0);
@@ -128,7 +128,7 @@ static void add_row(struct strbuf *out, const cJSON *row, int name_columns, int 
     strbuf_release(&line);
 }
 
-void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form)
+void status_print_all(struct strbuf *out, const cJSON *rows, const struct client_status_form *form)
 {
     static const char gap[] = "  ", gets[] = "NEW VERSION TRAFFIC";
     size_t widest = strlen(gets);

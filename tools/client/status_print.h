@@ -6,7 +6,7 @@
 #include "adapters/base/json.h"
 
 /* The settings for printing a status to a terminal. */
-struct status_form {
+struct client_status_form {
     size_t columns; /* longer lines are wrapped; 0 = they are not */
     bool color;
     int64_t now_ms;
@@ -15,9 +15,10 @@ struct status_form {
  * Append the table of all Canaries, with those in trouble first. `rows` is a list of rows as in
  * docs/reference/ui.md.
  */
-void status_print_all(struct strbuf *out, const cJSON *rows, const struct status_form *form);
+void status_print_all(struct strbuf *out, const cJSON *rows, const struct client_status_form *form);
 /* Append the status of one Canary: what serves, what fails or holds it, and what comes next. */
-void status_print_one(struct strbuf *out, const cJSON *detail, const struct status_form *form);
+void status_print_one(struct strbuf *out, const cJSON *detail,
+                      const struct client_status_form *form);
 /*
  * Append a check's value and bounds, as in "request-duration is 900ms, must be at most 500ms". With
  * `is_past`, the text says "was".

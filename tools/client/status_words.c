@@ -95,7 +95,7 @@ double status_trouble(const cJSON *row)
     return cJSON_IsNumber(trouble) ? trouble->valuedouble : 0;
 }
 
-const char *status_color(const cJSON *row, const struct status_form *form)
+const char *status_color(const cJSON *row, const struct client_status_form *form)
 {
     if (!form->color)
         return "";
@@ -107,7 +107,7 @@ const char *status_color(const cJSON *row, const struct status_form *form)
 }
 
 void status_add_line(struct strbuf *out, const struct strbuf *line, const char *color,
-                     const struct status_form *form, size_t indent)
+                     const struct client_status_form *form, size_t indent)
 {
     strbuf_adds(out, color);
     if (line_command_to_run(strbuf_str(line)))

@@ -24,15 +24,15 @@ bool status_is_rollback(const cJSON *step);
 /* Return how near the release is to a rollback, from 0 to 1. */
 double status_trouble(const cJSON *row);
 /* Return the colour for a rollout's line, or "". */
-const char *status_color(const cJSON *row, const struct status_form *form);
+const char *status_color(const cJSON *row, const struct client_status_form *form);
 /* Append `line` in `color`, which may be "". If it is wrapped, it continues at column `indent`. */
 void status_add_line(struct strbuf *out, const struct strbuf *line, const char *color,
-                     const struct status_form *form, size_t indent);
+                     const struct client_status_form *form, size_t indent);
 
 /* Lines under one label, such as "Pods". Only the first line shows the label. */
 struct status_rows {
     struct strbuf *out;
-    const struct status_form *form;
+    const struct client_status_form *form;
     const char *label;
 };
 /* Append `line` to the rows, unless it is empty, and release it. */

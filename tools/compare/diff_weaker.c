@@ -14,7 +14,7 @@ static const struct spec *spec_of(const struct side *s)
     return &s->setup.source.canary.spec;
 }
 
-static const char *time_words(struct arena *arena, ms_t ms)
+static const char *format_duration(struct arena *arena, ms_t ms)
 {
     return ms == MS_NEVER ? "any time" : or_abort(arena_strdup(arena, duration_text(ms).text));
 }
@@ -44,7 +44,7 @@ static const char *find_long_deadline(const struct diff_pair *p, ms_t limit_ms)
         if (waits_ms[i][1] > waits_ms[i][0] && waits_ms[i][1] > limit_ms)
             return arena_printf(
                 arena, "a version that cannot be checked is rolled back after %s instead of %s",
-                time_words(arena, waits_ms[i][1]), time_words(arena, waits_ms[i][0]));
+                format_duration(arena, waits_ms[i][1]), format_duration(arena, waits_ms[i][0]));
     return NULL;
 }
 
@@ -60,8 +60,8 @@ static const char *find_longer_max_wait(const struct diff_pair *p)
         if (is && !was->observe_only && was->judge.max_wait_ms > 0 &&
             is->judge.max_wait_ms > was->judge.max_wait_ms)
             return arena_printf(arena, "metric %s waits for requests for up to %s instead of %s",
-                                was->name, time_words(arena, is->judge.max_wait_ms),
-                                time_words(arena, was->judge.max_wait_ms));
+                                was->name, format_duration(arena, is->judge.max_wait_ms),
+                                format_duration(arena, was->judge.max_wait_ms));
     }
     return NULL;
 }
@@ -106,7 +106,8 @@ static void add_slow_hooks(struct diff_pair *p)
     struct arena *arena = p->b.setup.arena;
 
     for (uint32_t i = 0; i < is->hook_count; i++) {
-        const struct hook_spec *hook = &is->hooks[i], *old = hook_namesake(spec_of(&p->a), hook);
+        const struct hook_spec *hook = &is->hooks[i],
+                               *old = hook_with_same_name(spec_of(&p->a), hook);
         const ms_t wait_ms = delay_of_hook(hook);
 
         if ((hook->type == HOOK_ROLLOUT || hook->type == HOOK_ROLLBACK) &&
@@ -114,7 +115,7 @@ static void add_slow_hooks(struct diff_pair *p)
             add_doubt(p, arena_printf(arena,
                                       "webhook \"%s\" may take %s, which is longer than the "
                                       "interval, and so delay a rollback",
-                                      hook->name, time_words(arena, wait_ms)));
+                                      hook->name, format_duration(arena, wait_ms)));
     }
 }
 
@@ -140,9 +141,9 @@ void weaker_add_doubts(struct diff_pair *p)
                                   test->name));
     if (is->watch_ms < was->watch_ms)
         add_doubt(p,
-                  arena_printf(arena,
-                               "the bake time is %s instead of %s, so a late fault may get through",
-                               time_words(arena, is->watch_ms), time_words(arena, was->watch_ms)));
+                  arena_printf(
+                      arena, "the bake time is %s instead of %s, so a late fault may get through",
+                      format_duration(arena, is->watch_ms), format_duration(arena, was->watch_ms)));
     add_doubt(p, find_long_deadline(p, LONG_DEADLINE_MS));
     add_slow_hooks(p);
 }

@@ -21,7 +21,7 @@ struct way {
 };
 
 /* What an object of the old provider does to the Canary's requests, besides routing them. */
-struct setting {
+struct convert_setting {
     const struct object *source;
     const struct member *member;
     const char *name;
@@ -29,7 +29,7 @@ struct setting {
 
 struct ways {
     struct way items[WAYS_MAX];
-    struct setting settings[WAYS_MAX];
+    struct convert_setting settings[WAYS_MAX];
     size_t count, setting_count;
     bool too_many;
     bool unknown; /* hosts and paths stand in objects that are not among the files, or not read */

@@ -331,8 +331,8 @@ void ways_compare(const struct rewriting *r)
                        "give only the routes that lead to this Service");
         return;
     }
-    for (const struct setting *s = before->settings; s < before->settings + before->setting_count;
-         s++)
+    for (const struct convert_setting *s = before->settings;
+         s < before->settings + before->setting_count; s++)
         convert_say(r->c, LOST, s->source->file, s->member->line, s->member->col, s->name,
                     arena_printf(r->arena, "only %s reads it", r->from),
                     "see whether spec.service or the new provider has a setting for it");

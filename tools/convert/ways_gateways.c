@@ -118,7 +118,7 @@ static bool leads_to_canary(const struct walk *k, size_t from)
     return from < k->w->count;
 }
 
-static void add_setting(struct walk *k, struct setting setting)
+static void add_setting(struct walk *k, struct convert_setting setting)
 {
     struct ways *w = k->w;
 
@@ -144,7 +144,7 @@ static void note_settings(struct walk *k, size_t from, const struct object *d,
          m++) {
         if (!strstr(known, joined(k, " ", m->key, " ")) &&
             !(m->value->kind == NODE_BOOL && !m->value->u.boolean && !strstr(m->key, "passHost")))
-            add_setting(k, (struct setting){d, m, m->key});
+            add_setting(k, (struct convert_setting){d, m, m->key});
     }
 }
 
@@ -393,7 +393,7 @@ static void apisix_rule(struct walk *k, const struct route_rule *rule)
         /* queries.c speaks of the metrics */
         if (name && !node_is(name->value, "prometheus") &&
             strcmp(text_at(node_item(plugins, i), "enable"), "false") != 0)
-            add_setting(k, (struct setting){k->root, name, convert_text(name->value)});
+            add_setting(k, (struct convert_setting){k->root, name, convert_text(name->value)});
     }
 }
 

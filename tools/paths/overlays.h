@@ -16,7 +16,7 @@ struct overlays;
 struct overlays *overlays_read(const struct inputs *in);
 void overlays_free(void *overlays);
 /* Add to in->left_out each place where Kustomize may change or omit one of our objects. */
-void overlays_find_doubts(struct overlays *all, struct inputs *in);
+void overlays_find_unrendered(struct overlays *all, struct inputs *in);
 
 /* An object that an overlay no longer includes. The texts live as long as the old overlays. */
 struct overlay_loss {

@@ -42,7 +42,8 @@ static void *end_with_parent(void *lifeline)
  * Set up the forked child, run its command, and return the exit code. All signals are blocked at
  * first. The thread that watches the parent keeps them blocked, so the command receives them.
  */
-static int run_child(const struct child *c, const char *const *argv, int output, int *lifeline)
+static int run_child(const struct playground_child *c, const char *const *argv, int output,
+                     int *lifeline)
 {
     const struct sigaction usual = {.sa_handler = SIG_DFL};
     const int log = open(c->log, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
@@ -64,7 +65,7 @@ static int run_child(const struct child *c, const char *const *argv, int output,
     return rc == 0 ? c->verb->run(&args) : rc;
 }
 
-int child_start(struct child *c, const char *const *argv)
+int child_start(struct playground_child *c, const char *const *argv)
 {
     int output[2], lifeline[2], rc;
     sigset_t all, before;
@@ -101,7 +102,7 @@ int child_start(struct child *c, const char *const *argv)
     return 0;
 }
 
-const char *child_first_line(const struct child *c, struct arena *arena)
+const char *child_first_line(const struct playground_child *c, struct arena *arena)
 {
     char line[LINE_BYTES_MAX];
 
@@ -112,21 +113,21 @@ const char *child_first_line(const struct child *c, struct arena *arena)
     return NULL;
 }
 
-static void forget(struct child *c)
+static void forget(struct playground_child *c)
 {
     close(c->output);
     close(c->lifeline);
     c->pid = 0;
 }
 
-bool child_runs(struct child *c)
+bool child_runs(struct playground_child *c)
 {
     if (c->pid != 0 && waitpid(c->pid, NULL, WNOHANG) != 0)
         forget(c);
     return c->pid != 0;
 }
 
-void child_stop(struct child *c)
+void child_stop(struct playground_child *c)
 {
     if (c->pid == 0)
         return;

@@ -13,7 +13,7 @@
 #include "adapters/base/arena.h"
 #include "tools/args/args.h"
 
-struct child {
+struct playground_child {
     const struct verb *verb;
     const char *log; /* the file that gets its standard error */
     pid_t pid;       /* 0 = it does not run */
@@ -25,14 +25,14 @@ struct child {
  * Fork a child that runs c->verb. `argv` has the words after the command's name, and ends with
  * NULL. Returns 0 or -errno.
  */
-int child_start(struct child *c, const char *const *argv);
+int child_start(struct playground_child *c, const char *const *argv);
 /*
  * Wait for the child's first line of output. Returns NULL if the child ends without one, or if the
  * line is too long.
  */
-const char *child_first_line(const struct child *c, struct arena *arena);
-bool child_runs(struct child *c);
+const char *child_first_line(const struct playground_child *c, struct arena *arena);
+bool child_runs(struct playground_child *c);
 /* Send SIGTERM to the child, and wait until it ends. Does nothing if the child is not running. */
-void child_stop(struct child *c);
+void child_stop(struct playground_child *c);
 
 #endif

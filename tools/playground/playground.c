@@ -27,7 +27,7 @@ enum part { CLUSTER, OPERATOR, PAGE, PART_COUNT };
 struct playground {
     struct arena *arena;
     const char *folder, *kubeconfig, *record, *page;
-    struct child parts[PART_COUNT];
+    struct playground_child parts[PART_COUNT];
     struct shop shop;
     size_t outcome_count;
 };
@@ -112,7 +112,7 @@ static void remove_folder(const struct playground *p)
 
 /* ---- the parts ---- */
 
-static void report_end(const struct child *part)
+static void report_end(const struct playground_child *part)
 {
     FILE *log = fopen(part->log, "r");
     char line[1024];
@@ -125,7 +125,8 @@ static void report_end(const struct child *part)
     (void)fclose(log);
 }
 
-static bool start(const struct playground *p, struct child *part, const char *const *argv)
+static bool start(const struct playground *p, struct playground_child *part,
+                  const char *const *argv)
 {
     int rc;
 
@@ -138,7 +139,7 @@ static bool start(const struct playground *p, struct child *part, const char *co
 }
 
 /* Start a server as a child process. Returns the address that it prints, or NULL. */
-static const char *start_server(const struct playground *p, struct child *part,
+static const char *start_server(const struct playground *p, struct playground_child *part,
                                 const char *const *argv)
 {
     const char *address;

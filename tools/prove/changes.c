@@ -133,7 +133,7 @@ bool change_loosens(struct threshold_range was, struct threshold_range is)
            (was.has_min && (!is.has_min || is.min < was.min));
 }
 
-const struct hook_spec *hook_namesake(const struct spec *spec, const struct hook_spec *hook)
+const struct hook_spec *hook_with_same_name(const struct spec *spec, const struct hook_spec *hook)
 {
     for (uint32_t i = 0; i < spec->analysis.hook_count; i++)
         if (spec->analysis.hooks[i].type == hook->type &&
@@ -159,7 +159,7 @@ const struct hook_spec *change_hides_disaster(const struct spec *was, const stru
         const struct hook_spec *hook = &is->analysis.hooks[i];
 
         if (hook->type == HOOK_ROLLOUT && !hook_only_starts_command(hook) &&
-            !hook_namesake(was, hook))
+            !hook_with_same_name(was, hook))
             return hook;
     }
     return NULL;

@@ -20,7 +20,7 @@ struct proved_canary {
 cJSON *policy_of_canary(const cJSON *object);
 
 /* Find the webhook of `spec` that has the name and type of `hook`, or return NULL. */
-const struct hook_spec *hook_namesake(const struct spec *spec, const struct hook_spec *hook);
+const struct hook_spec *hook_with_same_name(const struct spec *spec, const struct hook_spec *hook);
 /* Check whether a webhook has the load tester start a command, and does not wait for its result. */
 bool hook_only_starts_command(const struct hook_spec *hook);
 

@@ -61,8 +61,8 @@ static bool may_refuse_before(const struct hook_draft *h, ms_t at_ms)
 }
 
 /* State an answer as a fault if it stops a release: a no, or the yes of a rollback webhook. */
-static void state_if_fault(struct loader *l, const struct analysis_spec *an,
-                           const struct hook_draft *h, const struct timed_answer *a)
+static void record_if_fault(struct loader *l, const struct analysis_spec *an,
+                            const struct hook_draft *h, const struct timed_answer *a)
 {
     struct hook_change *changes = h->changes.items;
     bool is_rollback = false;
@@ -87,7 +87,7 @@ static void check_answer(struct loader *l, const struct timed_answer *a)
         for (size_t k = 0; k < c->hooks.count; k++)
             if (strcmp(hooks[k].name, a->hook) == 0) {
                 was_closed |= may_refuse_before(&hooks[k], a->at_ms);
-                state_if_fault(l, &c->spec->analysis, &hooks[k], a);
+                record_if_fault(l, &c->spec->analysis, &hooks[k], a);
             }
     }
     if (a->says_yes && !was_closed)

@@ -15,9 +15,9 @@
 #define LATEST_S 253402300800.0 /* the end of the year 9999 */
 #define OVERNIGHT_HOURS_MAX 4   /* so 23:50-01:00 may be a period, and 22:00-05:00 is none */
 
-static struct cell cell_of(const char *text)
+static struct spreadsheet_cell cell_of(const char *text)
 {
-    return (struct cell){.s = text, .len = strlen(text)};
+    return (struct spreadsheet_cell){.s = text, .len = strlen(text)};
 }
 
 static char *trim(char *text)
@@ -53,7 +53,7 @@ bool typed_date_abbreviation(const char *text, ms_t *ret_offset_ms)
 static bool read_zone(struct arena *arena, const char *text, struct zone *ret_zone)
 {
     const char *midnight = arena_printf(arena, "1970-01-01 00:00 %s", text);
-    const struct cell cell = cell_of(midnight ? midnight : "");
+    const struct spreadsheet_cell cell = cell_of(midnight ? midnight : "");
     struct cell_time t;
 
     *ret_zone = (struct zone){.name = ""};
@@ -173,7 +173,7 @@ static const char *fault(struct arena *arena, const struct typed_date *date, con
 const char *typed_date_read(struct arena *arena, const struct typed_date *date, ms_t now_ms,
                             const char *examples, ms_t *ret_ms)
 {
-    const struct cell cell = cell_of(date->text);
+    const struct spreadsheet_cell cell = cell_of(date->text);
     struct cell_time t, other;
 
     if (!cell_is_time(&cell, &t) || t.kind != TIME_DATED || t.seconds < 0 || t.seconds > LATEST_S)

@@ -9,7 +9,7 @@
 #include "adapters/kube/events.h"
 #include "adapters/operator/stored.h"
 
-bool canary_events_keep(void *ctx, cJSON *event)
+bool canary_events_trim(void *ctx, cJSON *event)
 {
     static const char *const needless[] = {
         "source", "reportingComponent", "reportingInstance", "eventTime", "apiVersion", "kind",

@@ -37,7 +37,7 @@ void canary_events_add(struct canary_events *events, struct arena *arena,
  * Remove unused fields from an Event before it is cached, as the callback kube_cache_options.keep.
  * Always returns true, so that every Event is kept.
  */
-bool canary_events_keep(void *ctx, cJSON *event);
+bool canary_events_trim(void *ctx, cJSON *event);
 /*
  * Return the length of the Canary's name within an Event's name, which is the part before the last
  * dot.

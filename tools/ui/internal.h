@@ -32,7 +32,7 @@ struct ui {
     /* stream.c */
     struct listener *listeners;
     size_t listener_count;
-    struct rows rows;
+    struct ui_rows rows;
     int64_t look_ms;                /* when the next rows grow old, by mono_ms */
     struct changed_canary *changes; /* since the listeners were told last */
     size_t change_count;

@@ -17,7 +17,7 @@ static int compare(const struct row_text *t, const char *ns, const char *name, s
 }
 
 /* Return the index of this Canary's row, or the index at which to insert it. */
-static size_t place_of(const struct rows *r, const char *ns, const char *name, size_t len)
+static size_t place_of(const struct ui_rows *r, const char *ns, const char *name, size_t len)
 {
     size_t low = 0, high = r->count;
 
@@ -34,13 +34,13 @@ static size_t place_of(const struct rows *r, const char *ns, const char *name, s
     return low;
 }
 
-static bool is_there(const struct rows *r, size_t place, const char *ns, const char *name,
+static bool is_there(const struct ui_rows *r, size_t place, const char *ns, const char *name,
                      size_t len)
 {
     return place < r->count && compare(&r->items[place], ns, name, len) == 0;
 }
 
-const struct strbuf *rows_find(const struct rows *r, const char *ns, const char *name,
+const struct strbuf *rows_find(const struct ui_rows *r, const char *ns, const char *name,
                                int64_t now_ms)
 {
     size_t len = strlen(name), place = place_of(r, ns, name, len);
@@ -57,7 +57,7 @@ static void release(struct row_text *t)
     strbuf_release(&t->json);
 }
 
-void rows_forget(struct rows *r, const char *ns, const char *name, size_t name_len)
+void rows_forget(struct ui_rows *r, const char *ns, const char *name, size_t name_len)
 {
     size_t place = place_of(r, ns, name, name_len);
 
@@ -68,7 +68,7 @@ void rows_forget(struct rows *r, const char *ns, const char *name, size_t name_l
     memmove(&r->items[place], &r->items[place + 1], (r->count - place) * sizeof *r->items);
 }
 
-static bool make_room(struct rows *r)
+static bool make_room(struct ui_rows *r)
 {
     size_t cap = r->cap ? r->cap * 2 : 64;
     struct row_text *items;
@@ -83,8 +83,8 @@ static bool make_room(struct rows *r)
     return true;
 }
 
-const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
-                               struct strbuf *json, int64_t until_ms)
+const struct strbuf *rows_cache_put(struct ui_rows *r, const char *ns, const char *name,
+                                    struct strbuf *json, int64_t until_ms)
 {
     /* A copy, because the buffer may be eight times as large as its text. */
     struct strbuf exact = {
@@ -106,10 +106,10 @@ const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
     return &r->items[place].json;
 }
 
-void rows_release(struct rows *r)
+void rows_release(struct ui_rows *r)
 {
     for (size_t i = 0; i < r->count; i++)
         release(&r->items[i]);
     free(r->items);
-    *r = (struct rows){.computed = r->computed};
+    *r = (struct ui_rows){.computed = r->computed};
 }

@@ -15,23 +15,23 @@ struct row_text {
     struct strbuf json;
     int64_t until_ms; /* by mono_ms: what comes next depends on the time */
 };
-struct rows {
+struct ui_rows {
     struct row_text *items; /* by namespace, then name */
     size_t count, cap;
     uint64_t computed; /* since the start */
 };
 
 /* Return a Canary's cached row, or NULL if there is none or it has expired. */
-const struct strbuf *rows_find(const struct rows *r, const char *ns, const char *name,
+const struct strbuf *rows_find(const struct ui_rows *r, const char *ns, const char *name,
                                int64_t now_ms);
 /*
  * Cache `json` as a Canary's row until `until_ms`, and release `json`. Returns the cached text, or
  * NULL when memory is out.
  */
-const struct strbuf *rows_keep(struct rows *r, const char *ns, const char *name,
-                               struct strbuf *json, int64_t until_ms);
+const struct strbuf *rows_cache_put(struct ui_rows *r, const char *ns, const char *name,
+                                    struct strbuf *json, int64_t until_ms);
 /* Drop the cached row of a Canary that has changed or is gone. */
-void rows_forget(struct rows *r, const char *ns, const char *name, size_t name_len);
-void rows_release(struct rows *r);
+void rows_forget(struct ui_rows *r, const char *ns, const char *name, size_t name_len);
+void rows_release(struct ui_rows *r);
 
 #endif

@@ -204,7 +204,7 @@ static bool tell_undated(struct op_tick *t, const struct replica_sets *s, const 
                          struct strbuf *text)
 {
     if (text->len == 0 || !sets_hold_a_push(s))
-        return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
+        return problem_condition_set(t, REJECTED_CONFIG_TYPE, "", "") == 0;
     strbuf_addf(
         text,
         " since %s became the stable version, and a rollback restores no config. The "
@@ -245,7 +245,7 @@ bool in_place_follow_config(struct op_tick *t)
         return true;
     if (old &&
         !strstr(json_text(old, "message"), object_name(s->stable))) /* a version has passed */
-        return problem_keep(t, REJECTED_CONFIG_TYPE, "", "") == 0;
+        return problem_condition_set(t, REJECTED_CONFIG_TYPE, "", "") == 0;
     if (!old && !sets_hold_rejected(s, status))
         return true;
     requests_init(t, &r);

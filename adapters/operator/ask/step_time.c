@@ -123,7 +123,7 @@ int64_t step_time_newest_ms(struct op_tick *t)
     return most(step->newest_ms, step->is_known ? step->began_ms + wall_ahead_ms(t) : 0);
 }
 
-void step_time_keep(struct op_tick *t)
+void step_time_store(struct op_tick *t)
 {
     struct step_time *step = &t->job->ask->step;
 

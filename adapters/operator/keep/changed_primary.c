@@ -22,7 +22,7 @@ static bool is_undone(struct op_tick *t, const struct workload_request *q)
            !status_is_of_another_target(t);
 }
 
-void changed_primary_keep(struct op_tick *t)
+void changed_primary_report(struct op_tick *t)
 {
     struct strbuf images = STRBUF_INIT, message = STRBUF_INIT;
     struct object_reader world;

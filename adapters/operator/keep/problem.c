@@ -49,7 +49,8 @@ int problem_store(struct op_tick *t, const struct problem *p)
     return canary_store(t, &(struct canary_change){.edit = put_problem, .ctx = p}, NULL);
 }
 
-int problem_keep(struct op_tick *t, const char *type, const char *reason, const char *message)
+int problem_condition_set(struct op_tick *t, const char *type, const char *reason,
+                          const char *message)
 {
     return problem_store(t, &(struct problem){type, "False", reason, message, 0, 0});
 }

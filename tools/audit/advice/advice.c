@@ -28,7 +28,7 @@ struct search {
 };
 
 struct trial {
-    struct change change;
+    struct audit_change change;
     size_t place; /* in the list of changes */
     double excess;
 };
@@ -59,9 +59,9 @@ static bool make_variant(const struct search *s, const struct advice *a, struct 
 /* Are the rates of false rollbacks and of caught faults in `f` each within the budget, or no worse
  * than the unchanged Canary's? Neither may improve at the cost of the other. Caught faults are not
  * checked if the unchanged Canary stops most good releases. */
-static bool is_no_worse(const struct search *s, const struct figures *f)
+static bool is_no_worse(const struct search *s, const struct audit_figures *f)
 {
-    const struct figures *today = &s->today->figures;
+    const struct audit_figures *today = &s->today->figures;
 
     return (f->false_rollbacks <= s->budget->false_rollbacks ||
             f->false_rollbacks <= today->false_rollbacks) &&
@@ -77,12 +77,12 @@ static int measure(const struct search *s, struct advice *a, uint32_t runs, doub
     double limit_s = s->today->figures.duration_s > s->budget->duration_s
                          ? s->today->figures.duration_s
                          : s->budget->duration_s;
-    struct figures f = {.caught = 1};
+    struct audit_figures f = {.caught = 1};
     struct whatif_result r;
     struct variant v;
     int rc = make_variant(s, a, &v) ? backtest_play(&v.plan, runs, 0, 1, &r) : -EINVAL;
 
-    a->figures = (struct figures){1, 0, 0};
+    a->figures = (struct audit_figures){1, 0, 0};
     if (rc == 0 && r.promoted > 0 && r.promotion.p90_s <= limit_s) {
         f.false_rollbacks = (double)(r.runs - r.promoted) / (double)r.runs;
         f.duration_s = r.promotion.p90_s;
@@ -182,7 +182,7 @@ static bool is_forbidden(struct search *s, const struct advice *a)
 
 /* ---- one round ---- */
 
-static struct advice with(const struct advice *a, const struct change *c)
+static struct advice with(const struct advice *a, const struct audit_change *c)
 {
     struct advice more = *a;
 
@@ -190,7 +190,7 @@ static struct advice with(const struct advice *a, const struct change *c)
     return more;
 }
 
-static bool sets(const struct change *c, const char *path)
+static bool sets(const struct audit_change *c, const char *path)
 {
     for (size_t i = 0; i < c->field_count; i++)
         if (strcmp(c->fields[i].path, path) == 0)
@@ -198,7 +198,7 @@ static bool sets(const struct change *c, const char *path)
     return false;
 }
 
-static bool touches(const struct advice *a, const struct change *c)
+static bool touches(const struct advice *a, const struct audit_change *c)
 {
     for (size_t i = 0; i < a->count; i++)
         for (size_t k = 0; k < c->field_count; k++)
@@ -216,7 +216,7 @@ static int by_excess(const void *a, const void *b)
     return x->place < y->place ? -1 : 1;
 }
 
-static size_t list_changes(const struct search *s, const struct advice *a, struct change *ret)
+static size_t list_changes(const struct search *s, const struct advice *a, struct audit_change *ret)
 {
     struct arena *arena = s->setup->arena;
     struct canary canary;
@@ -240,7 +240,7 @@ static size_t list_changes(const struct search *s, const struct advice *a, struc
 static int rank_changes(const struct search *s, const struct advice *a, double worth,
                         struct trial *ret_trials, size_t *ret_count)
 {
-    struct change changes[CHANGES_MAX];
+    struct audit_change changes[CHANGES_MAX];
     size_t count = list_changes(s, a, changes), kept = 0;
     int rc = 0;
 
@@ -299,7 +299,7 @@ static int find_load(const struct whatif_setup *s, const struct budget *budget, 
     static const double rates[] = {5, 20};
     struct whatif_plan plan = s->plan;
     struct whatif_result good, bad;
-    struct figures f;
+    struct audit_figures f;
     int rc = 0;
 
     plan.model.load_ms = 0;
@@ -310,8 +310,9 @@ static int find_load(const struct whatif_setup *s, const struct budget *budget, 
             rc = backtest_play(&plan, plan.runs / 2, budget->catch_errors, 1, &bad);
         if (rc != 0)
             break;
-        f = (struct figures){(double)(good.runs - good.promoted) / (double)good.runs,
-                             (double)bad.rolled_back / (double)bad.runs, good.promotion.p90_s};
+        f = (struct audit_figures){(double)(good.runs - good.promoted) / (double)good.runs,
+                                   (double)bad.rolled_back / (double)bad.runs,
+                                   good.promotion.p90_s};
         if (budget_excess(budget, &f) <= 0) {
             *a = (struct advice){.figures = f, .load_rps = plan.model.load_rps};
             return backtest_price(s, &plan, budget, f.caught, &a->price);
@@ -379,7 +380,7 @@ static int search_changes(struct search *s, struct advice *safe, struct advice *
 static int search_briefly(struct search s, struct advice *safe, struct advice *bold)
 {
     struct whatif_setup fewer = *s.setup;
-    const struct figures today = s.today->figures;
+    const struct audit_figures today = s.today->figures;
     struct backtest briefly;
     int rc = 0;
 

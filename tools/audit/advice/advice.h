@@ -8,7 +8,7 @@
 #define ADVICE_CHANGES_MAX 4
 
 /* Fields that change together, such as the windows of all metrics. Texts live in the arena. */
-struct change {
+struct audit_change {
     struct changed_field {
         const char *path;  /* as --set takes it */
         const char *value; /* JSON */
@@ -19,9 +19,9 @@ struct change {
 };
 
 struct advice {
-    struct change changes[ADVICE_CHANGES_MAX];
+    struct audit_change changes[ADVICE_CHANGES_MAX];
     size_t count;           /* 0 = nothing helps */
-    struct figures figures; /* with all of them */
+    struct audit_figures figures; /* with all of them */
     struct price price;     /* likewise */
     double load_rps;        /* without changes: a load test of this rate meets the budget; or 0 */
     double needs_s;         /* the time that it needs, if the budget allows less; or 0 */
@@ -39,15 +39,16 @@ struct advice {
  */
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
-                    struct change *ret_changes);
+                    struct audit_change *ret_changes);
 /*
  * List up to `room` changes that make checks wait for enough requests, with steps that fit the
  * budget's time (gathering.c). Returns their number.
  */
 size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
-                           const struct budget *budget, size_t room, struct change *ret_changes);
+                           const struct budget *budget, size_t room,
+                           struct audit_change *ret_changes);
 /* Apply a change to a Canary's JSON. Returns false if that is not possible. */
-bool change_apply(const struct change *c, struct arena *arena, cJSON *canary);
+bool change_apply(const struct audit_change *c, struct arena *arena, cJSON *canary);
 
 /*
  * Find changes that make the Canary meet the budget, by adding the most helpful one repeatedly.

@@ -19,7 +19,7 @@ struct listing {
     const struct spec *spec;
     const struct whatif_setup *setup;
     struct policy_options options;
-    struct change *changes;
+    struct audit_change *changes;
     size_t count;
 };
 
@@ -28,10 +28,10 @@ struct listing {
  * written as a user would write them; `is_text` makes `to` a JSON string. Returns NULL if the
  * change has no effect or is listed already, or if there is no room.
  */
-static struct change *add(struct listing *l, const char *path, const char *label, const char *from,
-                          const char *to, bool is_text)
+static struct audit_change *add(struct listing *l, const char *path, const char *label,
+                                const char *from, const char *to, bool is_text)
 {
-    struct change c = {.fields = {{.path = path}}, .field_count = 1};
+    struct audit_change c = {.fields = {{.path = path}}, .field_count = 1};
 
     if (!path || !label || !to || l->count == CHANGES_MAX || (from && strcmp(from, to) == 0))
         return NULL;
@@ -190,7 +190,7 @@ static double fitted_ms(const struct history *h, const struct latency_bound *b, 
 /* Offer one change that raises the latency bounds to fit `factor` times the usual latency. */
 static void add_fitted_bounds(struct listing *l, const struct latency_bounds *all, double factor)
 {
-    struct change parts[POLICY_METRICS_MAX];
+    struct audit_change parts[POLICY_METRICS_MAX];
     struct listing each = *l;
 
     each.changes = parts;
@@ -233,7 +233,7 @@ static void add_all_latency_bounds(struct listing *l, bool if_broken)
  */
 static void add_window(struct listing *l, ms_t from_ms, ms_t to_ms)
 {
-    struct change *c =
+    struct audit_change *c =
         add(l, "", "metric interval", duration(l, from_ms), duration(l, to_ms), true);
 
     if (c == NULL)
@@ -316,7 +316,7 @@ static void add_axes(struct listing *l, const struct whatif_grid *g)
 
 size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
                     const struct budget *budget, const struct backtest *today,
-                    struct change *ret_changes)
+                    struct audit_change *ret_changes)
 {
     struct listing l = {.arena = s->arena, .spec = spec, .setup = s, .changes = ret_changes};
     const bool stops_too_many = today->figures.false_rollbacks > budget->false_rollbacks;
@@ -348,7 +348,7 @@ size_t changes_list(const struct whatif_setup *s, const struct spec *spec,
     return arena_failed(l.arena) ? 0 : l.count;
 }
 
-bool change_apply(const struct change *c, struct arena *arena, cJSON *canary)
+bool change_apply(const struct audit_change *c, struct arena *arena, cJSON *canary)
 {
     bool ok = canary != NULL;
 

@@ -28,7 +28,7 @@ struct fitting {
     const struct budget *budget;
     bool gathers[POLICY_METRICS_MAX];
     double rps; /* of a quiet hour */
-    struct change *changes;
+    struct audit_change *changes;
     size_t count, room;
 };
 
@@ -121,18 +121,18 @@ static const char *judge_with(const struct whatif_setup *s, const char *path, co
     return judge;
 }
 
-static void add_field(struct change *c, const char *path, const char *value)
+static void add_field(struct audit_change *c, const char *path, const char *value)
 {
     c->fields[c->field_count++] = (struct changed_field){path, value};
 }
 
-static void offer(struct fitting *f, const struct change *c)
+static void offer(struct fitting *f, const struct audit_change *c)
 {
     if (f->count < f->room)
         f->changes[f->count++] = *c;
 }
 
-static void offer_with_thresholds(struct fitting *f, const struct change *c)
+static void offer_with_thresholds(struct fitting *f, const struct audit_change *c)
 {
     struct arena *arena = f->setup->arena;
     const int own = (int)f->spec->analysis.threshold;
@@ -140,7 +140,7 @@ static void offer_with_thresholds(struct fitting *f, const struct change *c)
     offer(f, c);
     for (int threshold = THRESHOLD_LEAST + 1; c->text && threshold >= THRESHOLD_LEAST;
          threshold--) {
-        struct change lower = *c;
+        struct audit_change lower = *c;
 
         add_field(&lower, "analysis.threshold", arena_printf(arena, "%d", threshold));
         lower.text = arena_printf(arena, "%s, threshold: %d → %d", c->text, own, threshold);
@@ -150,7 +150,7 @@ static void offer_with_thresholds(struct fitting *f, const struct change *c)
 }
 
 static void offer_requests(struct fitting *f, const struct spec *steps, int requests,
-                           struct change c)
+                           struct audit_change c)
 {
     struct arena *arena = f->setup->arena;
     const char *words = arena_printf(arena, "gather=%d max-wait=%s", requests,
@@ -179,7 +179,7 @@ static void offer_requests(struct fitting *f, const struct spec *steps, int requ
  * in 60, although more occur. `c` sets the Canary's steps to those of `steps`; its text is empty or
  * begins with a comma.
  */
-static void offer_with(struct fitting *f, const struct spec *steps, struct change c)
+static void offer_with(struct fitting *f, const struct spec *steps, struct audit_change c)
 {
     const int units = most_requests(f, steps) / GATHER_UNIT;
 
@@ -197,7 +197,7 @@ static void offer_with_two_steps(struct fitting *f)
     const int32_t last = pace_last_weight(f->spec);
     struct spec steps = *f->spec;
     struct analysis_spec *a = &steps.analysis;
-    struct change c = {0};
+    struct audit_change c = {0};
     int32_t weights[STEPS_LEAST] = {last / STEPS_LEAST, last};
 
     if (steps.step_length_count > 0 || weights[0] <= pace_next_weight(f->spec, 0))
@@ -244,7 +244,8 @@ static bool choose_metrics(struct fitting *f)
 }
 
 size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec,
-                           const struct budget *budget, size_t room, struct change *ret_changes)
+                           const struct budget *budget, size_t room,
+                           struct audit_change *ret_changes)
 {
     struct fitting f = {
         .setup = s, .spec = spec, .budget = budget, .changes = ret_changes, .room = room};
@@ -256,7 +257,7 @@ size_t changes_that_gather(const struct whatif_setup *s, const struct spec *spec
     f.rps = hourly_rps(s->plan.model.history, spec->calendar ? 0.4 : 0.1);
     if (!choose_metrics(&f))
         return 0;
-    offer_with(&f, spec, (struct change){.text = ""});
+    offer_with(&f, spec, (struct audit_change){.text = ""});
     offer_with_two_steps(&f);
     return arena_failed(s->arena) ? 0 : f.count;
 }

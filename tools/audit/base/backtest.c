@@ -9,7 +9,7 @@
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define FAULT_RUNS_PART 8 /* a fault is played this much less often than the good release */
 
-double budget_excess(const struct budget *b, const struct figures *f)
+double budget_excess(const struct budget *b, const struct audit_figures *f)
 {
     double stops = f->false_rollbacks - b->false_rollbacks, misses = b->catch_share - f->caught;
 

@@ -17,7 +17,7 @@ struct budget {
     const struct args *test_args;     /* advice must pass `test` with these options; or NULL */
 };
 
-struct figures {
+struct audit_figures {
     double false_rollbacks, caught;
     double duration_s; /* of nine in ten promoted releases */
 };
@@ -31,7 +31,7 @@ struct price {
 };
 
 struct backtest {
-    struct figures figures;
+    struct audit_figures figures;
     uint32_t runs;
     double low, high; /* of the false rollbacks, as far as the number of runs goes; 95 % */
     uint32_t causes[FAILED_CAUSES], by_hour[24]; /* of the false rollbacks; hours in UTC */
@@ -47,7 +47,7 @@ struct backtest {
  * Add up how far the shares of false rollbacks and of caught bad releases miss the budget's limits.
  * Returns 0 if both are within the budget.
  */
-double budget_excess(const struct budget *b, const struct figures *f);
+double budget_excess(const struct budget *b, const struct audit_figures *f);
 /*
  * Simulate `runs` releases of a version with these extra errors and this slowdown. Returns 0 or an
  * error of whatif_run_cell.

@@ -14,7 +14,7 @@
 
 /* The buckets that no longer exist. */
 struct ended {
-    struct row rows[HISTORY_BOUNDS_MAX + 1];
+    struct audit_row rows[HISTORY_BOUNDS_MAX + 1];
     uint32_t count;
 };
 
@@ -41,12 +41,12 @@ static uint32_t complete_from(const struct fetching *f, const float *row, const 
 }
 
 /* Limit the estimate of `row` in slot `i` to what the ended buckets have recorded. */
-static void limit_by_ended(const struct fetching *f, const struct ended *ended, struct row *row,
-                           uint32_t i)
+static void limit_by_ended(const struct fetching *f, const struct ended *ended,
+                           struct audit_row *row, uint32_t i)
 {
     const uint32_t later = (uint32_t)least(i + ROLLOUT_MS / f->step_ms, f->count - 1);
 
-    for (const struct row *e = ended->rows; e < ended->rows + ended->count; e++)
+    for (const struct audit_row *e = ended->rows; e < ended->rows + ended->count; e++)
         if (e->le < row->le ? e->values[i] > row->values[i]
                             : e->values[i] < row->values[i] && !isnan(e->values[later]))
             row->values[i] = e->values[i];

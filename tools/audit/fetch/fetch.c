@@ -255,7 +255,7 @@ static uint32_t whole(double value)
 
 static int by_bound(const void *a, const void *b)
 {
-    double x = ((const struct row *)a)->le, y = ((const struct row *)b)->le;
+    double x = ((const struct audit_row *)a)->le, y = ((const struct audit_row *)b)->le;
 
     return (x > y) - (x < y);
 }
@@ -483,7 +483,7 @@ static int fetch_replica_sets(struct fetching *f, const struct fetch_request *re
                               const struct plan *all, bool of_target)
 {
     const char *selector = main_selector(all->series);
-    struct replica_sets sets = {0};
+    struct audit_replica_sets sets = {0};
     int rc = 0;
 
     if (all->origin.target_until_ms == MS_NEVER)

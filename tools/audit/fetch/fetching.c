@@ -29,7 +29,7 @@ static bool is_same_bound(double a, double b)
 
 static float *row_of(struct fetching *f, double le)
 {
-    struct row *row = &f->rows[f->row_count];
+    struct audit_row *row = &f->rows[f->row_count];
 
     for (uint32_t k = 0, i = f->last_row; k < f->row_count; k++, i = (i + 1) % f->row_count)
         if (i < f->row_count && is_same_bound(f->rows[i].le, le)) {
@@ -40,7 +40,7 @@ static float *row_of(struct fetching *f, double le)
         f->rc = -E2BIG;
         return NULL;
     }
-    *row = (struct row){le, malloc(f->count * sizeof *row->values)};
+    *row = (struct audit_row){le, malloc(f->count * sizeof *row->values)};
     if (!row->values) {
         f->rc = -ENOMEM;
         return NULL;

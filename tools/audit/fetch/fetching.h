@@ -20,7 +20,7 @@ struct fetching {
     ms_t first_ms, step_ms;
     uint32_t count;
     /* what has come: a row of values for each `le`; NaN = none */
-    struct row {
+    struct audit_row {
         double le;
         float *values;
     } rows[HISTORY_BOUNDS_MAX + 1];
@@ -92,7 +92,7 @@ int store_faults_ask(struct fetching *f, const struct fetch_request *request, co
  */
 void fetching_use_newest_buckets(struct fetching *f);
 
-struct replica_sets {
+struct audit_replica_sets {
     uint32_t count;
     struct replica_set {
         const char *name, *matcher; /* the matcher selects its pods */
@@ -103,6 +103,6 @@ struct replica_sets {
  * target has pods only during releases, so with `of_target` it is enough that they ran near it.
  */
 int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
-                     bool of_target, struct replica_sets *ret_sets);
+                     bool of_target, struct audit_replica_sets *ret_sets);
 
 #endif

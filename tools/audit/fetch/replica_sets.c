@@ -98,7 +98,7 @@ static struct replica_set replica_set_of(struct arena *arena, const char *label,
 }
 
 int replica_sets_ask(struct fetching *f, const struct fetch_request *request, const char *selector,
-                     bool of_target, struct replica_sets *ret_sets)
+                     bool of_target, struct audit_replica_sets *ret_sets)
 {
     const char *target = request->series->spec->target_name, *label = NULL;
     const char *const labels[] = {label_of_pods(f->arena, selector, target), "pod", LIBRARY_POD};

@@ -72,14 +72,14 @@ static const struct object *read_target(struct objects *all, struct spool *spool
     return find_target(all, source);
 }
 
-static struct refit refit_of(struct arena *arena, const struct app *app)
+static struct audit_refit refit_of(struct arena *arena, const struct app *app)
 {
     const struct judging *j = &app->judging;
     const struct requests *r = &j->requests;
     const char *suffix = r->is_mean ? "_count" : "_bucket";
-    struct refit found = {.percentile_max_ms = r->is_mean ? 0 : j->duration_max_ms,
-                          .mean_max_ms =
-                              r->is_mean ? j->duration_max_ms : app->analysis.mean_max_ms};
+    struct audit_refit found = {.percentile_max_ms = r->is_mean ? 0 : j->duration_max_ms,
+                                .mean_max_ms =
+                                    r->is_mean ? j->duration_max_ms : app->analysis.mean_max_ms};
 
     if (query_span_ms(j->past) > 60 * CALENDAR_MINUTE_MS)
         return found;
@@ -90,7 +90,7 @@ static struct refit refit_of(struct arena *arena, const struct app *app)
     return found;
 }
 
-int refit_ask(const struct past *p, const struct whatif_setup *s, struct refit *ret_refit,
+int refit_ask(const struct past *p, const struct whatif_setup *s, struct audit_refit *ret_refit,
               const char **reterr)
 {
     const struct spec *spec = &s->source.canary.spec;
@@ -105,7 +105,7 @@ int refit_ask(const struct past *p, const struct whatif_setup *s, struct refit *
     struct app app;
     int rc;
 
-    *ret_refit = (struct refit){0};
+    *ret_refit = (struct audit_refit){0};
     if (!server.provider || !target || spec->target_kind != TARGET_DEPLOYMENT)
         return 0;
     rc = app_find(&app, &all, target, &wishes, &why);

@@ -8,7 +8,7 @@
  * The series and latency bounds that `init` would choose today. All fields are 0 if it finds no
  * requests, or cannot write a Canary for this target.
  */
-struct refit {
+struct audit_refit {
     /* Selectors, as templates, of the series that have counted requests in the last hour. */
     const char *counter, *duration;
     double percentile_max_ms, mean_max_ms;
@@ -18,7 +18,7 @@ struct refit {
  * Query the metric server for the series and bounds that `init` would choose today. Texts are in
  * the setup's arena. Returns 0, or -EIO with `*reterr`.
  */
-int refit_ask(const struct past *p, const struct whatif_setup *s, struct refit *ret_refit,
+int refit_ask(const struct past *p, const struct whatif_setup *s, struct audit_refit *ret_refit,
               const char **reterr);
 
 #endif

@@ -100,7 +100,8 @@ static const char *other_series(struct arena *arena, const char *own, const char
 }
 
 static void name_replacements(struct arena *arena, const struct primary_series *series,
-                              const struct history *h, const struct refit *refit, cJSON *ended)
+                              const struct history *h, const struct audit_refit *refit,
+                              cJSON *ended)
 {
     for (int role = 0; role < STALE_SERIES_MAX; role++) {
         const char *found = role == COUNTER ? refit->counter : refit->duration;
@@ -129,7 +130,7 @@ int stale_survey(const struct past *p, const struct whatif_setup *s,
 {
     const ms_t from_ms = p->server.until_ms - p->server.since_ms;
     cJSON *ended = build_child(survey, "ended");
-    struct refit refit;
+    struct audit_refit refit;
     int rc;
 
     /* Without a history, only the first series has been asked for. */

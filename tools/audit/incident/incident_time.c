@@ -49,7 +49,7 @@ static bool read_ago(const char *text, ms_t *ret_ms)
 
 static bool read_clock(const char *text, ms_t *ret_ms)
 {
-    const struct cell cell = {.s = text, .len = strlen(text)};
+    const struct spreadsheet_cell cell = {.s = text, .len = strlen(text)};
     struct cell_time t;
 
     if (!cell_time(&cell, '.', MONTH_FIRST, &t) || t.kind != TIME_CLOCK || t.hourless ||

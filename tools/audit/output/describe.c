@@ -39,7 +39,8 @@ const char *audit_flaw(const struct whatif_setup *s, const struct budget *budget
     return sees_alone ? NULL : COUNTS_PRIMARY;
 }
 
-void audit_add_figures(struct strbuf *out, const struct budget *budget, const struct figures *f)
+void audit_add_figures(struct strbuf *out, const struct budget *budget,
+                       const struct audit_figures *f)
 {
     char good[16], bad[16];
 

@@ -33,7 +33,7 @@ void cross_read_wide_setting(struct cross *x, const struct node *root, struct co
     o.key = cross_key(kind, ANY_HOST);
     o.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     o.service_ns = is_namespace ? o.name : 0;
-    o.root = cross_keep(x, root, line_base);
+    o.root = cross_copy_node(x, root, line_base);
     cross_push(x, &x->compared, &o);
 }
 
@@ -63,7 +63,7 @@ void cross_read_balanced(struct cross *x, struct check *c, const struct canary_v
             continue;
         *q = (struct own_query){
             check_text(c, "%.80s", m->name), check_text(c, "%s", text),
-            cross_keep(x, node_get(node_item(v->metrics, i), "templateVariables"), 0),
+            cross_copy_node(x, node_get(node_item(v->metrics, i), "templateVariables"), 0),
             cd->own_queries};
         cd->own_queries = q;
     }

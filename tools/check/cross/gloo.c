@@ -61,7 +61,7 @@ void cross_read_gloo(struct cross *x, struct check *c, const struct node *root, 
     if (*name == '\0' || (!is_upstream && route != ROUTE_GLOO && route != ROUTE_GLOO_TABLE))
         return;
     o.name = cross_name(x, name);
-    o.root = cross_keep(x, root, line_base);
+    o.root = cross_copy_node(x, root, line_base);
     if (is_upstream) {
         const struct node *kube = node_at(root, "spec", "kube", NULL);
 

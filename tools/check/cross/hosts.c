@@ -14,10 +14,10 @@ struct reading {
 static void add_claim(void *ctx, uint64_t key, const char *name, const struct node *host)
 {
     const struct reading *r = ctx;
-    struct claim claim = {.key = key,
-                          .canary = (uint32_t)r->x->canaries.count,
-                          .line = host->line + r->line_base,
-                          .col = host->col > UINT16_MAX ? UINT16_MAX : (uint16_t)host->col};
+    struct check_claim claim = {.key = key,
+                                .canary = (uint32_t)r->x->canaries.count,
+                                .line = host->line + r->line_base,
+                                .col = host->col > UINT16_MAX ? UINT16_MAX : (uint16_t)host->col};
 
     (void)name;
     if (!check_is_variable(host))
@@ -35,7 +35,7 @@ void cross_read_hosts(struct cross *x, const struct canary_view *v, uint32_t lin
 
 static int compare_claims(const void *a, const void *b)
 {
-    const struct claim *x = a, *y = b;
+    const struct check_claim *x = a, *y = b;
 
     if (x->key != y->key)
         return x->key < y->key ? -1 : 1;
@@ -46,7 +46,7 @@ static int compare_claims(const void *a, const void *b)
 
 void cross_check_hosts(struct pass *p)
 {
-    struct claim *all = p->x->claims.items;
+    struct check_claim *all = p->x->claims.items;
     const struct canary_record *canaries = p->x->canaries.items;
 
     if (p->x->claims.count > 1)

@@ -40,7 +40,7 @@ void cross_read_linkerd_object(struct cross *x, struct check *c, const char *kin
         o.key = cross_key(PROFILE, check_text(c, "%.*s", (int)(dot - name), name));
         o.service_ns = cross_name(x, check_text(c, "%.*s", (int)strcspn(dot + 1, "."), dot + 1));
     }
-    o.root = cross_keep(x, root, line_base);
+    o.root = cross_copy_node(x, root, line_base);
     cross_push(x, &x->compared, &o);
 }
 

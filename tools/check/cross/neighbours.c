@@ -109,7 +109,7 @@ void cross_read_neighbour(struct cross *x, const struct node *root, struct selec
     like.name = cross_name(x, node_text(node_at(root, "metadata", "name", NULL)));
     read_placement(x, like, node_get(pod, "spec"), line_base);
     if (is_one_of(kind, servers) && check_int(node_at(root, "spec", "replicas", NULL), 1) > 0)
-        read_pods(x, like, cross_keep(x, node_at(pod, "metadata", "labels", NULL), line_base));
+        read_pods(x, like, cross_copy_node(x, node_at(pod, "metadata", "labels", NULL), line_base));
 }
 
 bool cross_is_of_target(const struct cross *x, const struct canary_record *cd,

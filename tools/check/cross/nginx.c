@@ -32,7 +32,7 @@ void cross_read_ingress_class(struct cross *x, const struct node *root, struct s
         return;
     o.key = cross_key(CLASS_KIND, name);
     o.name = cross_name(x, name);
-    o.root = cross_keep(x, root, 0);
+    o.root = cross_copy_node(x, root, 0);
     cross_push(x, &x->compared, &o);
 }
 

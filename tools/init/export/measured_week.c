@@ -33,13 +33,13 @@ static const char *success_query(struct arena *arena, const struct requests *r, 
  * Query each minute's share of successes, in the shortest window that has two scrapes. The slots
  * will do without them, so a refusal is not recorded in `s`.
  */
-static void ask_minutes(const struct search *s, const struct requests *r,
+static void ask_minutes(const struct init_search *s, const struct requests *r,
                         const struct metric_range *slots, double *ret_success)
 {
     struct arena *arena = s->app->all->arena;
     const struct metric_range minutes = {slots->end_ms - (WEEK_MINUTES - 1) * MINUTE_MS,
                                          slots->end_ms, MINUTE_MS};
-    struct search optional = *s;
+    struct init_search optional = *s;
 
     (void)search_week(&optional,
                       arena_printf(arena, "%s or %s", success_query(arena, r, "90s"),
@@ -47,7 +47,7 @@ static void ask_minutes(const struct search *s, const struct requests *r,
                       &minutes, ret_success);
 }
 
-static void ask_traffic(struct search *s, const struct requests *r, struct measured_week *w)
+static void ask_traffic(struct init_search *s, const struct requests *r, struct measured_week *w)
 {
     struct arena *arena = s->app->all->arena;
     double success[WEEK_SLOTS];
@@ -119,7 +119,7 @@ static void keep_buckets(struct measured_week *w, const cJSON *answer, const str
  * Query the duration's buckets. If the slots have none, the newest slot gets those of the last
  * hour, because a server may refuse a range, or round it down and so miss a young series.
  */
-static void ask_buckets(struct search *s, const struct requests *r, struct measured_week *w)
+static void ask_buckets(struct init_search *s, const struct requests *r, struct measured_week *w)
 {
     const char *query = tail_buckets_query(s->app->all->arena, r, native_bounds_ms);
     struct arena *scratch = arena_new(0);
@@ -131,7 +131,7 @@ static void ask_buckets(struct search *s, const struct requests *r, struct measu
 }
 
 /* Query the duration's sum and count, with the last hour as in ask_buckets(). */
-static void ask_means(struct search *s, const struct requests *r, struct measured_week *w)
+static void ask_means(struct init_search *s, const struct requests *r, struct measured_week *w)
 {
     const char *sum = means_slots_query(s->app->all->arena, r, "sum", "");
     const char *count = means_slots_query(s->app->all->arena, r, "count", "");
@@ -146,7 +146,7 @@ static void ask_means(struct search *s, const struct requests *r, struct measure
 
 /* ---- the week ---- */
 
-struct measured_week *measured_week_ask(struct search *s, const struct requests *r,
+struct measured_week *measured_week_ask(struct init_search *s, const struct requests *r,
                                         bool needs_traffic)
 {
     const struct requests trial = search_trial_of(r);

@@ -31,7 +31,7 @@ struct measured_latency {
  * Query the week of the series `r`. Without `needs_traffic`, query only the latency. A failure is
  * recorded in `s`. The caller frees the result with measured_week_free().
  */
-struct measured_week *measured_week_ask(struct search *s, const struct requests *r,
+struct measured_week *measured_week_ask(struct init_search *s, const struct requests *r,
                                         bool needs_traffic);
 void measured_week_free(struct measured_week *w);
 /* Return the time at which this minute of the week begins, since 1970. */

@@ -66,8 +66,8 @@ static void add_labels(struct arena *arena, struct entry *name, const cJSON *ser
     }
 }
 
-static void add_name(struct search *s, struct entry *names, const char *stem, const char *suffix,
-                     const char *matchers)
+static void add_name(struct init_search *s, struct entry *names, const char *stem,
+                     const char *suffix, const char *matchers)
 {
     struct arena *arena = s->app->all->arena;
     const char *name = arena_printf(arena, "%s%s", stem, suffix);
@@ -94,7 +94,7 @@ static const char *duration_matchers_of(const struct requests *r)
     return r->duration_matchers ? r->duration_matchers : matchers_of(r);
 }
 
-static void add_names(struct search *s, struct entry *names, const struct requests *r)
+static void add_names(struct init_search *s, struct entry *names, const struct requests *r)
 {
     static const char *const suffixes[] = {"", "_bucket", "_count", "_sum"};
 
@@ -185,7 +185,7 @@ static void write_errors(const struct judging *j, struct strbuf *out)
 }
 
 /* Write the usual figures, the names of the series, and last the long table of the week. */
-static void write_spec(struct search *s, const struct entry *names, struct strbuf *out)
+static void write_spec(struct init_search *s, const struct entry *names, struct strbuf *out)
 {
     const struct judging *j = &s->app->judging;
     const bool is_known = knows_requests(j) && knows_errors(j);
@@ -222,7 +222,8 @@ static void write_head(const struct app *app, struct strbuf *out)
 
 int series_file_write(const struct app *app, struct strbuf *out, const char **reterr)
 {
-    struct search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns, .keeps_probes = true};
+    struct init_search s = {
+        .app = app, .server = app->wishes->prometheus, .ns = app->ns, .keeps_probes = true};
     const struct requests *chosen = &app->judging.requests;
     struct entry names = {0};
     struct counters own;

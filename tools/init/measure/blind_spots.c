@@ -17,7 +17,7 @@ bool blind_to_grpc_status(const struct app *app, const struct requests *r)
  * more than ten resets. A young series has few samples, so three resets suffice if they are over an
  * eighth of its samples.
  */
-static int ask_resets(struct search *s, const struct requests *r)
+static int ask_resets(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *selector = prometheus_selector(arena, r->counter, "", r->matchers);
@@ -34,7 +34,7 @@ static int ask_resets(struct search *s, const struct requests *r)
  * Check whether the counter shows no failure in the last week. A rate misses a series that has
  * counted a single failure, so this asks for the values.
  */
-static bool has_no_failures(struct search *s, const struct requests *r)
+static bool has_no_failures(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena, *scratch = arena_new(0);
     const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
@@ -54,7 +54,7 @@ static bool has_no_failures(struct search *s, const struct requests *r)
  * Check whether a pod's counter is scraped more than once. Each scrape has its own `up`. A scrape
  * of another port does not have the counter.
  */
-static bool is_scraped_twice(struct search *s, const struct requests *r)
+static bool is_scraped_twice(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *query;
@@ -69,7 +69,7 @@ static bool is_scraped_twice(struct search *s, const struct requests *r)
     return cJSON_GetArraySize(json_get(pod, "metric")) > 0;
 }
 
-static struct unseen ask_unseen(struct search *s, const struct requests *r)
+static struct unseen ask_unseen(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *selector = prometheus_selector(arena, r->counter, "", r->matchers);
@@ -83,7 +83,7 @@ static struct unseen ask_unseen(struct search *s, const struct requests *r)
  * Prometheus, or 0 if it is small. Unless Istio splits the traffic, such callers reach both
  * versions, so the result is also 0 if they send more than scrapes explain.
  */
-static int ask_unmeshed_percent(struct search *s, const struct requests *r)
+static int ask_unmeshed_percent(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *matchers = arena_printf(arena, "%s, source_workload=\"unknown\"", r->matchers);
@@ -113,7 +113,7 @@ bool blind_spots_miscount(const struct blind_spots *spots)
     return spots->resets > 0 || spots->is_scraped_twice;
 }
 
-struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial)
+struct blind_spots blind_spots_ask(struct init_search *s, const struct requests *trial)
 {
     struct blind_spots found = {.misses_grpc = blind_to_grpc_status(s->app, trial)};
 

@@ -9,7 +9,7 @@
 
 struct app;
 struct requests;
-struct search;
+struct init_search;
 
 struct blind_spots {
     bool misses_grpc;     /* it has only the HTTP status of gRPC calls */
@@ -25,7 +25,7 @@ bool blind_to_grpc_status(const struct app *app, const struct requests *r);
  * Ask Prometheus for flaws that make the request counter misleading, such as frequent resets or
  * double scrapes. `trial` names the counter, with matchers for the pods that serve today.
  */
-struct blind_spots blind_spots_ask(struct search *s, const struct requests *trial);
+struct blind_spots blind_spots_ask(struct init_search *s, const struct requests *trial);
 /* Does Istio split the traffic, although no caller has a proxy that follows its route? */
 bool blind_spots_lack_meshed_callers(const struct app *app);
 /* Does the counter show more requests than there were? */

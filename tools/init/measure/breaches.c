@@ -12,7 +12,7 @@
 #define ROLLED_BACK "a version like it is rolled back"
 
 struct trial {
-    struct search search;
+    struct init_search search;
     struct requests requests;
     struct arena *arena;
     const char *window; /* of the Canary's checks */

@@ -37,7 +37,7 @@ static const struct window {
     {"5m", "5m", 2, "5m"},
 };
 
-static const struct window *shortest_window(struct search *s, const struct requests *r)
+static const struct window *shortest_window(struct init_search *s, const struct requests *r)
 {
     const char *query =
         arena_printf(s->app->all->arena, "max(count_over_time(%s[{{ interval }}]))",
@@ -55,7 +55,7 @@ static const struct window *shortest_window(struct search *s, const struct reque
  * Did the counter's series begin within `window`? A series that does not fill the window seems to
  * have fewer scrapes and requests than it has.
  */
-static bool is_younger_than(struct search *s, const struct requests *r, const char *window)
+static bool is_younger_than(struct init_search *s, const struct requests *r, const char *window)
 {
     struct arena *arena = s->app->all->arena;
     const char *query = arena_printf(arena, "max(count_over_time(%s[5m] offset {{ interval }}))",
@@ -77,7 +77,7 @@ static int success_min(double success)
     return allowed >= 99 || allowed < 50 ? 99 : (int)allowed;
 }
 
-static void try_mean(struct search *s, const struct requests *trial, struct judging *j)
+static void try_mean(struct init_search *s, const struct requests *trial, struct judging *j)
 {
     double mean_ms;
 
@@ -85,7 +85,7 @@ static void try_mean(struct search *s, const struct requests *trial, struct judg
         means_ask(s, trial, mean_ms, &j->means);
 }
 
-static const char *why_no_duration(const struct search *s)
+static const char *why_no_duration(const struct init_search *s)
 {
     struct arena *arena = s->app->all->arena;
 
@@ -102,7 +102,7 @@ static const char *why_no_duration(const struct search *s)
 /*
  * Does the histogram have the label `vmrange`? VictoriaMetrics' libraries use it instead of `le`.
  */
-static bool has_vmrange(struct search *s, const struct requests *r)
+static bool has_vmrange(struct init_search *s, const struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *query =
@@ -116,7 +116,7 @@ static bool has_vmrange(struct search *s, const struct requests *r)
  * Measure the latency, and store it in `j`. If a classic histogram's buckets end too early for a
  * percentile, only the mean is evaluated.
  */
-static void try_duration(struct search *s, struct requests trial, struct judging *j)
+static void try_duration(struct init_search *s, struct requests trial, struct judging *j)
 {
     struct arena *arena = s->app->all->arena;
 
@@ -147,7 +147,7 @@ static void try_duration(struct search *s, struct requests trial, struct judging
     }
 }
 
-static bool ask_success(struct search *s, const struct requests *r, const char *window,
+static bool ask_success(struct init_search *s, const struct requests *r, const char *window,
                         double *ret_success)
 {
     const struct requests trial = search_trial_of(r);
@@ -155,7 +155,7 @@ static bool ask_success(struct search *s, const struct requests *r, const char *
     return search_value(s, requests_success_query(&trial, s->app->all->arena), window, ret_success);
 }
 
-static bool try_requests(struct search *s, const struct requests *found, const char *past,
+static bool try_requests(struct init_search *s, const struct requests *found, const char *past,
                          struct judging *j)
 {
     struct requests r = former_filtered(s->app, found), trial = search_trial_of(&r);
@@ -345,7 +345,7 @@ static bool counts_only_probes(const struct requests *r, const struct counters *
     return false;
 }
 
-static struct why_not why_none(struct search *s, const struct counters *own)
+static struct why_not why_none(struct init_search *s, const struct counters *own)
 {
     struct arena *arena = s->app->all->arena;
     const char *name = s->app->deployment->name, *podless;
@@ -423,7 +423,7 @@ static struct why_not why_none(struct search *s, const struct counters *own)
  * Prometheus job can scrape none of the pods. A failing scrape does not explain a problem with
  * series that do arrive.
  */
-static void blame_failing_scrape(struct search *s, struct why_not *why)
+static void blame_failing_scrape(struct init_search *s, struct why_not *why)
 {
     const bool lacks_samples =
         why->obstacle == OBSTACLE_NO_COUNTER || why->obstacle == OBSTACLE_NO_PROXY ||
@@ -442,7 +442,7 @@ static void blame_failing_scrape(struct search *s, struct why_not *why)
  * Try the counter `r` over `past`. The application's counter that the existing Canary reads is also
  * tried over the longest time, so that a quiet hour does not replace it by a busier counter.
  */
-static bool try_candidate(struct search *s, const struct requests *r, const char *past,
+static bool try_candidate(struct init_search *s, const struct requests *r, const char *past,
                           struct judging *j)
 {
     if (try_requests(s, r, past, j))
@@ -451,7 +451,7 @@ static bool try_candidate(struct search *s, const struct requests *r, const char
            try_requests(s, r, pasts[1], j);
 }
 
-static void try_candidates(struct search *s, const struct counters *own, const char *past,
+static void try_candidates(struct init_search *s, const struct counters *own, const char *past,
                            struct judging *j)
 {
     const struct candidates candidates = candidates_of(s->app, own);
@@ -467,7 +467,7 @@ static void try_candidates(struct search *s, const struct counters *own, const c
 }
 
 /* Try the application's counters and the proxies', and only then those of other sources. */
-static void try_in_turn(struct search *s, const struct counters *all, struct judging *j)
+static void try_in_turn(struct init_search *s, const struct counters *all, struct judging *j)
 {
     struct counters own = *all, others = {.count = all->count - all->own_count};
 
@@ -481,7 +481,7 @@ static void try_in_turn(struct search *s, const struct counters *all, struct jud
         try_candidates(s, &others, pasts[i], j);
 }
 
-static void search(struct search *s, struct judging *j)
+static void search(struct init_search *s, struct judging *j)
 {
     struct counters own;
 
@@ -502,7 +502,7 @@ static void search(struct search *s, struct judging *j)
 int app_discover(struct app *app, struct prometheus *server, const char **reterr)
 {
     const struct judging expected = app->judging;
-    struct search s = {.app = app, .server = server, .ns = app->ns};
+    struct init_search s = {.app = app, .server = server, .ns = app->ns};
     struct judging *j = &app->judging;
 
     /* Once a Canary is installed in copy mode, the pods that serve are those of the primary. */
@@ -515,7 +515,7 @@ int app_discover(struct app *app, struct prometheus *server, const char **reterr
 
         app->measures_primary = false;
         *j = expected;
-        s = (struct search){.app = app, .server = server, .ns = app->ns};
+        s = (struct init_search){.app = app, .server = server, .ns = app->ns};
         search(&s, j);
         if (j->why_none.text && saw_primary && !s.saw_pods)
             j->why_none = of_primary;
@@ -531,7 +531,7 @@ int app_discover(struct app *app, struct prometheus *server, const char **reterr
 }
 
 /* Does a pod have more HTTP or gRPC requests in this counter than probes and scrapes explain? */
-static bool has_users(struct search *s, const struct requests *r)
+static bool has_users(struct init_search *s, const struct requests *r)
 {
     static const char *const protocols[] = {"http", "rpc", NULL};
     struct arena *arena = s->app->all->arena;
@@ -554,7 +554,7 @@ static bool has_users(struct search *s, const struct requests *r)
 
 int app_look_for_requests(struct app *app, const char **reterr)
 {
-    struct search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns};
+    struct init_search s = {.app = app, .server = app->wishes->prometheus, .ns = app->ns};
     struct counters own;
     struct candidates all;
 
@@ -573,7 +573,7 @@ int app_look_for_requests(struct app *app, const char **reterr)
 int app_look_for_primary(struct app *app, const char **reterr)
 {
     struct app primary = *app;
-    struct search s = {.app = &primary, .server = app->wishes->prometheus, .ns = app->ns};
+    struct init_search s = {.app = &primary, .server = app->wishes->prometheus, .ns = app->ns};
 
     if (!s.server || app->former || app->judging.tried || app->judging.saw_pods)
         return 0;

@@ -47,7 +47,7 @@ const char *means_slots_query(struct arena *arena, const struct requests *r, con
     return r->duration_is_native ? arena_printf(arena, "histogram_%s(%s)", part, query) : query;
 }
 
-static void ask_slots(struct search *s, const struct requests *r, const char *part,
+static void ask_slots(struct init_search *s, const struct requests *r, const char *part,
                       double *ret_values)
 {
     const struct metric_range range = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
@@ -58,7 +58,7 @@ static void ask_slots(struct search *s, const struct requests *r, const char *pa
 /*
  * Set `is_rare` for the time slots of slow periods that do not recur. Returns whether any is set.
  */
-static bool find_rare(struct search *s, const double *slots_ms, double usual_ms, bool *is_rare)
+static bool find_rare(struct init_search *s, const double *slots_ms, double usual_ms, bool *is_rare)
 {
     double bound_ms = means_least_bound(usual_ms);
 
@@ -79,7 +79,7 @@ static bool touches_rare(const bool *is_rare, size_t i)
     return is_rare[i] || (i > 0 && is_rare[i - 1]) || (i + 1 < WEEK_SLOTS && is_rare[i + 1]);
 }
 
-void means_ask(struct search *s, const struct requests *trial, double today_ms,
+void means_ask(struct init_search *s, const struct requests *trial, double today_ms,
                struct means *ret_means)
 {
     double sums[WEEK_SLOTS], counts[WEEK_SLOTS], sorted[WEEK_SLOTS], usual_ms;
@@ -125,7 +125,7 @@ static const char *shares_query(struct arena *arena, const struct requests *r, c
                         means_slots_query(arena, r, part, ""));
 }
 
-const char *means_slow_route(struct search *s, const struct requests *trial, const char *past)
+const char *means_slow_route(struct init_search *s, const struct requests *trial, const char *past)
 {
     struct arena *arena = s->app->all->arena;
     const char *all =

@@ -5,7 +5,7 @@
 #include "tools/init/measure/traffic.h"
 
 struct requests;
-struct search;
+struct init_search;
 
 struct means {
     double low_ms, high_ms; /* the lower and the higher of today's mean and the usual one */
@@ -18,13 +18,13 @@ struct means {
  * Ask Prometheus for the mean latency in each slot of the last week. `today_ms` is the mean that
  * has been measured already.
  */
-void means_ask(struct search *s, const struct requests *trial, double today_ms,
+void means_ask(struct init_search *s, const struct requests *trial, double today_ms,
                struct means *ret_means);
 /*
  * Return a note on the route that had over half of the total request time but under a tenth of the
  * requests in the last `past`, such as "1h". Returns NULL if there is no such route.
  */
-const char *means_slow_route(struct search *s, const struct requests *trial, const char *past);
+const char *means_slow_route(struct init_search *s, const struct requests *trial, const char *past);
 /* The chance that the mean of so many requests exceeds the bound, if `mean_ms` is the true one. */
 double means_exceed(double mean_ms, double requests, double bound_ms);
 /* Round `ms` up to a latency bound in the sequence 10, 12, 15, 18, 20, and so on. */

@@ -134,7 +134,7 @@ static const char *compare_days(const struct app *app, const struct bound *b, st
  * Measure the bound's figure on the day before the week. The result has no requests if the server
  * lacks that day or refuses it. Neither is an error, so `s` is a copy.
  */
-static struct day ask_day_before(struct search s, const struct bound *b)
+static struct day ask_day_before(struct init_search s, const struct bound *b)
 {
     const struct requests r = search_trial_of(&s.app->judging.requests);
     const char *rate = traffic_rate_query(s.app->all->arena, &r, r.matchers, "{{ interval }}");
@@ -157,7 +157,7 @@ static struct day ask_day_before(struct search s, const struct bound *b)
 }
 
 /* Compare the week with its oldest day, and then with the day before it. */
-static const char *ask_about(struct search *s, const struct bound *b)
+static const char *ask_about(struct init_search *s, const struct bound *b)
 {
     const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);
     double slots[WEEK_SLOTS];
@@ -172,7 +172,7 @@ static const char *ask_about(struct search *s, const struct bound *b)
     return outage ? outage : compare_days(s->app, b, ask_day_before(*s, b), slots, first);
 }
 
-const char *outage_ask(struct search *s)
+const char *outage_ask(struct init_search *s)
 {
     const struct analysis_spec *analysis = &s->app->former_spec.analysis;
     const char *all = NULL;

@@ -12,6 +12,6 @@
  * bound on the oldest day of the week or on the day before, and was at least twice as bad on a later
  * day. Returns a text with the figures that rose, or NULL.
  */
-const char *outage_ask(struct search *s);
+const char *outage_ask(struct init_search *s);
 
 #endif

@@ -126,7 +126,7 @@ static size_t first_recent_slot(const struct tail_bucket *all)
  * Exclude slow periods that do not recur from the measurement, and record them in `s`. Their counts
  * in `all`, the +Inf bucket at the end of `buckets`, become -1, which means no data.
  */
-static void leave_out_rare(struct search *s, const struct tail_bucket *buckets,
+static void leave_out_rare(struct init_search *s, const struct tail_bucket *buckets,
                            struct tail_bucket *all)
 {
     bool is_rare[SLOTS] = {false};
@@ -173,7 +173,7 @@ static void measure(struct tail *t, const struct tail_bucket *buckets,
     }
 }
 
-bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail)
+bool tail_ask(struct init_search *s, const struct requests *trial, struct tail *ret_tail)
 {
     const struct metric_range range = prometheus_last(s->server, SLOTS, RECURRENCE_SLOT_MS);
     struct arena *scratch = arena_new(0);

@@ -10,7 +10,7 @@
 #include "tools/init/measure/traffic.h"
 
 struct requests;
-struct search;
+struct init_search;
 
 #define DURATION_MIN_MS 100.0 /* of a percentile, which a few requests to a cold pod can break */
 #define DURATION_ROOM 1.5     /* a version may be this much slower, and still pass */
@@ -37,7 +37,7 @@ struct tail {
  * requests above each bucket bound. Returns false if no bound can serve as a latency maximum, not
  * even for the 90th percentile.
  */
-bool tail_ask(struct search *s, const struct requests *trial, struct tail *ret_tail);
+bool tail_ask(struct init_search *s, const struct requests *trial, struct tail *ret_tail);
 /*
  * Check whether t->bounds[bound] can serve as the maximum for this latency percentile. The bound
  * must be well above the measured percentile and at least DURATION_MIN_MS. It must not be the last

@@ -43,7 +43,8 @@ static const char *mean_of_hour(struct arena *arena, const struct requests *r, c
         prometheus_selector(arena, r->counter, "", r->matchers));
 }
 
-void traffic_forget_refused(const struct search *s, const struct metric_range *week, double *rates)
+void traffic_forget_refused(const struct init_search *s, const struct metric_range *week,
+                            double *rates)
 {
     const ms_t limit_ms = s->gaps.range_max_ms;
 
@@ -117,7 +118,7 @@ static void find_weekend(struct traffic *t, int64_t first_ms)
  * its probes out by itself. That shows if even its quiet hours have fewer requests than the probes
  * alone would bring.
  */
-static void find_probes(struct search *s, const struct requests *r, struct traffic *t)
+static void find_probes(struct init_search *s, const struct requests *r, struct traffic *t)
 {
     struct arena *arena = s->app->all->arena;
     const char *query = arena_printf(
@@ -143,7 +144,8 @@ static double requests_in_slot(double rps)
  * Set `is_rare` for the time slots in which `bad` has a high share of bad requests that does not
  * recur. Shares below `least` are ignored, because they would not loosen the metric's threshold.
  */
-static void find_rare(struct search *s, const struct slot_series *bad, double least, bool *is_rare)
+static void find_rare(struct init_search *s, const struct slot_series *bad, double least,
+                      bool *is_rare)
 {
     static const double shares[] = {0.01, 0.02, 0.03, 0.05, 0.1, 0.2, 0.3, 0.5, 0.75};
 
@@ -153,7 +155,7 @@ static void find_rare(struct search *s, const struct slot_series *bad, double le
     search_note_rare(s, is_rare, bad->count);
 }
 
-static void find_rare_refusals(struct search *s, struct traffic *t)
+static void find_rare_refusals(struct init_search *s, struct traffic *t)
 {
     const size_t parts = WEEK_SLOTS / TRAFFIC_SLOTS;
     double all[WEEK_SLOTS], refused[WEEK_SLOTS];
@@ -173,7 +175,7 @@ static void find_rare_refusals(struct search *s, struct traffic *t)
  * no share of 4xx. VictoriaMetrics rounds a long range down to its step, and so misses a younger
  * series.
  */
-static void ask_newest_slot(struct search *s, const char *rate, const char *refused,
+static void ask_newest_slot(struct init_search *s, const char *rate, const char *refused,
                             struct traffic *t)
 {
     if (t->has_refusals && traffic_ordinary_refusals(t) < 0 &&
@@ -181,7 +183,7 @@ static void ask_newest_slot(struct search *s, const char *rate, const char *refu
         (void)search_value(s, refused, "30m", &t->refused[TRAFFIC_SLOTS - 1]);
 }
 
-void traffic_ask(struct search *s, const struct requests *trial, const char *window,
+void traffic_ask(struct init_search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic)
 {
     struct arena *arena = s->app->all->arena;
@@ -211,7 +213,7 @@ void traffic_ask(struct search *s, const struct requests *trial, const char *win
         t->quiet = t->probes + traffic_users(t, t->usual) / 5;
 }
 
-static void note_length(struct search *s, const double *rates)
+static void note_length(struct init_search *s, const double *rates)
 {
     ms_t first = 0;
 
@@ -220,7 +222,7 @@ static void note_length(struct search *s, const double *rates)
     s->gaps.history_ms = (WEEK_SLOTS - first) * RECURRENCE_SLOT_MS;
 }
 
-double traffic_ask_success(struct search *s, const struct requests *trial, double otherwise)
+double traffic_ask_success(struct init_search *s, const struct requests *trial, double otherwise)
 {
     struct arena *arena = s->app->all->arena;
     const struct metric_range week = prometheus_last(s->server, WEEK_SLOTS, RECURRENCE_SLOT_MS);

@@ -12,7 +12,7 @@
 struct arena;
 struct metric_range;
 struct requests;
-struct search;
+struct init_search;
 
 enum { HALF_HOURS_A_DAY = 48, TRAFFIC_SLOTS = TRAFFIC_DAYS * HALF_HOURS_A_DAY };
 
@@ -36,13 +36,13 @@ struct traffic {
  * Measure the service's traffic in the last week. `trial` has matchers for the pods that serve
  * today; `window` holds enough scrapes for a rate.
  */
-void traffic_ask(struct search *s, const struct requests *trial, const char *window,
+void traffic_ask(struct init_search *s, const struct requests *trial, const char *window,
                  struct traffic *ret_traffic);
 /*
  * Measure the percentage of requests that succeeded in the newest 24 hours of traffic. Idle periods
  * and bursts of errors that do not recur are skipped. Returns `otherwise` without data.
  */
-double traffic_ask_success(struct search *s, const struct requests *trial, double otherwise);
+double traffic_ask_success(struct init_search *s, const struct requests *trial, double otherwise);
 /* Build the query for the requests a second with these matchers, over `window`. */
 const char *traffic_rate_query(struct arena *arena, const struct requests *r, const char *matchers,
                                const char *window);
@@ -50,7 +50,8 @@ const char *traffic_rate_query(struct arena *arena, const struct requests *r, co
  * Set the week's `rates` to -1 (no data) where they are older than the server's limit on query
  * ranges. The server may have returned more history for all requests than for a subset of them.
  */
-void traffic_forget_refused(const struct search *s, const struct metric_range *week, double *rates);
+void traffic_forget_refused(const struct init_search *s, const struct metric_range *week,
+                            double *rates);
 /* Return the part of `rps` that is surely real traffic, and not probes. */
 double traffic_users(const struct traffic *t, double rps);
 /* May nearly all of the usual requests be probes? */

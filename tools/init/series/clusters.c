@@ -194,7 +194,8 @@ static const cJSON *ask_search(void *search, const char *query)
     return search_ask(search, query, "");
 }
 
-const char *clusters_choose(struct search *s, const struct requests *r, const char **ret_question)
+const char *clusters_choose(struct init_search *s, const struct requests *r,
+                            const char **ret_question)
 {
     struct arena *arena = s->app->all->arena;
     const struct series_source from = {arena, ask_search, s};

@@ -13,7 +13,8 @@ bool clusters_option_read(const struct args *args);
  * The matcher that selects the application's cluster, or NULL if none is needed. If the application
  * runs in several, *ret_question asks the user to choose.
  */
-const char *clusters_choose(struct search *s, const struct requests *r, const char **ret_question);
+const char *clusters_choose(struct init_search *s, const struct requests *r,
+                            const char **ret_question);
 
 struct mixed_clusters {
     const char *label;  /* that tells them apart; NULL = there is only one */

@@ -76,7 +76,7 @@ static bool is_invalid_query(int status)
  * for that, so in doubt this sends a trivial query. A server that is down, or denies access, fails
  * that one too.
  */
-static bool is_refusal(const struct search *s, int status)
+static bool is_refusal(const struct init_search *s, int status)
 {
     const char *unused;
 
@@ -85,7 +85,7 @@ static bool is_refusal(const struct search *s, int status)
             prometheus_ask(s->server, s->app->all->arena, "vector(1)", NULL, &unused) != NULL);
 }
 
-static const cJSON *ask(struct search *s, struct arena *arena, const char *query,
+static const cJSON *ask(struct init_search *s, struct arena *arena, const char *query,
                         const char *window, const struct metric_range *range)
 {
     const struct app *app = s->app;
@@ -123,7 +123,7 @@ static const cJSON *ask(struct search *s, struct arena *arena, const char *query
     return NULL;
 }
 
-const cJSON *search_ask(struct search *s, const char *query, const char *window)
+const cJSON *search_ask(struct init_search *s, const char *query, const char *window)
 {
     return ask(s, s->app->all->arena, query, window, NULL);
 }
@@ -132,7 +132,7 @@ const cJSON *search_ask(struct search *s, const char *query, const char *window)
  * Run a query whose syntax older servers may not know. If the server rejects it as invalid, return
  * NULL without noting that in s->gaps, because such a server cannot have the queried series.
  */
-static const cJSON *ask_if_understood(struct search *s, const char *query)
+static const cJSON *ask_if_understood(struct init_search *s, const char *query)
 {
     const char *before = s->gaps.refusal;
     const cJSON *series = search_ask(s, query, "");
@@ -142,7 +142,7 @@ static const cJSON *ask_if_understood(struct search *s, const char *query)
     return series;
 }
 
-const cJSON *search_ask_range(struct search *s, struct arena *arena, const char *query,
+const cJSON *search_ask_range(struct init_search *s, struct arena *arena, const char *query,
                               const struct metric_range *range)
 {
     return ask(s, arena, query, duration_text(range->step_ms).text, range);
@@ -152,10 +152,10 @@ const cJSON *search_ask_range(struct search *s, struct arena *arena, const char 
  * Run a range query without recording a refusal or a timeout in `s`. On failure, returns NULL with
  * the reason in *reterr.
  */
-static const cJSON *try_range(struct search *s, struct arena *arena, const char *query,
+static const cJSON *try_range(struct init_search *s, struct arena *arena, const char *query,
                               const struct metric_range *range, const char **reterr)
 {
-    struct search trial = *s;
+    struct init_search trial = *s;
     const cJSON *series;
 
     trial.gaps.refusal = NULL;
@@ -167,7 +167,7 @@ static const cJSON *try_range(struct search *s, struct arena *arena, const char 
     return series;
 }
 
-const cJSON *search_try_range(struct search *s, struct arena *arena, const char *query,
+const cJSON *search_try_range(struct init_search *s, struct arena *arena, const char *query,
                               const struct metric_range *range)
 {
     static const ms_t hours[] = {168, 72, 24, 6, 1};
@@ -193,7 +193,7 @@ const cJSON *search_try_range(struct search *s, struct arena *arena, const char 
     return series;
 }
 
-bool search_week(struct search *s, const char *query, const struct metric_range *week,
+bool search_week(struct init_search *s, const char *query, const struct metric_range *week,
                  double *ret_values)
 {
     struct arena *scratch = arena_new(0);
@@ -214,12 +214,12 @@ struct requests search_trial_of(const struct requests *r)
     return trial;
 }
 
-bool search_value(struct search *s, const char *query, const char *window, double *ret_value)
+bool search_value(struct init_search *s, const char *query, const char *window, double *ret_value)
 {
     return prometheus_value(cJSON_GetArrayItem(search_ask(s, query, window), 0), ret_value);
 }
 
-void search_note_rare(struct search *s, const bool *is_rare, size_t count)
+void search_note_rare(struct init_search *s, const bool *is_rare, size_t count)
 {
     for (size_t i = 0; i < count; i++)
         s->gaps.is_rare[WEEK_SLOTS - count + i] |= is_rare[i];
@@ -335,7 +335,7 @@ static const char *matchers_of_pods(const struct app *app, const char *pod_label
                         pods);
 }
 
-static void meet_name(struct search *s, struct names *names, const struct pod_label *labels,
+static void meet_name(struct init_search *s, struct names *names, const struct pod_label *labels,
                       const cJSON *series)
 {
     struct arena *arena = s->app->all->arena;
@@ -377,8 +377,8 @@ static int compare_names(const void *left, const void *right)
  * Add the metrics of the pods that `labels` select to `names`. `only` is the name of one metric to
  * ask for, or "" for all.
  */
-static void find_names_by(struct search *s, struct names *names, const struct pod_label *labels,
-                          const char *only)
+static void find_names_by(struct init_search *s, struct names *names,
+                          const struct pod_label *labels, const char *only)
 {
     struct strbuf query = STRBUF_INIT;
     const bool has_dots = labels == &dotted_labels;
@@ -436,7 +436,7 @@ static int rank_in_store(const struct app *app, const char *name)
  * Find the pods' metrics by trying the store's likeliest names one by one. Google's and Azure's
  * stores require a name in each selector.
  */
-static void find_names_one_by_one(struct search *s, struct names *names)
+static void find_names_one_by_one(struct init_search *s, struct names *names)
 {
     const cJSON *all = prometheus_names(s->server, s->app->all->arena, &s->error), *one;
     struct name *likely =
@@ -462,7 +462,7 @@ static void find_names_one_by_one(struct search *s, struct names *names)
     }
 }
 
-static void find_names(struct search *s, struct names *names)
+static void find_names(struct init_search *s, struct names *names)
 {
     for (size_t i = 0; i < COUNT(pod_labels_tried) && !s->gaps.needs_names; i++)
         find_names_by(s, names, &pod_labels_tried[i], "");
@@ -473,13 +473,13 @@ static void find_names(struct search *s, struct names *names)
     qsort(names->items, names->count, sizeof *names->items, compare_names);
 }
 
-static const char *selector_of(const struct search *s, const struct name *name)
+static const char *selector_of(const struct init_search *s, const struct name *name)
 {
     return prometheus_selector(s->app->all->arena, name->text, "", name->matchers);
 }
 
 /* The label sets of a metric. Those that only differ in their pod come once. */
-static const cJSON *series_of(struct search *s, const struct name *name)
+static const cJSON *series_of(struct init_search *s, const struct name *name)
 {
     return search_ask(s,
                       arena_printf(s->app->all->arena,
@@ -559,7 +559,7 @@ static void find_status(const struct app *app, const struct name *name, const cJ
 
 /* ---- counters and durations ---- */
 
-static const char *without_probes(const struct search *s, const struct name *name,
+static const char *without_probes(const struct init_search *s, const struct name *name,
                                   const struct probe_filter *filter)
 {
     return filter->matcher && !s->keeps_probes
@@ -598,7 +598,7 @@ static bool is_bare_duration(const struct name *name)
            text_is(name->undotted, OTEL_CALL_DURATION);
 }
 
-static bool is_native_histogram(struct search *s, const struct name *name)
+static bool is_native_histogram(struct init_search *s, const struct name *name)
 {
     const char *query =
         arena_printf(s->app->all->arena, "count(histogram_count(%s))", selector_of(s, name));
@@ -630,8 +630,8 @@ static bool is_of_same_requests(const struct name *name, const struct name *coun
  * with buckets, then the nearest name. With `is_own`, the application exports the counter, so other
  * sources do not count.
  */
-static void find_duration(struct search *s, const struct names *names, const struct name *counter,
-                          bool is_own, struct requests *r)
+static void find_duration(struct init_search *s, const struct names *names,
+                          const struct name *counter, bool is_own, struct requests *r)
 {
     struct arena *arena = s->app->all->arena;
     const char *of_counter = r->words;
@@ -685,7 +685,7 @@ static void find_duration(struct search *s, const struct names *names, const str
     }
 }
 
-void counters_find(struct search *s, struct counters *ret_counters)
+void counters_find(struct init_search *s, struct counters *ret_counters)
 {
     struct names names = {0};
     struct counters others = {0};
@@ -746,7 +746,7 @@ void counters_find(struct search *s, struct counters *ret_counters)
         ret_counters->items[ret_counters->count++] = others.items[i];
 }
 
-const char *counters_without_pod(struct search *s)
+const char *counters_without_pod(struct init_search *s)
 {
     static const char *const labels[] = {"service", "kubernetes_name", "job"};
     struct arena *arena = s->app->all->arena;
@@ -770,7 +770,7 @@ const char *counters_without_pod(struct search *s)
     return NULL;
 }
 
-const char *counters_failing_job(struct search *s)
+const char *counters_failing_job(struct init_search *s)
 {
     struct arena *arena = s->app->all->arena;
     const cJSON *job;

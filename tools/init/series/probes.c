@@ -313,7 +313,7 @@ static const char *value_of_path(const cJSON *series, const char *label, const c
 
 /* Has a pod had over `least` requests a second with this value of `label`, now or in recent days?
  */
-static bool has_more_than(struct search *s, const struct requests *r, const char *label,
+static bool has_more_than(struct init_search *s, const struct requests *r, const char *label,
                           const char *value, double least)
 {
     static const char *const windows[] = {"5m", "1h", "1d", "3d"};
@@ -337,7 +337,7 @@ static bool has_more_than(struct search *s, const struct requests *r, const char
     return rate > least;
 }
 
-void probes_find_busy(struct search *s, const struct requests *r, const cJSON *series)
+void probes_find_busy(struct init_search *s, const struct requests *r, const cJSON *series)
 {
     const struct paths paths = paths_of(s->app);
     const char *label = probes_path_label(series);
@@ -360,7 +360,7 @@ void probes_find_busy(struct search *s, const struct requests *r, const cJSON *s
 }
 
 /* Collect the paths to leave out: those of probes and scrapes, unless users call them too. */
-static struct paths paths_to_ignore(const struct search *s)
+static struct paths paths_to_ignore(const struct init_search *s)
 {
     const struct paths all = paths_of(s->app);
     struct paths rest = all;
@@ -379,7 +379,8 @@ static struct paths paths_to_ignore(const struct search *s)
     return rest;
 }
 
-struct probe_filter probe_filter_of(const struct search *s, const char *name, const cJSON *series)
+struct probe_filter probe_filter_of(const struct init_search *s, const char *name,
+                                    const cJSON *series)
 {
     const struct app *app = s->app;
     struct arena *arena = app->all->arena;

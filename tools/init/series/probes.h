@@ -19,12 +19,13 @@ struct probe_filter {
  * Record in `s` the probed paths that have far more requests in the counter `r` than their probes
  * make. Later filters count those. Health paths never count, because load balancers call them.
  */
-void probes_find_busy(struct search *s, const struct requests *r, const cJSON *series);
+void probes_find_busy(struct init_search *s, const struct requests *r, const cJSON *series);
 /*
  * Build the filter that leaves probes and scrapes out of the metric `name`. `series` are that
  * metric's series, as prometheus_ask() returns them.
  */
-struct probe_filter probe_filter_of(const struct search *s, const char *name, const cJSON *series);
+struct probe_filter probe_filter_of(const struct init_search *s, const char *name,
+                                    const cJSON *series);
 /* Find the label that names the route in `series`. Returns NULL if there is none. */
 const char *probes_path_label(const cJSON *series);
 
