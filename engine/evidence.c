@@ -313,8 +313,11 @@ bool evidence_needs_traffic(const struct spec *spec, const struct metric_spec *m
                             bool watching)
 {
     const int32_t next = pace_has_weights(spec) ? pace_next_weight(spec, weight) : 0;
+    const bool all_traffic_is_next = next >= WEIGHT_TOTAL || (next == 0 && spec->watch_ms > 0);
 
-    return (next >= WEIGHT_TOTAL || (next == 0 && spec->watch_ms > 0)) && spec_has_routes(spec) &&
-           !spec->is_worker && keeps_traffic(m) && !m->observe_only && counts_requests(spec, m) &&
-           !pace_gives_all_users(spec, weight, watching);
+    if (!all_traffic_is_next || !spec_has_routes(spec) || spec->is_worker)
+        return false;
+    if (!keeps_traffic(m) || m->observe_only || !counts_requests(spec, m))
+        return false;
+    return !pace_gives_all_users(spec, weight, watching);
 }

@@ -195,9 +195,12 @@ static void follow_group(struct fleet_member *m)
 
         if (!o->known || (is_in && member_is(o, F_PROMOTING | F_FINALISING)))
             continue;
-        put_entry(&m->set, o,
-                  is_under_way(o) || member_has_news(o) || fails_group(memory_of_member(o)) ||
-                      (is_in && member_is(o, F_FAILED) && o->set.count > 0));
+
+        const bool takes_part =
+            is_under_way(o) || member_has_news(o) || fails_group(memory_of_member(o));
+        const bool failed_in_set = is_in && member_is(o, F_FAILED) && o->set.count > 0;
+
+        put_entry(&m->set, o, takes_part || failed_in_set);
     }
 }
 

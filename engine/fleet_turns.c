@@ -146,9 +146,14 @@ bool member_waits_for_person(const struct fleet_member *m)
         return true;
     if (wait == FOR_GROUP && !member_is(m, F_IN_PROGRESS) && m->group && set_hold_of(m).by)
         return true;
-    return m->stuck || (memory_of_member(m)->paused || memory_of_member(m)->waits_window) ||
-           (m->rollout->facts & F_SUSPEND) != 0 || m->rollout->membership.at_gate ||
-           (member_is(m, F_WAITING) && !m->wants_turn);
+    if (m->stuck || memory_of_member(m)->paused || memory_of_member(m)->waits_window)
+        return true;
+
+    const bool is_suspended = (m->rollout->facts & F_SUSPEND) != 0;
+    const bool waits_at_gate =
+        m->rollout->membership.at_gate || (member_is(m, F_WAITING) && !m->wants_turn);
+
+    return is_suspended || waits_at_gate;
 }
 
 static bool needs_turn(const struct fleet_member *m)

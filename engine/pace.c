@@ -125,8 +125,11 @@ ms_t pace_release_ms(const struct spec *s)
 bool pace_adds_windows_up(const struct spec *s, const struct judge_spec *judge, int32_t weight,
                           bool watching)
 {
-    return judge->min_samples > 0 && deviates(s, UNKNOWN_CHECKS) && !judge_compares(judge) &&
-           !judge_gathers(judge) && (watching || pace_step_checks(s, weight) > 1);
+    const bool needs_samples = judge->min_samples > 0 && deviates(s, UNKNOWN_CHECKS);
+
+    if (!needs_samples || judge_compares(judge) || judge_gathers(judge))
+        return false;
+    return watching || pace_step_checks(s, weight) > 1;
 }
 
 int32_t pace_warm_up_checks(const struct spec *s)

@@ -10,16 +10,24 @@ bool alert_is_sent(const struct spec *spec, const struct note *note)
     return wanted;
 }
 
+/* Does this Event say how the check of one metric has ended? */
+static bool is_metric_verdict(unsigned id)
+{
+    const bool failed = (id >= EVENT_M_RATE_LOW && id <= EVENT_M_KNATIVE) ||
+                        id == EVENT_M_NOT_FINITE || id == EVENT_M_JUDGED;
+    const bool only_observed = id >= EVENT_M_OBSERVED && id <= EVENT_M_OBSERVED_FEW;
+    const bool undecided = id == EVENT_M_WAIT || id == EVENT_M_QUIET || id == EVENT_M_UNCOMPARED ||
+                           id == EVENT_M_WARMING_UP;
+
+    return failed || only_observed || undecided;
+}
+
 static const struct note *verdict_note(const struct step *step, uint16_t index)
 {
     for (uint32_t i = 0; i < step->note_count && i < STEP_NOTES_MAX; i++) {
         const struct note *n = &step->notes[i];
 
-        if (n->kind == NOTE_EVENT && n->index == index &&
-            ((n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
-             (n->id >= EVENT_M_OBSERVED && n->id <= EVENT_M_OBSERVED_FEW) ||
-             n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED || n->id == EVENT_M_WAIT ||
-             n->id == EVENT_M_QUIET || n->id == EVENT_M_UNCOMPARED || n->id == EVENT_M_WARMING_UP))
+        if (n->kind == NOTE_EVENT && n->index == index && is_metric_verdict(n->id))
             return n;
     }
     return NULL;

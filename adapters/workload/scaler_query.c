@@ -133,9 +133,10 @@ static bool is_sql_identifier(const struct mention *m)
 {
     const char *start = m->query + strspn(m->query, BLANKS "(");
     const size_t len = strcspn(start, BLANKS "(*");
-    const bool is_sql = (len == 6 && strncasecmp(start, "select", len) == 0) ||
-                        (len == 4 && strncasecmp(start, "with", len) == 0) ||
-                        (len == 4 && strncasecmp(start, "from", len) == 0 && start[len] != '(');
+    const bool is_select = len == 6 && strncasecmp(start, "select", len) == 0;
+    const bool is_with = len == 4 && strncasecmp(start, "with", len) == 0;
+    const bool is_from = len == 4 && strncasecmp(start, "from", len) == 0 && start[len] != '(';
+    const bool is_sql = is_select || is_with || is_from;
 
     if (!is_sql || (m->quote && *m->quote == '\'') || is_in_set(char_before(m, m->at), "/^|"))
         return false;

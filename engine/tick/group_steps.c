@@ -47,10 +47,12 @@ void membership_follow_routes(struct rollout *r, const struct answer *a)
 /* Does the release go step by step, with a primary that traffic can go back to? */
 static bool goes_by_steps(const struct tick *t)
 {
-    return (phase_facts[t->r->stored.phase] & (F_WAITING | F_ANALYSING)) && !t->s->skip_analysis &&
-           t->r->command != COMMAND_PROMOTE && !starts_revert(t) &&
-           !(t->r->membership.weight == WEIGHT_TOTAL &&
-             (memory(t)->stands_in || memory(t)->primary_lost));
+    const bool is_before_promotion = phase_facts[t->r->stored.phase] & (F_WAITING | F_ANALYSING);
+    const bool skips_analysis = t->s->skip_analysis || t->r->command == COMMAND_PROMOTE;
+    const bool replaces_lost_primary = t->r->membership.weight == WEIGHT_TOTAL &&
+                                       (memory(t)->stands_in || memory(t)->primary_lost);
+
+    return is_before_promotion && !skips_analysis && !starts_revert(t) && !replaces_lost_primary;
 }
 
 /*

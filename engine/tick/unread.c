@@ -127,9 +127,13 @@ void forget_unread_checks(struct tick *t)
  */
 bool deserves_another_try(const struct tick *t)
 {
-    return deviates(t->s, JUDGED_OR_ENDED) && !memory(t)->unmeasured && !abort_is_requested(t) &&
-           (memory(t)->unread_checks >= spec_unread_checks(t->s) || lacks_requests(t) ||
-            has(t, F_ROUTE_REFUSED));
+    const bool may_retry =
+        deviates(t->s, JUDGED_OR_ENDED) && !memory(t)->unmeasured && !abort_is_requested(t);
+
+    if (!may_retry)
+        return false;
+    return memory(t)->unread_checks >= spec_unread_checks(t->s) || lacks_requests(t) ||
+           has(t, F_ROUTE_REFUSED);
 }
 
 /* Move the cursor to the next query that can fail a check, and prepare it. */

@@ -18,10 +18,12 @@
 
 static bool ends_checks(const struct note *n)
 {
-    return n->kind == NOTE_EVENT && (n->id == EVENT_RO_FAIL || n->id == EVENT_RB_THRESHOLD ||
-                                     (n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
-                                     n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED ||
-                                     n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET);
+    const bool metric_failed = (n->id >= EVENT_M_RATE_LOW && n->id <= EVENT_M_KNATIVE) ||
+                               n->id == EVENT_M_NOT_FINITE || n->id == EVENT_M_JUDGED;
+    const bool metric_waits = n->id == EVENT_M_WAIT || n->id == EVENT_M_QUIET;
+    const bool ends_before_metrics = n->id == EVENT_RO_FAIL || n->id == EVENT_RB_THRESHOLD;
+
+    return n->kind == NOTE_EVENT && (ends_before_metrics || metric_failed || metric_waits);
 }
 
 void extra_metrics_note(struct op_tick *t, const struct step *step)

@@ -58,8 +58,11 @@ static void add_trouble_of_primary(struct op_tick *t)
 
 void pod_trouble_add(struct op_tick *t, const struct ask *ask, const struct answer *answer)
 {
-    if ((answer->outcome != OUTCOME_RETRY && answer->outcome != OUTCOME_FAILED) ||
-        !deviates(&t->op->o, RELEASE_RECORD) || read_has_failed(t) || t->text.len == 0 ||
+    const bool is_unready = answer->outcome == OUTCOME_RETRY || answer->outcome == OUTCOME_FAILED;
+
+    if (!is_unready || !deviates(&t->op->o, RELEASE_RECORD))
+        return;
+    if (read_has_failed(t) || t->text.len == 0 ||
         !target_traits(t->spec->target_kind)->has_template)
         return;
     if (ask->kind == ASK_CANARY_READY)

@@ -80,9 +80,11 @@ static bool set_text(cJSON *condition, const char *name, const char *text)
  */
 static bool is_wanted(const struct op_tick *t, const struct release_memory *memory, bool anyway)
 {
-    return condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL ||
-           (deviates(&t->op->o, KEEP_WORD) && state_is_kept(t) &&
-            (memory->paused || memory->aborted || t->job->keep->answered[0] || anyway));
+    const bool has_command = memory->paused || memory->aborted || t->job->keep->answered[0];
+
+    if (condition_find(json_get(newest(t), "status"), STEERED_TYPE) != NULL)
+        return true;
+    return deviates(&t->op->o, KEEP_WORD) && state_is_kept(t) && (has_command || anyway);
 }
 
 bool command_result_put(const struct op_tick *t, cJSON *status)

@@ -126,8 +126,11 @@ bool operator_has_ended(const struct controller *o)
 
 bool operator_is_ready(const struct controller *o)
 {
-    return o->cluster.synced && !o->stopping && !operator_is_blind(o) &&
-           (o->loop->lease == NULL || o->loop->leading || *lease_holder(o->loop->lease) != '\0');
+    const bool sees_canaries = o->cluster.synced && !o->stopping && !operator_is_blind(o);
+
+    if (!sees_canaries)
+        return false;
+    return o->loop->lease == NULL || o->loop->leading || *lease_holder(o->loop->lease) != '\0';
 }
 
 /* ---- /metrics ---- */
