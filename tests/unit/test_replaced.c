@@ -1,9 +1,9 @@
 /*
- * The lives of tests/swarm once more: after one of its writes the operator dies, and every Canary
- * is replaced by its manifest, without the operator's annotations.
+ * The lives of tests/swarm once more, except drawn/ and gates/: after one of its writes the
+ * operator dies, and every Canary is replaced by its manifest, without the operator's annotations.
  *
  * Each life is cut at a sample of its writes. CUT_STEP=1 takes all of them, CUT_LIVES=PATTERN
- * chooses other files, and CUT_TRACE=tests/swarm/NAME.yaml:WRITE shows one such life.
+ * chooses other files, and CUT_TRACE=FILE:WRITE shows one such life.
  */
 #include <glob.h>
 #include <stdio.h>
@@ -13,6 +13,7 @@
 #include "adapters/operator/stored.h"
 #include "adapters/base/strbuf.h"
 #include "testbed/swarm/swarm.h"
+#include "tests/support/lives.h"
 #include "tests/support/suite.h"
 
 enum { CUT_STEP = 29, PARTS = 8 };
@@ -213,6 +214,21 @@ static unsigned cut_life(const char *path, uint64_t first, uint64_t step, struct
     return count;
 }
 
+static bool is_skipped(const char *path)
+{
+    return strstr(path, "/drawn/") || strstr(path, "/gates/");
+}
+
+/* Hash a life's name without its folder, so that no new or moved life changes a cut. */
+static uint32_t name_hash(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    char name[300];
+
+    snprintf(name, sizeof name, "tests/swarm/%s", slash ? slash + 1 : path);
+    return command_hash(name);
+}
+
 static unsigned cut_part(int part, struct strbuf *wrong)
 {
     const char *given = getenv("CUT_STEP"), *pattern = getenv("CUT_LIVES");
@@ -223,13 +239,17 @@ static unsigned cut_part(int part, struct strbuf *wrong)
     glob_t lives;
 
     ck_assert_uint_gt(step, 0);
-    ck_assert_int_eq(glob(pattern ? pattern : "tests/swarm/*.yaml", 0, NULL, &lives), 0);
+    if (pattern)
+        ck_assert_int_eq(glob(pattern, 0, NULL, &lives), 0);
+    else
+        lives_list(&lives);
     for (size_t i = (size_t)part; i < lives.gl_pathc; i += PARTS) {
         const char *path = lives.gl_pathv[i];
 
-        /* By the name, so that a new life does not change where the others are cut. */
-        if (command_hash(path) % life_step == suite_offset() % life_step)
-            count += cut_life(path, 1 + command_hash(path) % step, step, wrong);
+        if (!pattern && is_skipped(path))
+            continue;
+        if (name_hash(path) % life_step == suite_offset() % life_step)
+            count += cut_life(path, 1 + name_hash(path) % step, step, wrong);
     }
     globfree(&lives);
     return count;

@@ -1,6 +1,5 @@
 /* The swarm: lives drawn from seeds, their files and their rules. */
 #include <check.h>
-#include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +10,7 @@
 #include "testbed/swarm/swarm.h"
 #include "engine/hash.h"
 #include "engine/spec.h"
+#include "tests/support/lives.h"
 #include "tests/support/suite.h"
 
 enum { SEEDS = 120, EVERY = 7 };
@@ -153,38 +153,31 @@ START_TEST(a_mistake_in_a_file_is_told_with_its_place)
 END_TEST
 
 /* Plans that once broke a rule, shrunk; the name says what was wrong. */
-#define FOLDER "tests/swarm"
-
 START_TEST(plans_that_once_failed_do_not_any_more)
 {
-    struct dirent *e;
-    DIR *dir = opendir(FOLDER);
+    glob_t lives;
     int count = 0;
 
-    ck_assert_ptr_nonnull(dir);
-    while ((e = readdir(dir)) != NULL) {
+    lives_list(&lives);
+    for (size_t i = 0; i < lives.gl_pathc; i++) {
+        const char *path = lives.gl_pathv[i];
         struct arena *arena = arena_new(0);
         struct swarm_plan plan;
         struct story_result r;
         const char *source;
-        char path[400], error[300];
+        char error[300];
         size_t len;
 
-        if (strstr(e->d_name, ".yaml") != NULL) {
-            snprintf(path, sizeof(path), FOLDER "/%s", e->d_name);
-            ck_assert_int_eq(file_read(arena, path, 1 << 20, &source, &len), 0);
-            if (story_is_one(source, len)) { /* tests/swarm/check.sh plays these */
-                arena_free(arena);
-                continue;
-            }
+        ck_assert_int_eq(file_read(arena, path, 1 << 20, &source, &len), 0);
+        if (!story_is_one(source, len)) { /* tests/swarm/check.sh plays the others */
             ck_assert_msg(read_text(source, &plan, error, sizeof(error)) == 0, "%s", error);
             ck_assert_int_eq(swarm_live(from, &plan, NULL, NULL, &r), 0);
-            ck_assert_msg(r.wrong_count == 0, "%s: %s", e->d_name, r.wrongs[0].text);
+            ck_assert_msg(r.wrong_count == 0, "%s: %s", path, r.wrongs[0].text);
             count++;
         }
         arena_free(arena);
     }
-    closedir(dir);
+    globfree(&lives);
     ck_assert_int_ge(count, 23);
 }
 END_TEST
