@@ -11,16 +11,16 @@ shows() { # shows CODE PATTERN ARGUMENT...
     { [ $? = "$1" ] && grep -q -- "$2" "$work/out"; } || { echo "FAILED - simulate ${*:3}: no $2"; cat "$work/out"; failed=1; }
 }
 
-shows 0 '1m20s  ████░░░░░░  40%   Advance shop.test canary weight 40' tests/swarm/one-ingress.yaml
-shows 0 'test/pay: Initialized at 10s; max canary traffic: 0%' tests/swarm/one-ingress.yaml
-shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/another-mesh-provider.yaml
-shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/another-target.yaml
+shows 0 '1m20s  ████░░░░░░  40%   Advance shop.test canary weight 40' tests/swarm/routes/one-ingress.yaml
+shows 0 'test/pay: Initialized at 10s; max canary traffic: 0%' tests/swarm/routes/one-ingress.yaml
+shows 0 '1m25s  *▶ restart {"mesh-provider":"kubernetes"}' tests/swarm/edits/another-mesh-provider.yaml
+shows 0 'test/podinfo: Initialized at 1m15s' tests/swarm/edits/another-target.yaml
 # Flagger releases when its options change. The timeline shows that, and does not judge it.
-shows 0 'test/podinfo: Failed at 1m45s' - <tests/swarm/config-tracking-switched-on.yaml
-shows 0 'test/podinfo: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/config-tracking-switched-on.yaml
-shows 0 '⚠ some requests meet no ready pod' tests/swarm/canary-crashes.yaml
-shows 2 'a run of the whole operator prints only a timeline; leave out --db' tests/swarm/peak.yaml --db "$work/run.db"
-shows 2 'leave out --output' tests/swarm/peak.yaml -o json
+shows 0 'test/podinfo: Failed at 1m45s' - <tests/swarm/configs/config-tracking-switched-on.yaml
+shows 0 'test/podinfo: Succeeded at 1.m' --profile flagger-1.44 tests/swarm/configs/config-tracking-switched-on.yaml
+shows 0 '⚠ some requests meet no ready pod' tests/swarm/pod-failures/canary-crashes.yaml
+shows 2 'a run of the whole operator prints only a timeline; leave out --db' tests/swarm/capacity/peak.yaml --db "$work/run.db"
+shows 2 'leave out --output' tests/swarm/capacity/peak.yaml -o json
 printf 'life: v1\ntimeline: [{at: 1m, deplyo: v2}]\n' >"$work/typo.yaml"
 shows 3 'typo.yaml:2:21: error' "$work/typo.yaml"
 printf 'life: v1\ntimeline: [{at: 1m, delete: Secret/none}]\n' >"$work/refused.yaml"

@@ -4,14 +4,14 @@
 #   sweep-1.db   coalmine sweep docs/whatif/istio.yaml --rps 1,20 --error-rate 0.001,0.05 --runs 200 --db
 #   flight-1.db  coalmine operator --record: a release promoted, one rolled back, one paused, resumed and aborted
 # And two flight records of 0.4.1 (commit 1de2768c), whose states name the rows of its engine:
-#   flight-unjudged.db     the life tests/swarm/refused-route.yaml
-#   flight-broken-spec.db  the life tests/swarm/restarted-with-a-broken-spec.yaml
+#   flight-unjudged.db     the life tests/swarm/routes/refused-route.yaml
+#   flight-broken-spec.db  the life tests/swarm/edits/restarted-with-a-broken-spec.yaml
 # Of 0.4.1 and of 0.5.1 (commit 15ab7497), from the cluster of tests/support/opworld.h:
 #   flight-VERSION.db      a group of two is promoted; then one is paused and aborted, and takes the other back; then both fail
 # tests/unit/test_release_record.c reads what 0.4.1 and 0.5.1 stored in a Canary at 30 %, after two bad values for `consecutive k=3`:
 #   judged-VERSION.json, and paused-VERSION.json after a pause
 # Of 0.7.2 (commit 59688aef), which failed five checks that would wait today:
-#   flight-0.7.2.db        its life tests/swarm/no-values-with-little-traffic.yaml
+#   flight-0.7.2.db        its life tests/swarm/metrics/no-values-with-little-traffic.yaml
 # Of 0.10.1 (commit c5e6d2ae):
 #   flight-0.10.1.db       a release and its revert; then the same with quick-revert
 #   NAME-0.10.1.json       its Canary at the points where tests/unit/test_history_upgrade.c takes over

@@ -34,7 +34,7 @@ test_the_report_of_the_real_binary_is_understood() {
     says 'NEW a life.yaml: only this build breaks: line 4'
 }
 test_a_life_that_passes_its_replay_is_not_excused() {
-    LAST_RELEASE=$coalmine exits 1 "$compare" "$root/tests/swarm/peak.yaml"
+    LAST_RELEASE=$coalmine exits 1 "$compare" "$root/tests/swarm/capacity/peak.yaml"
     says 'names no broken invariant'
 }
 test_an_old_fault_is_excused_listed_and_kept() {

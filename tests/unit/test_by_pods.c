@@ -1,4 +1,6 @@
-/* Weight by pods: the rounding, and what the operator leaves behind. tests/swarm/pods-* has lives.
+/*
+ * Weight by pods: the rounding, and what the operator leaves behind.
+ * tests/swarm/replica-steps has lives.
  */
 #include <check.h>
 #include <stdio.h>

@@ -421,7 +421,7 @@ static const struct told {
     enum deviation deviation;
     const char *life;
 } told[] = {
-    {DEV_LEAD_BACK, "abort-with-a-refused-route"},
+    {DEV_LEAD_BACK, "commands/abort-with-a-refused-route"},
 };
 
 static size_t wrongs_of(const struct told *told_by, struct deviations comply)

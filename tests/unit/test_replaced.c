@@ -282,8 +282,8 @@ START_TEST(a_replaced_manifest_and_a_restart_break_no_rule_and_promote_nothing)
 END_TEST
 
 /* A command is at risk after only one or two writes, which a sample would miss. */
-static const char *const steered[] = {"tests/swarm/aborted-then-reverted.yaml",
-                                      "tests/swarm/reverted-during-a-pause.yaml"};
+static const char *const steered[] = {"tests/swarm/reverts/aborted-then-reverted.yaml",
+                                      "tests/swarm/reverts/reverted-during-a-pause.yaml"};
 
 START_TEST(a_command_that_was_carried_out_holds_after_any_write)
 {

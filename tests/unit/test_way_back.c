@@ -7,12 +7,12 @@
 enum { LIFE_SIZE_MAX = 1 << 14 };
 
 static const char *const lives[] = {
-    "tests/swarm/way-back-in-a-promotion.yaml",
-    "tests/swarm/way-back-in-a-promotion-by-pods.yaml",
-    "tests/swarm/way-back-in-a-promotion-in-place.yaml",
-    "tests/swarm/way-back-of-a-config.yaml",
-    "tests/swarm/way-back-quick-revert.yaml",
-    "tests/swarm/urgent-revert-after-a-failed-fix.yaml",
+    "tests/swarm/reverts/way-back-in-a-promotion.yaml",
+    "tests/swarm/replica-steps/way-back-in-a-promotion-by-pods.yaml",
+    "tests/swarm/in-place/way-back-in-a-promotion-in-place.yaml",
+    "tests/swarm/reverts/way-back-of-a-config.yaml",
+    "tests/swarm/reverts/way-back-quick-revert.yaml",
+    "tests/swarm/reverts/urgent-revert-after-a-failed-fix.yaml",
 };
 
 static struct story read_life(struct arena *arena, const char *path)

@@ -1,4 +1,4 @@
-# As refused-route.yaml, and somebody aborts.
+# As routes/refused-route.yaml, and somebody aborts.
 life: v1
 title: an abort needs nothing but the weights of the route as it stands
 timeline:

@@ -1,4 +1,4 @@
-# As renamed-metric.yaml, and somebody does not wait, but aborts.
+# As metrics/renamed-metric.yaml, and somebody does not wait, but aborts.
 life: v1
 title: an abort is obeyed whatever the spec says
 canary:
