@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           ref: ${{ inputs.ref }}
-          fetch-depth: 0 # tests/golden/promise.sh reads the scenarios of earlier releases
+          fetch-depth: 0 # tests/golden/compat_scenarios.sh reads the scenarios of earlier releases
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make -s -j"$(nproc)" WERROR=-Werror ${{ matrix.target }}
 

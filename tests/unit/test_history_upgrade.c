@@ -11,7 +11,7 @@
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
 #define SETTINGS "/api/v1/namespaces/test/configmaps/settings"
 
-/* tests/golden/stored.sh says how the files came about. */
+/* tests/golden/compat_stored_files.sh says how the files came about. */
 static const struct upgrade {
     const char *name;
     bool edits_config; /* the broken version differs by a config, and not by its image */

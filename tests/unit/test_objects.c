@@ -1,4 +1,4 @@
-/* Which object a reference means. tests/golden/namesakes.sh asks the verbs the same. */
+/* Which object a reference means. tests/golden/same_named_objects.sh asks the verbs the same. */
 #include <string.h>
 
 #include "adapters/manifest/objects.h"

@@ -184,7 +184,7 @@ START_TEST(an_old_annotation_does_not_overrule_the_record)
 }
 END_TEST
 
-/* tests/golden/stored.sh says how the files of these versions came about. */
+/* tests/golden/compat_stored_files.sh says how the files of these versions came about. */
 static const char *const older_versions[] = {"0.4.1", "0.5.1"};
 
 /* Bring the cluster to where the older version had it, and give the Canary what that one stored. */

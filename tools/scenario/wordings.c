@@ -6,7 +6,8 @@
 
 /*
  * The texts that messages had in earlier versions. An Event's text may only grow at its end. When
- * it does, add its old text here, or tests/golden/promise.sh fails. Rows are never removed.
+ * it does, add its old text here, or tests/golden/compat_scenarios.sh fails. Rows are never
+ * removed.
  */
 static const struct wording {
     enum note_kind kind;

@@ -14,8 +14,8 @@ old_scenarios() { # RELEASE: into a folder of that name
 
 only_exceptions_fail() { # RELEASE SUFFIX: the names of the failed files are on standard input
     sort >failed
-    sed -nE "/^[0-9a-f, ]*$1/s/^[0-9a-f, ]+ ([^ ]+\.$2): .+/\1/p" "$root/tests/golden/promise.exceptions" | sort >excepted
-    diff excepted failed || fail "at $1, these fail (>), or pass although promise.exceptions lists them (<)"$'\n'"$(grep -v '^note: ' "$out")"
+    sed -nE "/^[0-9a-f, ]*$1/s/^[0-9a-f, ]+ ([^ ]+\.$2): .+/\1/p" "$root/tests/golden/compat_scenarios.exceptions" | sort >excepted
+    diff excepted failed || fail "at $1, these fail (>), or pass although compat_scenarios.exceptions lists them (<)"$'\n'"$(grep -v '^note: ' "$out")"
 }
 
 test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
