@@ -133,6 +133,20 @@ tests:
     eval_time: 122m
     exp_samples:
     - {labels: '{alertname="RolloutStuck", name="web"}', value: 1}
+- name: a long release that waits for pods at each step stays quiet, and one whose pods never come outlasts a new pod
+  interval: 2m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="slow", namespace="shop", canary="slow", reason="Releasing", pod="a"}', values: 1x64}
+  - {series: 'coalmine_canary_held{name="slow", namespace="shop", canary="slow", reason="MissingPods", planned="false", pod="a"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+  - {series: 'coalmine_canary_in_sync{name="full", namespace="shop", canary="full", reason="Releasing", pod="a"}', values: 1x29 stale}
+  - {series: 'coalmine_canary_held{name="full", namespace="shop", canary="full", reason="MissingPods", planned="false", pod="a"}', values: 1x29 stale}
+  - {series: 'coalmine_canary_in_sync{name="full", namespace="shop", canary="full", reason="Releasing", pod="b"}', values: _x31 1x33}
+  - {series: 'coalmine_canary_held{name="full", namespace="shop", canary="full", reason="MissingPods", planned="false", pod="b"}', values: _x31 1x33}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 122m
+    exp_samples:
+    - {labels: '{alertname="RolloutStuck", name="full"}', value: 1}
 - name: an installation, a deletion and a deleted target alert after two hours, and a suspended Canary never
   interval: 1m
   input_series:
