@@ -42,4 +42,17 @@ test_a_scenario_needs_no_model() {
     printf 'canary: {from: canary.yaml}\nexpect: {phase: Succeeded}\n' >good.yaml
     exits 0 "$coalmine" test good.yaml
 }
+test_a_metricseries_need_not_list_the_series_of_the_gateway() {
+    canary '10, 50'
+    cat >series.yaml <<YAML
+apiVersion: coalmine.dev/v1alpha1
+kind: MetricSeries
+metadata: {name: web, namespace: shop}
+spec: {requests: 50, series: []}
+YAML
+    exits 0 "$coalmine" test --require-expect canary.yaml series.yaml
+    says 'promotes a healthy release; stops 50% errors and 5% errors'
+    exits 0 "$coalmine" test canary.yaml
+    does_not_say 'series and labels exist'
+}
 run_cases
