@@ -37,14 +37,14 @@ int split_note(const struct workload_request *q, int32_t weight, int32_t prepare
 /* The facts of a release that replica-based steps need, and that the Deployments do not show. */
 struct split_moment {
     enum phase phase;
-    int64_t serving;  /* pods of the canary that are ready and have users */
-    bool evacuates_canary; /* they go back to the primary, and cannot wait for a trade of pods */
-    bool is_ending;   /* they do so because the release has failed */
-    bool is_outdated; /* in a promotion: an edit takes the judged version from the canary */
-    bool is_pushed;   /* that edit replaces its pods */
-    bool turns_back;  /* a revert undoes the promotion before this release */
-    bool users_drain; /* they have just left the canary, so its pods must not stop yet */
-    bool pods_start;  /* the release begins, and the target's replicas are still the manifest's */
+    int64_t serving;       /* pods of the canary that are ready and get traffic */
+    bool evacuates_canary; /* traffic leaves the canary, and cannot wait for a trade of pods */
+    bool is_ending;        /* it does so because the release has failed */
+    bool is_outdated;      /* in a promotion: an edit takes the judged version from the canary */
+    bool is_pushed;        /* that edit replaces its pods */
+    bool turns_back;       /* a revert undoes the promotion before this release */
+    bool users_drain;      /* traffic has just left the canary, so its pods must not stop yet */
+    bool pods_start; /* the release begins, and the target's replicas are still the manifest's */
 };
 /* Plan the next scaling of the primary and the target towards the stored weights. */
 int split_scale(const struct workload_request *q, const struct split_moment *moment,

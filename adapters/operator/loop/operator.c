@@ -126,9 +126,9 @@ bool operator_has_ended(const struct controller *o)
 
 bool operator_is_ready(const struct controller *o)
 {
-    const bool sees_canaries = o->cluster.synced && !o->stopping && !operator_is_blind(o);
+    const bool sees_canaries = o->cluster.synced && !operator_is_blind(o);
 
-    if (!sees_canaries)
+    if (!sees_canaries || o->stopping)
         return false;
     return o->loop->lease == NULL || o->loop->leading || *lease_holder(o->loop->lease) != '\0';
 }
