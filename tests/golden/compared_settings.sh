@@ -285,6 +285,17 @@ test_a_metric_of_a_group_may_have_a_number_as_its_name() {
             --set "analysis.metrics[$key].thresholdRange.max=3,9"
     done
 }
+test_an_index_reaches_a_metric_of_a_group_whatever_its_name() {
+    scenario s
+    sed -i 's|prod}|prod, annotations: {coalmine.dev/group: g}}|
+        /webhooks/i\      - {name: "errors [4xx]", query: "sum(not_found)", thresholdRange: {max: 5}}' canary.yaml
+    { cat canary.yaml && echo --- && sed s/shop/cart/ canary.yaml; } >group.yaml
+    exits 0 "$coalmine" sweep group.yaml --name shop --rps 20 --errors 2% --runs 10 \
+        --set 'analysis.metrics[1].thresholdRange.max=3,9'
+    exits 0 "$coalmine" sweep "$root/scenarios/many/group-good.yaml" --rps 20 --errors 2% --runs 10 \
+        --set 'analysis.metrics[0]={"name":"request-duration","thresholdRange":{"max":500}}' \
+        --set 'analysis.metrics[0].interval=1m,2m'
+}
 test_replay_takes_names_and_gives_an_example() {
     gzip -dc "$root/tests/golden/stored/flight-0.15.1.db.gz" >flight.db
     exits 0 "$coalmine" replay flight.db --set "$bound=99" --assume-last --fail-on flip

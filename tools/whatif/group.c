@@ -98,17 +98,24 @@ static int find_metric(const struct spec *spec, const char *name)
     return -1;
 }
 
+/*
+ * Translate a path to the metric of the same name in `other`, or return NULL if it has none. An
+ * index stays an index, because a name may contain brackets, or an earlier --set may change it.
+ */
 static const char *metric_path(const struct whatif_source *s, const struct spec *other,
                                struct arena *arena, const char *path)
 {
     const struct analysis_spec *own = &s->canary.spec.analysis;
     const int index = set_path_metric(s->object, path);
-    const char *name =
-        index >= 0 && index < (int)own->metric_count ? own->metrics[index].name : NULL;
+    const int found = index >= 0 && index < (int)own->metric_count
+                          ? find_metric(other, own->metrics[index].name)
+                          : -1;
 
-    if (!name || find_metric(other, name) < 0)
+    if (found < 0)
         return NULL;
-    return arena_printf(arena, METRICS "%s%s", name, path + strcspn(path, "]"));
+    if (!set_path_has_index(path))
+        return path;
+    return arena_printf(arena, METRICS "%d%s", found, path + strcspn(path, "]"));
 }
 
 static bool has_alpha(const struct spec *spec)
