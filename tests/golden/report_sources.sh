@@ -81,6 +81,14 @@ test_a_map_of_healthy_and_bad_releases_has_no_better_shade() {
     exits 0 "$coalmine" report r.db --picture heatmap -o r.svg
     grep -q 'darker is more rollbacks' r.svg
 }
+test_a_page_has_a_map_of_the_error_rates_on_request() {
+    sweep --set analysis.threshold=2,5 --rps 100
+    page --x error-rate
+    says 'Heat maps'
+    exits 0 "$coalmine" report r.db --y error-rate -o r.html
+    grep -q 'Darker is more rollbacks' r.html
+    equals "$(grep -c 'light in every map' r.html)" 0
+}
 
 test_the_written_setting_wins_a_tie() {
     sweep --rps 200 --set 'analysis.metrics[0].thresholdRange.min=97,98,99,90'

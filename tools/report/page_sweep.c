@@ -353,7 +353,10 @@ static bool has_frame(const struct sweep_page *s)
 
 static void add_pictures(struct sweep_page *s)
 {
-    if (s->sweep->axes[s->sweep->error_axis].count > 1)
+    const size_t errors = s->sweep->error_axis;
+    const bool maps_errors = s->choice->x == errors || s->choice->y == errors;
+
+    if (s->sweep->axes[errors].count > 1)
         add_picture(s, "curve", draw_curve,
                     "Operating curve: the chance of a rollback rises with the true error rate of "
                     "the release; one line for each rate of traffic.",
@@ -362,8 +365,10 @@ static void add_pictures(struct sweep_page *s)
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "
         "failed requests. The table of settings gives the same figures.",
-        "Lighter is better. Failed requests: those of the new version before the verdict.",
-        has_frame(s) ? "With a frame" : NULL);
+        maps_errors ? "Darker is more rollbacks."
+                    : "Lighter is better. Look for a cell that is light in every map. Failed "
+                      "requests: those of the new version before the verdict.",
+        !maps_errors && has_frame(s) ? "With a frame" : NULL);
     if (settings_count(s->sweep) > 1)
         add_picture(s, "pareto", draw_pareto,
                     "Settings by their false rollbacks and the failed requests before the verdict "

@@ -53,10 +53,11 @@ static bool has_error_axis(const struct heatmap *h)
 static bool choose_axes(struct heatmap *h)
 {
     const struct sweep_choice *c = h->choice;
+    const bool wants_errors = c->x == h->sweep->error_axis || c->y == h->sweep->error_axis;
 
     h->x = choose_axis(h, c->x, c->y, SWEEP_NONE);
     h->y = choose_axis(h, c->y, h->x, SWEEP_NONE);
-    if (h->d.style.bare && has_error_axis(h)) {
+    if (h->d.style.bare && has_error_axis(h) && !wants_errors) {
         drawing_fail(&h->d, -ENOENT, "a page shows the error rates as a curve");
         return false;
     }
