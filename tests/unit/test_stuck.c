@@ -195,6 +195,25 @@ START_TEST(a_deletion_names_a_foreign_finalizer)
 }
 END_TEST
 
+static void deploy_during_the_deletion(void)
+{
+    opworld_patch(&w, USER_TARGET,
+                  "{\"spec\":{\"template\":{\"metadata\":{\"annotations\":{\"v\":\"2\"}}}}}");
+    user_waits(MINUTE_MS);
+    await_the_finalizer();
+    refuse_in(user_status(), "nothing is pending");
+}
+
+START_TEST(a_deploy_during_a_deletion_is_not_in_sync)
+{
+    install_healthy(OPWORLD_STEPS);
+    opworld_patch(&w, USER_CANARY, "{\"metadata\":{\"finalizers\":[\"example.com/stuck\"]}}");
+    opworld_run_for(&w, MINUTE_MS);
+    opworld_delete(&w, USER_CANARY);
+    user_acts(&w, deploy_during_the_deletion);
+}
+END_TEST
+
 START_TEST(a_deletion_that_the_operator_cannot_finish_gets_an_event)
 {
     install_healthy(OPWORLD_STEPS);
@@ -287,6 +306,7 @@ static const struct test tests[] = {
     TEST(a_suspended_installation_has_no_series),
     TEST_TIMES(a_missing_target_is_named_before_and_after_the_installation, 2),
     TEST(a_deletion_names_a_foreign_finalizer),
+    TEST(a_deploy_during_a_deletion_is_not_in_sync),
     TEST(a_deletion_that_the_operator_cannot_finish_gets_an_event),
     TEST(a_stuck_promotion_shows_its_refusal_and_its_old_pods),
     TEST(the_record_of_a_stuck_promotion_names_no_rollback),

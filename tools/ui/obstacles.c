@@ -195,18 +195,18 @@ void obstacles_name_unseen_push(struct outlook *o, const char *images)
 {
     if (o->holder.kind == HOLDER_COMMAND)
         return; /* that says the same */
-    if (json_at(o->object, "metadata", "deletionTimestamp", NULL))
-        return;
     if (o->is_rolling_back)
         return; /* the operator looks at the target after the rollback */
+    o->in_sync &= o->canary.spec.in_place; /* in place, serving.c compares that with the pods */
+    o->next_ms = 0;
+    if (json_at(o->object, "metadata", "deletionTimestamp", NULL))
+        return; /* the deletion stays the cause */
     o->holder = (struct holder){
         .kind = HOLDER_PERSON,
         .needs_person = true,
         .sentence = arena_printf(o->arena, "no operator has seen the deploy%s%s yet",
                                  *images ? " of " : "", images),
         .advice = "that takes a second if one runs, so check its pod and its log"};
-    o->in_sync &= o->canary.spec.in_place; /* in place, serving.c compares that with the pods */
-    o->next_ms = 0;
 }
 
 void obstacles_compare_target(struct outlook *o, const struct target_version *version)
