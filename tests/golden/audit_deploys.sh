@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `audit --incident` finds each of four deploys that closely followed each other on a real node.
 # The cluster promoted a good version and one with a cold cache. It then rolled back a slow one and one with errors.
-# 0.12.1 (commit 0975044b) fetched the histories, so that of copy mode does not tell the target's ReplicaSets apart.
+# 0.12.1 fetched the histories, so that of copy mode does not tell the target's ReplicaSets apart.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What scripts, dashboards and files were written against is still there. tests/golden/stored/ holds it as the release of commit e71c967 had it:
+# What scripts, dashboards and files were written against is still there. tests/golden/stored/ holds it as 0.1.0 (commit e71c967) had it:
 #   surface-1.txt         options with their choices and defaults, keys of JSON, rules, deviations, metric series; what is new may be added
 #   scenarios-1.tar.gz    its library of scenarios
 # With --print it writes the present program's list, for a file of its own that holds what has come since.

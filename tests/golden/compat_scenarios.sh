@@ -1,21 +1,33 @@
 #!/usr/bin/env bash
-# What was written against an earlier release works with today's program. Add each release to `releases`.
+# What was written against an earlier release works with today's program. Add each release to releases.tsv.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
-releases=(15ab749 59688ae 912de1c eacffca c5e6d2a a217d61 ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de 34464ff)
-for release in "${releases[@]}"; do
-    git -C "$root" cat-file -e "$release^{commit}" 2>/dev/null || skip "this checkout lacks the history"
-done
+releases=()
+declare -A commits
+while read -r release commit; do
+    git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null || skip "this checkout lacks the history"
+    releases+=("$release")
+    commits[$release]=$commit
+done < <(grep -v '^#' "$root/tests/golden/releases.tsv")
 
 old_scenarios() { # RELEASE: into a folder of that name
     mkdir "$1"
-    git -C "$root" archive "$1:scenarios" | tar -x -C "$1"
+    git -C "$root" archive "${commits[$1]}:scenarios" | tar -x -C "$1"
 }
 
 only_exceptions_fail() { # RELEASE SUFFIX: the names of the failed files are on standard input
     sort >failed
-    sed -nE "/^[0-9a-f, ]*$1/s/^[0-9a-f, ]+ ([^ ]+\.$2): .+/\1/p" "$root/tests/golden/compat_scenarios.exceptions" | sort >excepted
+    sed -nE "/^([0-9.]+, )*${1//./\\.}[, ]/s/^[0-9., ]+ ([^ ]+\.$2): .+/\1/p" "$root/tests/golden/compat_scenarios.exceptions" | sort >excepted
     diff excepted failed || fail "at $1, these fail (>), or pass although compat_scenarios.exceptions lists them (<)"$'\n'"$(grep -v '^note: ' "$out")"
+}
+
+test_each_commit_has_the_version_that_the_table_gives_it() {
+    local release
+    for release in "${releases[@]}"; do
+        equals "$(git -C "$root" show "${commits[$release]}:Makefile" | sed -n 's/^VERSION := //p')" "$release"
+    done
+    equals "$("$root/scripts/last-release" --version)" "$release"
+    equals "$("$root/scripts/last-release")" "${commits[$release]}"
 }
 
 test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
@@ -32,7 +44,8 @@ test_old_scenarios_pass_unless_they_expected_a_wrong_result() {
 # stored/traces-RELEASE.tar.gz holds what `coalmine test --update` of that release wrote for some of its scenarios.
 test_old_traces_pass_unless_they_hold_a_wrong_result() {
     local release traces
-    for release in 912de1c eacffca c5e6d2a ee9aed9 0975044 a57ece9 10a38b5 fa4e8b4 411b8de 34464ff; do
+    for release in "${releases[@]}"; do
+        case $release in 0.5.1 | 0.7.2 | 0.11.0) continue ;; esac # no traces of these were saved
         old_scenarios "$release"
         mapfile -t traces < <(tar -xvzf "$root/tests/golden/stored/traces-$release.tar.gz" -C "$release")
         [ "${#traces[@]}" -ge 20 ] || fail "only ${#traces[@]} traces of $release"
@@ -54,7 +67,7 @@ test_an_event_only_grows_at_its_end_and_keeps_its_old_text() {
     texts <"$root/tools/scenario/wordings.c" >earlier
     [ "$(wc -l <today)" -gt 100 ] || fail 'the tables of engine/render.c were not found'
     for release in "${releases[@]}"; do
-        git -C "$root" show "$release:engine/render.c" | texts | comm -23 - today >changed
+        git -C "$root" show "${commits[$release]}:engine/render.c" | texts | comm -23 - today >changed
         while read -r text; do
             grep -qxF -- "$text" earlier || fail "tools/scenario/wordings.c lacks: $text"
             # This one Event was reworded before the rule was tested.

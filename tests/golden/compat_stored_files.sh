@@ -1,34 +1,34 @@
 #!/usr/bin/env bash
-# What people stored opens, whole: files of format 1, written by the release of commit e71c967. A new format adds a file of its own here.
+# What people stored opens, whole: files of format 1, written by 0.1.0 (commit e71c967). A new format adds a file of its own here.
 #   run-1.db     coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --db
 #   sweep-1.db   coalmine sweep docs/whatif/istio.yaml --rps 1,20 --error-rate 0.001,0.05 --runs 200 --db
 #   flight-1.db  coalmine operator --record: a release promoted, one rolled back, one paused, resumed and aborted
 # And two flight records of 0.4.1 (commit 1de2768c), whose states name the rows of its engine:
 #   flight-unjudged.db     the life tests/swarm/routes/refused-route.yaml
 #   flight-broken-spec.db  the life tests/swarm/edits/restarted-with-a-broken-spec.yaml
-# Of 0.4.1 and of 0.5.1 (commit 15ab7497), from the cluster of tests/support/opworld.h:
+# Of 0.4.1 and of 0.5.1, from the cluster of tests/support/opworld.h:
 #   flight-VERSION.db      a group of two is promoted; then one is paused and aborted, and takes the other back; then both fail
 # tests/unit/test_release_record.c reads what 0.4.1 and 0.5.1 stored in a Canary at 30 %, after two bad values for `consecutive k=3`:
 #   judged-VERSION.json, and paused-VERSION.json after a pause
-# Of 0.7.2 (commit 59688aef), which failed five checks that would wait today:
+# Of 0.7.2, which failed five checks that would wait today:
 #   flight-0.7.2.db        its life tests/swarm/metrics/no-values-with-little-traffic.yaml
-# Of 0.10.1 (commit c5e6d2ae):
+# Of 0.10.1:
 #   flight-0.10.1.db       a release and its revert; then the same with quick-revert
 #   NAME-0.10.1.json       its Canary at the points where tests/unit/test_history_upgrade.c takes over
-# Of 0.11.1 (commit ee9aed97):
+# Of 0.11.1:
 #   history-0.11.1.db      coalmine audit tests/golden/stored/history-0.11.1.yaml --prometheus URL --since 1h
-# Of 0.14.0 (commit 10a38b52), whose selectors also matched neighbours; each service has 10 requests a second:
+# Of 0.14.0, whose selectors also matched neighbours; each service has 10 requests a second:
 #   history-0.14.0.db      coalmine audit tests/golden/stored/history-0.14.0.yaml --prometheus URL --since 1h; and --name nginx --incident
 #   routes-0.14.0.jsonl    what its operator left in `coalmine cluster`, for tests/unit/test_route_upgrade.c
 # Of 0.15.1, before the queries of Linkerd, Skipper and Traefik changed; each service has 10 requests a second:
 #   history-0.15.1.db      coalmine audit tests/golden/stored/history-0.15.1.yaml --prometheus URL --since 1h
-# Of 0.15.1 (commit 411b8dea), from the cluster of tests/support/opworld.h:
+# Of 0.15.1, from the cluster of tests/support/opworld.h:
 #   analysing-0.15.1.json  its Canary at 20 %, for tests/unit/test_history_upgrade.c
 #   flight-0.15.1.db       a second deploy restarts that release past a closed confirm-rollout gate, and is promoted
-# Of 0.16.1 (commit 34464ffe), for tests/golden/report_sources.sh:
+# Of 0.16.1, for tests/golden/report_sources.sh:
 #   run-and-sweep-0.16.1.db  coalmine simulate scenarios/demo/bad.yaml --db, and
 #                            coalmine sweep docs/whatif/istio.yaml --set analysis.threshold=2,5 --rps 1,20 --runs 200 --db
-# And an audit with the tables of commit 15ab749:
+# And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
 cd "$(dirname "$0")/../.." || exit 1
