@@ -3,6 +3,7 @@
  * to exit, in time and memory; the whole library under `coalmine test`. Work and memory of a
  * command are those beyond a program that only loads the same libraries (bench/empty.c).
  */
+#define _DEFAULT_SOURCE /* wait4 */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -18,6 +19,9 @@
 
 #define ROUNDS 7
 #define RUNS 200
+#define COMMAND_RUNS (ROUNDS * 3)
+
+static double resident_mib[COMMAND_RUNS]; /* of each run of the last command */
 
 static _Noreturn void die(const char *what)
 {
@@ -94,8 +98,9 @@ static double command_ms(const char *const *argv)
 {
     double best = 1e9;
 
-    for (int round = 0; round < ROUNDS * 3; round++) {
+    for (int round = 0; round < COMMAND_RUNS; round++) {
         double start = wall_s();
+        struct rusage usage;
         int status;
         pid_t child = fork();
 
@@ -107,23 +112,29 @@ static double command_ms(const char *const *argv)
             execvp(argv[0], (char *const *)(uintptr_t)argv);
             _exit(127);
         }
-        if (child < 0 || waitpid(child, &status, 0) < 0)
+        if (child < 0 || wait4(child, &status, 0, &usage) < 0)
             die(strerror(errno));
         if (!WIFEXITED(status) || WEXITSTATUS(status) == 127)
             return -1;
         start = (wall_s() - start) * 1000;
         best = start < best ? start : best;
+        resident_mib[round] = (double)usage.ru_maxrss / 1024;
     }
     return best;
 }
 
-/* The largest resident set of the commands that ran so far. */
-static double largest_mib(void)
+static int compare_doubles(const void *a, const void *b)
 {
-    struct rusage usage;
+    const double x = *(const double *)a, y = *(const double *)b;
 
-    getrusage(RUSAGE_CHILDREN, &usage);
-    return (double)usage.ru_maxrss / 1024;
+    return (x > y) - (x < y);
+}
+
+/* The median of the largest resident sets in the last command_ms(). They vary between runs. */
+static double median_mib(void)
+{
+    qsort(resident_mib, COMMAND_RUNS, sizeof *resident_mib, compare_doubles);
+    return resident_mib[COMMAND_RUNS / 2];
 }
 
 /* How many scenarios `coalmine test` plays, by its last line. */
@@ -181,12 +192,12 @@ int main(int argc, char **argv)
     built(program, "coalmine");
     if (command_ms((const char *const[]){built(empty, "bench/empty"), NULL}) < 0)
         die("bench/empty does not run");
-    libraries_mib = largest_mib();
+    libraries_mib = median_mib();
     ms = command_ms((const char *const[]){program, "simulate", "scenarios/bad-release.yaml", NULL});
     if (ms < 0)
         die("the program does not run");
     figure("scenario-file-start-to-exit", ms, "ms", NO_LIMIT);
-    figure_at_most("scenario-file-memory", largest_mib() - libraries_mib, "MiB", NO_LIMIT, 4.4);
+    figure_at_most("scenario-file-memory", median_mib() - libraries_mib, "MiB", NO_LIMIT, 4.4);
     figure("start-libraries-memory", libraries_mib, "MiB", NO_LIMIT);
     figure("start-work", count(program, "--version", true), "instructions", count_libraries());
     /* half of it checks the Canary, as `coalmine check` does */
