@@ -116,6 +116,7 @@ const char *selector_of_0_15(struct arena *arena, const struct spec *spec,
     if (m->series || !(metric_is_success_rate(m) || metric_is_duration(m)))
         return selector;
     selector = text_replaced(arena, selector, "," LINKERD_NO_ADMIN, "");
+    selector = text_replaced(arena, selector, "," KUMA_INBOUND, ""); /* as 0.16 wrote it too */
     selector = text_replaced(arena, selector, SKIPPER_ANY_INGRESS,
                              deviates(spec, SAFE_SHARING) ? "(_.+)?_canary" : "_canary");
     selector = text_replaced(arena, selector, SKIPPER_OR_PRIMARY, "_primary(_[0-9]+)?");
