@@ -25,9 +25,18 @@
 # Of 0.15.1, from the cluster of tests/support/opworld.h:
 #   analysing-0.15.1.json  its Canary at 20 %, for tests/unit/test_history_upgrade.c
 #   flight-0.15.1.db       a second deploy restarts that release past a closed confirm-rollout gate, and is promoted
+# Of 0.16.1, before Kuma's queries changed; each service has 10 requests a second:
+#   history-0.16.1.db      coalmine audit tests/golden/stored/history-0.16.1.yaml --prometheus URL --since 1h
+# Of 0.16.1, from the cluster of tests/support/opworld.h. At 20 %, its Canary is the same as analysing-0.15.1.json.
+#   flight-0.16.1.db       a second deploy waits at a closed confirm-rollout gate, and is promoted; then a third is rolled back
+#   waiting-0.16.1.json    its Canary at that gate, for tests/unit/test_history_upgrade.c
+#   ports-0.16.1.jsonl     all objects of a release at 20 %, with a note of the team's port, for tests/unit/test_release_upgrade.c
 # Of 0.16.1, for tests/golden/report_sources.sh:
 #   run-and-sweep-0.16.1.db  coalmine simulate scenarios/demo/bad.yaml --db, and
 #                            coalmine sweep docs/whatif/istio.yaml --set analysis.threshold=2,5 --rps 1,20 --runs 200 --db
+# Of 0.17.0, with the tables of a comparison:
+#   run-and-sweep-0.17.0.db  coalmine sweep docs/whatif/istio.yaml --set analysis.threshold=2,5 --rps 1,20 --runs 200 --db, and
+#                            coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --set analysis.threshold=2,20 --db
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -37,7 +46,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 run-1 sweep-1 flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1; do
+for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 \
+    flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -52,6 +62,14 @@ sqlite3 "$work/run-1.db" "DROP VIEW summary; CREATE VIEW summary AS SELECT 'left
 "$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$work/run-1.db" >/dev/null 2>"$work/err" || fail "add to a run: $(cat "$work/err")"
 [ "$(sqlite3 "$work/run-1.db" "SELECT count(*) FROM summary WHERE result = 'succeeded'")" = 1 ] || fail 'an old view is kept'
 "$coalmine" report "$work/sweep-1.db" --html -o "$work/sweep.html" 2>"$work/err" || fail "a sweep: $(cat "$work/err")"
+
+both=$work/run-and-sweep-0.17.0.db
+"$coalmine" report "$both" -o "$work/page.html" 2>"$work/err" && grep -q '<h1>1 setting meets every expectation: as written' "$work/page.html" ||
+    fail "a comparison of 0.17.0: $(cat "$work/err")"
+"$coalmine" report "$both" --sweep 1 -o "$work/page.html" 2>"$work/err" && grep -q '<h1>Most accurate of 2 settings: threshold 2' "$work/page.html" ||
+    fail "a sweep of 0.17.0: $(cat "$work/err")"
+"$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" || fail "add to a file of 0.17.0: $(cat "$work/err")"
+[ "$(sqlite3 "$both" 'SELECT count(*), (SELECT count(*) FROM sweeps) FROM compared_runs')" = '6|2' ] || fail 'a file of 0.17.0 has lost rows'
 
 "$coalmine" report "$work/audit-1.db" --html -o "$work/audit.html" 2>"$work/err" || fail "an audit: $(cat "$work/err")"
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"
@@ -77,6 +95,11 @@ grep -q 'shop/nginx would have promoted this release' "$work/audit" || fail "an 
 "$coalmine" audit tests/golden/stored/history-0.15.1.yaml --history "$work/history-0.15.1.db" --runs 100 -o json >"$work/audit" 2>"$work/err"
 [ "$(jq '[.canaries[] | select(.history.requests == 36000)] | length' "$work/audit")" = 5 ] ||
     fail "histories of 0.15.1: $(cat "$work/err" "$work/audit")"
+"$coalmine" audit tests/golden/stored/history-0.16.1.yaml --history "$work/history-0.16.1.db" --runs 100 -o json >"$work/audit" 2>"$work/err"
+[ "$(jq '[.canaries[] | select(.history.requests == 36000)] | length' "$work/audit")" = 3 ] ||
+    fail "histories of 0.16.1: $(cat "$work/err" "$work/audit")"
+[ "$(jq -r '.canaries[] | select(any(.notModelled[]?; .why // "" | contains("older version"))) | .canary' "$work/audit")" = shop/kuma ] ||
+    fail "only Kuma's history of 0.16.1 has counted other requests: $(cat "$work/audit")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"
@@ -100,10 +123,16 @@ steps=$(sed -n '/^### Save a damaged record/,/^```$/p' docs/reference/flight.md 
 (PATH=$(realpath "${coalmine%/*}"):$PATH && cd "$work/damaged" && sh -c "$steps") >"$work/saved" 2>&1
 grep -q 'tick 6 is missing' "$work/saved" || fail "the lost ticks are not named: $(cat "$work/saved")"
 [ "$("$coalmine" why "$work/damaged/saved.db" | grep -c 'was promoted')" = 4 ] || fail 'the saved record lacks a release'
-for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1 flight-0.15.1; do
+for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1 flight-0.15.1 flight-0.16.1; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
 grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"
 "$coalmine" why "$work/flight-0.7.2.db" test/podinfo >"$work/why" 2>&1
 grep -q 'rolled back at 10% of the traffic: 5 checks failed' "$work/why" || fail "an old rollback has a new reason: $(head -n 2 "$work/why")"
+grep -q '25 ticks replayed, all decisions identical' "$work/flight-0.16.1" || fail "the ticks of 0.16.1: $(tail -n 3 "$work/flight-0.16.1")"
+"$coalmine" replay "$work/flight-0.16.1.db" --verify 2>&1 | grep -q '25 ticks are as they were written' || fail 'the seals of 0.16.1 do not match'
+"$coalmine" why "$work/flight-0.16.1.db" >"$work/why" 2>&1
+for end in 'was replaced by a newer revision .*podinfo:2]' 'was promoted.*podinfo:3]' 'was rolled back at 20% .*request-success-rate was 50%.*podinfo:4]'; do
+    grep -q "$end" "$work/why" || fail "a release of 0.16.1 lacks '$end': $(cat "$work/why")"
+done
 [ $failures -eq 0 ]

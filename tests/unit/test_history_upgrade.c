@@ -145,6 +145,22 @@ START_TEST(the_version_that_replaces_it_needs_its_own)
 }
 END_TEST
 
+/* 0.16.1 had stopped podinfo:2 at its first step, and podinfo:3 waited at the closed gate. */
+START_TEST(a_second_deploy_still_waits_for_its_approval)
+{
+    opworld_set_image(&w, "podinfo", "podinfo:2");
+    opworld_run_for(&w, 15000);
+    w.hooks_allow = false;
+    opworld_set_image(&w, "podinfo", "podinfo:3");
+    opworld_run_for(&w, 30000);
+    restore_canary("waiting", "0.16.1");
+    opworld_run_for(&w, 120000);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Waiting");
+    w.hooks_allow = true;
+    run_until("Succeeded");
+}
+END_TEST
+
 static const struct test tests[] = {
     GROUP("from 0.10.1", .setup = setup, .teardown = teardown),
     TEST_EACH(a_reverted_version_is_analysed_when_it_comes_again, upgrades),
@@ -152,6 +168,8 @@ static const struct test tests[] = {
     GROUP("from 0.15.1", .setup = setup, .teardown = teardown),
     TEST(a_running_release_needs_no_second_approval),
     TEST(the_version_that_replaces_it_needs_its_own),
+    GROUP("from 0.16.1", .setup = setup, .teardown = teardown),
+    TEST(a_second_deploy_still_waits_for_its_approval),
 };
 
 int main(void)
