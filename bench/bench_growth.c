@@ -85,6 +85,42 @@ static void write_ingresses(int size)
     fclose(f);
 }
 
+/* For each Canary, CM785 looks for a route to its new version. */
+static void write_blue_greens(int size)
+{
+    FILE *f = create("blue-greens", size);
+
+    for (int i = 0; i < 40 * size; i++)
+        fprintf(f,
+                "---\napiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: c%d}\n"
+                "spec: {provider: contour, targetRef: {apiVersion: apps/v1, kind: Deployment, "
+                "name: c%d}, service: {port: 80}, analysis: {interval: 1m, threshold: 2, "
+                "iterations: 5, metrics: [{name: request-success-rate, threshold: 99}]}}\n"
+                "---\napiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: {name: i%d}\n"
+                "spec: {defaultBackend: {service: {name: s%d, port: {number: 80}}}}\n",
+                i, i, i, i);
+    fclose(f);
+}
+
+/* One Canary, beside 1,000 and 10,000 objects with a warning each. */
+static void write_findings(const char *name, int size)
+{
+    FILE *f = create(name, size);
+
+    fprintf(f,
+            "apiVersion: flagger.app/v1beta1\nkind: Canary\nmetadata: {name: c}\nspec: {provider: "
+            "istio, targetRef: {apiVersion: apps/v1, kind: Deployment, name: c}, service: {port: "
+            "80}, %s}}\n",
+            analysis);
+    for (int i = 0; i < 1000 * size; i++)
+        fprintf(
+            f,
+            "---\napiVersion: flagger.app/v1beta1\nkind: AlertProvider\nmetadata: {name: %s%d}\n"
+            "spec: {type: slack, channel: c, address: \"https://hooks.slack.com/services/A\"}\n",
+            name, i);
+    fclose(f);
+}
+
 /* 400 and 4,000 objects. */
 static void write_rollouts(int size)
 {
@@ -156,6 +192,9 @@ int main(void)
         write_releases(size);
         write_canaries(size);
         write_ingresses(size);
+        write_blue_greens(size);
+        write_findings("before", size);
+        write_findings("after", size);
         write_rollouts(size);
         write_folders(size);
     }
@@ -164,6 +203,8 @@ int main(void)
     grow("growth-page", "report @/run#.db --html -o @/run#.html");
     grow("growth-check", "check @/canaries#.yaml");
     grow("growth-check-folders", "check @/folders#");
+    grow("growth-check-blue-green", "check @/blue-greens#.yaml");
+    grow("growth-diff-findings", "diff @/before#.yaml @/after#.yaml");
     grow("growth-explain", "explain @/canaries#.yaml");
     grow("growth-render", "render @/canaries#.yaml");
     grow("growth-convert", "convert --provider linkerd @/canaries#.yaml");
