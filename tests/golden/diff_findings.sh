@@ -82,6 +82,17 @@ test_the_configuration_counts_for_both_sides() {
     done
 }
 
+test_a_folder_keeps_its_exclusions_beside_a_single_file() {
+    edit '' ''
+    edit '' '' legacy
+    echo 'exclude: [deploy/legacy.yaml]' >.coalmine.yaml
+    cart '' >render.yaml
+    for after in render.yaml -; do
+        exits 0 "$coalmine" diff deploy "$after" <render.yaml
+        equals "$(cat "$out")" '`shop/cart`: the release policy is unchanged.'
+    done
+}
+
 test_no_credential_in_a_url_reaches_the_comment() {
     for change in 's|http://tester.test/|tester.test/hook/T0KEN|' \
         's|^  provider:|  metricsServer: "prometheus.test/T0KEN"\n&|' \
