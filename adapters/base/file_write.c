@@ -12,6 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "adapters/base/out_of_memory.h"
+
 static bool write_all(int fd, const struct strbuf *text)
 {
     for (size_t done = 0; done < text->len;) {
@@ -86,7 +88,7 @@ static bool is_as_seen(const char *path, const struct file_seen *seen)
 static int open_folder_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
-    char folder[PATH_MAX]; /* a failed allocation would end the command, and leave the copy */
+    char folder[PATH_MAX];
 
     (void)snprintf(folder, sizeof folder, "%.*s.", slash ? (int)(slash + 1 - path) : 0, path);
     return open(folder, O_RDONLY | O_CLOEXEC);
@@ -113,6 +115,7 @@ static bool put_in_place(const char *copy, const char *path, const struct file_s
 static bool replace(const char *path, const struct file_seen *seen, const struct strbuf *text)
 {
     struct strbuf copy = STRBUF_INIT;
+    struct unfinished work = {0};
     struct stat old;
     const bool exists = stat(path, &old) == 0;
     bool ok;
@@ -125,12 +128,15 @@ static bool replace(const char *path, const struct file_seen *seen, const struct
         return close_after(fd, fd >= 0 && write_all(fd, text));
     }
     strbuf_addf(&copy, "%s.%ld.tmp", path, (long)getpid());
+    work.path = copy.data;
+    unfinished_add(&work);
     errno = ENOMEM;
     ok = !text->failed && !copy.failed && write_copy(copy.data, exists ? &old : NULL, text) &&
          put_in_place(copy.data, path, seen);
     error = errno;
     if (!ok)
         (void)unlink(strbuf_str(&copy));
+    unfinished_drop(&work);
     strbuf_release(&copy);
     errno = error;
     return ok;

@@ -1,11 +1,14 @@
 #include "adapters/base/out_of_memory.h"
 
 #include <cjson/cJSON.h>
+#include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
 
 static void (*handler)(void);
-static const char *_Atomic temporary;
+static struct unfinished *newest;
+/* Failing threads share this lock, because one may hold what another needs for its undo. */
+static pthread_rwlock_t lock = PTHREAD_RWLOCK_INITIALIZER;
 
 void out_of_memory_set_handler(void (*end_process)(void))
 {
@@ -16,18 +19,36 @@ void out_of_memory_set_handler(void (*end_process)(void))
     handler = end_process;
 }
 
-void out_of_memory_set_temporary(const char *path)
-{
-    temporary = path;
-}
-
 void out_of_memory_report(void)
 {
-    const char *path = temporary;
-
     if (!handler)
         return;
-    if (path)
-        (void)unlink(path);
+    pthread_rwlock_rdlock(&lock);
+    for (const struct unfinished *work = newest; work; work = work->next) {
+        if (work->undo)
+            work->undo(work->ctx);
+        if (work->path)
+            (void)remove(work->path);
+    }
     handler();
+}
+
+void unfinished_add(struct unfinished *work)
+{
+    pthread_rwlock_wrlock(&lock);
+    work->next = newest;
+    newest = work;
+    pthread_rwlock_unlock(&lock);
+}
+
+void unfinished_drop(struct unfinished *work)
+{
+    struct unfinished **link = &newest;
+
+    pthread_rwlock_wrlock(&lock);
+    while (*link && *link != work)
+        link = &(*link)->next;
+    if (*link)
+        *link = work->next;
+    pthread_rwlock_unlock(&lock);
 }

@@ -2,11 +2,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "adapters/base/out_of_memory.h"
 #include "adapters/flight/flight.h"
 #include "adapters/store/sql.h"
 #include "reports/flight.sql.h"
@@ -112,6 +114,8 @@ int flight_open_read(const char *path, sqlite3 **ret_db, char *reterr, size_t re
 
 int flight_copy(sqlite3 *db, const char *to, char *reterr, size_t reterr_size)
 {
+    char journal_path[PATH_MAX + sizeof "-journal"];
+    struct unfinished copy = {.path = to}, journal = {.path = journal_path};
     sqlite3_stmt *s = NULL;
     struct stat st;
     int rc;
@@ -119,6 +123,9 @@ int flight_copy(sqlite3 *db, const char *to, char *reterr, size_t reterr_size)
     if (stat(to, &st) == 0)
         return flight_fail(NULL, -EEXIST, to, "is there already", reterr, reterr_size);
     flight_make_private(to);
+    snprintf(journal_path, sizeof journal_path, "%s-journal", to);
+    unfinished_add(&copy);
+    unfinished_add(&journal);
     sqlite3_exec(db, "PRAGMA query_only = 0", NULL, NULL, NULL);
     rc = sqlite3_prepare_v2(db, "VACUUM INTO ?1", -1, &s, NULL);
     if (rc == SQLITE_OK) {
@@ -126,6 +133,8 @@ int flight_copy(sqlite3 *db, const char *to, char *reterr, size_t reterr_size)
         rc = sqlite3_step(s) == SQLITE_DONE ? SQLITE_OK : SQLITE_ERROR;
     }
     sqlite3_finalize(s);
+    unfinished_drop(&journal);
+    unfinished_drop(&copy);
     if (rc == SQLITE_OK)
         return 0;
     rc = flight_fail(db, -EIO, to, NULL, reterr, reterr_size);

@@ -5,6 +5,7 @@
 
 #include <sqlite3.h>
 
+#include "adapters/base/out_of_memory.h"
 #include "adapters/store/store.h"
 
 enum table {
@@ -46,6 +47,8 @@ struct store {
     enum store_mode mode;
     char *path, *temporary; /* temporary: STORE_REPLACE, while it exists */
     bool in_transaction, committed;
+    bool is_new; /* we have created the file at `path`, and nothing is committed to it */
+    struct unfinished unfinished;
     int failed; /* the first -Exxx */
     char error[512];
     sqlite3_stmt *inserts[TABLE_COUNT];

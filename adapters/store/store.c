@@ -9,11 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "adapters/base/out_of_memory.h"
 #include "adapters/base/strbuf.h"
 #include "adapters/store/comparison.h"
 #include "adapters/store/rows.h"
 #include "adapters/store/sql.h"
+#include "adapters/store/undo.h"
 #include "reports/schema.sql.h"
 #include "reports/views.sql.h"
 
@@ -187,7 +187,6 @@ static void open_temporary(struct store *s)
     }
     close(fd);
     s->temporary = name;
-    out_of_memory_set_temporary(name);
     if (sqlite3_open_v2(name, &s->db, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK)
         store_fail(s, -EIO, "%s: %s", name, sqlite3_errmsg(s->db));
     /* Nobody else knows the file, and it is thrown away when anything fails. */
@@ -233,6 +232,10 @@ static void each_table_of_runs(struct store *s, void (*act)(struct store *s, con
 
 static void open_existing(struct store *s, enum store_mode mode)
 {
+    const bool was_absent = access(s->path, F_OK) != 0;
+    struct stat st;
+    int has_moved = 0;
+
     if (sqlite3_open_v2(s->path, &s->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, NULL) !=
         SQLITE_OK) {
         store_fail(s, -EIO, "%s: %s", s->path, sqlite3_errmsg(s->db));
@@ -241,6 +244,11 @@ static void open_existing(struct store *s, enum store_mode mode)
     sqlite3_busy_timeout(s->db, BUSY_MS);
     run_sql(s, "BEGIN IMMEDIATE");
     s->in_transaction = s->failed == 0;
+    /* Its creator may have removed the file while we waited for the lock. */
+    sqlite3_file_control(s->db, "main", SQLITE_FCNTL_HAS_MOVED, &has_moved);
+    if (has_moved)
+        store_fail(s, -EIO, "%s: another command has removed it", s->path);
+    s->is_new = was_absent && s->failed == 0 && lstat(s->path, &st) == 0 && st.st_size == 0;
     if (mode == STORE_REPLACE)
         each_table_of_runs(s, drop_table);
     /* A file of an older Coalmine gets the tables that it does not have, and today's views. */
@@ -269,6 +277,8 @@ int store_open(const char *path, enum store_mode mode, struct store **ret_store,
         return -ENOMEM;
     }
     memcpy(s->path, path, strlen(path) + 1);
+    s->unfinished = (struct unfinished){.undo = store_undo, .ctx = s};
+    unfinished_add(&s->unfinished);
     if (mode == STORE_REPLACE && kind != FILE_OURS)
         open_temporary(s);
     else
@@ -287,7 +297,6 @@ int store_open(const char *path, enum store_mode mode, struct store **ret_store,
 
 static void remove_temporary(struct store *s)
 {
-    out_of_memory_set_temporary(NULL);
     unlink(s->temporary);
     free(s->temporary);
     s->temporary = NULL;
@@ -300,6 +309,7 @@ void store_close(struct store *s)
     store_finalize(s);
     if (s->in_transaction)
         sqlite3_exec(s->db, "ROLLBACK", NULL, NULL, NULL);
+    unfinished_drop(&s->unfinished);
     sqlite3_close(s->db);
     if (s->temporary)
         remove_temporary(s);
@@ -424,7 +434,7 @@ static void copy_runs(struct store *s)
     run_printed(s, sqlite3_mprintf("ATTACH %Q AS ours", s->temporary));
     each_table_of_runs(s, copy_table);
     if (run_sql(s, "COMMIT"))
-        s->in_transaction = false;
+        s->in_transaction = s->is_new = false;
 }
 
 /* Bytes to the disk first, then the name: whoever looks sees the old file or the whole new one. */
@@ -451,7 +461,7 @@ int store_commit(struct store *s)
     if (s->failed == 0)
         rows_flush_ticks(s);
     if (s->in_transaction && run_sql(s, "COMMIT"))
-        s->in_transaction = false;
+        s->in_transaction = s->is_new = false;
     if (s->failed == 0 && s->temporary)
         put_in_place(s);
     s->committed = s->failed == 0;

@@ -1,6 +1,7 @@
 /*
  * A library to preload. It fails allocation number FAIL_AT of those that the binary or cJSON makes,
- * and writes their number to the file `allocations` at the exit. It needs glibc.
+ * and writes their number to the file `allocations` at the exit. With FAIL_IN, it counts those of
+ * the library with that name instead. It needs glibc.
  */
 /* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): these are glibc's names */
 #define _GNU_SOURCE
@@ -20,10 +21,14 @@ static _Atomic long count;
 
 static bool is_counted(const void *caller)
 {
+    const char *library = getenv("FAIL_IN");
     Dl_info place;
 
-    return dladdr(caller, &place) &&
-           (!strstr(place.dli_fname, ".so") || strstr(place.dli_fname, "libcjson"));
+    if (!dladdr(caller, &place))
+        return false;
+    if (library)
+        return strstr(place.dli_fname, library) != NULL;
+    return !strstr(place.dli_fname, ".so") || strstr(place.dli_fname, "libcjson");
 }
 
 static bool must_fail(const void *caller)

@@ -6,10 +6,12 @@
 #include "adapters/base/diag.h"
 #include "adapters/base/out_of_memory.h"
 #include "adapters/base/words.h"
+#include "adapters/store/undo.h"
 #include "tools/cli/frame.h"
 #include "tools/cli/verbs.h"
 #include "adapters/http/poller.h"
 #include "tools/files/wrong_command.h"
+#include "tools/terminal/keys.h"
 #include "tools/terminal/screen.h"
 
 #define VERB_ROW(name) &verb_##name,
@@ -50,6 +52,7 @@ static void exit_out_of_memory(void)
 {
     static const char message[] = "coalmine: out of memory\n";
 
+    keys_close();
     (void)!write(STDERR_FILENO, message, sizeof message - 1);
     _exit(EXIT_WORLD);
 }
@@ -64,8 +67,10 @@ static int run_verb(const struct verb *verb, int argc, const char *const *argv)
     struct args args;
     int rc;
 
-    if (!is_server(verb))
+    if (!is_server(verb)) {
         out_of_memory_set_handler(exit_out_of_memory);
+        store_check_allocations();
+    }
     rc = args_parse(verb, argc, argv, &args);
     if (rc != 0)
         return rc;

@@ -7,6 +7,7 @@
 
 #include <sqlite3.h>
 
+#include "adapters/base/out_of_memory.h"
 #include "adapters/base/shell_word.h"
 #include "adapters/base/time.h"
 #include "adapters/flight/flight.h"
@@ -108,6 +109,7 @@ static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct d
                        struct sqlite3 **ret_db)
 {
     char dir[] = "/tmp/coalmine-report-XXXXXX", path[sizeof(dir) + 10];
+    struct unfinished folder = {.path = dir}, file = {.path = path};
     int rc = EXIT_WORLD;
 
     if (mkdtemp(dir) == NULL) {
@@ -115,6 +117,8 @@ static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct d
         return rc;
     }
     snprintf(path, sizeof(path), "%s/run.db", dir);
+    unfinished_add(&folder);
+    unfinished_add(&file);
     if (store_open(path, STORE_REPLACE, &d->store, d->error, sizeof d->error) == 0)
         rc = fill(flight, at_ms, d);
     store_close(d->store);
@@ -122,6 +126,8 @@ static int open_as_run(const struct flight_args *flight, int64_t at_ms, struct d
         rc = EXIT_WORLD;
     unlink(path);
     rmdir(dir);
+    unfinished_drop(&file);
+    unfinished_drop(&folder);
     return rc;
 }
 

@@ -10,6 +10,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/file_write.h"
+#include "adapters/base/out_of_memory.h"
 #include "tools/args/args.h"
 
 #define PATH_BYTES 4096
@@ -141,22 +142,30 @@ static void mend_svg(struct strbuf *svg)
     *svg = out;
 }
 
-static void remove_directory(const char *directory, const struct picture *p, const char *made)
+struct scratch_folder {
+    const char *directory, *made;
+    const struct picture *picture;
+};
+
+static void remove_directory(void *scratch)
 {
+    const struct scratch_folder *s = scratch;
     char path[PATH_BYTES];
 
-    for (size_t i = 0; i < p->file_count; i++) {
-        snprintf(path, sizeof path, "%s/%s", directory, p->files[i].name);
+    for (size_t i = 0; i < s->picture->file_count; i++) {
+        snprintf(path, sizeof path, "%s/%s", s->directory, s->picture->files[i].name);
         unlink(path);
     }
-    unlink(made);
-    rmdir(directory);
+    unlink(s->made);
+    rmdir(s->directory);
 }
 
 int gnuplot_draw(const struct picture *p, enum picture_format format, struct strbuf *ret_bytes)
 {
     const char *base = getenv("TMPDIR");
     char directory[PATH_BYTES / 2], made[PATH_BYTES];
+    struct scratch_folder scratch = {directory, made, p};
+    struct unfinished work = {.undo = remove_directory, .ctx = &scratch};
 
     snprintf(directory, sizeof directory, "%s/coalmine-XXXXXX", base && *base ? base : "/tmp");
     if (!mkdtemp(directory)) {
@@ -164,6 +173,7 @@ int gnuplot_draw(const struct picture *p, enum picture_format format, struct str
         return EXIT_WORLD;
     }
     snprintf(made, sizeof made, "%s/%s", directory, gnuplot_output(format));
+    unfinished_add(&work);
     int rc = write_files(directory, p);
     if (rc == 0)
         rc = run_gnuplot(directory);
@@ -173,6 +183,7 @@ int gnuplot_draw(const struct picture *p, enum picture_format format, struct str
         rc = check_whole(ret_bytes, format, made);
     if (rc == 0 && format == PICTURE_SVG)
         mend_svg(ret_bytes);
-    remove_directory(directory, p, made);
+    remove_directory(&scratch);
+    unfinished_drop(&work);
     return rc;
 }
