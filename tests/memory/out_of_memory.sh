@@ -72,6 +72,21 @@ test_a_new_sweep_leaves_no_empty_database() {
     "$coalmine" sweep "$root/docs/whatif/gloo.yaml" --runs 2 --rps 5 -o json >sweep.json
     RUNS=10 fail_in_turn sweep_is_whole_or_absent sweep --merge sweep.json --db sweep.db
 }
+test_a_waiting_writer_notices_that_the_new_database_is_removed() {
+    local waiter code=0
+    "$coalmine" sweep "$root/docs/whatif/gloo.yaml" --runs 2 --rps 5 -o json >sweep.json
+    exec 3> >(sqlite3 sweep.db)
+    echo 'BEGIN IMMEDIATE;' >&3
+    until [ -e sweep.db-journal ]; do sleep 0.05; done
+    "$coalmine" sweep --merge sweep.json --db sweep.db 3>&- &
+    waiter=$!
+    until [ ! -e /proc/$waiter ] || readlink /proc/$waiter/fd/* | grep -q 'sweep.db$'; do sleep 0.05; done
+    rm sweep.db sweep.db-journal
+    touch sweep.db # as a third writer would
+    exec 3>&-
+    wait $waiter || code=$?
+    equals $code 4
+}
 
 unpack() { # NAME FILE
     gzip -dc "$root/tests/golden/stored/$1.db.gz" >"$2"
