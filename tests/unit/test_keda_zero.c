@@ -167,6 +167,21 @@ START_TEST(a_scaled_object_that_leaves_during_a_release_gets_its_minimum_back)
     ck_assert_int_eq(scaler_field("podinfo", "minReplicaCount"), 1);
     opworld_patch(&w, CANARY, "{\"spec\":{\"autoscalerRef\":null}}");
     run(500);
+    ck_assert_str_eq(opworld_status(&w, "podinfo", "phase"), "Succeeded");
+    ck_assert_int_eq(replicas("podinfo"), 0);
+    ck_assert_int_eq(scaler_field("podinfo", "minReplicaCount"), 0);
+}
+END_TEST
+
+START_TEST(a_deletion_does_not_wait_for_the_release_to_give_that_minimum_back)
+{
+    start_service(OWN_QUERY);
+    add_canary();
+    deploy(30);
+    opworld_patch(&w, CANARY, "{\"spec\":{\"autoscalerRef\":null}}");
+    run(15);
+    opworld_delete(&w, CANARY);
+    run(300);
     ck_assert_int_eq(scaler_field("podinfo", "minReplicaCount"), 0);
 }
 END_TEST
@@ -238,6 +253,7 @@ static const struct test tests[] = {
     TEST_TIMES(an_installation_keeps_all_pods_and_the_primary_still_falls_asleep, 2),
     TEST(a_canary_with_an_empty_query_is_released_and_gets_its_minimum_back),
     TEST(a_scaled_object_that_leaves_during_a_release_gets_its_minimum_back),
+    TEST(a_deletion_does_not_wait_for_the_release_to_give_that_minimum_back),
     TEST_TIMES(an_idle_release_with_shared_triggers_waits_for_load, 2),
     TEST_TIMES(a_deletion_keeps_all_pods_if_the_minimum_is_one, 2),
     TEST(an_installation_reports_the_pause_that_it_drops),
