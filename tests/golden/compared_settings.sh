@@ -296,6 +296,14 @@ test_an_index_reaches_a_metric_of_a_group_whatever_its_name() {
         --set 'analysis.metrics[0]={"name":"request-duration","thresholdRange":{"max":500}}' \
         --set 'analysis.metrics[0].interval=1m,2m'
 }
+test_an_index_follows_a_members_metric_after_another_is_removed() {
+    scenario s
+    sed -i 's|prod}|prod, annotations: {coalmine.dev/group: g}}|' canary.yaml
+    local extra='      - {name: extra, query: "sum(extra)", thresholdRange: {max: 5}}'
+    { sed "/webhooks/i\\$extra" canary.yaml && echo --- && sed "s/shop/cart/; /metrics:/a\\$extra" canary.yaml; } >group.yaml
+    local sweep=(sweep group.yaml --name shop --rps 20 --errors 2% --runs 10 --set 'analysis.metrics[extra]=null')
+    exits 0 "$coalmine" "${sweep[@]}" --set 'analysis.metrics[0].thresholdRange.min=90,99'
+}
 test_replay_takes_names_and_gives_an_example() {
     gzip -dc "$root/tests/golden/stored/flight-0.15.1.db.gz" >flight.db
     exits 0 "$coalmine" replay flight.db --set "$bound=99" --assume-last --fail-on flip

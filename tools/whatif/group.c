@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/json_build.h"
 #include "adapters/base/words.h"
 #include "adapters/manifest/group.h"
 #include "tools/whatif/whatif.h"
@@ -98,12 +99,27 @@ static int find_metric(const struct spec *spec, const char *name)
     return -1;
 }
 
+/* Return the index that a metric has after earlier settings, or `written` if they renamed it. */
+static int current_index(const cJSON *edited, const char *name, int written)
+{
+    const cJSON *metric;
+    int index = 0;
+
+    cJSON_ArrayForEach(metric, json_at(edited, "spec", "analysis", "metrics", NULL))
+    {
+        if (strcmp(json_text(metric, "name"), name) == 0)
+            return index;
+        index++;
+    }
+    return written;
+}
+
 /*
  * Translate a path to the metric of the same name in `other`, or return NULL if it has none. An
  * index stays an index, because a name may contain brackets, or an earlier --set may change it.
  */
 static const char *metric_path(const struct whatif_source *s, const struct spec *other,
-                               struct arena *arena, const char *path)
+                               const cJSON *edited, struct arena *arena, const char *path)
 {
     const struct analysis_spec *own = &s->canary.spec.analysis;
     const int index = set_path_metric(s->object, path);
@@ -115,7 +131,9 @@ static const char *metric_path(const struct whatif_source *s, const struct spec 
         return NULL;
     if (!set_path_has_index(path))
         return path;
-    return arena_printf(arena, METRICS "%d%s", found, path + strcspn(path, "]"));
+    return arena_printf(arena, METRICS "%d%s",
+                        current_index(edited, own->metrics[index].name, found),
+                        path + strcspn(path, "]"));
 }
 
 static bool has_alpha(const struct spec *spec)
@@ -126,8 +144,8 @@ static bool has_alpha(const struct spec *spec)
     return false;
 }
 
-const char *whatif_member_path(const struct whatif_source *s, size_t member, struct arena *arena,
-                               const char *path)
+const char *whatif_member_path(const struct whatif_source *s, size_t member, const cJSON *edited,
+                               struct arena *arena, const char *path)
 {
     const struct spec *own = &s->canary.spec, *other = &whatif_member(s, member)->canary.spec;
     bool shared;
@@ -135,7 +153,7 @@ const char *whatif_member_path(const struct whatif_source *s, size_t member, str
     if (member == 0)
         return path;
     if (starts_with(path, METRICS))
-        return metric_path(s, other, arena, path);
+        return metric_path(s, other, edited, arena, path);
     if (starts_with(path, "judge."))
         shared = find_metric(other, path + strlen("judge.")) >= 0;
     else if (strcmp(path, "alpha") == 0)

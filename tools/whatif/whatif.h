@@ -71,9 +71,9 @@ bool whatif_is_annotation(const char *path);
  */
 const char *whatif_set(cJSON *canary, struct arena *arena, const char *path, const cJSON *value);
 
-/* What a setting of the Canary is called for a member of its group; NULL = it is not shared. */
-const char *whatif_member_path(const struct whatif_source *s, size_t member, struct arena *arena,
-                               const char *path);
+/* Translate a path for a member, whose object is now `edited`. NULL = the setting is not shared. */
+const char *whatif_member_path(const struct whatif_source *s, size_t member, const cJSON *edited,
+                               struct arena *arena, const char *path);
 
 /* ---- how metrics are modelled ---- */
 
