@@ -142,11 +142,12 @@ struct bare_row {
     int table, columns;
     struct value *values;
 };
+enum { TABLES_MAX = 64 };
 struct bare {
     struct bare_row *rows;
     size_t count, cap;
-    char *tables[32];
-    char *create[32];
+    char *tables[TABLES_MAX];
+    char *create[TABLES_MAX];
     int table_count;
 };
 
@@ -233,6 +234,8 @@ static void read_rows(struct bare *b, const char *path)
                        "SELECT name, sql FROM sqlite_schema WHERE type = 'table' ORDER BY rowid",
                        -1, &st, NULL);
     while (sqlite3_step(st) == SQLITE_ROW) {
+        if (b->table_count == TABLES_MAX)
+            die("the schema has more than TABLES_MAX tables");
         b->tables[b->table_count] =
             copy(sqlite3_column_text(st, 0), (size_t)sqlite3_column_bytes(st, 0));
         b->create[b->table_count++] =
@@ -266,7 +269,7 @@ static void bind(sqlite3_stmt *st, int i, const struct value *v)
 
 static double time_bare(const char *path, const struct bare *b)
 {
-    sqlite3_stmt *inserts[32];
+    sqlite3_stmt *inserts[TABLES_MAX];
     sqlite3 *db;
     double start = wall_s();
 
