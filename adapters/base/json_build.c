@@ -228,7 +228,9 @@ cJSON *condition_find(const cJSON *status, const char *type)
 
     cJSON_ArrayForEach(c, json_get(status, "conditions"))
     {
-        if (strcmp(json_text(c, "type"), type) == 0)
+        const char *have = json_text(c, "type");
+
+        if (have[0] == type[0] && strcmp(have, type) == 0)
             return c;
     }
     return NULL;
