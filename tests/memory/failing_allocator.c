@@ -56,6 +56,12 @@ void *realloc(void *ptr, size_t size)
     return must_fail(__builtin_return_address(0)) ? NULL : __libc_realloc(ptr, size);
 }
 
+/* Spare the child processes, whose allocations would fail at the same number. */
+__attribute__((constructor)) static void spare_children(void)
+{
+    (void)unsetenv("LD_PRELOAD");
+}
+
 __attribute__((destructor)) static void write_count(void)
 {
     FILE *file = fopen("allocations", "w");
