@@ -43,7 +43,7 @@ take_turns() {
     push second app:2
     phase_of 120 second Waiting
     "$build/coalmine" pause --all -n "$ns" --kubeconfig "$config" >/dev/null || fail "coalmine pause --all"
-    await 120 "both are paused" is 2 eval "kn get events -o jsonpath='{.items[*].message}' | grep -o ' paused' | wc -l"
+    await 120 "both are paused" is 2 eval "kn get events -o jsonpath='{.items[*].message}' | grep -o 'Canary [^ ]* paused' | wc -l"
     held=$(both weight)
     sleep 12
     want "the weights during the pause" "$held" both weight
