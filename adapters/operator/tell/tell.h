@@ -86,10 +86,7 @@ void tell_event(struct op_tick *t, enum event_level level, const char *phase, co
 /* Log `message`, and send it as an Event with a specific `reason`, by which it can be found. */
 void tell_event_for(struct op_tick *t, const char *reason, enum event_level level,
                     const char *phase, const char *message);
-/*
- * Send an alert of severity warn that comes from the operator instead of the engine. `message` is
- * not copied, and must stay valid until the tick ends.
- */
+/* Send an alert of severity warn that comes from the operator instead of the engine. */
 void tell_warning(struct op_tick *t, const char *message);
 /* Remember what a check measured, for the Events that follow. */
 void tell_measured(struct op_tick *t, const struct ask *ask, const struct answer *answer);
