@@ -863,6 +863,7 @@ struct why_not past_load(struct past *p, struct whatif_setup *s,
         if (variant < SERIES_VARIANTS && past_has_incident(p)) {
             const struct primary_series other = series_variant(s, variant);
 
+            history_release(&s->history);
             rc = load(p, s, &other, &label, &survey);
         }
     }
