@@ -19,6 +19,7 @@ play() { # PAGE: prints one line, and more if it fails
     [ -s "$dir.sh" ] || { echo "ok - $1: nothing to run here"; return; }
     # An empty environment keeps the commands away from the kubeconfig, tokens and proxies of whoever runs the test.
     (cd "$dir" && env -i PATH="$PATH" LC_ALL=C.UTF-8 ROOT="$ROOT" BUILD="$BUILD" TOOLS="$TOOLS" \
+        ASAN_OPTIONS="${ASAN_OPTIONS-}" UBSAN_OPTIONS="${UBSAN_OPTIONS-}" \
         timeout $((300 * ${CK_TIMEOUT_MULTIPLIER:-1})) bash "$here/reader/follow" "$1" "$dir.sh") >"$dir.log" 2>&1 </dev/null
     case $? in
     0) echo "ok - $1" ;;

@@ -5,7 +5,7 @@
 planted=${coalmine%/*}/planted-faults
 
 reports() { # FAULT KIND
-    ASAN_OPTIONS=symbolize=0 exits 1 "$planted" "$1"
+    ASAN_OPTIONS=symbolize=0 UBSAN_OPTIONS='' exits 1 "$planted" "$1"
     says "AddressSanitizer: $2"
 }
 

@@ -1,10 +1,12 @@
-/* Commits the memory fault that its argument names, for arena_faults.sh. */
+/* Commits the fault that its argument names, for arena_faults.sh and hidden_faults.sh. */
+#include <limits.h>
 #include <string.h>
 
 #include "adapters/base/arena.h"
 #include "adapters/yaml/node.h"
 
 static volatile char sink;
+static volatile int number = INT_MAX;
 
 static const struct node *parse_list(struct arena *arena)
 {
@@ -32,6 +34,11 @@ int main(int argc, char **argv)
         sink = odd[0];
     if (strcmp(fault, "cleared-yaml") == 0)
         sink = text[0];
+    if (strcmp(fault, "undefined") == 0)
+        number++;
+    /* Leak two, because a register may still point to the last one. */
+    for (int i = 0; i < 2 && strcmp(fault, "leak") == 0; i++)
+        (void)arena_new(0);
     arena_free(arena);
     return 0;
 }

@@ -153,11 +153,15 @@ const char *live_shell(const char *command)
     "${FAKETIME:+LD_PRELOAD=\"$LD_PRELOAD\" FAKETIME=\"$FAKETIME\" "                               \
     "FAKETIME_SHARED=\"$FAKETIME_SHARED\" DONT_FAKE_MONOTONIC=1}"
 
+/* These tell a sanitized process where tests/run looks for its report. */
+#define SANITIZER_OPTIONS "ASAN_OPTIONS=\"$ASAN_OPTIONS\" UBSAN_OPTIONS=\"$UBSAN_OPTIONS\""
+
 void live_start(const char *log, const char *arguments)
 {
     ck_assert_int_lt(process_count, PROCESSES_MAX);
     processes[process_count++] = start_shell(
-        TEXT("exec env -i PATH=\"$PATH\" " SAME_DATE " %s \"$0\" %s", live.environment, arguments),
+        TEXT("exec env -i PATH=\"$PATH\" " SAME_DATE " " SANITIZER_OPTIONS " %s \"$0\" %s",
+             live.environment, arguments),
         log);
 }
 
