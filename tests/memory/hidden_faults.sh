@@ -25,4 +25,10 @@ test_undefined_behaviour_fails_the_test() {
     exits 1 run_careless_test undefined
     says 'UndefinedBehaviorSanitizer: undefined-behavior tests/memory/planted_faults.c:'
 }
+test_a_sanitizer_that_cannot_start_says_why() {
+    printf '#!/usr/bin/env bash\nulimit -c 0 -v 1000000\n%q\n' "$planted" >cramped
+    chmod +x cramped
+    exits 1 "$root/tests/run" ./cramped
+    says 'AddressSanitizer failed to allocate'
+}
 run_cases
