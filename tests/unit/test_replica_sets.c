@@ -1,7 +1,4 @@
-/*
- * The sizes of ReplicaSets whose status lags behind their pods. No life can show this, because the
- * simulated cluster changes the pods and the status at once.
- */
+/* The sizes of ReplicaSets whose status lags behind their pods. */
 #include <string.h>
 
 #include "adapters/base/json_build.h"
