@@ -1,4 +1,4 @@
-/* How an abort in in-place mode waits for the old pods, and a retry for the stopped ones. */
+/* In in-place mode, an abort waits for the old pods, and a retry waits for the stopped ones. */
 #include <stdio.h>
 #include <string.h>
 
