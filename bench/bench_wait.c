@@ -16,7 +16,6 @@
 #include "testbed/simkube/simworld.h"
 #include "testbed/swarm/swarm.h"
 
-#define DAY_MS ((int64_t)86400000)
 #define DEPLOYMENTS "/apis/apps/v1/namespaces/test/deployments"
 
 struct bench {

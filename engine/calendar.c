@@ -1,7 +1,7 @@
 #include "engine/calendar.h"
 
 /* Windows repeat every week. Search two weeks, because the clock may be changed in the first. */
-#define SEARCH_MS (2 * CALENDAR_WEEK_MS)
+#define SEARCH_MS (2 * WEEK_MS)
 /* Later times could overflow, so no window is open after this. */
 #define TIME_MAX_MS (MS_NEVER / 2)
 
@@ -35,14 +35,14 @@ ms_t zone_offset_ms(const struct zone *zone, ms_t at_ms)
 
 static ms_t within_week(ms_t ms)
 {
-    ms %= CALENDAR_WEEK_MS;
-    return ms < 0 ? ms + CALENDAR_WEEK_MS : ms;
+    ms %= WEEK_MS;
+    return ms < 0 ? ms + WEEK_MS : ms;
 }
 
 /* 1 January 1970 was a Thursday. */
 static ms_t since_monday(ms_t at_ms, ms_t offset_ms)
 {
-    return within_week(within_week(at_ms) + offset_ms + 3 * CALENDAR_DAY_MS);
+    return within_week(within_week(at_ms) + offset_ms + 3 * DAY_MS);
 }
 
 /* Is a window open? The answer holds until a window opens or closes, or the clock is changed. */
@@ -56,7 +56,7 @@ static bool is_open(const struct calendar *c, ms_t at_ms, ms_t *ret_until_ms)
     for (uint32_t i = 0; i < c->window_count; i++) {
         ms_t since_ms = within_week(local_ms - c->windows[i].from_ms);
         bool inside = since_ms < c->windows[i].length_ms;
-        ms_t edge_ms = at_ms - since_ms + (inside ? c->windows[i].length_ms : CALENDAR_WEEK_MS);
+        ms_t edge_ms = at_ms - since_ms + (inside ? c->windows[i].length_ms : WEEK_MS);
 
         open = open || inside;
         until_ms = edge_ms < until_ms ? edge_ms : until_ms;
@@ -106,9 +106,9 @@ static void add_two_digits(struct text *t, char before, ms_t number)
 void calendar_add_time(struct text *t, const struct calendar *c, ms_t at_ms)
 {
     ms_t local_ms = since_monday(at_ms, zone_offset_ms(&c->zone, at_ms));
-    ms_t minutes = local_ms % CALENDAR_DAY_MS / CALENDAR_MINUTE_MS;
+    ms_t minutes = local_ms % DAY_MS / MINUTE_MS;
 
-    text_adds(t, calendar_days[local_ms / CALENDAR_DAY_MS]);
+    text_adds(t, calendar_days[local_ms / DAY_MS]);
     add_two_digits(t, ' ', minutes / 60);
     add_two_digits(t, ':', minutes % 60);
 }

@@ -10,10 +10,6 @@
 
 #include "engine/text.h"
 
-#define CALENDAR_MINUTE_MS ((ms_t)60000)
-#define CALENDAR_DAY_MS (CALENDAR_MINUTE_MS * 60 * 24)
-#define CALENDAR_WEEK_MS (CALENDAR_DAY_MS * 7)
-
 /* From `at_ms` on, the local clock is ahead of UTC by `offset_ms`. */
 struct clock_change {
     ms_t at_ms, offset_ms;

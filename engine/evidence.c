@@ -214,7 +214,6 @@ double evidence_best_quantile(const struct judge_spec *judge, double quantile, u
 
 /* ---- silence ---- */
 
-#define HOUR_MS 3600000
 #define REQUESTS_MAX 1e18
 
 static uint64_t whole(double requests)

@@ -10,6 +10,12 @@
 typedef int64_t ms_t;
 #define MS_NEVER INT64_MAX
 
+#define SECOND_MS INT64_C(1000)
+#define MINUTE_MS (60 * SECOND_MS)
+#define HOUR_MS (60 * MINUTE_MS)
+#define DAY_MS (24 * HOUR_MS)
+#define WEEK_MS (7 * DAY_MS)
+
 /*
  * A revision of the target workload or of its tracked configs. The driver hashes the text that it
  * stores (`lastAppliedSpec`, `trackedConfigs`), and the engine only compares hashes. 0 = none.

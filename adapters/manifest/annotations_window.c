@@ -41,18 +41,18 @@ static bool add_hours(struct window_reader *r, unsigned days, const char *word)
 {
     ms_t from_ms, to_ms;
 
-    if (!spelling_hours(word, &from_ms, &to_ms) || from_ms == to_ms || from_ms == CALENDAR_DAY_MS)
+    if (!spelling_hours(word, &from_ms, &to_ms) || from_ms == to_ms || from_ms == DAY_MS)
         return annotation_wrong(r->a, "write 9-16, 22:30-06:00 or 0-24",
                                 "'%.60s' is not a range of hours", word);
     if (to_ms < from_ms)
-        to_ms += CALENDAR_DAY_MS;
+        to_ms += DAY_MS;
     for (unsigned day = 0; day < 7; day++) {
         if (!(days >> day & 1))
             continue;
         if (r->calendar->window_count == WINDOWS_MAX)
             return annotation_wrong(r->a, NULL, "a week may have %d windows at most", WINDOWS_MAX);
         r->windows[r->calendar->window_count++] =
-            (struct weekly_window){day * CALENDAR_DAY_MS + from_ms, to_ms - from_ms};
+            (struct weekly_window){day * DAY_MS + from_ms, to_ms - from_ms};
     }
     return true;
 }

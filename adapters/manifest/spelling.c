@@ -8,7 +8,6 @@
 
 #define DIGITS "0123456789"
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
-#define HOUR_MS (60 * CALENDAR_MINUTE_MS)
 #define LENGTH_MS_MAX 9e12 /* as in Go: about 290 years */
 
 /* What word processors and web pages make of dashes and blanks. */
@@ -28,10 +27,10 @@ static const struct {
     ms_t ms;
 } units[] = {
     {"s sec secs second seconds", 1000},
-    {"m min mins minute minutes", CALENDAR_MINUTE_MS},
+    {"m min mins minute minutes", MINUTE_MS},
     {"h hr hrs hour hours",       HOUR_MS},
-    {"d day days",                CALENDAR_DAY_MS},
-    {"w week weeks",              CALENDAR_WEEK_MS},
+    {"d day days",                DAY_MS},
+    {"w week weeks",              WEEK_MS},
 };
 
 static const char *const days[] = {
@@ -203,8 +202,8 @@ static bool parse_clock(const char *s, size_t len, ms_t *ret_ms)
         return false;
     if (twelve)
         hours = hours % 12 + (is_one_of("pm", s + len, 2) ? 12 : 0);
-    *ret_ms = hours * HOUR_MS + minutes * CALENDAR_MINUTE_MS;
-    return minutes < 60 && *ret_ms <= CALENDAR_DAY_MS;
+    *ret_ms = hours * HOUR_MS + minutes * MINUTE_MS;
+    return minutes < 60 && *ret_ms <= DAY_MS;
 }
 
 bool spelling_hours(const char *word, ms_t *ret_from_ms, ms_t *ret_to_ms)

@@ -61,7 +61,6 @@ static int start(const struct metric_provider *p, const char *path, struct url_q
     return 0;
 }
 
-#define MINUTE_MS 60000
 #define MINUTES_BACK "2" /* the last page */
 
 /*

@@ -4,8 +4,6 @@
 #include "adapters/metrics/provider_int.h"
 #include "engine/least.h"
 
-#define SECOND_MS 1000
-
 int64_t settling_reach_ms(int64_t interval_ms, int64_t period_ms)
 {
     return EVIDENCE_LATE_MS + interval_ms + 2 * period_ms;

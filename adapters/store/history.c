@@ -11,7 +11,6 @@
 #include "adapters/base/time.h"
 #include "adapters/store/sql.h"
 
-#define DAY_MS INT64_C(86400000)
 #define TIME_MAX_MS (DAY_MS * 366 * 8000)
 
 static size_t value_count(const struct history *h)

@@ -9,9 +9,9 @@
 #include "adapters/base/words.h"
 #include "adapters/workload/pod_status.h"
 #include "engine/hash.h"
+#include "engine/units.h"
 
 #define LONG_RUN_MS 60000 /* a container that exits with 0 after this time has done its work */
-#define HOUR_MS 3600000
 
 /* ---- pods ---- */
 

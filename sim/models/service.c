@@ -6,7 +6,6 @@
 
 #define STREAM_TRAITS 0x53455256u
 #define STREAM_MINUTES 0x53455257u
-#define MINUTE_MS 60000
 #define DAY_MINUTES 1440u
 #define BURST_MINUTES 5.0 /* mean length */
 #define FIRST_BOUND 2     /* of Istio's: 5 ms */

@@ -19,7 +19,7 @@ ms_t window_common_start(const struct spec *const *specs, uint32_t count, ms_t a
         ms_t own_ms =
             s->calendar ? calendar_next_start(s->calendar, start_ms, pace_release_ms(s)) : start_ms;
 
-        if (own_ms == MS_NEVER || own_ms - at_ms > 2 * CALENDAR_WEEK_MS)
+        if (own_ms == MS_NEVER || own_ms - at_ms > 2 * WEEK_MS)
             return MS_NEVER;
         agreed = own_ms == start_ms ? agreed + 1 : 1;
         start_ms = own_ms;
@@ -47,10 +47,10 @@ static ms_t time_waiting_longer(const struct releases *r, ms_t wait_ms)
 {
     ms_t sum_ms = 0, start_ms = r->first_ms, last_ms;
 
-    while ((last_ms = last_start(r, start_ms)) < r->first_ms + CALENDAR_WEEK_MS) {
+    while ((last_ms = last_start(r, start_ms)) < r->first_ms + WEEK_MS) {
         start_ms = window_common_start(r->specs, r->count, last_ms + 1);
         if (start_ms == MS_NEVER)
-            return CALENDAR_WEEK_MS;
+            return WEEK_MS;
         sum_ms += start_ms - last_ms > wait_ms ? start_ms - last_ms - wait_ms : 0;
     }
     return sum_ms;
@@ -59,12 +59,12 @@ static ms_t time_waiting_longer(const struct releases *r, ms_t wait_ms)
 /* The wait, in whole seconds, that so many percent of the releases do not exceed. */
 static ms_t wait_of_percent(const struct releases *r, int percent)
 {
-    ms_t low_s = 0, high_s = CALENDAR_WEEK_MS / 1000;
+    ms_t low_s = 0, high_s = WEEK_MS / 1000;
 
     while (low_s < high_s) {
         ms_t middle_s = (low_s + high_s) / 2;
 
-        if (time_waiting_longer(r, middle_s * 1000) * 100 <= CALENDAR_WEEK_MS * (100 - percent))
+        if (time_waiting_longer(r, middle_s * 1000) * 100 <= WEEK_MS * (100 - percent))
             high_s = middle_s;
         else
             low_s = middle_s + 1;
@@ -81,7 +81,7 @@ struct window_wait window_wait_of(const struct spec *const *specs, uint32_t coun
         w.known = w.known || specs[i]->calendar;
     if (!w.known || w.never)
         return w;
-    w.share = (double)time_waiting_longer(&r, 0) / (double)CALENDAR_WEEK_MS;
+    w.share = (double)time_waiting_longer(&r, 0) / (double)WEEK_MS;
     w.median_ms = wait_of_percent(&r, 50);
     w.p90_ms = wait_of_percent(&r, 90);
     w.longest_ms = wait_of_percent(&r, 100);

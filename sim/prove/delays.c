@@ -5,9 +5,9 @@
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 
-#define YEAR_MS (53 * CALENDAR_WEEK_MS)
+#define YEAR_MS (53 * WEEK_MS)
 #define STORY_SPARE_MS 1000
-#define STORY_ATTEMPT_MAX_MS CALENDAR_DAY_MS
+#define STORY_ATTEMPT_MAX_MS DAY_MS
 
 /*
  * Pods that start near the end of an interval, or after it, are not ready at the next tick. That

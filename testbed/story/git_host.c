@@ -12,7 +12,6 @@
 #include "testbed/story/rules_parts.h"
 
 #define REPOSITORIES "https://git.test/api/v3/repos/acme/"
-#define DAY_MS 86400000
 
 /* The deploy that made commit n; NULL for the first commit, and past the head. */
 static const struct happened *deploy_of(const struct stage *s, const struct watched *w, size_t n)

@@ -4,8 +4,6 @@
 #include "tests/fuzz/prometheus_of_bytes.h"
 #include "tools/audit/fetch/fetching.h"
 
-#define DAY_MS INT64_C(86400000)
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void hold(struct arena *arena, const struct replica_set *set)

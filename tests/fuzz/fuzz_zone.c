@@ -7,7 +7,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct weekly_window sunday = {6 * CALENDAR_DAY_MS, CALENDAR_DAY_MS / 8};
+    const struct weekly_window sunday = {6 * DAY_MS, DAY_MS / 8};
     struct calendar c = {.windows = &sunday, .window_count = 1};
     struct arena *arena = arena_new(0);
 

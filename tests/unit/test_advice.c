@@ -14,7 +14,6 @@
 #include "tests/support/user.h"
 #include "tools/ui/actions.h"
 
-#define MINUTE_MS INT64_C(60000)
 #define SPEC(members) "{\"spec\":{" members "}}"
 #define WITHOUT(note) "{\"metadata\":{\"annotations\":{\"coalmine.dev/" note "\":null}}}"
 #define GATE_AT(url)                                                                               \

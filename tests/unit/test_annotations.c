@@ -246,7 +246,7 @@ START_TEST(a_release_starts_when_it_can_finish_in_its_window)
     ck_assert(kube_time_parse(starts[_i].found, &found_ms));
     ck_assert(!starts[_i].starts || kube_time_parse(starts[_i].starts, &want_ms));
     ck_assert_int_eq(calendar_next_start(canary.spec.calendar, found_ms,
-                                         starts[_i].minutes * CALENDAR_MINUTE_MS),
+                                         starts[_i].minutes * MINUTE_MS),
                      want_ms);
 }
 END_TEST
@@ -277,7 +277,7 @@ START_TEST(zones_are_those_of_the_c_library)
     setenv("TZ", zones[_i], 1);
     tzset();
     for (int64_t day = days_from_date(2000, 1, 1); day < days_from_date(2100, 1, 1); day += 20)
-        expect_offset_of_libc(&zone, day * CALENDAR_DAY_MS);
+        expect_offset_of_libc(&zone, day * DAY_MS);
     for (uint32_t i = 0; i < zone.change_count; i++) {
         expect_offset_of_libc(&zone, zone.changes[i].at_ms - 1);
         expect_offset_of_libc(&zone, zone.changes[i].at_ms);

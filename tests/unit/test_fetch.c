@@ -9,8 +9,6 @@
 #include "adapters/metrics/matrix.h"
 #include "tests/support/suite.h"
 
-#define DAY_MS INT64_C(86400000)
-
 static struct {
     long span_max_s;         /* longer ranges are refused; 0 = none is */
     int bad_from, bad_count; /* these requests get `status`, `body` and `retry_after` */

@@ -12,7 +12,6 @@
 
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
 #define TEMPLATE "/apis/flagger.app/v1beta1/namespaces/test/metrictemplates/errors"
-#define MINUTE_MS INT64_C(60000)
 #define HELD_EVENT "The new version of podinfo.test is held: "
 
 static struct opworld w;

@@ -11,7 +11,6 @@
 #include "tests/support/suite.h"
 #include "tests/support/user.h"
 
-#define MINUTE_MS INT64_C(60000)
 #define SETTINGS "/api/v1/namespaces/test/configmaps/settings"
 
 static struct opworld w;

@@ -13,7 +13,6 @@
 #define SERVICE IN_TEST "services/web"
 #define ALL_TO_LATEST "[{\"latestRevision\":true,\"percent\":100}]"
 #define ALL_TO(revision) "[{\"revisionName\":\"" revision "\",\"percent\":100}]"
-#define HOUR_MS 3600000
 
 static struct opworld w;
 

@@ -157,7 +157,7 @@ static enum policy_end walk_as_simulated(const char *what)
     for (int i = 0; i < MEMBERS; i++)
         g.members[i].policy = &tables[i];
     group_walk_begin(&g);
-    while (end == END_NONE && at_ms < CALENDAR_DAY_MS) {
+    while (end == END_NONE && at_ms < DAY_MS) {
         at_ms += SLOT_MS;
         end = group_walk_to(&g, at_ms);
         add_weight(&weights, &weight, at_ms, end ? 0 : tables->states[g.members->state].weight);
@@ -253,12 +253,12 @@ static const struct {
 /* Releases come all through a week. The first step is one interval after the start. */
 START_TEST(releases_wait_for_their_window_as_long_as_in_the_simulator)
 {
-    enum { RELEASES = 144, APART_MS = CALENDAR_WEEK_MS / RELEASES };
+    enum { RELEASES = 144, APART_MS = WEEK_MS / RELEASES };
     int count = windows[_i].count, waiting = 0, above_median = 0, above_p90 = 0;
     struct window_wait wait = {0};
     ms_t longest_ms = 0;
 
-    for (ms_t at_ms = SIM_EPOCH_MS; at_ms < SIM_EPOCH_MS + CALENDAR_WEEK_MS; at_ms += APART_MS) {
+    for (ms_t at_ms = SIM_EPOCH_MS; at_ms < SIM_EPOCH_MS + WEEK_MS; at_ms += APART_MS) {
         ms_t wait_ms, early_ms;
 
         simulate(windows[_i].members, count, at_ms);

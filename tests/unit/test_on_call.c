@@ -16,7 +16,6 @@
 
 #define TARGET "/apis/apps/v1/namespaces/test/deployments/podinfo"
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
-#define MINUTE_MS INT64_C(60000)
 
 static cJSON *detail;
 static struct strbuf text;

@@ -11,8 +11,6 @@
 #include "tests/support/user.h"
 #include "tools/ui/past.h"
 
-#define MINUTE_MS INT64_C(60000)
-
 static const cJSON *canary(void)
 {
     return simkube_get(w.k, "flagger.app", "canaries", "test", "podinfo");

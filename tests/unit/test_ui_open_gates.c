@@ -9,8 +9,6 @@
 #include "tools/ui/open_gates.h"
 #include "tests/support/suite.h"
 
-#define MINUTE_MS 60000
-
 static struct open_gates *gates;
 static struct arena *arena;
 static struct strbuf changed;

@@ -13,7 +13,6 @@
 #include "tests/support/suite.h"
 
 #define CANARY "/apis/flagger.app/v1beta1/namespaces/test/canaries/podinfo"
-#define MINUTE_MS INT64_C(60000)
 
 static cJSON *detail;
 static struct strbuf text;

@@ -7,7 +7,6 @@
 #include "tools/prove/policy.h"
 
 #define LONG_DEADLINE_MS (INT64_C(30) * 60 * 1000)
-#define DAY_MS (INT64_C(24) * 60 * 60 * 1000)
 
 static const struct spec *spec_of(const struct side *s)
 {

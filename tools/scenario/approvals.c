@@ -4,8 +4,6 @@
 #include "engine/duration.h"
 #include "engine/pace.h"
 
-#define HOUR_MS (60 * CALENDAR_MINUTE_MS)
-
 void approvals_begin_timeline(struct strbuf *out, const char *indent)
 {
     strbuf_addf(out, "%stimeline:\n%s  - {at: 0s, deploy: v2}\n", indent, indent);

@@ -3,7 +3,7 @@
 #include "engine/calendar.h"
 #include "engine/pace.h"
 
-#define FIRST_MONDAY_MS (4 * CALENDAR_DAY_MS)
+#define FIRST_MONDAY_MS (4 * DAY_MS)
 
 static void add_local_time(struct strbuf *out, const struct calendar *c, ms_t at_ms)
 {
@@ -31,7 +31,7 @@ static void add_starts(struct strbuf *out, const struct spec *spec)
         strbuf_adds(out, first_ms == MS_NEVER ? "at any time" : "never");
         return;
     }
-    for (const char *comma = ""; start_ms < first_ms + CALENDAR_WEEK_MS; comma = ", ") {
+    for (const char *comma = ""; start_ms < first_ms + WEEK_MS; comma = ", ") {
         ms_t closes_ms = calendar_closes(&week, start_ms);
 
         strbuf_adds(out, comma);

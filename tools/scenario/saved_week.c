@@ -7,7 +7,6 @@
 #include "sim/models/history.h"
 #include "tools/scenario/known_series.h"
 
-#define DAY_MS ((ms_t)86400000)
 #define COLUMNS_HINT "such as [start, requests, errors, mean, 100ms, 250ms]"
 
 enum column { COLUMN_START, COLUMN_REQUESTS, COLUMN_ERRORS, COLUMN_MEAN };

@@ -11,7 +11,6 @@
 #include "adapters/manifest/zone.h"
 #include "adapters/spreadsheet/cell.h"
 
-#define HOUR_MS (60 * CALENDAR_MINUTE_MS)
 #define LATEST_S 253402300800.0 /* the end of the year 9999 */
 #define OVERNIGHT_HOURS_MAX 4   /* so 23:50-01:00 may be a period, and 22:00-05:00 is none */
 
@@ -68,7 +67,7 @@ static bool read_zone(struct arena *arena, const char *text, struct zone *ret_zo
 
 static bool is_western_offset(ms_t offset_ms)
 {
-    const ms_t minutes = -offset_ms / CALENDAR_MINUTE_MS, hours = minutes / 60;
+    const ms_t minutes = -offset_ms / MINUTE_MS, hours = minutes / 60;
 
     if (minutes % 60 == 30) /* Newfoundland, and the Marquesas */
         return hours == 2 || hours == 3 || hours == 9;
@@ -156,12 +155,12 @@ static ms_t in_last_year(ms_t local_ms, ms_t local_now_ms)
     const long month = strtol(kube_time_format(date, local_ms) + strlen("2000-"), NULL, 10);
     const long day = strtol(date + strlen("2000-01-"), NULL, 10);
     long year = strtol(kube_time_format(now, local_now_ms), NULL, 10);
-    const ms_t clock_ms = local_ms % CALENDAR_DAY_MS;
+    const ms_t clock_ms = local_ms % DAY_MS;
 
-    year -= days_from_date(year, month, day) * CALENDAR_DAY_MS > local_now_ms;
+    year -= days_from_date(year, month, day) * DAY_MS > local_now_ms;
     while (month == 2 && days_from_date(year, month, day) == days_from_date(year, 3, 1))
         year--; /* this year has no 29 February */
-    return days_from_date(year, month, day) * CALENDAR_DAY_MS + clock_ms;
+    return days_from_date(year, month, day) * DAY_MS + clock_ms;
 }
 
 static const char *fault(struct arena *arena, const struct typed_date *date, const char *what,

@@ -157,7 +157,7 @@ static bool run_from(struct trial t, ms_t at_ms, struct start_outcome *ret_outco
 
     later.plan.info.epoch_ms = epoch_at(&t, at_ms);
     if (spec->calendar && !later.states_end) /* this start may wait longer for its release window */
-        later.plan.limit_ms += least(CALENDAR_WEEK_MS, span_of(t.scenario).to_ms - at_ms);
+        later.plan.limit_ms += least(WEEK_MS, span_of(t.scenario).to_ms - at_ms);
     t.run = &later;
     t.wants_gauges = false;
     shift_exports(t.scenario, at_ms);

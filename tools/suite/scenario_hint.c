@@ -5,7 +5,6 @@
 #include "tools/suite/test_suite.h"
 
 #define INDENT "    "
-#define HOUR_MS 3600000
 
 /* Choose the metric that is to fail, if possible one for errors. Returns NULL if none can. */
 static const struct metric_spec *choose_metric(const struct analysis_spec *an,

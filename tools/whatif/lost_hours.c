@@ -3,7 +3,6 @@
 #include "adapters/base/time.h"
 #include "tools/scenario/saved_week.h"
 
-#define HOUR_MS ((ms_t)3600000)
 #define MOST 0.7 /* of the losses must lie in the periods that are named */
 
 enum { HOURS_MAX = WEEK_DAYS_MAX * 24 + 2, PERIODS_MAX = 3 };

@@ -12,8 +12,6 @@
 #include "tools/audit/advice/advice.h"
 #include "tools/init/objects/objects.h"
 
-#define HOUR_MS ((ms_t)3600000)
-
 enum {
     GATHER_MOST = 100, /* a minimum of 99 % then forgives one error */
     GATHER_UNIT = 5,

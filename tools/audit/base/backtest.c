@@ -4,8 +4,6 @@
 
 #include "engine/num.h"
 
-#define HOUR_MS 3600000
-#define DAY_MS (24 * HOUR_MS)
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define FAULT_RUNS_PART 8 /* a fault is played this much less often than the good release */
 

@@ -5,7 +5,6 @@
 #include "tools/audit/fetch/fetch.h"
 #include "tools/init/series/double_scrapes.h"
 
-#define MINUTE_MS 60000
 #define PROBE_MS 600000 /* samples are counted over so long a time, to find the scrape interval */
 #define PROBES 200      /* at so many moments */
 #define COUNT_MAX 4e9

@@ -6,7 +6,6 @@
 #include "adapters/base/json_build.h"
 #include "tools/init/series/clusters.h"
 
-#define DAY_MS 86400000
 enum { SCRAPE_PROBES = 12 };
 
 struct asking_store {

@@ -4,7 +4,7 @@
 
 static struct slots last_timed_day(const struct history *h)
 {
-    const uint32_t day = (uint32_t)(CALENDAR_DAY_MS / h->step_ms);
+    const uint32_t day = (uint32_t)(DAY_MS / h->step_ms);
     uint32_t end = h->count;
 
     while (end > 0 && history_column(h, HISTORY_TIMED)[end - 1] == 0)

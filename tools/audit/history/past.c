@@ -25,9 +25,8 @@
 #include "tools/files/stated_service.h"
 
 #define TYPICAL_RPS_MAX 1e6
-#define HOUR_MS 3600000
-#define SINCE_MAX_MS (366 * CALENDAR_DAY_MS)
-#define FRESH_MS CALENDAR_DAY_MS /* a history that has ended less long ago is not fetched again */
+#define SINCE_MAX_MS (366 * DAY_MS)
+#define FRESH_MS DAY_MS /* a history that has ended less long ago is not fetched again */
 #define LENGTH_KEY "seconds of the incident" /* the note that keeps TO */
 /* An incident is fetched with the oldest deploy that may explain it, and the hour before that. */
 #define LEAD_MS (INCIDENT_AGE_MS + INCIDENT_BEFORE_MS)
@@ -42,7 +41,7 @@ static int fail(const struct past *p, int code, const char *what)
 
 static uint32_t days_of(const struct past *p)
 {
-    return (uint32_t)((p->server.since_ms + CALENDAR_DAY_MS - 1) / CALENDAR_DAY_MS);
+    return (uint32_t)((p->server.since_ms + DAY_MS - 1) / DAY_MS);
 }
 
 /* ---- options ---- */
@@ -63,9 +62,9 @@ static bool read_span(struct past *p)
     if (strcmp(args_get(p->args, "until", "now"), "now") != 0 &&
         !flight_args_time(p->args, "until", &s->until_ms))
         return false;
-    if (s->until_ms < s->since_ms + CALENDAR_DAY_MS)
+    if (s->until_ms < s->since_ms + DAY_MS)
         return usage_error(p->args, "--until: that is too long ago"), false;
-    s->until_ms -= s->until_ms % CALENDAR_MINUTE_MS;
+    s->until_ms -= s->until_ms % MINUTE_MS;
     return true;
 }
 
@@ -73,7 +72,7 @@ static ms_t incident_until_ms(const struct incident_time *t)
 {
     const ms_t until_ms = t->from_ms + INCIDENT_AFTER_MS;
 
-    return t->to_ms + CALENDAR_MINUTE_MS > until_ms ? t->to_ms + CALENDAR_MINUTE_MS : until_ms;
+    return t->to_ms + MINUTE_MS > until_ms ? t->to_ms + MINUTE_MS : until_ms;
 }
 
 static bool read_incident(struct past *p, struct arena *arena)
@@ -89,9 +88,9 @@ static bool read_incident(struct past *p, struct arena *arena)
         return usage_error(p->args, "--incident=%s: %s", text, wrong), false;
     s->until_ms = incident_until_ms(&p->incident);
     s->until_ms = s->until_ms < now_ms - PAST_SETTLED_MS ? s->until_ms : now_ms - PAST_SETTLED_MS;
-    s->until_ms -= s->until_ms % CALENDAR_MINUTE_MS;
+    s->until_ms -= s->until_ms % MINUTE_MS;
     s->since_ms =
-        s->until_ms - p->incident.from_ms + p->incident.from_ms % CALENDAR_MINUTE_MS + LEAD_MS;
+        s->until_ms - p->incident.from_ms + p->incident.from_ms % MINUTE_MS + LEAD_MS;
     return true;
 }
 
@@ -456,7 +455,7 @@ static int keep(struct past *p, const struct whatif_setup *s, const struct histo
 static void keep_length(struct past *p, struct arena *arena, const char *name)
 {
     const ms_t length_ms =
-        p->incident.to_ms - p->incident.from_ms / CALENDAR_MINUTE_MS * CALENDAR_MINUTE_MS;
+        p->incident.to_ms - p->incident.from_ms / MINUTE_MS * MINUTE_MS;
 
     if (name && length_ms > 0) /* a file that cannot be written fails at the next commit */
         (void)history_note_put(store_database(p->store), name, LENGTH_KEY,

@@ -81,7 +81,7 @@ static struct audit_refit refit_of(struct arena *arena, const struct app *app)
                                 .mean_max_ms =
                                     r->is_mean ? j->duration_max_ms : app->analysis.mean_max_ms};
 
-    if (query_span_ms(j->past) > 60 * CALENDAR_MINUTE_MS)
+    if (query_span_ms(j->past) > 60 * MINUTE_MS)
         return found;
     found.counter = prometheus_selector(arena, r->counter, "", r->matchers);
     if (j->duration_max_ms > 0)

@@ -7,7 +7,7 @@
 #include "adapters/base/words.h"
 #include "tools/audit/history/refit.h"
 
-#define ENDED_MS (60 * CALENDAR_MINUTE_MS) /* a restart leaves a shorter gap */
+#define ENDED_MS (60 * MINUTE_MS) /* a restart leaves a shorter gap */
 
 /* The names of a Canary's series in a survey. */
 enum { COUNTER, DURATION, SUM };

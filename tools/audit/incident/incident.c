@@ -134,7 +134,7 @@ static bool make_old_version(struct whatif_setup *s, const struct incident *x, s
 {
     const struct spec *spec = &s->source.canary.spec;
     const struct history *h = x->history;
-    const ms_t count = (CALENDAR_WEEK_MS + CALENDAR_DAY_MS + pace_release_ms(spec) +
+    const ms_t count = (WEEK_MS + DAY_MS + pace_release_ms(spec) +
                         spec->analysis.threshold * spec->analysis.interval_ms) /
                        h->step_ms;
     uint32_t slot = x->period.before.end;

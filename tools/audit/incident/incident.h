@@ -9,7 +9,7 @@
 #include "tools/audit/incident/versions.h"
 
 #define INCIDENT_RARE 0.05 /* so few replays do not decide the answer */
-#define INCIDENT_OFF_MS (3 * CALENDAR_MINUTE_MS) /* FROM may be off by less without a remark */
+#define INCIDENT_OFF_MS (3 * MINUTE_MS) /* FROM may be off by less without a remark */
 
 /*
  * A service's traffic, errors and latency in one period. NaN means that the history lacks a value.

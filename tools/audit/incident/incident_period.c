@@ -2,10 +2,10 @@
 
 #include "sim/stat.h"
 
-#define BEFORE_LEAST_MS (10 * CALENDAR_MINUTE_MS)
-#define ASSUMED_MS (60 * CALENDAR_MINUTE_MS)
-#define CALM_MS (15 * CALENDAR_MINUTE_MS) /* so long a normal time is a recovery */
-#define LULL_MS (3 * CALENDAR_MINUTE_MS)  /* a restart of all pods leaves a shorter gap */
+#define BEFORE_LEAST_MS (10 * MINUTE_MS)
+#define ASSUMED_MS (60 * MINUTE_MS)
+#define CALM_MS (15 * MINUTE_MS) /* so long a normal time is a recovery */
+#define LULL_MS (3 * MINUTE_MS)  /* a restart of all pods leaves a shorter gap */
 #define LULL_SHARE 0.1                    /* of the usual requests */
 #define LULL_REQUESTS 20                  /* fewer may be missing by chance */
 #define SLOWER_MEAN 1.5                   /* times the usual one ... */

@@ -8,9 +8,9 @@
 #include "sim/models/history.h"
 #include "tools/audit/incident/incident_time.h"
 
-#define INCIDENT_BEFORE_MS (60 * CALENDAR_MINUTE_MS) /* tells how the old version behaves */
-#define INCIDENT_AFTER_MS (240 * CALENDAR_MINUTE_MS) /* the recovery is looked for so long */
-#define INCIDENT_AGE_MS (240 * CALENDAR_MINUTE_MS)   /* so is the deploy, before FROM */
+#define INCIDENT_BEFORE_MS (60 * MINUTE_MS) /* tells how the old version behaves */
+#define INCIDENT_AFTER_MS (240 * MINUTE_MS) /* the recovery is looked for so long */
+#define INCIDENT_AGE_MS (240 * MINUTE_MS)   /* so is the deploy, before FROM */
 
 /* Why the incident is taken to end where it does. */
 enum incident_end {

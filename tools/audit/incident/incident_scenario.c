@@ -139,7 +139,7 @@ static void add_approvals(struct strbuf *out, const struct spec *spec)
 {
     if (spec_has_manual_steps(spec))
         approvals_begin_timeline(out, "");
-    approvals_add(out, "", spec, 0, spec->calendar ? CALENDAR_WEEK_MS : 0);
+    approvals_add(out, "", spec, 0, spec->calendar ? WEEK_MS : 0);
 }
 
 /* ---- both files ---- */

@@ -64,7 +64,7 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
 {
     static const char *const days[] = {"thursday", "friday",  "saturday", "sunday",
                                        "monday",   "tuesday", "wednesday"}; /* from 1970-01-01 */
-    const ms_t today = local_now_ms / CALENDAR_DAY_MS;
+    const ms_t today = local_now_ms / DAY_MS;
     const bool is_last = strncasecmp(text, "last ", strlen("last ")) == 0; /* so not today */
     ms_t clock_ms, days_ago = -1;
     size_t len;
@@ -74,16 +74,16 @@ static bool read_recent(const char *text, ms_t local_now_ms, ms_t *ret_local_ms)
     if (!read_clock(text + len + strspn(text + len, " ,"), &clock_ms))
         return false;
     if (len == 0)
-        days_ago = today * CALENDAR_DAY_MS + clock_ms > local_now_ms;
+        days_ago = today * DAY_MS + clock_ms > local_now_ms;
     else if (len == strlen("today") && strncasecmp(text, "today", len) == 0)
         days_ago = 0;
     else if (len == strlen("yesterday") && strncasecmp(text, "yesterday", len) == 0)
         days_ago = 1;
     for (ms_t ago = 7; len >= 3 && ago >= is_last && ago <= today; ago--)
         if (strncasecmp(text, days[(today - ago) % 7], len) == 0 &&
-            (today - ago) * CALENDAR_DAY_MS + clock_ms <= local_now_ms)
+            (today - ago) * DAY_MS + clock_ms <= local_now_ms)
             days_ago = ago;
-    *ret_local_ms = (today - days_ago) * CALENDAR_DAY_MS + clock_ms;
+    *ret_local_ms = (today - days_ago) * DAY_MS + clock_ms;
     return days_ago >= 0;
 }
 
@@ -129,8 +129,8 @@ static const char *read_end(struct arena *arena, const struct typed_date *side, 
     if (span_ms > 0) {
         t->to_ms = t->from_ms + span_ms;
     } else if (read_clock(side->text, &clock_ms)) {
-        clock_ms += local_ms - local_ms % CALENDAR_DAY_MS;
-        t->to_ms = typed_date_to_utc(side, clock_ms + (clock_ms < local_ms ? CALENDAR_DAY_MS : 0));
+        clock_ms += local_ms - local_ms % DAY_MS;
+        t->to_ms = typed_date_to_utc(side, clock_ms + (clock_ms < local_ms ? DAY_MS : 0));
     } else {
         return read_moment(arena, side, now_ms, &t->to_ms);
     }
@@ -160,7 +160,7 @@ static bool may_lack_am_or_pm(const char *text)
  * may last 13 minutes, or twelve hours more. 11:50..12:10 PM has no shorter reading. */
 static bool has_shorter_reading(const char *from, const char *to, const struct incident_time *t)
 {
-    return t->to_ms - t->from_ms > CALENDAR_DAY_MS / 2 &&
+    return t->to_ms - t->from_ms > DAY_MS / 2 &&
            ((has_am_or_pm(from) && may_lack_am_or_pm(to)) ||
             (has_am_or_pm(to) && may_lack_am_or_pm(from)));
 }
@@ -174,8 +174,8 @@ static bool may_be_swapped(const struct typed_date *to, const struct incident_ti
     const ms_t local_ms = t->from_ms + zone_offset_ms(&to->zone, t->from_ms);
     ms_t clock_ms;
 
-    return read_clock(to->text, &clock_ms) && clock_ms < local_ms % CALENDAR_DAY_MS &&
-           local_ms % CALENDAR_DAY_MS - clock_ms < CALENDAR_DAY_MS / 2;
+    return read_clock(to->text, &clock_ms) && clock_ms < local_ms % DAY_MS &&
+           local_ms % DAY_MS - clock_ms < DAY_MS / 2;
 }
 
 static void split_period(struct arena *arena, const char *text, struct typed_date *ret_from,
@@ -243,7 +243,7 @@ static void add_local(struct strbuf *out, const struct incident_time *zone, ms_t
 
 static void add_zone(struct strbuf *out, const struct incident_time *zone)
 {
-    const int minutes = abs((int)(zone->offset_ms / CALENDAR_MINUTE_MS));
+    const int minutes = abs((int)(zone->offset_ms / MINUTE_MS));
 
     if (minutes == 0)
         strbuf_adds(out, " UTC");
@@ -264,7 +264,7 @@ void incident_time_add_period(struct strbuf *out, const struct incident_time *zo
     add_local(out, zone, from_ms, true);
     strbuf_adds(out, " to ");
     add_local(out, zone, to_ms,
-              (from_ms + zone->offset_ms) / CALENDAR_DAY_MS !=
-                  (to_ms + zone->offset_ms) / CALENDAR_DAY_MS);
+              (from_ms + zone->offset_ms) / DAY_MS !=
+                  (to_ms + zone->offset_ms) / DAY_MS);
     add_zone(out, zone);
 }

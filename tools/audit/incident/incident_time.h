@@ -8,7 +8,7 @@
 #include "adapters/base/strbuf.h"
 #include "engine/calendar.h"
 
-#define INCIDENT_MAX_MS CALENDAR_WEEK_MS
+#define INCIDENT_MAX_MS WEEK_MS
 #define PAST_SETTLED_MS 120000 /* the newest samples may still be on their way */
 
 struct incident_time {

@@ -5,10 +5,10 @@
 
 #include "engine/least.h"
 
-#define NEAR_MS (60 * CALENDAR_MINUTE_MS) /* a deploy further from FROM is another one */
-#define BLUR_MS (2 * CALENDAR_MINUTE_MS)  /* scrapes and chance move a beginning so far */
-#define GONE_MS (3 * CALENDAR_MINUTE_MS)  /* a target without series has ended its release */
-#define IDLE_MS (15 * CALENDAR_MINUTE_MS) /* so has one without requests; gateways keep series */
+#define NEAR_MS (60 * MINUTE_MS) /* a deploy further from FROM is another one */
+#define BLUR_MS (2 * MINUTE_MS)  /* scrapes and chance move a beginning so far */
+#define GONE_MS (3 * MINUTE_MS)  /* a target without series has ended its release */
+#define IDLE_MS (15 * MINUTE_MS) /* so has one without requests; gateways keep series */
 #define GONE_SCRAPES 4                    /* with frequent scrapes, a shorter gap tells that */
 #define BUSY_REQUESTS 20                  /* a slot lacks so many only if traffic has stopped */
 #define HEALTHY_REQUESTS 300              /* fewer may show no fault by chance */

@@ -10,8 +10,8 @@
 
 #define REPLICA_SETS_MAX 8 /* of the target, and as many of the primary */
 #define RECORDED_VERSIONS_MAX (2 * REPLICA_SETS_MAX)
-#define DEPLOY_START_MS (3 * CALENDAR_MINUTE_MS) /* from a deploy to its first request */
-#define DEPLOY_SLOW_START_MS (10 * CALENDAR_MINUTE_MS)
+#define DEPLOY_START_MS (3 * MINUTE_MS) /* from a deploy to its first request */
+#define DEPLOY_SLOW_START_MS (10 * MINUTE_MS)
 
 struct recorded_versions {
     uint32_t count;

@@ -5,8 +5,6 @@
 #include "adapters/store/sql.h"
 #include "tools/audit/output/gains.h"
 
-#define HOUR_MS 3600000
-
 bool audit_db_clear(sqlite3 *db)
 {
     return sqlite3_exec(

@@ -256,7 +256,7 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
         strbuf_addf(out, "%s%s\n", x->b->fails_lately ? "No release would get through now. " : "",
                     slower);
     } else if (x->b->fails_lately) {
-        const uint32_t day = (uint32_t)(CALENDAR_DAY_MS / h->step_ms);
+        const uint32_t day = (uint32_t)(DAY_MS / h->step_ms);
         const struct history_sum sum = history_sum(h, h->count > day ? h->count - day : 0, day);
 
         strbuf_addf(out,

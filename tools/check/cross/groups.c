@@ -10,8 +10,8 @@
 #include "sim/run.h"
 
 #define PATH ".metadata.annotations"
-#define SLOT_MS (30 * CALENDAR_MINUTE_MS)
-#define SLOTS ((size_t)(CALENDAR_WEEK_MS / SLOT_MS))
+#define SLOT_MS (30 * MINUTE_MS)
+#define SLOTS ((size_t)(WEEK_MS / SLOT_MS))
 
 /* Describe the Canary's steps, such as "weights 10, 20, 30", and return the interned text. */
 static uint32_t steps_of(struct cross *x, const struct spec *s)
@@ -43,7 +43,7 @@ static uint32_t starts_of(struct cross *x, const struct spec *s)
     if (s->calendar == NULL)
         return 0;
     for (size_t i = 0; i < 2 * SLOTS; i++) {
-        ms_t at_ms = SIM_EPOCH_MS + (ms_t)i * SLOT_MS + (i < SLOTS ? 0 : 26 * CALENDAR_WEEK_MS);
+        ms_t at_ms = SIM_EPOCH_MS + (ms_t)i * SLOT_MS + (i < SLOTS ? 0 : 26 * WEEK_MS);
 
         if (next_ms < at_ms)
             next_ms = calendar_next_start(s->calendar, at_ms, length_ms);

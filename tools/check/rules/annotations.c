@@ -141,8 +141,8 @@ static void overnight_window(struct check *c, const struct calendar *calendar,
 {
     for (uint32_t i = 0; i < calendar->window_count; i++) {
         const struct weekly_window *w = &calendar->windows[i];
-        const int from = (int)(w->from_ms % CALENDAR_DAY_MS / CALENDAR_MINUTE_MS),
-                  length = (int)(w->length_ms / CALENDAR_MINUTE_MS), to = from + length - 24 * 60;
+        const int from = (int)(w->from_ms % DAY_MS / MINUTE_MS),
+                  length = (int)(w->length_ms / MINUTE_MS), to = from + length - 24 * 60;
 
         if (from > 12 * 60 + 59 || to <= 0)
             continue;
@@ -199,7 +199,7 @@ static void days_after_hours(struct check *c, const struct member *m)
 
 static bool is_inside_another(const struct calendar *calendar, const struct weekly_window *w)
 {
-    const ms_t week_ms = 7 * CALENDAR_DAY_MS;
+    const ms_t week_ms = 7 * DAY_MS;
 
     for (uint32_t i = 0; i < calendar->window_count; i++) {
         const struct weekly_window *other = &calendar->windows[i];
@@ -218,12 +218,12 @@ static void swallowed_window(struct check *c, const struct calendar *calendar,
     const struct weekly_window *w = calendar->windows, *end = w + calendar->window_count;
 
     while (w < end) {
-        const ms_t from_ms = w->from_ms % CALENDAR_DAY_MS, length_ms = w->length_ms;
-        const int from = (int)(from_ms / CALENDAR_MINUTE_MS),
-                  to = (int)((from_ms + length_ms) % CALENDAR_DAY_MS / CALENDAR_MINUTE_MS);
+        const ms_t from_ms = w->from_ms % DAY_MS, length_ms = w->length_ms;
+        const int from = (int)(from_ms / MINUTE_MS),
+                  to = (int)((from_ms + length_ms) % DAY_MS / MINUTE_MS);
         bool is_inside = true;
 
-        for (; w < end && w->from_ms % CALENDAR_DAY_MS == from_ms && w->length_ms == length_ms; w++)
+        for (; w < end && w->from_ms % DAY_MS == from_ms && w->length_ms == length_ms; w++)
             is_inside = is_inside && is_inside_another(calendar, w);
         if (is_inside)
             check_find(c, CM222, m->value, path_of(c, m),
@@ -255,7 +255,7 @@ static void short_window(struct check *c, const struct spec *s, const struct mem
         check_find(
             c, CM220, m->value, path_of(c, m), "widen a window, or shorten the release",
             "a release takes %s and fits none of these windows, so none starts",
-            duration_text(((length_ms - 1) / CALENDAR_MINUTE_MS + 1) * CALENDAR_MINUTE_MS).text);
+            duration_text(((length_ms - 1) / MINUTE_MS + 1) * MINUTE_MS).text);
 }
 
 void rules_annotations(struct check *c, const struct canary_view *v)

@@ -6,8 +6,6 @@
 
 #include "tools/init/series/counters.h"
 
-#define MINUTE_MS ((ms_t)60000)
-
 enum { SLOT_MINUTES = 5, WEEK_MINUTES = WEEK_SLOTS * SLOT_MINUTES };
 
 /* The newest figure is the last one of each array. A negative figure means no data. */

@@ -4,7 +4,6 @@
 
 #include "engine/real.h"
 
-#define HOUR_MS (60 * MINUTE_MS)
 #define BURST_FACTOR 2.0   /* a burst has so many times the errors of the rest of its row */
 #define BURST_EVIDENCE 10.0 /* a log-likelihood ratio that chance reaches in few hours of a week */
 

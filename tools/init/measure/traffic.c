@@ -4,7 +4,6 @@
 
 #include "tools/init/series/counters.h"
 
-#define HOUR_MS ((int64_t)3600000)
 #define SLOT_MS (HOUR_MS / 2)
 #define DAY_REQUESTS_LEAST 0.1 /* of the mean day's; a quieter day may have had only scanners */
 #define PROBES_SEEN_LEAST 0.6  /* of those that the Deployment asks for */

@@ -4,8 +4,6 @@
 
 #include "tools/init/app.h"
 
-#define MINUTE_MS ((ms_t)60000)
-#define HOUR_MS (60 * MINUTE_MS)
 #define DEADLINE_MS (10 * MINUTE_MS) /* the default of progressDeadlineSeconds */
 
 #define WARM_UP_MS MINUTE_MS
