@@ -365,3 +365,17 @@ int sim_run(struct sim *s, const struct sim_plan *plan, const struct sim_options
         *ret_end_ms = s->now_ms - s->epoch_ms;
     return s->failed ? -ENOMEM : 0;
 }
+
+int sim_record(struct sim *s, const struct sim_plan *plan, const struct sim_options *options,
+               struct record *record, bool wants_gauges, struct canary_result *ret_results)
+{
+    const struct sink sink = record_sink(record, wants_gauges);
+    ms_t end_ms = 0;
+
+    record_clear(record);
+    record->info = plan->info;
+    if (sim_run(s, plan, options, &sink, ret_results, &end_ms) != 0 || record->failed)
+        return -ENOMEM;
+    record->info.end_ms = record->info.epoch_ms + end_ms;
+    return 0;
+}

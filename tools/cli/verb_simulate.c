@@ -188,27 +188,21 @@ static int simulate_run(struct simulation *x, const struct scenario_file *f,
 {
     const struct scenario *s = f->scenario;
     struct canary_result *results = calloc(run->plan.canary_count, sizeof *results);
-    struct sink sink;
-    ms_t end;
     int rc;
 
     if (!results)
         return EXIT_WORLD;
-    record_clear(&x->record);
-    x->record.info = run->plan.info;
-    sink = record_sink(&x->record, x->store != NULL);
-    rc = sim_run(x->sim, &run->plan, &run->options, &sink, results, &end);
+    rc = sim_record(x->sim, &run->plan, &run->options, &x->record, x->store != NULL, results);
     if (rc == 0)
         rc = idle_faults_try(s, run, &x->record, x->sim);
-    if (rc == 0 && !x->record.failed) {
-        x->record.info.end_ms = x->record.info.epoch_ms + end;
+    if (rc == 0) {
         if (x->json)
             show_json(&x->out, s, run, &x->record, results);
         else
             show_timeline(&x->out, s, run, &x->record, results, x->color);
         add_doubts(x, s, &run->plan, results);
     }
-    if (rc == 0 && !x->record.failed && !x->out.failed && (!x->store || store_run(x, f, run))) {
+    if (rc == 0 && !x->out.failed && (!x->store || store_run(x, f, run))) {
         print_run(x);
     } else {
         fputs("coalmine: out of memory\n", stderr);

@@ -94,15 +94,9 @@ static void play(const struct scenario_run *run, struct record *record, struct m
 {
     struct canary_result *results = calloc(run->plan.canary_count, sizeof(*results));
     struct sim *sim = sim_new();
-    struct sink sink;
-    ms_t end;
 
-    record->info = run->plan.info;
-    sink = record_sink(record, true);
-    if (results && sim && sim_run(sim, &run->plan, &run->options, &sink, results, &end) == 0) {
-        record->info.end_ms = record->info.epoch_ms + end;
+    if (results && sim && sim_record(sim, &run->plan, &run->options, record, true, results) == 0)
         scenario_judge(run, record, results, found);
-    }
     sim_free(sim);
     free(results);
 }

@@ -293,16 +293,10 @@ static int play_run(struct cover_player *p, const struct scenario_run *run, uint
     struct canary_result *results =
         arena_alloc(p->scratch, run->plan.canary_count * sizeof *results);
     struct mismatches mismatches = {.arena = p->scratch};
-    struct sink sink = record_sink(&p->record, false);
-    ms_t end;
 
-    record_clear(&p->record);
-    p->record.info = run->plan.info;
     if (!results || (item && !change_plan(p->scratch, &changed.plan, canary, item)) ||
-        sim_run(p->sim, &changed.plan, &run->options, &sink, results, &end) != 0 ||
-        p->record.failed)
+        sim_record(p->sim, &changed.plan, &run->options, &p->record, false, results) != 0)
         return -ENOMEM;
-    p->record.info.end_ms = p->record.info.epoch_ms + end;
     if (item && item->kind == COVER_PHASE)
         *reached =
             hide_phase(&p->record, &results[canary], canary, (enum phase)item->index) || *reached;

@@ -8,15 +8,8 @@
 
 bool trial_run(const struct trial *t)
 {
-    const struct sink sink = record_sink(t->record, t->wants_gauges);
-    ms_t end_ms;
-
-    record_clear(t->record);
-    t->record->info = t->run->plan.info;
-    if (sim_run(t->sim, &t->run->plan, &t->run->options, &sink, t->results, &end_ms) != 0)
-        return false;
-    t->record->info.end_ms = t->record->info.epoch_ms + end_ms;
-    return !t->record->failed;
+    return sim_record(t->sim, &t->run->plan, &t->run->options, t->record, t->wants_gauges,
+                      t->results) == 0;
 }
 
 /* Return the name of the metric or webhook that failed in this row, or NULL. */

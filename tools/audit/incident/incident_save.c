@@ -167,12 +167,7 @@ static int read_draft(struct saving *v)
 static bool simulate(struct saving *v, const struct scenario_run *run,
                      struct canary_result *ret_result)
 {
-    struct sink sink = record_sink(&v->record, false);
-
-    record_clear(&v->record);
-    v->record.info = run->plan.info;
-    return sim_run(v->sim, &run->plan, &run->options, &sink, ret_result, NULL) == 0 &&
-           !v->record.failed;
+    return sim_record(v->sim, &run->plan, &run->options, &v->record, false, ret_result) == 0;
 }
 
 /* Run the scenario of `t`, and store whether it would pass `coalmine test --require-expect`. */
