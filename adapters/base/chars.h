@@ -49,6 +49,20 @@ static inline bool ends_with(const char *text, const char *end)
     return part_ends_with(text, strlen(text), end);
 }
 
+/* Count the UTF-8 characters in the `len` bytes at `text`, or in a whole text. */
+static inline size_t part_characters(const char *text, size_t len)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < len; i++)
+        count += ((unsigned char)text[i] & 0xc0) != 0x80;
+    return count;
+}
+static inline size_t characters_in(const char *text)
+{
+    return part_characters(text, strlen(text));
+}
+
 /* The value of a hexadecimal digit of either case; -1 when it is none. */
 int hex_digit(char c);
 /* Write a character as UTF-8, one to four bytes, without a NUL; returns where it ends. */

@@ -1,5 +1,6 @@
 /* adapters/metrics/template_func.c — the functions a query template may call, as Go has them. */
 #include "adapters/metrics/pod_names.h"
+#include "adapters/base/chars.h"
 #include "adapters/metrics/template_int.h"
 
 #include <string.h>
@@ -243,18 +244,9 @@ static bool bad_verb(struct function_call *c, const struct verb *v, const struct
     return true;
 }
 
-static size_t count_chars(const char *s, size_t len)
-{
-    size_t n = 0;
-
-    for (size_t i = 0; i < len; i++)
-        n += ((unsigned char)s[i] & 0xc0) != 0x80;
-    return n;
-}
-
 static void pad(const struct verb *v, const char *s, size_t len, struct strbuf *b)
 {
-    size_t chars = count_chars(s, len),
+    size_t chars = part_characters(s, len),
            fill = v->has_width && v->width > chars ? v->width - chars : 0;
     bool sign = len > 0 && (s[0] == '-' || s[0] == '+');
     bool zero = v->zero && !v->minus;

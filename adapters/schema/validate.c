@@ -1,6 +1,7 @@
 /* Walk a document beside its schema, and report each keyword that a value breaks. */
 #include "adapters/schema/schema.h"
 
+#include "adapters/base/chars.h"
 #include "adapters/base/time.h"
 
 struct walk {
@@ -115,16 +116,6 @@ static void validate_list(struct walk *w, const struct schema_visit *at)
 
 /* ---- single values ---- */
 
-/* Count a string's UTF-8 characters. The API server measures length in characters, not bytes. */
-static size_t characters(const struct node *n)
-{
-    size_t count = 0;
-
-    for (size_t i = 0; i < n->text_len; i++)
-        count += ((unsigned char)n->text[i] & 0xc0) != 0x80;
-    return count;
-}
-
 static void validate_string(struct walk *w, const struct schema_visit *at)
 {
     const struct schema *s = at->schema;
@@ -132,7 +123,9 @@ static void validate_string(struct walk *w, const struct schema_visit *at)
     int64_t ms;
 
     if (s->length.min > 0 || s->length.max < SIZE_MAX)
-        validate_size(w, at, characters(n), s->length, KEYWORD_MIN_LENGTH, KEYWORD_MAX_LENGTH);
+        /* The API server measures length in characters, not bytes. */
+        validate_size(w, at, part_characters(n->text, n->text_len), s->length, KEYWORD_MIN_LENGTH,
+                      KEYWORD_MAX_LENGTH);
     if (!schema_pattern_accepts(s, n->text, n->text_len))
         breach(w, at, KEYWORD_PATTERN, 0);
     if (has_format(s, "date-time") && !kube_time_parse(n->text, &ms))

@@ -79,7 +79,6 @@ void corpus_write_markdown(struct strbuf *out, const struct corpus *c, size_t ro
  * edit. corpus_write_markdown() does that for the other scenarios.
  */
 void corpus_write_major_doubts(struct strbuf *out, const struct corpus *c);
-size_t characters_in(const char *text);
 void corpus_write_text(struct strbuf *out, const struct corpus *c);
 /* `"corpus":{…}`, for the inside of an object. */
 void corpus_write_json(struct strbuf *out, const struct corpus *c);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/store/comparison.h"
 #include "engine/duration.h"
 
@@ -110,19 +111,10 @@ static void say_conclusion(struct strbuf *out, const struct settings_table *t)
 
 /* ---- text ---- */
 
-static size_t count_characters(const char *text)
-{
-    size_t count = 0;
-
-    for (; *text; text++)
-        count += ((unsigned char)*text & 0xc0) != 0x80;
-    return count;
-}
-
 static void say_row(struct strbuf *out, const struct settings_row *r, size_t width)
 {
     strbuf_addf(out, "  %s %s%*s", marks[r->mark].sign, r->scenario,
-                (int)(width - count_characters(r->scenario)), "");
+                (int)(width - characters_in(r->scenario)), "");
     if (r->is_known)
         strbuf_addf(out, " %6s %10d%%  %s\n", duration_text(r->ends_ms).text, r->max_weight,
                     r->result);
@@ -168,8 +160,8 @@ void settings_table_say(struct strbuf *out, const struct settings_table *t)
 
     for (const struct settings_row *r = t->rows; r < t->rows + t->count; r++) {
         hidden += is_hidden(t, r);
-        if (!is_hidden(t, r) && count_characters(r->scenario) > width)
-            width = count_characters(r->scenario);
+        if (!is_hidden(t, r) && characters_in(r->scenario) > width)
+            width = characters_in(r->scenario);
     }
     strbuf_addf(out, "    %-*s   ends  max weight  result\n", (int)width, "scenario");
     for (size_t i = 0; i < t->settings->count; i++) {

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "tools/audit/output/gains.h"
+#include "adapters/base/chars.h"
 #include "adapters/base/quote.h"
 #include "adapters/base/terminal.h"
 #include "engine/duration.h"
@@ -115,15 +116,6 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
 
 /* ---- the table ---- */
 
-static size_t width_of(const char *text)
-{
-    size_t width = 0;
-
-    for (; *text; text++)
-        width += ((unsigned char)*text & 0xC0) != 0x80;
-    return width;
-}
-
 /* A table of results that is being printed. Only the columns with a heading are shown. */
 struct table {
     FILE *out;
@@ -150,7 +142,7 @@ static void add_row(struct table *t, const char *mark, const char *const *cells)
             quote_line(&t->text, cells[i]);
             blanks = 0;
         }
-        blanks += t->widths[i] - width_of(cells[i]) + 2;
+        blanks += t->widths[i] - characters_in(cells[i]) + 2;
     }
     strbuf_addc(&t->text, '\n');
 }
@@ -177,11 +169,12 @@ static void add_sentences(struct strbuf *out, const char *sentences)
 static void add_reason(struct table *t, const struct audit_result *r)
 {
     const char *label = r->texts[RESULT_LABEL], *reason = r->texts[RESULT_STOPS];
-    const bool fits = t->widths[RESULT_LABEL] + width_of(reason) <= WRAP;
+    const bool fits = t->widths[RESULT_LABEL] + characters_in(reason) <= WRAP;
 
     strbuf_adds(&t->text, "? ");
     quote_line(&t->text, label);
-    strbuf_addf(&t->text, "%*snot modelled", (int)(t->widths[RESULT_LABEL] - width_of(label) + 2),
+    strbuf_addf(&t->text, "%*snot modelled",
+                (int)(t->widths[RESULT_LABEL] - characters_in(label) + 2),
                 "");
     if (t->below != RESULT_DETAILS && fits) {
         strbuf_adds(&t->text, ": ");
@@ -196,8 +189,8 @@ static void add_reason(struct table *t, const struct audit_result *r)
 static void measure_row(struct table *t, const char *const *cells, int count)
 {
     for (int i = 0; i < count; i++)
-        if (t->head[i] && width_of(cells[i]) > t->widths[i])
-            t->widths[i] = width_of(cells[i]);
+        if (t->head[i] && characters_in(cells[i]) > t->widths[i])
+            t->widths[i] = characters_in(cells[i]);
 }
 
 static bool has_line(const struct table *t, const struct audit_result *r)
