@@ -70,6 +70,9 @@ int backtest_price(const struct whatif_setup *s, const struct whatif_plan *plan,
 ms_t backtest_data_ms(const struct history *h);
 /* Check whether a history has less than a day of data, and so may lack the night or the daytime. */
 bool backtest_is_too_short(const struct history *h);
+
+/* ---- in words (backtest_write.c) ---- */
+
 /* Append a rounded duration, such as "6 hours" or "14 days". */
 void backtest_add_span(struct strbuf *out, ms_t ms);
 /* Append a count with thousands separators, such as "12,345". */
