@@ -239,6 +239,10 @@ test_a_request_beyond_a_limit_is_refused() {
     simulates s.yaml --set analysis.threshold=1..200
     refuses s.yaml --set analysis.threshold=1..201
     says 'at most 200'
+    refuses s.yaml --set={a..g}=1..1024 # 2^70 combinations
+    says 'at most 200'
+    exits 2 "$coalmine" sweep canary.yaml --set={a..g}=1..1024
+    says 'at most 100000000 combinations'
     refuses s.yaml --set={a..i}=1
     says 'at most 8'
     scenario s runs: '  - seed: '{1..100}
@@ -266,6 +270,43 @@ test_a_wrong_path_gets_an_example_that_works() {
         refuses s.yaml --set "$wrong"
         simulates s.yaml --set "$(sed -n 's/.*for example, --set //p' "$err" | tr -d "'")"
     done
+}
+test_a_quoted_value_keeps_its_commas() {
+    scenario s 'clock: 2026-03-05 10:00:00' 'expect: {phase: Succeeded, finished: {before: 1h}}' # a Thursday
+    simulates s.yaml --set 'window="Tue,Thu 9-16","Mon,Fri 9-16"'
+    ends_with '2 settings meet every expectation: as written; window=Tue,Thu 9-16'
+    for command in sweep tune; do
+        exits 0 "$coalmine" $command canary.yaml --rps 100 --runs 500 -o json --set 'window="Tue,Thu 9-16"'
+        says '"window":"Tue,Thu 9-16"'
+    done
+    simulates s.yaml -o json --set 'webhooks[smoke.v1].metadata={"a":"\"},"},{"a":"b"}'
+    equals "$(jq -c 'map(.set[].a)' "$out")" '["\"},","b"]'
+}
+test_only_the_last_of_a_repeated_path_counts_in_sweep_and_tune() {
+    scenario s
+    refuses s.yaml --set analysis.threshold=2 --set spec.analysis.threshold=3
+    says 'given twice'
+    for command in sweep tune; do
+        local run=("$coalmine" "$command" canary.yaml --rps 100 --runs 500 -o json)
+        exits 0 "${run[@]}" --set analysis.stepWeight=25 --set analysis.threshold=3
+        does_not_say 'given twice'
+        cp "$out" last.json
+        exits 0 "${run[@]}" --set analysis.threshold=2,9 --set analysis.stepWeight=25 --set spec.analysis.threshold=3
+        grep -q "^coalmine $command: warning: --set analysis.threshold is given twice" "$err"
+        diff last.json "$out"
+    done
+}
+test_a_removal_makes_an_index_mean_the_next_element() {
+    scenario s
+    local sweep=("$coalmine" sweep canary.yaml --rps 20 --runs 10) remove=(--set 'analysis.stepWeights[0]=null')
+    # The duration shows how many steps are left.
+    exits 0 "${sweep[@]}" -o json --set 'analysis.stepWeights=[30]'
+    jq -c '.cells[] | del(.set)' "$out" >one-step
+    exits 0 "${sweep[@]}" -o json --set 'analysis.stepWeights=[10,20,30]' "${remove[@]}" "${remove[@]}"
+    does_not_say 'given twice'
+    jq -c '.cells[] | del(.set)' "$out" | diff one-step -
+    exits 2 "${sweep[@]}" --set 'webhooks[0]=null' --set 'webhooks[0]=null'
+    says 'webhooks has no element 0'
 }
 test_sweep_takes_a_name_as_it_takes_an_index() {
     for key in 0 $rate; do
