@@ -104,6 +104,72 @@ test_an_incident_that_no_run_reaches_is_named() {
     simulates s.yaml --set analysis.threshold=1,2
     says 'set clock: 2026-03-02T10:40:00Z'
 }
+test_coarse_rows_keep_their_marks_but_the_closing_line_doubts_them() {
+    local doubt='the rows are too coarse to be sure'
+    export_of 60 {0..59}
+    sed -i '/:.[05]:00/!d' s.csv
+    simulates s.yaml --set analysis.interval=30s,2m
+    says 'warning: s.csv: one row decides several checks'
+    says 'export a row every 30s'
+    ends_with "No setting meets every expectation, but $doubt."
+    sed -i s/Succeeded/Failed/ s.yaml
+    simulates s.yaml --set analysis.threshold=2 --db runs.db
+    ends_with "2 settings meet every expectation, but $doubt: as written; analysis.threshold=2"
+    equals "$(sqlite3 runs.db 'SELECT conclusion FROM comparisons')" "$(tail -n 1 "$out")"
+    simulates s.yaml --set analysis.threshold=2 -o json
+    grep -q 'export a row every 1m' "$err"
+    sed -i /expect/d s.yaml
+    simulates s.yaml --start any
+    tail -n 1 "$out" | grep -q "$doubt.*starts rolled back"
+}
+test_a_longer_lookback_does_not_hide_coarse_rows() {
+    export_of 60 30
+    sed -i '/:.0:00/!d' s.csv
+    sed -i 's/s.csv/&, lookback: 10m/' s.yaml
+    simulates s.yaml --start any
+    says 'but not from every start, and the rows are too coarse'
+}
+test_rows_that_fit_the_checks_are_not_coarse() {
+    export_of 60
+    sed -i '/10:[23]/d' s.csv
+    simulates s.yaml --set analysis.interval=30s
+    does_not_say coarse
+    sed -i '/:.[05]:00/!d' s.csv
+    sed -i 's/interval: 1m/interval: 5m/' canary.yaml
+    simulates s.yaml --set analysis.threshold=2
+    does_not_say coarse
+}
+test_a_recovery_is_named_unless_the_fault_comes_back() {
+    local hint='s.csv: the rows recover after 2026-03-02T10:05:00Z; if a revert did that' setting
+    export_of 60 {1..5}
+    simulates s.yaml --set analysis.threshold=6,7
+    does_not_say revert
+    sed -i s/Succeeded/Failed/ s.yaml
+    sed -i 's/threshold: 5/threshold: 4/' canary.yaml
+    for setting in threshold=6 interval=4m; do # with 4m, the first check comes after the bad rows
+        simulates s.yaml --set "analysis.$setting"
+        equals "$(grep -cF "$hint" "$out")" 1
+    done
+    sed -i '/10:0[6-9]/d; /10:[1-5]/d' s.csv
+    sed -i 's/s.csv/&, lookback: 24h/' s.yaml
+    simulates s.yaml --set analysis.threshold=6
+    ends_with '2 settings meet every expectation: as written; analysis.threshold=6'
+    export_of 60 {1..5} 50
+    sed -i s/Succeeded/Failed/ s.yaml
+    simulates s.yaml --set analysis.threshold=6
+    does_not_say revert
+    sed -i 's/threshold: 4/threshold: 6/' canary.yaml
+    simulates s.yaml
+    does_not_say revert
+}
+test_empty_rows_are_counted() {
+    export_of 60 {30..39}
+    simulates s.yaml --start any
+    does_not_say empty
+    sed -i 's/95$/NaN/' s.csv
+    simulates s.yaml --start any
+    says 's.csv: 10 empty rows, which a check reads as no values'
+}
 test_an_assumed_latency_is_named() {
     scenario s 'model: {requests: 100, versions: {v2: {errors: 0.1%}}}'
     simulates s.yaml --set "$latency"

@@ -8,6 +8,7 @@
 
 #define SHORT_ROWS_MAX 30 /* a longer table leaves out the rows that are as expected */
 #define INLINE_MAX 3      /* settings in the closing line; more get a line each */
+#define TOO_COARSE "the rows are too coarse to be sure"
 
 static const struct {
     const char *sign, *name;
@@ -76,6 +77,7 @@ static void list_settings(struct strbuf *out, const struct settings_table *t, bo
 
 static void say_conclusion(struct strbuf *out, const struct settings_table *t)
 {
+    const bool is_coarse = t->needed_step_ms != MS_NEVER;
     size_t winners = 0, with_rollbacks = 0, open = 0, with_starts = 0;
 
     for (size_t i = 0; i < t->settings->count; i++) {
@@ -93,16 +95,20 @@ static void say_conclusion(struct strbuf *out, const struct settings_table *t)
             strbuf_adds(out, ", but not from every start");
         else if (with_rollbacks > 0)
             strbuf_addf(out, ", but %zu of them not from every start", with_rollbacks);
+        if (is_coarse)
+            strbuf_addf(out, ", %s " TOO_COARSE, with_rollbacks > 0 ? "and" : "but");
         strbuf_addc(out, ':');
         list_settings(out, t, true, winners <= (with_starts > 0 ? 1 : INLINE_MAX));
         return;
     }
     if (tally_of(t, 0).expecting == 0)
-        strbuf_adds(out, "No scenario says what it expects. Add `expect: {phase: Failed}` to a bad "
-                         "release, and `expect: {phase: Succeeded}` to a healthy one.");
+        strbuf_addf(out,
+                    "No scenario says what it expects%s. Add `expect: {phase: Failed}` to a bad "
+                    "release, and `expect: {phase: Succeeded}` to a healthy one.",
+                    is_coarse ? ", and " TOO_COARSE " of the results" : "");
     else
-        strbuf_addf(out, "No setting %s every expectation.",
-                    open > 0 ? "is known to meet" : "meets");
+        strbuf_addf(out, "No setting %s every expectation%s.",
+                    open > 0 ? "is known to meet" : "meets", is_coarse ? ", but " TOO_COARSE : "");
     if (with_starts > 0) {
         strbuf_adds(out, " From any start:");
         list_settings(out, t, false, with_starts == 1);
@@ -152,6 +158,9 @@ void settings_table_say_notes(struct strbuf *out, const struct settings_table *t
 {
     for (const cJSON *note = t->notes->child; note; note = note->next)
         strbuf_addf(out, "%s\n", note->valuestring);
+    if (t->needed_step_ms != MS_NEVER)
+        strbuf_addf(out, "To choose `threshold` or `interval`, export a row every %s.\n",
+                    duration_text(t->needed_step_ms).text);
 }
 
 void settings_table_say(struct strbuf *out, const struct settings_table *t)

@@ -37,7 +37,8 @@ struct settings_table {
     const struct settings *settings;
     struct settings_row *rows;
     size_t count, cap;
-    cJSON *notes; /* a list of lines */
+    cJSON *notes;        /* a list of lines */
+    ms_t needed_step_ms; /* between the rows of exports that are too coarse, or MS_NEVER */
 };
 
 /* Append the rows of each setting, the notes, and the conclusion. */
