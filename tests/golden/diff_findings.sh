@@ -31,6 +31,86 @@ test_an_error_beside_an_unedited_canary_is_worse() {
     says CM702
 }
 
+no_latency_passes='/name: request-success-rate/{p; s/success-rate/duration/; s/min: 99/max: 0.5/}' # error CM307
+latency='/name: request-success-rate/{p; s/success-rate/duration/; s/min: [0-9]*/max: 500/}'
+
+test_repairing_a_metric_that_never_passes_is_not_worse() {
+    local broken
+    for broken in "$no_latency_passes" "${latency/max:/min: 600, max:}"; do
+        edit "$broken" "$latency"
+        compare 0 series.yaml
+        marks_are '?' # the series lack the latency
+        says '`check` no longer reports CM30'
+        compare 0 -o json
+        jq -e '.verdicts.worse == 0 and .losses == [] and (.goneFindings | any(. == "CM305" or . == "CM307"))' "$out"
+    done
+    edit 's/min: 99/min: 990/' ''
+    compare 0 series.yaml
+    marks_are ✓
+    edit "$no_latency_passes" "s/ interval: 1m$/ interval: 50s/; $latency"
+    compare 0
+    does_not_say ✗
+}
+
+test_a_repair_hides_no_harmful_edit() {
+    local harm
+    for harm in 's/threshold: 2/threshold: 9/' 's/\[20, 40, 50/[60, 80/' 's/min: 99/min: 50/' '/name: smoke/d; /webhooks:/d'; do
+        edit "$no_latency_passes" "$harm; $latency"
+        compare 1 series.yaml
+        says '✗ **Worse:**'
+        says '`check` no longer reports CM307.'
+    done
+    edit "$no_latency_passes" "$no_latency_passes; s/threshold: 2/threshold: 9/"
+    compare 1 series.yaml
+    does_not_say 'no longer reports'
+}
+
+test_a_repair_counts_although_another_canary_gets_the_same_mistake() {
+    edit "$no_latency_passes" "$latency"
+    edit "$latency" "$no_latency_passes" search
+    compare 1 -o json
+    jq -e '.canaries | map([.canary, .diff.goneFindings, .diff.losses != []]) == [["shop/cart", ["CM307"], false], ["shop/search", [], true]]' "$out"
+}
+
+test_a_finding_that_goes_with_its_test_is_named_but_earns_nothing() {
+    edit "$disarmed_test" '/name: smoke/d; /webhooks:/d'
+    compare 1
+    marks_are ✗
+    says '`check` no longer reports CM505.'
+    edit "$closed_port" '' # the workflows take a single line for no news
+    compare 0
+    equals "$(wc -l <"$out")" 1
+}
+
+test_a_load_test_may_move_to_rollout() {
+    local load='/name: smoke/{p; s/smoke/load/; s/type: bash/type: cmd/; s/curl -f/hey -z 10m -q 10/; s/pre-rollout/TYPE/}'
+    edit "${load/TYPE/pre-rollout}" "${load/TYPE/rollout}"
+    compare 0
+    does_not_say ✗
+    edit '' 's/type: pre-rollout/type: rollout/' # a test that can fail must stay before the traffic
+    compare 1
+    marks_are ✗
+}
+
+test_the_headline_of_a_change_of_pace_names_fewer_caught_releases() {
+    edit '' 's/threshold: 2/threshold: 5/'
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy
+    sed -i '/^<details>/,$d' "$out"
+    says 'Worse:** at 20 req/s, a version with 5% errors is rolled back after'
+    says 'Also, at 1 req/s, a bad release with 5% errors is rolled back in '
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy -o text
+    grep -Eq '^1 req/s, 5% errors, bad +rolled back +[0-9.]+% +[0-9.]+%$' "$out" || fail 'the table lacks the changed rate'
+    does_not_say '20 req/s, 0.1% errors'
+    says '(the request rate and error rate are assumed)'
+}
+
+test_a_worse_edit_also_names_more_caught_releases() {
+    edit 's/threshold: 2/threshold: 5/' '/name: smoke/d; /webhooks:/d'
+    exits 1 "$coalmine" diff --exit-code --runs 400 before/deploy deploy
+    marks_are ✗
+    says 'Better: at 1 req/s, a bad release with 5% errors is rolled back in '
+}
+
 test_a_new_warning_removes_every_tick() {
     edit '' "$second_test"
     compare 0 series.yaml

@@ -2,6 +2,7 @@
 #ifndef COALMINE_COMPARE_DIFF_METRICS_H
 #define COALMINE_COMPARE_DIFF_METRICS_H
 
+#include "tools/compare/diff_findings.h"
 #include "tools/whatif/args.h"
 
 /*
@@ -12,6 +13,14 @@ const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, ui
                                               const struct whatif_setup *other);
 /* Check whether a metric is not built in and has no query, so that every check fails (CM302). */
 bool metrics_is_undefined(const struct metric_spec *m);
+/*
+ * Let `before` only observe each metric that could never pass, if its counterpart in `after` can:
+ * failing every release was no protection. Returns whether there is such a metric.
+ */
+bool metrics_leave_out_repaired(struct whatif_setup *before,
+                                const struct side_findings *old_findings,
+                                const struct whatif_setup *after,
+                                const struct side_findings *new_findings);
 /* Check whether a metric is known to have other units now, as when a ratio becomes a percentage. */
 bool metrics_change_units(const struct whatif_setup *before, const struct metric_spec *was,
                           const struct whatif_setup *after, const struct metric_spec *is);

@@ -2,12 +2,15 @@
 
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/time.h"
 #include "engine/duration.h"
 #include "engine/num.h"
 #include "tools/compare/diff_rows.h"
 #include "tools/whatif/lost_hours.h"
 #include "tools/whatif/usual.h"
+
+enum { FIGURE_WIDTH = 6 };
 
 enum column {
     COLUMN_ROLLED_BACK,
@@ -82,9 +85,16 @@ static void add_legend(struct strbuf *out, const struct side *s)
                 (unsigned long long)s->setup.plan.seed, COALMINE_VERSION);
 }
 
-static const char *if_assumed(const struct side *s, size_t cell, unsigned assumption)
+/* Return the remark that says where a row's request rate or error rate comes from, or "". */
+static const char *source_of(const struct side *s, size_t cell, unsigned assumption)
 {
-    return row_assumptions(s, cell) & assumption ? " (assumed)" : "";
+    const bool is_assumed = row_assumptions(s, cell) & assumption;
+
+    if (!s->setup.plan.model.history)
+        return is_assumed ? " (assumed)" : "";
+    if (assumption != ASSUMES_RATE)
+        return "";
+    return is_assumed ? " (generated history)" : " (from the history)";
 }
 
 static const char *const columns[COLUMN_COUNT] = {
@@ -124,8 +134,8 @@ static void add_traffic_cells(struct strbuf *out, const struct side *s, size_t i
     } else {
         whatif_add_number(out, row_rps(s, i));
         strbuf_addf(out, "%s%s | %.10g%%%s", row_is_at_night(s, i) ? " (at night)" : "",
-                    if_assumed(s, i, ASSUMES_RATE), 100 * row_errors(s, i),
-                    if_assumed(s, i, ASSUMES_ERRORS));
+                    source_of(s, i, ASSUMES_RATE), 100 * row_errors(s, i),
+                    source_of(s, i, ASSUMES_ERRORS));
     }
 }
 
@@ -166,40 +176,76 @@ void diff_table_write_markdown(struct strbuf *out, const struct diff_pair *p)
     add_legend(out, &p->b);
 }
 
-static void text_cell(struct strbuf *out, const struct diff_pair *p, size_t i)
+/* Append which releases a row simulates, such as "20 req/s, 5% errors, bad". */
+static void say_releases(struct strbuf *out, const struct diff_pair *p, size_t i)
 {
-    const struct side *a = &p->a, *b = &p->b;
+    const struct side *b = &p->b;
 
     if (b->week) {
         lost_hours_name_period(out, b->week);
         if (!row_is_usual(b, i))
-            strbuf_addf(out, " and %.10g%% more errors", 100 * row_errors(b, i));
+            strbuf_addf(out, ", +%.10g%% errors", 100 * row_errors(b, i));
     } else {
         whatif_add_number(out, row_rps(b, i));
-        strbuf_addf(out, " req/s%s, %.10g%% errors%s",
-                    row_is_at_night(b, i) ? " (at night)" : if_assumed(b, i, ASSUMES_RATE),
-                    100 * row_errors(b, i), if_assumed(b, i, ASSUMES_ERRORS));
+        strbuf_addf(out, " req/s%s, %.10g%% errors", row_is_at_night(b, i) ? " (at night)" : "",
+                    100 * row_errors(b, i));
     }
-    strbuf_addf(out, ", %s\n", row_release_name(a, b, i));
-    for (int column = 0; column < COLUMN_COUNT; column++) {
-        struct strbuf left = STRBUF_INIT, right = STRBUF_INIT;
+    strbuf_addf(out, ", %s", row_release_name(&p->a, b, i));
+}
 
-        if (!shows_column(p, column))
+static void add_text_line(struct strbuf *out, int width, const char *releases, const char *figure,
+                          const char *was, const char *is)
+{
+    strbuf_addf(out, "%-*s  %-25s %*s%s %*s%s\n", width, releases, figure,
+                FIGURE_WIDTH - (int)characters_in(was), "", was,
+                FIGURE_WIDTH - (int)characters_in(is), "", is);
+}
+
+/* Append a line for each figure of row `i` that has changed. The first one names the releases. */
+static void add_changed_figures(struct strbuf *out, const struct diff_pair *p, size_t i, int width)
+{
+    struct strbuf releases = STRBUF_INIT, was = STRBUF_INIT, is = STRBUF_INIT;
+
+    say_releases(&releases, p, i);
+    for (int column = 0; column < COLUMN_COUNT; column++) {
+        if (!shows_column(p, column) ||
+            (column == COLUMN_FAILED_REQUESTS && !row_is_bad(&p->a, &p->b, i)))
             continue;
-        add_cell(&left, &a->results[i], column);
-        add_cell(&right, &b->results[i], column);
-        strbuf_addf(out, "  %-26s %s", columns[column], strbuf_str(&left));
-        if (strcmp(strbuf_str(&left), strbuf_str(&right)) != 0)
-            strbuf_addf(out, " → %s", strbuf_str(&right));
-        strbuf_addc(out, '\n');
-        strbuf_release(&left);
-        strbuf_release(&right);
+        strbuf_clear(&was);
+        strbuf_clear(&is);
+        add_cell(&was, &p->a.results[i], column);
+        add_cell(&is, &p->b.results[i], column);
+        if (strcmp(strbuf_str(&was), strbuf_str(&is)) == 0)
+            continue;
+        add_text_line(out, width, strbuf_str(&releases), columns[column], strbuf_str(&was),
+                      strbuf_str(&is));
+        strbuf_clear(&releases);
     }
+    strbuf_release(&releases);
+    strbuf_release(&was);
+    strbuf_release(&is);
 }
 
 void diff_table_write_text(struct strbuf *out, const struct diff_pair *p)
 {
+    struct strbuf lines = STRBUF_INIT;
+    int width = 0;
+
+    for (size_t i = 0; i < p->a.count; i++) {
+        say_releases(&lines, p, i);
+        width = (int)lines.len > width ? (int)lines.len : width;
+        strbuf_clear(&lines);
+    }
     for (size_t i = 0; i < p->a.count; i++)
-        text_cell(out, p, i);
+        add_changed_figures(&lines, p, i, width);
+    if (lines.len > 0) {
+        strbuf_addc(out, '\n');
+        add_text_line(out, width, "releases", "changed figure", "before", "after");
+        strbuf_addf(out, "%s\n", strbuf_str(&lines));
+    }
+    strbuf_adds(out, lines.len > 0 ? "`-o json` has all figures" : "No rate or time has changed");
+    usual_say_assumptions(out, p->b.assumptions & ~(unsigned)ASSUMES_LATENCY);
+    strbuf_adds(out, ".\n");
     add_legend(out, &p->b);
+    strbuf_release(&lines);
 }
