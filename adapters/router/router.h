@@ -101,6 +101,8 @@ int router_set_weight(const struct router_request *q, int64_t canary, struct obj
 int router_finalize(const struct router_request *q, struct object_plan *ret_plan);
 /* Delete the canary Ingress that the operator has made for the Canary's ingressRef, if any. */
 int router_drop_ingress(const struct router_request *q, struct object_plan *ret_plan);
+/* Delete the canary Ingress of provider nginx, if it is idle and for another controller. */
+int router_drop_idle_ingress(const struct router_request *q, struct object_plan *ret_plan);
 /*
  * If the plan of router_reconcile() or router_finalize() moves users to another Service, turn it
  * into the next stage of that move (stages.c) and return true. Then write it, give the proxies time

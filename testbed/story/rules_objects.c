@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/chars.h"
 #include "adapters/base/json_build.h"
 #include "testbed/story/rules_parts.h"
 
@@ -105,7 +106,18 @@ static bool is_of(const struct stage *s, const struct watched *w, const struct s
            is_made_of(name, w->service) || is_made_of(name, users_service(canary));
 }
 
-/* The operator deletes nothing but copies, unless an edit has left an object without use. */
+/* Does the write delete an Ingress that a Canary owns, and that leads to the primary? */
+static bool drops_idle_ingress(const struct simkube_write *write)
+{
+    const cJSON *rule = cJSON_GetArrayItem(json_at(write->before, "spec", "rules", NULL), 0);
+    const cJSON *path = cJSON_GetArrayItem(json_at(rule, "http", "paths", NULL), 0);
+
+    return strcmp(write->resource, "ingresses") == 0 &&
+           strcmp(json_text(owner_of(write->before), "kind"), "Canary") == 0 &&
+           ends_with(json_text(json_at(path, "backend", "service", NULL), "name"), "-primary");
+}
+
+/* The operator deletes only copies, idle canary Ingresses, and what an edit has left unused. */
 static struct watched *watched_of(struct stage *s, const struct simkube_write *write)
 {
     if (!story_has_namespace(write->namespace_name))
@@ -113,7 +125,7 @@ static struct watched *watched_of(struct stage *s, const struct simkube_write *w
     if (is_config(write))
         return is_copy(s, write) ? &s->watched[0] : NULL;
     if (write->verb == SIMKUBE_DELETED && strcmp(write->resource, "canaries") != 0 &&
-        !story_has(s, BY_HAND))
+        !story_has(s, BY_HAND) && !drops_idle_ingress(write))
         return NULL;
     for (size_t i = 0; i < s->watched_count; i++) {
         if (is_of(s, &s->watched[i], write))

@@ -300,6 +300,14 @@ static void add_main_ingress(const struct simkube *k, const cJSON *apex, const c
     }
 }
 
+static bool has_provider_nginx(const cJSON *canary)
+{
+    const cJSON *spec = json_get(canary, "spec");
+
+    return json_get(spec, "ingressRef") &&
+           strcmp(json_str_or(spec, "provider", "nginx"), "nginx") == 0;
+}
+
 static struct story_users users_of_service(const struct simkube *k, const cJSON *canary)
 {
     const char *service = users_service(canary);
@@ -318,7 +326,8 @@ static struct story_users users_of_service(const struct simkube *k, const cJSON 
         add_pods(k, apex, sides, &u);
     if (u.by_nginx && apex)
         add_main_ingress(k, apex, sides[SIDE_CANARY], &u);
-    u.fixed = !u.known;
+    /* Without a canary Ingress the weight is 0, and the next step creates that Ingress. */
+    u.fixed = !u.known && !has_provider_nginx(canary);
     u.known = u.known || u.share[SIDE_PRIMARY] + u.share[SIDE_CANARY] > 0;
     return u;
 }

@@ -1,4 +1,5 @@
 /* A route of the operator never leads to a Service that has no pods, or is about to go. */
+#include "adapters/base/chars.h"
 #include "adapters/base/words.h"
 #include "adapters/yaml/node.h"
 #include "testbed/simkube/controllers.h"
@@ -97,6 +98,7 @@ START_TEST(an_ingress_of_another_controller_always_has_pods)
     run_until(releases[_i].end);
     ck_assert_int_gt(sightings, 0);
     ck_assert(opworld_events_hold(&w, "has the class traefik"));
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
     expect_no_writes();
     ingress("web", "traefik-nginx");
     w.act_at = 0;
@@ -105,55 +107,106 @@ START_TEST(an_ingress_of_another_controller_always_has_pods)
 }
 END_TEST
 
-START_TEST(a_resting_ingress_gets_the_authentication_of_its_new_controller)
-{
-    static const char key[] = "traefik.ingress.kubernetes.io/router.middlewares";
-    const cJSON *annotations;
+#define MIDDLEWARES "traefik.ingress.kubernetes.io/router.middlewares"
+#define STEP_FOR_AN_HOUR                                                                           \
+    "{\"metadata\": {\"annotations\": {\"coalmine.dev/step-lengths\": \"10=1h\"}}, \"spec\": "     \
+    "{\"analysis\": {\"iterations\": null, \"stepWeights\": [10]}}}"
 
+static const char *middlewares_of_canary_ingress(void)
+{
+    const cJSON *metadata = json_get(get(&RESOURCE_INGRESS, "web-canary"), "metadata");
+
+    return json_text(json_get(metadata, "annotations"), MIDDLEWARES);
+}
+
+static void protect_ingress(const char *middlewares)
+{
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: "
+          "test, annotations: {%s: %s}}, spec: {ingressClassName: traefik, rules: [{http: {paths: "
+          "[%s]}}]}}",
+          MIDDLEWARES, middlewares, PATH_TO("podinfo"));
+}
+
+static void expect_authentication(struct opworld *world)
+{
+    (void)world;
+    if (get(&RESOURCE_INGRESS, "web-canary"))
+        ck_assert_msg(starts_with(middlewares_of_canary_ingress(), "auth"), "an open route");
+    before_next_call(expect_authentication);
+}
+
+START_TEST(no_ingress_of_a_new_controller_lacks_its_authentication)
+{
     deploy(1, HTTP(80));
     ingress("web", "nginx");
     canary("nginx", "", REF("web"));
+    opworld_patch(&w, CANARY, STEP_FOR_AN_HOUR);
     run_until("Initialized");
-    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web, namespace: "
-          "test, annotations: {%s: auth, cert-manager.io/issuer: ca}}, spec: {ingressClassName: "
-          "traefik, rules: [{http: {paths: [%s]}}]}}",
-          key, PATH_TO("podinfo"));
+    protect_ingress("auth");
     run_until("Initialized");
-    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-primary"));
-    annotations = json_at(get(&RESOURCE_INGRESS, "web-canary"), "metadata", "annotations", NULL);
-    ck_assert_str_eq(json_text(annotations, key), "auth");
-    ck_assert_ptr_null(json_get(annotations, "cert-manager.io/issuer"));
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
     expect_no_writes();
+    before_next_call(expect_authentication);
+    deploy(2, HTTP(80));
+    run_until("Progressing");
+    ck_assert_str_eq(middlewares_of_canary_ingress(), "auth");
+    protect_ingress("auth2");
+    run_until("Progressing");
+    ck_assert_str_eq(middlewares_of_canary_ingress(), "auth2");
+    w.act_at = 0;
     ingress("web", "nginx");
-    run_until("Initialized");
+    run_until("Progressing");
     ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-canary"));
-    ck_assert_ptr_null(
-        json_at(get(&RESOURCE_INGRESS, "web-canary"), "metadata", "annotations", key, NULL));
+    ck_assert_str_eq(middlewares_of_canary_ingress(), "");
 }
 END_TEST
 
-START_TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary)
+/* Add the idle canary Ingress of 0.17.3, without an owner. `metadata` has further members. */
+static void idle_ingress(const char *backend, const char *metadata)
 {
-    w.options.separate_mesh = true;
+    apply("{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: web-canary, "
+          "namespace: test, %s}, spec: {ingressClassName: traefik, rules: [{http: {paths: [{path: "
+          "/, pathType: Prefix, backend: {service: {name: %s, port: {number: 80}}}}]}}]}}",
+          metadata, backend);
+}
+
+#define MARKS                                                                                      \
+    "annotations: {helm.toolkit.fluxcd.io/driftDetection: disabled, "                              \
+    "nginx.ingress.kubernetes.io/canary: 'true', nginx.ingress.kubernetes.io/canary-weight: '0'}"
+#define INGRESS "/apis/networking.k8s.io/v1/namespaces/test/ingresses/web"
+
+/* clang-format off */
+static const struct upgrade {
+    const char *name, *path, *patch, *backend, *metadata;
+    bool stays;
+} upgrades[] = {
+    {"at rest", CANARY, "{}", "podinfo-primary", MARKS, false},
+    {"the source leads elsewhere", INGRESS, "{\"spec\": {\"rules\": [{\"host\": \"a.example\"}]}}", "podinfo-primary", MARKS, false},
+    {"the source is gone", INGRESS, NULL, "podinfo-primary", MARKS, false},
+    {"the target is gone", DEPLOYMENT, NULL, "podinfo-primary", MARKS, false},
+    {"the Canary is invalid", CANARY, "{\"metadata\": {\"annotations\": {\"coalmine.dev/step-lengths\": \"x\"}}}", "podinfo-primary", MARKS, false},
+    {"the ingressRef has changed", CANARY, "{\"spec\": {\"ingressRef\": {\"name\": \"shop\"}}}", "podinfo-primary", MARKS, false},
+    {"the Canary is suspended", CANARY, "{\"spec\": {\"suspend\": true}}", "podinfo-primary", MARKS, true},
+    {"another Canary made it", CANARY, "{}", "other-primary", MARKS, true},
+    {"the team made it", CANARY, "{}", "podinfo-primary", "annotations: {}", true},
+};
+/* clang-format on */
+
+START_TEST(an_upgrade_deletes_the_operators_idle_ingress)
+{
+    const struct upgrade *u = &upgrades[_i];
+
     deploy(1, HTTP(80));
     ingress("web", "traefik");
     canary("nginx", "", REF("web"));
     run_until("Initialized");
-    apply("{apiVersion: apps/v1, kind: Deployment, metadata: {name: other, namespace: test}, spec: "
-          "{selector: {matchLabels: {app: other}}, template: {metadata: {labels: {app: other}}, "
-          "spec: {containers: [{name: app, image: 'other:1'}]}}}}");
-    apply(
-        "{apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: other, namespace: "
-        "test}, spec: {provider: nginx, targetRef: {apiVersion: apps/v1, kind: Deployment, name: "
-        "other}, service: {port: 80}, %s analysis: {interval: 10s, threshold: 2, iterations: 2}}}",
-        REF("web"));
-    run_until("Initialized");
-    ck_assert(spec_has(&RESOURCE_INGRESS, "web-canary", "podinfo-primary"));
-    ck_assert(spec_has(&RESOURCE_INGRESS, "web-other-canary", "other-primary"));
-    ingress("shop", "traefik");
-    canary("nginx", "", REF("shop"));
-    run_until("Initialized");
-    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
+    idle_ingress(u->backend, u->metadata);
+    if (u->patch)
+        opworld_patch(&w, u->path, u->patch);
+    else
+        opworld_delete(&w, u->path);
+    opworld_run_for(&w, MINUTE);
+    ck_assert_msg((get(&RESOURCE_INGRESS, "web-canary") != NULL) == u->stays, "%s", u->name);
 }
 END_TEST
 
@@ -312,8 +365,8 @@ END_TEST
 static const struct test tests[] = {
     GROUP("backends", .setup = setup_slow_pods, .teardown = teardown),
     TEST_EACH(an_ingress_of_another_controller_always_has_pods, releases),
-    TEST(a_resting_ingress_gets_the_authentication_of_its_new_controller),
-    TEST(a_resting_ingress_without_an_owner_is_known_by_its_primary),
+    TEST(no_ingress_of_a_new_controller_lacks_its_authentication),
+    TEST_EACH(an_upgrade_deletes_the_operators_idle_ingress, upgrades),
     TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
     TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
     TEST(a_merged_route_serves_the_gateway_and_the_mesh),

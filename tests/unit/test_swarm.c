@@ -498,6 +498,31 @@ static void break_deletion(struct court *c)
     say(c, "coalmine-1", "DELETE", ROUTES "/podinfo", "");
 }
 
+#define INGRESSES "/apis/networking.k8s.io/v1/namespaces/test/ingresses"
+#define CANARY_INGRESS(metadata, service)                                                          \
+    "{\"apiVersion\":\"networking.k8s.io/v1\",\"kind\":\"Ingress\",\"metadata\":{\"name\":"        \
+    "\"web-canary\"" metadata "},\"spec\":{\"rules\":[{\"http\":{\"paths\":[{\"path\":\"/\","      \
+    "\"pathType\":\"Prefix\",\"backend\":{\"service\":{\"name\":\"" service "\",\"port\":"         \
+    "{\"number\":80}}}}]}}]}}"
+
+static void delete_ingress(struct court *c, const char *ingress)
+{
+    edit(c, "{\"spec\":{\"ingressRef\":{\"apiVersion\":\"networking.k8s.io/v1\",\"kind\":"
+            "\"Ingress\",\"name\":\"web\"}}}");
+    ck_assert_int_eq(say(c, "admin", "POST", INGRESSES, ingress), 201);
+    say(c, "coalmine-1", "DELETE", INGRESSES "/web-canary", "");
+}
+
+static void break_users_ingress(struct court *c)
+{
+    delete_ingress(c, CANARY_INGRESS("", "podinfo-primary"));
+}
+
+static void break_serving_ingress(struct court *c)
+{
+    delete_ingress(c, CANARY_INGRESS("," OWNER, "podinfo-canary"));
+}
+
 static void break_copy(struct court *c)
 {
     say(c, "admin", "PATCH", APPS "/podinfo",
@@ -670,6 +695,8 @@ static const struct crime {
     {break_hold, "promoted only after its checks passed"},
     {break_foreign, "no foreign object is touched"},
     {break_deletion, "no foreign object is touched"},
+    {break_users_ingress, "no foreign object is touched"},
+    {break_serving_ingress, "no foreign object is touched"},
     {break_copy, "what pods read stays"},
     {break_owner, "what is made belongs to the Canary"},
     {break_order, "an older write never lands over a newer one"},
