@@ -61,6 +61,48 @@ test_the_page_leads_with_the_cause() {
     leads_with 'At the end of the run, request-success-rate had too few requests.'
 }
 
+counts() { sqlite3 r.db 'SELECT result, failed_checks, detected_s FROM summary'; }
+
+test_an_observed_metric_fails_no_check() {
+    local value annotation='coalmine.dev/observe-only: request-duration'
+    for value in 900 none '{error: down}'; do
+        simulate "metrics: {request-duration: $value}"
+        says '5 checks, 0 failed'
+        equals "$(counts)" 'succeeded|0|'
+        simulate "metrics: {request-duration: $value, request-success-rate: [100, 100, 90]}"
+        equals "$(counts)" 'failed|2|240.0'
+        page
+        equals "$(grep 'the first at' "$out" | cut -d' ' -f1)" request-success-rate
+    done
+    annotation+=', coalmine.dev/judge.request-duration: threshold min-samples=100'
+    simulate $'until: 5m\nmetrics: {request-duration: few}'
+    page
+    does_not_say 'At the end of the run'
+    does_not_say 'request-duration waited for'
+}
+
+test_a_wait_for_traffic_fails_no_check_but_an_outage_does() {
+    simulate 'model: {requests: {0s: 100, 90s: 0, 4m: 100}}'
+    says '0 failed, 2 waited for traffic'
+    equals "$(counts)" 'succeeded|0|'
+    simulate 'model: {requests: {0s: 100, 90s: 0}}'
+    page
+    says 'request-success-rate gave no value in'
+    simulate 'metrics: {request-success-rate: {error: down}}'
+    says '11 checks, 11 failed'
+    equals "$(counts)" 'failed|11|120.0'
+}
+
+test_blue_green_without_a_router_has_no_traffic() {
+    steps='iterations: 3' scenario 'metrics: {request-success-rate: 90}'
+    sed -i s/istio/kubernetes/ s.yaml
+    exits 0 "$coalmine" simulate s.yaml --db r.db
+    equals "$(sqlite3 r.db 'SELECT count(*), max(weight) FROM failed_checks')" '2|0'
+    page
+    says 'with 0% of the traffic on the new version'
+    does_not_say '100% of the traffic'
+}
+
 test_the_page_leads_with_a_closed_gate() {
     local type
     for type in confirm-rollout confirm-traffic-increase confirm-promotion; do
