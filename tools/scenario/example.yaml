@@ -21,7 +21,7 @@ expect:
   phase: Failed          # rolled back; Succeeded means promoted
   maxWeight: 30          # percent of the traffic, before any promotion
   finished: {before: 30m}
-  # finished: {after: 3m}
+  # finished: {after: 3m}   # includes the pods' start and the promotion
   # cause: METRIC        # or the webhook that caused the rollback
   # alerts: [ALERT]
   # never: {alert: ALERT}
