@@ -25,7 +25,12 @@ bare = title eq ""
 set tmargin at screen 1 - (bare ? 40 : 122) / height
 set bmargin at screen (narrow ? 124 : 84) / height
 set lmargin at screen (narrow ? 58 : 84) / width
-set rmargin at screen 1 - (narrow ? 18 : 200) / width
+# the legend stands right of the plot, in a margin that fits its longest text
+letters = strlen(key_title)
+do for [i = 1:lines] { letters = strlen(name[i]) + 4 > letters ? strlen(name[i]) + 4 : letters }
+legend = 50 + 8.5 * letters
+if (legend > width / 2) { legend = width / 2 }
+set rmargin at screen 1 - (narrow ? 18 : legend) / width
 if (!bare) {
     set label 1 title at screen 36.0 / width, screen 1 - 36.0 / height font font_title textcolor rgb "#1f2328"
     set label 2 subtitle at screen 36.0 / width, screen 1 - 68.0 / height textcolor rgb "#57606a"
@@ -35,7 +40,7 @@ set label 4 "releases rolled back" at screen (narrow ? 4 : 36) / width, graph 1 
 if (narrow) {
     set key at screen 0.5, screen 34.0 / height center horizontal maxrows 2 samplen 1 width -1 title key_title.":"
 } else {
-    set key at screen 1 - 16.0 / width, graph 0.98 right top Left reverse samplen 2 spacing 1.3 title key_title left
+    set key at screen 1 - (legend - 20) / width, graph 0.98 left top Left reverse samplen 2 spacing 1.3 title key_title left
 }
 
 # where a release is healthy, and where it is bad

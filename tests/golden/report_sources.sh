@@ -123,6 +123,21 @@ test_a_better_setting_beats_the_written_one() {
     does_not_say ' tie'
 }
 
+test_the_legend_stands_beside_the_curves() {
+    local setting
+    for setting in threshold=2,5 'metrics[request-success-rate].thresholdRange.min=98,99'; do
+        sweep --rps 20 --set "analysis.$setting"
+        exits 0 "$coalmine" report r.db --picture curve -o r.svg --keep kept
+        # gnuplot knows where the plot ends, and the SVG has the place of each text.
+        plot_ends=$(cd kept && gnuplot -e 'load "picture.gp"; print int(GPVAL_TERM_XMAX)' 2>&1)
+        title_begins=$(grep -B1 -F ">${setting%=*}<" r.svg | sed -n 's/.*translate(\([0-9]*\).*/\1/p')
+        [ "$title_begins" -gt "$plot_ends" ] && [ $((title_begins + 7 * ${#setting})) -lt 1200 ] ||
+            fail "the plot ends at $plot_ends, and the legend begins at $title_begins"
+    done
+    exits 0 "$coalmine" report r.db -o r.html
+    grep -q 'Among the lines: .* (most accurate)' r.html
+}
+
 test_a_database_of_0_16_1_is_drawn_and_takes_new_results() {
     gzip -dc "$root/tests/golden/stored/run-and-sweep-0.16.1.db.gz" >r.db
     exits 0 "$coalmine" report r.db --run bad -o r.svg

@@ -355,12 +355,13 @@ static void add_pictures(struct sweep_page *s)
 {
     const size_t errors = s->sweep->error_axis;
     const bool maps_errors = s->choice->x == errors || s->choice->y == errors;
+    const bool draws_settings = picture_curve_axis(s->sweep, s->choice) < s->sweep->rps_axis;
 
     if (s->sweep->axes[errors].count > 1)
         add_picture(s, "curve", draw_curve,
                     "Operating curve: the chance of a rollback rises with the true error rate of "
-                    "the release; one line for each rate of traffic.",
-                    "Bands: 95% confidence intervals.", "Shown");
+                    "the release; one line for each rate of traffic or setting.",
+                    "Bands: 95% confidence intervals.", draws_settings ? "Among the lines" : "Shown");
     add_picture(
         s, "heatmap", draw_heatmap,
         "Heat maps over two swept parameters: chance of a false rollback, chance of a miss, "

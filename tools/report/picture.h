@@ -53,6 +53,8 @@ int picture_fleet(struct sqlite3 *db, int64_t run, const struct picture_style *s
 int picture_curve(struct sqlite3 *db, const struct sweep_data *sweep, const struct sweep_choice *c,
                   const struct picture_style *style, struct picture *ret_picture, char *reterr,
                   size_t reterr_size);
+/* Return the axis whose values become the lines of picture_curve(). */
+size_t picture_curve_axis(const struct sweep_data *s, const struct sweep_choice *choice);
 /* False rollbacks, misses and failed requests over two swept axes. */
 int picture_heatmap(struct sqlite3 *db, const struct sweep_data *sweep,
                     const struct sweep_choice *c, const struct picture_style *style,

@@ -23,16 +23,14 @@ struct curve {
     double healthy_to, bad_from; /* percent; where the two kinds end and begin */
 };
 
-static size_t choose_lines(const struct curve *c)
+size_t picture_curve_axis(const struct sweep_data *s, const struct sweep_choice *choice)
 {
-    const struct sweep_data *s = c->sweep;
-
-    if (c->choice->by != SWEEP_NONE)
-        return c->choice->by;
-    if (s->axes[s->rps_axis].count > 1 && c->choice->only[s->rps_axis] == SWEEP_NONE)
+    if (choice->by != SWEEP_NONE)
+        return choice->by;
+    if (s->axes[s->rps_axis].count > 1 && choice->only[s->rps_axis] == SWEEP_NONE)
         return s->rps_axis;
     for (size_t i = 0; i < s->rps_axis; i++)
-        if (s->axes[i].count > 1 && c->choice->only[i] == SWEEP_NONE)
+        if (s->axes[i].count > 1 && choice->only[i] == SWEEP_NONE)
             return i;
     return s->rps_axis;
 }
@@ -205,7 +203,7 @@ int picture_curve(sqlite3 *db, const struct sweep_data *sweep, const struct swee
     if (c.d.style.width == 0)
         c.d.style.width = PICTURE_WIDTH_SWEEP;
     narrow = c.d.style.width < PICTURE_WIDTH_SWEEP / 2;
-    c.by = choose_lines(&c);
+    c.by = picture_curve_axis(sweep, choice);
     c.between = drawing_number(
                     &c.d, "SELECT count(*) FROM sqlite_schema WHERE name = 'sweep_curve'", 0) > 0;
     for (size_t i = 0; i < sweep->axis_count; i++)
