@@ -1,5 +1,7 @@
 #include "engine/calendar.h"
 
+#include "engine/require.h"
+
 /* Windows repeat every week. Search two weeks, because the clock may be changed in the first. */
 #define SEARCH_MS (2 * WEEK_MS)
 /* Later times could overflow, so no window is open after this. */
@@ -25,6 +27,7 @@ static uint32_t changes_until(const struct zone *zone, ms_t at_ms)
 
 static ms_t offset_after(const struct zone *zone, uint32_t changes)
 {
+    REQUIRE(changes <= zone->change_count);
     return changes > 0 ? zone->changes[changes - 1].offset_ms : zone->first_offset_ms;
 }
 
@@ -53,6 +56,7 @@ static bool is_open(const struct calendar *c, ms_t at_ms, ms_t *ret_until_ms)
     ms_t local_ms = since_monday(at_ms, offset_after(&c->zone, past));
     bool open = false;
 
+    REQUIRE(at_ms <= TIME_MAX_MS + SEARCH_MS);
     for (uint32_t i = 0; i < c->window_count; i++) {
         ms_t since_ms = within_week(local_ms - c->windows[i].from_ms);
         bool inside = since_ms < c->windows[i].length_ms;
@@ -61,6 +65,7 @@ static bool is_open(const struct calendar *c, ms_t at_ms, ms_t *ret_until_ms)
         open = open || inside;
         until_ms = edge_ms < until_ms ? edge_ms : until_ms;
     }
+    REQUIRE(until_ms > at_ms); /* or a search would never end */
     *ret_until_ms = until_ms;
     return open;
 }
@@ -98,6 +103,7 @@ ms_t calendar_next_start(const struct calendar *c, ms_t at_ms, ms_t length_ms)
 
 static void add_two_digits(struct text *t, char before, ms_t number)
 {
+    REQUIRE(0 <= number && number < 100);
     text_addc(t, before);
     text_add_int(t, number / 10);
     text_add_int(t, number % 10);
@@ -108,6 +114,7 @@ void calendar_add_time(struct text *t, const struct calendar *c, ms_t at_ms)
     ms_t local_ms = since_monday(at_ms, zone_offset_ms(&c->zone, at_ms));
     ms_t minutes = local_ms % DAY_MS / MINUTE_MS;
 
+    REQUIRE(0 <= local_ms && local_ms < WEEK_MS);
     text_adds(t, calendar_days[local_ms / DAY_MS]);
     add_two_digits(t, ' ', minutes / 60);
     add_two_digits(t, ':', minutes % 60);

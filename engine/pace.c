@@ -4,12 +4,14 @@
 #include "engine/judge.h"
 #include "engine/least.h"
 #include "engine/pod_split.h"
+#include "engine/require.h"
 
 /* Provider kubernetes makes this many iterations where the Canary names none. */
 #define FALLBACK_ITERATIONS 10
 
 static int32_t checks_in(const struct spec *s, ms_t length_ms)
 {
+    REQUIRE(s->analysis.interval_ms > 0);
     return (int32_t)(spec_checks_until(length_ms, s->analysis.interval_ms) - 1);
 }
 
@@ -119,6 +121,7 @@ ms_t pace_release_ms(const struct spec *s)
         if (!s->in_place) /* users return to the primary */
             ticks += back > 0 ? (weight - 1) / back + 1 : 1;
     }
+    REQUIRE(ticks >= 2);
     return s->analysis.interval_ms < MS_NEVER / ticks ? ticks * s->analysis.interval_ms : MS_NEVER;
 }
 
@@ -174,6 +177,7 @@ bool pace_has_traffic(const struct spec *s, const struct metric_spec *m, uint64_
         windows = (double)m->judge.max_wait_ms / (double)window_ms;
         weight = spec_share(s, weight);
     }
+    REQUIRE(0 <= weight && weight <= WEIGHT_TOTAL);
     return (double)primary_requests * weight / WEIGHT_TOTAL * windows >= wanted;
 }
 
@@ -181,6 +185,7 @@ ms_t pace_traffic_window_ms(const struct spec *s, const struct metric_spec *m)
 {
     const int32_t weight = pace_has_weights(s) ? pace_next_weight(s, 0) : WEIGHT_TOTAL;
 
+    REQUIRE(0 <= weight && weight <= WEIGHT_TOTAL);
     return m->judge.max_wait_ms / 1000 * spec_share(s, weight) / WEIGHT_TOTAL * 1000;
 }
 

@@ -2,11 +2,16 @@
 
 #include <assert.h>
 
+#include "engine/require.h"
+
 /* How far the share is from the weight, times 100 and times the number of pods. */
 static int64_t miss_of(struct pod_split s, int32_t weight)
 {
     int64_t miss = s.canary * WEIGHT_TOTAL - weight * (s.canary + s.primary);
 
+    REQUIRE(s.canary >= 1);
+    REQUIRE(s.primary >= 1);
+    REQUIRE(0 < weight && weight < WEIGHT_TOTAL);
     return miss < 0 ? -miss : miss;
 }
 
@@ -18,6 +23,8 @@ static struct pod_split nearer(struct pod_split best, struct pod_split other, in
     if (best.canary < 1)
         return other;
     /* The sums differ by one at most, so the misses are small and the products fit. */
+    REQUIRE(other.canary + other.primary <= best.canary + best.primary + 1);
+    REQUIRE(best.canary + best.primary <= other.canary + other.primary + 1);
     return miss_of(other, weight) * (best.canary + best.primary) <
                    miss_of(best, weight) * (other.canary + other.primary)
                ? other
@@ -26,6 +33,9 @@ static struct pod_split nearer(struct pod_split best, struct pod_split other, in
 
 static struct pod_split beside_autoscaled(int64_t primary, int32_t weight)
 {
+    REQUIRE(1 <= primary && primary <= INT32_MAX);
+    REQUIRE(0 < weight && weight < WEIGHT_TOTAL);
+
     int64_t fewer = primary * weight / (WEIGHT_TOTAL - weight);
     struct pod_split more = {fewer + 1, primary};
 
@@ -49,6 +59,8 @@ struct pod_split pod_split_of(int64_t total, enum split_mode mode, int32_t weigh
         return beside_autoscaled(total, weight);
     down = total * weight / WEIGHT_TOTAL;
     up = (total * weight + WEIGHT_TOTAL - 1) / WEIGHT_TOTAL;
+    REQUIRE(down < total);
+    REQUIRE(1 <= up && up <= total);
     for (int64_t all = total; all <= total + (mode == SPLIT_SURGE || total == 1); all++) {
         best = nearer(best, (struct pod_split){up, all - up}, weight);
         best = nearer(best, (struct pod_split){down, all - down}, weight);

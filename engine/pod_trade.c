@@ -6,6 +6,7 @@
 #include "engine/enough_pods.h"
 #include "engine/least.h"
 #include "engine/pace.h"
+#include "engine/require.h"
 
 #define DEFAULT_PERCENT 25
 
@@ -153,6 +154,8 @@ static struct pod_split towards_step(const struct trade *t, int64_t serving)
     const int64_t wanted = pod_split_ahead(t->split);
     struct pod_split next;
 
+    REQUIRE(wanted >= 1);
+    REQUIRE(t->budget.unavailable < t->total);
     if (t->budget.surge == 0) {
         next.canary = least(wanted, serving + t->budget.unavailable);
         next.primary = t->total - next.canary;
@@ -179,6 +182,7 @@ static struct pod_split towards_switch(const struct trade *t)
     const struct split_now *now = t->now;
     struct pod_split next = {t->total, t->total};
 
+    REQUIRE(t->split->weight == WEIGHT_TOTAL || t->split->prepared == WEIGHT_TOTAL);
     if (now->activity == SPLIT_UPDATE)
         next.primary = now->has.primary;
     else if (now->activity == SPLIT_STEPS && t->split->weight < WEIGHT_TOTAL && t->budget.surge > 0)
@@ -194,6 +198,7 @@ static struct pod_split beside_update(const struct trade *t)
     const struct pod_total *update = is_lent ? &t->now->primary_pods : &t->split->pods;
     const int64_t room = t->limit - has.primary - surge_of(update, has.primary);
 
+    REQUIRE(t->now->activity == SPLIT_UPDATE);
     return (struct pod_split){least(has.canary, most(room, 0)), has.primary};
 }
 
@@ -204,6 +209,8 @@ static struct pod_split handing_back(const struct trade *t)
     const int64_t must_serve = t->total - (t->budget.surge > 0 ? 0 : t->budget.unavailable);
     int64_t canary = now->has.canary;
 
+    REQUIRE(now->activity == SPLIT_HAND_BACK);
+    REQUIRE(must_serve >= 1);
     if (t->split->weight > 0) /* its last pod stays until the users have returned */
         canary = least(least(canary, t->step.canary), most(must_serve - now->primary_ready, 1));
     else if (now->is_worker) /* its pods would go on working, even with a version pushed since */
@@ -248,6 +255,7 @@ static struct pod_split next_move(const struct split *s, const struct split_now 
 
     assert(s->mode != SPLIT_AUTOSCALED);
     t.limit = t.total + t.budget.surge;
+    REQUIRE(t.budget.surge > 0 || t.budget.unavailable > 0);
     if (s->weight == WEIGHT_TOTAL || prepares_switch)
         return towards_switch(&t);
     switch (now->activity) {
@@ -284,6 +292,8 @@ static int64_t canary_needs(const struct split *s, const struct pods_move *m)
     const struct pod_budget b = pod_budget_of(&s->pods, s->total);
     const struct pod_split from = pod_split_of(s->total, s->mode, m->from);
 
+    REQUIRE(m->to_canary);
+    REQUIRE(m->from < m->to && m->to <= WEIGHT_TOTAL);
     if (s->mode == SPLIT_AUTOSCALED || m->to == WEIGHT_TOTAL)
         return pods;
     if (b.surge == 0)

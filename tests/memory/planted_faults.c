@@ -1,9 +1,10 @@
-/* Commits the fault that its argument names, for arena_faults.sh and hidden_faults.sh. */
+/* Commits the fault that its argument names, for the scripts in this folder. */
 #include <limits.h>
 #include <string.h>
 
 #include "adapters/base/arena.h"
 #include "adapters/yaml/node.h"
+#include "engine/enough_pods.h"
 
 static volatile char sink;
 static volatile int number = INT_MAX;
@@ -36,6 +37,7 @@ int main(int argc, char **argv)
         sink = text[0];
     if (strcmp(fault, "undefined") == 0)
         number++;
+    (void)pods_suffice(&(struct pods_move){.to = strcmp(fault, "share") == 0 ? 101 : 100});
     /* Leak two, because a register may still point to the last one. */
     for (int i = 0; i < 2 && strcmp(fault, "leak") == 0; i++)
         (void)arena_new(0);
