@@ -141,6 +141,7 @@ struct row {
         struct {
             uint8_t kind;  /* enum tick_kind */
             uint8_t phase; /* at the beginning; of TICK_END: at the end */
+            int16_t served; /* simulator only, in place, of TICK_END: see world_served_share() */
         } tick;
         struct check_row check;
         struct hook_row hook;

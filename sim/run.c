@@ -118,14 +118,8 @@ static void restart_operator(struct sim *s, struct actor *a)
 {
     const ms_t tick_ms = first_tick_ms(s, a);
 
-    if (a->ticking) {
-        struct row row = row_begin(s, a, ROW_TICK_END);
-
-        row.u.tick.kind = a->tick_kind;
-        row.u.tick.phase = a->world.stored.phase;
-        if (listening(s))
-            row_put(s, &row, NULL, 0);
-    }
+    if (a->ticking)
+        actor_put_tick_end(s, a);
     a->ticking = a->tick_missed = a->finalize_due = a->command_due = false;
     actor_take_edit(a);
     a->serial++;

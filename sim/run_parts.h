@@ -138,6 +138,7 @@ static inline void row_put(const struct sim *s, struct row *row, const char *tex
 /* ---- run_rows.c ---- */
 
 void actor_end_rollout(struct sim *s, struct actor *a, enum rollout_result result);
+void actor_put_tick_end(struct sim *s, struct actor *a);
 void actor_put_notes(struct sim *s, struct actor *a);
 void actor_follow_outage(struct sim *s, struct actor *a);
 void actor_put_check(struct sim *s, struct actor *a, const struct ask *ask,

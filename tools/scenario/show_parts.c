@@ -129,6 +129,17 @@ int part_share(const struct row *routes)
                                          : routes->u.routes.canary;
 }
 
+int part_served_share(const struct row *routes, int served)
+{
+    const int share = part_share(routes);
+
+    if (!routes->spec->in_place)
+        return share;
+    if (!spec_knows_pods(routes->spec)) /* the simulated pod only tells whether any is ready */
+        return served > 0 ? share : 0;
+    return served < share ? served : share;
+}
+
 const char *part_metric(const struct row *row)
 {
     const struct analysis_spec *an = &row->spec->analysis;

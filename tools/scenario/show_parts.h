@@ -35,6 +35,11 @@ bool part_waits_for_traffic(const struct row *row);
 bool part_has_routes(const struct row *row);
 /* Return the canary's share in percent. With replica-based steps, one pod of five is 20. */
 int part_share(const struct row *routes);
+/*
+ * The same without pods that were requested in place, but were not ready. `served` is the share of
+ * the ready pods, as a ROW_TICK_END or canary_result.most_served has it.
+ */
+int part_served_share(const struct row *routes, int served);
 const char *part_metric(const struct row *row);
 const char *part_hook(const struct row *row);
 const char *part_phase(uint8_t phase); /* "-" = none */

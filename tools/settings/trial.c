@@ -55,7 +55,11 @@ int trial_max_weight(const struct trial *t)
 {
     int64_t highest = 0;
 
-    for (uint32_t i = 0; i < t->run->plan.canary_count; i++)
-        highest = most(highest, traffic_peak_of(t->record, (uint16_t)i).percent);
+    for (uint32_t i = 0; i < t->run->plan.canary_count; i++) {
+        const struct traffic_peak peak = traffic_peak_of(t->record, (uint16_t)i);
+
+        if (peak.routes)
+            highest = most(highest, part_served_share(peak.routes, t->results[i].most_served));
+    }
     return (int)highest;
 }

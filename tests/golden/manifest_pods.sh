@@ -1,0 +1,168 @@
+#!/usr/bin/env bash
+# A simulation takes its pods from the target's Deployment, and scenarios for simple pods keep what was right.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+fleet='replicas: 20, minReadySeconds: 30, strategy: {rollingUpdate: {maxSurge: 10%, maxUnavailable: 0}}'
+never='revisions: {v2: {startup: never}}'
+
+app() { # DEPLOYMENT_FIELDS PROBE_DELAY [CANARY_FIELDS [ANNOTATION]]
+    local provider=istio
+    [ -z "${4-}" ] || provider=kubernetes
+    mkdir -p deploy
+    cat >deploy/app.yaml <<YAML
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: test}
+spec: {$1, selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [
+  {name: web, image: "web:v1", ports: [{name: http, containerPort: 8080}],
+   readinessProbe: {httpGet: {path: /ready, port: http}, initialDelaySeconds: $2}}]}}}
+---
+apiVersion: flagger.app/v1beta1
+kind: Canary
+metadata:
+  name: web
+  namespace: test
+  annotations: {${4:+$4, coalmine.dev/series: http_requests_total status=code}}
+spec: {${3:+$3, }provider: $provider, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, service: {port: 80, targetPort: http},
+  analysis: {interval: 1m, threshold: 3, stepWeights: [10, 30, 50], metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}
+YAML
+}
+
+story() { # LINE...
+    printf '%s\n' 'canary: deploy' "$@" >story.yaml
+}
+
+old_trace() { # WORLD_FIELDS: write the trace of simple pods, for a scenario that does not ask for them
+    story 'trace: true' "world: {pods: simple, $1}"
+    exits 0 "$coalmine" test --update story.yaml
+    story 'trace: true' "world: {$1}"
+}
+
+test_twenty_pods_are_replaced_two_at_a_time() {
+    app "$fleet" 15
+    # The copy is at 4m, and ten waves of 46s end before the tick at 12m.
+    story 'expect: {phase: Succeeded, finished: 13m}'
+    exits 0 "$coalmine" test story.yaml
+    exits 0 "$coalmine" simulate deploy
+    says 'pods: 20 (Deployment), replaced 2 at a time (Deployment), available after 46s (assumed from the probes, with minReadySeconds)'
+    says 'Succeeded at 13m'
+}
+
+test_world_overrides_the_deployment() {
+    app "$fleet" 90
+    story 'world: {replicas: 3, surge: 0, startup: 20s}' 'expect: {finished: 6m}'
+    exits 0 "$coalmine" test story.yaml
+    exits 0 "$coalmine" simulate story.yaml
+    says 'pods: 3 (world.replicas), replaced 3 at a time (world.surge), available after 50s (world.startup, with minReadySeconds)'
+    story 'world: {pods: simple}' 'expect: {finished: 6m}'
+    exits 0 "$coalmine" test story.yaml
+    story 'world: {pods: simpel}'
+    exits 3 "$coalmine" test story.yaml
+    says 'simple'
+}
+
+test_with_recreate_the_canary_serves_all_traffic_in_the_promotion() {
+    app 'replicas: 3, strategy: {type: Recreate}' 0
+    story 'expect: {weights: [10, 30, 50, 100, 0]}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_pods_that_start_after_the_deadline_are_rolled_back() {
+    app 'replicas: 2' 0 'progressDeadlineSeconds: 60'
+    story 'world: {startup: 90s}' 'expect: {phase: Failed, finished: 1m, maxWeight: 0}'
+    exits 0 "$coalmine" test story.yaml
+    story "world: {$never}" 'expect: {phase: Failed, finished: 2m}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_raised_deadlines_let_slow_pods_pass() {
+    app 'replicas: 2, progressDeadlineSeconds: 1800' 720 'progressDeadlineSeconds: 1800'
+    exits 0 "$coalmine" test --require-expect deploy
+    app 'replicas: 2' 720 'progressDeadlineSeconds: 1800'
+    story 'expect: {phase: Failed, finished: 10m}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_the_built_in_tests_wait_for_slow_healthy_pods() {
+    local mode
+    for mode in '' 'coalmine.dev/weight-by: pods' 'coalmine.dev/in-place: "true"'; do
+        app 'replicas: 100, minReadySeconds: 60, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 30 '' "$mode"
+        exits 0 "$coalmine" test --require-expect deploy
+    done
+    app 'replicas: 2, minReadySeconds: 60, progressDeadlineSeconds: 120' 80 # a ready pod is progress
+    exits 0 "$coalmine" test --require-expect deploy
+}
+
+test_a_replay_keeps_simple_pods() {
+    app 'replicas: 4' 210
+    { echo Time,success && for m in $(seq 0 30); do printf '2026-05-06 09:%02d:00,%d\n' "$m" $((m >= 2 && m <= 4 ? 90 : 100)); done; } >rate.csv
+    story 'clock: 2026-05-06 09:00:00' 'metrics: {request-success-rate: {csv: rate.csv}}' 'expect: {phase: Failed}'
+    exits 0 "$coalmine" test story.yaml
+    echo 'world: {pods: manifest}' >>story.yaml
+    exits 1 "$coalmine" test story.yaml
+    story 'model: {requests: 200, versions: {v2: {onset: {after: 5m, errors: 15%}}}}' 'expect: {phase: Succeeded}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_a_wrong_old_time_fails_with_both_endings() {
+    app "$fleet" 15
+    story 'expect: {finished: 6m}'
+    exits 1 "$coalmine" test story.yaml
+    says 'now, at 13m: promoted'
+    says 'before, at 6m: promoted'
+    says 'world: {pods: simple}'
+    story 'expect: {finished: 7m}'
+    exits 1 "$coalmine" test story.yaml
+    does_not_say 'simple'
+}
+
+test_a_wrong_old_trace_fails_until_it_is_updated() {
+    app "$fleet" 15
+    old_trace ''
+    exits 1 "$coalmine" test story.yaml
+    says 'coalmine test --update'
+    says 'before, at 6m: promoted'
+    exits 0 "$coalmine" test --update story.yaml
+    exits 0 "$coalmine" test story.yaml
+    does_not_say 'simple'
+}
+
+test_an_old_trace_passes_if_it_ends_within_an_interval() {
+    app 'replicas: 4' 15 '' 'coalmine.dev/in-place: "true"'
+    old_trace ''
+    exits 0 "$coalmine" test --require-expect story.yaml
+    says 'it was written for the simple pods'
+    sed -i 's/interval: 1m, threshold/interval: 2m, threshold/' deploy/app.yaml
+    exits 1 "$coalmine" test story.yaml
+}
+
+test_every_command_accepts_the_messages_of_simple_pods() {
+    app 'replicas: 4' 0
+    story "world: {$never}" 'expect: {phase: Failed, events: ["/0 of 1 /"]}'
+    exits 0 "$coalmine" test story.yaml
+    says 'it was written for the simple pods'
+    exits 0 "$coalmine" test - <story.yaml
+    exits 0 "$coalmine" simulate story.yaml --set analysis.threshold=4 -o json
+    equals "$(grep -c '"expect":"met"' "$out")" 2
+    "$coalmine" mutate deploy story.yaml --runs 20 >"$out" 2>"$err" || true
+    does_not_say 'fails today'
+    "$coalmine" test --coverage story.yaml >"$out" 2>"$err"
+    says 'request-success-rate' # no check runs, so the metric is not covered
+    story "world: {pods: manifest, $never}" 'expect: {phase: Failed, events: ["/0 of 1 /"]}'
+    exits 1 "$coalmine" test story.yaml
+}
+
+test_in_place_only_ready_pods_have_traffic() {
+    app 'replicas: 4' 0 '' 'coalmine.dev/in-place: "true"'
+    story "world: {$never}" 'expect: {phase: Failed, maxWeight: 0, weights: [10, 0]}'
+    exits 0 "$coalmine" test story.yaml
+    exits 0 "$coalmine" simulate story.yaml
+    says 'max canary traffic: 0%'
+    does_not_say '█'
+    app "$fleet" 15 '' 'coalmine.dev/in-place: "true"'
+    story 'expect: {maxWeight: 49}'
+    exits 1 "$coalmine" test story.yaml
+}
+
+run_cases

@@ -1,0 +1,181 @@
+/* Take from the target's Deployment what a scenario's `world` leaves open. */
+#include "adapters/manifest/containers.h"
+#include "engine/duration.h"
+#include "engine/least.h"
+#include "engine/pod_split.h"
+#include "engine/units.h"
+#include "tools/scenario/draft.h"
+
+/* Does the scenario replay something? Slower pods would move its checks away from those times. */
+static bool is_replay(const struct loader *l, const struct canary_draft *c)
+{
+    for (uint32_t i = 0; c->model && i < c->model->version_count; i++)
+        if (c->model->versions[i].has_onset && c->model->versions[i].onset_after_ms != MS_NEVER)
+            return true; /* as `audit --save` writes it */
+    return l->exports.count > 0 || c->world.regular_ticks || c->world.startup_ms == 0;
+}
+
+static void take_count(struct canary_draft *c)
+{
+    const int32_t replicas = (int32_t)least(c->target.pods.replicas, WORLD_PODS_MAX);
+    struct world_plan *w = &c->world;
+
+    if (c->states.autoscaler)
+        return;
+    if (!c->states.replicas && replicas > 0)
+        w->replicas = replicas;
+    if (c->spec->has_autoscaler)
+        w->scaler_min = (int32_t)least(replicas, w->replicas);
+}
+
+static void take_strategy(struct canary_draft *c)
+{
+    const struct pod_budget budget = pod_budget_of(&c->target.pods, c->world.replicas);
+    struct world_plan *w = &c->world;
+
+    if (!c->states.strategy)
+        w->recreates = c->target.pods.recreates;
+    if (c->states.surge || w->recreates)
+        return;
+    w->manifest.wave = (int32_t)least(budget.surge + budget.unavailable, w->replicas);
+}
+
+/* Assume no longer a start than the default, or than the manifest makes certain. */
+static void take_start(struct canary_draft *c)
+{
+    const struct node *pod = node_at(c->target.spec, "template", "spec", NULL);
+    const ms_t delay_ms = containers_delay_s(pod) * SECOND_MS;
+    /* In place, the ReplicaSets add minReadySeconds themselves. */
+    const ms_t min_ready_ms = c->spec->in_place ? 0 : (ms_t)c->target.pods.min_ready_s * SECOND_MS;
+    struct world_plan *w = &c->world;
+
+    w->manifest.min_ready_ms = min_ready_ms;
+    if (!c->states.startup)
+        w->startup_ms = most(delay_ms + SECOND_MS, w->startup_ms - min_ready_ms);
+}
+
+/*
+ * A deploy that writes `replicas` starts the Deployment's deadline, and a scale-up from zero does
+ * not. The files do not tell which of them it will be, so the default for the canary's first pods
+ * is only ever raised.
+ */
+static void take_deadlines(struct canary_draft *c)
+{
+    const int64_t default_s = c->world.deployment_deadline_s;
+    const int64_t canary_s = c->spec->progress_deadline_s;
+    cJSON *spec = node_to_json(c->target.spec);
+    const int64_t written_s = least(json_int(spec, "progressDeadlineSeconds", 0), INT32_MAX);
+    const int64_t own_s = written_s > 0 ? written_s : default_s;
+    const int64_t start_s = json_int(spec, "replicas", 0) > 0 ? least(own_s, canary_s) : canary_s;
+
+    c->world.deployment_deadline_s = (int32_t)own_s;
+    c->world.manifest.start_deadline_s = (int32_t)most(default_s, start_s);
+    json_free(spec);
+}
+
+/* Return the time from a pod's creation until it is available, or MS_NEVER. */
+static ms_t available_ms(const struct canary_draft *c)
+{
+    const ms_t ready_ms = c->world.startup_ms;
+
+    return ready_ms == MS_NEVER ? MS_NEVER
+                                : ready_ms + (ms_t)c->target.pods.min_ready_s * SECOND_MS;
+}
+
+/* ---- the first line of a timeline ---- */
+
+static const char *count_source(const struct canary_draft *c)
+{
+    if (c->states.replicas)
+        return "world.replicas";
+    if (c->states.autoscaler || c->target.pods.replicas == 0)
+        return "default";
+    return c->spec->has_autoscaler ? "the autoscaler's minimum" : "Deployment";
+}
+
+static void say_strategy(struct strbuf *out, const struct canary_draft *c)
+{
+    const struct world_plan *w = &c->world;
+    const int32_t wave = w->surge > 0 ? w->surge : w->manifest.wave;
+
+    if (w->recreates)
+        strbuf_addf(out, "recreated (%s)", c->states.strategy ? "world.deployment" : "Deployment");
+    else
+        strbuf_addf(out, "replaced %d at a time (%s)", (int)(wave > 0 ? wave : w->replicas),
+                    c->states.surge ? "world.surge" : "Deployment");
+}
+
+static void say_start(struct strbuf *out, const struct canary_draft *c)
+{
+    const bool has_delay =
+        containers_delay_s(node_at(c->target.spec, "template", "spec", NULL)) > 0;
+    const char *source = c->states.startup ? "world.startup"
+                         : has_delay       ? "assumed from the probes"
+                                           : "assumed";
+
+    if (available_ms(c) == MS_NEVER)
+        strbuf_adds(out, "never ready (world.startup)");
+    else
+        strbuf_addf(out, "available after %s (%s%s)", duration_text(available_ms(c)).text, source,
+                    c->target.pods.min_ready_s > 0 ? ", with minReadySeconds" : "");
+}
+
+static const char *say_pods(struct loader *l, const struct canary_draft *c)
+{
+    struct strbuf line = STRBUF_INIT;
+    const char *kept;
+
+    strbuf_addf(&line, "pods: %d (%s), ", (int)c->world.replicas, count_source(c));
+    say_strategy(&line, c);
+    strbuf_adds(&line, ", ");
+    say_start(&line, c);
+    l->lacks_memory |= line.failed;
+    kept = arena_strdup(l->arena, strbuf_str(&line));
+    strbuf_release(&line);
+    return kept;
+}
+
+void take_manifest_pods(struct loader *l, struct canary_draft *c)
+{
+    const bool is_simple =
+        c->pods_kind == PODS_UNSTATED ? is_replay(l, c) : c->pods_kind == PODS_SIMPLE;
+
+    c->simple_world = c->world;
+    c->world.manifest.has_strict_deadline = !is_simple;
+    if (!c->target.spec)
+        return;
+    if (is_simple) {
+        c->pods_line = c->pods_kind == PODS_SIMPLE
+                           ? "pods: simple (world.pods)"
+                           : "pods: simple, as in every replay; `world: {pods: manifest}` takes "
+                             "those of the Deployment";
+        return;
+    }
+    take_count(c);
+    take_strategy(c);
+    take_start(c);
+    if (!c->states.deadline)
+        take_deadlines(c);
+    c->pods_line = say_pods(l, c);
+    if (c->spec->weight_by_pods && c->world.manifest.wave > 0 && available_ms(c) != MS_NEVER) {
+        /* The promotion waits only for the pods that the last step has left to the primary. */
+        const int64_t wave = c->world.manifest.wave;
+        const int64_t left =
+            pod_split_of(c->world.replicas, spec_split_mode(c->spec), spec_max_weight(c->spec))
+                .primary;
+
+        if ((left + wave - 1) / wave * available_ms(c) <= c->spec->analysis.interval_ms)
+            c->world.manifest.wave = 0;
+    }
+}
+
+ms_t manifest_pods_wait_ms(const struct canary_draft *c)
+{
+    const struct world_plan *w = &c->world;
+    /* With replica-based steps, waves are smaller than those of the whole Deployment. */
+    const int64_t wave = c->spec->weight_by_pods ? 1 : most(w->manifest.wave, 1);
+
+    if (!c->target.spec || !w->manifest.has_strict_deadline || available_ms(c) == MS_NEVER)
+        return 0;
+    return least(available_ms(c), HOUR_MS) * (1 + w->replicas / wave);
+}
