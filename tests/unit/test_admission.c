@@ -20,6 +20,11 @@
     "{'status':{'conditions':[{'type':'" type "','status':'True','message':'" target "'}]}}"
 #define REVERTS "'revertOnDeletion':true,"
 #define PODS(number, spec) CANARY(NOTE("replicas", number), spec, 60)
+#define CALLING(url)                                                                               \
+    "{'apiVersion':'flagger.app/v1beta1','kind':'Canary','metadata':{'name':'shop'},'spec':{"      \
+    "'targetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'shop'},'service':{'port':80}," \
+    "'analysis':{'interval':'1m','threshold':2,'stepWeights':[20],'webhooks':[{'name':'smoke',"    \
+    "'type':'rollout','url':'" url "','metadata':{'type':'bats','cmd':'smoke.bats'}}]}}}"
 #define CREATE(object) "'operation':'CREATE','oldObject':null,'object':" object
 #define UPDATE(old, object) "'operation':'UPDATE','oldObject':" old ",'object':" object
 
@@ -75,6 +80,8 @@ static const struct {
     {CREATE(CANARY("", "", 120)), "refused", ".spec.analysis.maxWeight: "},
     {CREATE(CANARY("", "'suspend':true,", 60)), "refused", "[max-weight]"},
     {CREATE("{'apiVersion':'flagger.app/v1beta1','kind':'Canary','spec':7}"), "refused", "[CM"},
+    {CREATE(CALLING("http://flagger-loadtester/")), "refused", "[CM507]"},
+    {CREATE(CALLING("http://test-runner/run")), "admitted", ""},
     {UPDATE(RUNNING("Promoted", ""), IN_PLACE("true")), "refused", "cannot change between"},
     {UPDATE(RUNNING("InPlace", "shop"), MILD), "refused", "cannot change between"},
     {UPDATE(RUNNING("InPlace", "cart"), IN_PLACE("true")), "refused", "another Deployment"},

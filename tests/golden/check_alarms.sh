@@ -1,0 +1,68 @@
+#!/usr/bin/env bash
+# Each rule here warns of a setup that fails, and is silent for a similar one that works, and for what `init` writes.
+# shellcheck source=tests/support/cases.sh
+. "$(dirname "$0")/../support/cases.sh"
+
+object() { echo "--- {apiVersion: $1, kind: $2, metadata: {name: $3, namespace: shop}, spec: {$4}}"; } # API KIND NAME SPEC
+canary() { # PROVIDER [ANALYSIS [SERVICE [SPEC]]]
+    object flagger.app/v1beta1 Canary web "provider: '$1', targetRef: {apiVersion: apps/v1, kind: Deployment, name: web},
+      analysis: {interval: 1m, threshold: 2, ${2:-stepWeights: [10, 50]}}, service: {${3:-port: 80}}, ${4-}"
+}
+deployment() { # CONTAINER
+    object apps/v1 Deployment web "replicas: 2, selector: {matchLabels: {app: web}},
+      template: {metadata: {labels: {app: web}}, spec: {containers: [{name: app, image: 'web:1', $1}]}}"
+}
+ab_test() { canary "$1" "iterations: 5, match: [{headers: {$2}}]"; } # PROVIDER HEADERS
+finds() { # SEVERITY RULE YAML [OPTION]...: the severity is - for no finding
+    "$coalmine" check -o json "${@:4}" - <<<"$3" >found.json 2>"$err" || true
+    [ "$(jq -r --arg id "$2" '[.findings[] | select(.id == $id or .id == "CM001").severity] | first // "-"' found.json)" = "$1" ] ||
+        fail "expected '$1' for $2 in: $3"$'\n'"$(cat found.json)"
+}
+
+test_the_bounds_of_the_primary_replace_those_of_the_autoscaler() {
+    scaled() { # PRIMARY AUTOSCALER [KIND API]
+        canary istio '' '' "autoscalerRef: {apiVersion: ${4-autoscaling/v2}, kind: ${3-HorizontalPodAutoscaler}, name: web, primaryScalerReplicas: {$1}}"
+        object "${4-autoscaling/v2}" "${3-HorizontalPodAutoscaler}" web "scaleTargetRef: {name: web}, $2"
+    }
+    finds - CM115 "$(scaled 'minReplicas: 8, maxReplicas: 12' 'minReplicas: 1, maxReplicas: 10')"
+    finds warning CM115 "$(scaled 'maxReplicas: 60' 'minReplicas: 2, maxReplicas: 4')"
+    finds - CM115 "$(scaled "minReplicas: '\${MIN}'" 'minReplicas: 1, maxReplicas: 10')"
+    finds - CM115 "$(scaled 'maxReplicas: 60' 'minReplicaCount: 30' ScaledObject keda.sh/v1alpha1)"
+}
+test_an_unknown_task_is_an_error_only_at_the_load_tester() {
+    calling() { canary istio "stepWeights: [10, 50], webhooks: [{name: a, type: pre-rollout, url: '$1', metadata: {type: bats, cmd: a.bats}}]"; }
+    finds error CM507 "$(calling http://flagger-loadtester.shop/)"
+    finds warning CM507 "$(calling http://test-runner.ci/run)"
+}
+test_capital_letters_matter_only_to_istio_and_to_the_cookie_of_nginx() {
+    finds warning CM605 "$(ab_test istio 'X-Beta: {exact: a}')"
+    finds warning CM605 "$(ab_test nginx 'Cookie: {exact: a}')"
+    for provider in nginx contour gloo gatewayapi:v1; do finds - CM605 "$(ab_test $provider 'X-Beta: {exact: a}')"; done
+}
+test_linkerd_takes_the_group_core_but_no_missing_group() {
+    parent() { canary gatewayapi:v1 '' "port: 80, gatewayRefs: [{kind: Service, name: web, namespace: shop, port: 80, $1}]"; }
+    finds - CM627 "$(parent 'group: core')" --provider linkerd
+    finds warning CM627 "$(parent 'group: core')" --provider istio
+    finds warning CM627 "$(parent '')" --provider linkerd
+}
+test_an_ingress_must_lead_to_the_service_only_if_that_is_known_and_needed() {
+    behind() { # PROVIDER BACKEND
+        canary "$1" '' '' 'ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: public}'
+        object networking.k8s.io/v1 Ingress public "rules: [{http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: '$2', port: {number: 80}}}}]}}]"
+    }
+    finds error CM702 "$(behind nginx login)"
+    finds - CM702 "$(behind nginx "\${APP}")"
+    finds - CM702 "$(behind linkerd login)"
+}
+test_a_comment_above_a_key_covers_a_list_that_is_not_indented() {
+    hooks() { # ABOVE_THE_KEY ABOVE_THE_FIRST_ITEM
+        sed '/^    threshold:/d' "$root/docs/checks/base.yaml"
+        printf '    %s\n' "$1" webhooks: "$2" '- {name: a, url: "https://a/", disableTLS: true}' '- {name: b, url: "https://b/", disableTLS: true}' 'threshold: 1'
+    }
+    local comment='# coalmine: ignore CM509, CM206 a private CA'
+    finds - CM509 "$(hooks "$comment" '')"
+    finds info CM206 "$(hooks "$comment" '')"
+    finds warning CM509 "$(hooks '' "$comment")"
+}
+
+run_cases
