@@ -18,4 +18,7 @@ bool canary_serves_grpc(const struct node *canary);
  */
 bool port_speaks_h2c(const char *protocol, const char *name);
 
+/* Does a gRPC probe of the container call the port with this number? */
+bool container_probes_grpc(const struct node *container, const char *number);
+
 #endif

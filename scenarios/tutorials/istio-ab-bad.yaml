@@ -7,7 +7,7 @@ canary:
     threshold: 3
     iterations: 10
     match:
-      - headers: {cookie: {regex: "^(.*?;)?(type=insider)(;.*)?$"}}
+      - headers: {cookie: {regex: "^(.*?; ?)?(type=insider)(;.*)?$"}}
     metrics:
       - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
 model:

@@ -8,7 +8,7 @@ canary:
     iterations: 10
     match:
       - headers: {user-agent: {regex: ".*Version/.*Safari.*"}}
-      - headers: {cookie: {regex: "^(.*?;)?(type=insider)(;.*)?$"}}
+      - headers: {cookie: {regex: "^(.*?; ?)?(type=insider)(;.*)?$"}}
     metrics:
       - {name: request-success-rate, thresholdRange: {min: 99}, interval: 1m}
       - {name: request-duration, thresholdRange: {max: 500}, interval: 30s}

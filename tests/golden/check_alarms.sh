@@ -45,6 +45,14 @@ test_linkerd_takes_the_group_core_but_no_missing_group() {
     finds warning CM627 "$(parent 'group: core')" --provider istio
     finds warning CM627 "$(parent '')" --provider linkerd
 }
+test_a_cookie_pattern_needs_room_for_a_space() {
+    for regex in '^(.*?;)?(beta=on)(;.*)?$' '^(.*;)?(?:a=1|b=2)(;.*)?$' '(.+;)?_beta=on.*'; do
+        finds warning CM631 "$(ab_test istio "cookie: {regex: '$regex'}")"
+    done
+    for regex in '^(.*;)? ?beta=on(;.*)?$' '^(.*?;)?\s*(beta=on)(;.*)?$' '.*(;)?beta=on.*' '^(.*;)?(a=1| a=1)(;.*)?$'; do
+        finds - CM631 "$(ab_test istio "cookie: {regex: '$regex'}")"
+    done
+}
 test_an_ingress_must_lead_to_the_service_only_if_that_is_known_and_needed() {
     behind() { # PROVIDER BACKEND
         canary "$1" '' '' 'ingressRef: {apiVersion: networking.k8s.io/v1, kind: Ingress, name: public}'
@@ -53,6 +61,14 @@ test_an_ingress_must_lead_to_the_service_only_if_that_is_known_and_needed() {
     finds error CM702 "$(behind nginx login)"
     finds - CM702 "$(behind nginx "\${APP}")"
     finds - CM702 "$(behind linkerd login)"
+}
+test_without_a_service_only_a_probe_or_the_name_grpc_shows_grpc() {
+    finds warning CM772 "$(canary istio && deployment 'livenessProbe: {grpc: {port: 80}}')"
+    finds warning CM772 "$(canary istio '' 'name: api, port: 80, targetPort: grpc' && deployment 'ports: [{name: grpc, containerPort: 9000}]')"
+    for container in 'ports: [{name: http2, containerPort: 80}]' 'ports: [{name: grpc-web, containerPort: 80}]' 'livenessProbe: {grpc: {port: 81}}'; do
+        finds - CM772 "$(canary istio && deployment "$container")"
+    done
+    finds - CM772 "$(canary linkerd && deployment 'livenessProbe: {grpc: {port: 80}}')"
 }
 test_a_comment_above_a_key_covers_a_list_that_is_not_indented() {
     hooks() { # ABOVE_THE_KEY ABOVE_THE_FIRST_ITEM
@@ -63,6 +79,18 @@ test_a_comment_above_a_key_covers_a_list_that_is_not_indented() {
     finds - CM509 "$(hooks "$comment" '')"
     finds info CM206 "$(hooks "$comment" '')"
     finds warning CM509 "$(hooks '' "$comment")"
+}
+
+initialised() { # YAML [OPTION]...: print it, with the Canary that `init` writes
+    echo "$1" | tee app.yaml
+    echo ---
+    "$coalmine" init app.yaml "${@:2}" 2>"$err" | tee canary.yaml
+}
+test_init_names_a_port_that_has_a_grpc_probe() {
+    for port in '' 'name: http'; do
+        finds - CM772 "$(initialised "$(deployment "ports: [{containerPort: 80, $port}], readinessProbe: {grpc: {port: 80}}")" --provider istio)"
+        grep 'portName: auto' canary.yaml
+    done
 }
 
 run_cases

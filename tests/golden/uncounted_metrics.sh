@@ -51,4 +51,14 @@ test_istio_counts_no_requests_on_a_tcp_port() {
     warnings 0 's/port: 80,/& portName: tcp, gateways: [public], hosts: [shop.test],/'
 }
 
+test_the_name_in_the_users_service_counts_unless_the_canary_replaces_it() {
+    service() { echo "\$a--- {apiVersion: v1, kind: Service, metadata: {name: cart, namespace: shop}, spec: {selector: {app: cart}, ports: [$1]}}"; }
+    warnings 1 "$(service '{name: tcp-cart, port: 80}')"
+    warnings 1 "$(service '{name: tcp-cart, port: 80}, {name: redis, port: 81}')"
+    warnings 0 "$(service '{name: tcp-cart, port: 80}, {name: http, port: 81}')"
+    warnings 0 "$(service '{name: http-cart, port: 80}')"
+    warnings 0 "s/port: 80,/& portName: http,/; $(service '{name: tcp-cart, port: 80}')"
+    warnings 0 "$own_series; $(service '{name: tcp-cart, port: 80}')"
+}
+
 run_cases
