@@ -17,6 +17,10 @@ bool canary_serves_grpc(const struct node *canary);
  * its name decides.
  */
 bool port_speaks_h2c(const char *protocol, const char *name);
+/* Does port_speaks_h2c() only infer that there is no TLS, from a word such as "grpc"? */
+bool port_only_implies_h2c(const char *protocol, const char *name);
+/* Does Traefik use TLS for this port if its route names no scheme? Either may be NULL. */
+bool traefik_assumes_tls(const char *number, const char *name);
 
 /* Does a gRPC probe of the container call the port with this number? */
 bool container_probes_grpc(const struct node *container, const char *number);

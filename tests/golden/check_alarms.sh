@@ -29,6 +29,15 @@ test_the_bounds_of_the_primary_replace_those_of_the_autoscaler() {
     finds - CM115 "$(scaled "minReplicas: '\${MIN}'" 'minReplicas: 1, maxReplicas: 10')"
     finds - CM115 "$(scaled 'maxReplicas: 60' 'minReplicaCount: 30' ScaledObject keda.sh/v1alpha1)"
 }
+test_a_series_of_an_app_is_one_for_each_pod_unless_an_exporter_may_have_it() {
+    template() { object flagger.app/v1beta1 MetricTemplate own "provider: {type: prometheus, address: 'http://prometheus:9090'}, query: '$1'"; }
+    finds warning CM419 "$(template 'process_resident_memory_bytes{app="{{ target }}"}')"
+    finds warning CM419 "$(template 'rate(panics_total{app_kubernetes_io_name="{{ target }}"}[1m])')"
+    finds - CM419 "$(template 'max(process_resident_memory_bytes{app="{{ target }}"})')"
+    finds - CM419 "$(template 'probe_duration_seconds{app="{{ target }}"}')"
+    finds - CM419 "$(template 'go_goroutines{app="{{ target }}",instance="a:80"}')"
+    finds - CM419 "$(template 'backlog{queue="a"} / scalar(sum(rate(jobs_total{app="{{ target }}"}[1m])))')"
+}
 test_an_unknown_task_is_an_error_only_at_the_load_tester() {
     calling() { canary istio "stepWeights: [10, 50], webhooks: [{name: a, type: pre-rollout, url: '$1', metadata: {type: bats, cmd: a.bats}}]"; }
     finds error CM507 "$(calling http://flagger-loadtester.shop/)"
@@ -52,6 +61,19 @@ test_a_cookie_pattern_needs_room_for_a_space() {
     for regex in '^(.*;)? ?beta=on(;.*)?$' '^(.*?;)?\s*(beta=on)(;.*)?$' '.*(;)?beta=on.*' '^(.*;)?(a=1| a=1)(;.*)?$'; do
         finds - CM631 "$(ab_test istio "cookie: {regex: '$regex'}")"
     done
+}
+test_a_prefix_or_suffix_is_fine_where_clients_send_it() {
+    finds warning CM632 "$(ab_test contour 'User-Agent: {suffix: Firefox}')"
+    finds warning CM632 "$(ab_test contour 'user-agent: {suffix: Chrome/140.0}')"
+    for header in 'user-agent: {prefix: AndroidShop/4}' 'user-agent: {prefix: Mozilla}' 'user-agent: {suffix: Firefox/140.0}' 'x-role: {prefix: staff}'; do
+        finds - CM632 "$(ab_test contour "$header")"
+    done
+}
+test_traefik_loses_tls_only_where_it_would_have_guessed_it() {
+    finds warning CM633 "$(canary traefik '' 'port: 443, appProtocol: grpc')"
+    finds warning CM633 "$(canary traefik '' 'port: 8443, portName: https, appProtocol: http2')"
+    for service in 'port: 443' 'port: 443, portName: h2c' 'port: 9000, portName: grpc'; do finds - CM633 "$(canary traefik '' "$service")"; done
+    finds - CM633 "$(canary istio '' 'port: 443, portName: grpc')"
 }
 test_an_ingress_must_lead_to_the_service_only_if_that_is_known_and_needed() {
     behind() { # PROVIDER BACKEND
@@ -90,6 +112,17 @@ test_init_names_a_port_that_has_a_grpc_probe() {
     for port in '' 'name: http'; do
         finds - CM772 "$(initialised "$(deployment "ports: [{containerPort: 80, $port}], readinessProbe: {grpc: {port: 80}}")" --provider istio)"
         grep 'portName: auto' canary.yaml
+    done
+}
+test_init_keeps_the_scheme_of_traefiks_route() {
+    routed() { # MORE_OF_THE_BACKEND
+        deployment 'ports: [{containerPort: 443}]'
+        object v1 Service web 'selector: {app: web}, ports: [{name: grpc, port: 443}]'
+        object traefik.io/v1alpha1 IngressRoute web "routes: [{match: 'Path(\`/\`)', kind: Rule, services: [{name: web, port: 443, $1}]}]"
+    }
+    for scheme in '' h2c; do
+        finds - CM633 "$(initialised "$(routed "${scheme:+scheme: $scheme}")")"
+        equals "$("$coalmine" render -o json app.yaml canary.yaml | jq -r '.items[].spec.weighted.services[0].scheme // empty')" "$scheme"
     done
 }
 
