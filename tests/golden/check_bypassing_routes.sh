@@ -87,6 +87,15 @@ finds 1 CM736 'by its controller' "$mirror" "$(of_class edge)" "$(class edge tra
 finds 0 CM736 'another controller' "$mirror" "$(of_class traefik)" "$(class traefik istio.io/gateway-controller)"
 finds 0 CM736 'no Gateway' "$mirror"
 
+on_set() { canary gatewayapi:v1 "gatewayRefs: [{kind: ListenerSet, name: public}]" 'iterations: 3, mirror: true'; }
+listener_set() { object gateway.networking.k8s.io/v1 ListenerSet "$1/public" "parentRef: {name: public, ${2-}}"; } # NAMESPACE [MORE OF ITS PARENT]
+finds 1 CM736 'through a ListenerSet' "$(on_set)" "$(listener_set shop 'namespace: infra')" "$(of_class traefik)"
+finds 0 CM736 'a ListenerSet of a Gateway in its own namespace' "$(on_set)" "$(listener_set shop)" "$(of_class traefik)"
+finds 1 CM627 'a ListenerSet in another namespace' "$(on_set)" "$(listener_set infra)"
+finds 0 CM627 'a Gateway with the name of the ListenerSet' "$(on_set)" "$(of_class traefik)"
+finds 1 CM719 'two Canaries on a ListenerSet' "$(on_set)" "$(on_set | sed s/web/api/g)"
+finds 0 CM719 'one on a Gateway of that name' "$(on_set)" "$(on_set | sed 's/web/api/g; s/ListenerSet/Gateway/')"
+
 judged=$(canary istio '' 'stepWeights: [10], metrics: [{name: e, interval: 1m, templateRef: {name: e}, thresholdRange: {max: 1}}]')
 datadog() { object flagger.app/v1beta1 MetricTemplate shop/e "provider: {type: datadog, secretRef: {name: dd}}, query: 'sum:errors{$1:{{ target }}}'"; }
 finds 1 CM413 'the service of Datadog' "$judged" "$(datadog service)"

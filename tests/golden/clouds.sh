@@ -55,6 +55,17 @@ test_azures_load_balancers() {
     application && gateway traefik && is_calm
 }
 
+test_a_listener_set_leads_to_its_gateway() {
+    behind_set() { # CLASS
+        application && gateway "$1"
+        sed -i 's/parentRefs: \[{name: public/parentRefs: [{kind: ListenerSet, name: shop/' app.yaml
+        object gateway.networking.k8s.io/v1 ListenerSet shop '' 'parentRef: {name: public}'
+    }
+    behind_set azure-alb-external && warns_of Azure
+    behind_set traefik && is_calm
+    says 'kind: ListenerSet' && says traefik-gateway
+}
+
 test_a_route_of_openshift_leads_to_steps_by_pods() {
     application
     object route.openshift.io/v1 Route shop '' 'host: shop.example.com, to: {kind: Service, name: web}, port: {targetPort: http}'
