@@ -40,6 +40,8 @@ const char *builtin_name(const struct builtin *b);
 /* Render for a canary. Returns 0; -EINVAL with *reterr ("rendering query failed: ..."); -ENOMEM. */
 int builtin_render(const struct builtin *b, bool duration, const struct metric_model *model,
                    struct arena *arena, const char **ret_query, const char **reterr);
+/* Is request-duration the mean, and not a percentile? */
+bool builtin_has_mean_duration(const struct builtin *b);
 /* Must the application itself export the series? No proxy does for these providers. */
 bool builtin_reads_application(const struct builtin *b);
 /* Do the Canary's built-in queries select pods by names that are the same for both versions? */

@@ -1,6 +1,7 @@
 /* What the chosen analysis stops, what it cannot see, and how long it takes. */
 #include "adapters/base/json_build.h"
 #include "adapters/base/shell_word.h"
+#include "adapters/metrics/builtin.h"
 #include "engine/duration.h"
 #include "tools/init/policy/forecast.h"
 
@@ -20,7 +21,8 @@ static void add_bounds(const struct app *app, struct strbuf *out)
     const struct judging *j = &app->judging;
     const struct analysis *a = &app->analysis;
     const bool is_built_in = j->metrics == METRICS_BUILT_IN;
-    const char *comma = "";
+    const bool is_mean = builtin_has_mean_duration(builtin_find(app->provider, BUILTIN_STRICT));
+    const char *comma = "", *built_in = is_mean ? "mean latency" : "latency";
 
     strbuf_adds(out, "  Requires    ");
     if (!is_built_in || app_has_built_in_success_rate(app)) {
@@ -28,7 +30,7 @@ static void add_bounds(const struct app *app, struct strbuf *out)
         comma = ", ";
     }
     if (j->duration_max_ms > 0 && (is_built_in || j->requests.is_mean))
-        strbuf_addf(out, "%s%s under %.0fms", comma, is_built_in ? "latency" : "mean",
+        strbuf_addf(out, "%s%s under %.0fms", comma, is_built_in ? built_in : "mean",
                     j->duration_max_ms);
     else if (j->duration_max_ms > 0)
         strbuf_addf(out, "%sp%d under %.0fms", comma, requests_percentile(&j->requests),

@@ -219,7 +219,10 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
         if (old && f.severity == SEVERITY_WARNING && f.rule != CM313 && has_finding(old, &f))
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
-        check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
+        if (f.rule == CM622 && f.severity == SEVERITY_INFO && !app->former)
+            strbuf_addf(notes, "%s (docs/checks/CM622.md).\n", f.what);
+        else
+            check_write_finding(&f, false, f.severity == SEVERITY_INFO ? notes : warnings);
         add_loss(&f, &seen, &lost);
     }
     check_free(old);
