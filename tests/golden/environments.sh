@@ -83,6 +83,14 @@ test_the_charts_own_include_follows_an_overridden_name() {
     render -f staging.yaml --set fullnameOverride=other -s templates/canary.yaml >canary.yaml
     equals "$(kubectl patch --local -f canary.yaml --type merge -p '{}' -o 'jsonpath={.metadata.name} {.spec.targetRef.name}')" 'other other'
 }
+test_a_subcharts_deployment_keeps_its_name_in_the_parent_chart() {
+    helm create shop >/dev/null && helm create shop/charts/api >/dev/null
+    helm template r ./shop -n shop >all.yaml
+    exits 0 coalmine init -n shop --name r-api all.yaml
+    cp "$out" shop/templates/canary.yaml
+    helm template other ./shop -n shop -s templates/canary.yaml >canary.yaml
+    equals "$(kubectl patch --local -f canary.yaml --type merge -p '{}' -o 'jsonpath={.spec.targetRef.name}')" other-api
+}
 test_in_place_drops_what_only_the_first_canary_could_use() {
     new_chart
     cp "$out" web/templates/canary.yaml
