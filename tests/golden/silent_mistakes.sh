@@ -65,6 +65,23 @@ test_a_port_that_discovery_loses() {
     warns CM746
     says 'lack port 1 '
 }
+test_a_port_that_discovery_exposes() {
+    local type
+    deployment 'ports: [{name: http, containerPort: 8080}, {name: admin, containerPort: 9901}]'
+    for type in LoadBalancer NodePort; do
+        own_service '{name: http, port: 8080}'
+        service='port: 8080, portDiscovery: true' canary
+        warns ''
+        sed -i "s/spec: {/&type: $type, /" service.yaml
+        warns CM746
+        says 'opens port 9901 of Service web to the outside'
+        service='port: 8080' canary
+        warns ''
+    done
+    sed -i 's/port: 8080}/&, {name: admin, port: 9901}/' service.yaml
+    service='port: 8080, portDiscovery: true' canary
+    warns ''
+}
 test_a_cookie_pattern_without_a_wildcard() {
     steps='iterations: 5, match: [{headers: {cookie: {regex: beta}}}]' canary
     warns CM631

@@ -104,6 +104,13 @@ bool object_is_generated(const struct object *o)
     return false;
 }
 
+bool is_outer_service(const struct object *service)
+{
+    const char *type = service ? text_of(service->spec, "type") : NULL;
+
+    return text_is(type, "LoadBalancer") || text_is(type, "NodePort");
+}
+
 const struct node *pod_labels(const struct object *workload)
 {
     const struct node *job = node_at(workload->spec, "jobTemplate", "spec", NULL);

@@ -30,6 +30,8 @@ const struct object *object_after(const struct objects *all, const struct object
 bool object_is(const struct object *o, const char *group, const char *kind);
 /* Has the operator made it for a Canary? */
 bool object_is_generated(const struct object *o);
+/* Is `service`, which may be NULL, a LoadBalancer or NodePort? A Canary cannot create those. */
+bool is_outer_service(const struct object *service);
 
 const struct node *pod_labels(const struct object *workload);
 /* Return the key of the selector label that tells the primary's pods from the canary's, or NULL. */
