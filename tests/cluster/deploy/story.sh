@@ -18,8 +18,10 @@ start_operator() {
 }
 start_operator
 # While the file `hold` exists, the pods get so few requests that a release waits at its step.
-"$cluster/deploy/containers.py" "$ns" "${TARGETS:?}/$ns.json" "$dir/hold" 2>"$dir/containers.log" &
-pids+=($!)
+if ! has balancer; then # its pods run nothing
+    "$cluster/deploy/containers.py" "$ns" "${TARGETS:?}/$ns.json" "$dir/hold" 2>"$dir/containers.log" &
+    pids+=($!)
+fi
 
 # ---- The guide
 # Runs the commands under a heading, in this life's namespace.
