@@ -104,7 +104,7 @@ static void add_params(struct url_query *q, const struct answer_json *value, con
 }
 
 /* The longest period that the query names, in ms; 0 = it names none. */
-static int64_t period_of(const char *query, struct arena *arena)
+int64_t cloudwatch_period_ms(const char *query, struct arena *arena)
 {
     const char *why;
     const struct answer_json *list = answer_json_parse(arena, query, strlen(query), &why);
@@ -139,7 +139,8 @@ static int request(const struct metric_provider *p, const char *query, int64_t n
         return -EINVAL;
     }
     if (!p->spec.any_window)
-        window = most(window, settling_reach_ms(p->interval_ms, period_of(query, arena)));
+        window =
+            most(window, settling_reach_ms(p->interval_ms, cloudwatch_period_ms(query, arena)));
     kube_time_format(start, now_ms - window);
     kube_time_format(end, now_ms);
     url_query_add(arena, &q, "Action", "GetMetricData");
@@ -240,7 +241,7 @@ static void check_messages(const char *body, struct evidence *e)
 static void read(const struct metric_provider *p, const struct http_response *r, struct evidence *e)
 {
     const char *results, *result, *first = NULL, *next;
-    int64_t period_ms = period_of(p->query ? p->query : "", e->arena);
+    int64_t period_ms = cloudwatch_period_ms(p->query ? p->query : "", e->arena);
 
     if (r->status != 200) {
         e->error =

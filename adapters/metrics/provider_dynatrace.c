@@ -67,11 +67,11 @@ static int start(const struct metric_provider *p, const char *path, struct url_q
  * Does :default() give the query a value for minutes whose data are on their way? It does not if
  * the query then divides by a series that is not filled.
  */
-static bool fills_gaps(const struct metric_provider *p)
+bool dynatrace_fills_gaps(const char *query)
 {
     bool fills = false, is_quoted = false;
 
-    for (const char *s = p->query && !p->spec.any_window ? p->query : ""; *s != '\0'; s++) {
+    for (const char *s = query; *s != '\0'; s++) {
         if (*s == '~' && s[1] != '\0') /* it escapes the next character */
             s++;
         else if (*s == '"')
@@ -82,6 +82,11 @@ static bool fills_gaps(const struct metric_provider *p)
             fills |= s[strlen(":default") + strspn(s + strlen(":default"), " ")] == '(';
     }
     return fills;
+}
+
+static bool fills_gaps(const struct metric_provider *p)
+{
+    return p->query && !p->spec.any_window && dynatrace_fills_gaps(p->query);
 }
 
 /*

@@ -1,8 +1,25 @@
 #include "adapters/metrics/settling.h"
 
+#include <string.h>
+
 #include "adapters/metrics/evidence.h"
 #include "adapters/metrics/provider_int.h"
+#include "adapters/metrics/query_tags.h"
 #include "engine/least.h"
+
+bool settling_applies(const char *type, const char *query, struct arena *arena,
+                      int64_t *ret_period_ms)
+{
+    if (strcmp(type, "cloudwatch") == 0)
+        *ret_period_ms = cloudwatch_period_ms(query, arena);
+    else if (strcmp(type, "datadog") == 0 && query_tags_fill_gaps(query))
+        *ret_period_ms = query_tags_rollup_ms(query);
+    else if (strcmp(type, "dynatrace") == 0 && dynatrace_fills_gaps(query))
+        *ret_period_ms = 0;
+    else
+        return false;
+    return true;
+}
 
 int64_t settling_reach_ms(int64_t interval_ms, int64_t period_ms)
 {

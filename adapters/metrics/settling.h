@@ -12,6 +12,7 @@
 #include "adapters/metrics/metric.h"
 #include "engine/spec.h"
 
+struct arena;
 struct evidence;
 struct evidence_rule;
 
@@ -26,6 +27,16 @@ struct settling {
 /* Like evidence_choose(), for an answer with `settles`. It may set metric_answer.is_pending. */
 void settling_choose(const struct evidence *e, const struct evidence_rule *rule,
                      const struct settling *s, struct metric_answer *ret_answer);
+
+/*
+ * Check whether the answers to this query of a MetricTemplate have to settle. If so, return the
+ * period that the query asks for, or 0 if it names none.
+ */
+bool settling_applies(const char *type, const char *query, struct arena *arena,
+                      int64_t *ret_period_ms);
+/* The providers' parts of settling_applies(). */
+int64_t cloudwatch_period_ms(const char *query, struct arena *arena);
+bool dynatrace_fills_gaps(const char *query);
 
 /* How far a request must reach back to hold a settled window, or to show how late the source is. */
 int64_t settling_reach_ms(int64_t interval_ms, int64_t period_ms);
