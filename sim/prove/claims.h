@@ -12,11 +12,13 @@
 struct claiming {
     struct graph *graph;
     const struct spec *spec;
-    struct claim *claim; /* starts as CLAIM_HOLDS */
-    ms_t load_wait_ms;   /* a claim about time adds this wait for a load test */
-    struct text text;    /* the claim's sentence; empty = the claim does not apply */
-    int64_t most;        /* what the budget allows; PROVE_ENDLESS = anything */
-    int64_t ticks_max;   /* the engine's own limit, in ticks; 0 = none */
+    const struct proof *proof;  /* has the claims that were made before this one */
+    struct claim *claim;        /* starts as CLAIM_HOLDS */
+    struct prove_lateness late; /* a claim about time adds these waits, if the budget has room */
+    ms_t load_wait_ms;          /* a claim about time adds this wait for a load test */
+    struct text text;           /* the claim's sentence; empty = the claim does not apply */
+    int64_t most;               /* what the budget allows; PROVE_ENDLESS = anything */
+    int64_t ticks_max;          /* the engine's own limit, in ticks; 0 = none */
 };
 
 struct claim_maker {

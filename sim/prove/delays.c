@@ -171,3 +171,13 @@ bool delay_story(struct prove_story *story, const struct spec *spec)
     story->has_slow_hooks = slower;
     return slower;
 }
+
+ms_t delay_story_span(const struct prove_story *story, const struct spec *spec, int64_t ticks,
+                      bool from_start)
+{
+    const struct prove_scene *last = &story->scenes[story->scene_count - 1];
+    const struct prove_scene *first =
+        ticks < (int64_t)story->scene_count ? last - ticks : story->scenes;
+
+    return last->at_ms - first->at_ms + (from_start ? length_of_scene(story, first, spec) : 0);
+}

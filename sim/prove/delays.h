@@ -26,6 +26,12 @@ ms_t delay_of_windows(const struct spec *spec);
  * are events between the ticks.
  */
 bool delay_story(struct prove_story *story, const struct spec *spec);
+/*
+ * Measure the last `ticks` ticks of a counterexample after delay_story(). The time begins at the
+ * end of the tick before them, or with `from_start` at its start.
+ */
+ms_t delay_story_span(const struct prove_story *story, const struct spec *spec, int64_t ticks,
+                      bool from_start);
 /* How long a webhook takes after delay_story(). */
 ms_t delay_in_story(const struct hook_spec *hook);
 

@@ -29,7 +29,8 @@
     X(TURN,         "turn",         0,                                      "waiting in the queue") \
     X(CONFIG,       "config",       0,                                      "a changed ConfigMap or Secret") \
     X(REPLICAS,     "replicas",     0,                                      "scaling or lost old pods") \
-    X(GUARD,        "guard",        0,                                      "a deploy that no admission policy blocks")
+    X(GUARD,        "guard",        0,                                      "a deploy that no admission policy blocks") \
+    X(EVENT_HOOKS,  "event-hooks",  0,                                      "the time of event webhooks")
 /* clang-format on */
 
 enum claim_exception {

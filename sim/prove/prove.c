@@ -55,7 +55,7 @@ void claim_doubt(struct claiming *c)
 
 static struct claiming begin_claim(struct proof *p, struct graph *g, const char *id)
 {
-    struct claiming c = {.graph = g, .spec = g->spec, .most = PROVE_ENDLESS};
+    struct claiming c = {.graph = g, .spec = g->spec, .proof = p, .most = PROVE_ENDLESS};
 
     assert(p->claim_count < PROOF_CLAIMS_MAX);
     c.claim = &p->claims[p->claim_count];

@@ -6,6 +6,7 @@
 #define COALMINE_SIM_PROVE_STORY_H
 
 #include "sim/prove/move.h"
+#include "sim/prove/shares.h"
 
 struct prove_scene {
     uint8_t cause;   /* enum move_cause */
@@ -23,6 +24,7 @@ struct prove_story {
     size_t reply_count, reply_cap;
     uint32_t ticks;
     bool has_slow_hooks; /* set by delay_story() */
+    struct share shows;  /* the share that a replay must reach, and its pods; {0} = any will do */
 };
 
 /* Append a finished move with its m->asks replies. False when memory is out. */

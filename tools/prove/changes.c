@@ -165,16 +165,24 @@ const struct hook_spec *change_hides_disaster(const struct spec *was, const stru
     return NULL;
 }
 
+/* Find the first weight of `is` that can give a larger share than in `was`, or return 0. */
+static int32_t first_larger_step(struct share_side was, struct share_side is)
+{
+    struct share new_share, old_share;
+
+    if (!spec_knows_pods(was.spec) || !spec_knows_pods(is.spec) || !pace_has_weights(is.spec))
+        return 0;
+    for (int step = 0; step < WEIGHT_TOTAL; step++) {
+        was.weight = is.weight = pace_next_weight(is.spec, is.weight);
+        if (is.weight == 0 || share_can_exceed(is, was, &new_share, &old_share))
+            return is.weight;
+    }
+    return 0;
+}
+
 int32_t change_enlarges_step(const struct spec *was, const struct spec *is)
 {
-    int32_t weight = 0;
-
-    if (!spec_knows_pods(was) || !spec_knows_pods(is) || !pace_has_weights(is))
-        return 0;
-    for (int step = 0; step < WEIGHT_TOTAL && (weight = pace_next_weight(is, weight)) > 0; step++)
-        if (spec_share(is, weight) > spec_share(was, weight))
-            return weight;
-    return 0;
+    return first_larger_step((struct share_side){.spec = was}, (struct share_side){.spec = is});
 }
 
 /*
@@ -216,22 +224,23 @@ static void add_judges(cJSON *names, const struct analysis_spec *was,
 }
 
 static void add_other_answers(cJSON *names, const struct spec *was, const struct spec *is,
-                              bool allows_delay)
+                              const struct prove_options *options)
 {
     const struct hook_spec *hook = change_hides_disaster(was, is);
 
     if (was->skip_analysis)
         return;
-    add_judges(names, &was->analysis, &is->analysis, allows_delay);
+    add_judges(names, &was->analysis, &is->analysis, options->allows_later_timeout);
     if (hook)
         build_append(names,
                      build_strf("webhook \"%s\" (its failure hides a disaster)", hook->name));
-    if (change_enlarges_step(was, is) > 0)
+    if (first_larger_step((struct share_side){was, options->old_pods, 0},
+                          (struct share_side){is, options->pods, 0}) > 0)
         build_append(names, build_str("the pods of a step"));
 }
 
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
-                             bool allows_delay, struct strbuf *out)
+                             const struct prove_options *options, struct strbuf *out)
 {
     cJSON *fields_a = unseen_fields(a), *fields_b = unseen_fields(b), *names = build_list(NULL);
     size_t count = 0;
@@ -239,7 +248,7 @@ void canaries_unseen_changes(const struct proved_canary *a, const struct proved_
     add_templates(names, a->templates, b->templates);
     add_hooks(names, &a->spec->analysis, &b->spec->analysis);
     add_differing(names, fields_a, fields_b);
-    add_other_answers(names, b->spec, a->spec, allows_delay);
+    add_other_answers(names, b->spec, a->spec, options);
     for (const cJSON *name = names->child; name && count < NAMED_MAX; name = name->next)
         strbuf_addf(out, "%s%s", count++ > 0 ? ", " : "", name->valuestring);
     if (json_count(names) > count)

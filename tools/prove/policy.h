@@ -37,10 +37,10 @@ int32_t change_enlarges_step(const struct spec *was, const struct spec *is);
 /*
  * Append the names of the settings that differ between the new Canary `a` and the old one `b`, and
  * that the prover cannot see, separated by commas. After five names, the rest are only counted.
- * `allows_delay` omits a stricter bound that can only delay a rollback.
+ * `allows_later_timeout` omits a stricter bound that can only delay a rollback.
  */
 void canaries_unseen_changes(const struct proved_canary *a, const struct proved_canary *b,
-                             bool allows_delay, struct strbuf *out);
+                             const struct prove_options *options, struct strbuf *out);
 /*
  * Try to prove that the new Canary exposes no more traffic to a bad version than the old one. The
  * claim is never reported as true if they differ in something that the prover cannot see.
@@ -52,6 +52,8 @@ void canaries_compare(const struct proved_canary *new_canary,
 /* Write a counterexample as a scenario that needs no other file and expects the same ending. */
 void story_as_scenario(struct strbuf *out, const struct proved_canary *canary, const char *title,
                        const struct prove_story *story);
+/* Check whether the counterexample in `scenario` reaches `percent` of the traffic in a replay. */
+bool story_reaches(const char *scenario, int32_t percent);
 /* Summarise a counterexample in one line: "0s deploy; 1m 10%; 2m a check fails at 10%". */
 void story_in_short(struct strbuf *out, const struct spec *spec, const struct prove_story *story);
 /*

@@ -194,9 +194,10 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
  * Append the short form of the proof's assumptions. It names the exceptions that are special to
  * this Canary; those of every proof are left to -o wide.
  */
-static void add_assumptions(struct strbuf *out, const struct proof *proof)
+static void add_assumptions(struct strbuf *out, const struct proof *proof, uint32_t mishaps)
 {
-    const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER);
+    const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER) |
+                             EXCEPT(REPLICAS) | EXCEPT(EVENT_HOOKS);
     uint32_t all = 0;
 
     for (uint32_t i = 0; i < proof->claim_count; i++)
@@ -207,6 +208,8 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof)
                      "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");
     strbuf_add_exceptions(out, all & unusual);
+    if (mishaps == 0 && (all & EXCEPT(FEW_REQUESTS)))
+        strbuf_addf(out, ", %s", exception_texts[EXCEPT_FEW_REQUESTS].words);
     strbuf_adds(out,
                 ".\n  -o wide lists every assumption, and the waits that the times include.\n");
 }
@@ -223,11 +226,17 @@ static void add_old_errors(struct strbuf *out, const struct spec *spec)
                          "first waits up to a metric's window.\n");
 }
 
-static void add_in_place(struct strbuf *out, const struct spec *spec)
+/* Append the time that the proof allows for pods to start, if it has a release's duration. */
+static void add_allowance(struct strbuf *out, const struct proof_report *r)
 {
-    if (spec->in_place)
-        strbuf_adds(out, "  In place, times allow one interval for the pods of each step, and one "
-                         "for the rolling update.\n");
+    if (!proof_claim(&r->proof, "done-within"))
+        return;
+    strbuf_adds(out,
+                r->spec->in_place
+                    ? "  Durations allow one interval for the first pods, half of one for each "
+                      "later step's, and one for the rolling update.\n"
+                    : "  Durations allow one interval for the canary's pods to start, and one "
+                      "for the whole rolling update.\n");
 }
 
 /* Append the limit of the proof: it has not tried more than `mishaps` overlapping faults. */
@@ -307,6 +316,8 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
         has_footnote = has_footnote || (row && row->needs_metrics);
         strbuf_adds(out, r->stories[i] ? "   → " : "");
         quote_line(out, r->stories[i] ? r->stories[i] : "");
+        if (c->why_no_story)
+            strbuf_addf(out, "\n      no counterexample: %s", c->why_no_story);
         strbuf_addc(out, '\n');
     }
     if (kept > 0) {
@@ -327,12 +338,12 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
     else if (r->spec->in_place && style.wide)
         strbuf_adds(out, "  Flagger has no releases in place.\n");
     add_old_errors(out, r->spec);
+    add_allowance(out, r);
     if (!style.wide) {
-        add_assumptions(out, &r->proof);
+        add_assumptions(out, &r->proof, r->mishaps);
         return;
     }
     add_exceptions(out, &r->proof);
-    add_in_place(out, r->spec);
     if (!r->proof.incomplete && !r->ended_at_story)
         add_depth(out, r->mishaps, r->spec->in_place);
 }
@@ -363,6 +374,8 @@ static cJSON *claim_json(const struct claim *c, const char *story)
         build_set(json, "endless", build_bool(true));
     else if (c->unit != UNIT_NONE)
         build_set(json, units[c->unit], build_int(c->value));
+    if (c->why_no_story)
+        build_set(json, "whyNoStory", build_str(c->why_no_story));
     build_set(json, "exceptions", claim_exception_ids(c));
     return json;
 }

@@ -1,0 +1,44 @@
+/*
+ * tools/scenario/late.h — what makes a release longer than its schedule: pods that start slowly,
+ * and metric sources whose data arrive late. The files show both, but `prove`, `explain` and
+ * `sweep` model neither.
+ */
+#ifndef COALMINE_SCENARIO_LATE_H
+#define COALMINE_SCENARIO_LATE_H
+
+#include "adapters/base/strbuf.h"
+#include "adapters/manifest/lookup.h"
+#include "sim/prove/shares.h"
+
+/*
+ * Read the range of the autoscaler that sizes the pods which serve. In copy mode, that is the one
+ * in autoscalerRef, as primaryScalerReplicas changes it. In place, it is any autoscaler of the
+ * target.
+ */
+struct pod_range late_pod_range(const struct manifests *files, const struct document *canary,
+                                const struct spec *spec);
+
+struct late_pods {
+    ms_t probes_ms, min_ready_ms; /* the probes' delay, and minReadySeconds */
+    /*
+     * The most that they add to a healthy release, at any number of pods. It is 0 if the canary
+     * starts within an interval and the promotion takes less than another one.
+     */
+    ms_t extra_ms;
+};
+struct late_pods late_pods_of(const struct manifests *files, const struct document *canary,
+                              const struct spec *spec);
+/* Name what makes the pods slow, such as "the probes' delay". */
+const char *late_pods_cause(struct late_pods pods);
+/*
+ * Append one line that says what the printed times leave out, if the pods are slow. With
+ * `has_min_ready`, the times include minReadySeconds as a forecast does.
+ */
+void late_pods_write(struct strbuf *out, struct late_pods pods, const struct spec *spec,
+                     bool has_min_ready);
+
+/* Compute how much longer a healthy release takes because its checks wait for late data. */
+ms_t late_data_ms(const struct manifests *files, const struct document *canary,
+                  const struct spec *spec);
+
+#endif
