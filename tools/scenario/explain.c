@@ -432,7 +432,7 @@ static void add_min_ready(struct strbuf *out, const struct spec *spec)
                 duration_text((ms_t)spec->pods.min_ready_s * 1000).text,
                 spec->in_place
                     ? "for each wave of pods; it delays neither traffic nor the first check"
-                    : "once for each side; add it again for each further wave of pods");
+                    : "once for each side");
 }
 
 /* What annotations say, as far as the ladder does not show it. */
