@@ -94,6 +94,35 @@ test_a_run_that_is_cut_off_says_so() {
     says 'cut off at its limit of 2h'
 }
 
+test_an_expected_wait_at_a_gate_needs_no_later_limit() {
+    local gate
+    for gate in rollout=Waiting traffic-increase=Progressing promotion=WaitingPromotion; do
+        scenario 'hooks: {gate: closed}' "$(hook gate "confirm-${gate%=*}")"
+        for expect in "phase: ${gate#*=}" 'never: {phase: Succeeded}'; do
+            sed -i "s/^expect.*/expect: {$expect}/" s.yaml
+            exits 0 "$coalmine" test --require-expect s.yaml
+            does_not_say 'cut off'
+        done
+    done
+    sed -i 's/^expect.*/expect: {phase: Succeeded}/' s.yaml
+    exits 1 "$coalmine" test s.yaml
+    says 'cut off at its limit of 2h'
+    told 'cut off at its limit of 5m' $'limit: 5m\nhooks: {gate: closed}' "$(hook gate confirm-rollout)"
+}
+
+test_a_note_has_one_severity_and_names_its_file_once() {
+    scenario 'metrics: {request-duration: 10}'
+    exits 0 "$coalmine" test s.yaml
+    grep -q '^warning: s.yaml:1: the values of request-duration are read as milliseconds' "$out"
+    scenario 'metrics: {request-success-rate: 101}'
+    exits 0 "$coalmine" test s.yaml
+    grep -q '^s.yaml: warning: request-success-rate was 101' "$out"
+    scenario 'expect: {maxWeight: 100}'
+    sed -i '$d' s.yaml
+    exits 0 "$coalmine" test s.yaml
+    grep -q '^note: s.yaml:1: `maxWeight` tests nothing' "$out"
+}
+
 test_the_warnings_that_fail_check_are_in_every_format() {
     local format
     scenario 'faults: [{fail: save, from: 5m, to: 2m}]'

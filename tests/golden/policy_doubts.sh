@@ -206,6 +206,7 @@ test_scenarios_replace_the_four_releases_and_say_so_once() {
     echo '{canary: {from: app, name: shop}, model: {requests: 100}, expect: {phase: Succeeded}}' | tee a.yaml >b.yaml
     tested 0 '2 passed' a.yaml b.yaml
     equals "$(grep -c 'not with the built-in tests' "$out")" 1
+    says "to run those too, pass --require-expect and the Canary's files"
 }
 test_a_scenario_hides_no_misspelt_name() {
     policy errors 'max: 1' "$(errors "$new")"

@@ -1,5 +1,7 @@
 /* Runs that meet their expectations, and yet say little. */
-#include "tools/scenario/scenario.h"
+#include "tools/scenario/idle_run.h"
+
+#include "sim/prove/exceptions.h"
 
 /* ---- no release ---- */
 
@@ -61,6 +63,7 @@ static bool is_about_rest(const struct scenario_run *run, const struct record *r
 struct expected_end {
     bool is_stated;      /* the last phase, or a last weight that only a release has */
     bool names_phase;    /* the last phase, at any time */
+    bool ends_otherwise; /* it expects another last phase */
     bool has_deadline;   /* finished: {before: TIME} */
     bool spans_the_rest; /* something that the rest of the release could make false */
 };
@@ -80,6 +83,7 @@ static struct expected_end expected_end_of(const struct scenario_run *run, uint1
         end.is_stated |= e->kind == EXPECT_PHASES ||
                          (is_final && (v->phases || v->canary_weight > 0 || v->status_weight > 0));
         end.names_phase |= e->kind == EXPECT_STATE && (v->phases >> last_phase & 1);
+        end.ends_otherwise |= is_final && v->phases && !(v->phases >> last_phase & 1);
         end.has_deadline |= e->kind == EXPECT_FINISHED && e->before_ms < MS_NEVER - 1;
         end.spans_the_rest |= is_final || e->kind == EXPECT_NEVER || e->kind == EXPECT_COUNTS ||
                               e->kind == EXPECT_MAX_WEIGHT;
@@ -131,6 +135,45 @@ static const char *why_unfinished(const struct scenario_run *run, const struct r
     if (end.has_deadline && !end.names_phase && !expects_last_event(run, record, canary))
         return "`finished` is met, but the release has not ended; expect its last `phase`";
     return NULL;
+}
+
+static uint8_t last_phase_of(const struct record *record, uint16_t canary)
+{
+    for (size_t i = record->count; i-- > 0;)
+        if (record->rows[i].canary == canary && record->rows[i].kind == ROW_STATUS)
+            return record->rows[i].u.status.after.phase;
+    return PHASE_INITIALIZED;
+}
+
+static bool last_gate_was_closed(const struct record *record, uint16_t canary)
+{
+    for (size_t i = record->count; i-- > 0;) {
+        const struct row *row = &record->rows[i];
+
+        if (row->canary == canary && row->kind == ROW_HOOK &&
+            hook_is_gate(&row->spec->analysis.hooks[row->u.hook.index]))
+            return row->u.hook.outcome != OUTCOME_OK;
+    }
+    return false;
+}
+
+bool scenario_expects_closed_gate(const struct scenario_run *run, const struct record *record)
+{
+    bool waits = false;
+
+    if (run->states_end || run->expect_count == 0)
+        return false;
+    for (uint16_t i = 0; i < run->plan.canary_count; i++) {
+        const uint8_t phase = last_phase_of(record, i);
+
+        if (phase_is_at_rest(phase))
+            continue;
+        if (!last_gate_was_closed(record, i) || is_still_advancing(run, record, i) ||
+            expected_end_of(run, i, phase).ends_otherwise)
+            return false;
+        waits = true;
+    }
+    return waits;
 }
 
 const char *scenario_idle(const struct scenario_run *run, const struct record *record,
