@@ -37,6 +37,9 @@
 # Of 0.17.0, with the tables of a comparison:
 #   run-and-sweep-0.17.0.db  coalmine sweep docs/whatif/istio.yaml --set analysis.threshold=2,5 --rps 1,20 --runs 200 --db, and
 #                            coalmine simulate scenarios/demo/good.yaml scenarios/demo/bad.yaml --set analysis.threshold=2,20 --db
+# Of 0.17.3, whose views counted an observe-only metric. Both are blue/green without a router, and that metric is out of bounds:
+#   run-and-sweep-0.17.3.db  coalmine simulate observed.yaml --db, of a copy of run-and-sweep-0.17.3.yaml, and the same sweep
+#   flight-0.17.3.db         coalmine operator --record, on coalmine cluster: a release is promoted, and one with 5 % errors is rolled back
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -46,8 +49,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 \
-    flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1; do
+for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
+    flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
 
@@ -70,6 +73,19 @@ both=$work/run-and-sweep-0.17.0.db
     fail "a sweep of 0.17.0: $(cat "$work/err")"
 "$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" || fail "add to a file of 0.17.0: $(cat "$work/err")"
 [ "$(sqlite3 "$both" 'SELECT count(*), (SELECT count(*) FROM sweeps) FROM compared_runs')" = '6|2' ] || fail 'a file of 0.17.0 has lost rows'
+
+both=$work/run-and-sweep-0.17.3.db
+"$coalmine" report "$both" --run observed -o "$work/page.html" 2>"$work/err" && grep -q '2 of 4 checks failed, the first at 4m' "$work/page.html" ||
+    fail "a run of 0.17.3: $(cat "$work/err")"
+grep -q 'request-duration.* rose to' "$work/page.html" && fail 'an observed metric of 0.17.3 is a cause'
+"$coalmine" report "$both" --sweep 1 -o "$work/page.html" 2>"$work/err" && grep -q '<h1>Most accurate of 2 settings: threshold 2' "$work/page.html" ||
+    fail "a sweep of 0.17.3: $(cat "$work/err")"
+counts() { sqlite3 "$both" 'SELECT checks, failed_checks, (SELECT max(weight) FROM checks), (SELECT count(*) FROM sweeps) FROM summary'; }
+[ "$(counts)" = '8|4|100|1' ] || fail "reading has changed a file of 0.17.3: $(counts)"
+"$coalmine" sweep docs/whatif/istio.yaml --rps 5 --runs 10 --db "$both" >/dev/null 2>"$work/err" && [ "$(counts)" = '8|2|100|2' ] ||
+    fail "add a sweep to a file of 0.17.3: $(counts) $(cat "$work/err")"
+"$coalmine" simulate tests/golden/stored/run-and-sweep-0.17.3.yaml --db "$both" >/dev/null 2>"$work/err" && [ "$(counts)" = '8|2|0|2' ] ||
+    fail "a new run in a file of 0.17.3: $(counts) $(cat "$work/err")"
 
 "$coalmine" report "$work/audit-1.db" --html -o "$work/audit.html" 2>"$work/err" || fail "an audit: $(cat "$work/err")"
 grep -q '<figure>' "$work/audit.html" || fail "the page of an old audit has no picture"
@@ -123,7 +139,7 @@ steps=$(sed -n '/^### Save a damaged record/,/^```$/p' docs/reference/flight.md 
 (PATH=$(realpath "${coalmine%/*}"):$PATH && cd "$work/damaged" && sh -c "$steps") >"$work/saved" 2>&1
 grep -q 'tick 6 is missing' "$work/saved" || fail "the lost ticks are not named: $(cat "$work/saved")"
 [ "$("$coalmine" why "$work/damaged/saved.db" | grep -c 'was promoted')" = 4 ] || fail 'the saved record lacks a release'
-for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1 flight-0.15.1 flight-0.16.1; do
+for name in flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3; do
     "$coalmine" replay "$work/$name.db" >"$work/$name" 2>&1 || fail "$name: $(tail -n 3 "$work/$name")"
 done
 grep -q 'no check was completed in 10m0s: its objects could not be written' "$work/flight-unjudged" || fail "the reason of an old rollback is lost"
@@ -135,4 +151,12 @@ grep -q '25 ticks replayed, all decisions identical' "$work/flight-0.16.1" || fa
 for end in 'was replaced by a newer revision .*podinfo:2]' 'was promoted.*podinfo:3]' 'was rolled back at 20% .*request-success-rate was 50%.*podinfo:4]'; do
     grep -q "$end" "$work/why" || fail "a release of 0.16.1 lacks '$end': $(cat "$work/why")"
 done
+grep -q '17 ticks replayed, all decisions identical' "$work/flight-0.17.3" || fail "the ticks of 0.17.3: $(tail -n 3 "$work/flight-0.17.3")"
+"$coalmine" replay "$work/flight-0.17.3.db" --verify 2>&1 | grep -q '17 ticks are as they were written' || fail 'the seals of 0.17.3 do not match'
+"$coalmine" why "$work/flight-0.17.3.db" >"$work/why" 2>&1
+for end in 'was promoted.*request-duration is only observed.*web:2]' 'was rolled back.*request-success-rate was 95%.*web:3]'; do
+    grep -q "$end" "$work/why" || fail "a release of 0.17.3 lacks '$end': $(cat "$work/why")"
+done
+"$coalmine" report "$work/flight-0.17.3.db" -o "$work/page.html" 2>"$work/err" && grep -q '2 of 2 checks failed.* with 0% of the traffic' "$work/page.html" ||
+    fail "the report of a release of 0.17.3: $(cat "$work/err")"
 [ $failures -eq 0 ]
