@@ -84,6 +84,15 @@ test_an_ingress_must_lead_to_the_service_only_if_that_is_known_and_needed() {
     finds - CM702 "$(behind nginx "\${APP}")"
     finds - CM702 "$(behind linkerd login)"
 }
+test_the_prefix_of_the_root_claims_a_whole_host() {
+    pair() { # MATCH: of the second Canary
+        canary istio '' 'port: 80, gateways: [public], hosts: [shop.test]' | sed 's/name: web/name: cart/g'
+        canary istio '' "port: 80, gateways: [public], hosts: [shop.test], match: [$1]"
+    }
+    finds error CM719 "$(pair '{uri: {prefix: /}}')"
+    finds - CM719 "$(pair '{uri: {prefix: /api}}')"
+    finds - CM719 "$(pair '{uri: {prefix: /}, headers: {x-beta: {exact: a}}}')"
+}
 test_without_a_service_only_a_probe_or_the_name_grpc_shows_grpc() {
     finds warning CM772 "$(canary istio && deployment 'livenessProbe: {grpc: {port: 80}}')"
     finds warning CM772 "$(canary istio '' 'name: api, port: 80, targetPort: grpc' && deployment 'ports: [{name: grpc, containerPort: 9000}]')"
