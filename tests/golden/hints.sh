@@ -143,6 +143,18 @@ test_cm709_leaves_the_service_to_the_canary() {
     is_cured
     keeps_serving
 }
+test_cm611_names_the_provider_of_a_gateway() {
+    service='gatewayRefs: [{name: public, namespace: test}]'
+    provider=traefik finds CM611 'write provider: gatewayapi:v1'
+    provider=gatewayapi:v1 annotations='coalmine.dev/series: http_requests_total' is_cured
+    keeps_serving
+}
+test_cm633_keeps_tls() {
+    provider=traefik
+    service='portName: https, appProtocol: http2' finds CM633 'set appProtocol to https'
+    service='portName: https, appProtocol: https' is_cured
+    keeps_serving
+}
 test_cm711_gives_the_whole_reference() {
     other=$(object autoscaling/v2 HorizontalPodAutoscaler web 'scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 2, maxReplicas: 4')
     finds CM711 'add spec.autoscalerRef'
