@@ -426,6 +426,13 @@ CREATE TABLE IF NOT EXISTS audit_canaries (
     json TEXT NOT NULL
 );
 
+-- What the report shows for each Canary that has figures: a table as a JSON list of rows, and the sentences below it.
+CREATE TABLE IF NOT EXISTS audit_sections (
+    canary INTEGER PRIMARY KEY,
+    figures TEXT NOT NULL,
+    sentences TEXT NOT NULL
+);
+
 -- If it had Deployments without a Canary: one row, one for each with figures, and one for each reason why others have none.
 CREATE TABLE IF NOT EXISTS audit_headlines (
     headline TEXT NOT NULL,

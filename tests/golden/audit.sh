@@ -51,7 +51,7 @@ holds '.canaries[-1] | .canary == "prod/mailer" and .stopped == null' incident.j
 expect 0 'To use your real traffic' audit shop/cart.yaml --since 2d --runs 100
 sed '/metrics:/,$d' shop/cart.yaml >blind.yaml
 expect 0 'no check can see a wrong answer' audit blind.yaml --history a.db --runs 100
-expect 0 $'✗ prod/cart  0%               0%      none     unreliable\n\nprod/cart: add a metric that sees errors' audit blind.yaml --history a.db --runs 100
+expect 0 $'✗ prod/cart  0%               0%      none          unreliable\n\nprod/cart: add a metric that sees errors' audit blind.yaml --history a.db --runs 100
 expect 0 'no check can see a wrong answer' sweep blind.yaml --runs 100
 cat blind.yaml - >pattern.yaml <<'END'
     metrics:

@@ -76,8 +76,7 @@ static void add_hours(struct drawing *d, const char *file, const char *sql)
 /* Check whether the Canary has latency data. Files of an older Coalmine lack the table. */
 static bool has_latency(struct drawing *d)
 {
-    return drawing_number(d, "SELECT count(*) FROM sqlite_schema WHERE name = 'audit_latency'", 0) >
-               0 &&
+    return drawing_has_column(d, "audit_latency", NULL) &&
            drawing_number(d, "SELECT count(*) FROM audit_latency WHERE canary = ?1", 0) > 0;
 }
 
@@ -188,8 +187,7 @@ static int draw_for_page(sqlite3 *db, const void *of, const struct picture_style
 /* Check whether the audit covered Deployments without a Canary. Older files lack the tables. */
 static bool has_gains(struct drawing *d)
 {
-    return drawing_number(d, "SELECT count(*) FROM sqlite_schema WHERE name = 'audit_headlines'",
-                          0) > 0 &&
+    return drawing_has_column(d, "audit_headlines", NULL) &&
            drawing_number(d, "SELECT count(*) FROM audit_headlines", 0) > 0;
 }
 
@@ -307,6 +305,35 @@ static void add_sentences(struct strbuf *out, const char *lines)
     strbuf_adds(out, "</ul>\n");
 }
 
+/*
+ * Append a Canary's figures today and with the advice, and the sentences that explain them. Files
+ * of an older Coalmine have only `details`, which state the figures in sentences.
+ */
+static void add_section(struct page *p, struct strbuf *out, int64_t canary, const char *details)
+{
+    static const struct page_column columns[] = {{"Figure", PAGE_TEXT},
+                                                 {"Today", PAGE_TEXT},
+                                                 {"Recommended", PAGE_TEXT},
+                                                 {"Alternative", PAGE_TEXT}};
+    sqlite3_stmt *st = NULL;
+
+    p->d.keys[0] = canary;
+    if (drawing_has_column(&p->d, "audit_sections", NULL))
+        st = drawing_query(&p->d, "SELECT min(4, json_array_length(figures, '$[0]')), sentences "
+                                  "FROM audit_sections WHERE canary = ?1");
+    if (st && drawing_next(&p->d, st)) {
+        page_table(p, out,
+                   drawing_query(&p->d, "SELECT json_extract(value, '$[0]'), json_extract(value, "
+                                        "'$[1]'), json_extract(value, '$[2]'), json_extract(value, "
+                                        "'$[3]') FROM audit_sections, json_each(figures) WHERE "
+                                        "canary = ?1 ORDER BY key"),
+                   columns, sqlite3_column_int(st, 0), "Simulated releases", ROWS_MAX);
+        details = sql_column_text(st, 1);
+    }
+    add_sentences(out, details);
+    sqlite3_finalize(st);
+}
+
 static void add_canaries(struct page *p, const char *name)
 {
     struct strbuf *out = page_slot(p, "canaries");
@@ -323,7 +350,7 @@ static void add_canaries(struct page *p, const char *name)
         strbuf_adds(out, "<h2>");
         html_add_own(out, sql_column_text(st, 1));
         strbuf_adds(out, "</h2>\n");
-        add_sentences(out, sql_column_text(st, 2));
+        add_section(p, out, canary, sql_column_text(st, 2));
         page_figure(p, out, draw_for_page, &canary,
                     "Traffic, errors and latency of the service over time",
                     "A dot marks an hour with false rollbacks. It grows with "

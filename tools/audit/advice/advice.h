@@ -68,9 +68,16 @@ static inline bool advice_is_given(const struct advice *a)
 {
     return a->count > 0 || a->load_rps > 0;
 }
-/* Append the figures that the advice changes, as two sentences or each on a new line. */
+/* Append a line "Gain: …" or "Cost: …", after `prefix`, for each figure that changes. */
 void advice_add_price(struct strbuf *out, const struct backtest *today, const struct advice *a,
-                      bool as_lines);
+                      const char *prefix);
+/*
+ * Append a table as a JSON list of rows. A row has a figure's name, its value today, and its value
+ * with each advice that is given. An `alternative` counts only beside a `recommended` advice.
+ */
+void advice_add_comparison(struct strbuf *out, const struct budget *budget,
+                           const struct backtest *today, const struct advice *recommended,
+                           const struct advice *alternative, bool with_slowdown);
 /*
  * Append a blank and a sentence on the faults that the advice lets through, or on the extra time
  * that it needs. Appends nothing if neither applies.

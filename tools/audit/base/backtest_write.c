@@ -5,7 +5,7 @@ static const struct {
     const char *name, *words;
 } causes[FAILED_CAUSES] = {
     [FAILED_NO_CHECK] = {"noEnd", "they never end"},
-    [FAILED_BY_CHANCE] = {"chance", "by chance"},
+    [FAILED_BY_CHANCE] = {"chance", "sampling noise"},
     [FAILED_WITHOUT_REQUESTS] = {"noRequests", "too few requests"},
     [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "error bursts"},
     [FAILED_IN_SLOW_MINUTES] = {"slowMinutes", "latency spikes"},

@@ -110,6 +110,8 @@ enum result_text {
     RESULT_LACK,    /* of a Deployment without figures: its obstacle's code; else empty */
     RESULT_REMARKS, /* the sentences that always follow the table, one on each line */
     RESULT_DETAILS, /* all sentences */
+    RESULT_FIGURES, /* for the report: the table of advice_add_comparison() */
+    RESULT_CONTEXT, /* for the report: the sentences that do not repeat that table */
     RESULT_JSON,    /* the members of its object, without braces */
     RESULT_TEXTS
 };

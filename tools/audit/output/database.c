@@ -11,7 +11,7 @@ bool audit_db_clear(sqlite3 *db)
                db,
                "DELETE FROM audits; DELETE FROM audit_canaries; DELETE FROM audit_hours; "
                "DELETE FROM audit_latency; DELETE FROM audit_headlines; DELETE FROM audit_gains; "
-               "DELETE FROM audit_lacks",
+               "DELETE FROM audit_lacks; DELETE FROM audit_sections",
                NULL, NULL, NULL) == SQLITE_OK;
 }
 
@@ -97,6 +97,8 @@ static bool add_audit(sqlite3 *db, const struct audit *a)
     audit_add_title(&title, a);
     if (a->totals.first < a->count)
         audit_add_summary(&summary, a, &a->existing);
+    else
+        audit_add_synthetic(&summary, &a->totals.synthetic);
     sqlite3_prepare_v2(db, "INSERT INTO audits VALUES (?, ?, ?, ?)", -1, &st, NULL);
     sqlite3_bind_text(st, 1, strbuf_str(&title), -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 2, strbuf_str(&summary), -1, SQLITE_STATIC);
@@ -135,6 +137,19 @@ static void add_result(void *ctx, size_t rank, const struct audit_result *r)
     sqlite3_bind_text(st, 9, r->texts[RESULT_DETAILS], -1, SQLITE_STATIC);
     sqlite3_bind_text(st, 10, r->texts[RESULT_JSON], -1, SQLITE_STATIC);
     adding->ok = adding->ok && sql_run(st);
+}
+
+static void add_section(void *ctx, size_t rank, const struct audit_result *r)
+{
+    struct adding *adding = ctx;
+
+    (void)rank;
+    if (!*r->texts[RESULT_FIGURES])
+        return;
+    sqlite3_bind_int64(adding->st, 1, (int64_t)r->number);
+    sqlite3_bind_text(adding->st, 2, r->texts[RESULT_FIGURES], -1, SQLITE_STATIC);
+    sqlite3_bind_text(adding->st, 3, r->texts[RESULT_CONTEXT], -1, SQLITE_STATIC);
+    adding->ok = adding->ok && sql_run(adding->st);
 }
 
 static void add_gain(void *ctx, size_t rank, const struct audit_result *r)
@@ -196,6 +211,9 @@ bool audit_db_finish(sqlite3 *db, const struct audit *a)
     if (!add_audit(db, a) || sqlite3_prepare_v2(db, insert, -1, &adding.st, NULL) != SQLITE_OK)
         return false;
     spool_each_result(a->spool, add_result, &adding);
+    sqlite3_finalize(adding.st);
+    sqlite3_prepare_v2(db, "INSERT INTO audit_sections VALUES (?, ?, ?)", -1, &adding.st, NULL);
+    spool_each_result(a->spool, add_section, &adding);
     sqlite3_finalize(adding.st);
     return adding.ok && (a->totals.first == 0 || add_gains(db, a)) && !spool_error(a->spool);
 }

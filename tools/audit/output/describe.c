@@ -65,6 +65,46 @@ static double mean_rps(const struct history *h, const struct history_sum *sum)
     return sum->slots > 0 ? (double)sum->requests * 1000 / (double)(sum->slots * h->step_ms) : 0;
 }
 
+static bool is_synthetic(const struct whatif_setup *s)
+{
+    return s->is_typical || s->is_generated;
+}
+
+void audit_count_synthetic(struct synthetic_traffic *t, const struct whatif_setup *s)
+{
+    const struct history *h = s->plan.model.history;
+    struct history_sum sum;
+    double rps;
+
+    if (!is_synthetic(s))
+        return;
+    sum = history_sum(h, 0, h->count);
+    rps = s->is_typical ? s->healthy.rps : mean_rps(h, &sum);
+    t->least_rps = t->count > 0 ? fmin(t->least_rps, rps) : rps;
+    t->most_rps = fmax(t->most_rps, rps);
+    t->has_default_rate = t->has_default_rate || (s->is_typical && !s->healthy.rps_from);
+    t->count++;
+}
+
+static void add_rate(struct strbuf *out, double rps)
+{
+    strbuf_addf(out, rps < 10 ? "%.2g" : "%.0f", rps);
+}
+
+void audit_add_synthetic(struct strbuf *out, const struct synthetic_traffic *t)
+{
+    if (t->count == 0)
+        return;
+    strbuf_addf(out, "%sThis assumes synthetic traffic of ", out->len > 0 ? " " : "");
+    add_rate(out, t->least_rps);
+    if (t->most_rps > t->least_rps) {
+        strbuf_adds(out, " to ");
+        add_rate(out, t->most_rps);
+    }
+    strbuf_addf(out, " req/s. To use your real traffic, pass --prometheus URL%s.",
+                t->has_default_rate ? "; --rps sets only the rate" : "");
+}
+
 static double mean_errors(const struct history_sum *sum)
 {
     return sum->requests > 0 ? (double)sum->failed / (double)sum->requests : 0;
@@ -100,7 +140,7 @@ static void add_misses(struct strbuf *out, const struct subject *x)
         strbuf_addf(out, "; %d× latency", LOOSE_SLOWDOWN);
 }
 
-/* Fill in the columns "caught" and "detects". */
+/* Fill in the columns "caught" and "lowest error rate caught". */
 static void add_detection(struct strbuf *texts, const struct subject *x)
 {
     const struct whatif_flaw *flaw = whatif_metric_flaw(&x->setup->metrics, false);
@@ -194,19 +234,36 @@ static void add_annotations(struct strbuf *out, const struct advice *a)
             strbuf_addf(out, "Add these annotations:\n%s", a->changes[i].annotations);
 }
 
-static void add_advice(struct strbuf *out, const struct subject *x, const struct advice *a)
+/* Append what the advice loses, and whether it misses the objective, each after a blank. */
+static void add_drawbacks(struct strbuf *out, const struct subject *x, const struct advice *a)
+{
+    advice_add_losses(out, x->budget, a);
+    if (budget_excess(x->budget, &a->figures) > 0)
+        strbuf_adds(out, " It then still misses the objective.");
+}
+
+/* Append one advice with its drawbacks. With `with_price`, also list the figures that change. */
+static void add_advice(struct strbuf *out, const struct subject *x, const struct advice *a,
+                       bool with_price)
 {
     if (!advice_is_given(a))
         return;
     strbuf_adds(out, a == shown_advice(x) ? "Recommended: " : "Alternative: ");
     advice_add_changes(out, a);
-    strbuf_adds(out, ". It then ");
-    audit_add_figures(out, x->budget, &a->figures);
-    strbuf_adds(out, ".");
-    advice_add_price(out, x->b, a, false);
-    advice_add_losses(out, x->budget, a);
+    strbuf_addc(out, '.');
+    add_drawbacks(out, x, a);
     strbuf_addc(out, '\n');
+    if (with_price)
+        advice_add_price(out, x->b, a, "");
     add_annotations(out, a);
+}
+
+static void add_night(struct strbuf *out, const struct backtest *b)
+{
+    if (b->at_night)
+        strbuf_addf(
+            out, "Most false rollbacks hit releases that start between %02d:00 and %02d:00 UTC.\n",
+            b->quiet_hour, (b->quiet_hour + QUIET_HOURS) % 24);
 }
 
 static void add_sentences(struct strbuf *out, const struct subject *x)
@@ -218,10 +275,7 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
     strbuf_adds(out, "It ");
     audit_add_figures(out, x->budget, &b->figures);
     strbuf_adds(out, ".\n");
-    if (b->at_night)
-        strbuf_addf(
-            out, "Most false rollbacks hit releases that start between %02d:00 and %02d:00 UTC.\n",
-            b->quiet_hour, (b->quiet_hour + QUIET_HOURS) % 24);
+    add_night(out, b);
     if (b->price.rollback_s > 0)
         strbuf_addf(
             out,
@@ -290,11 +344,8 @@ static void add_remarks(struct strbuf *out, const struct subject *x)
     add_warnings(out, x);
     if (!advice_is_given(shown))
         return;
-    advice_add_price(out, x->b, shown, true);
-    strbuf_addc(out, '\n');
-    advice_add_losses(out, x->budget, shown);
-    if (budget_excess(x->budget, &shown->figures) > 0)
-        strbuf_adds(out, " It then still misses the objective.");
+    advice_add_price(out, x->b, shown, "");
+    add_drawbacks(out, x, shown);
     if (shown != x->safe && x->safe->load_rps > 0) {
         strbuf_adds(out, " The quicker way is ");
         advice_add_changes(out, x->safe);
@@ -386,6 +437,27 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
 
 /* ---- all of it ---- */
 
+/*
+ * Write the report's table of figures, and the sentences below it. Those begin with the details so
+ * far, which describe the history.
+ */
+static void describe_for_report(struct strbuf *texts, const struct subject *x)
+{
+    const struct advice *shown = shown_advice(x), *other = shown == x->safe ? x->bold : x->safe;
+    const bool knows_latency =
+        x->b->price.least_slowdown > 0 ||
+        !whatif_lacks_metric(&x->setup->source.canary.spec, &x->setup->metrics, true);
+    struct strbuf *context = &texts[RESULT_CONTEXT];
+
+    advice_add_comparison(&texts[RESULT_FIGURES], x->budget, x->b, shown, other, knows_latency);
+    strbuf_adds(context, strbuf_str(&texts[RESULT_DETAILS]));
+    add_night(context, x->b);
+    add_warnings(context, x);
+    add_advice(context, x, shown, false);
+    add_advice(context, x, other, false);
+    add_notes(context, x->setup->plan.notes);
+}
+
 static void describe_figures(struct strbuf *texts, const struct subject *x)
 {
     struct strbuf *details = &texts[RESULT_DETAILS];
@@ -398,16 +470,17 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     add_remarks(&texts[RESULT_REMARKS], x);
     if (x->entry->has_past) {
         backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
-        add_history(details, x->setup->plan.model.history, x->setup->is_typical);
+        add_history(details, x->setup->plan.model.history, is_synthetic(x->setup));
     }
     if (x->entry->has_past && x->entry->canary.is_first)
         gains_describe(texts, x->setup->plan.model.history, x->b);
     if (x->entry->verdict == VERDICT_TOO_SHORT)
         strbuf_adds(details, "That is too little data. A verdict needs a whole day.\n");
+    describe_for_report(texts, x);
     add_sentences(details, x);
     add_warnings(details, x);
-    add_advice(details, x, x->safe);
-    add_advice(details, x, x->bold);
+    add_advice(details, x, x->safe, true);
+    add_advice(details, x, x->bold, true);
     add_verdict_json(&texts[RESULT_JSON], x);
 }
 

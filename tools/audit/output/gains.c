@@ -72,9 +72,7 @@ void gains_add_headline(struct strbuf *out, const struct audit *a)
     backtest_add_count(out, (t->failed_with_canary + t->services / 2) / t->services);
     strbuf_adds(out, " requests would fail, and not ");
     backtest_add_count(out, (t->failed_today + t->services / 2) / t->services);
-    strbuf_adds(out, a->past.kind == PAST_TYPICAL || a->totals.generated > 0
-                         ? ", with synthetic traffic."
-                         : ".");
+    strbuf_addc(out, '.');
 }
 
 void gains_add_legend(struct strbuf *out, const struct audit *a)

@@ -100,13 +100,13 @@ static void add_assumptions(struct strbuf *out, const struct audit *a,
     if (a->past.lacks_means)
         strbuf_adds(out, " A history lacks the mean latency; --prometheus with --refresh adds it.");
     if (a->past.kind == PAST_TYPICAL && c.unmodelled < a->count)
-        strbuf_addf(out, " To use your real traffic, pass --prometheus URL. The model: %s.",
-                    a->past.typical_text);
+        strbuf_addf(out, " The model: %s.", a->past.typical_text);
 }
 
 void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *c)
 {
     add_counts(out, c);
+    audit_add_synthetic(out, &c->synthetic);
     if (has_figures(c)) {
         strbuf_addc(out, ' ');
         add_objective(out, &a->budget);
@@ -120,7 +120,7 @@ void audit_add_summary(struct strbuf *out, const struct audit *a, const struct a
 struct table {
     FILE *out;
     const char *head[RESULT_TEXTS];
-    const char *const *above; /* the upper line of a heading that has two; or NULL */
+    const char *const *above; /* the upper line of the headings */
     bool existing_only;       /* Canaries that init would write have no line */
     size_t widths[RESULT_TEXTS];
     enum result_text needs; /* a result without this text has no line */
@@ -262,12 +262,11 @@ static bool write_table(struct table *t, const struct audit *a)
 
     measure_row(t, t->head, RESULT_TEXTS);
     spool_each_result(a->spool, measure_result, t);
-    if (t->above) {
+    if (has_figures(c)) {
         measure_row(t, t->above, RESULT_TEXTS);
         add_row(t, " ", t->above);
-    }
-    if (has_figures(c))
         add_row(t, " ", t->head);
+    }
     spool_each_result(a->spool, write_result, t);
     fputs("\n", t->out);
     if (t->below < RESULT_TEXTS)
@@ -340,14 +339,18 @@ static bool write_lacks(FILE *out, const struct audit *a)
 
 static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool existing_only)
 {
+    static const char *const above[RESULT_TEXTS] = {
+        [RESULT_LABEL] = "",   [RESULT_DATA] = "",                [RESULT_STOPS] = "",
+        [RESULT_CATCHES] = "", [RESULT_DETECTS] = "lowest error", [RESULT_BROKEN] = "time to"};
     const struct audit_totals *c = existing_only ? &a->existing : &a->totals;
     struct table t = {.out = out,
                       .head = {[RESULT_LABEL] = "",
                                [RESULT_DATA] = has_uneven_data(c) ? "data" : NULL,
                                [RESULT_STOPS] = "false rollbacks",
                                [RESULT_CATCHES] = "caught",
-                               [RESULT_DETECTS] = "detects",
-                               [RESULT_BROKEN] = "time to rollback"},
+                               [RESULT_DETECTS] = "rate caught",
+                               [RESULT_BROKEN] = "rollback"},
+                      .above = above,
                       .has_marks = true,
                       .existing_only = existing_only,
                       .needs = RESULT_LABEL,
@@ -356,6 +359,8 @@ static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool exi
     bool ok;
 
     add_counts(&text, c);
+    if (a->totals.first_with_figures == 0) /* otherwise the headline has said it */
+        audit_add_synthetic(&text, &c->synthetic);
     ok = write_paragraph(out, &text, "\n");
     if (has_figures(c)) {
         add_objective(&text, &a->budget);
@@ -364,9 +369,10 @@ static bool write_verdicts(FILE *out, const struct audit *a, bool wide, bool exi
     fputs("\n", out);
     ok = write_table(&t, a) && ok;
     if (has_figures(c))
-        fputs("detects: the lowest error rate that is caught reliably.\n"
-              "time to rollback: at 100% errors, from the start of the release.\n",
-              out);
+        fprintf(out,
+                "lowest error rate caught: on top of the usual errors, %g%% of the time.\n"
+                "time to rollback: at 100%% errors, from the start of the release.\n",
+                100 * a->budget.catch_share);
     audit_add_title(&text, a);
     strbuf_addc(&text, '.');
     add_assumptions(&text, a, c);
@@ -401,6 +407,8 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
 
     if (c->first_with_figures > 0 || (c->first > 0 && !judges_all)) {
         gains_add_headline(&text, a);
+        if (c->first_with_figures > 0)
+            audit_add_synthetic(&text, &c->synthetic);
         ok = write_paragraph(out, &text, "\n\n");
     }
     if (!has_verdicts) {
@@ -411,8 +419,6 @@ bool audit_write_text(FILE *out, const struct audit *a, bool wide)
          (judges_all || write_lacks(out, a));
     if (has_verdicts)
         ok = ok && write_verdicts(out, a, wide, !judges_all);
-    else if (a->past.kind == PAST_TYPICAL && c->first_with_figures > 0)
-        fputs("To use your real traffic, pass --prometheus URL.\n", out);
     if (c->first_with_figures > 0)
         write_next_step(out, a);
     return ok;
