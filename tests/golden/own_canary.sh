@@ -40,7 +40,7 @@ tells() { # TEXT: it may be wrapped
 test_the_written_bound_defines_a_bad_release() {
     canary "$steps"
     sweep --rps 100 --set "$bound=90,99,99.95" --db s.db
-    grep -xF "1. $bound=99" "$out"
+    grep -xF "1. $bound=99 (current)" "$out"
     tells 'a bad release has more than 1% errors, or request-duration above 500 ms'
     equals "$(sqlite3 s.db 'SELECT DISTINCT error_rate, release FROM sweep_cells ORDER BY 1' | xargs)" '0.001|healthy 0.05|bad'
     exits 0 "$coalmine" report s.db -o s.html

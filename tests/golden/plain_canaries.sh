@@ -84,7 +84,7 @@ expect 0 'stops 50% errors' test -n prod - <edited.yaml
 expect 0 '1 Canary, 4 releases' test -n prod edited.yaml
 printf 'canary: edited.yaml\nmodel: {requests: 20}\nexpect: {phase: Succeeded}\n' >helm.yaml
 expect 0 '1 passed' test -n prod helm.yaml
-expect 0 'Modelled: metric success' sweep -n prod helm.yaml --runs 5
+expect 0 'metric success as a success rate' sweep -n prod helm.yaml --runs 5
 expect 0 'no findings' check -n prod helm.yaml
 # An error in a file that a scenario names is not shown with a line of the scenario.
 printf 'a: b\nc: [\n' >broken.yaml

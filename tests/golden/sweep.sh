@@ -81,7 +81,7 @@ expect 3 'no Canary' sweep .clang-format
 expect 0 '% false rollbacks (at ' sweep scenarios/bad-release.yaml --runs 100
 expect 0 'P(rollback)' sweep scenarios/bad-release.yaml --runs 100 -o wide
 # it fits a terminal but for the healthy service, which every verb prints in one line
-wide=$("$coalmine" sweep docs/whatif/gloo.yaml --set analysis.threshold=2,5 --runs 100 | awk 'length > 80 && !/^healthy service: /')
+wide=$("$coalmine" sweep docs/whatif/gloo.yaml --set analysis.threshold=2,5 --runs 100 | awk 'length > 80 && !/^- healthy service: /')
 [ -z "$wide" ] || fail "more than 80 columns: $wide"
 printf 'TimeStamp,Value,Label\n"2018-04-25T00:00:00Z","20","0"\n"2018-04-25T00:01:00Z","40","0"\n' >"$work/trace.csv"
 expect 0 'rates change with time' sweep docs/whatif/gloo.yaml --runs 100 --trace "$work/trace.csv" --rps 0 -o wide

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "adapters/base/quote.h"
+#include "adapters/base/terminal.h"
 #include "tools/args/profile.h"
 #include "tools/whatif/whatif.h"
 
@@ -125,6 +126,36 @@ void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, con
         whatif_say_note(&text, n);
         add_line(out, prefix, markdown, &text);
     }
+}
+
+static bool is_assumption(const struct whatif_note *n)
+{
+    return !n->is_flaw && !n->why;
+}
+
+void whatif_write_assumptions(struct strbuf *out, const struct whatif_note *notes)
+{
+    struct strbuf text = STRBUF_INIT;
+    const char *heading = "\nAssumptions:\n";
+
+    for (const struct whatif_note *n = notes; n; n = n->next) {
+        if (!is_assumption(n))
+            continue;
+        strbuf_addf(out, "%s- ", heading);
+        heading = "";
+        strbuf_clear(&text);
+        quote_line(&text, n->what);
+        terminal_wrap(out, strbuf_str(&text), n->is_service ? 0 : 78, 2);
+        strbuf_addc(out, '\n');
+    }
+    strbuf_clear(&text);
+    for (const struct whatif_note *n = notes; n; n = n->next) {
+        if (is_assumption(n))
+            continue;
+        whatif_say_note(&text, n);
+        whatif_paragraph(out, "", &text);
+    }
+    strbuf_release(&text);
 }
 
 static const char *list_of(const struct whatif_note *n)

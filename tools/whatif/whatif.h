@@ -169,6 +169,8 @@ const struct whatif_note *whatif_write_service(struct strbuf *out, const struct 
 /* A sentence for each; without Markdown, on lines that begin with `prefix`. */
 void whatif_write_notes(struct strbuf *out, const struct whatif_note *notes, const char *prefix,
                         bool markdown);
+/* Append the notes as a list "Assumptions", followed by the mistakes and by what was left out. */
+void whatif_write_assumptions(struct strbuf *out, const struct whatif_note *notes);
 /* `,"healthyService":"…","modelled":[…],"notModelled":[…],"flaws":[…]`, without empty lists. */
 void whatif_write_notes_json(struct strbuf *out, const struct whatif_note *notes);
 
