@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# audit, tune and prove give their answer first, then one table, and then what to do.
+# audit, tune, sweep, mutate and prove give their answer first, then one table, and then what to do.
 # shellcheck source=tests/support/cases.sh
 . "$(dirname "$0")/../support/cases.sh"
 examples=$root/docs/whatif
@@ -31,16 +31,83 @@ test_audit_tells_gains_from_costs() { # a higher threshold forgives more, and re
     says 'Gain: false rollbacks'
     says 'Cost: time to rollback from the start 4m → '
 }
+minutes() { jq -r "$1"' / 60 | "\(.)m"' "$out"; } # FILTER: these seconds of the last JSON
+first_lines() { head -n 3 "$out" | sed 's/^# //' | tr '\n' ' '; }
+test_a_longer_release_is_a_cost_in_every_form_of_the_advice() { # a quiet service must wait for requests
+    local before after
+    set -- "$examples/shop/login.yaml" --runs 500 --max-false-rollbacks 2%
+    exits 1 "$coalmine" audit "$@" --generate --since 7d --db audit.db -o json
+    before=$(minutes '.canaries[0].promotedSeconds') after=$(minutes '.canaries[0].advice.promotedSeconds')
+    [ "${after%m}" -gt "${before%m}" ]
+    for form in text wide; do
+        exits 1 "$coalmine" audit "$@" --history audit.db -o $form
+        says "Cost: p90 duration of a healthy release $before → $after"
+    done
+    exits 0 "$coalmine" tune "$@" --history audit.db
+    says "#   Cost: p90 duration of a healthy release $before → "
+    does_not_say 'stricter than'
+    exits 0 "$coalmine" report audit.db --html -o audit.html
+    sed 's/<[^>]*>/ /g' audit.html | grep -E "p90 duration of a healthy release +$before +$after *$"
+    exits 1 grep 'Gain:\|It reliably catches' audit.html
+}
+test_audit_names_the_rate_that_it_assumes_and_the_option_that_replaces_it() {
+    local rps
+    set -- "$examples/shop/cart.yaml" --runs 100
+    exits 0 "$coalmine" audit "$@" --since 2d
+    first_lines | grep 'synthetic traffic of 10 req/s. .* --prometheus URL; --rps '
+    exits 0 "$coalmine" audit "$@" --since 2d --rps 40
+    first_lines | grep 'synthetic traffic of 40 req/s. .* --prometheus URL\. '
+    exits 0 "$coalmine" audit "$@" --since 2d --generate -o json
+    rps=$(jq '.canaries[0].history | .requests / .secondsWithData | round' "$out")
+    exits 0 "$coalmine" audit "$@" --history history.db # which refuses --rps
+    first_lines | grep "synthetic traffic of $rps req/s. .* --prometheus URL\. "
+    "$coalmine" tune "$@" --history history.db >"$out" || [ $? = 1 ]
+    first_lines | grep "synthetic traffic of $rps req/s. .* --prometheus URL\."
+    says "at most 1% false rollbacks (stricter than audit's 2%)"
+}
+test_tune_names_the_rate_only_if_it_assumes_one() {
+    exits 0 "$coalmine" tune "$examples/shop/cart.yaml" --runs 1000
+    equals "$(sed -n 2p "$out")" '# This assumes 5 req/s. Pass --rps for your traffic.'
+    exits 0 "$coalmine" tune "$examples/shop/cart.yaml" --runs 1000 --rps 5
+    does_not_say 'This assumes'
+}
+test_tune_names_the_figures_that_get_worse() { # three more failed checks, ten seconds apart
+    tune 0 --set analysis.threshold=8
+    head -n 5 "$out" | grep '^#   Cost: time to rollback 1m20s → '
+    does_not_say 'Cost: false rollbacks'
+}
+test_tune_shows_two_alternatives_from_its_own_grid_and_names_their_fields() {
+    exits 0 "$coalmine" tune "$examples/shop/checkout.yaml" --runs 500
+    equals "$(grep -o '^# [✓✗!?]\+ ' "$out" | tr -d '# \n')" ✓✓✓✗
+    grep -x '# setting  interval  threshold  metrics\[0\].interval  stepWeight  maxWeight' "$out"
+    grep '^# ✗ .*  D  (current)$' "$out"
+    grep -Ex '# +D  1m +2 +1m +10 +50' "$out"
+}
+test_sweep_marks_the_current_setting_and_lists_its_assumptions() {
+    set -- "$examples/shop/checkout.yaml" --runs 100
+    exits 0 "$coalmine" sweep "$@" --set analysis.threshold=2,3
+    equals "$(grep -o 'threshold=. (current)' "$out")" 'threshold=2 (current)'
+    grep -A1 -x Assumptions: "$out" | grep '^- healthy service: '
+    says 'Pass --rps'
+    exits 0 "$coalmine" audit "$@" --since 2d --generate
+    exits 0 "$coalmine" sweep "$@" --history history.db
+    says '- a generated history'
+    does_not_say 'Pass --rps'
+}
+test_mutate_counts_no_failed_requests_for_a_slow_version() {
+    exits 1 "$coalmine" mutate "$examples/istio.yaml" --runs 100
+    grep -Ex '✗ slow-10x +yes +0% +-  ten times the latency' "$out"
+}
 test_tune_names_what_changes_and_prints_only_comments_beside_the_patch() {
     tune 0 --set analysis.interval=10s --set analysis.threshold=5,8
     begins '# Recommended: threshold 5 → 8. '
-    grep '^# ✓ .* 10s, 8  (recommended)$' "$out"
-    grep '^# ✗ .* 10s, 5  (current)$' "$out"
+    grep '^# ✓ .* 10s       8  (recommended)$' "$out"
+    grep '^# ✗ .* 10s       5  (current)$' "$out"
     equals "$(grep -v '^#' "$out")" $'spec:\n  analysis:\n    interval: 10s\n    threshold: 8'
 }
 test_tune_shows_the_current_setting_outside_its_grid() {
     tune 0 --set analysis.threshold=8
-    grep '^# ✗ .*s  (current)$' "$out"
+    grep '^# ✗ .*s  5  (current)$' "$out"
 }
 test_tune_has_the_slow_requests_of_the_current_setting_in_its_json() {
     local shown

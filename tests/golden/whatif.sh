@@ -16,7 +16,7 @@ expect() { # EXIT TEXT WORDS...
 two=tests/golden/whatif/two-metrics.yaml
 
 # a policy without a latency check promotes the slow release; with one it does not
-expect 1 '✗ ten times the latency                    yes' mutate docs/whatif/istio.yaml --runs 1000
+expect 1 '✗ slow-10x             yes' mutate docs/whatif/istio.yaml --runs 1000
 expect 0 'It catches all required ones' mutate "$two" --runs 1000
 "$coalmine" mutate "$two" --runs 1000 --output json |
     jq -e '(.faults | length) == 12 and (.faults[0] | .fault == "all-errors" and .caught and .promote.p == 0)' >/dev/null ||
@@ -40,9 +40,9 @@ written "100 * $(requests "$pods" ',code=~"5.."') / $(requests "$pods" '')" 'max
 [ "$(healthy_stopped)" = 1 ] || fail 'an error rate has a value without a series of failures'
 expect 0 '[CM409]' sweep "$work/written.yaml" --runs 200
 written "(100 * $(requests "$pods" ',code!~"5.."') / $(requests "$pods" '')) or vector(100)" 'min: 99'
-expect 1 '✗ webhooks pass but no traffic arrives     yes' mutate "$work/written.yaml" --runs 200
+expect 1 '✗ hook-tests-nothing   yes' mutate "$work/written.yaml" --runs 200
 written 'sum(increase(kube_pod_container_status_restarts_total{pod=~"{{ target }}-[0-9a-z]+-[0-9a-z]+"}[1m]))' 'max: 0'
-expect 1 '✗ every request fails                      yes' mutate "$work/written.yaml" --runs 200
+expect 1 '✗ all-errors           yes' mutate "$work/written.yaml" --runs 200
 # each answer says by whose rules it was played
 for verb in mutate sweep tune prove audit; do
     few=(--runs 100)
@@ -53,8 +53,8 @@ done
 expect 0 "Flagger 1.44 would break" prove docs/whatif/istio.yaml --no-stories
 # a policy that checks nothing promotes everything that is not a matter of traffic
 sed '/metrics:/,$d' docs/whatif/istio.yaml >"$work/blind.yaml"
-expect 1 '✗ every request fails                      yes' mutate "$work/blind.yaml" --runs 100
-expect 0 '✗ ten times the latency                            ' mutate docs/whatif/istio.yaml --runs 500 --must all-errors
+expect 1 '✗ all-errors           yes' mutate "$work/blind.yaml" --runs 100
+expect 0 '✗ slow-10x                       ' mutate docs/whatif/istio.yaml --runs 500 --must all-errors
 expect 2 'did you mean all-errors' mutate docs/whatif/istio.yaml --must all-error
 
 # a Canary that has the best setting gets no patch
@@ -79,7 +79,8 @@ expect 2 'ERRORS@CHANCE' "${few[@]}" --catch 5%@often
 # the primary must hold when traffic returns: a smaller maxWeight, not another threshold, is the answer
 hold=(tune docs/whatif/istio.yaml --rps 100 --runs 400 --set analysis.maxWeight=20,50 --pods 3..30 --pod-rps 10 --pod-load 1 --scale-down-after 0s --pod-start 2m)
 expect 0 'maxWeight: 20' "${hold[@]}" --min-capacity 80%
-expect 0 ' 80%  20  (recommended)' "${hold[@]}" --min-capacity 80%
+expect 0 ' 80%  A  (recommended)' "${hold[@]}" --min-capacity 80%
+[[ $got == *$'\n#       A  20\n'* ]] || fail "setting A is not maxWeight 20: $got"
 [[ $got == *'misses late-errors'*'# Objective'* ]] || fail "the harm is not part of tune's answer: $got"
 expect 1 'more traffic does not help' "${hold[@]}" --min-capacity 95%
 expect 2 'needs --pods' tune docs/whatif/istio.yaml --min-capacity 90%
@@ -200,7 +201,7 @@ judged 'threshold min-samples=100'
 holds '.cells | all(.rollback.p == 1) and map(.detectionSeconds.median) == [660, 360]' sweep "$work/judged.yaml" --rps 5 --error-rate 0,0.5 --runs 100 -o json
 # faults are the new version's alone, and a greater alpha saves a third of the failed requests
 judged 'anytime bounds=ignore'
-expect 1 '✓ 10% fail intermittently (half the time)' mutate "$work/judged.yaml" --runs 200 --miss 0.2
+expect 1 '✓ flapping-errors' mutate "$work/judged.yaml" --runs 200 --miss 0.2
 holds '(.patch.metadata.annotations | .[]) == "anytime bounds=ignore alpha=0.15" and .settings[0].badRequests < 0.7 * .settings[1].badRequests' tune "$work/judged.yaml" \
     --set alpha=0.01,0.15 --set analysis.threshold=1 --set analysis.stepWeight=5 --rps 100 --error-rate 0.005 --catch 1%@80% --max-false-rollback 3% --runs 2000 -o json
 expect 2 'no metric has a judge with an alpha' sweep "$two" --set alpha=0.1
@@ -258,7 +259,7 @@ same "$(figures "$work/t.yaml")" "$(figures docs/whatif/istio.yaml --set 'analys
 templated "$(share 'pod=~"{{ target }}-.*"')" 'min: 0.99'
 holds '.cells[0].rollback.p < 0.05 and (.modelled[0] | contains("also matches the primary"))' sweep "$work/t.yaml" --rps 100 --error-rate 0.015 --runs 200 -o json
 templated 'histogram_quantile(0.99, sum by (le) (rate(x_seconds_bucket{app="{{ target }}"}[1m])))' 'max: 0.5'
-expect 1 '✓ ten times the latency                    yes' mutate "$work/t.yaml" --runs 100
+expect 1 '✓ slow-10x             yes' mutate "$work/t.yaml" --runs 100
 # what is not modelled gets no figure, and the result says so
 templated 'sum(queue_length{app="{{ target }}"})' 'max: 10'
 for verb in sweep tune mutate; do
@@ -267,7 +268,7 @@ for verb in sweep tune mutate; do
 done
 sed 's/threshold: [0-9]*/&0/' "$work/t.yaml" | "$coalmine" diff "$work/t.yaml" - 2>/dev/null >"$work/t.md"
 { grep -q 'metric own is not modelled' "$work/t.md" && ! grep -q '% |' "$work/t.md"; } || fail "diff: $(cat "$work/t.md")"
-expect 3 '? ten times the latency                    yes          unknown' mutate "$work/queue.yaml" --runs 100
+expect 3 '? slow-10x             yes           unknown' mutate "$work/queue.yaml" --runs 100
 # the load test, the cookie and a trace count as the files say
 loaded() { sed "s|^  analysis:|&\n    webhooks: [{name: load, url: 'http://tester/', metadata: {cmd: '$1 http://podinfo-canary.test:9898/'}}]|" "$work/green.yaml" >"$work/loaded.yaml"; }
 loaded 'hey -z 1m -q 10 -c 2'

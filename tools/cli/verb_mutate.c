@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapters/base/terminal.h"
 #include "tools/args/release_args.h"
 #include "tools/check/blind.h"
 #include "tools/cli/verbs.h"
@@ -36,30 +37,53 @@ static bool names_are_known(const struct args *args)
 /* In the order of the table: the worst first. */
 enum row_kind { MISSED_REQUIRED, MISSED, UNKNOWN, CAUGHT, ROW_KINDS };
 
-/* A metric that is not modelled might catch it. */
+#define ROW "%s %-19s  %-8s  %11s  %15s"
+#define WIDE_COLUMNS 102 /* with the longest description of a fault */
+
+/* Check whether the table has room for a last column that describes each fault. */
+static bool has_descriptions(void)
+{
+    return terminal_width(stdout, WIDE_COLUMNS) == WIDE_COLUMNS;
+}
+
+/* End a row with the fault's description. A narrow table has it only for a fault not `caught`. */
+static void end_row(struct strbuf *out, const struct fault *f, bool caught)
+{
+    if (has_descriptions())
+        strbuf_addf(out, "  %s", f->what);
+    else if (!caught)
+        strbuf_addf(out, "\n    %s", f->what);
+}
+
+/* Append a fault that a metric which is not modelled might catch. */
 static void write_unknown(struct strbuf *out, const struct fault *f, bool must, bool json)
 {
-    if (json)
+    if (json) {
         strbuf_addf(out, "%s{\"fault\":\"%s\",\"what\":\"%s\",\"mustCatch\":%s,\"caught\":null}",
                     f == faults ? "" : ",\n", f->name, f->what, must ? "true" : "false");
-    else
-        strbuf_addf(out, "? %-40s %-8s %11s %16s  %s\n", f->what, must ? "yes" : "", "unknown", "-",
-                    f->name);
+        return;
+    }
+    strbuf_addf(out, ROW, "?", f->name, must ? "yes" : "", "unknown", "-");
+    end_row(out, f, false);
+    strbuf_addc(out, '\n');
 }
 
 static void write_text(struct strbuf *out, const struct fault *f, const struct whatif_result *r,
                        bool must, bool caught)
 {
-    char share[16];
+    char share[16], failed[32] = "-"; /* a slow version fails no more requests than a healthy one */
 
-    strbuf_addf(out, "%s %-40s %-8s %11s %16.1f  %s", caught ? "✓" : "✗", f->what,
-                must ? "yes" : "",
+    if (f->slowdown <= 1)
+        snprintf(failed, sizeof failed, "%.1f", r->bad_mean);
+    strbuf_addf(out, ROW, caught ? "✓" : "✗", f->name, must ? "yes" : "",
                 whatif_percent(share, sizeof share, (double)r->rolled_back / (double)r->runs),
-                r->bad_mean, f->name);
+                failed);
+    end_row(out, f, caught);
     if (!caught && r->unfinished > r->promoted)
         strbuf_adds(out, "; the release never ends");
     if (r->capacity.known)
-        strbuf_addf(out, "; capacity %.0f%%", 100 * r->capacity.least);
+        strbuf_addf(out, "%s capacity %.0f%%", caught && !has_descriptions() ? " " : ";",
+                    100 * r->capacity.least);
     strbuf_addc(out, '\n');
 }
 
@@ -163,8 +187,8 @@ static void report_text(struct strbuf *out, const struct whatif_setup *s, const 
     write_answer(out, s, t);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
-    strbuf_addf(out, "\n  %-40s %-8s %11s %16s  name\n", "fault", "required", "rolled back",
-                "failed requests");
+    strbuf_addf(out, "\n" ROW "%s\n", " ", "fault", "required", "rolled back", "failed requests",
+                has_descriptions() ? "  description" : "");
     for (int i = 0; i < ROW_KINDS; i++)
         strbuf_adds(out, strbuf_str(&t->rows[i]));
     strbuf_addf(

@@ -19,6 +19,12 @@ static inline bool tune_is_for_latency(const struct objective *o)
     return o->catch_slowdown > 0 && o->catch_errors <= 0;
 }
 
+/* Return the word for the requests that a bad release harms. */
+static inline const char *tune_harm_name(const struct objective *o)
+{
+    return tune_is_for_latency(o) ? "slow" : "failed";
+}
+
 /*
  * One combination of settings, simulated with a healthy and a bad release. Its figures are those of
  * the worst request rate.
@@ -124,6 +130,12 @@ void tune_release(struct tuning *t);
  * false if no such reason is found (tune_reason.c).
  */
 bool tune_say_reason(struct strbuf *out, const struct tuning *t);
+/* Check whether a setting leaves the Canary, and the others of its group, as they are. */
+bool tune_is_current(const struct tuning *t, const struct candidate *c);
+/* Append a line "Cost: …" for each figure that the first setting makes worse (tune_table.c). */
+void tune_write_cost(struct strbuf *out, const struct tuning *t);
+/* Append the table of the best settings and the current one, with its legend (tune_table.c). */
+void tune_write_table(struct strbuf *out, const struct tuning *t);
 /* Append the search's result as text (_text) or as JSON (_json). Both return 0 or -ENOMEM. */
 int tune_write_text(struct strbuf *out, const struct tuning *t);
 int tune_write_json(struct strbuf *out, const struct tuning *t);

@@ -244,6 +244,23 @@ static bool read_step(struct arena *arena, const char *path, struct path_step *r
     return *step.field && (*end == '.' || *end == 0);
 }
 
+const cJSON *set_path_get(const cJSON *canary, struct arena *arena, const char *path)
+{
+    const cJSON *value = json_get(canary, "spec");
+
+    if (whatif_is_annotation(path))
+        return json_at(canary, "metadata", "annotations",
+                       or_abort(arena_printf(arena, "coalmine.dev/%s", path)), NULL);
+    for (struct path_step step; read_step(arena, path, &step); path = step.rest) {
+        value = json_get(value, step.field);
+        if (step.key)
+            value = cJSON_GetArrayItem(value, find_element(value, step.key));
+        if (!step.rest)
+            return value;
+    }
+    return NULL;
+}
+
 /* Set the field at `path` below `map`. Returns NULL, or what is wrong with the path. */
 static const char *set_below(cJSON *map, struct arena *arena, const char *path, const cJSON *value)
 {

@@ -14,6 +14,8 @@
  */
 const char *set_path_apply(cJSON *canary, struct arena *arena, const char *path,
                            const cJSON *value);
+/* Return the Canary's field or annotation at `path`, or NULL if the Canary does not state it. */
+const cJSON *set_path_get(const cJSON *canary, struct arena *arena, const char *path);
 /* Return the index of the metric that `path` is about, or -1. */
 int set_path_metric(const cJSON *canary, const char *path);
 /* Check whether `path` and `indexed`, which has no names in brackets, agree until one ends. */
