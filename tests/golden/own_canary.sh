@@ -34,7 +34,7 @@ share() { # MATCHER
 sweep() { exits 0 "$coalmine" sweep c.yaml --runs 1000 "$@"; }
 holds() { jq -e "$1" "$out" >/dev/null || fail "not true: $1"$'\n'"$(cat "$out")"; }
 tells() { # TEXT: it may be wrapped
-    sed 's/^# //' "$out" | tr '\n' ' ' | grep -qF -- "$1" || fail "expected '$1' in: $(cat "$out")"
+    sed 's/^# //' "$out" | tr -s ' \n' ' ' | grep -qF -- "$1" || fail "expected '$1' in: $(cat "$out")"
 }
 
 test_the_written_bound_defines_a_bad_release() {
