@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# A real Prometheus scrapes a real operator while it takes one release to its end, rolls another back and holds a third: every query
+# A real Prometheus scrapes a real operator and its standby replica, with the labels of the chart's Prometheus.
+# The operator takes one release to its end, rolls another back and holds a third: every query
 # of the dashboards and of the alerts then has data, the alerts fire for what went wrong and for nothing else, and docs/operations/monitoring.md lists every series.
 #   HOLD=1   goes on until it is interrupted, to try queries by hand
 # shellcheck disable=SC2016,SC2317 # queries have dollars; until_true and trap call functions
@@ -72,15 +73,26 @@ done >"$dir/all.yaml"
 pids+=($!)
 until_true test -s "$dir/url" || die "no cluster"
 api=$(grep -o 'http://[^ ]*' "$dir/url" | head -n 1)
-"$build/coalmine" operator --kubeconfig "$dir/kubeconfig" --metrics-server "$prometheus" --port 0 --record "$dir/flight.db" \
-    --enable-leader-election --leader-election-namespace default 2>"$dir/operator.log" &
-pids+=($!)
-until_true grep -q '^listening on port' "$dir/operator.log" || die "the operator does not start"
-operator=127.0.0.1:$(sed -n 's/^listening on port //p' "$dir/operator.log")
+start_operator() { # POD: adds its target to $targets, and leaves its address in $address
+    "$build/coalmine" operator --kubeconfig "$dir/kubeconfig" --metrics-server "$prometheus" --port 0 --record "$dir/$1.db" \
+        --enable-leader-election --leader-election-namespace default 2>"$dir/$1.log" &
+    pids+=($!)
+    until_true grep -q '^listening on port' "$dir/$1.log" || die "the operator $1 does not start"
+    address=127.0.0.1:$(sed -n 's/^listening on port //p' "$dir/$1.log")
+    # Each pod has a template hash of its own, as during an upgrade.
+    targets+="{targets: ['$address'], labels: {kubernetes_namespace: coalmine-system, kubernetes_pod_name: $1, pod_template_hash: $1,
+        app_kubernetes_io_name: coalmine, app_kubernetes_io_instance: coalmine}}, "
+}
+phases() { [ "$(curl -sf --noproxy '*' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries" | jq -r '[.items[].status.phase] | join(" ")')" = "$1" ]; }
+targets=
+start_operator leader
+operator=$address
+until_true phases "Initialized Initialized Initialized" || die "the Canaries were not taken up"
+start_operator standby
 cat >"$dir/prometheus.yaml" <<P
 global: {scrape_interval: 1s, evaluation_interval: 1s}
 rule_files: ["$PWD/$files/files/alerts.yaml"]
-scrape_configs: [{job_name: coalmine, static_configs: [{targets: ["$operator"]}]}]
+scrape_configs: [{job_name: kubernetes-pods, static_configs: [$targets]}]
 P
 promtool check config "$dir/prometheus.yaml" >"$dir/promtool" 2>&1 || die "promtool: $(cat "$dir/promtool")"
 prometheus --config.file "$dir/prometheus.yaml" --storage.tsdb.path "$dir/tsdb" --web.listen-address "127.0.0.1:$port" >"$dir/prometheus.log" 2>&1 &
@@ -89,8 +101,6 @@ ask() { curl -sf --noproxy '*' --data-urlencode "query=$1" "$prometheus/api/v1/q
 count() { ask "$1" | jq -e '.data.result | length'; }
 
 # ---- one release of each ----------------------------------------------------------------------------------------------
-phases() { [ "$(curl -sf --noproxy '*' "$api/apis/flagger.app/v1beta1/namespaces/default/canaries" | jq -r '[.items[].status.phase] | join(" ")')" = "$1" ]; }
-until_true phases "Initialized Initialized Initialized" || die "the Canaries were not taken up"
 push() { # NAME IMAGE
     curl -sf --noproxy '*' -X PATCH -H 'Content-Type: application/merge-patch+json' "$api/apis/apps/v1/namespaces/default/deployments/$1" \
         -d '{"spec": {"template": {"spec": {"containers": [{"name": "c", "image": "'"$2"'"}]}}}}' >/dev/null || die "no release of $1"
@@ -98,7 +108,8 @@ push() { # NAME IMAGE
 "$build/coalmine" pause default/held --kubeconfig "$dir/kubeconfig" >"$dir/pause.log" 2>&1 || die "no pause"
 for name in good bad held; do push $name x:2; done
 until_true phases "Failed Succeeded Initialized" || die "the releases did not end as they should"
-scraped() { [ "$(count 'flagger_canary_successes_total > 0 or flagger_canary_failures_total > 0')" = 2 ] && [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 1 ]; }
+# The alerts keep these pod labels, so each replica raises its own.
+scraped() { [ "$(count 'flagger_canary_successes_total > 0 or flagger_canary_failures_total > 0')" = 2 ] && [ "$(count 'ALERTS{alertname="RolloutFailed"}')" = 2 ]; }
 until_true scraped || die "Prometheus has not seen the ends of the releases"
 if [ -n "${HOLD:-}" ]; then echo "$prometheus, $operator"; wait; fi
 ended=$(($(date +%s) + 1)) # the next whole second: what has been scraped lies before it
@@ -137,6 +148,25 @@ panel() { # BOARD TITLE TARGET NAME: what it shows now
 [ "$(panel rollout '$metric' 0 bad), $(panel rollout '$metric' 1 bad)" = "10, 50" ] || fail "the metric is not drawn with its bound"
 [ "$(panel rollout State 0 held) $(panel rollout State 0 good) $(panel rollout State 0 bad)" = "0 1 2" ] || fail "the states are wrong"
 ok "a metric is drawn with its bound, and a held push is under way"
+while IFS=: read -r board title want; do
+    got=$(panel "$board" "$title" 0 good)
+    [ "$got" = "$want" ] || fail "$board: $title shows '$got', expected $want"
+done <<END
+rollouts:Canaries:3
+rollouts:In progress:1
+rollouts:Failed now:1
+rollouts:Promoted:1
+rollouts:Failed releases:1
+rollout:New version traffic:0
+rollout:Promoted:1
+operator:Operators:2
+END
+checks=$(jq '.panels[] | select(.title == "Last value of each check")' "$files/dashboards/rollouts.json")
+rows=$(ask "$(jq -r '.targets[0].expr | sub("[$]namespace"; "default")' <<<"$checks")" | jq -r --argjson panel "$checks" '
+    ($panel.transformations[0].options.excludeByName | keys | map([.])) as $hidden
+    | [.data.result[] | [(.metric | delpaths($hidden) | to_entries | sort_by(.key)[].value), .value[1]] | join(" ")] | sort | join(", ")')
+[ "$rows" = "share bad default 10, share good default 99" ] || fail "the table of checks shows: $rows"
+ok "two replicas count each Canary once, and the table of checks has no column for a pod's labels"
 
 # ---- the alerts -------------------------------------------------------------------------------------------------------
 promtool check rules "$files/files/alerts.yaml" >"$dir/promtool" 2>&1 || fail "promtool: $(cat "$dir/promtool")"
@@ -144,8 +174,8 @@ promtool test rules tests/simkube/alerts.yaml >"$dir/promtool" 2>&1 || fail "pro
 curl -sf --noproxy '*' "$prometheus/api/v1/rules" >"$dir/rules"
 jq -e '[.data.groups[].rules[] | select(.health != "ok")] == []' "$dir/rules" >/dev/null || fail "an alert cannot be evaluated: $(cat "$dir/rules")"
 firing=$(jq -r '[.data.groups[].rules[].alerts[] | select(.state == "firing") | .labels.alertname + " " + (.labels.name // "")] | join(", ")' "$dir/rules")
-[ "$firing" = "RolloutFailed bad" ] || fail "these alerts fire: $firing"
-[ "$(value 'count by (name) (ALERTS{alertname="RolloutStuck", name="held"})')" = 1 ] || fail "RolloutStuck does not count the hours of the held push"
+[ "$firing" = "RolloutFailed bad, RolloutFailed bad" ] || fail "these alerts fire: $firing"
+[ "$(value 'count by (name) (ALERTS{alertname="RolloutStuck", name="held"})')" = 2 ] || fail "RolloutStuck does not count the hours of the held push"
 [ "$(value 'sum(coalmine_api_failures_total)')" = 0 ] || fail "expected answers count as failures: $(ask coalmine_api_failures_total)"
 ok "the alerts fire for the release that failed, and for nothing else"
 push bad x:1
