@@ -14,10 +14,11 @@ fail() { echo "FAILED - $*"; failed=1; }
 cat >"$dir/words.jq" <<'END'
 def kinds($kind): [.[] | select(.kind == $kind)];
 def one($kind): kinds($kind)[0];
-def deployment: [kinds("Deployment")[] | select(.metadata.name | test("-(prometheus|admission)$") | not)][0];
+def deployment: [kinds("Deployment")[] | select(.metadata.name | test("-(prometheus|grafana|admission)$") | not)][0];
 def pod: deployment.spec.template.spec;
 def container: pod.containers[0];
 def prometheus: [kinds("Deployment")[].spec.template.spec.containers[0] | select(.name == "prometheus")][0];
+def grafana: [kinds("Deployment")[].spec.template.spec | select(.containers[0].name == "grafana")][0];
 def door: [kinds("Deployment")[].spec.template.spec.containers[0] | select(.name == "admission")][0];
 def webhook: one("ValidatingWebhookConfiguration").webhooks[0];
 def arg($option): container.args | index($option) != null;

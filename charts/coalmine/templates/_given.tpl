@@ -28,7 +28,7 @@ groups for which true and false will do; and the map `samples` for values of whi
 {{- include "values.given" (dict "given" $value "samples" $sample "rules" $rules "at" (print $path ".")) -}}
 {{- else if and $group (not (has $path $rules.switches)) -}}
 {{- $first := keys $sample | sortAlpha | first -}}
-{{- range list "enabled" "create" "install" "repository" "url" }}{{ if hasKey $sample . }}{{ $first = . }}{{ end }}{{ end }}
+{{- range list "enabled" "create" "repository" "url" "install" }}{{ if hasKey $sample . }}{{ $first = . }}{{ end }}{{ end }}
 {{ $path }}: this is a group of values; write {{ $path }}.{{ $first }}: {{ toJson $value }}
 {{- else -}}
 {{- include "values.kind" (dict "in" $given "name" $name "path" $path "sample" (ternary false $sample $group) "rules" $rules) -}}

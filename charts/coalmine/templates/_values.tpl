@@ -33,6 +33,8 @@ ghcr.io/coalmine-dev/coalmine:{{ .Chart.AppVersion }}
 {{- if .Values.prometheus.install }}http://{{ include "coalmine.fullname" . }}-prometheus:9090{{ else }}{{ .Values.metricsServer }}{{ end -}}
 {{- end -}}
 
+{{- define "coalmine.grafanaUrl" -}}{{ default (include "coalmine.metricsServer" .) .Values.grafana.url }}{{- end -}}
+
 {{- define "coalmine.meshes" -}}
 istio gatewayapi appmesh smi contour gloo nginx skipper traefik kuma apisix knative
 {{- end -}}

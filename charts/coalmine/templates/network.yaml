@@ -11,4 +11,11 @@ spec:
     {{- with .Values.networkPolicy.from }}
     from: {{- toYaml . | nindent 4 }}
     {{- end }}
+  {{- if and .Values.grafana.install .Values.prometheus.install .Values.networkPolicy.from }}
+  {{- /* The dashboards need the operator's series. */}}
+  - ports: [{port: http}]
+    from:
+    - podSelector:
+        matchLabels: {app.kubernetes.io/name: {{ include "coalmine.name" . }}-prometheus, app.kubernetes.io/instance: {{ .Release.Name }}}
+  {{- end }}
 {{- end }}

@@ -16,7 +16,7 @@ while read -r values; do
 done <<VALUES
 
 --set providers={$all} --set keda=true --set leaderElection=true --set replicas=2 --set clusterName=blue --set envSecret=chat
---set record.enabled=true --set prometheus.install=true --set networkPolicy.enabled=true --set podDisruptionBudget.enabled=true --set dashboards.enabled=true --set slack.url=https://chat.example/1
+--set record.enabled=true --set grafana.install=true --set prometheus.install=true --set networkPolicy.enabled=true --set podDisruptionBudget.enabled=true --set dashboards.enabled=true --set slack.url=https://chat.example/1
 --set namespace=$ns --set leaderElection.enabled=true --set leaderElection.replicaCount=2 --set crd.create=true
 -f $root/tests/golden/charts/flagger-1.44.yaml
 --set providers={} --set configTracking=false --set namespace=$ns --set extraArgs[0]=-ticks=8
@@ -33,6 +33,14 @@ kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/nul
 h install coalmine "$chart" --set 'providers={istio}' -f "$dir/login.yaml" >/dev/null || fail "helm install"
 await 120 "the operator's pod is ready" is 1 get deployment coalmine '{.status.readyReplicas}'
 want "the containers" "coalmine login" get deployment coalmine '{.spec.template.spec.containers[*].name}'
+# The command of monitoring.md, and then a password. The pod is simulated, so Grafana itself does not run.
+eval "$(grep -m 1 '^helm upgrade .*grafana.install=true' "$root/docs/operations/monitoring.md" |
+    sed -e 's/^helm/h/' -e 's/ -n coalmine-system//' -e "s|charts/coalmine|\"\$chart\"|")" >/dev/null || fail "helm upgrade with Grafana"
+h upgrade coalmine "$chart" --reuse-values --set grafana.password=1234 >/dev/null || fail "helm upgrade with Grafana's password"
+kn rollout status deploy/coalmine-grafana --timeout 120s >/dev/null || fail "Grafana's pod is not ready"
+await 120 "Grafana's Service leads to its pod" is "3000 true" kn get endpointslices -l kubernetes.io/service-name=coalmine-grafana \
+    -o 'jsonpath={.items[*].ports[*].port} {.items[*].endpoints[*].conditions.ready}'
+ok "the level restricted admits Grafana's pod"
 kn label namespace "$ns" pod-security.kubernetes.io/enforce- >/dev/null
 h upgrade coalmine "$chart" --set 'providers={istio}' --set leaderElection=true --set replicas=2 >/dev/null || fail "helm upgrade"
 await 120 "two pods are ready" is 2 get deployment coalmine '{.status.readyReplicas}'
