@@ -94,6 +94,7 @@ docs/migrate/leave-ingress-nginx.md | docs/guides/remove.md | docs/operations/up
     helm install coalmine charts/coalmine -n coalmine-system --create-namespace
     ;;
 docs/reference/load-tester.md)
+    echo 'syntax = "proto3";' >health.proto
     start loadtester 'listening on port' coalmine loadtester --port 0 --address 127.0.0.1
     port=$(grep -om 1 'listening on port [0-9]*' .loadtester)
     curl() { command curl --fail --noproxy '*' --connect-to "loadtester.test:80:127.0.0.1:${port##* }" "$@"; }
