@@ -38,7 +38,6 @@ BEGIN {
     ban(all, "signal system popen", "sigaction, or no shell at all")
     # the one door to what everybody else must not touch
     allow("adapters/base/clock.c", "clock_gettime nanosleep getrandom")
-    allow("adapters/base/json.c", "cJSON_ParseWithLengthOpts")
     name = "[A-Za-z_][A-Za-z0-9_]*"
 }
 FNR == 1 { in_comment = 0; folder = FILENAME; sub(/\/.*/, "", folder) }
