@@ -36,7 +36,7 @@ static uint64_t run_life(const char *life, ms_t controller_ms)
     return result.api_requests;
 }
 
-/* The requests of a whole life in which the old pods need this long to return. */
+/* Run a life with an abort, and count its API requests. Pods need `startup_s` seconds to start. */
 static uint64_t requests_of_abort(int startup_s)
 {
     char life[256];
