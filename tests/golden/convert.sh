@@ -9,8 +9,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failed=0
 fail() { echo "$*"; failed=1; }
-# The first line names the provider, which is another one afterwards, and so are the series.
-ladder() { "$coalmine" explain "$1" 2>&1 | sed -e 's/ on [a-z0-9:]*,/,/' -e '/ own series /d' -e '/ does not detect hung requests; /d'; }
+# The first line names the provider, which is another one afterwards, and so are the series and the objects.
+ladder() { "$coalmine" explain "$1" 2>&1 | sed -e 's/ on [a-z0-9:]*,/,/' -e '/ own series /d' -e '/^it would write different objects/d' -e '/^its objects were not compared/d' -e '/ does not detect hung requests; /d'; }
 
 for args in *.args; do
     name=${args%.args}

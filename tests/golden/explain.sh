@@ -40,6 +40,12 @@ expect 0 'allowEmptyServices: true' - <<<"$sticky"
 expect 0 "waits up to a metric's window" - < <(sed '0,/interval: 1m/s//interval: 10s/' ../../../docs/checks/base.yaml)
 got=$("$coalmine" simulate - <<<"$sticky" 2>&1)
 [[ $? -eq 0 && $got == *'provider traefik has no session affinity'* ]] || { echo "simulate: $got"; failed=1; }
+# The last line names only the deviations that change this Canary's objects, or says why it cannot.
+with() { sed "s/^  analysis:/  provider: $1\n&/; s/^    port: .*/&\n    ${2-}/" linear.yaml; } # PROVIDER [SERVICE FIELD]
+expect 0 'it would write different objects: no-scheme (' - < <(with traefik 'portName: grpc')
+! "$coalmine" explain - < <(with traefik) | grep objects || failed=1
+! "$coalmine" explain --profile default - < <(with traefik 'portName: grpc') | grep objects || failed=1
+expect 0 'its objects were not compared: ' - < <(with 'nginx\n  ingressRef: {apiVersion: networking.k8s.io\/v1, kind: Ingress, name: gone}')
 expect 0 'never promoted' --profile flagger-1.44 falling-steps.yaml
 expect 0 'minimum duration' --profile flagger-1.44 --deviate increasing-steps falling-steps.yaml
 exit $failed
