@@ -13,6 +13,7 @@ trap '[ -z "$operator" ] || kill "$operator" 2>/dev/null; [ -z "$cluster" ] || k
 failed=0
 fail() { echo "FAILED - $*"; failed=1; }
 k() { kubectl --kubeconfig "$dir/admin" --cache-dir "$dir/cache" "$@"; }
+. tests/support/page.sh
 . tests/support/until.sh
 
 "$build/coalmine" cluster --port 0 --apply crds/canary.yaml --apply crds/metrictemplate.yaml --apply crds/alertprovider.yaml \
@@ -85,7 +86,7 @@ printf 'fullnameOverride: flagger\nnameOverride: flagger\n' >"$dir/flagger.yaml"
 helm install flagger charts/coalmine -n flagger-system -f "$dir/flagger.yaml" >"$dir/err" 2>&1 || fail "a first release: $(tail -n 1 "$dir/err")"
 echo 'crd: {create: true}' >>"$dir/flagger.yaml"
 ln -s "$PWD/charts" "$dir/charts"
-sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' docs/migrate/from-flagger.md | grep '^helm upgrade ' >"$dir/command"
+page_commands docs/migrate/from-flagger.md 'Switch to Coalmine' | sed -e ':a' -e '/\\$/{N;s/\\\n//;ba' -e '}' | grep '^helm upgrade ' >"$dir/command"
 grep -q . "$dir/command" || fail "docs/migrate/from-flagger.md has no command"
 if (cd "$dir" && REGISTRY=registry.example.com sh -e ./command) >"$dir/err" 2>&1 && k get deployment flagger coalmine -n flagger-system >/dev/null; then
     echo "ok - beside Flagger's release"
