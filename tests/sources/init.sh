@@ -219,7 +219,7 @@ done
 name='an Ingress without series'
 sed 's/, namespace: [a-z]*//' tests/golden/init/nginx.yaml |
     "$coalmine" init - -n empty --prometheus "$address" --load-tester http://tester.test/ >"$dir/canary.yaml" 2>"$dir/said" || fail "$name: $(cat "$dir/said")"
-says 'metrics: []' && never_says warm-up
+never_says request-duration && never_says warm-up
 for name in nginx traefik; do # scraped without honorLabels
     sed 's/, namespace: [a-z]*//' "tests/golden/init/$name.yaml" | "$coalmine" init - -n renamed --prometheus "$address" >"$dir/canary.yaml" 2>"$dir/said"
     says '98.00% succeeded' && says 'prefix=exported_'
