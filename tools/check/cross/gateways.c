@@ -72,7 +72,7 @@ static bool is_traefik(const struct cross *x, const struct gateway_record *gatew
     return strncmp(cross_text(x, telling), "traefik", strlen("traefik")) == 0;
 }
 
-/* Find the Gateway of a ListenerSet, which the Canary names as `parent`. Returns NULL if unknown. */
+/* Find the Gateway of a ListenerSet, which the Canary names as `parent`; or return NULL. */
 static const struct gateway_record *gateway_of_set(struct pass *p, const struct canary_record *cd,
                                                    const struct gateway_record *set,
                                                    const char *parent)
