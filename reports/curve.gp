@@ -23,9 +23,11 @@ array shape[7] = [7, 5, 9, 13, 11, 6, 4]
 
 bare = title eq ""
 set tmargin at screen 1 - (bare ? 40 : 122) / height
-set bmargin at screen (narrow ? 124 : 84) / height
+# on a phone, the legend stands below the plot, with a row for its title and for each line
+below = 22 * (lines + 1)
+set bmargin at screen (narrow ? 70 + below : 84) / height
 set lmargin at screen (narrow ? 58 : 84) / width
-# the legend stands right of the plot, in a margin that fits its longest text
+# elsewhere it stands right of the plot, in a margin that fits its longest text
 letters = strlen(key_title)
 do for [i = 1:lines] { letters = strlen(name[i]) + 4 > letters ? strlen(name[i]) + 4 : letters }
 legend = 50 + 8.5 * letters
@@ -35,10 +37,10 @@ if (!bare) {
     set label 1 title at screen 36.0 / width, screen 1 - 36.0 / height font font_title textcolor rgb "#1f2328"
     set label 2 subtitle at screen 36.0 / width, screen 1 - 68.0 / height textcolor rgb "#57606a"
 }
-set label 3 "true error rate of the new version" at graph 0.5, screen (narrow ? 80 : 30) / height center textcolor rgb "#1f2328"
+set label 3 "true error rate of the new version" at graph 0.5, screen (narrow ? 26 + below : 30) / height center textcolor rgb "#1f2328"
 set label 4 "releases rolled back" at screen (narrow ? 4 : 36) / width, graph 1 offset 0,1 font font_bold textcolor rgb "#1f2328"
 if (narrow) {
-    set key at screen 0.5, screen 34.0 / height center horizontal maxrows 2 samplen 1 width -1 title key_title.":"
+    set key at screen 4 / width, screen (below + 8) / height left top Left reverse samplen 2 title key_title left
 } else {
     set key at screen 1 - (legend - 20) / width, graph 0.98 left top Left reverse samplen 2 spacing 1.3 title key_title left
 }

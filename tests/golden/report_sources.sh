@@ -138,6 +138,17 @@ test_the_legend_stands_beside_the_curves() {
     grep -q 'Among the lines: .* (most accurate)' r.html
 }
 
+test_the_legend_fits_on_a_phone() {
+    local height last
+    sweep --rps 20 --set analysis.threshold=1..7
+    exits 0 "$coalmine" report r.db -o r.html
+    # The first picture is the curve, and 7 is the last entry of its legend.
+    grep -m1 -o '<source[^>]*base64,[^"]*' r.html | sed 's/.*base64,//' | base64 -d >phone.svg
+    height=$(sed -n 's/.*viewBox="0 0 420 \([0-9]*\).*/\1/p' phone.svg)
+    last=$(grep -B1 '>7<' phone.svg | sed -n 's/.*translate([0-9.]*,\([0-9]*\).*/\1/p')
+    [ "$last" -le $((height - 4)) ] || fail "the legend ends at $last, and the picture at $height"
+}
+
 test_a_database_of_0_16_1_is_drawn_and_takes_new_results() {
     gzip -dc "$root/tests/golden/stored/run-and-sweep-0.16.1.db.gz" >r.db
     exits 0 "$coalmine" report r.db --run bad -o r.svg

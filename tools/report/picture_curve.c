@@ -217,5 +217,5 @@ int picture_curve(sqlite3 *db, const struct sweep_data *sweep, const struct swee
     add_axis(&c, (c.d.style.width - 90) / 50);
     if (c.high <= 0 && c.low <= 0)
         drawing_fail(&c.d, -ENOENT, "an operating curve needs an error rate above 0");
-    return drawing_end(&c.d, narrow ? 450 : 680, curve_gp);
+    return drawing_end(&c.d, narrow ? 396 + 22 * (c.lines + 1) : 680, curve_gp);
 }
