@@ -59,7 +59,8 @@ void suite_note_simple_pods(struct test_case *c)
 }
 
 bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
-                                  const struct scenario_file *f, bool compares_trace)
+                                  const struct scenario_file *f, bool compares_trace,
+                                  struct strbuf *advice)
 {
     struct simple_runs all = {.passes = true, .effect = PODS_CHANGE_MESSAGES};
     const bool may_be_idle = !p->suite->strict || suite_has_trace(c, f->scenario);
@@ -73,14 +74,14 @@ bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
     if (keeps_trace)
         suite_note_simple_pods(c);
     else if (all.passes && all.effect != PODS_CHANGE_MESSAGES)
-        strbuf_addf(&c->causes,
-                    "  it passes with the simple pods of releases before 0.18, but pods now follow "
-                    "the Deployment and the deadline:\n%s"
-                    "  %s, or keep the old pods with `world: {pods: simple}`\n",
-                    strbuf_str(&all.endings),
-                    !compares_trace     ? "correct the scenario"
-                    : c->mismatches > 0 ? "correct `expect` and run `coalmine test --update`"
-                                        : "run `coalmine test --update`");
+        strbuf_addf(
+            advice,
+            "  it passes with the simple pods of releases before 0.18, but not with today's:\n%s"
+            "  %s, or keep the old pods with `world: {pods: simple}`\n",
+            strbuf_str(&all.endings),
+            !compares_trace     ? "correct the scenario"
+            : c->mismatches > 0 ? "correct `expect` and run `coalmine test --update`"
+                                : "run `coalmine test --update`");
     strbuf_release(&all.endings);
     suite_trace_release(&all.trace);
     return keeps_trace;
