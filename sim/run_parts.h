@@ -79,6 +79,8 @@ struct actor {
     struct commands commands;
     /* In-place mode: hash of the state for which a tick last ran or was scheduled. */
     uint64_t news;
+    /* In-place mode: the last steps that have had all their pods, and have lacked some. */
+    int32_t full_weight, short_weight;
     struct hurry hurry;
     struct routes_row told; /* in-place mode: the last ROW_ROUTES */
     struct canary_result result;

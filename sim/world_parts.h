@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "engine/enough_pods.h"
 #include "engine/text.h"
 #include "sim/world.h"
 
@@ -40,6 +41,15 @@ ms_t world_startup_ms(const struct world *w, revision_t revision);
 void side_set(struct world *w, struct side *s, revision_t revision, int32_t desired);
 /* It has had them for ever. */
 void side_settle(struct world *w, struct side *s, revision_t revision, int32_t desired);
+/* Scale a side without a new revision. Pods that are starting keep their times. */
+void side_resize(struct world *w, struct side *s, int32_t desired);
+/* The same, but added pods need no time to start. */
+void side_resize_at_once(struct world *w, struct side *s, int32_t desired);
+/* Count the pods of its present revision that are available at `at_ms`. */
+int32_t side_count_ready(const struct side *s, ms_t at_ms);
+/* When do more of them become available, after `now`? MS_NEVER = none are starting. */
+ms_t side_next_ready(const struct side *s, ms_t now);
+bool side_has_old_pods(const struct world *w, const struct side *s);
 /* Does any of its pods serve? */
 bool side_up(const struct world *w, const struct side *s);
 /* Answer the same by counting the pods, which side_up() avoids where it can. */
@@ -68,6 +78,21 @@ bool world_answer_in_place(struct world *w, const struct ask *ask, struct answer
 /* Request the pods for the canary's next step. */
 void world_grow_ahead(struct world *w);
 void world_answer_capacity(struct world *w, const struct ask *ask, struct answer *out);
+
+/* ---- world_trade.c ---- */
+
+/* Scale both sides as the operator does by now, if the release has replica-based steps. */
+void world_trade_pods(struct world *w);
+/* Do the sides trade pods now? The functions below require that. */
+bool world_trades(const struct world *w);
+/* Give the rolling update of the primary, which has just begun, its budget. */
+void world_trade_for_update(struct world *w);
+/* When does the next pod of the canary begin to serve? MS_NEVER = none is starting. */
+ms_t world_trade_next_ms(const struct world *w);
+/* Request the pods for a shift of the canary's traffic to `weight`, and return what it needs. */
+struct pods_move world_trade_move(struct world *w, int32_t weight);
+/* Return how long that shift waits before it looks at the pods again; 0 or less = no longer. */
+ms_t world_trade_wait_ms(struct world *w, int32_t weight);
 
 /* ---- world_outside.c ---- */
 

@@ -49,6 +49,29 @@ test_twenty_pods_are_replaced_two_at_a_time() {
     says 'Succeeded at 13m'
 }
 
+test_replica_based_steps_trade_pods() {
+    app "$fleet" 15 '' 'coalmine.dev/weight-by: pods'
+    # Ten pods are updated one by one, and ten more return two at a time: 15 waves of 46s, after the copy.
+    story 'expect: {phase: Succeeded, finished: {after: 16m}}'
+    exits 0 "$coalmine" test story.yaml
+    app 'replicas: 4, minReadySeconds: 5, strategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}' 10 '' 'coalmine.dev/weight-by: pods'
+    story 'expect: {finished: 6m}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_a_version_ages_from_its_first_pod_although_steps_add_pods() {
+    app "$fleet" 15 '' 'coalmine.dev/weight-by: pods'
+    story 'world: {pods: manifest}' 'model: {requests: 200, versions: {v2: {onset: {after: 150s, errors: 50%}}}}' \
+        'expect: {phase: Failed, checks: {request-success-rate: {pass: 1}}}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_a_late_promotion_goes_on() {
+    app 'replicas: 2, progressDeadlineSeconds: 120' 240
+    story 'expect: {phase: Succeeded, events: ["/Promotion of web.test failed/"]}'
+    exits 0 "$coalmine" test story.yaml
+}
+
 test_world_overrides_the_deployment() {
     app "$fleet" 90
     story 'world: {replicas: 3, surge: 0, startup: 20s}' 'expect: {finished: 6m}'

@@ -28,6 +28,17 @@ static void take_count(struct canary_draft *c)
         w->scaler_min = (int32_t)least(replicas, w->replicas);
 }
 
+/* Return the largest number of replicas of which maxUnavailable allows all to be missing. */
+static int32_t dispensable_of(const struct pod_total *pods)
+{
+    const struct pod_amount most_missing = pods->unavailable;
+
+    if (most_missing.unit == AMOUNT_PERCENT && most_missing.value >= 100)
+        return INT32_MAX;
+    /* Without a surge, Kubernetes allows one at least. */
+    return (int32_t)most(most_missing.unit == AMOUNT_PODS ? most_missing.value : 0, pods->no_surge);
+}
+
 static void take_strategy(struct canary_draft *c)
 {
     const struct pod_budget budget = pod_budget_of(&c->target.pods, c->world.replicas);
@@ -35,8 +46,15 @@ static void take_strategy(struct canary_draft *c)
 
     if (!c->states.strategy)
         w->recreates = c->target.pods.recreates;
-    if (c->states.surge || w->recreates)
+    if (c->states.surge)
         return;
+    w->manifest.trades_pods =
+        c->spec->weight_by_pods && !c->spec->in_place && !c->states.autoscaler;
+    if (w->recreates)
+        return;
+    w->manifest.dispensable = dispensable_of(&c->target.pods);
+    w->manifest.unavailable =
+        w->replicas <= w->manifest.dispensable ? w->replicas : (int32_t)budget.unavailable;
     w->manifest.wave = (int32_t)least(budget.surge + budget.unavailable, w->replicas);
 }
 
@@ -151,22 +169,13 @@ void take_manifest_pods(struct loader *l, struct canary_draft *c)
                              "those of the Deployment";
         return;
     }
+    c->world.manifest.has_deployment = true;
     take_count(c);
     take_strategy(c);
     take_start(c);
     if (!c->states.deadline)
         take_deadlines(c);
     c->pods_line = say_pods(l, c);
-    if (c->spec->weight_by_pods && c->world.manifest.wave > 0 && available_ms(c) != MS_NEVER) {
-        /* The promotion waits only for the pods that the last step has left to the primary. */
-        const int64_t wave = c->world.manifest.wave;
-        const int64_t left =
-            pod_split_of(c->world.replicas, spec_split_mode(c->spec), spec_max_weight(c->spec))
-                .primary;
-
-        if ((left + wave - 1) / wave * available_ms(c) <= c->spec->analysis.interval_ms)
-            c->world.manifest.wave = 0;
-    }
 }
 
 ms_t manifest_pods_wait_ms(const struct canary_draft *c)
@@ -175,7 +184,7 @@ ms_t manifest_pods_wait_ms(const struct canary_draft *c)
     /* With replica-based steps, waves are smaller than those of the whole Deployment. */
     const int64_t wave = c->spec->weight_by_pods ? 1 : most(w->manifest.wave, 1);
 
-    if (!c->target.spec || !w->manifest.has_strict_deadline || available_ms(c) == MS_NEVER)
+    if (!w->manifest.has_deployment || available_ms(c) == MS_NEVER)
         return 0;
     return least(available_ms(c), HOUR_MS) * (1 + w->replicas / wave);
 }
