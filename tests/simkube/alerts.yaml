@@ -147,6 +147,17 @@ tests:
     eval_time: 122m
     exp_samples:
     - {labels: '{alertname="RolloutStuck", name="full"}', value: 1}
+- name: healthy services that deploy every four minutes stay quiet, although each release is pending or waits for its pods
+  interval: 2m
+  input_series:
+  - {series: 'coalmine_canary_in_sync{name="busy", namespace="shop", canary="busy", reason="Releasing", pod="a"}', values: 1x63}
+  - {series: 'coalmine_canary_held{name="busy", namespace="shop", canary="busy", reason="Canary", planned="false", pod="a"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+  - {series: 'coalmine_canary_in_sync{name="quick", namespace="shop", canary="quick", reason="Pending", pod="a"}', values: 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale}
+  - {series: 'coalmine_canary_in_sync{name="quick", namespace="shop", canary="quick", reason="Promoted", pod="a"}', values: stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1 stale 1}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 124m
+    exp_samples: []
 - name: an installation, a deletion and a deleted target alert after two hours, and a suspended Canary never
   interval: 1m
   input_series:
