@@ -427,6 +427,44 @@ START_TEST(a_list_of_columns_moves_no_window)
 }
 END_TEST
 
+#define FLUX_RANGE "from(bucket: \"b\") |> range(start: -1h) |> "
+
+static const struct {
+    const char *query;
+    bool is_current;
+} old_points[] = {
+    {FLUX_RANGE "max()", true},
+    {FLUX_RANGE "quantile(q: 0.99, method: \"exact_selector\") |> yield()", true},
+    {FLUX_RANGE "last()", false},
+    {FLUX_RANGE "last() |> group() |> max()", false},
+    {"SELECT percentile(ms, 99) FROM m WHERE time > now() - 1h", true},
+    {"select MIN(ms) from m where time > now() - 1h", true},
+    {"SELECT last(ms) FROM m WHERE time > now() - 1h", false},
+    {"SELECT max(v) FROM (SELECT Last(ms) AS v FROM m GROUP BY pod)", false},
+    {"SELECT max(ms) FROM m WHERE time > now() - 1h GROUP BY time(1m)", false},
+};
+
+/* The selected point is 15 minutes old. */
+START_TEST(an_extreme_of_influxdb_describes_its_range)
+{
+    struct metric_provider_spec spec = {.type = "influxdb", .address = address};
+    const char *query = old_points[_i].query, *got;
+
+    now_ms = 1767323045000; /* 03:04:05 */
+    if (strstr(query, "|>"))
+        will_say(200, "#datatype,string,long,dateTime:RFC3339,dateTime:RFC3339,dateTime:RFC3339,"
+                      "double\r\n,result,table,_start,_stop,_time,_value\r\n,,0,2026-01-02T02:04:"
+                      "05Z,2026-01-02T03:04:05Z,2026-01-02T02:49:00Z,180\r\n");
+    else
+        will_say(200, "{\"results\":[{\"series\":[{\"columns\":[\"time\",\"v\"],\"values\":[["
+                      "\"2026-01-02T02:49:00Z\",180]]}]}]}");
+    got = ask(&spec, query);
+    ck_assert_msg(old_points[_i].is_current ? strcmp(got, "180") == 0
+                                            : strstr(got, "is too old") != NULL,
+                  "%s: %s", query, got);
+}
+END_TEST
+
 START_TEST(influxdb_one_is_asked_in_influxql)
 {
     static const struct metric_secret secret[] = {
@@ -639,6 +677,7 @@ static const struct test tests[] = {
     TEST(an_error_page_does_not_fill_an_event),
     TEST(what_an_address_asks_for_is_asked),
     TEST(influxdb_is_asked_in_flux),
+    TEST_EACH(an_extreme_of_influxdb_describes_its_range, old_points),
     TEST(influxdb_one_is_asked_in_influxql),
     TEST(a_range_until_now_is_over),
     TEST_EACH(a_list_of_columns_moves_no_window, flux_stamps),
