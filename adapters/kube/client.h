@@ -47,7 +47,7 @@ struct kube_error {
     enum kube_reason reason;
     int code;               /* HTTP status, or the -Exxx of the transport */
     int64_t retry_after_ms; /* what the server asked for, at most a minute; 0 = nothing */
-    bool vague;             /* the answer was no Status: a proxy may have given it */
+    bool vague;             /* the answer was no Status, or a 404 that names no object */
     char message[1024];     /* longer texts are cut at a character and end in "..." */
 };
 

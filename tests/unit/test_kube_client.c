@@ -87,6 +87,29 @@ START_TEST(a_status_becomes_a_typed_error)
 }
 END_TEST
 
+/* clang-format off */
+static const struct missing_case {
+    const char *members;
+    bool is_vague;
+} missing_cases[] = {
+    {"\"message\":\"the server could not find the requested resource\",\"details\":{}", true},
+    {"\"reason\":\"NotFound\"", true},
+    {"\"message\":\"gone\",\"details\":{\"name\":\"web\"}", false},
+    {"\"message\":\"services \\\"web\\\" not found\"", false}, /* a proxy has dropped the details */
+};
+/* clang-format on */
+
+START_TEST(a_404_that_names_no_object_is_vague)
+{
+    char body[200];
+
+    snprintf(body, sizeof body, "{\"kind\":\"Status\",%s}", missing_cases[_i].members);
+    kube_error_parse(404, body, strlen(body), NULL, "WHAT", &error);
+    ck_assert_int_eq(error.reason, KUBE_NOT_FOUND);
+    ck_assert_int_eq(error.vague, missing_cases[_i].is_vague);
+}
+END_TEST
+
 START_TEST(a_long_message_is_cut_at_a_character)
 {
     char body[4000] = "{\"kind\":\"Status\",\"message\":\"";
@@ -778,6 +801,7 @@ END_TEST
 static const struct test tests[] = {
     GROUP("calls"),
     TEST_EACH(a_status_becomes_a_typed_error, error_cases),
+    TEST_EACH(a_404_that_names_no_object_is_vague, missing_cases),
     TEST(a_long_message_is_cut_at_a_character),
     TEST_EACH(versions_compare_as_numbers_of_any_length, compare_cases),
     TEST(a_get_carries_token_and_agent_and_keeps_big_integers),
