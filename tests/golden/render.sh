@@ -57,6 +57,17 @@ canary v1beta1 "$target
 "$coalmine" render "$work/dropped.yaml" >"$work/out" || fail "dropped fields: exit $?"
 grep -q 'maxRetries: 3' "$work/out" || fail 'a field that is kept is not rendered'
 grep -q maxConnections "$work/out" && fail 'a field that the API server drops is rendered'
+
+# the API server gives a Secret without a type the type Opaque, so the operator copies it
+canary v1beta1 "$target
+  service: {port: 80}" >"$work/secret.yaml"
+cat >>"$work/secret.yaml" <<'YAML'
+--- {apiVersion: v1, kind: Secret, metadata: {name: key}, data: {a: YQ==}}
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: shop}, spec: {selector: {matchLabels: {app: shop}},
+    template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: app, image: "shop:1", envFrom: [{secretRef: {name: key}}]}]}}}}
+YAML
+"$coalmine" render "$work/secret.yaml" | grep -q 'name: key-primary' || fail 'a Secret without a type is not copied'
+
 truncate -s 129M "$work/large.yaml"
 for verb in explain render simulate; do
     "$coalmine" $verb "$work/large.yaml" 2>&1 | grep -q 'larger than 128 MiB' || fail "$verb: another limit, or no word of it"
