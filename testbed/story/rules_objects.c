@@ -96,7 +96,8 @@ static bool is_of(const struct stage *s, const struct watched *w, const struct s
         return in_place_may_write(w, write);
     if (strcmp(write->resource, "ingresses") == 0)
         return *ingress && strncmp(name, ingress, strlen(ingress)) == 0;
-    if (strcmp(write->resource, "horizontalpodautoscalers") == 0)
+    if (strcmp(write->resource, "horizontalpodautoscalers") == 0 ||
+        strcmp(write->resource, "scaledobjects") == 0)
         return is_made_of(name, referred(canary, "autoscalerRef")) || is_made_of(name, w->target);
     if (!write_is_workload(write) && !users_are_routed_by(write->resource) &&
         strcmp(write->resource, "services") != 0 &&

@@ -220,6 +220,29 @@ START_TEST(a_deletion_keeps_all_pods_if_the_minimum_is_one)
 }
 END_TEST
 
+static void expect_pods_once_resumed(struct opworld *world)
+{
+    const cJSON *scaled = simkube_get(w.k, "keda.sh", "scaledobjects", "test", "podinfo");
+
+    if (json_at(scaled, "metadata", "annotations", KEDA_PAUSE, NULL) == NULL)
+        ck_assert_int_eq(replicas("podinfo"), 4);
+    world->act = expect_pods_once_resumed;
+    world->act_at = world->calls + 1;
+}
+
+/* The HPA that KEDA makes when it resumes keeps only the pods that it finds. */
+START_TEST(a_deletion_scales_the_target_before_keda_resumes)
+{
+    start_service(OWN_QUERY);
+    add_canary();
+    opworld_patch(&w, SCALED, "{\"spec\":{\"minReplicaCount\":1}}");
+    opworld_delete(&w, CANARY);
+    expect_pods_once_resumed(&w);
+    run(200);
+    ck_assert(!opworld_has(&w, "flagger.app", "canaries", "podinfo"));
+}
+END_TEST
+
 START_TEST(an_installation_reports_the_pause_that_it_drops)
 {
     start_service(SHARED_QUERY);
@@ -256,6 +279,7 @@ static const struct test tests[] = {
     TEST(a_deletion_does_not_wait_for_the_release_to_give_that_minimum_back),
     TEST_TIMES(an_idle_release_with_shared_triggers_waits_for_load, 2),
     TEST_TIMES(a_deletion_keeps_all_pods_if_the_minimum_is_one, 2),
+    TEST(a_deletion_scales_the_target_before_keda_resumes),
     TEST(an_installation_reports_the_pause_that_it_drops),
     TEST_TIMES(a_stopped_primary_stays_stopped_only_if_its_canary_is_suspended, 2),
 };

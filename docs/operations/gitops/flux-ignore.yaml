@@ -3,3 +3,5 @@ spec:
   ignore:
     - target: {kind: HorizontalPodAutoscaler}
       paths: [/spec/minReplicas]
+    - target: {kind: ScaledObject}
+      paths: [/spec/minReplicaCount]
