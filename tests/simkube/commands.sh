@@ -2,13 +2,39 @@
 # promote and abort as a person types them: right after a deploy, without waiting for a tick.
 . "$(dirname "$0")/../support/cases.sh"
 . "$root/tests/support/playground.sh"
-playground_start aborted config fix idle narrow replaced slow gated paused pay-billing unapproved
+playground_start aborted config fix idle narrow replaced slow gated paused pay-billing unapproved unready
 
 test_abort_right_after_a_deploy_fails_that_version() {
     deploy aborted shop:2
     exits 0 "$coalmine" abort aborted --wait
     equals "$(cat "$out")" 'default/aborted: aborted shop:2, and rolled back to shop:1'
     has_phase aborted Failed
+}
+
+has_weight() { [ "$(canary_of "$1" | jq -r .status.canaryWeight)" = "$2" ]; } # NAME WEIGHT
+has_only_an_unready_pod() { curl -sf "$api/apis/apps/v1/namespaces/default/deployments/$1" | jq -e '.status | .updatedReplicas == 1 and (.readyReplicas // 0) == 0'; }
+
+test_abort_and_status_say_that_the_canary_still_serves_without_a_ready_primary() {
+    edit_canary unready '{"metadata": {"annotations": {"coalmine.dev/weight-by": "pods", "coalmine.dev/step-lengths": "100=manual"}},
+        "spec": {"analysis": {"iterations": null, "stepWeights": [100]}}}'
+    deploy unready shop:2
+    until_true has_weight unready 100
+    merge apis/apps/v1/namespaces/default/deployments/unready-primary '{"spec": {"strategy": {"type": "Recreate", "rollingUpdate": null},
+        "template": {"metadata": {"labels": {"test/ready": "never"}}}}}'
+    until_true has_only_an_unready_pod unready-primary
+    exits 0 "$coalmine" abort unready --wait
+    says 'aborted shop:2, but it still serves, because the primary is not ready'
+    says 'the traffic returns to shop:1'
+    exits 0 "$coalmine" status unready
+    says 'the new version is serving'
+    says 'unready-primary is not ready'
+}
+
+test_kubectls_form_of_a_name_gets_a_hint_but_another_namespace_does_not() {
+    exits 2 "$coalmine" status -n default canary/idle
+    says 'write --namespace=default idle'
+    exits 2 "$coalmine" abort -n staging default/idle
+    does_not_say 'write --namespace'
 }
 
 test_promote_right_after_a_deploy_promotes_that_version() {

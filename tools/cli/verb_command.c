@@ -39,7 +39,8 @@ static void print_json(const struct args *args, const char *ns, const char *name
                                  build_str(command), "answered", build_bool(a->answered), "refused",
                                  build_bool(a->refused), "phase", build_str(a->phase), "said",
                                  build_str(a->said), "taken", build_bool(a->taken), "images",
-                                 build_given(a->images), NULL);
+                                 build_given(a->images), "stillServes",
+                                 build_bool(a->still_serves), NULL);
     char *text;
 
     offered_edit_json(object, cluster_options_of(args));
@@ -93,7 +94,9 @@ static bool add_result(struct strbuf *line, const char *command, const struct co
                event_text_is_rollback(a->said)) {
         strbuf_adds(line, "aborted ");
         quote_line(line, or_default(images, "the release"));
-        strbuf_adds(line, ", and rolled back to ");
+        strbuf_adds(line, a->still_serves ? ", but it still serves, because the primary is not "
+                                            "ready.\nOnce it is, the traffic returns to "
+                                          : ", and rolled back to ");
         quote_line(line, images && a->old_images && strcmp(images, a->old_images) != 0
                              ? a->old_images
                              : "the old version");

@@ -274,6 +274,8 @@ struct command_answer command_await(const struct command_sent *sent, int64_t pat
         a.said = advice_complete(arena, a.said, canary, "");
     a.is_replaced = !a.answered && !command_is_open(canary, order);
     a.rolls_back = !a.answered && !a.is_replaced && event_text_is_rollback(a.said);
+    a.still_serves = is_same_text(a.phase, "Failed") &&
+                     json_int(json_get(canary, "status"), "canaryWeight", 0) > 0;
     a.promotes = a.is_done && event_text_is_promotion_by_person(a.said);
     if (a.is_replaced)
         a.said = "another command has replaced it";

@@ -11,6 +11,7 @@ struct command_answer {
     bool is_done;       /* it is known to be carried out */
     bool taken;         /* the operator has begun, however long the pods will take */
     bool rolls_back;    /* an abort has begun its rollback, which has not ended */
+    bool still_serves;  /* the failed version has kept traffic, because the primary is not ready */
     bool promotes;      /* a promotion has begun, and skips the rest of the analysis */
     bool is_replaced;   /* by another command */
     bool lacks_events;  /* the status says nothing about it, and Events cannot be listed */
