@@ -80,7 +80,7 @@ test_any_runtime_gets_a_warm_up() {
     exits 0 "$coalmine" check canary.yaml app.yaml --fail-on error
     init 0 spring --queries
     exits 0 "$coalmine" explain canary.yaml
-    says 'these metrics block the step and fail no check: duration'
+    says 'duration can delay the step, but fails no check'
 }
 test_a_mean_of_few_requests_needs_more_room_and_says_the_price() {
     init 0 seldom

@@ -9,6 +9,7 @@
 #include "engine/duration.h"
 #include "engine/in_place.h"
 #include "engine/evidence.h"
+#include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "engine/text.h"
@@ -150,13 +151,42 @@ static void explain_judge(struct strbuf *out, const struct metric_spec *m)
                     m->name, evidence_disaster_percent(&m->judge), DISASTER_ERRORS_MIN);
 }
 
+void explain_title(struct strbuf *out, const struct spec *spec)
+{
+    strbuf_addf(out, "%s/%s: %s on %s, %s %s\n", spec->ns, spec->name, strategy_words(spec),
+                spec->provider, spec->target_kind_name, spec->target_name);
+}
+
+void explain_answer(struct strbuf *out, const struct spec *spec, const struct forecast *f)
+{
+    ms_t soonest_ms = MS_NEVER, latest_ms = 0;
+    bool is_caught = f->can_fail && f->bad_count > 0;
+
+    if (f->tick_count == 0 || spec->suspend)
+        return;
+    if (f->ended)
+        strbuf_addf(out, "A healthy release takes at least %s.\n", duration_text(f->took_ms).text);
+    else
+        strbuf_adds(out, "A healthy release is never promoted.\n");
+    for (size_t i = 0; is_caught && i < f->bad_count; i++) {
+        is_caught = f->bads[i].caught;
+        soonest_ms = least(soonest_ms, f->bads[i].back_ms - f->bads[i].first_failed_ms);
+        latest_ms = most(latest_ms, f->bads[i].back_ms - f->bads[i].first_failed_ms);
+    }
+    if (!is_caught)
+        strbuf_adds(out, f->ended ? "A bad one can be promoted too.\n" : "");
+    else if (latest_ms == 0)
+        strbuf_adds(out, "A bad one is rolled back at its first failed check.\n");
+    else
+        strbuf_addf(out, "A bad one is rolled back %s%s after its first failed check.\n",
+                    soonest_ms < latest_ms ? "up to " : "", duration_text(latest_ms).text);
+}
+
 void explain_head(struct strbuf *out, const struct spec *spec)
 {
     const struct provider_features *features = provider_features_find(spec->provider);
     const struct analysis_spec *an = &spec->analysis;
 
-    strbuf_addf(out, "%s/%s: %s on %s, %s %s\n", spec->ns, spec->name, strategy_words(spec),
-                spec->provider, spec->target_kind_name, spec->target_name);
     strbuf_addf(out,
                 "interval %s; rolled back after %d failed check%s; %u metric%s, %u webhook%s\n",
                 duration_text(an->interval_ms).text, an->threshold, plural((uint64_t)an->threshold),
@@ -411,16 +441,17 @@ static void add_warm_up(struct strbuf *out, const struct spec *spec)
 
     if (held_ms == 0 || spec->skip_analysis)
         return;
-    strbuf_addf(out, "for %s after %s, these metrics block the step and fail no check: ",
-                duration_text(held_ms).text,
+    strbuf_addf(out, "warm-up (%s, plus the metrics' window): for %s after %s, ",
+                duration_text(spec->warm_up_ms).text, duration_text(held_ms).text,
                 pace_warms_up_again(spec) ? "each step" : "the first step");
     for (uint32_t i = 0; i < spec->analysis.metric_count; i++)
         if (spec->analysis.metrics[i].warms_up) {
             strbuf_addf(out, "%s%s", between, spec->analysis.metrics[i].name);
-            between = ", ";
+            between = " or ";
         }
     strbuf_addf(out,
-                "\n(a version that fails only these is rolled back up to %s later than below)\n",
+                " can delay the step, but fails no check\n"
+                "(a version that fails only these is rolled back up to %s later than below)\n",
                 duration_text(held_ms).text);
 }
 

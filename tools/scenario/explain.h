@@ -7,6 +7,10 @@
 #include "adapters/base/strbuf.h"
 #include "sim/forecast.h"
 
+/* The line that names the Canary, its strategy and its target. */
+void explain_title(struct strbuf *out, const struct spec *spec);
+/* Two lines: how long a healthy release takes, and how soon a bad one is rolled back. */
+void explain_answer(struct strbuf *out, const struct spec *spec, const struct forecast *f);
 /* What the Canary is: one paragraph. */
 void explain_head(struct strbuf *out, const struct spec *spec);
 /* The ladder, the times, releases that turn bad, and the webhooks. */
