@@ -121,6 +121,20 @@ test_tune_begins_with_the_reason_if_no_setting_is_left() {
     tune 1 --max-duration 1s
     begins '# No setting of the grid meets the objective: '
 }
+test_prove_begins_with_the_worst_case_and_keeps_its_assumptions() {
+    exits 0 "$coalmine" prove "$examples/istio.yaml"
+    begins "test/istio: all $(grep -c ✓ "$out") guarantees hold"$'\nWorst case: a failing version gets 50% of the traffic, and keeps it for 5m after'
+    for text in 'pass --max-weight or --gone-within' 'default profile, and 1 fault at a time' 'ready pods' 'rolling update' 'a second deploy'; do
+        says "$text"
+    done
+    does_not_say 'states explored'
+    does_not_say invariants
+    prove --max-weight 50
+    does_not_say 'To enforce limits'
+    prove -o wide
+    says 'states explored'
+    says "the engine's other invariants"
+}
 test_prove_names_the_condition_of_its_longest_release() {
     prove
     grep '✓ duration of any release \* .*, if gates are open$' "$out"

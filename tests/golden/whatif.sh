@@ -50,7 +50,7 @@ for verb in mutate sweep tune prove audit; do
     "$coalmine" $verb "$two" "${few[@]}" --profile flagger-1.44 2>&1 | grep 'profile flagger-1.44' >/dev/null || fail "$verb hides the profile"
     "$coalmine" $verb "$two" "${few[@]}" -o json 2>/dev/null | jq -e '[.] | flatten | .[0].profile == "default"' >/dev/null || fail "$verb: no profile in JSON"
 done
-expect 0 "Flagger 1.44 would break" prove docs/whatif/istio.yaml --no-stories
+expect 0 "Flagger 1.44 would break" prove docs/whatif/istio.yaml --no-stories -o wide
 # a policy that checks nothing promotes everything that is not a matter of traffic
 sed '/metrics:/,$d' docs/whatif/istio.yaml >"$work/blind.yaml"
 expect 1 '✗ all-errors           yes' mutate "$work/blind.yaml" --runs 100

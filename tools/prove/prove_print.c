@@ -37,11 +37,17 @@ static bool is_folded(const struct proof *proof, const struct claim *c, bool all
            c->verdict == (proof->incomplete ? CLAIM_UNDECIDED : CLAIM_HOLDS);
 }
 
+/* Does the line for the folded rules appear? If they hold, only -o wide has it. */
+static bool shows_folded(const struct proof *proof, struct proof_style style)
+{
+    return style.wide || proof->incomplete;
+}
+
 /*
  * Append the overall result, such as "all 5 guarantees hold". It counts the printed lines and not
  * the claims, so that the reader can verify the number.
  */
-static void add_answer(struct strbuf *out, const struct proof *proof, bool all_rules)
+static void add_answer(struct strbuf *out, const struct proof *proof, struct proof_style style)
 {
     uint32_t lines = 0, broken = 0, undecided = 0;
     bool folded = false;
@@ -49,12 +55,12 @@ static void add_answer(struct strbuf *out, const struct proof *proof, bool all_r
     for (uint32_t i = 0; i < proof->claim_count; i++) {
         const struct claim *c = &proof->claims[i];
 
-        folded = folded || is_folded(proof, c, all_rules);
-        lines += !is_folded(proof, c, all_rules);
+        folded = folded || is_folded(proof, c, style.all_rules);
+        lines += !is_folded(proof, c, style.all_rules);
         broken += c->verdict == CLAIM_BROKEN;
         undecided += c->verdict == CLAIM_UNDECIDED;
     }
-    lines += folded;
+    lines += folded && shows_folded(proof, style);
     if (lines == 1)
         strbuf_addf(out, "the guarantee %s",
                     broken      ? "is broken"
@@ -69,18 +75,27 @@ static void add_answer(struct strbuf *out, const struct proof *proof, bool all_r
         strbuf_addf(out, "all %u guarantees hold", lines);
 }
 
-static void add_head(struct strbuf *out, const struct proof_report *r, bool all_rules)
+static bool has_default_profile(const struct spec *spec)
+{
+    return strcmp(profile_name(spec->deviations), "default") == 0;
+}
+
+static void add_head(struct strbuf *out, const struct proof_report *r, struct proof_style style)
 {
     quote_line(out, r->spec->ns);
     strbuf_addc(out, '/');
     quote_line(out, r->spec->name);
-    if (strcmp(profile_name(r->spec->deviations), "default") != 0)
+    if (!has_default_profile(r->spec))
         strbuf_addf(out, ", profile %s", profile_name(r->spec->deviations));
     strbuf_adds(out, ": ");
     if (r->proof.incomplete)
         strbuf_adds(out, "no complete answer");
     else
-        add_answer(out, &r->proof, all_rules);
+        add_answer(out, &r->proof, style);
+    if (!r->proof.incomplete && !style.wide) {
+        strbuf_addc(out, '\n');
+        return;
+    }
     strbuf_adds(out, " (");
     add_thousands(out, r->proof.states);
     strbuf_adds(out, " states explored");
@@ -96,7 +111,31 @@ static void add_head(struct strbuf *out, const struct proof_report *r, bool all_
         strbuf_addf(out, ", %u fault%s at a time)\n", r->mishaps, r->mishaps > 1 ? "s" : "");
 }
 
+/* Append what a failing version can do, if the proof has a figure for its traffic and its time. */
+static void add_worst_case(struct strbuf *out, const struct proof_report *r)
+{
+    const struct claim *weight = proof_claim(&r->proof, "max-weight");
+    const struct claim *gone = proof_claim(&r->proof, "gone-within");
+
+    if (r->proof.incomplete || !weight || !gone || weight->remarks_at == 0 ||
+        weight->verdict == CLAIM_UNDECIDED || gone->verdict == CLAIM_UNDECIDED ||
+        gone->value == PROVE_ENDLESS)
+        return;
+    strbuf_addf(
+        out,
+        "Worst case: a failing version gets %lld%% of the %s, and keeps it for %s after its "
+        "first failed check.",
+        (long long)weight->value,
+        spec_strategy(r->spec) == STRATEGY_AB ? "matching traffic" : "traffic",
+        duration_text(gone->value).text);
+    if (!weight->budgeted && !gone->budgeted)
+        strbuf_adds(out, " To enforce limits, pass --max-weight or --gone-within.");
+    strbuf_adds(out, "\n\n");
+}
+
 #define LABEL_WIDTH 37
+
+#define GONE_CONDITION ", if checks keep failing\n      from the first failed check"
 
 /* How a guarantee with a figure is shown in the table. */
 struct claim_row {
@@ -110,7 +149,7 @@ static const struct claim_row *row_of(const struct claim *c, const struct spec *
     /* clang-format off */
     static const struct claim_row rows[] = {
         {"max-weight",      "traffic when a check fails",        "",                         false},
-        {"gone-within",     "first failed check to no traffic",  ", if checks keep failing", true},
+        {"gone-within",     "time to rollback",                  GONE_CONDITION,             true},
         {"promotion",       "promotion requires",                "",                         false},
         {"done-within",     "duration of a healthy release",     "",                         true},
         {"ends",            "duration of any release",           ", if gates are open",      true},
@@ -190,12 +229,26 @@ static void add_exceptions(struct strbuf *out, const struct proof *proof)
     add_exception_line(out, "Not covered by times and rules", all & ~common);
 }
 
+/* Append the time that the proof allows for pods to start, if it has a release's duration. */
+static void add_allowance(struct strbuf *out, const struct proof_report *r)
+{
+    if (!proof_claim(&r->proof, "done-within"))
+        return;
+    strbuf_adds(out,
+                r->spec->in_place
+                    ? "  Durations allow one interval for the first pods, half of one for each "
+                      "later step's, and one for the rolling update.\n"
+                    : "  Durations allow one interval for the canary's pods to start, and one "
+                      "for the whole rolling update.\n");
+}
+
 /*
  * Append the short form of the proof's assumptions. It names the exceptions that are special to
  * this Canary; those of every proof are left to -o wide.
  */
-static void add_assumptions(struct strbuf *out, const struct proof *proof, uint32_t mishaps)
+static void add_assumptions(struct strbuf *out, const struct proof_report *r)
 {
+    const struct proof *proof = &r->proof;
     const uint32_t unusual = EXCEPT(QUICK_REVERT) | EXCEPT(GATE) | EXCEPT(RETRY_AFTER) |
                              EXCEPT(REPLICAS) | EXCEPT(EVENT_HOOKS);
     uint32_t all = 0;
@@ -204,11 +257,19 @@ static void add_assumptions(struct strbuf *out, const struct proof *proof, uint3
         all |= proof->claims[i].exceptions;
     if (all == 0)
         return;
-    strbuf_adds(out, "  Times and invariants assume ready pods and no failed API call.\n"
-                     "  Not covered, unless a line names it: manual commands, a second deploy");
+    strbuf_adds(out, has_default_profile(r->spec) ? "  Assumes the default profile, and "
+                                                  : "  Assumes ");
+    if (r->mishaps == 0)
+        strbuf_adds(out, "no fault.\n");
+    else
+        strbuf_addf(out, "%u fault%s at a time, such as a crash.\n", r->mishaps,
+                    r->mishaps > 1 ? "s" : "");
+    strbuf_adds(out, "  Times assume ready pods and no failed API call.\n");
+    add_allowance(out, r);
+    strbuf_adds(out, "  Not covered, unless a line names it: manual commands, a second deploy");
     strbuf_adds(out, all & unusual ? ", " : "");
     strbuf_add_exceptions(out, all & unusual);
-    if (mishaps == 0 && (all & EXCEPT(FEW_REQUESTS)))
+    if (r->mishaps == 0 && (all & EXCEPT(FEW_REQUESTS)))
         strbuf_addf(out, ", %s", exception_texts[EXCEPT_FEW_REQUESTS].words);
     strbuf_adds(out,
                 ".\n  -o wide lists every assumption, and the waits that the times include.\n");
@@ -224,19 +285,6 @@ static void add_old_errors(struct strbuf *out, const struct spec *spec)
     if (pace_sees_old_errors(spec, &(struct status){0}, spec->analysis.interval_ms))
         strbuf_adds(out, "  Not covered by times: soon after another version, a release "
                          "first waits up to a metric's window.\n");
-}
-
-/* Append the time that the proof allows for pods to start, if it has a release's duration. */
-static void add_allowance(struct strbuf *out, const struct proof_report *r)
-{
-    if (!proof_claim(&r->proof, "done-within"))
-        return;
-    strbuf_adds(out,
-                r->spec->in_place
-                    ? "  Durations allow one interval for the first pods, half of one for each "
-                      "later step's, and one for the rolling update.\n"
-                    : "  Durations allow one interval for the canary's pods to start, and one "
-                      "for the whole rolling update.\n");
 }
 
 /* Append the limit of the proof: it has not tried more than `mishaps` overlapping faults. */
@@ -299,7 +347,9 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
     uint32_t kept = 0;
     bool has_footnote = false;
 
-    add_head(out, r, style.all_rules);
+    add_head(out, r, style);
+    if (!style.wide)
+        add_worst_case(out, r);
     for (uint32_t i = 0; i < r->proof.claim_count; i++) {
         const struct claim *c = &r->proof.claims[i];
         const struct claim_row *row = style.wide ? NULL : row_of(c, r->spec);
@@ -320,7 +370,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
             strbuf_addf(out, "\n      no counterexample: %s", c->why_no_story);
         strbuf_addc(out, '\n');
     }
-    if (kept > 0) {
+    if (kept > 0 && shows_folded(&r->proof, style)) {
         add_mark(out, unbroken, style.color);
         strbuf_adds(out, "the engine's other invariants (--rules lists them)\n");
     }
@@ -338,11 +388,11 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
     else if (r->spec->in_place && style.wide)
         strbuf_adds(out, "  Flagger has no releases in place.\n");
     add_old_errors(out, r->spec);
-    add_allowance(out, r);
     if (!style.wide) {
-        add_assumptions(out, &r->proof, r->mishaps);
+        add_assumptions(out, r);
         return;
     }
+    add_allowance(out, r);
     add_exceptions(out, &r->proof);
     if (!r->proof.incomplete && !r->ended_at_story)
         add_depth(out, r->mishaps, r->spec->in_place);
