@@ -93,7 +93,7 @@ test_a_page_has_a_map_of_the_error_rates_on_request() {
 test_the_written_setting_wins_a_tie() {
     sweep --rps 200 --set 'analysis.metrics[0].thresholdRange.min=97,98,99,90'
     [[ $answer == *'min=99 '*'3 settings tie at 0.1% and 5% errors, so your current one comes first'* ]]
-    equals "$(sed -n 's/^[0-9]\. .*=//p' "$out" | xargs)" '99 97 98 90'
+    equals "$(sed -n 's/^[0-9]\. .*=//p' "$out" | xargs)" '99 (current) 97 98 90'
     equals "$(ranking)" '99 97 98 90'
     page
     says 'in a tie: metrics[0].thresholdRange.min 99'
