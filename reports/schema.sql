@@ -432,6 +432,9 @@ CREATE TABLE IF NOT EXISTS audit_sections (
     figures TEXT NOT NULL,
     sentences TEXT NOT NULL
 );
+-- An older Coalmine replaces an audit without knowing that table, so a trigger removes its rows.
+CREATE TRIGGER IF NOT EXISTS audit_section_ends AFTER DELETE ON audit_canaries
+BEGIN DELETE FROM audit_sections WHERE canary = old.canary; END;
 
 -- If it had Deployments without a Canary: one row, one for each with figures, and one for each reason why others have none.
 CREATE TABLE IF NOT EXISTS audit_headlines (

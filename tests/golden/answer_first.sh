@@ -50,6 +50,17 @@ test_a_longer_release_is_a_cost_in_every_form_of_the_advice() { # a quiet servic
     sed 's/<[^>]*>/ /g' audit.html | grep -E "p90 duration of a healthy release +$before +$after *$"
     exits 1 grep 'Gain:\|It reliably catches' audit.html
 }
+test_the_report_has_the_figures_of_an_audit_that_an_older_version_wrote() {
+    exits 0 "$coalmine" audit "$examples/shop/cart.yaml" --runs 100 --since 2d --generate --db audit.db
+    # An older version replaces the tables that it knows.
+    sqlite3 audit.db 'CREATE TEMP TABLE kept AS SELECT * FROM audit_canaries; DELETE FROM audit_canaries;
+        INSERT INTO audit_canaries SELECT * FROM kept'
+    exits 0 "$coalmine" report audit.db --html -o replaced.html
+    grep -c 'A version that fails every request is rolled back' replaced.html
+    sqlite3 audit.db 'DROP TRIGGER audit_section_ends; DROP TABLE audit_sections'
+    exits 0 "$coalmine" report audit.db --html -o older.html
+    cmp replaced.html older.html
+}
 test_audit_names_the_rate_that_it_assumes_and_the_option_that_replaces_it() {
     local rps
     set -- "$examples/shop/cart.yaml" --runs 100

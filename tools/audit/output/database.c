@@ -11,7 +11,7 @@ bool audit_db_clear(sqlite3 *db)
                db,
                "DELETE FROM audits; DELETE FROM audit_canaries; DELETE FROM audit_hours; "
                "DELETE FROM audit_latency; DELETE FROM audit_headlines; DELETE FROM audit_gains; "
-               "DELETE FROM audit_lacks; DELETE FROM audit_sections",
+               "DELETE FROM audit_lacks",
                NULL, NULL, NULL) == SQLITE_OK;
 }
 
