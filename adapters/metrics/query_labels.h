@@ -25,6 +25,8 @@ void query_labels_add(struct arena *arena, struct promql_label **list, const cha
 
 /* Find a label that may split the query's result into several series, or return NULL. */
 const char *query_splitting_label(struct arena *arena, const struct promql_tree *t);
+/* Check whether the query selects an app and sums nothing, so that each pod has its own result. */
+bool query_keeps_pods_of_app(const struct promql_tree *t);
 #define QUERY_SPLIT_TEXT                                                                           \
     "the result keeps the label '%.40s', so it can have several series, and then the metric "      \
     "cannot be read"

@@ -357,4 +357,17 @@ END
     exits 1 "$coalmine" convert rollout.yaml
     says "keeps the label 'route'"
 }
+test_a_query_that_works_with_one_pod_is_only_a_note_of_convert() {
+    cat >rollout.yaml <<END
+{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: shop}, spec: {replicas: 1, selector: {matchLabels: {app: shop}},
+  template: {metadata: {labels: {app: shop}}, spec: {containers: [{name: app, image: shop, ports: [{containerPort: 80}]}]}},
+  strategy: {canary: {analysis: {templates: [{templateName: memory}]}, steps: [{setWeight: 50}, {pause: {duration: 5m}}]}}}}
+--- {apiVersion: v1, kind: Service, metadata: {name: shop}, spec: {selector: {app: shop}, ports: [{port: 80}]}}
+---
+{apiVersion: argoproj.io/v1alpha1, kind: AnalysisTemplate, metadata: {name: memory}, spec: {metrics: [{name: memory, interval: 1m, failureLimit: 2,
+  successCondition: "result[0] <= 1000000000", provider: {prometheus: {address: "http://prometheus", query: 'process_resident_memory_bytes{app="shop",role="canary"}'}}}]}}
+END
+    exits 0 "$coalmine" convert rollout.yaml
+    says "note: .spec.metrics[0].provider.prometheus.query: the result keeps the label 'pod'"
+}
 run_cases

@@ -54,6 +54,8 @@ void rules_one_series(struct check *c, const struct node *query, const char *pat
 {
     const char *label = query_splitting_label(check_scratch(c), t);
 
+    if (!label && query_keeps_pods_of_app(t))
+        label = QUERY_POD_LABEL;
     if (label)
         check_find(c, CM419, query, path, QUERY_SPLIT_HINT, QUERY_SPLIT_TEXT, label);
 }
