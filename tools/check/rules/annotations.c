@@ -199,13 +199,11 @@ static void days_after_hours(struct check *c, const struct member *m)
 
 static bool is_inside_another(const struct calendar *calendar, const struct weekly_window *w)
 {
-    const ms_t week_ms = 7 * DAY_MS;
-
     for (uint32_t i = 0; i < calendar->window_count; i++) {
         const struct weekly_window *other = &calendar->windows[i];
 
         if (other->length_ms > w->length_ms &&
-            (w->from_ms - other->from_ms + week_ms) % week_ms + w->length_ms <= other->length_ms)
+            (w->from_ms - other->from_ms + WEEK_MS) % WEEK_MS + w->length_ms <= other->length_ms)
             return true;
     }
     return false;
