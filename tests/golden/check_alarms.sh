@@ -36,6 +36,8 @@ test_a_series_of_an_app_is_one_for_each_pod_unless_an_exporter_may_have_it() {
     finds - CM419 "$(template 'max(process_resident_memory_bytes{app="{{ target }}"})')"
     finds - CM419 "$(template 'probe_duration_seconds{app="{{ target }}"}')"
     finds - CM419 "$(template 'go_goroutines{app="{{ target }}",instance="a:80"}')"
+    finds - CM419 "$(template 'go_goroutines{app="{{ target }}",pod_name="web-0"}')"
+    finds - CM419 "$(template 'sum without (instance, kubernetes_pod_name) (rate(panics_total{app="{{ target }}"}[1m]))')"
     finds - CM419 "$(template 'backlog{queue="a"} / scalar(sum(rate(jobs_total{app="{{ target }}"}[1m])))')"
 }
 test_an_unknown_task_is_an_error_only_at_the_load_tester() {
@@ -65,7 +67,7 @@ test_a_cookie_pattern_needs_room_for_a_space() {
 test_a_prefix_or_suffix_is_fine_where_clients_send_it() {
     finds warning CM632 "$(ab_test contour 'User-Agent: {suffix: Firefox}')"
     finds warning CM632 "$(ab_test contour 'user-agent: {suffix: Chrome/140.0}')"
-    for header in 'user-agent: {prefix: AndroidShop/4}' 'user-agent: {prefix: Mozilla}' 'user-agent: {suffix: Firefox/140.0}' 'x-role: {prefix: staff}'; do
+    for header in 'user-agent: {prefix: AndroidShop/4}' 'user-agent: {prefix: Mozilla}' 'user-agent: {prefix: Opera}' 'user-agent: {suffix: Firefox/140.0}' 'x-role: {prefix: staff}'; do
         finds - CM632 "$(ab_test contour "$header")"
     done
 }
