@@ -50,6 +50,12 @@ test_repairing_a_metric_that_never_passes_is_not_worse() {
     edit "$no_latency_passes" "s/ interval: 1m$/ interval: 50s/; $latency"
     compare 0
     does_not_say ✗
+    local bake='3s|}|, annotations: {coalmine.dev/watch: 5m}}|'
+    edit "$bake; $no_latency_passes" "$bake; $latency"
+    compare 0
+    does_not_say ✗
+    edit "$bake; $no_latency_passes" "$latency"
+    compare 1
 }
 
 test_a_repair_hides_no_harmful_edit() {
@@ -59,6 +65,11 @@ test_a_repair_hides_no_harmful_edit() {
         compare 1 series.yaml
         says '✗ **Worse:**'
         says '`check` no longer reports CM307.'
+    done
+    edit "$no_latency_passes" "s/\[20, 40, 50/[20/; $latency"
+    for profile in default flagger-1.44; do
+        compare 1 --profile $profile
+        says 'fail at weight 30 and above is no longer stopped'
     done
     edit "$no_latency_passes" "$no_latency_passes; s/threshold: 2/threshold: 9/"
     compare 1 series.yaml

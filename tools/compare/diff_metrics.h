@@ -15,12 +15,14 @@ const struct metric_spec *metrics_counterpart(const struct whatif_setup *own, ui
 bool metrics_is_undefined(const struct metric_spec *m);
 /*
  * Let `before` only observe each metric that could never pass, if its counterpart in `after` can:
- * failing every release was no protection. Returns whether there is such a metric.
+ * failing every release was no protection. Returns whether there is such a metric. If so, the plan
+ * of `before` simulates *ret_baseline from now on, and the caller frees only its `object`.
  */
 bool metrics_leave_out_repaired(struct whatif_setup *before,
                                 const struct side_findings *old_findings,
                                 const struct whatif_setup *after,
-                                const struct side_findings *new_findings);
+                                const struct side_findings *new_findings,
+                                struct whatif_source *ret_baseline);
 /* Check whether a metric is known to have other units now, as when a ratio becomes a percentage. */
 bool metrics_change_units(const struct whatif_setup *before, const struct metric_spec *was,
                           const struct whatif_setup *after, const struct metric_spec *is);
