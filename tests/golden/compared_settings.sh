@@ -362,6 +362,22 @@ test_only_the_last_of_a_repeated_path_counts_in_sweep_and_tune() {
         diff last.json "$out"
     done
 }
+same_sweep() { # SETTING OPTION...: the options, which repeat a path, give the result of the setting
+    local sweep=("$coalmine" sweep canary.yaml --rps 20 --runs 10 -o json) options=("${@:2}")
+    exits 0 "${sweep[@]}" --set "$1"
+    jq -c '.cells[] | del(.set)' "$out" >alone
+    exits 0 "${sweep[@]}" "${options[@]/#/--set=}"
+    says 'given twice'
+    jq -c '.cells[] | del(.set)' "$out" | diff alone -
+}
+test_an_overridden_option_still_adds_the_element_that_others_need() {
+    local hook='webhooks[extra]' steps=analysis.stepWeights
+    local added=$hook'={"type":"pre-rollout","url":"http://extra.test/"}'
+    scenario s
+    same_sweep analysis.threshold=5 "$added" "$hook=null"
+    same_sweep "$added" "$added" "$hook.timeout=5s" "$added"
+    same_sweep "$steps=[10,25,30]" "$steps=[10]" "${steps}[1]=20" "${steps}[2]=30" "${steps}[1]=25"
+}
 test_a_removal_makes_an_index_mean_the_next_element() {
     scenario s
     local sweep=("$coalmine" sweep canary.yaml --rps 20 --runs 10) remove=(--set 'analysis.stepWeights[0]=null')

@@ -7,18 +7,43 @@
 #include "adapters/base/quote.h"
 #include "adapters/base/words.h"
 
-/* Check whether `a` can remove an element from a list, into which `path` has an index. */
-static bool shifts_index(const struct whatif_axis *a, const char *path)
+static bool can_remove(const struct whatif_axis *a)
 {
-    const char *bracket = ends_with(a->path, "]") ? strrchr(a->path, '[') : NULL;
-    const size_t len = bracket ? (size_t)(bracket - a->path) + 1 : 0;
-
-    if (!bracket || strncmp(path, a->path, len) != 0 || !is_digit(path[len]))
-        return false;
     for (size_t i = 0; i < a->count; i++)
         if (cJSON_IsNull(a->values[i]))
             return true;
     return false;
+}
+
+/* Check whether `element` names a whole element of a list, into which `path` has an index. */
+static bool indexes_list_of(const char *path, const char *element)
+{
+    const char *bracket = ends_with(element, "]") ? strrchr(element, '[') : NULL;
+    const size_t len = bracket ? (size_t)(bracket - element) + 1 : 0;
+
+    return bracket && strncmp(path, element, len) == 0 && is_digit(path[len]);
+}
+
+/* Check whether `a` can remove an element from a list, into which `path` has an index. */
+static bool shifts_index(const struct whatif_axis *a, const char *path)
+{
+    return can_remove(a) && indexes_list_of(path, a->path);
+}
+
+/*
+ * Check whether the overridden axis at `index` may add an element to a list, and a later axis needs
+ * that element: to change it, to remove it, or to count it in an index.
+ */
+static bool adds_needed_element(const struct whatif_grid *g, size_t index)
+{
+    const struct whatif_axis *a = &g->axes[index], *last = &g->axes[g->axis_count - 1];
+
+    if (!ends_with(a->path, "]"))
+        return false;
+    for (const struct whatif_axis *later = a + 1; later < last; later++)
+        if (starts_with(later->path, a->path) || indexes_list_of(later->path, a->path))
+            return true;
+    return can_remove(last) && !can_remove(a);
 }
 
 static bool repeats_path(const struct whatif_grid *g)
@@ -42,8 +67,8 @@ static void warn_of_repeat(const struct args *args, const char *path)
 }
 
 /*
- * Remove the axis that the last one overrides, if there is one. An axis stays if its index has
- * come to mean another element, because one was removed from the list.
+ * Remove the axis that the last one overrides, if there is one. An axis stays if a removal has made
+ * its index mean another element, or if a later axis needs the element that it adds.
  */
 static void drop_overridden(struct whatif_grid *g, const struct args *args)
 {
@@ -53,6 +78,8 @@ static void drop_overridden(struct whatif_grid *g, const struct args *args)
         if (strcmp(g->axes[i].path, path) != 0)
             continue;
         warn_of_repeat(args, path);
+        if (adds_needed_element(g, i))
+            return;
         whatif_axis_release(&g->axes[i]);
         g->axis_count--;
         memmove(&g->axes[i], &g->axes[i + 1], (g->axis_count - i) * sizeof *g->axes);
