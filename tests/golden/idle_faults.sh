@@ -110,6 +110,19 @@ test_an_expected_wait_at_a_gate_needs_no_later_limit() {
     told 'cut off at its limit of 5m' $'limit: 5m\nhooks: {gate: closed}' "$(hook gate confirm-rollout)"
 }
 
+test_a_wait_at_a_gate_is_cut_off_if_a_fault_may_come_later() {
+    local source
+    { echo Time,success && printf '2024-01-01 0%s\n' 0:00:00,100% 3:00:00,60%; } >s.csv
+    for source in '{during: [{from: 3h, is: 60}], otherwise: 100}' '{csv: s.csv, lookback: 24h}'; do
+        scenario $'hooks: {gate: closed}\n'"metrics: {request-success-rate: $source}" "$(hook gate confirm-promotion)"
+        sed -i 's/^expect.*/expect: {phase: WaitingPromotion}/' s.yaml
+        exits 0 "$coalmine" test s.yaml
+        says 'cut off at its limit of 2h'
+        echo 'limit: 4h' >>s.yaml
+        exits 1 "$coalmine" test s.yaml
+    done
+}
+
 test_a_note_has_one_severity_and_names_its_file_once() {
     scenario 'metrics: {request-duration: 10}'
     exits 0 "$coalmine" test s.yaml

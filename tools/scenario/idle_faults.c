@@ -174,6 +174,16 @@ int idle_faults_try(const struct scenario *s, const struct scenario_run *run,
     return rc;
 }
 
+bool idle_faults_remain(const struct scenario *s)
+{
+    const struct stated_faults *all = s->faults;
+
+    for (size_t i = 0; all && all->runs_tried > 0 && i < all->count; i++)
+        if (!all->items[i].has_effect)
+            return true;
+    return false;
+}
+
 void idle_faults_say(struct strbuf *out, const struct scenario *s)
 {
     const struct stated_faults *all = s->faults;

@@ -15,6 +15,8 @@
  */
 int idle_faults_try(const struct scenario *s, const struct scenario_run *run,
                     const struct record *record, struct sim *sim);
+/* Check whether a fault has had no effect in the runs so far. */
+bool idle_faults_remain(const struct scenario *s);
 /* Append a note for each fault without an effect, if all runs were tried and none rolled back. */
 void idle_faults_say(struct strbuf *out, const struct scenario *s);
 

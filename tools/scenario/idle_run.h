@@ -6,7 +6,7 @@
 
 /*
  * Check whether the run has reached its default limit only because releases wait at closed gates,
- * and its expectations allow that. A later limit would then show nothing new.
+ * and its expectations allow that.
  */
 bool scenario_expects_closed_gate(const struct scenario_run *run, const struct record *record);
 
