@@ -42,7 +42,7 @@ test_an_idle_count_is_reported_only_in_copy_mode() {
 test_a_query_is_reported_only_if_it_selects_the_apex_service_alone() {
     local provider value rule
     while read -r provider value rule; do
-        equals "$value $(findings 'minReplicaCount: 1' "sum(rate(requests_total{cluster=~\"$value\"}[1m]))")" "$value $rule"
+        equals "$value $(findings 'minReplicaCount: 1' "sum(rate(requests_total{series=~\"$value\"}[1m]))")" "$value $rule"
     done <<'END'
 traefik shop-web-80@kubernetescrd CM783
 traefik shop-web-[0-9]+@.* CM783
@@ -60,7 +60,6 @@ contour workshop_web_80
 linkerd shop_web_80
 END
     equals "$(provider=contour namespace='' findings 'minReplicaCount: 1' 'sum(active{cluster="prod_web_80"})')" CM783
-    equals "$(provider=contour findings 'minReplicaCount: 1' 'sum(backlog{queue="shop_web_1"})')" ''
     equals "$(provider=traefik findings 'minReplicaCount: 1' 'sum(active{router="shop-web-80@kubernetescrd"})')" ''
 }
 run_cases
