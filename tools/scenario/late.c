@@ -14,7 +14,7 @@
 #define KEDA_MAX_DEFAULT 100     /* of maxReplicaCount */
 #define START_MS (2 * SECOND_MS) /* what a pod needs beside its probes' delay */
 #define COUNTS_MAX 200           /* numbers of pods that are tried, beside the largest */
-#define WAVES_MAX 100000         /* keeps the products of waves and times within 64 bits */
+#define WAVES_MAX 10000          /* keeps the products of waves and times within 64 bits */
 
 /* ---- the autoscaler ---- */
 
