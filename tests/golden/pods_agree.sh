@@ -8,6 +8,7 @@
 seed_count=140
 deploy_s=1800
 modes=(router pods in-place)
+declare pods is_autoscaled delay min_ready own_deadline deadline interval weights ready_threshold # see draw
 
 pick() { # VARIABLE VALUE...: draw one of the values
     state=$(((state * 1103515245 + 12345) % 2147483648))
@@ -112,7 +113,7 @@ allow_for() { # VERSION
     later=$interval
     if [ "$mode" != in-place ] && [ "$our_phase" = Failed ]; then
         later=$((later + 5)) # the proxies drain
-        [ "$mode/$1" != pods/failing ] || later=$((later + 60)) # the rollback waits for the primary's pods
+        [ "$mode/$1/$is_autoscaled" != pods/failing/0 ] || later=$((later + 60)) # the rollback waits for the primary's pods
     fi
     if [ "$mode/$1/$is_autoscaled" = pods/healthy/0 ] && [[ $strategy = 0/* || $((startup_ms + min_ready * 1000)) -gt ${interval}000 ]]; then
         later=$((later + interval)) # the last tick waits for Kubernetes to observe the primary's size
