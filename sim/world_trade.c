@@ -18,10 +18,12 @@ static bool is_promoting(const struct world *w)
 static bool may_trade(const struct world *w)
 {
     const bool is_under_way = is_promoting(w) || (phase_facts[w->stored.phase] & F_ANALYSING);
+    /* Only a worker's autoscaler is held below its minimum, which suffices for every step. */
+    const bool has_step_sizes =
+        w->spec->weight_by_pods && (!w->spec->has_autoscaler || w->spec->is_worker);
 
-    return is_under_way && !w->gone && w->spec->weight_by_pods && !w->spec->has_autoscaler &&
-           w->target == w->stored.applied && w->canary.desired > 0 &&
-           w->canary.state == SIDE_AUTO && w->primary.state == SIDE_AUTO;
+    return is_under_way && has_step_sizes && !w->gone && w->target == w->stored.applied &&
+           w->canary.desired > 0 && w->canary.state == SIDE_AUTO && w->primary.state == SIDE_AUTO;
 }
 
 static struct split split_of(const struct world *w)
@@ -63,7 +65,9 @@ static bool move_once(struct world *w)
                                   .primary_ready = side_count_ready(&w->primary, w->now_ms),
                                   .primary_pods = w->trade.update,
                                   .is_worker = w->spec->is_worker};
-    const struct pod_split next = pod_split_next(&split, &now);
+    const struct pod_split next = split.mode == SPLIT_AUTOSCALED
+                                      ? (struct pod_split){pod_split_ahead(&split), split.total}
+                                      : pod_split_next(&split, &now);
 
     side_resize(w, &w->canary, (int32_t)most(next.canary, 1));
     if (now.activity == SPLIT_STEPS)

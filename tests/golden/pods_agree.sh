@@ -8,7 +8,7 @@
 seed_count=140
 deploy_s=1800
 modes=(router pods in-place)
-declare pods is_autoscaled delay min_ready own_deadline deadline interval weights ready_threshold # see draw
+declare pods is_autoscaled delay min_ready own_deadline deadline interval weights ready_threshold is_worker # see draw
 
 pick() { # VARIABLE VALUE...: draw one of the values
     state=$(((state * 1103515245 + 12345) % 2147483648))
@@ -29,6 +29,8 @@ draw() { # SEED
     pick interval 60 60 30
     pick weights '10, 30, 50' '20, 40' '5, 25, 50, 75'
     pick ready_threshold 100 100 100 75
+    pick is_worker 0 0 0 0 1
+    [ "$mode" = pods ] || is_worker=0
     [ "$mode/$strategy" != in-place/Recreate ] || strategy=default
     startup_ms=$(((delay + 7) * 1000 + 300)) # no pod is ready exactly at a tick
 }
@@ -36,6 +38,8 @@ draw() { # SEED
 manifests() {
     local size="replicas: $pods," scaler='' provider=kubernetes note='coalmine.dev/weight-by: pods' update=''
     [ "$is_autoscaled" = 0 ] || size='' scaler='autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: web},'
+    local service='service: {port: 80, targetPort: http},'
+    [ "$is_worker" = 0 ] || service=''
     case $mode in
     router) provider=istio note='' ;;
     in-place) note='coalmine.dev/in-place: "true"' ;;
@@ -53,18 +57,19 @@ spec: {$size $update minReadySeconds: $min_ready, progressDeadlineSeconds: $own_
   template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: "web:v1", resources: {requests: {cpu: 100m}},
     ports: [{name: http, containerPort: 8080}], readinessProbe: {httpGet: {path: /ready, port: http}, initialDelaySeconds: $delay}}]}}}
 ---
-apiVersion: v1
-kind: Service
-metadata: {name: web, namespace: test}
-spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}
----
 apiVersion: flagger.app/v1beta1
 kind: Canary
 metadata: {name: web, namespace: test, annotations: {${note:+$note, coalmine.dev/series: http_requests_total status=code}}}
 spec: {provider: $provider, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, $scaler progressDeadlineSeconds: $deadline,
-  service: {port: 80, targetPort: http},
-  analysis: {interval: ${interval}s, threshold: 3, stepWeights: [$weights], canaryReadyThreshold: $ready_threshold,
+  $service analysis: {interval: ${interval}s, threshold: 3, stepWeights: [$weights], canaryReadyThreshold: $ready_threshold,
     primaryReadyThreshold: $ready_threshold, metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}
+YAML
+    [ "$is_worker" = 1 ] || cat <<YAML
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web, namespace: test}
+spec: {selector: {app: web}, ports: [{name: http, port: 80, targetPort: http}]}
 YAML
     [ "$is_autoscaled" = 0 ] || cat <<YAML
 ---
@@ -135,7 +140,7 @@ compare() { # SEED VERSION: print a line if the two differ
     allow_for "$2"
     [ "$phase" = "$our_phase" ] && { [ "$2" = healthy ] || [ "$share" = "$our_share" ]; } &&
         ((end - our_end <= later && our_end - end <= interval)) && return
-    echo "seed $1, $2 ($mode, $pods pods, autoscaled $is_autoscaled, $strategy, start ${startup_ms}ms + ${min_ready}s," \
+    echo "seed $1, $2 ($mode, $pods pods, autoscaled $is_autoscaled, worker $is_worker, $strategy, start ${startup_ms}ms + ${min_ready}s," \
         "deadlines $deadline/$own_deadline, interval $interval, ready $ready_threshold):" \
         "scenario $our_phase at ${our_end}s, $our_share%; operator $phase at ${end}s, $share%"
 }
