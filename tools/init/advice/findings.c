@@ -187,6 +187,13 @@ const char *init_new_error(const struct app *app, const cJSON *canary)
     return error;
 }
 
+/* Does the finding say that portDiscovery of the user's Canary opens a port to the outside? */
+static bool is_exposed_already(const struct finding *f, const struct app *app)
+{
+    return f->rule == CM746 && app->former &&
+           is_outer_service(app_object(app, "", "Service", app->ns, app->service_name));
+}
+
 void init_add_findings(struct init *in, const struct app *app, struct result *result)
 {
     const struct strbuf *canary = &result->canary;
@@ -216,7 +223,8 @@ void init_add_findings(struct init *in, const struct app *app, struct result *re
         if (f.rule == CM765) /* the Canary does not cause it, and need not wait for it */
             f.severity = SEVERITY_INFO;
         /* A person's own settings must not stop every refit. CM313 is about init's series. */
-        if (old && f.severity == SEVERITY_WARNING && f.rule != CM313 && has_finding(old, &f))
+        if (old && f.severity == SEVERITY_WARNING && f.rule != CM313 &&
+            (has_finding(old, &f) || is_exposed_already(&f, app)))
             f.severity = SEVERITY_INFO;
         name_template(in, &f);
         if (f.rule == CM622 && f.severity == SEVERITY_INFO && !app->former)
