@@ -136,6 +136,25 @@ does_not_say selector: {matchLabels: {app: db}}
 does_not_say action: DENY, rules: [{to: [{operation: {paths: [/admin]}}]}]
 END
 }
+test_init_follows_a_listener_set_of_a_cluster_to_its_gateway() {
+    local api=gateway.networking.k8s.io kind
+    application
+    printf -- '--- {apiVersion: v1, kind: Namespace, metadata: {name: %s}}\n' test edge infra >first.yaml
+    for kind in Gateway ListenerSet HTTPRoute; do
+        echo "--- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: ${kind,,}s.$api},
+          spec: {group: $api, scope: Namespaced, names: {kind: $kind, plural: ${kind,,}s},
+            versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]}}"
+    done >>first.yaml
+    serve first.yaml app.yaml
+    create $api/v1 namespaces/infra/gateways 'kind: "Gateway", metadata: {name: "public"}, spec: {gatewayClassName: "azure-alb-external"}'
+    create $api/v1 namespaces/edge/listenersets 'kind: "ListenerSet", metadata: {name: "shop"}, spec: {parentRef: {name: "public", namespace: "infra"}}'
+    create $api/v1 namespaces/test/httproutes 'kind: "HTTPRoute", metadata: {name: "web"},
+      spec: {parentRefs: [{kind: "ListenerSet", name: "shop", namespace: "edge"}], rules: [{backendRefs: [{name: "web", port: 80}]}]}'
+    exits 1 "$coalmine" init test/web --kubeconfig kubeconfig
+    says "warning: Azure's load balancer routes to pods"
+    says 'kind: ListenerSet' && does_not_say 'cannot read'
+}
+
 test_check_reads_the_destination_rules_of_a_cluster() {
     application && canary istio
     echo '{apiVersion: v1, kind: Namespace, metadata: {name: test}}
