@@ -100,6 +100,19 @@ test_a_password_stays_text_and_only_a_secret_has_it() {
 END
 }
 
+test_a_password_from_a_file_loses_its_line_break() {
+    local ending
+    for ending in $'\n' $'\r\n'; do
+        printf %s "open sesame $ending" >password
+        render --set-file grafana.password=password
+        equals "$(get 'settings.GF_SECURITY_ADMIN_PASSWORD | tojson')" '"open sesame "'
+    done
+    # Grafana would take an empty password for its default, admin.
+    echo >password
+    render --set-file grafana.password=password
+    equals "$(get settings.GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION)" true
+}
+
 test_a_user_or_password_that_grafana_would_expand_is_refused() {
     local name text
     for name in user password; do
