@@ -69,6 +69,19 @@ test_the_data_source_is_the_operators_prometheus_unless_one_is_named() {
     equals "$(url)" 'http://other:9090/a@$$b'
 }
 
+# Grafana takes rates over at least four times timeInterval, which is 15s by default. A rate needs two samples.
+test_rates_span_two_scrapes_of_a_prometheus_that_scrapes_once_a_minute() {
+    local values interval
+    while read -r values interval; do
+        render --set "$values"
+        equals "$(provisioned datasources | jq -r '.[].datasources[].jsonData.timeInterval // "15s"')" "$interval"
+    done <<END
+metricsServer=http://other 30s
+prometheus.install=true,grafana.url=http://other 30s
+prometheus.install=true 15s
+END
+}
+
 test_a_prometheus_that_grafana_cannot_query_is_refused() {
     local value
     for value in metricsServerAuth.tokenSecret=token metricsServerAuth.headers.X-Scope-OrgID=shop {metricsServer,grafana.url}=http://ann:sesame@prometheus; do

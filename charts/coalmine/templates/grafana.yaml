@@ -21,7 +21,15 @@ data: {{- (.Files.Glob "dashboards/*.json").AsConfig | nindent 2 }}
   datasources.yaml: |
     apiVersion: 1
     datasources:
-    - {name: Prometheus, type: prometheus, access: proxy, isDefault: true, url: {{ quote $url }}}
+    - name: Prometheus
+      type: prometheus
+      access: proxy
+      isDefault: true
+      url: {{ quote $url }}
+      {{- if or .Values.grafana.url (not .Values.prometheus.install) }}
+      {{- /* Rates then span two minutes instead of one. A rate needs two samples, and Prometheus scrapes once a minute by default. */}}
+      jsonData: {timeInterval: 30s}
+      {{- end }}
   providers.yaml: |
     apiVersion: 1
     providers:
