@@ -128,6 +128,36 @@ test_a_replay_keeps_simple_pods() {
     exits 0 "$coalmine" test story.yaml
 }
 
+test_a_saved_incident_keeps_simple_pods() {
+    local edit
+    app 'replicas: 3, strategy: {type: Recreate}' 700
+    # As 0.17.3 saves a fault that is there from the first request, and its control.
+    cat >incident.txt <<'YAML'
+# Written by `coalmine audit --incident`. Run it with `coalmine test`.
+title: the incident of 2026-01-10 14:02 UTC is rolled back
+canary:
+  from: deploy
+  name: test/web
+limit: 240h  # enough for slow steps and a release window
+model:
+  requests: 110  # a second, in the hour before
+  versions:
+    v2:  # the incident
+      errors: 0.5%
+expect:
+  phase: Failed
+YAML
+    for edit in '' '/^#/d' '/^title/d'; do
+        sed "$edit" incident.txt >story.yaml
+        exits 1 "$coalmine" test story.yaml # the metric misses it, and the late pods must not hide that
+        says 'phase is Succeeded, expected Failed'
+    done
+    sed '/^#/d; /^title/d' incident.txt >story.yaml
+    exits 0 "$coalmine" test story.yaml
+    story 'title: a version as healthy as the hour before 2026-01-10 14:02 UTC is promoted' 'expect: {phase: Succeeded}'
+    exits 0 "$coalmine" test story.yaml
+}
+
 test_a_wrong_old_time_fails_with_both_endings() {
     app "$fleet" 15
     story 'expect: {finished: 6m}'

@@ -1,18 +1,38 @@
 /* Take from the target's Deployment what a scenario's `world` leaves open. */
+#include <string.h>
+
+#include "adapters/base/words.h"
 #include "adapters/manifest/containers.h"
 #include "engine/duration.h"
 #include "engine/least.h"
 #include "engine/pod_split.h"
 #include "engine/units.h"
 #include "tools/scenario/draft.h"
+#include "tools/scenario/incident_marks.h"
+
+/*
+ * Is the scenario an incident that `audit` has saved, or its healthy control? One of two marks is
+ * enough, because people change titles, and formatters drop comments.
+ */
+static bool is_saved_incident(const struct loader *l)
+{
+    const char *title = l->scenario->title ? l->scenario->title : "";
+    const size_t len = strlen(INCIDENT_COMMENT);
+
+    for (size_t i = 0; i + len <= l->source_len; i++)
+        if (l->source[i] == '#' && memcmp(l->source + i, INCIDENT_COMMENT, len) == 0)
+            return true;
+    return starts_with(title, INCIDENT_TITLE " ") || starts_with(title, INCIDENT_CONTROL_TITLE " ");
+}
 
 /* Does the scenario replay something? Slower pods would move its checks away from those times. */
 static bool is_replay(const struct loader *l, const struct canary_draft *c)
 {
     for (uint32_t i = 0; c->model && i < c->model->version_count; i++)
         if (c->model->versions[i].has_onset && c->model->versions[i].onset_after_ms != MS_NEVER)
-            return true; /* as `audit --save` writes it */
-    return l->exports.count > 0 || c->world.regular_ticks || c->world.startup_ms == 0;
+            return true;
+    return l->exports.count > 0 || c->world.regular_ticks || c->world.startup_ms == 0 ||
+           is_saved_incident(l);
 }
 
 static void take_count(struct canary_draft *c)

@@ -7,6 +7,7 @@
 #include "tools/audit/incident/incident_save.h"
 #include "tools/paths/folders.h"
 #include "tools/scenario/approvals.h"
+#include "tools/scenario/incident_marks.h"
 
 #define MORE_CHECKS_MAX 5 /* the threshold may double, but not grow by more than this */
 
@@ -185,15 +186,15 @@ void incident_add_scenario(struct strbuf *out, const struct saved_incident *save
     const int64_t threshold = saved->setup->source.canary.spec.analysis.threshold;
     char chance[16];
 
-    strbuf_adds(out, "# Written by `coalmine audit --incident`. Run it with `coalmine test`.\n"
-                     "# v2 behaves as ");
+    strbuf_adds(out, INCIDENT_COMMENT ". Run it with `coalmine test`.\n"
+                                      "# v2 behaves as ");
     incident_add_source(out, x);
     strbuf_addf(out, ".\n# When this was saved, the replay rolled it back with a chance of %s.\n",
                 whatif_percent(chance, sizeof chance, x->rollback.share));
     if (!x->is_caught && x->rollback.share > 0)
         strbuf_adds(out,
                     "# A scenario has no chance in it, so a pass does not mean a sure stop.\n");
-    add_setting(out, saved, "the incident of", "is rolled back");
+    add_setting(out, saved, INCIDENT_TITLE, "is rolled back");
     incident_add_bad_version(out, saved);
     strbuf_adds(out, "expect:\n  phase: Failed\n");
     if (saved->limits_weight && saved->first_weight > 0 && saved->first_weight < saved->top_weight)
@@ -209,8 +210,8 @@ void incident_add_scenario(struct strbuf *out, const struct saved_incident *save
 
 void incident_add_control(struct strbuf *out, const struct saved_incident *saved)
 {
-    strbuf_adds(out, "# Written by `coalmine audit --incident`. It fails if the Canary stops "
-                     "healthy releases too.\n");
-    add_setting(out, saved, "a version as healthy as the hour before", "is promoted");
+    strbuf_adds(out, INCIDENT_COMMENT ". It fails if the Canary stops "
+                                      "healthy releases too.\n");
+    add_setting(out, saved, INCIDENT_CONTROL_TITLE, "is promoted");
     strbuf_adds(out, "expect:\n  phase: Succeeded\n");
 }
