@@ -181,6 +181,37 @@ test_a_wrong_old_trace_fails_until_it_is_updated() {
     does_not_say 'simple'
 }
 
+test_equal_endings_show_the_weights_that_differ() {
+    app 'replicas: 3, strategy: {type: Recreate}' 0
+    old_trace ''
+    exits 1 "$coalmine" test story.yaml
+    says 'weights: 10, 30, 50, 100, 0'
+    says 'weights: 10, 30, 50, 0'
+    app 'replicas: 1, strategy: {rollingUpdate: {maxUnavailable: 1}}' 0
+    old_trace ''
+    exits 1 "$coalmine" test story.yaml
+    says 'weights: 10, 30, 50, an outage, 0'
+}
+
+test_the_old_pods_can_be_kept_after_a_failed_update() {
+    app "$fleet" 15
+    story 'trace: true' 'expect: {finished: 6m}'
+    exits 1 "$coalmine" test --update story.yaml
+    says 'again'
+    echo 'world: {pods: simple}' >>story.yaml
+    exits 0 "$coalmine" test --update story.yaml
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_an_old_trace_passes_if_canaries_end_in_another_order() {
+    app 'replicas: 1' 0
+    sed 's/web/api/g' deploy/app.yaml >deploy/later.yaml
+    app 'replicas: 4, minReadySeconds: 5, strategy: {rollingUpdate: {maxSurge: 25%, maxUnavailable: 0}}' 10
+    old_trace ''
+    exits 0 "$coalmine" test story.yaml
+    says 'it was written for the simple pods'
+}
+
 test_an_old_trace_passes_if_it_ends_within_an_interval() {
     app 'replicas: 4' 15 '' 'coalmine.dev/in-place: "true"'
     old_trace ''

@@ -6,36 +6,56 @@
 /* Does the row belong to the course of a release: a weight, an outage or an outcome? */
 static bool is_step(const struct row *row)
 {
-    return row->kind == ROW_ROUTES || row->kind == ROW_OUTAGE || row->kind == ROW_ROLLOUT_END;
+    return row->kind == ROW_ROUTES || (row->kind == ROW_OUTAGE && row->u.outage.lost > 0) ||
+           row->kind == ROW_ROLLOUT_END;
 }
 
 static bool is_same_step(const struct row *a, const struct row *b)
 {
-    if (a->kind != b->kind || a->canary != b->canary)
+    if (a->kind != b->kind)
         return false;
     if (a->kind == ROW_ROLLOUT_END)
         return a->u.rollout_end.result == b->u.rollout_end.result;
     return a->kind != ROW_ROUTES || a->u.routes.canary == b->u.routes.canary;
 }
 
-/* Return the first step at or after row `*at`, and move past it. Returns NULL after the last. */
-static const struct row *next_step(const struct record *r, size_t *at)
+/* Return the Canary's next step after `last`, which may be NULL, without repeats; or NULL. */
+static const struct row *next_step(const struct record *r, uint32_t canary, const struct row *last)
 {
-    while (*at < r->count && !is_step(&r->rows[*at]))
-        (*at)++;
-    return *at < r->count ? &r->rows[(*at)++] : NULL;
+    for (size_t i = last ? (size_t)(last - r->rows) + 1 : 0; i < r->count; i++) {
+        const struct row *row = &r->rows[i];
+
+        if (row->canary == canary && is_step(row) && !(last && is_same_step(last, row)))
+            return row;
+    }
+    return NULL;
 }
 
-static bool have_same_steps(const struct record *a, const struct record *b)
+bool pods_have_same_steps(const struct record *a, const struct record *b, uint32_t canary)
 {
-    for (size_t i = 0, k = 0;;) {
-        const struct row *x = next_step(a, &i), *y = next_step(b, &k);
+    const struct row *x = NULL, *y = NULL;
 
-        if (!x || !y)
-            return x == y;
-        if (!is_same_step(x, y))
-            return false;
+    do {
+        x = next_step(a, canary, x);
+        y = next_step(b, canary, y);
+    } while (x && y && is_same_step(x, y));
+    return !x && !y;
+}
+
+void pods_say_steps(struct strbuf *out, const struct record *record, uint32_t canary)
+{
+    const char *separator = "";
+
+    for (const struct row *row = NULL; (row = next_step(record, canary, row));) {
+        if (row->kind == ROW_ROLLOUT_END)
+            continue;
+        if (row->kind == ROW_ROUTES)
+            strbuf_addf(out, "%s%d", separator, (int)row->u.routes.canary);
+        else
+            strbuf_addf(out, "%san outage", separator);
+        separator = ", ";
     }
+    strbuf_adds(out, *separator ? "" : "none");
 }
 
 static bool have_same_times(const struct record *a, const struct record *b)
@@ -59,11 +79,10 @@ static enum pods_effect effect_of(const struct scenario_run *run, const struct r
         const ms_t interval_ms = run->plan.canaries[i].specs[0]->analysis.interval_ms;
 
         if (is->status.phase != was->status.phase ||
-            llabs(is->settled_ms - was->settled_ms) > interval_ms)
+            llabs(is->settled_ms - was->settled_ms) > interval_ms ||
+            !pods_have_same_steps(record, &simple->record, i))
             return PODS_CHANGE_RESULT;
     }
-    if (!have_same_steps(record, &simple->record))
-        return PODS_CHANGE_RESULT;
     return have_same_times(record, &simple->record) ? PODS_CHANGE_MESSAGES : PODS_CHANGE_TIMES;
 }
 

@@ -11,7 +11,8 @@
 /* What the Deployment's pods change in a run. */
 enum pods_effect {
     PODS_CHANGE_MESSAGES, /* at most the texts, such as the numbers of pods */
-    PODS_CHANGE_TIMES, /* the weights and outcomes are the same, and the end is an interval near */
+    PODS_CHANGE_TIMES, /* the weights and outcomes are the same, and the end is within an interval
+                        */
     PODS_CHANGE_RESULT,
 };
 
@@ -29,6 +30,11 @@ struct pods_retry {
 int pods_retry_run(struct arena *arena, const struct scenario_run *run, const struct record *record,
                    const struct canary_result *results, struct pods_retry *ret_retry);
 void pods_retry_release(struct pods_retry *r);
+
+/* Does a Canary have the same weights, outages and outcomes in both records, at whatever times? */
+bool pods_have_same_steps(const struct record *a, const struct record *b, uint32_t canary);
+/* Append a Canary's weights and outages in order, as in "10, 50, an outage, 0". */
+void pods_say_steps(struct strbuf *out, const struct record *record, uint32_t canary);
 
 /*
  * Do what scenario_judge() does, but drop the mismatches if the run passes with simple pods, and

@@ -14,8 +14,10 @@ struct simple_runs {
     struct suite_trace trace;
 };
 
+/* Append how a run ends, and the weights of each Canary whose steps are not those in `other`. */
 static void add_ending(struct strbuf *out, const char *label, const struct scenario_run *run,
-                       const struct record *record, const struct canary_result *results)
+                       const struct record *record, const struct canary_result *results,
+                       const struct record *other)
 {
     struct strbuf ending = STRBUF_INIT;
     ms_t end_ms = 0;
@@ -27,6 +29,18 @@ static void add_ending(struct strbuf *out, const char *label, const struct scena
     quote_line(out, strbuf_str(&ending));
     strbuf_addc(out, '\n');
     strbuf_release(&ending);
+    for (uint32_t i = 0; i < run->plan.canary_count; i++) {
+        if (pods_have_same_steps(record, other, i))
+            continue;
+        strbuf_adds(out, "      weights");
+        if (run->plan.canary_count > 1) {
+            strbuf_adds(out, " of ");
+            quote_line(out, run->plan.canaries[i].specs[0]->name);
+        }
+        strbuf_adds(out, ": ");
+        pods_say_steps(out, record, i);
+        strbuf_addc(out, '\n');
+    }
 }
 
 static void add_run(struct player *p, struct arena *arena, const struct scenario_run *run,
@@ -46,8 +60,8 @@ static void add_run(struct player *p, struct arena *arena, const struct scenario
     if (all->passes && retry.effect > all->effect) {
         all->effect = retry.effect;
         strbuf_clear(&all->endings);
-        add_ending(&all->endings, "now", run, &p->record, results);
-        add_ending(&all->endings, "before", run->simple, &retry.record, retry.results);
+        add_ending(&all->endings, "now", run, &p->record, results, &retry.record);
+        add_ending(&all->endings, "before", run->simple, &retry.record, retry.results, &p->record);
     }
     pods_retry_release(&retry);
 }
@@ -63,7 +77,8 @@ bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
                                   struct strbuf *advice)
 {
     struct simple_runs all = {.passes = true, .effect = PODS_CHANGE_MESSAGES};
-    const bool may_be_idle = !p->suite->strict || suite_has_trace(c, f->scenario);
+    const bool has_trace = suite_has_trace(c, f->scenario);
+    const bool may_be_idle = !p->suite->strict || has_trace;
     bool keeps_trace;
 
     for (uint32_t i = 0; all.passes && i < f->scenario->run_count; i++)
@@ -77,11 +92,12 @@ bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
         strbuf_addf(
             advice,
             "  it passes with the simple pods of releases before 0.18, but not with today's:\n%s"
-            "  %s, or keep the old pods with `world: {pods: simple}`\n",
+            "  %s, or keep the old pods with `world: {pods: simple}`%s\n",
             strbuf_str(&all.endings),
             !compares_trace     ? "correct the scenario"
             : c->mismatches > 0 ? "correct `expect` and run `coalmine test --update`"
-                                : "run `coalmine test --update`");
+                                : "run `coalmine test --update`",
+            has_trace && p->suite->update ? "; then run `coalmine test --update` again" : "");
     strbuf_release(&all.endings);
     suite_trace_release(&all.trace);
     return keeps_trace;
