@@ -113,6 +113,8 @@ test_the_built_in_tests_wait_for_slow_healthy_pods() {
         app 'replicas: 100, minReadySeconds: 60, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 30 '' "$mode"
         exits 0 "$coalmine" test --require-expect deploy
     done
+    app 'replicas: 100, minReadySeconds: 90, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 30 '' 'coalmine.dev/in-place: "true", coalmine.dev/window: "Thu 09:00-16:00 UTC"'
+    exits 0 "$coalmine" test --require-expect deploy
     app 'replicas: 2, minReadySeconds: 60, progressDeadlineSeconds: 120' 80 # a ready pod is progress
     exits 0 "$coalmine" test --require-expect deploy
 }
@@ -210,6 +212,15 @@ test_an_old_trace_passes_if_canaries_end_in_another_order() {
     old_trace ''
     exits 0 "$coalmine" test story.yaml
     says 'it was written for the simple pods'
+}
+
+test_an_old_trace_of_a_blocked_release_keeps_its_limit() {
+    app 'replicas: 200, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 30
+    sed -i 's|threshold: 3,|& webhooks: [{name: gate, type: confirm-promotion, url: "http://gate/"}],|' deploy/app.yaml
+    story 'trace: true' 'hooks: {gate: closed}' 'world: {pods: simple}'
+    exits 0 "$coalmine" test --update story.yaml
+    story 'trace: true' 'hooks: {gate: closed}'
+    exits 0 "$coalmine" test story.yaml
 }
 
 test_an_old_trace_passes_if_it_ends_within_an_interval() {
