@@ -1,5 +1,9 @@
 /* The canary Ingress follows the user's Ingress, and takes nothing away from it. */
+#include <errno.h>
+
+#include "adapters/router/router.h"
 #include "adapters/router/skipper_rank.h"
+#include "tests/support/canary.h"
 #include "tests/support/serving_world.h"
 #include "tests/support/suite.h"
 
@@ -46,6 +50,56 @@ START_TEST(the_default_backend_of_an_earlier_version_goes_at_the_first_tick)
     opworld_run_for(&w, 15000);
     ck_assert_str_eq(default_backend_of("web-canary"), "");
     expect_no_writes();
+}
+END_TEST
+
+/* ---- reads that fail ---- */
+
+struct failing_read {
+    const char *name; /* all other objects are absent */
+    int count;
+};
+
+static int fail_one_name(void *self, const struct resource *r, const char *ns, const char *name,
+                         cJSON **ret_object, struct strbuf *reterr_text)
+{
+    struct failing_read *f = self;
+
+    (void)r;
+    (void)ns;
+    *ret_object = NULL;
+    if (strcmp(name, f->name) != 0)
+        return -ENOENT;
+    f->count++;
+    strbuf_adds(reterr_text, "timed out");
+    return -EIO;
+}
+
+static const char *const unreadable[] = {"web-canary", "web"};
+
+START_TEST(a_failed_read_is_named_and_not_repeated)
+{
+    static const char text[] =
+        "{\"metadata\": {\"name\": \"app\", \"namespace\": \"test\"}, \"spec\": {\"provider\": "
+        "\"nginx\", \"targetRef\": {\"apiVersion\": \"apps/v1\", \"kind\": \"Deployment\", "
+        "\"name\": \"app\"}, \"ingressRef\": {\"name\": \"web\"}, \"service\": {\"port\": 80}}}";
+    struct failing_read failing = {unreadable[_i], 0};
+    const struct object_reader world = {&failing, fail_one_name};
+    const struct router_options options = {.deviations = PROFILE_DEFAULT};
+    struct arena *arena = arena_new(0);
+    cJSON *object = json_parse(text, strlen(text), NULL);
+    const struct router_request q = {canary_of(arena, object), object, &options, &world};
+    struct object_plan plan;
+    struct routing unused;
+
+    ck_assert_int_eq(router_get(&q, &unused, &plan), -EIO);
+    ck_assert_int_eq(failing.count, 1);
+    ck_assert_str_eq(
+        strbuf_str(&plan.error),
+        arena_printf(arena, "ingress %s.test get query error: timed out", failing.name));
+    plan_release(&plan);
+    json_free(object);
+    arena_free(arena);
 }
 END_TEST
 
@@ -368,6 +422,7 @@ static const struct test tests[] = {
     GROUP("ingress", .setup = setup, .teardown = teardown),
     TEST(the_canary_ingress_has_no_default_backend),
     TEST(the_default_backend_of_an_earlier_version_goes_at_the_first_tick),
+    TEST_EACH(a_failed_read_is_named_and_not_repeated, unreadable),
     TEST_EACH(only_the_class_and_the_controllers_annotations_are_followed, controllers),
     TEST_EACH(an_upgrade_records_what_equals_the_source_and_leaves_the_rest, controllers),
     TEST(other_services_keep_their_weights),
