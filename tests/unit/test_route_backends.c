@@ -210,6 +210,32 @@ START_TEST(an_upgrade_deletes_the_operators_idle_ingress)
 }
 END_TEST
 
+static void allow_deletes(struct opworld *world)
+{
+    ck_assert_ptr_nonnull(get(&RESOURCE_INGRESS, "web-canary"));
+    world->undeletable = NULL;
+}
+
+START_TEST(a_refused_delete_is_tried_again)
+{
+    const bool is_invalid = _i == 1; /* such a Canary gets no regular ticks */
+
+    deploy(1, HTTP(80));
+    ingress("web", "traefik");
+    canary("nginx", "", REF("web"));
+    run_until("Initialized");
+    idle_ingress("podinfo-primary", MARKS);
+    if (is_invalid)
+        opworld_annotate(&w, "step-lengths", "x");
+    w.undeletable = "/ingresses/";
+    w.later = allow_deletes;
+    w.later_ms = MINUTE;
+    opworld_run_for(&w, 2 * MINUTE);
+    ck_assert(opworld_events_hold(&w, "is idle, and may bypass"));
+    ck_assert_ptr_null(get(&RESOURCE_INGRESS, "web-canary"));
+}
+END_TEST
+
 /* ---- the VirtualService of a deleted Canary ---- */
 
 static void watch_virtual_service(struct opworld *world)
@@ -367,6 +393,7 @@ static const struct test tests[] = {
     TEST_EACH(an_ingress_of_another_controller_always_has_pods, releases),
     TEST(no_ingress_of_a_new_controller_lacks_its_authentication),
     TEST_EACH(an_upgrade_deletes_the_operators_idle_ingress, upgrades),
+    TEST_TIMES(a_refused_delete_is_tried_again, 2),
     TEST_TIMES(a_deletion_leads_the_route_only_to_a_service_that_stays, 2),
     TEST(gloo_has_all_pods_from_the_installation_to_the_deletion),
     TEST(a_merged_route_serves_the_gateway_and_the_mesh),
