@@ -465,6 +465,19 @@ START_TEST(an_extreme_of_influxdb_describes_its_range)
 }
 END_TEST
 
+START_TEST(the_maxima_of_windows_without_bounds_keep_their_times)
+{
+    struct metric_provider_spec spec = {.type = "influxdb", .address = address};
+
+    now_ms = 1767323045000; /* 03:04:05 */
+    will_say(200, "#datatype,string,long,dateTime:RFC3339,double\r\n,result,table,_time,_value\r\n"
+                  ",,0,2026-01-02T03:02:20Z,1\r\n,,0,2026-01-02T03:03:40Z,40\r\n");
+    ck_assert_str_eq(ask(&spec, FLUX_RANGE "window(every: 1m) |> max() |> "
+                                           "keep(columns: [\"_time\", \"_value\"])"),
+                     "40");
+}
+END_TEST
+
 START_TEST(influxdb_one_is_asked_in_influxql)
 {
     static const struct metric_secret secret[] = {
@@ -678,6 +691,7 @@ static const struct test tests[] = {
     TEST(what_an_address_asks_for_is_asked),
     TEST(influxdb_is_asked_in_flux),
     TEST_EACH(an_extreme_of_influxdb_describes_its_range, old_points),
+    TEST(the_maxima_of_windows_without_bounds_keep_their_times),
     TEST(influxdb_one_is_asked_in_influxql),
     TEST(a_range_until_now_is_over),
     TEST_EACH(a_list_of_columns_moves_no_window, flux_stamps),
