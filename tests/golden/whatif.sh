@@ -281,6 +281,9 @@ same "$(figures "$work/sticky.yaml")" "$(figures docs/whatif/istio.yaml --sticky
 printf 'TimeStamp,Value\n2026-01-01T00:00:00Z,2\n2026-01-01T01:00:00Z,6\n' >"$work/trace.csv"
 # four requests a second, and weights that add up to 2 in minutes
 holds '.cells | length == 1 and (.[0].canaryRequests | . > 450 and . < 510)' sweep docs/whatif/istio.yaml --trace "$work/trace.csv" --error-rate 0 --runs 500 -o json
+# the fault without traffic leaves the trace out
+holds '.faults[] | select(.fault == "hook-tests-nothing") | .caught' mutate "$two" --trace "$work/trace.csv" --rps 5 --runs 100 -o json
+expect 0 'Recommended: threshold 5 → 4' tune docs/whatif/istio.yaml --trace "$work/trace.csv" --rps 5 --set analysis.threshold=4 --runs 500
 
 # advice catches what is caught today, and survives slow scrapes
 short=(tune docs/whatif/istio.yaml --rps 20 --runs 500 --set analysis.interval=15s --set analysis.threshold=5)

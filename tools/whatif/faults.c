@@ -39,6 +39,7 @@ static void test_nothing(struct whatif_model *m)
     m->load_rps = m->routed_load_rps = 0;
     m->history = NULL;
     m->trace = NULL;
+    m->trace_count = 0;
     m->rps = -1; /* no requests at all: hooks say 200 and nothing was tried */
 }
 
