@@ -76,6 +76,21 @@ test_audit_names_the_rate_that_it_assumes_and_the_option_that_replaces_it() {
     first_lines | grep "synthetic traffic of $rps req/s. .* --prometheus URL\."
     says "at most 1% false rollbacks (stricter than audit's 2%)"
 }
+test_the_report_names_the_assumed_rate_of_a_deployment_beside_a_canary_without_figures() {
+    cat >web.yaml <<END
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, namespace: prod}
+spec:
+  selector: {matchLabels: {app: web}}
+  template:
+    metadata: {labels: {app: web, sidecar.istio.io/inject: "true"}}
+    spec: {containers: [{name: web, image: "web:1", ports: [{containerPort: 80}]}]}
+END
+    exits 0 "$coalmine" audit web.yaml "$examples/shop/mailer.yaml" --deployments --rps 40 --since 1d --runs 100 --db audit.db
+    exits 0 "$coalmine" report audit.db --html -o audit.html
+    grep -c 'This assumes synthetic traffic of 40 req/s. .*--prometheus URL' audit.html
+}
 test_tune_names_the_rate_only_if_it_assumes_one() {
     exits 0 "$coalmine" tune "$examples/shop/cart.yaml" --runs 1000
     equals "$(sed -n 2p "$out")" '# This assumes 5 req/s. Pass --rps for your traffic.'

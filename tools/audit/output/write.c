@@ -106,7 +106,7 @@ static void add_assumptions(struct strbuf *out, const struct audit *a,
 void audit_add_summary(struct strbuf *out, const struct audit *a, const struct audit_totals *c)
 {
     add_counts(out, c);
-    audit_add_synthetic(out, &c->synthetic);
+    audit_add_synthetic(out, &a->totals.synthetic);
     if (has_figures(c)) {
         strbuf_addc(out, ' ');
         add_objective(out, &a->budget);
