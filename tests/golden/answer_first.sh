@@ -109,6 +109,13 @@ test_tune_shows_two_alternatives_from_its_own_grid_and_names_their_fields() {
     grep '^# ✗ .*  D  (current)$' "$out"
     grep -Ex '# +D  1m +2 +1m +10 +50' "$out"
 }
+test_tune_shows_the_setting_that_catches_most_if_none_meets_the_objective() { # the query counts the primary too
+    local most
+    set -- "$examples/shop/search.yaml" --runs 100
+    exits 1 "$coalmine" tune "$@"
+    most=$(awk '/^# ✗/ { if ($4 + 0 > most) most = $4 + 0 } END { print int(most) }' "$out")
+    [ "$most" -gt 50 ] || fail "no row catches half of the bad releases: $(<"$out")"
+}
 test_sweep_marks_the_current_setting_and_lists_its_assumptions() {
     set -- "$examples/shop/checkout.yaml" --runs 100
     exits 0 "$coalmine" sweep "$@" --set analysis.threshold=2,3

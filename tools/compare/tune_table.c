@@ -184,7 +184,7 @@ static void add_current(struct table *table)
 
 /*
  * Check whether a setting other than the first deserves a row. Nobody has asked for the settings of
- * the default grid, so beside an advice they appear only if they could replace it.
+ * the default grid, so they appear beside a recommendation only if they could replace it.
  */
 static bool is_alternative(const struct tuning *t, const struct candidate *c)
 {
@@ -194,7 +194,7 @@ static bool is_alternative(const struct tuning *t, const struct candidate *c)
 static void choose_rows(struct table *table)
 {
     const struct tuning *t = table->tuning;
-    const size_t most = t->own_grid ? OWN_GRID_SHOWN : TUNE_SHOWN_MAX;
+    const size_t most = t->own_grid && t->found ? OWN_GRID_SHOWN : TUNE_SHOWN_MAX;
     bool has_current = false;
 
     for (size_t i = 0; i < t->count && table->count < most; i++) {
