@@ -40,6 +40,8 @@
 # Of 0.17.3, whose views counted an observe-only metric. Both are blue/green without a router, and that metric is out of bounds:
 #   run-and-sweep-0.17.3.db  coalmine simulate observed.yaml --db, of a copy of run-and-sweep-0.17.3.yaml, and the same sweep
 #   flight-0.17.3.db         coalmine operator --record, on coalmine cluster: a release is promoted, and one with 5 % errors is rolled back
+# Of 0.17.3, without the table audit_sections:
+#   audit-0.17.3.db  coalmine audit tests/golden/stored/audit-1.yaml --generate --since 1d --runs 100 --db
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -49,7 +51,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
+for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
     flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
@@ -93,6 +95,16 @@ for how in --history --db; do # the first only reads the file, and the second ad
     "$coalmine" audit tests/golden/stored/audit-1.yaml $how "$work/audit-1.db" --runs 100 --profile flagger-1.44 >"$work/audit" 2>&1
     grep -q 'prod/reports .*its usual latency' "$work/audit" || fail "an old history, $how: $(cat "$work/audit")"
 done
+
+audit=$work/audit-0.17.3.db
+"$coalmine" report "$audit" --html -o "$work/audit.html" 2>"$work/err" && grep -q '<li>A version that fails every request is rolled back' "$work/audit.html" ||
+    fail "an audit of 0.17.3 has lost its figures: $(cat "$work/err")"
+for turn in first second; do
+    "$coalmine" audit tests/golden/stored/audit-1.yaml --runs 100 --db "$audit" >"$work/audit" 2>&1 && grep -q 'against 24 hours' "$work/audit" ||
+        fail "the $turn new audit in a file of 0.17.3: $(cat "$work/audit")"
+done
+"$coalmine" report "$audit" --html -o "$work/audit.html" 2>"$work/err" && [ "$(grep -c 'p90 duration of a healthy release' "$work/audit.html")" = 1 ] ||
+    fail "a new audit in a file of 0.17.3 has no table of figures: $(cat "$work/err")"
 
 # A history has had no mean beside its buckets. The real one is 206 ms, but this bound must not be judged by a guess.
 echo '      - {name: request-mean-duration, thresholdRange: {max: 20}}' | cat tests/golden/stored/history-0.11.1.yaml - >"$work/mean.yaml"
