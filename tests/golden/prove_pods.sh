@@ -107,6 +107,15 @@ test_against_sees_a_range_that_enlarges_a_share_in_copy_mode() {
     says 'can get 33% of the traffic, more than 25%'
     prove 0 old.yaml --against new.yaml
 }
+test_against_a_lone_canary_gives_both_policies_the_new_pods() {
+    for mode in "$in_place" "$by_pods"; do
+        canary "$mode" '10, 30' "$named}" >old.yaml
+        { deployment '' && hpa 10 20 && cat old.yaml; } >new.yaml
+        prove 0 new.yaml --against old.yaml
+        sed -i 's/10, 30/10, 40/' new.yaml
+        prove 1 new.yaml --against old.yaml
+    done
+}
 
 test_no_counterexample_is_written_if_its_pods_stay_within_the_budget() {
     { deployment 'replicas: 2, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}' && canary "$by_pods" 30; } >app.yaml
