@@ -55,9 +55,9 @@ replay_reaches() { # FILE PERCENT
     exits 0 "$coalmine" simulate "$1" -o json
     equals "$(jq '[.[0].rows[].canaryShare] | max' "$out")" "$2"
 }
-operator_takes() { # STARTUP MORE_THAN_SECONDS AT_MOST_SECONDS: with app.yaml
+operator_takes() { # STARTUP MORE_THAN_SECONDS AT_MOST_SECONDS: with app.yaml, and $load if it is set
     {
-        printf '%s\n' 'life: v1' 'rules: []' "world: {startup: $1}" 'timeline: [{at: 30m, deploy: v2}]' 'until: 2h'
+        printf '%s\n' 'life: v1' 'rules: []' "world: {startup: $1${load:+, load: $load}}" 'timeline: [{at: 30m, deploy: v2}]' 'until: 2h'
         cat app.yaml
     } >life.yaml
     exits 0 "$coalmine" simulate life.yaml
@@ -153,6 +153,31 @@ test_min_ready_seconds_counts_for_the_pods_that_the_canary_hands_back() {
     prove 0 app.yaml --done-within 1h -o json
     operator_takes 1s 365 "$(claim done-within '.ms / 1000')"
 }
+test_the_first_step_waits_for_the_pods_that_an_autoscaler_adds() {
+    { deployment 'strategy: {rollingUpdate: {maxSurge: 100%}}' 50 && hpa 3 6 && canary "$by_pods" '25, 50' "$named}"; } >app.yaml
+    prove 4 app.yaml --done-within 305s
+    prove 0 app.yaml --done-within 1h -o json
+    operator_takes 51s 305 "$(claim done-within '.ms / 1000')"
+}
+test_the_promotion_waits_for_autoscaled_pods() { # both lose ticks, although a pod starts within an interval
+    for strategy in '{rollingUpdate: {maxSurge: 100%}}' '{type: Recreate}'; do
+        { deployment "strategy: $strategy" 90 && hpa 1 2 && canary '' '10, 20, 30, 40, 50' "$named}"; } |
+            sed 's/analysis: {interval: 1m/analysis: {interval: 2m/' >app.yaml
+        prove 4 app.yaml --done-within 16m
+        prove 0 app.yaml --done-within 1h -o json
+        load=1 operator_takes 91s 960 "$(claim done-within '.ms / 1000')"
+    done
+}
+test_the_assumptions_about_slow_pods_are_printed() {
+    { deployment 'replicas: 3' 90 && canary "$in_place" '25, 50'; } >app.yaml
+    prove 0 app.yaml --done-within 1h
+    says "a pod is ready 2s after its probes' delay"
+    says "a step's slow pods can delay a check"
+    { deployment 'replicas: 3' && canary "$in_place" '25, 50'; } >app.yaml
+    prove 0 app.yaml --done-within 1h
+    does_not_say "probes' delay"
+    does_not_say 'slow pods'
+}
 test_pods_that_fit_the_allowance_change_nothing() {
     { deployment 'replicas: 4' 10 && canary '' '20, 50'; } >app.yaml
     prove 0 app.yaml --done-within 5m --strict
@@ -166,6 +191,15 @@ test_no_budget_has_room_for_pods_that_miss_the_deadline() {
     { deployment 'replicas: 2' 200 && canary '' 50 'progressDeadlineSeconds: 120'; } >app.yaml
     prove 4 app.yaml --done-within 9h
     says 'the progress deadline may end it before its pods are available'
+}
+test_no_budget_has_room_for_pods_that_miss_the_deployments_deadline() {
+    { deployment 'replicas: 3, progressDeadlineSeconds: 60' 90 && canary '' 50; } >app.yaml
+    prove 4 app.yaml --done-within 9h
+    says 'the progress deadline may end it'
+    { deployment 'replicas: 3' 650 && canary '' 50 'progressDeadlineSeconds: 1800'; } >app.yaml
+    prove 4 app.yaml --done-within 9h
+    { deployment 'replicas: 3, progressDeadlineSeconds: 900' 650 && canary '' 50 'progressDeadlineSeconds: 1800'; } >app.yaml
+    prove 0 app.yaml --done-within 9h
 }
 test_explain_and_sweep_say_that_they_leave_out_slow_pods() {
     { deployment "replicas: 6, $one_by_one" 60 && canary '' '20, 50'; } >app.yaml

@@ -6,6 +6,7 @@
 #include "adapters/base/quote.h"
 #include "tools/args/profile.h"
 #include "tools/prove/policy.h"
+#include "tools/scenario/late.h"
 #include "engine/duration.h"
 #include "engine/pace.h"
 #include "sim/prove/graph.h"
@@ -240,6 +241,11 @@ static void add_allowance(struct strbuf *out, const struct proof_report *r)
                       "later step's, and one for the rolling update.\n"
                     : "  Durations allow one interval for the canary's pods to start, and one "
                       "for the whole rolling update.\n");
+    if (r->has_slow_pods)
+        strbuf_addf(out,
+                    "  The estimate assumes that a pod is ready %s after its probes' delay%s.\n",
+                    duration_text(LATE_START_MS).text,
+                    r->spec->has_autoscaler ? ", and no scaling during the rolling update" : "");
 }
 
 /*
@@ -285,6 +291,14 @@ static void add_old_errors(struct strbuf *out, const struct spec *spec)
     if (pace_sees_old_errors(spec, &(struct status){0}, spec->analysis.interval_ms))
         strbuf_adds(out, "  Not covered by times: soon after another version, a release "
                          "first waits up to a metric's window.\n");
+}
+
+/* Append a note that the time to rollback leaves out slow pods, which only matter in place. */
+static void add_late_check(struct strbuf *out, const struct proof_report *r)
+{
+    if (r->has_slow_pods && r->spec->in_place && proof_claim(&r->proof, "gone-within"))
+        strbuf_adds(
+            out, "  Not covered by the time to rollback: a step's slow pods can delay a check.\n");
 }
 
 /* Append the limit of the proof: it has not tried more than `mishaps` overlapping faults. */
@@ -388,6 +402,7 @@ void proof_print_text(struct strbuf *out, const struct proof_report *r, struct p
     else if (r->spec->in_place && style.wide)
         strbuf_adds(out, "  Flagger has no releases in place.\n");
     add_old_errors(out, r->spec);
+    add_late_check(out, r);
     if (!style.wide) {
         add_assumptions(out, r);
         return;

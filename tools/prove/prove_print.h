@@ -11,6 +11,7 @@ struct proof_report {
     const char *file;
     uint32_t mishaps;
     bool ended_at_story; /* --against looks no further than the first story */
+    bool has_slow_pods;  /* the durations name or include an estimate for them */
     struct proof proof;
     const char *stories[PROOF_CLAIMS_MAX]; /* the file of each claim, or NULL */
     const char *old_story;                 /* with --against, or NULL */

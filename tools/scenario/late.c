@@ -7,14 +7,28 @@
 #include "adapters/metrics/evidence.h"
 #include "adapters/metrics/settling.h"
 #include "engine/duration.h"
+#include "engine/enough_pods.h"
 #include "engine/least.h"
 #include "engine/pace.h"
 #include "engine/pod_split.h"
 
-#define KEDA_MAX_DEFAULT 100     /* of maxReplicaCount */
-#define START_MS (2 * SECOND_MS) /* what a pod needs beside its probes' delay */
-#define COUNTS_MAX 200           /* numbers of pods that are tried, beside the largest */
-#define WAVES_MAX 10000          /* keeps the products of waves and times within 64 bits */
+#define KEDA_MAX_DEFAULT 100            /* of maxReplicaCount */
+#define DEADLINE_DEFAULT_S 600          /* of a Deployment's progressDeadlineSeconds */
+#define SCALER_SYNC_MS (15 * SECOND_MS) /* how often Kubernetes runs an autoscaler */
+#define COUNTS_MAX 200                  /* numbers of pods that are tried, beside the largest */
+#define WAVES_MAX 10000                 /* keeps the products of waves and times within 64 bits */
+
+/* Find the object that the Canary's `ref` names, or return NULL. */
+static const struct document *named_by(const struct manifests *files, const struct document *canary,
+                                       const struct node *ref)
+{
+    struct manifests near = *files;
+
+    near.from = canary;
+    return ref ? manifests_find(&near, node_text(node_get(ref, "kind")), document_namespace(canary),
+                                node_text(node_get(ref, "name")))
+               : NULL;
+}
 
 /* ---- the autoscaler ---- */
 
@@ -69,13 +83,11 @@ struct pod_range late_pod_range(const struct manifests *files, const struct docu
                                 const struct spec *spec)
 {
     const struct node *ref = node_at(canary->root, "spec", "autoscalerRef", NULL), *any;
+    const struct document *named = named_by(files, canary, ref);
     struct manifests near = *files;
-    const struct document *named;
 
     near.from = canary;
-    named = manifests_find(&near, node_text(node_get(ref, "kind")), document_namespace(canary),
-                           node_text(node_get(ref, "name")));
-    if (ref && named)
+    if (named)
         return range_of(named->root,
                         spec->in_place ? NULL : node_get(ref, "primaryScalerReplicas"));
     any = spec->in_place ? scaler_of_target(&near, spec) : NULL;
@@ -120,16 +132,31 @@ static int32_t next_step(const struct spec *spec, int32_t weight)
     return weight == 0 ? WEIGHT_TOTAL : 0;
 }
 
+/*
+ * An autoscaler can shrink the primary during the steps. The return of the traffic then waits a
+ * minute for new pods, and after that for a later tick.
+ */
+static ms_t regrowth_extra_ms(const struct rolling *r)
+{
+    if (!r->spec->has_autoscaler || !pace_has_weights(r->spec) || r->wave_ms <= PODS_WAIT_MS_MAX)
+        return 0;
+    return lost_ms(r, r->wave_ms - PODS_WAIT_MS_MAX) + r->spec->analysis.interval_ms;
+}
+
 /* Behind a router, the canary starts all pods at once. With an autoscaler, so can each step. */
 static ms_t routed_extra_ms(const struct rolling *r)
 {
     ms_t extra_ms = lost_ms(r, r->wave_ms) + lost_ms(r, update_ms(r, r->pods, r->pods));
+    int32_t last = 0;
 
     if (!r->spec->has_autoscaler)
         return extra_ms;
-    for (int32_t w = next_step(r->spec, 0); w > 0; w = next_step(r->spec, w))
+    for (int32_t w = next_step(r->spec, 0); w > 0; last = w, w = next_step(r->spec, w))
         extra_ms += lost_ms(r, r->wave_ms);
-    return extra_ms;
+    /* Before a primary is recreated, the canary starts the pods for all of the traffic. */
+    if (r->strategy->recreates && last < WEIGHT_TOTAL)
+        extra_ms += lost_ms(r, r->wave_ms) + r->spec->analysis.interval_ms;
+    return extra_ms + regrowth_extra_ms(r);
 }
 
 /* With replica-based steps, the primary replaces its own pods, and then those of the canary. */
@@ -137,12 +164,16 @@ static ms_t copy_extra_ms(const struct rolling *r)
 {
     const struct spec *s = r->spec;
     struct pod_split has = {0, r->pods};
-    ms_t extra_ms = 0;
+    ms_t extra_ms = regrowth_extra_ms(r);
 
     for (int32_t w = next_step(s, 0); w > 0; w = next_step(s, w)) {
         const struct pod_split goal = pod_split_of(r->pods, spec_split_mode(s), w);
+        ms_t wait_ms = waves_ms(r, goal.canary - has.canary, r->of_step);
 
-        extra_ms += lost_ms(r, waves_ms(r, goal.canary - has.canary, r->of_step));
+        /* The first step also waits for the pods that an autoscaler adds to reach its minimum. */
+        if (has.canary == 0 && s->has_autoscaler && s->pods.replicas > goal.canary)
+            wait_ms = most(wait_ms, SCALER_SYNC_MS + r->wave_ms);
+        extra_ms += lost_ms(r, wait_ms);
         has = goal;
     }
     return extra_ms + lost_ms(r, update_ms(r, most(has.primary, 1), most(has.primary, 1)) +
@@ -159,7 +190,7 @@ static ms_t in_place_extra_ms(const struct rolling *r, ms_t min_ready_ms)
     const struct spec *s = r->spec;
     const ms_t interval_ms = s->analysis.interval_ms;
     int64_t has = 0;
-    ms_t wait_ms = START_MS;
+    ms_t wait_ms = LATE_START_MS;
 
     for (int32_t w = next_step(s, 0); w > 0; w = next_step(s, w)) {
         const int64_t goal = pod_split_of(r->pods, SPLIT_NO_SURGE, w).canary;
@@ -186,7 +217,7 @@ static ms_t extra_at(const struct spec *spec, const struct pod_total *total, int
                               .pods = pods,
                               .of_step = most(b.surge > 0 ? b.surge : b.unavailable, 1),
                               .strategy = total,
-                              .wave_ms = START_MS + late.probes_ms + late.min_ready_ms};
+                              .wave_ms = LATE_START_MS + late.probes_ms + late.min_ready_ms};
 
     if (spec->in_place)
         return in_place_extra_ms(&r, late.min_ready_ms);
@@ -209,6 +240,26 @@ struct late_pods late_pods_of(const struct manifests *files, const struct docume
     for (int64_t n = range.fewest; n < least(range.most, (int64_t)range.fewest + COUNTS_MAX); n++)
         late.extra_ms = most(late.extra_ms, extra_at(spec, &total, n, late));
     return late;
+}
+
+bool late_pods_miss_deadline(const struct manifests *files, const struct document *canary,
+                             const struct spec *spec, struct late_pods pods)
+{
+    const struct document *target =
+        named_by(files, canary, node_at(canary->root, "spec", "targetRef", NULL));
+    cJSON *object;
+    int64_t own_s;
+
+    if (pods.extra_ms == 0)
+        return false;
+    if (pods.probes_ms + pods.min_ready_ms >= spec->progress_deadline_s * SECOND_MS)
+        return true;
+    if (spec->in_place || !target || strcmp(spec->target_kind_name, "Deployment") != 0)
+        return false;
+    object = node_to_json(target->root);
+    own_s = json_int(json_get(object, "spec"), "progressDeadlineSeconds", DEADLINE_DEFAULT_S);
+    json_free(object);
+    return pods.probes_ms / SECOND_MS >= own_s; /* for a Deployment, a ready pod is progress */
 }
 
 const char *late_pods_cause(struct late_pods pods)

@@ -8,7 +8,10 @@
 
 #include "adapters/base/strbuf.h"
 #include "adapters/manifest/lookup.h"
+#include "engine/units.h"
 #include "sim/prove/shares.h"
+
+#define LATE_START_MS (2 * SECOND_MS) /* what a pod is assumed to need beside its probes' delay */
 
 /*
  * Read the range of the autoscaler that sizes the pods which serve. In copy mode, that is the one
@@ -28,6 +31,9 @@ struct late_pods {
 };
 struct late_pods late_pods_of(const struct manifests *files, const struct document *canary,
                               const struct spec *spec);
+/* Check whether a pod's start can reach the progress deadline of the Canary or its Deployment. */
+bool late_pods_miss_deadline(const struct manifests *files, const struct document *canary,
+                             const struct spec *spec, struct late_pods pods);
 /* Name what makes the pods slow, such as "the probes' delay". */
 const char *late_pods_cause(struct late_pods pods);
 /*
