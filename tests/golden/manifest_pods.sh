@@ -59,6 +59,29 @@ test_replica_based_steps_trade_pods() {
     exits 0 "$coalmine" test story.yaml
 }
 
+test_the_canary_s_replicas_count_after_the_hand_over() {
+    local size
+    for size in '' 'replicas: 0, ' 'replicas: 4, '; do
+        app "$size${fleet#*, }" 15
+        sed -i 's|annotations: {|&coalmine.dev/replicas: "20"|' deploy/app.yaml
+        exits 0 "$coalmine" simulate deploy
+        says 'pods: 20 (coalmine.dev/replicas), replaced 2 at a time'
+        says 'Succeeded at 13m'
+    done
+}
+
+test_in_place_the_timeline_names_the_autoscaler() {
+    app 'replicas: 2' 0 'autoscalerRef: {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, name: web}' 'coalmine.dev/in-place: "true"'
+    cat >deploy/hpa.yaml <<YAML
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: web, namespace: test}
+spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 5, maxReplicas: 9}
+YAML
+    exits 0 "$coalmine" simulate deploy
+    says "pods: 5 (the autoscaler's minimum)"
+}
+
 test_a_version_ages_from_its_first_pod_although_steps_add_pods() {
     app "$fleet" 15 '' 'coalmine.dev/weight-by: pods'
     story 'world: {pods: manifest}' 'model: {requests: 200, versions: {v2: {onset: {after: 150s, errors: 50%}}}}' \

@@ -8,7 +8,7 @@
 seed_count=140
 deploy_s=1800
 modes=(router pods in-place)
-declare pods is_autoscaled delay min_ready own_deadline deadline interval weights ready_threshold is_worker # see draw
+declare pods is_autoscaled delay min_ready own_deadline deadline interval weights ready_threshold is_worker is_declared # see draw
 
 pick() { # VARIABLE VALUE...: draw one of the values
     state=$(((state * 1103515245 + 12345) % 2147483648))
@@ -30,7 +30,9 @@ draw() { # SEED
     pick weights '10, 30, 50' '20, 40' '5, 25, 50, 75'
     pick ready_threshold 100 100 100 75
     pick is_worker 0 0 0 0 1
+    pick is_declared 0 0 1 # the Canary has the number of pods, as after the hand-over
     [ "$mode" = pods ] || is_worker=0
+    [ "$mode" != in-place ] && [ "$is_autoscaled" = 0 ] || is_declared=0
     [ "$mode/$strategy" != in-place/Recreate ] || strategy=default
     startup_ms=$(((delay + 7) * 1000 + 300)) # no pod is ready exactly at a tick
 }
@@ -44,6 +46,8 @@ manifests() {
     router) provider=istio note='' ;;
     in-place) note='coalmine.dev/in-place: "true"' ;;
     esac
+    local declared=''
+    [ "$is_declared" = 0 ] || size='' declared="coalmine.dev/replicas: \"$pods\", "
     case $strategy in
     Recreate) update='strategy: {type: Recreate},' ;;
     */*) update="strategy: {rollingUpdate: {maxSurge: ${strategy%/*}, maxUnavailable: ${strategy#*/}}}," ;;
@@ -59,7 +63,7 @@ spec: {$size $update minReadySeconds: $min_ready, progressDeadlineSeconds: $own_
 ---
 apiVersion: flagger.app/v1beta1
 kind: Canary
-metadata: {name: web, namespace: test, annotations: {${note:+$note, coalmine.dev/series: http_requests_total status=code}}}
+metadata: {name: web, namespace: test, annotations: {$declared${note:+$note, coalmine.dev/series: http_requests_total status=code}}}
 spec: {provider: $provider, targetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, $scaler progressDeadlineSeconds: $deadline,
   $service analysis: {interval: ${interval}s, threshold: 3, stepWeights: [$weights], canaryReadyThreshold: $ready_threshold,
     primaryReadyThreshold: $ready_threshold, metrics: [{name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}]}}
@@ -124,7 +128,7 @@ allow_for() { # VERSION
         later=$((later + interval)) # the last tick waits for Kubernetes to observe the primary's size
     fi
     # The scenario assumes that the deploy writes `replicas`, which starts the Deployment's deadline. The life's deploy does not.
-    if [ "$mode" != in-place ] && [ "$1/$is_autoscaled" = never-ready/0 ] && ((deadline > 600 && deadline > own_deadline)); then
+    if [ "$mode" != in-place ] && [ "$1/$is_autoscaled/$is_declared" = never-ready/0/0 ] && ((deadline > 600 && deadline > own_deadline)); then
         later=$((later + deadline - 600))
     fi
 }
@@ -140,7 +144,7 @@ compare() { # SEED VERSION: print a line if the two differ
     allow_for "$2"
     [ "$phase" = "$our_phase" ] && { [ "$2" = healthy ] || [ "$share" = "$our_share" ]; } &&
         ((end - our_end <= later && our_end - end <= interval)) && return
-    echo "seed $1, $2 ($mode, $pods pods, autoscaled $is_autoscaled, worker $is_worker, $strategy, start ${startup_ms}ms + ${min_ready}s," \
+    echo "seed $1, $2 ($mode, $pods pods, autoscaled $is_autoscaled, declared $is_declared, worker $is_worker, $strategy, start ${startup_ms}ms + ${min_ready}s," \
         "deadlines $deadline/$own_deadline, interval $interval, ready $ready_threshold):" \
         "scenario $our_phase at ${our_end}s, $our_share%; operator $phase at ${end}s, $share%"
 }

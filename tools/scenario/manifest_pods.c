@@ -35,9 +35,17 @@ static bool is_replay(const struct loader *l, const struct canary_draft *c)
            is_saved_incident(l);
 }
 
+/* Return the number of pods that serve between releases, or 0 if the files do not tell. */
+static int32_t replicas_of(const struct canary_draft *c)
+{
+    const bool is_declared = c->spec->declares_replicas && c->spec->replicas > 0;
+
+    return is_declared ? c->spec->replicas : c->target.pods.replicas;
+}
+
 static void take_count(struct canary_draft *c)
 {
-    const int32_t replicas = (int32_t)least(c->target.pods.replicas, WORLD_PODS_MAX);
+    const int32_t replicas = (int32_t)least(replicas_of(c), WORLD_PODS_MAX);
     struct world_plan *w = &c->world;
 
     if (c->states.autoscaler)
@@ -126,9 +134,13 @@ static const char *count_source(const struct canary_draft *c)
 {
     if (c->states.replicas)
         return "world.replicas";
-    if (c->states.autoscaler || c->target.pods.replicas == 0)
+    if (c->states.autoscaler || replicas_of(c) == 0)
         return "default";
-    return c->spec->has_autoscaler ? "the autoscaler's minimum" : "Deployment";
+    if (replicas_of(c) != c->target.pods.replicas)
+        return "coalmine.dev/replicas";
+    /* In place, the spec does not record the autoscaler. */
+    return node_at(c->object, "spec", "autoscalerRef", "name", NULL) ? "the autoscaler's minimum"
+                                                                     : "Deployment";
 }
 
 static void say_strategy(struct strbuf *out, const struct canary_draft *c)
