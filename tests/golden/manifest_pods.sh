@@ -82,6 +82,38 @@ YAML
     says "pods: 5 (the autoscaler's minimum)"
 }
 
+test_a_second_deploy_replaces_unready_pods_in_waves() {
+    local fix='timeline: [{at: 0s, deploy: v2}, {at: 100s, deploy: v3}]'
+    app 'replicas: 8, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 29
+    # Eight waves of 30s end at 5m40s. The copy is at 9m, and eight more waves end at 13m.
+    story "world: {$never}" "$fix" 'expect: {phase: Succeeded, finished: 14m}'
+    exits 0 "$coalmine" test story.yaml
+    # The Deployment is available with seven pods, and has only six at the Canary's deadline.
+    app 'replicas: 8, strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}' 99
+    story "world: {$never}" "$fix" 'expect: {phase: Failed, maxWeight: 0}'
+    exits 0 "$coalmine" test story.yaml
+}
+
+test_with_replica_based_steps_a_second_deploy_has_no_outage() {
+    local size
+    for size in 'replicas: 4' 'replicas: 20' 'replicas: 3, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 1}}'; do
+        app "$size" 0 '' 'coalmine.dev/weight-by: pods'
+        story 'timeline: [{at: 0s, deploy: v2}, {at: 90s, deploy: v3}]' 'expect: {phase: Succeeded, never: {outage: true}}'
+        exits 0 "$coalmine" test story.yaml
+    done
+}
+
+test_the_limit_follows_the_waves_and_not_the_number_of_pods() {
+    local mode
+    for mode in '' 'coalmine.dev/weight-by: pods' 'coalmine.dev/in-place: "true"'; do
+        app 'replicas: 100000' 30 '' "$mode"
+        sed -i 's|threshold: 3,|& webhooks: [{name: gate, type: confirm-promotion, url: "http://gate.test/"}],|' deploy/app.yaml
+        story 'hooks: {gate: 403}' 'timeline: [{at: 0s, deploy: v2}]'
+        "$coalmine" simulate story.yaml >"$out" 2>"$err" || true
+        says 'limit of 2h'
+    done
+}
+
 test_a_version_ages_from_its_first_pod_although_steps_add_pods() {
     app "$fleet" 15 '' 'coalmine.dev/weight-by: pods'
     story 'world: {pods: manifest}' 'model: {requests: 200, versions: {v2: {onset: {after: 150s, errors: 50%}}}}' \

@@ -5,6 +5,7 @@
 #include "adapters/manifest/containers.h"
 #include "engine/duration.h"
 #include "engine/least.h"
+#include "engine/pace.h"
 #include "engine/pod_split.h"
 #include "engine/units.h"
 #include "tools/scenario/draft.h"
@@ -69,7 +70,6 @@ static int32_t dispensable_of(const struct pod_total *pods)
 
 static void take_strategy(struct canary_draft *c)
 {
-    const struct pod_budget budget = pod_budget_of(&c->target.pods, c->world.replicas);
     struct world_plan *w = &c->world;
 
     if (!c->states.strategy)
@@ -81,9 +81,18 @@ static void take_strategy(struct canary_draft *c)
     if (w->recreates)
         return;
     w->manifest.dispensable = dispensable_of(&c->target.pods);
-    w->manifest.unavailable =
-        w->replicas <= w->manifest.dispensable ? w->replicas : (int32_t)budget.unavailable;
-    w->manifest.wave = (int32_t)least(budget.surge + budget.unavailable, w->replicas);
+    w->manifest.has_waves = true;
+    w->manifest.strategy = c->target.pods;
+}
+
+/* Return how many pods a rolling update of the whole Deployment replaces at a time. */
+static int64_t wave_of(const struct world_plan *w)
+{
+    const struct pod_budget budget = pod_budget_of(&w->manifest.strategy, w->replicas);
+
+    if (w->manifest.has_waves)
+        return least(budget.surge + budget.unavailable, w->replicas);
+    return w->surge > 0 ? w->surge : w->replicas;
 }
 
 /* Assume no longer a start than the default, or than the manifest makes certain. */
@@ -146,12 +155,11 @@ static const char *count_source(const struct canary_draft *c)
 static void say_strategy(struct strbuf *out, const struct canary_draft *c)
 {
     const struct world_plan *w = &c->world;
-    const int32_t wave = w->surge > 0 ? w->surge : w->manifest.wave;
 
     if (w->recreates)
         strbuf_addf(out, "recreated (%s)", c->states.strategy ? "world.deployment" : "Deployment");
     else
-        strbuf_addf(out, "replaced %d at a time (%s)", (int)(wave > 0 ? wave : w->replicas),
+        strbuf_addf(out, "replaced %d at a time (%s)", (int)wave_of(w),
                     c->states.surge ? "world.surge" : "Deployment");
 }
 
@@ -210,13 +218,26 @@ void take_manifest_pods(struct loader *l, struct canary_draft *c)
     c->pods_line = say_pods(l, c);
 }
 
+/* Estimate from above how many waves of pods a release has after the first one. */
+static int64_t waves_of(const struct canary_draft *c)
+{
+    const int64_t pods = c->world.replicas;
+    const struct pod_budget budget = pod_budget_of(&c->target.pods, pods);
+    const int64_t traded =
+        least(budget.surge > 0 ? budget.surge : budget.unavailable, wave_of(&c->world));
+    const int64_t ticks = pace_release_ms(c->spec) / most(c->spec->analysis.interval_ms, 1);
+
+    if (!c->spec->weight_by_pods)
+        return pods / wave_of(&c->world);
+    /* Pods are traded in the steps and again in the promotion, and each step begins a wave. */
+    return least(pods, 2 * pods / traded + ticks);
+}
+
 ms_t manifest_pods_wait_ms(const struct canary_draft *c)
 {
     const struct world_plan *w = &c->world;
-    /* With replica-based steps, waves are smaller than those of the whole Deployment. */
-    const int64_t wave = c->spec->weight_by_pods ? 1 : most(w->manifest.wave, 1);
 
     if (!w->manifest.has_deployment || available_ms(c) == MS_NEVER)
         return 0;
-    return least(available_ms(c), HOUR_MS) * (1 + w->replicas / wave);
+    return least(available_ms(c), HOUR_MS) * (1 + waves_of(c));
 }
