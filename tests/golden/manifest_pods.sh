@@ -152,6 +152,9 @@ test_pods_that_start_after_the_deadline_are_rolled_back() {
     exits 0 "$coalmine" test story.yaml
     story "world: {$never}" 'expect: {phase: Failed, finished: 2m}'
     exits 0 "$coalmine" test story.yaml
+    app 'replicas: 2' 2147483647
+    story 'expect: {phase: Failed, maxWeight: 0}'
+    exits 0 "$coalmine" test story.yaml
 }
 
 test_raised_deadlines_let_slow_pods_pass() {
