@@ -82,6 +82,39 @@ YAML
     says "pods: 5 (the autoscaler's minimum)"
 }
 
+test_in_place_an_autoscaler_counts_without_a_reference() {
+    local in_place='coalmine.dev/in-place: "true"'
+    app 'minReadySeconds: 0' 0 '' "$in_place"
+    cat >deploy/hpa.yaml <<YAML
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata: {name: other-name, namespace: test}
+spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: web}, minReplicas: 4, maxReplicas: 9}
+YAML
+    exits 0 "$coalmine" simulate deploy
+    says "pods: 4 (the autoscaler's minimum)"
+    story 'model: {requests: 200, versions: {v2: {errors: 50%}}}' 'expect: {phase: Failed, maxWeight: 10}'
+    exits 1 "$coalmine" test story.yaml
+    says 'it passes with the simple pods'
+    story 'model: {requests: 200, versions: {v2: {errors: 50%}}}'
+    exits 0 "$coalmine" simulate story.yaml
+    says "pods: 4 (the autoscaler's minimum)"
+    says 'one of four pods (25%)'
+    app 'replicas: 6' 0 '' "$in_place"
+    exits 0 "$coalmine" simulate story.yaml
+    says 'pods: 6 (Deployment)'
+    app 'replicas: 12' 0 '' "$in_place"
+    exits 0 "$coalmine" simulate story.yaml
+    says "pods: 9 (the autoscaler's maximum)"
+    app 'replicas: 2' 0 '' 'coalmine.dev/weight-by: pods' # the primary is a copy, which it does not scale
+    exits 0 "$coalmine" simulate story.yaml
+    says 'pods: 2 (Deployment)'
+    app 'replicas: 2' 0 '' "$in_place"
+    sed -i 's/namespace: test/namespace: other/' deploy/hpa.yaml
+    exits 0 "$coalmine" simulate story.yaml
+    says 'pods: 2 (Deployment)'
+}
+
 test_a_second_deploy_replaces_unready_pods_in_waves() {
     local fix='timeline: [{at: 0s, deploy: v2}, {at: 100s, deploy: v3}]'
     app 'replicas: 8, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}' 29

@@ -32,10 +32,12 @@ static const struct document *named_by(const struct manifests *files, const stru
 
 /* ---- the autoscaler ---- */
 
-static bool scales(const struct object *scaler, const struct spec *spec)
+bool late_scales_target(const struct object *o, const struct spec *spec)
 {
-    const struct node *ref = node_get(scaler->spec, "scaleTargetRef");
+    const struct node *ref = node_get(o->spec, "scaleTargetRef");
 
+    if (strcmp(o->kind, "HorizontalPodAutoscaler") != 0 && strcmp(o->kind, "ScaledObject") != 0)
+        return false;
     return node_is(node_get(ref, "name"), spec->target_name) &&
            (!node_get(ref, "kind") || node_is(node_get(ref, "kind"), spec->target_kind_name));
 }
@@ -43,15 +45,13 @@ static bool scales(const struct object *scaler, const struct spec *spec)
 /* Find an autoscaler of the target, and prefer one that is not in another environment's folder. */
 static const struct node *scaler_of_target(const struct manifests *near, const struct spec *spec)
 {
-    const struct object *found = NULL, *from = &near->objects.items[near->from - near->items];
+    const struct object *found = NULL, *from = manifests_origin(near);
 
     for (size_t i = 0; i < near->count; i++) {
         const struct object *o = &near->objects.items[i];
         struct object_match match;
 
-        if ((strcmp(o->kind, "HorizontalPodAutoscaler") != 0 &&
-             strcmp(o->kind, "ScaledObject") != 0) ||
-            !scales(o, spec))
+        if (!late_scales_target(o, spec))
             continue;
         match = objects_find(
             &near->objects,

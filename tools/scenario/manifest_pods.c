@@ -36,11 +36,25 @@ static bool is_replay(const struct loader *l, const struct canary_draft *c)
            is_saved_incident(l);
 }
 
-/* Return the number of pods that serve between releases, or 0 if the files do not tell. */
+/* Does the Canary name an autoscaler? In place, its spec does not record that. */
+static bool names_autoscaler(const struct canary_draft *c)
+{
+    return node_at(c->object, "spec", "autoscalerRef", "name", NULL) != NULL;
+}
+
+/*
+ * Return the number of pods that serve between releases, or 0 if the files do not tell. In place,
+ * an autoscaler that the Canary does not name keeps the Deployment's `replicas` within its range.
+ */
 static int32_t replicas_of(const struct canary_draft *c)
 {
     const bool is_declared = c->spec->declares_replicas && c->spec->replicas > 0;
+    const struct pod_range range = c->target.range;
 
+    if (range.fewest > 0 && names_autoscaler(c))
+        return range.fewest;
+    if (range.fewest > 0)
+        return (int32_t)least(most(c->target.pods.replicas, range.fewest), range.most);
     return is_declared ? c->spec->replicas : c->target.pods.replicas;
 }
 
@@ -53,6 +67,8 @@ static void take_count(struct canary_draft *c)
         return;
     if (!c->states.replicas && replicas > 0)
         w->replicas = replicas;
+    if (!c->states.replicas && c->target.range.fewest > 0)
+        c->pods.replicas = replicas; /* shares are rounded to these pods */
     if (c->spec->has_autoscaler)
         w->scaler_min = (int32_t)least(replicas, w->replicas);
 }
@@ -145,11 +161,14 @@ static const char *count_source(const struct canary_draft *c)
         return "world.replicas";
     if (c->states.autoscaler || replicas_of(c) == 0)
         return "default";
-    if (replicas_of(c) != c->target.pods.replicas)
+    if (names_autoscaler(c))
+        return "the autoscaler's minimum";
+    if (replicas_of(c) == c->target.pods.replicas)
+        return "Deployment";
+    if (!c->spec->in_place)
         return "coalmine.dev/replicas";
-    /* In place, the spec does not record the autoscaler. */
-    return node_at(c->object, "spec", "autoscalerRef", "name", NULL) ? "the autoscaler's minimum"
-                                                                     : "Deployment";
+    return replicas_of(c) > c->target.pods.replicas ? "the autoscaler's minimum"
+                                                    : "the autoscaler's maximum";
 }
 
 static void say_strategy(struct strbuf *out, const struct canary_draft *c)
@@ -199,6 +218,7 @@ void take_manifest_pods(struct loader *l, struct canary_draft *c)
         c->pods_kind == PODS_UNSTATED ? is_replay(l, c) : c->pods_kind == PODS_SIMPLE;
 
     c->simple_world = c->world;
+    c->simple_replicas = c->pods.replicas;
     c->world.manifest.has_strict_deadline = !is_simple;
     if (!c->target.spec)
         return;
