@@ -275,6 +275,8 @@ void endings_say(struct strbuf *out, const struct scenario_run *run, const struc
         const struct row *row = &record->rows[i];
         struct rollback rollback;
 
+        if (row->kind != ROW_ROLLOUT_END && row->kind != ROW_EVENT)
+            continue;
         if (rollback_at(record, i, &rollback)) {
             if (begin_phrase(&p, &p.rollbacks, row->canary))
                 rollback_say(out, &rollback);

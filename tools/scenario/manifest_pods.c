@@ -18,10 +18,11 @@
 static bool is_saved_incident(const struct loader *l)
 {
     const char *title = l->scenario->title ? l->scenario->title : "";
+    const char *const end = l->source + l->source_len;
     const size_t len = strlen(INCIDENT_COMMENT);
 
-    for (size_t i = 0; i + len <= l->source_len; i++)
-        if (l->source[i] == '#' && memcmp(l->source + i, INCIDENT_COMMENT, len) == 0)
+    for (const char *at = l->source; (at = memchr(at, '#', (size_t)(end - at))) != NULL; at++)
+        if ((size_t)(end - at) >= len && memcmp(at, INCIDENT_COMMENT, len) == 0)
             return true;
     return starts_with(title, INCIDENT_TITLE " ") || starts_with(title, INCIDENT_CONTROL_TITLE " ");
 }
