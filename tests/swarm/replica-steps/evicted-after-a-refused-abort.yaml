@@ -1,6 +1,6 @@
 # The abort's next try comes at 7m.
 life: v1
-title: an evicted canary gets no traffic again while a refused abort waits for its next try
+title: an evicted canary leaves the Service while a refused abort waits for its next try
 canary: {provider: kubernetes, analysis: {interval: 1m, stepWeights: [25]}}
 world: {replicas: 4, startup: 10s}
 timeline:
