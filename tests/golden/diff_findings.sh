@@ -68,7 +68,7 @@ test_a_repair_hides_no_harmful_edit() {
     done
     edit "$no_latency_passes" "s/\[20, 40, 50/[20/; $latency"
     for profile in default flagger-1.44; do
-        compare 1 --profile $profile
+        compare 1 --profile $profile --rps 200 # so one step is enough for constant errors
         says 'fail at weight 30 and above is no longer stopped'
     done
     edit "$no_latency_passes" "$no_latency_passes; s/threshold: 2/threshold: 9/"
@@ -237,7 +237,7 @@ test_a_missed_fault_comes_before_a_higher_cost() {
 
 test_a_version_that_is_mostly_promoted_has_no_time_to_rollback() {
     edit '' 's/threshold: 2/threshold: 15/'
-    compare 1 --rps 1
+    compare 1 --rps 2 # an independent Monte Carlo stops 84% before, and 29% after
     grep -E '^\| First traffic to rollback \| [0-9]+m \| \*\*mostly promoted\*\* \|$' "$out"
     says '| Rolled back with 5% errors |'
     does_not_say '| Failed requests'

@@ -18,6 +18,8 @@ spec:
       {name: request-duration, interval: 1m, thresholdRange: {max: 500}}]}
 END
 }
+# A gateway keeps its series, so its windows are exact as long as the bound allows one error.
+behind_a_gateway() { sed -i 's/provider: istio/provider: contour/' c.yaml; }
 hey() { echo "hey $1 http://shop-canary.test/"; }
 load() { # OPTIONS [TYPE]
     echo "webhooks: [{name: load, type: ${2-rollout}, url: 'http://tester.test/', metadata: {cmd: '$(hey "$1")'}}]"
@@ -85,10 +87,12 @@ test_a_statistical_test_keeps_its_bound() {
 
 test_only_mirror_weight_of_the_requests_is_copied() {
     canary 'iterations: 5, mirror: true, mirrorWeight: 20'
-    # An independent Monte Carlo loses 31%. --diurnal draws the requests without tables.
-    for amplitude in 0 0.001; do
-        sweep --rps 8 --errors 0.5% --diurnal $amplitude -o json
+    # An independent Monte Carlo loses 31% with exact windows, and 20% with the rate() of a new pod.
+    for amplitude in 0 0.001; do # --diurnal draws the requests without tables
+        sweep --rps 8 --errors 0.5% --diurnal $amplitude --scrape-interval 0 -o json
         holds '.cells[0].rollback.p | . > 0.26 and . < 0.36'
+        sweep --rps 8 --errors 0.5% --diurnal $amplitude -o json
+        holds '.cells[0].rollback.p | . > 0.15 and . < 0.25'
     done
     exits 0 "$coalmine" explain c.yaml
     says '20% of the traffic mirrored'
@@ -175,6 +179,7 @@ test_the_capacity_at_worst_is_that_of_the_worst_release() {
 tune() { exits "$1" "$coalmine" tune c.yaml --rps 5 --errors 0.5% --runs 2000 "${@:2}"; } # CODE [OPTION]...
 test_tune_advises_only_what_holds_with_scrapes() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
+    behind_a_gateway
     tune 1 --set analysis.threshold=5
     tells 'only with exact windows'
     tune 0 --set analysis.threshold=5,12 --give-up two-percent-errors --give-up slow-3x -o json
@@ -189,6 +194,7 @@ test_scrapes_are_no_reason_to_lose_protection() {
 }
 test_tune_confirms_that_nothing_must_change() {
     canary "iterations: 5, $(load '-z 1h -q 2 -c 1' pre-rollout)"
+    behind_a_gateway
     sed -i 's/threshold: 3/threshold: 5/' c.yaml
     tune 0
     tells 'The Canary misses the objective now: with a scrape every 15s'
@@ -199,6 +205,7 @@ test_tune_confirms_that_nothing_must_change() {
 }
 test_sweep_says_when_scrapes_change_its_figures() {
     canary "$steps"
+    behind_a_gateway
     sweep --rps 20 --errors 0.5% --scrape-interval 15s
     does_not_say 'With --scrape-interval'
     scraped=$(grep -o '[0-9.]*% false rollbacks' "$out")

@@ -56,7 +56,7 @@ test_the_page_of_a_sweep_opens_with_the_worst_case() {
     [[ $(paste -sd ' ' "$out") == *"Worst case: ${answer#*worst case: }"* ]]
 }
 test_the_page_has_the_caveat_on_scrapes() {
-    sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3
+    sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3 --set provider=contour # exact windows
     [[ $answer == *'With --scrape-interval 15s'* ]]
     page
     says "With --${answer#*With --}"
