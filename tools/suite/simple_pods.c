@@ -68,7 +68,7 @@ static void add_run(struct player *p, struct arena *arena, const struct scenario
 
 void suite_note_simple_pods(struct test_case *c)
 {
-    suite_note(c, "it was written for the simple pods of releases before 0.18; those of its "
+    suite_note(c, "it was written for the simple pods of Coalmine before 0.18; those of its "
                   "Deployment give the same weights and outcome");
 }
 
@@ -91,7 +91,7 @@ bool suite_retry_with_simple_pods(struct player *p, struct test_case *c,
     else if (all.passes && all.effect != PODS_CHANGE_MESSAGES)
         strbuf_addf(
             advice,
-            "  it passes with the simple pods of releases before 0.18, but not with today's:\n%s"
+            "  it passes with the simple pods of Coalmine before 0.18, but not with today's:\n%s"
             "  %s, or keep the old pods with `world: {pods: simple}`%s\n",
             strbuf_str(&all.endings),
             !compares_trace     ? "correct the scenario"
