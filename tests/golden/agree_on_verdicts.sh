@@ -162,7 +162,7 @@ test_every_command_reads_the_configuration() {
     done
     equals "$(sweeps --errors 0) $(sweeps --errors 0 --scrape-interval 15s)" '[1] [0]' # a window of 1m holds one scrape
     exits 0 "$coalmine" audit c.yaml --runs 100 --since 2d
-    says '100% (window under two scrapes)'
+    says '100%, mostly from a window under two scrapes'
     exits 0 "$coalmine" test c.yaml --rps 7 --scrape-interval 15s
     says '7 req/s (--rps)'
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 80, series: []}}' >s.yaml
@@ -213,7 +213,7 @@ test_audit_blames_only_a_measured_latency() {
     does_not_say 'usual latency'
     echo '{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata: {name: shop}, spec: {requests: 30, latency: {p50: 200ms, p99: 900ms}, series: []}}' >s.yaml
     exits 1 "$coalmine" audit c.yaml s.yaml --runs 100 --since 2d --max-false-rollbacks 10%
-    says '100% (its usual latency)'
+    says '100%, mostly from its usual latency'
 }
 
 test_tune_advises_nothing_that_test_fails() {

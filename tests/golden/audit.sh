@@ -70,10 +70,10 @@ printf -- '---\n{apiVersion: coalmine.dev/v1alpha1, kind: MetricSeries, metadata
 expect 0 'request-duration as a mean latency' audit mean.yaml --since 1d --runs 100 -o wide
 [[ $got != *'its usual latency'* ]] || fail 'a mean was taken for a percentile'
 sed -i 's/max: 100/max: 40/' mean.yaml
-expect 0 '100% (its usual latency)' audit mean.yaml --since 1d --runs 100
+expect 0 '100%, mostly from its usual latency' audit mean.yaml --since 1d --runs 100
 # a window that lies in the night is not the reason for what happens at any hour
 sed 's/min: 99/min: 99.999/; s/threshold: 5/threshold: 1/; s/interval: 1m/interval: 10m/; s/^  name: cart/&\n  annotations: {coalmine.dev\/window: 9-13 Asia\/Tokyo}/' shop/cart.yaml >nightly.yaml
-expect 0 '(its usual errors)' audit nightly.yaml --history a.db --runs 100
+expect 0 ', mostly from its usual errors' audit nightly.yaml --history a.db --runs 100
 expect 0 'a load test of' audit "$istio" --rps 0.02 --since 2d --runs 400
 sed 's/cart/other/' shop/cart.yaml >other.yaml
 expect 3 'a.db has no history of its queries' audit other.yaml --history a.db -o wide

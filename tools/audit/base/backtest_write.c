@@ -4,14 +4,14 @@
 static const struct {
     const char *name, *words;
 } causes[FAILED_CAUSES] = {
-    [FAILED_NO_CHECK] = {"noEnd", "they never end"},
-    [FAILED_BY_CHANCE] = {"chance", "sampling noise"},
-    [FAILED_WITHOUT_REQUESTS] = {"noRequests", "too few requests"},
-    [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "error bursts"},
-    [FAILED_IN_SLOW_MINUTES] = {"slowMinutes", "latency spikes"},
-    [FAILED_ALWAYS_ERRORS] = {"usualErrors", "its usual errors"},
-    [FAILED_ALWAYS_SLOW] = {"usualLatency", "its usual latency"},
-    [FAILED_SHORT_WINDOW] = {"shortWindow", "window under two scrapes"},
+    [FAILED_NO_CHECK] = {"noEnd", "in releases that never end"},
+    [FAILED_BY_CHANCE] = {"chance", "from sampling noise"},
+    [FAILED_WITHOUT_REQUESTS] = {"noRequests", "from too few requests"},
+    [FAILED_IN_ERROR_BURSTS] = {"errorBursts", "in bursts of errors"},
+    [FAILED_IN_SLOW_MINUTES] = {"slowMinutes", "in latency spikes"},
+    [FAILED_ALWAYS_ERRORS] = {"usualErrors", "from its usual errors"},
+    [FAILED_ALWAYS_SLOW] = {"usualLatency", "from its usual latency"},
+    [FAILED_SHORT_WINDOW] = {"shortWindow", "from a window under two scrapes"},
 };
 
 const char *backtest_cause_name(enum whatif_cause cause)
@@ -49,13 +49,25 @@ void backtest_add_share(struct strbuf *out, double share)
     strbuf_adds(out, whatif_percent(text, sizeof text, share));
 }
 
+/* Check whether the most frequent cause explains over half of the false rollbacks. */
+static bool has_main_cause(const struct backtest *b)
+{
+    uint32_t all = 0;
+
+    for (int cause = 0; cause < FAILED_CAUSES; cause++)
+        all += b->causes[cause];
+    return 2 * b->causes[b->cause] > all;
+}
+
 void backtest_add_stops(struct strbuf *out, const struct backtest *b)
 {
     backtest_add_share(out, b->figures.false_rollbacks);
     if (b->fails_lately)
         strbuf_adds(out, " (always in the last day)");
+    else if (b->at_night)
+        strbuf_adds(out, ", mostly at night");
     else if (b->figures.false_rollbacks > 0)
-        strbuf_addf(out, " (%s)", b->at_night ? "at night" : causes[b->cause].words);
+        strbuf_addf(out, ", %s %s", has_main_cause(b) ? "mostly" : "partly", causes[b->cause].words);
 }
 
 void backtest_add_misses(struct strbuf *out, const struct budget *budget, const struct backtest *b)
