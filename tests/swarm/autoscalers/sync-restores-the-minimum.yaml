@@ -15,5 +15,7 @@ until: 90m
 expect:
   promoted: v2
   never: {phase: Failed}
-  event: argocd-controller keeps undoing /spec/minReplicas of HorizontalPodAutoscaler podinfo.test
+  event: >-
+    argocd-controller keeps undoing /spec/minReplicas of HorizontalPodAutoscaler podinfo.test. This release stops raising it, and goes on with
+    the pods that the load brings. To end this, give the autoscaler managedFieldsManagers: [flagger] in ignoreDifferences of the Application
 --- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 40}}

@@ -16,6 +16,6 @@ until: 90m
 expect:
   promoted: v2
   never: {phase: Failed}
-  event: list /spec/minReplicas in spec.ignore of the Kustomization
+  event: "list /spec/minReplicas in spec.ignore of the Kustomization (Flux 2.9 or newer), for a target with annotationSelector: coalmine.dev/raised-from"
 --- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, minReplicas: 2, maxReplicas: 40}}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/weight-by: pods}}}

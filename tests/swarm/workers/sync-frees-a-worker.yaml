@@ -17,7 +17,9 @@ until: 20m
 expect:
   phase: Failed
   canaryPods: 0
-  event: keeps undoing /spec/minReplicas and /spec/maxReplicas
+  event: >-
+    keeps undoing /spec/minReplicas and /spec/maxReplicas of HorizontalPodAutoscaler podinfo.test. Pods start and stop each time that the operator
+    sets it again. To end this, list /spec/minReplicas and /spec/maxReplicas in ignoreDifferences of the Application
   states: [{at: 8m, phase: Failed}]
 --- {apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: podinfo}, spec: {scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: podinfo}, minReplicas: 10, maxReplicas: 40}}
 --- {apiVersion: flagger.app/v1beta1, kind: Canary, metadata: {name: podinfo, annotations: {coalmine.dev/weight-by: pods}}}
