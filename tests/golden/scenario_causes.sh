@@ -167,8 +167,16 @@ test_plain_values_feed_a_metric_that_counts_requests() {
     does_not_say 'enough requests'
     exits 1 "$coalmine" test --require-expect s.yaml
     says 'warning: no value broke a bound, but request-success-rate had too few requests at 11m'
-    rate 99 '[few, 97]'
+}
+
+test_few_may_stand_among_numbers_unless_a_model_counts_the_requests() {
+    local judge='threshold gather=100 max-wait=10m disaster=50'
+    expect='phase: Failed, checks: {request-success-rate: {wait: 2, fail: 3}}' rate 99 '[few, few, 97]'
+    passes "$breach"
+    does_not_say 'every check has enough requests'
+    rate 99 '[few, 97]' 'model: {requests: 50}'
     exits 3 "$coalmine" test s.yaml
+    says 'needs counts of requests'
 }
 
 test_scenarios_in_a_list_get_a_message() {
