@@ -4,6 +4,13 @@
 {{- /* It cannot split traffic: blue/green. */}}
 {{- $analysis = merge (omit $analysis "maxWeight" "stepWeight") (dict "iterations" 10) }}
 {{- end }}
+{{- if eq .Values.canary.provider "traefik" }}
+{{- /* Its default buckets have no edge between 300 and 1200 ms, so the default bound would act like 300. */}}
+{{- $analysis = deepCopy $analysis }}
+{{- range $analysis.metrics }}
+{{- if and (eq (toString .name) "request-duration") (eq (toJson .thresholdRange) `{"max":500}`) }}{{ $_ := set .thresholdRange "max" 1200 }}{{ end }}
+{{- end }}
+{{- end }}
 {{- $own := has .Values.canary.provider (list "nginx" "skipper") }}
 {{- $meta := printf "{name: %s, namespace: %s, labels: {app.kubernetes.io/name: demo, app.kubernetes.io/instance: %s, app.kubernetes.io/managed-by: %s}}" $name .Release.Namespace $name .Release.Service }}
 apiVersion: apps/v1
