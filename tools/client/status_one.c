@@ -333,7 +333,7 @@ static void add_checks(struct screen *s)
 
 /* ---- what comes next ---- */
 
-/* Append how many checks have `failed`, and at which `limit` the release is rolled back. */
+/* Append how many checks have `failed`, and how many more reach the `limit` for a rollback. */
 static void add_count(struct screen *s, int64_t count, const char *failed, int64_t limit)
 {
     struct strbuf line = STRBUF_INIT;
@@ -343,7 +343,8 @@ static void add_count(struct screen *s, int64_t count, const char *failed, int64
     strbuf_addf(&line, "%lld %s %s", (long long)count, count == 1 ? "check has" : "checks have",
                 failed);
     if (json_bool(s->detail, "checksRun", false) && count < limit)
-        strbuf_addf(&line, "; it is rolled back at %lld at the latest", (long long)limit);
+        strbuf_addf(&line, "; it takes at most %lld more to roll the release back",
+                    (long long)(limit - count));
     strbuf_addc(&line, '.');
     add_line(s, &line, "");
 }
