@@ -59,7 +59,7 @@ export function Decide({ rollout, yaml }: { rollout: string; yaml: string }) {
                 </td>
                 <td data-label="would have been">
                   <Ending words={r.changed.late ? LATE_PROMOTION : r.would} />
-                  {r.undecided && <small>{r.undecided}</small>}
+                  {r.undecided && <small>this spec needs results of {r.undecided} that were not recorded</small>}
                   {r.group && <small>by its own checks; the rest of group {r.group} was not replayed</small>}
                 </td>
               </tr>
