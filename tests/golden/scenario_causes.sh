@@ -80,6 +80,18 @@ test_values_that_are_missing_by_accident_do_not_pass() {
     passes "$breach"
 }
 
+test_a_short_outage_without_traffic_does_not_pass() {
+    local outage='outages: [{from: 2m, to: 4m}]'
+    scenario 99 "model: {$outage}"
+    is_doubted 'The model has no traffic; add `requests: 100` to it'
+    expect='phase: Succeeded' scenario 99 "model: {requests: 100, $outage}"
+    passes promoted
+    scenario 99 'model: {outages: [{from: 0s, to: 1h}]}'
+    passes 'rolled back because request-success-rate could not be read'
+    scenario 99 'model: {}'
+    passes 'rolled back because request-success-rate had no value'
+}
+
 test_stated_gaps_pass() {
     local text gap='rolled back because request-success-rate had no value'
     for text in none '[100, none]' '100 100 _x20 100' '100 stale' NaN .nan; do
