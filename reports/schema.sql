@@ -69,6 +69,15 @@ CREATE TABLE IF NOT EXISTS comparisons (
     notes TEXT NOT NULL
 );
 
+-- An export that turns bad after the last check of a release.
+CREATE TABLE IF NOT EXISTS late_rows (
+    run INTEGER NOT NULL,
+    version TEXT,
+    canary INTEGER NOT NULL,
+    onset TEXT NOT NULL,
+    advice TEXT NOT NULL
+);
+
 CREATE TABLE IF NOT EXISTS ticks (
     run INTEGER NOT NULL,
     seq INTEGER NOT NULL,

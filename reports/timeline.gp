@@ -2,6 +2,7 @@
 #
 # `coalmine report` writes the variables used here in front of this file, and the .dat files beside it:
 #   title, subtitle, verdict, verdict_color   header
+#   late_onset, late_advice                   two more lines, if an export turns bad after the last check
 #   x0, x1, x_step, x_marks                   time axis, in seconds since the run began
 #   left, right                               margins, in pixels
 #   height, top_traffic, bottom_traffic, ...  where the panels stand, in pixels from the upper edge
@@ -34,6 +35,8 @@ set rmargin at screen 1.0 - right / width
 set label 1 title at screen margin / width, screen at(40) font font_title textcolor rgb "#1f2328"
 set label 2 subtitle at screen margin / width, screen at(72) textcolor rgb "#57606a"
 set label 3 verdict at screen 1.0 - right / width, screen at(40) right font font_title textcolor rgb verdict_color
+set label 5 late_onset at screen margin / width, screen at(102) font font_bold textcolor rgb verdict_color
+set label 6 late_advice at screen margin / width, screen at(128) textcolor rgb "#1f2328"
 
 # ---- what happened from outside, as labels above the phases ------------------------------------------------
 set tmargin at screen at(top_marks)
@@ -45,7 +48,7 @@ set label 4 crowd at graph 0, graph 0.6 textcolor rgb "#1f2328"
 plot "marks.dat" using ($4 == 0 ? $1 : NaN):(mark_rows - $3 - 0.5):5:2 with labels left offset 0.6,0 textcolor rgb variable, \
      "" using ($4 == 1 ? $1 : NaN):(mark_rows - $3 - 0.5):5:2 with labels right offset -0.6,0 textcolor rgb variable, \
      "" using 1:(0):(0):(mark_rows - $3):2 with vectors nohead lw 1.5 lc rgb variable
-unset label 1; unset label 2; unset label 3; unset label 4
+unset label 1; unset label 2; unset label 3; unset label 4; unset label 5; unset label 6
 
 # ---- phases ------------------------------------------------------------------------------------------------
 set tmargin at screen at(top_phases)

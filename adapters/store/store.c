@@ -393,6 +393,13 @@ void store_put_notes(struct store *s, const char *lines, const char *assumed)
                                    lines, assumed, (long long)s->run));
 }
 
+void store_put_late_rows(struct store *s, uint32_t canary, const char *onset, const char *advice)
+{
+    run_printed(s, sqlite3_mprintf("INSERT INTO late_rows SELECT run, version, %u, %Q, %Q "
+                                   "FROM runs WHERE run = %lld",
+                                   canary, onset, advice, (long long)s->run));
+}
+
 void store_put_cause(struct store *s, uint32_t canary, uint32_t rollout, const char *cause)
 {
     run_printed(s, sqlite3_mprintf("UPDATE rollouts SET cause = %Q WHERE run = %lld AND "

@@ -23,6 +23,12 @@ static inline bool late_fault_lacks_weight(const struct late_fault *f)
 {
     return f->top_share < f->version->onset_weight;
 }
+/* Check whether a Canary can have a bake time, which is the usual cure for a late fault. */
+static inline bool late_fault_may_bake(const struct spec *spec)
+{
+    return spec_has_routes(spec) && spec_strategy(spec) != STRATEGY_AB && !spec->is_worker &&
+           !spec->in_place;
+}
 /* Say why no check saw the fault: "the fault begins at 7m, but the last check was at 4m". */
 void late_fault_say(struct strbuf *out, const struct late_fault *f);
 
