@@ -81,6 +81,13 @@ static void see_in_place(const struct stage *s, const char *target, struct seen 
     now->lacks_pods = now->users.ready[SIDE_CANARY] == 0;
 }
 
+/* Return how many pods a workload asks for. A DaemonSet has no replicas, but one for each node. */
+static int64_t wanted_pods(const cJSON *workload)
+{
+    return json_int(json_get(workload, "spec"), "replicas",
+                    json_int(json_get(workload, "status"), "desiredNumberScheduled", 0));
+}
+
 static struct seen see(const struct stage *s, const char *name)
 {
     const cJSON *canary = stage_canary(s, name);
@@ -106,7 +113,7 @@ static struct seen see(const struct stage *s, const char *name)
         deployment = story_get(s->k, "apps", "deployments", workload);
         now.updates[i] = updates(deployment);
         now.stalled[i] = is_stalled(deployment);
-        now.wanted[i] = json_int(json_get(deployment, "spec"), "replicas", 0);
+        now.wanted[i] = wanted_pods(stage_workload(s, workload));
     }
     snprintf(primary, sizeof(primary), "%s-primary", target);
     now.whole = watch_revision(s, target, true);
