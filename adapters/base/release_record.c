@@ -106,6 +106,11 @@ const char *release_record_change(struct arena *arena, const cJSON *record)
     return copy;
 }
 
+bool release_record_advances(const cJSON *record)
+{
+    return json_bool(json_get(record, "waits"), "advances", false);
+}
+
 bool release_record_add_wait(struct strbuf *out, const cJSON *record)
 {
     enum release_wait wait = (enum release_wait)release_record_waiting(record).what;
@@ -121,7 +126,7 @@ bool release_record_add_wait(struct strbuf *out, const cJSON *record)
     strbuf_addf(out, "waits for %s", release_wait_text(wait));
     if (*name)
         strbuf_addf(out, " (%s)", name);
-    if (*release_wait_advice(wait))
+    if (*release_wait_advice(wait) && !release_record_advances(record))
         strbuf_addf(out, ": %s", release_wait_advice(wait));
     return true;
 }

@@ -51,6 +51,8 @@ void release_record_add_change(struct strbuf *out, const cJSON *record);
  * NULL if the record has no release.
  */
 const char *release_record_change(struct arena *arena, const cJSON *record);
+/* Does the release wait for an update that keeps getting new pods? Then nobody has to act. */
+bool release_record_advances(const cJSON *record);
 /*
  * Append what the release waits for: "waits for an approval (approve): open the gate, or …".
  * Returns false if it waits for nothing.

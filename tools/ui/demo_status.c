@@ -108,6 +108,8 @@ static cJSON *build_record(const struct demo_state *s, int64_t start_ms)
                       "for", build_str(release_wait_name((enum release_wait)w->what)), "name",
                       build_str(s->wait_name), "since", time_of(s, start_ms, w->since_ms), "until",
                       time_of(s, start_ms, w->until_ms), "alerted", build_bool(w->alerted), NULL));
+    if (w->what == FOR_PRIMARY && s->status.phase == PHASE_PROMOTING && !w->alerted)
+        build_set(json_get(record, "waits"), "advances", build_bool(true));
     return record;
 }
 
