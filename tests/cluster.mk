@@ -5,7 +5,7 @@ $(BUILD)/cluster/%: $(BUILD)/obj/tests/cluster/%.o $(LIBS)
 	$(LINK) $< $(LIBS) $(LDLIBS_ALL)
 
 # The long ones come first. many.sh keeps the API server busy, and kustomize.sh tries the ClusterRole that helm.sh installs and removes.
-LONG_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kills leaders release providers targets)
+LONG_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kills leaders release providers targets daemonset)
 LONELY_DRIVES := $(patsubst %,tests/cluster/drives/%.sh,kustomize many)
 # installs two charts for the whole cluster, as users do
 LAST_DRIVE := tests/cluster/drives/migrate.sh

@@ -1,0 +1,16 @@
+# The Deployment's own deadline is long, so only the Canary's alerts.
+life: v1
+title: an update that stops early alerts at its first deadline
+canary:
+  provider: istio
+  analysis: {interval: 1m, threshold: 5, stepWeights: [10, 25, 50], alerts: [{name: chat, severity: error, providerRef: {name: chat}}]}
+world: {replicas: 6, startup: 150s}
+timeline:
+  - {at: 9m40s, deploy: v2}
+  - {at: 17m, quota: 3}
+until: 30m
+expect:
+  alert: has waited
+  states: [{at: 26m, alerts: 0}, {at: 28m30s, alerts: 1}]
+--- {apiVersion: apps/v1, kind: Deployment, metadata: {name: podinfo}, spec: {progressDeadlineSeconds: 3600, strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}}}
+--- {apiVersion: flagger.app/v1beta1, kind: AlertProvider, metadata: {name: chat}, spec: {type: slack, channel: c, address: 'http://chat/'}}
