@@ -91,6 +91,21 @@ void samples_convert(struct samples *s, double factor)
     s->choice.factor = factor;
 }
 
+#define PERCENT_ROUNDING 0.001 /* a computed rate may lie this far outside 0 to 100 */
+
+bool samples_invert(struct samples *s, double *reterr_value)
+{
+    for (size_t i = 0; i < s->count; i++) {
+        if (s->points[i].value < -PERCENT_ROUNDING || s->points[i].value > 100 + PERCENT_ROUNDING) {
+            *reterr_value = s->points[i].value;
+            return false;
+        }
+    }
+    for (size_t i = 0; i < s->count; i++)
+        s->points[i].value = table_convert(100 - s->points[i].value, 1); /* which rounds it */
+    return true;
+}
+
 /* ---- tables ---- */
 
 static const struct table_form series_form = {

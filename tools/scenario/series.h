@@ -46,6 +46,11 @@ struct samples {
 
 /* Multiply all values, because the user has stated their unit. */
 void samples_convert(struct samples *s, double factor);
+/*
+ * Turn error rates in percent into success rates. A gap stays a gap. Returns false, and changes
+ * nothing, if a value is no percentage; `*reterr_value` is then the first such value.
+ */
+bool samples_invert(struct samples *s, double *reterr_value);
 
 /*
  * A table of times and values (adapters/spreadsheet/table.h): times since the start as seconds or
