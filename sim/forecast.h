@@ -59,6 +59,8 @@ int forecast_make(struct forecast *ret_forecast, const struct spec *spec);
  */
 int forecast_continue(struct forecast *ret_forecast, const struct spec *spec,
                       const struct standing *now);
+/* Return only the time of the good run, or MS_NEVER if it never ends or memory runs out. */
+ms_t forecast_healthy_ms(const struct spec *spec);
 void forecast_release(struct forecast *f);
 
 #endif

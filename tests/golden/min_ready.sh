@@ -69,14 +69,13 @@ test_explain_waits_once_for_each_side_in_copy_mode() {
     says 'minimum duration: 13m' # each side takes five ticks instead of one
 }
 
-# init estimates one wave more than the operator needs, because it lets each step wait for the one before.
 test_init_counts_the_waves_of_pods() {
     application 0 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
     says 'usually takes 5m; worst case 27m'
     application 120 >app.yaml
     exits 0 "$coalmine" init --in-place app.yaml
-    says 'usually takes 10m; worst case 35m'
+    says 'usually takes 8m: 5m, and about 3m for its 10 pods; worst case 35m with 10 pods'
     says 'stepWeights: [10, 25, 50]'
     canary "$in_place" kubernetes '10, 25, 50' >>app.yaml
     operator_takes 7

@@ -16,8 +16,9 @@
  */
 void diff_share_service(struct diff_pair *p, const struct args *args);
 /*
- * Check whether healthy releases may fail under the new policy, because measurements are missing or
- * both policies stop many of them. False if only alerts were edited.
+ * Check whether healthy releases may fail under the new policy, because measurements are missing,
+ * both policies stop many of them, or their pods miss the deadline. False if only alerts were
+ * edited.
  */
 bool diff_doubts_healthy(const struct diff_pair *p);
 /* Return the share of releases that are not promoted. */

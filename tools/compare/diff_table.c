@@ -4,7 +4,7 @@
 
 #include "adapters/base/chars.h"
 #include "adapters/base/time.h"
-#include "engine/duration.h"
+#include "engine/least.h"
 #include "engine/num.h"
 #include "tools/compare/diff_rows.h"
 #include "tools/whatif/lost_hours.h"
@@ -32,10 +32,12 @@ static void add_percent(struct strbuf *out, uint64_t k, uint64_t n)
 
 static void add_seconds(struct strbuf *out, double seconds)
 {
+    char text[32];
+
     if (!num_is_finite(seconds))
         strbuf_adds(out, "–");
     else
-        strbuf_adds(out, duration_text((ms_t)seconds * 1000).text);
+        strbuf_adds(out, whatif_duration(text, sizeof text, seconds));
 }
 
 /* Append a table cell such as `1.0% → **20.0%**`, or one value if both texts are equal. */
@@ -47,9 +49,13 @@ static void add_change(struct strbuf *out, const struct strbuf *a, const struct 
         strbuf_addf(out, " %s → **%s** |", strbuf_str(a), strbuf_str(b));
 }
 
-static void add_cell(struct strbuf *out, const struct whatif_result *r, int column)
+static void add_cell(struct strbuf *out, const struct diff_pair *p, const struct whatif_result *r,
+                     int column)
 {
-    if (column == COLUMN_ROLLED_BACK)
+    /* This must agree with the table of a change of pace, which stands above. */
+    if (column == COLUMN_ROLLBACK_TIME && p->pace.is_edited && r->bad && pace_other_end(r))
+        strbuf_adds(out, pace_other_end(r));
+    else if (column == COLUMN_ROLLED_BACK)
         add_percent(out, r->rolled_back, r->runs);
     else if (column == COLUMN_PROMOTED)
         add_percent(out, r->promoted, r->runs);
@@ -151,8 +157,8 @@ static void add_row(struct strbuf *out, const struct diff_pair *p, size_t i)
 
         if (!shows_column(p, column))
             continue;
-        add_cell(&left, &a->results[i], column);
-        add_cell(&right, &b->results[i], column);
+        add_cell(&left, p, &a->results[i], column);
+        add_cell(&right, p, &b->results[i], column);
         add_change(out, &left, &right);
         strbuf_release(&left);
         strbuf_release(&right);
@@ -197,8 +203,8 @@ static void add_text_line(struct strbuf *out, int width, const char *releases, c
                           const char *was, const char *is)
 {
     strbuf_addf(out, "%-*s  %-25s %*s%s %*s%s\n", width, releases, figure,
-                FIGURE_WIDTH - (int)characters_in(was), "", was,
-                FIGURE_WIDTH - (int)characters_in(is), "", is);
+                (int)most(FIGURE_WIDTH - (int)characters_in(was), 0), "", was,
+                (int)most(FIGURE_WIDTH - (int)characters_in(is), 0), "", is);
 }
 
 /* Append a line for each figure of row `i` that has changed. The first one names the releases. */
@@ -213,8 +219,8 @@ static void add_changed_figures(struct strbuf *out, const struct diff_pair *p, s
             continue;
         strbuf_clear(&was);
         strbuf_clear(&is);
-        add_cell(&was, &p->a.results[i], column);
-        add_cell(&is, &p->b.results[i], column);
+        add_cell(&was, p, &p->a.results[i], column);
+        add_cell(&is, p, &p->b.results[i], column);
         if (strcmp(strbuf_str(&was), strbuf_str(&is)) == 0)
             continue;
         add_text_line(out, width, strbuf_str(&releases), columns[column], strbuf_str(&was),

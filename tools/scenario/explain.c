@@ -157,17 +157,23 @@ void explain_title(struct strbuf *out, const struct spec *spec)
                 spec->provider, spec->target_kind_name, spec->target_name);
 }
 
-void explain_answer(struct strbuf *out, const struct spec *spec, const struct forecast *f)
+void explain_healthy(struct strbuf *out, const struct spec *spec, const struct forecast *f)
 {
-    ms_t soonest_ms = MS_NEVER, latest_ms = 0;
-    bool is_caught = f->can_fail && f->bad_count > 0;
-
     if (f->tick_count == 0 || spec->suspend)
         return;
     if (f->ended)
         strbuf_addf(out, "A healthy release takes at least %s.\n", duration_text(f->took_ms).text);
     else
         strbuf_adds(out, "A healthy release is never promoted.\n");
+}
+
+void explain_bad(struct strbuf *out, const struct spec *spec, const struct forecast *f)
+{
+    ms_t soonest_ms = MS_NEVER, latest_ms = 0;
+    bool is_caught = f->can_fail && f->bad_count > 0;
+
+    if (f->tick_count == 0 || spec->suspend)
+        return;
     for (size_t i = 0; is_caught && i < f->bad_count; i++) {
         is_caught = f->bads[i].caught;
         soonest_ms = least(soonest_ms, f->bads[i].back_ms - f->bads[i].first_failed_ms);

@@ -9,8 +9,10 @@
 
 /* The line that names the Canary, its strategy and its target. */
 void explain_title(struct strbuf *out, const struct spec *spec);
-/* Two lines: how long a healthy release takes, and how soon a bad one is rolled back. */
-void explain_answer(struct strbuf *out, const struct spec *spec, const struct forecast *f);
+/* Append a line on how long a healthy release takes at least. */
+void explain_healthy(struct strbuf *out, const struct spec *spec, const struct forecast *f);
+/* Append a line on how soon a bad release is rolled back. */
+void explain_bad(struct strbuf *out, const struct spec *spec, const struct forecast *f);
 /* What the Canary is: one paragraph. */
 void explain_head(struct strbuf *out, const struct spec *spec);
 /* The ladder, the times, releases that turn bad, and the webhooks. */

@@ -265,6 +265,23 @@ static void add_forecast(struct strbuf *out, struct playing *p)
     forecast_release(&forecast);
 }
 
+/* Simulate the Deployment's pods, and append `"pods":…` if they make a healthy release longer. */
+static void add_pods(struct strbuf *out, struct playing *p)
+{
+    const struct canary_options options = {.deviations = p->deviations};
+    cJSON *pods;
+
+    p->with_pods =
+        healthy_release_of(&p->files, manifests_canary(&p->files, NULL, 0), &options, NULL);
+    if (!healthy_release_is_slow(p->with_pods))
+        return;
+    pods = build_object("count", build_int(p->with_pods.pods), "addedMs",
+                        build_int(p->with_pods.pods_ms), NULL);
+    strbuf_adds(out, ",\n\"pods\":");
+    json_add_to(out, pods);
+    json_free(pods);
+}
+
 static void add_all(struct strbuf *out, struct playing *p)
 {
     struct diags diags;
@@ -284,6 +301,7 @@ static void add_all(struct strbuf *out, struct playing *p)
         whatif_add_number(out, p->p99_ms);
         add_forecast(out, p);
         play_release(out, p);
+        add_pods(out, p);
         play_patch(out, p);
         play_chances(out, p);
         whatif_write_notes_json(out, p->notes);

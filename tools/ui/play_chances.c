@@ -99,6 +99,10 @@ void play_chances(struct strbuf *out, struct playing *p)
             p->why ? p->why : "chances are not known: they depend on a metric that is not modelled";
         return;
     }
+    if (p->with_pods.misses_deadline) { /* the many runs have no pods, and would promote it */
+        p->why = p->why ? p->why : "there are no chances, because " HEALTHY_RELEASE_FAILS;
+        return;
+    }
     rc = play_many(p, &played, &played_result);
     if (rc == 0 && !played_result.bad)
         other.errors = PLAY_BAD_ERRORS;

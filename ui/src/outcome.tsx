@@ -37,6 +37,11 @@ interface Odds {
   promoted: number;
   rolledBack: number;
 }
+/** What the Deployment's pods add to a healthy release. Only `run` includes that time. */
+interface Pods {
+  count: number;
+  addedMs: number;
+}
 export interface Answer {
   findings: Finding[];
   /** The file as which the text was checked, together with the other files; absent if it was checked alone. */
@@ -52,6 +57,7 @@ export interface Answer {
   patch?: string | null;
   chances?: { runs: number; falseRollback: Chance; missedFault: Chance } | null;
   odds?: Odds;
+  pods?: Pods;
   requests?: number;
   latencyMs?: number;
   healthyService?: string;
@@ -70,7 +76,9 @@ function whyBack(run: Run): string {
   return (before?.type === "Warning" ? before.message : events[back]?.message) ?? "";
 }
 
-export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | null; odds?: Odds }) {
+const forPods = ({ count, addedMs }: Pods) => `about ${duration(addedMs)} for its ${count === 1 ? "pod" : `${count} pods`}`;
+
+export function Verdict({ run, why, odds, pods }: Pick<Answer, "run" | "why" | "odds" | "pods">) {
   const end = run?.canaries[0];
   if (!run || !end) return <p class="verdict">{why ? sentence(why) : "Nothing to simulate."}</p>;
   const after = end.settledMs == null ? "" : ` ${duration(end.settledMs)} after the start`;
@@ -88,6 +96,11 @@ export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | n
   return end.phase === "Succeeded" ? (
     <p class="verdict good">
       <Icon shape="good" /> Promoted{after}
+      {pods && end.settledMs != null && end.settledMs > pods.addedMs && (
+        <small>
+          That is {duration(end.settledMs - pods.addedMs)}, and {forPods(pods)}.
+        </small>
+      )}
     </p>
   ) : end.phase === "Failed" ? (
     <p class="verdict bad">
@@ -101,15 +114,15 @@ export function Verdict({ run, why, odds }: { run?: Run | null; why?: string | n
   );
 }
 
-export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }) {
-  const one = (name: string, c: Chance, otherwise: (took: string) => string) => (
+export function Chances({ chances, pods }: { chances: NonNullable<Answer["chances"]>; pods?: Pods }) {
+  const one = (name: string, c: Chance, otherwise: (tookMs: number) => string) => (
     <Fact
       name={name}
       note={
         <>
           With {share(c.errors)} errors and {number(c.latencyMs)}&nbsp;ms latency ({percent(95)} CI: {share(c.low)} to{" "}
           {share(c.high)}).
-          {c.medianSeconds != null && ` The others are ${otherwise(duration(c.medianSeconds * 1000))}.`}
+          {c.medianSeconds != null && ` The others are ${otherwise(c.medianSeconds * 1000)}.`}
         </>
       }
     >
@@ -118,8 +131,12 @@ export function Chances({ chances }: { chances: NonNullable<Answer["chances"]> }
   );
   return (
     <dl class="facts chances">
-      {one("False rollbacks", chances.falseRollback, (took) => `promoted ${took} after the start`)}
-      {one("Bad releases missed", chances.missedFault, (took) => `rolled back ${took} after the start`)}
+      {one("False rollbacks", chances.falseRollback, (ms) => `promoted ${duration(ms + (pods?.addedMs ?? 0))} after the start`)}
+      {one(
+        "Bad releases missed",
+        chances.missedFault,
+        (ms) => `rolled back ${duration(ms)} after the start${pods ? ", plus the wait for their pods" : ""}`,
+      )}
     </dl>
   );
 }
@@ -151,12 +168,13 @@ export function Course({ run }: { run: Run }) {
   );
 }
 
-export function Ladder({ explain }: { explain: NonNullable<Answer["explain"]> }) {
+export function Ladder({ explain, pods }: { explain: NonNullable<Answer["explain"]>; pods?: Pods }) {
   return (
     <details open>
       <summary>
         <h2>Steps of a healthy release</h2>
       </summary>
+      {pods && <p class="soft">These times leave out the start of the pods.</p>}
       <ol class="course">
         {explain.ticks.map((tick) => (
           <li>

@@ -22,7 +22,7 @@ static const char schema[] =
     "CREATE TABLE canaries (number INTEGER PRIMARY KEY, object UNIQUE, why_not, obstacle);"
     "CREATE TABLE results (number INTEGER PRIMARY KEY, verdict, excess, false_rollbacks, name,"
     " label, data, stops, misses, catches, detects, broken, change, failed, undone, caught, takes,"
-    " false_alarms, lack, remarks, details, figures, context, json);"
+    " false_alarms, pods, lack, remarks, details, figures, context, json);"
     "CREATE TABLE targets (ns, name, PRIMARY KEY (ns, name)) WITHOUT ROWID;"
     "CREATE INDEX by_namespace ON objects (ns);"
     "CREATE INDEX ranking ON results (" RANKING ")";
@@ -472,7 +472,7 @@ void spool_add_first(struct spool *s, const struct document *canary, const char 
 void spool_add_result(struct spool *s, const struct audit_result *r)
 {
     sqlite3_stmt *st =
-        begin(s, "INSERT INTO results VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)");
+        begin(s, "INSERT INTO results VALUES (?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)");
 
     sqlite3_bind_int64(st, 1, (int64_t)r->number);
     sqlite3_bind_int(st, 2, (int)r->verdict);

@@ -107,6 +107,7 @@ enum result_text {
     RESULT_CAUGHT,
     RESULT_TAKES,
     RESULT_FALSE_ALARMS,
+    RESULT_PODS,    /* the line below that table on the time that its pods add; or empty */
     RESULT_LACK,    /* of a Deployment without figures: its obstacle's code; else empty */
     RESULT_REMARKS, /* the sentences that always follow the table, one on each line */
     RESULT_DETAILS, /* all sentences */

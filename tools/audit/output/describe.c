@@ -8,6 +8,7 @@
 #include "engine/duration.h"
 #include "tools/audit/output/gains.h"
 #include "tools/check/blind.h"
+#include "tools/whatif/healthy_release.h"
 
 /* A value of `flaw` in the JSON, which scripts may compare. The text gives the cure instead. */
 #define COUNTS_PRIMARY "its query counts the primary too"
@@ -58,6 +59,7 @@ struct subject {
     const struct budget *budget;
     const struct backtest *b;
     const struct advice *safe, *bold;
+    struct healthy_release with_pods;
 };
 
 static double mean_rps(const struct history *h, const struct history_sum *sum)
@@ -294,6 +296,13 @@ static void add_sentences(struct strbuf *out, const struct subject *x)
         strbuf_adds(out, "It catches none of the simulated latency regressions.\n");
 }
 
+/* Append a line if the Deployment's pods make a healthy release longer, or make it fail. */
+static void add_pods(struct strbuf *out, const struct subject *x)
+{
+    if (healthy_release_say(out, x->with_pods, x->b->figures.duration_s))
+        strbuf_addc(out, '\n');
+}
+
 /* Append the warnings that both the short and the wide output show. */
 static void add_warnings(struct strbuf *out, const struct subject *x)
 {
@@ -322,6 +331,7 @@ static void add_warnings(struct strbuf *out, const struct subject *x)
         advice_add_left_out(out, x->safe);
         strbuf_addc(out, '\n');
     }
+    add_pods(out, x);
     if (x->safe->rejected)
         strbuf_addf(out, "%s\n", x->safe->rejected);
     if (x->setup->metrics.is_blind)
@@ -472,8 +482,10 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
         backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
         add_history(details, x->setup->plan.model.history, is_synthetic(x->setup));
     }
-    if (x->entry->has_past && x->entry->canary.is_first)
+    if (x->entry->has_past && x->entry->canary.is_first) {
         gains_describe(texts, x->setup->plan.model.history, x->b);
+        add_pods(&texts[RESULT_PODS], x);
+    }
     if (x->entry->verdict == VERDICT_TOO_SHORT)
         strbuf_adds(details, "That is too little data. A verdict needs a whole day.\n");
     describe_for_report(texts, x);
@@ -493,7 +505,10 @@ bool audit_describe(const struct audit *a, const struct audit_entry *e,
                     const struct whatif_setup *s, const struct backtest *b,
                     const struct advice *safe, const struct advice *bold)
 {
-    const struct subject x = {e, s, &a->budget, b, safe, bold};
+    const struct healthy_release with_pods =
+        b ? healthy_release_of(&s->manifests, s->source.doc, &s->source.options, NULL)
+          : (struct healthy_release){0};
+    const struct subject x = {e, s, &a->budget, b, safe, bold, with_pods};
     struct audit_result r = {.number = e->number, .verdict = e->verdict};
     struct strbuf texts[RESULT_TEXTS] = {STRBUF_INIT}, *json = &texts[RESULT_JSON];
     bool ok = true;

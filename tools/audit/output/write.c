@@ -240,7 +240,7 @@ static void write_result(void *ctx, size_t rank, const struct audit_result *r)
 static void write_recommendation(void *ctx, size_t rank, const struct audit_result *r)
 {
     struct table *t = ctx;
-    const char *change = r->texts[RESULT_CHANGE];
+    const char *change = t->has_marks ? r->texts[RESULT_CHANGE] : "";
 
     (void)rank;
     if (!has_line(t, r) || (!*change && !*r->texts[t->below]))
@@ -269,8 +269,7 @@ static bool write_table(struct table *t, const struct audit *a)
     }
     spool_each_result(a->spool, write_result, t);
     fputs("\n", t->out);
-    if (t->below < RESULT_TEXTS)
-        spool_each_result(a->spool, write_recommendation, t);
+    spool_each_result(a->spool, write_recommendation, t);
     ok = !t->text.failed;
     strbuf_release(&t->text);
     return ok;
@@ -306,7 +305,7 @@ static bool write_gain_table(FILE *out, const struct audit *a)
                                [RESULT_FALSE_ALARMS] = "rollbacks"},
                       .above = above,
                       .needs = RESULT_FAILED,
-                      .below = RESULT_TEXTS};
+                      .below = RESULT_PODS};
     struct strbuf text = STRBUF_INIT;
     const bool ok = write_table(&t, a);
 

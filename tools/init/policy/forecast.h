@@ -18,12 +18,8 @@ bool app_has_steps(const struct app *app);
 /* The progress deadline of the new Canary. */
 ms_t forecast_deadline_ms(const struct app *app);
 
-/*
- * forecast_wait_ms() estimates the wait for the first verdict, and forecast_release_ms() the length
- * of a healthy release. The service gets `rps` requests a second.
- */
+/* Estimate the wait for the first verdict, if the service gets `rps` requests a second. */
 ms_t forecast_wait_ms(const struct app *app, const struct analysis *a, double rps);
-ms_t forecast_release_ms(const struct app *app, const struct analysis *a, double rps);
 /*
  * Estimate the length of a healthy release without the waits for slow pods, which no analysis can
  * shorten.

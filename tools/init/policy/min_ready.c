@@ -6,7 +6,7 @@
 
 struct rolling {
     int64_t pods;
-    ms_t wave_ms, min_ready_ms;
+    ms_t wave_ms;
     int64_t of_step, of_update; /* the pods of one wave */
 };
 
@@ -26,16 +26,14 @@ static struct rolling rolling_of(const struct app *app)
     json_free(deployment);
     return (struct rolling){.pods = pods,
                             .wave_ms = (containers_delay_s(pod) + total.min_ready_s) * 1000,
-                            .min_ready_ms = (ms_t)total.min_ready_s * 1000,
                             .of_step = most(b.surge > 0 ? b.surge : b.unavailable, 1),
                             .of_update = most(b.surge + b.unavailable, 1)};
 }
 
-ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a, ms_t check_ms)
+ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a)
 {
     const struct rolling r = rolling_of(app);
     int64_t has = 0, count = 0;
-    ms_t overlap_ms = 0;
 
     if (!app->by_pods) /* the canary starts all its pods at once, and then the primary rolls */
         return (1 + waves(r.pods, r.of_update)) * r.wave_ms;
@@ -43,12 +41,10 @@ ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a, ms_t ch
         const int64_t goal = pod_split_of(r.pods, app->split, app->steps[i]).canary;
 
         count += waves(goal - has, r.of_step);
-        if (goal > has && app->wishes->in_place)
-            overlap_ms += least(check_ms, r.min_ready_ms);
         has = most(has, goal);
     }
     count += waves(r.pods - has, r.of_update);
     if (!app->wishes->in_place) /* the primary replaces the canary's pods too */
         count += waves(has, r.of_update);
-    return count * r.wave_ms - overlap_ms;
+    return count * r.wave_ms;
 }

@@ -8,9 +8,9 @@
 #include "tools/init/app.h"
 
 /*
- * Estimate how long a release waits for new pods to become available. They start in batches, one
- * after another. In in-place mode, minReadySeconds overlaps a step's check, which takes `check_ms`.
+ * Estimate from above how long a release waits for new pods to become available, for its worst
+ * case. They start in batches, one after another.
  */
-ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a, ms_t check_ms);
+ms_t min_ready_delay_ms(const struct app *app, const struct analysis *a);
 
 #endif
