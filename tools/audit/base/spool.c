@@ -341,18 +341,29 @@ static void load_row(struct loading *l, sqlite3_stmt *st)
     m->items[m->count++] = doc;
 }
 
-/* Load all objects that match a reference, so that manifests_find can choose the nearest. */
-static void load_named(void *ctx, const struct reference *to)
+static void load_rows(struct loading *l, const char *kind, const char *ns, const char *name)
 {
-    struct loading *l = ctx;
     sqlite3_stmt *st;
 
-    if (manifests_find(l->files, to->kind, to->ns, to->name))
+    if (objects_find(&l->files->objects, (struct object_query){kind, name, ns, NULL, NULL}).object)
         return;
-    st = begin_named(l->spool, to->kind, to->ns, to->name);
+    st = begin_named(l->spool, kind, ns, name);
     while (next_row(l->spool, st))
         load_row(l, st);
     end(l->spool, st);
+}
+
+/*
+ * Load all objects that match a reference, so that manifests_find can choose the nearest. If its
+ * namespace has none, load those of "default", where the objects without a namespace are.
+ */
+static void load_named(void *ctx, const struct reference *to)
+{
+    struct loading *l = ctx;
+
+    load_rows(l, to->kind, to->ns, to->name);
+    if (!manifests_find(l->files, to->kind, to->ns, to->name))
+        load_rows(l, to->kind, "default", to->name);
 }
 
 /* Load the MetricSeries of the Canary's target. One without a namespace fits any namespace. */
@@ -360,8 +371,8 @@ static void load_series(struct loading *l, struct document canary)
 {
     const char *target = node_text(node_at(canary.root, "spec", "targetRef", "name", NULL));
 
-    load_named(l, &(struct reference){"", KNOWN_SERIES_KIND, document_namespace(&canary), target});
-    load_named(l, &(struct reference){"", KNOWN_SERIES_KIND, "default", target});
+    load_rows(l, KNOWN_SERIES_KIND, document_namespace(&canary), target);
+    load_rows(l, KNOWN_SERIES_KIND, "default", target);
 }
 
 bool spool_load(struct spool *s, size_t number, bool with_series, struct manifests *ret_files,
