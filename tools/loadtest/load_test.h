@@ -32,6 +32,12 @@ bool load_is_made_by(const char *cmd);
  * version only after the analysis.
  */
 bool load_is_needed(const struct spec *spec);
+/*
+ * Check whether a pre-rollout webhook gives the first check of blue/green its requests. Its load
+ * runs in the background, calls the canary and lasts an interval. A rollout webhook's load of a
+ * known rate then takes over.
+ */
+bool load_feeds_first_check(struct callee to, const struct hook_spec *hook);
 /* Check whether a load test is needed, and each one calls only a probe (is_probe_path). */
 bool load_is_only_probes(const struct spec *spec, const char *const *probes);
 
@@ -45,8 +51,8 @@ struct load {
     } reach;
     uint32_t hook;
     /*
-     * A bit for each webhook whose call starts a load of a known rate. If there is none, any other
-     * load is assumed to run as soon as the new version does.
+     * A bit for each webhook whose call starts a load of a known rate, or feeds the first check. If
+     * there is none, any other load is assumed to run as soon as the new version does.
      */
     uint64_t starters;
 };
