@@ -18,6 +18,13 @@ struct policy_verdict {
 
 void prove_against(const struct spec *new_spec, const struct spec *old_spec,
                    const struct prove_options *options, struct policy_verdict *ret_verdict);
+/*
+ * Compare like prove_against(), but remember the ticks of only about `known_states_max` states.
+ * With 0, the engine runs for every tick. That changes the work, and no decided answer.
+ */
+void prove_against_remembering(const struct spec *new_spec, const struct spec *old_spec,
+                               const struct prove_options *options, uint32_t known_states_max,
+                               struct policy_verdict *ret_verdict);
 /* Mark the verdict as undecided, for this reason. */
 void policy_verdict_unknown(struct policy_verdict *v, const char *why);
 /* Mark the verdict as undecided, because the prover does not model what has `changed`. */

@@ -113,6 +113,13 @@ test_no_other_edit_hides_a_looser_bound() {
     done
 }
 
+test_three_stricter_bounds_of_the_canary_of_init_are_decided() {
+    cp "$root/bench/from-init-by-pods.yaml" old.yaml
+    sed 's/min: 99/min: 99.5/; s/max: 250/max: 200/; s/max: 100/max: 80/' old.yaml >new.yaml
+    exits 0 "$coalmine" diff --runs 100 old.yaml new.yaml
+    says 'no check is weaker'
+}
+
 test_new_names_hide_no_weaker_metric() {
     local queue="s/100 - 100 .*'/sum(queue)'/"
     local latency="s/100 - 100 .*'/histogram_quantile(0.99, sum by (le) (rate(http_request_duration_seconds_bucket{app=\"{{ target }}\"}[1m])))'/"
