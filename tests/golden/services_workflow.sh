@@ -90,6 +90,18 @@ test_switching_a_canary_on_or_off_is_a_change() {
     run_workflow 0
     row_has "$comment" prod/shop/web 'is removed | ✗'
 }
+test_a_side_whose_canary_is_on_is_rendered_once() {
+    repository
+    sed -i "/^exec helm/i echo \"\$folder\" >>'$work/renders'" helm.sh
+    echo 'canary: {enabled: true, handedOver: false}' >>prod/shop/web/values.yaml
+    commit
+    sed -i 's/min: 99}/min: 90}/' prod/shop/{web,cart}/canary.yaml
+    run_workflow 0
+    equals "$(grep -c prod/shop/web "$work/renders")" 2
+    equals "$(grep -c prod/shop/cart "$work/renders")" 4 # its Canary is off
+    row_has "$comment" prod/shop/web ✗
+    row_has "$comment" prod/shop/cart ✗
+}
 test_the_fold_has_what_a_change_of_pace_costs() {
     repository
     sed -i 's/threshold: 3/threshold: 4/' prod/shop/web/canary.yaml
