@@ -29,17 +29,27 @@ void stated_service_of_config(const struct args *a, struct healthy_service *h)
     }
 }
 
+bool stated_service_has_exact_windows(const struct args *a)
+{
+    const char *scrape = args_get(a, "scrape-interval", NULL);
+    ms_t ms;
+
+    return scrape && spelling_length(scrape, &ms) && ms == 0;
+}
+
 bool stated_service_read(const struct args *a, struct healthy_service *h)
 {
     const char *rps = args_get(a, "rps", NULL), *scrape = args_get(a, "scrape-interval", NULL);
 
     stated_service_of_config(a, h);
+    if (stated_service_has_exact_windows(a)) /* a single release always has scrapes */
+        scrape = NULL;
     if (rps && !(num_parse(rps, strlen(rps), &h->rps) && h->rps > 0 && h->rps <= RPS_MAX)) {
         usage_error(a, "--rps takes a number above 0, up to a billion, not '%s'", rps);
         return false;
     }
     if (scrape && !(spelling_length(scrape, &h->scrape_ms) && h->scrape_ms >= 1000)) {
-        usage_error(a, "--scrape-interval takes a duration of at least 1s, not '%s'", scrape);
+        usage_error(a, "--scrape-interval takes 0 or a duration of at least 1s, not '%s'", scrape);
         return false;
     }
     if (rps) {

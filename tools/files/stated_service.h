@@ -7,9 +7,11 @@
 
 /* Set the request rate and the scrape interval that .coalmine.yaml has, if it has them. */
 void stated_service_of_config(const struct args *a, struct healthy_service *h);
+/* Check for --scrape-interval 0, with which random releases count every request of a window. */
+bool stated_service_has_exact_windows(const struct args *a);
 /*
  * Set the request rate and the scrape interval from --rps and --scrape-interval, or else from
- * .coalmine.yaml. Returns false after a usage error.
+ * .coalmine.yaml. An interval of 0 is not stored. Returns false after a usage error.
  */
 bool stated_service_read(const struct args *a, struct healthy_service *h);
 
