@@ -9,6 +9,7 @@
 #include "tools/cli/verbs.h"
 #include "tools/whatif/args.h"
 #include "tools/whatif/faults.h"
+#include "tools/whatif/first_errors.h"
 #include "tools/whatif/usual.h"
 
 static bool is_must(const struct args *args, const struct fault *f)
@@ -111,6 +112,7 @@ static void write_json(struct strbuf *out, const struct fault *f, const struct w
 struct tally {
     unsigned caught, missed, unknown, unknown_musts;
     struct whatif_result healthy;
+    struct first_errors first_errors;
     struct strbuf rows[ROW_KINDS]; /* JSON keeps the order of the faults, all in the first */
 };
 
@@ -140,6 +142,9 @@ static int play_faults(const struct mutation *m, const struct whatif_setup *s, d
             write_unknown(&t->rows[m->json ? 0 : UNKNOWN], &faults[i], must, m->json);
             continue;
         }
+        if (!faults[i].change && faults[i].slowdown <= 1) /* the sentence names an error rate */
+            first_errors_try(&t->first_errors, &s->plan, faults[i].errors,
+                             (double)r.rolled_back / (double)r.runs);
         t->caught += caught;
         t->missed += must && !caught;
         if (m->json)
@@ -159,6 +164,7 @@ static void report_json(struct strbuf *out, const struct whatif_setup *s, const 
                 control_is_promoted(&t->healthy) ? "true" : "false");
     whatif_add_number(out, (double)t->healthy.promoted / (double)t->healthy.runs);
     strbuf_addf(out, "},\"faults\":[\n%s\n]", strbuf_str(&t->rows[0]));
+    first_errors_write_json(out, &t->first_errors, &s->source);
     whatif_write_notes_json(out, s->plan.notes);
 }
 
@@ -182,9 +188,13 @@ static void write_answer(struct strbuf *out, const struct whatif_setup *s, const
 
 static void report_text(struct strbuf *out, const struct whatif_setup *s, const struct tally *t)
 {
+    struct strbuf caveat = STRBUF_INIT;
     char share[16];
 
     write_answer(out, s, t);
+    first_errors_say(&caveat, &t->first_errors, &s->source);
+    if (t->first_errors.matter)
+        whatif_paragraph(out, "", &caveat);
     if (s->metrics.is_blind)
         strbuf_adds(out, "Mistake: " CANARY_BLIND_TEXT ".\n");
     strbuf_addf(out, "\n" ROW "%s\n", " ", "fault", "required", "rolled back", "failed requests",

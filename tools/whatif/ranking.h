@@ -31,7 +31,7 @@ size_t ranking_written_cell(const struct whatif_plan *plan);
 void ranking_add_setting(struct strbuf *out, const struct whatif_grid *g, size_t cell);
 /*
  * Append the most accurate setting and its worst case to `out`. If ordinary scrapes would change
- * its false rollbacks, append a sentence about that to `caveat`.
+ * its false rollbacks, or lost first errors its catch, append sentences about that to `caveat`.
  */
 void ranking_write_answer(struct strbuf *out, struct strbuf *caveat, const struct whatif_plan *plan,
                           const struct whatif_result *results, size_t count);

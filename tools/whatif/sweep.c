@@ -12,6 +12,7 @@
 #include "sim/run.h"
 #include "sim/stat.h"
 #include "tools/terminal/screen.h"
+#include "tools/whatif/first_errors.h"
 
 #define BATCH 4096u /* runs between two looks at the precision */
 #define MONTH_S (30 * 86400.0)
@@ -260,6 +261,8 @@ static int run_cell(const struct whatif_plan *plan, size_t cell, uint32_t thread
         rc = keep_fan(&tally, ret_result);
     if (rc == 0 && plan->curve)
         rc = whatif_add_curve(plan, cell, r.model.old_errors, ret_result);
+    if (rc == 0 && plan->curve)
+        ret_result->first_errors = first_errors_of_rows(plan, ret_result, 1);
     cell_release(&r);
     whatif_tally_release(&tally);
     return rc;

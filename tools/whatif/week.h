@@ -14,9 +14,14 @@ const struct saved_week *week_of(const struct healthy_service *h);
  */
 const struct history *week_expand(struct whatif_setup *s, const struct saved_week *week);
 /*
- * Simulate the cells of `plan` in the history `h`, like whatif_run(). The plan has one request
- * rate. Its first error rate stands for good releases, and the others come on top of the history's
- * errors. `ret_ends` gets the end of each good release. -ENODATA means that no release fits.
+ * Return a copy of `plan` that runs in the history `h`. The plan has one request rate. Its first
+ * error rate stands for good releases, and the others come on top of the history's errors.
+ */
+struct whatif_plan week_plan(const struct whatif_setup *s, const struct whatif_plan *plan,
+                             const struct history *h);
+/*
+ * Simulate the cells of week_plan(), like whatif_run(). `ret_ends` gets the end of each good
+ * release. -ENODATA means that no release fits.
  */
 int week_run(const struct whatif_setup *s, const struct whatif_plan *plan, const struct history *h,
              struct whatif_end *ret_ends, struct whatif_result **ret_results, size_t *ret_count);

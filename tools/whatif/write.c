@@ -10,6 +10,7 @@
 #include "tools/whatif/whatif.h"
 #include "engine/num.h"
 #include "engine/text.h"
+#include "tools/whatif/first_errors.h"
 
 /* ---- JSON ---- */
 
@@ -179,6 +180,7 @@ static void write_cell(struct strbuf *out, const struct whatif_plan *plan,
     write_capacity(out, r);
     whatif_write_wait(out, &r->wait);
     write_group(out, r);
+    first_errors_write_json(out, &r->first_errors, plan->source);
     write_fan(out, r);
     if (r->curve)
         strbuf_addf(out, ",\"curve\":[%s]", r->curve);

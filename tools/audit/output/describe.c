@@ -8,6 +8,7 @@
 #include "engine/duration.h"
 #include "tools/audit/output/gains.h"
 #include "tools/check/blind.h"
+#include "tools/whatif/first_errors.h"
 #include "tools/whatif/healthy_release.h"
 
 /* A value of `flaw` in the JSON, which scripts may compare. The text gives the cure instead. */
@@ -303,6 +304,12 @@ static void add_pods(struct strbuf *out, const struct subject *x)
         strbuf_addc(out, '\n');
 }
 
+static void add_first_errors(struct strbuf *out, const struct subject *x)
+{
+    first_errors_say(out, &x->b->first_errors, &x->setup->source);
+    strbuf_adds(out, x->b->first_errors.matter ? "\n" : "");
+}
+
 /* Append the warnings that both the short and the wide output show. */
 static void add_warnings(struct strbuf *out, const struct subject *x)
 {
@@ -436,6 +443,7 @@ static void add_verdict_json(struct strbuf *out, const struct subject *x)
     strbuf_addf(out, ",\"fine\":%s,\"tooShort\":%s", fine[x->entry->verdict],
                 x->entry->verdict == VERDICT_TOO_SHORT ? "true" : "false");
     add_backtest_json(out, x->b);
+    first_errors_write_json(out, &x->b->first_errors, &x->setup->source);
     add_text(out, "flaw", x->entry->flaw);
     strbuf_adds(out, ",\"advice\":");
     advice_add_json(out, safe);
@@ -463,6 +471,7 @@ static void describe_for_report(struct strbuf *texts, const struct subject *x)
     strbuf_adds(context, strbuf_str(&texts[RESULT_DETAILS]));
     add_night(context, x->b);
     add_warnings(context, x);
+    add_first_errors(context, x);
     add_advice(context, x, shown, false);
     add_advice(context, x, other, false);
     add_notes(context, x->setup->plan.notes);
@@ -478,6 +487,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     add_broken(&texts[RESULT_BROKEN], &x->b->price);
     add_change(&texts[RESULT_CHANGE], x);
     add_remarks(&texts[RESULT_REMARKS], x);
+    add_first_errors(&texts[RESULT_REMARKS], x);
     if (x->entry->has_past) {
         backtest_add_span(&texts[RESULT_DATA], backtest_data_ms(x->setup->plan.model.history));
         add_history(details, x->setup->plan.model.history, is_synthetic(x->setup));
@@ -491,6 +501,7 @@ static void describe_figures(struct strbuf *texts, const struct subject *x)
     describe_for_report(texts, x);
     add_sentences(details, x);
     add_warnings(details, x);
+    add_first_errors(details, x);
     add_advice(details, x, x->safe, true);
     add_advice(details, x, x->bold, true);
     add_verdict_json(&texts[RESULT_JSON], x);
