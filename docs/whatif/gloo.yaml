@@ -5,6 +5,7 @@ metadata:
   name: gloo
   namespace: test
 spec:
+  provider: gloo
   targetRef:
     apiVersion: apps/v1
     kind: Deployment

@@ -5,9 +5,14 @@ metadata:
   name: nginx
   namespace: test
 spec:
+  provider: nginx
   targetRef:
     apiVersion: apps/v1
     kind: Deployment
+    name: podinfo
+  ingressRef:
+    apiVersion: networking.k8s.io/v1
+    kind: Ingress
     name: podinfo
   service:
     port: 9898
