@@ -136,10 +136,22 @@ test_a_stated_start_gets_no_later_clock_to_paste() {
     clock='' replay $leak
     is_silent
     says 'clock must be the time of the deploy; only if that was when these rows begin, set clock: 2026-03-13T14:15:00Z'
+    exits 1 "$coalmine" test s.yaml
+    says "s.yaml:2: the run began at this file's first row, and ended before its fault"
+    does_not_say 'its bound'
     sed -i 's/rate.csv/&, start: 0s/' s.yaml
     exits 0 "$coalmine" simulate s.yaml
     says "$onset"
     does_not_say 'set clock'
+}
+
+test_a_bound_that_lets_the_fault_pass_is_still_blamed() {
+    local start
+    for start in '' 'clock: 2026-03-13 14:00:00'; do
+        clock=$start replay 0:50:99.2 55:56:80
+        exits 1 "$coalmine" test s.yaml
+        says 'its bound (min 99%) lets 99.20% pass'
+    done
 }
 
 test_stray_rows_and_caught_incidents_get_no_warning() {

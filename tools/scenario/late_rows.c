@@ -52,6 +52,11 @@ static ms_t time_to_fail_ms(const struct spec *spec)
     return most(spec->analysis.threshold, 1) * spec->analysis.interval_ms;
 }
 
+static bool could_roll_back(const struct usage *u, const struct stretch *s)
+{
+    return s->count > 1 && length_ms(u, s) >= time_to_fail_ms(u->spec);
+}
+
 /* ---- the search ---- */
 
 static struct usage usage_or_abort(const struct metric_export *e, const struct record *record)
@@ -104,11 +109,11 @@ static bool outweighs_dip(const struct usage *u, const struct stretch *s, const 
            depth_of(u, s) > DEEPER_THAN_DIP * dip->depth;
 }
 
-/* Check whether a release has run from its deploy to its end, and has read one series. */
+/* Check whether a release has run to its end, and has read one series. */
 static bool is_whole_replay(const struct usage *u)
 {
-    return u->count > 0 && !u->metric->observe_only && u->export->begins_at_deploy &&
-           (u->was_promoted || u->was_rolled_back) && !usage_has_row_per_request(u);
+    return u->count > 0 && !u->metric->observe_only && (u->was_promoted || u->was_rolled_back) &&
+           !usage_has_row_per_request(u);
 }
 
 /* Find the first rows after the last check that are bad for long enough to cause a rollback. */
@@ -120,11 +125,11 @@ static struct late_rows find_in_export(const struct scenario *s, const struct re
 
     for (size_t from = 0; usage_next_stretch(u, from, &rows); from = rows.last + 1) {
         const ms_t delay_ms = time_of_row(u, rows.first) - u->checked_ms;
-        const bool lasts = rows.count > 1 && length_ms(u, &rows) >= time_to_fail_ms(u->spec);
 
         if (delay_ms > DELAY_MS_MAX)
             break;
-        if (delay_ms > 0 && lasts && (!u->was_rolled_back || outweighs_dip(u, &rows, &dip)))
+        if (delay_ms > 0 && could_roll_back(u, &rows) &&
+            (!u->was_rolled_back || outweighs_dip(u, &rows, &dip)))
             return (struct late_rows){u->export, u->spec, rows.first, delay_ms, u->was_rolled_back};
     }
     return (struct late_rows){0};
@@ -148,7 +153,8 @@ struct late_rows late_rows_find(const struct scenario *s, const struct scenario_
     struct late_rows first = {0};
 
     for (size_t i = 0; i < s->export_count; i++) {
-        if (s->exports[i]->canary != canary || expects_promotion(run, canary))
+        if (s->exports[i]->canary != canary || !s->exports[i]->begins_at_deploy ||
+            expects_promotion(run, canary))
             continue;
         const struct usage u = usage_or_abort(s->exports[i], record);
         const struct late_rows late =
@@ -159,6 +165,33 @@ struct late_rows late_rows_find(const struct scenario *s, const struct scenario_
         free(u.is_used);
     }
     return first;
+}
+
+static bool has_unread_fault(const struct usage *u)
+{
+    struct stretch rows;
+
+    for (size_t from = 0; usage_next_stretch(u, from, &rows); from = rows.last + 1)
+        if (!rows.is_used && could_roll_back(u, &rows))
+            return true;
+    return false;
+}
+
+const struct metric_export *late_rows_find_unplaced(const struct scenario *s,
+                                                    const struct record *record, uint32_t canary)
+{
+    const struct metric_export *found = NULL;
+
+    for (size_t i = 0; i < s->export_count && !found; i++) {
+        if (s->exports[i]->canary != canary || s->exports[i]->begins_at_deploy)
+            continue;
+        const struct usage u = usage_or_abort(s->exports[i], record);
+
+        if (is_whole_replay(&u) && has_unread_fault(&u))
+            found = u.export;
+        free(u.is_used);
+    }
+    return found;
 }
 
 /* ---- texts ---- */
@@ -178,7 +211,7 @@ static void say_advice(struct strbuf *out, const struct late_rows *late)
 
     if (late->follows_rollback) {
         strbuf_adds(out, "An earlier dip caused the rollback, so this run does not show that the "
-                         "Canary stops the fault. A release must last until then to meet it");
+                         "Canary stops the fault. Only a release that lasts until then can");
         return;
     }
     strbuf_addf(out, "To reach that, make the analysis %s longer, for example with ",

@@ -22,6 +22,13 @@ struct late_rows {
 struct late_rows late_rows_find(const struct scenario *s, const struct scenario_run *run,
                                 const struct record *record, uint32_t canary);
 
+/*
+ * Find an export of a Canary whose fault no check has read, and whose rows lack the time of the
+ * deploy. Nothing shows whether that fault came late. Returns NULL if there is none.
+ */
+const struct metric_export *late_rows_find_unplaced(const struct scenario *s,
+                                                    const struct record *record, uint32_t canary);
+
 /* Append "FILE turns bad at 14:19, 7m after the last check. To reach that, …", without a stop. */
 void late_rows_say(struct strbuf *out, const struct late_rows *late);
 
