@@ -37,6 +37,16 @@ test_a_sweep_counts_an_autoscaler_with_and_without_a_reference() {
     cmp row rowyes
 }
 
+test_audit_finds_the_same_objects() {
+    { ns='' web_deployment '' 120 && ns='' web_hpa 20 30 && web_canary in-place; } >loose.yaml
+    { web_deployment '' 120 && web_hpa 20 30 && scaled=yes web_canary in-place; } >named.yaml
+    exits 0 "$coalmine" audit --runs 100 --since 2d --rps 100 named.yaml
+    says 'with 20'
+    cp "$out" expected
+    exits 0 "$coalmine" audit --runs 100 --since 2d --rps 100 loose.yaml
+    diff expected "$out"
+}
+
 test_the_autoscaler_of_another_kind_does_not_count() {
     { web_deployment 10 && web_hpa 2 4 | sed 's/kind: Deployment/kind: StatefulSet/' && web_canary in-place; } >app.yaml
     first_step_has 10

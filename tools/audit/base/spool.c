@@ -12,6 +12,8 @@
 #include "tools/scenario/known_series.h"
 
 #define OBJECT_COLUMNS "(id INTEGER PRIMARY KEY, kind, ns, name, file, place, json, origin)"
+#define IS_SCALER "kind IN ('HorizontalPodAutoscaler', 'ScaledObject')"
+#define SCALED_NAME "json_extract(json, '$.spec.scaleTargetRef.name')"
 #define RANKING "verdict DESC, excess DESC, false_rollbacks DESC, number"
 
 static const char schema[] =
@@ -25,6 +27,7 @@ static const char schema[] =
     " false_alarms, pods, lack, remarks, details, figures, context, json);"
     "CREATE TABLE targets (ns, name, PRIMARY KEY (ns, name)) WITHOUT ROWID;"
     "CREATE INDEX by_namespace ON objects (ns);"
+    "CREATE INDEX by_target ON objects (" SCALED_NAME ") WHERE " IS_SCALER ";"
     "CREATE INDEX ranking ON results (" RANKING ")";
 
 struct spool {
@@ -366,6 +369,23 @@ static void load_named(void *ctx, const struct reference *to)
         load_rows(l, to->kind, "default", to->name);
 }
 
+/* Load the autoscalers of the Canary's target, because in place they count without a reference. */
+static void load_scalers(struct loading *l, struct document canary)
+{
+    const char *target = node_text(node_at(canary.root, "spec", "targetRef", "name", NULL));
+    sqlite3_stmt *st;
+
+    if (node_at(canary.root, "spec", "autoscalerRef", NULL))
+        return;
+    st = begin(l->spool,
+               "SELECT file, place, json FROM objects INDEXED BY by_target WHERE " IS_SCALER
+               " AND " SCALED_NAME " = ? AND ns IN (?, 'default') ORDER BY id");
+    bind_texts(st, 1, (const char *const[]){target, document_namespace(&canary)}, 2);
+    while (next_row(l->spool, st))
+        load_row(l, st);
+    end(l->spool, st);
+}
+
 /* Load the MetricSeries of the Canary's target. One without a namespace fits any namespace. */
 static void load_series(struct loading *l, struct document canary)
 {
@@ -410,6 +430,8 @@ bool spool_load(struct spool *s, size_t number, bool with_series, struct manifes
 
         spool_each_reference(&doc, load_named, &l);
     }
+    if (ret_files->count > 0)
+        load_scalers(&l, ret_files->items[0]);
     if (with_series && ret_files->count > 0)
         load_series(&l, ret_files->items[0]);
     ret_canary->doc = ret_files->items;
