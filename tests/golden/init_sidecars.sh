@@ -35,6 +35,7 @@ app() { # POD_METADATA [PROBED_PATH]; NS changes it
         lifecycle: {preStop: {sleep: {seconds: 5}}}, readinessProbe: {httpGet: {path: ${2:-/healthz}, port: http}}}]}}}}" >app.yaml
 }
 with_istio='labels: {app: web, sidecar.istio.io/inject: "true"}'
+# shellcheck disable=SC2034 # the cases read it by its name
 with_linkerd='labels: {app: web}, annotations: {linkerd.io/inject: enabled}'
 init() { exits 0 "$coalmine" init app.yaml --name web "$@" && cp "$out" canary.yaml; }
 named_series() { sed -n '/coalmine.dev\/series:/ { n; s/ //gp }' canary.yaml; }
