@@ -253,4 +253,31 @@ test_all_input_but_a_chart_links_to_the_layer() {
     says 'the Service and the route stay in Git'
     equals "$(sed -n 's/^       //p' "$err")" '`replicas` of Deployment web'
 }
+test_the_guide_for_argo_cd_prints_the_shipped_settings() {
+    as_application <"$root/docs/operations/gitops/application.yaml" >wanted
+    sed -n '/^spec:/,/^```/p' "$guide/argo-cd.md" | sed '$d' | as_application | diff wanted -
+}
+deployed_by() { sed "s|^metadata:|&\n  labels: {$1: a}|"; } # LABEL
+as_worker() { sed '/ ports: \[{name: http, containerPort/d; /readinessProbe/d'; }
+test_argo_cd_always_ignores_the_bounds_of_a_worker() {
+    render --set autoscaling.enabled=true -s templates/deployment.yaml -s templates/hpa.yaml | as_worker |
+        deployed_by argocd.argoproj.io/instance | grep -v '^# Source' >worker.yaml
+    exits 0 coalmine init worker.yaml
+    says 'jsonPointers: [/spec/minReplicas, /spec/maxReplicas]'
+    does_not_say managedFieldsManagers
+}
+test_init_says_which_edits_flux_drops() {
+    local limit='later edits of the Service need kubectl; in-place mode has no such limit'
+    kubectl kustomize "$guide/kustomize/prod" >plain.yaml
+    deployed_by kustomize.toolkit.fluxcd.io/name <plain.yaml >flux.yaml
+    exits 0 coalmine init plain.yaml
+    says "$limit"
+    exits 0 coalmine init flux.yaml
+    says "$limit"
+    says 'merge docs/operations/gitops/flux-ignore.yaml'
+    exits 1 coalmine init --in-place flux.yaml # because of its generated ConfigMap
+    says "follow docs/guides/in-place.md"
+    does_not_say "$limit"
+    does_not_say flux-ignore
+}
 run_cases
