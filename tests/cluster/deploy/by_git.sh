@@ -44,10 +44,13 @@ argocd_has_synced() {
     [[ $(application '{.status.sync.revision} {.status.sync.status} {.status.operationState.phase}') =~ ^$(revision)\ Synced\ $ended ]]
 }
 argocd_sync() { argocd_notify && await 240 "Argo CD syncs" argocd_has_synced; }
+argocd_settings() {
+    [ -e "$ignores" ] || { echo '{}' && return; }
+    json_of "$settings/application.yaml" | jq --arg kind "$(<"$ignores")" '.spec.ignoreDifferences |= map(select(.kind | test($kind)))'
+}
 argocd_notify() {
-    local prepared='{}'
-    [ ! -e "$ignores" ] || prepared=$(json_of "$settings/application.yaml" |
-        jq --arg kind "$(<"$ignores")" '.spec.ignoreDifferences |= map(select(.kind | test($kind)))')
+    local prepared
+    prepared=$(argocd_settings)
     [ -z "$prunes_last" ] || prepared=$(jq '.spec.syncPolicy.syncOptions += ["PruneLast=true"]' <<<"$prepared")
     ! has hook || prepared=$(jq '.spec.syncPolicy.retry = {limit: 5, refresh: true}' <<<"$prepared")
     jq --arg ns "$ns" --arg repo "file://$repo" '{spec: (.spec // {})} * {apiVersion: "argoproj.io/v1alpha1", kind: "Application",
@@ -97,7 +100,10 @@ flux_colour() {
 flux_delete() { kn delete kustomization web --timeout=240s; }
 
 # ---- Flux's library, and the stand-ins that the same life must prove
+# Flux has spec.ignore only in the lives of edits. The others stand for a Flux before 2.9.
+flux_settings() { if has edits; then json_of "$settings/flux-ignore.yaml"; else echo '{}'; fi; }
 list_sync() { # flux|argo
+    "${1/argo/argocd}_settings" | jq '.spec // {}' >"$dir/spec" && flock "$git/$1" mv "$dir/spec" "$git/$1/web.spec" || return
     kn create --dry-run=client --validate=false -f "$repo/app.yaml" -o json | jq -s '{apiVersion: "v1", kind: "List", items: .}' >"$dir/list" &&
         mv "$dir/list" "$git/$1/web.json" && await 240 "$tool syncs" is_synced "$1" web
 }
@@ -114,7 +120,7 @@ if [ "$tool" = fluxlib ]; then
     flux_pass() { # APP WANTED BEFORE
         local before=()
         [ ! -e "$3" ] || before=("$3")
-        "${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster/flux-apply" "$1" "$ns" "$2" "${before[@]}"
+        SPEC=$(spec_of "$2") "${XDG_CACHE_HOME:-$HOME/.cache}/coalmine/cluster/flux-apply" "$1" "$ns" "$2" "${before[@]}"
     }
 fi
 [[ $tool = @(argocd|flux) ]] || start_syncers

@@ -26,7 +26,7 @@ fi
 # ---- The guide
 # Runs the commands under a heading, in this life's namespace.
 follow() { # HEADING [SED SCRIPT]
-    page_commands <(cat "$root"/docs/guides/{helm,kustomize,remove,many-services}.md) "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
+    page_commands <(cat "$root"/docs/guides/{helm,kustomize,flux,remove,many-services}.md) "$1" >"$dir/commands" || fail "the page has no commands for '$1'"
     sed -i "s/-n shop/-n $ns/; s/ shop\([ /]\)/ $ns\1/g; s|http://localhost:9090|$PROMETHEUS|; ${2-}" "$dir/commands"
     (
         set -eo pipefail

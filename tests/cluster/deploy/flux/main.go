@@ -1,15 +1,19 @@
 // One pass of Flux's own apply library, with the options that kustomize-controller gives it: apply, then prune.
 //
 //	flux-apply NAME NAMESPACE WANTED [BEFORE]     the files hold manifests; $KUBECONFIG names the cluster
+//
+// $SPEC is the Kustomization's spec as JSON, of which only `ignore` counts.
 package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"slices"
 
 	"github.com/fluxcd/pkg/ssa"
+	"github.com/fluxcd/pkg/ssa/jsondiff"
 	"github.com/fluxcd/pkg/ssa/normalize"
 	"github.com/fluxcd/pkg/ssa/utils"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +44,20 @@ func read(path, namespace string) []*unstructured.Unstructured {
 	return objects
 }
 
+func ignoreRules(specJSON string) (rules []jsondiff.IgnoreRule) {
+	var spec struct {
+		Ignore []struct {
+			Paths  []string
+			Target *jsondiff.Selector
+		}
+	}
+	check(json.Unmarshal([]byte(specJSON), &spec))
+	for _, rule := range spec.Ignore {
+		rules = append(rules, jsondiff.IgnoreRule{Paths: rule.Paths, Selector: rule.Target})
+	}
+	return rules
+}
+
 func main() {
 	name, namespace, ctx := os.Args[1], os.Args[2], context.Background()
 	cluster := must(client.New(must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))), client.Options{}))
@@ -50,6 +68,7 @@ func main() {
 	check(normalize.UnstructuredList(wanted))
 	options := ssa.DefaultApplyOptions()
 	options.ExclusionSelector = map[string]string{group + "/reconcile": "disabled", group + "/ssa": "Ignore"}
+	options.DriftIgnoreRules = ignoreRules(os.Getenv("SPEC"))
 	options.Cleanup.FieldManagers = []ssa.FieldManager{
 		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationApply},
 		{Name: "kubectl", OperationType: metav1.ManagedFieldsOperationUpdate},
