@@ -1,8 +1,8 @@
 /*
  * How many rollouts a second the what-if plays on one core: ten steps and two counting metrics with
- * windows no longer than the interval; overlapping windows and a bucketed P99. How long a million
- * of the former take on two cores. What is promised is the number of instructions of a rollout
- * (bench/count.h).
+ * windows no longer than the interval; overlapping windows and a bucketed P99; a quiet service,
+ * whose rates lose their first errors. How long a million of the first kind take on two cores. What
+ * is promised is the number of instructions of a rollout (bench/count.h).
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -14,14 +14,22 @@
 
 enum { RUNS = 100000, COUNTED = 2000, ROUNDS = 5, MILLION = 1000000 };
 
-/* The two cases, and the argument that asks to count one under valgrind. */
+/* Version 0.18.1 knew no lost errors, and took this many instructions for the quiet rollout. */
+#define QUIET_WITH_EXACT_WINDOWS 12159
+
+/* The cases. Under valgrind, the argument is the index of the one to count. */
 static const struct kind {
     const char *name, *interval, *work;
     bool counts;
+    double rps;
     double wanted; /* instructions of a rollout */
+    bool is_quiet;
 } kinds[] = {
-    {"whatif-rollouts-counts", "1m", "whatif-rollout-counts", true, 12000},
-    {"whatif-rollouts-overlap-bucketed", "10s", "whatif-rollout-overlap-bucketed", false, 45000},
+    {"whatif-rollouts-counts", "1m", "whatif-rollout-counts", true, 50, 12000, false},
+    {"whatif-rollouts-overlap-bucketed", "10s", "whatif-rollout-overlap-bucketed", false, 50, 45000,
+     false},
+    {"whatif-rollouts-quiet", "1m", "whatif-rollout-quiet", false, 3,
+     2.2 * QUIET_WITH_EXACT_WINDOWS, true},
 };
 
 static _Noreturn void die(const char *what)
@@ -124,16 +132,22 @@ static void measure(const struct kind *kind, const char *self)
                     &canary) != 0)
         die("run from the top of the repository");
     whatif_choose_metrics(&canary.spec, &none, &metrics);
-    model.rps = 50;
+    if (kind->is_quiet) {
+        model.assumed_scrape_ms = HEALTHY_SCRAPE_MS;
+        model.scrape_ms = whatif_fit_scrapes(&canary.spec, &none, &model, &metrics);
+    }
+    model.rps = kind->rps;
     model.errors = model.errors_before = 0.001;
-    model.latency = true;
+    model.latency = !kind->is_quiet; /* as in a sweep without --latency */
     model.latency_counts = kind->counts;
     if (policy_make(&policy, &canary.spec, &metrics) != 0 ||
         whatif_case_new(&c, &policy, &model) != 0)
         die("out of memory");
     if (self) {
+        const char index[] = {(char)('0' + (kind - kinds)), '\0'};
+
         figure(kind->name, speed(c), "rollouts/s", NO_LIMIT);
-        count_at_most(kind->work, self, kind->counts ? "0" : "1", kind->wanted);
+        count_at_most(kind->work, self, index, kind->wanted);
         if (kind->counts)
             figure("whatif-million-on-two-cores", two_cores(c), "s", NO_LIMIT);
     } else {
@@ -150,7 +164,7 @@ static void measure(const struct kind *kind, const char *self)
 int main(int argc, char **argv)
 {
     if (argc > 1) {
-        measure(&kinds[atoi(argv[1]) != 0], NULL);
+        measure(&kinds[strtoul(argv[1], NULL, 10) % (sizeof kinds / sizeof *kinds)], NULL);
         return 0;
     }
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
