@@ -138,7 +138,7 @@ static const char *first_breach(struct trial *t, const struct app *app)
     return breach ? breach : breach_of_refusals(t, app->analysis.refused_max);
 }
 
-int breaches_ask(struct app *app, const char **reterr)
+int breaches_ask(struct app *app, const struct app *baseline, const char **reterr)
 {
     struct judging *j = &app->judging;
     struct trial t = {.search = {app, app->wishes->prometheus, j->ns, .gaps = j->gaps},
@@ -149,7 +149,7 @@ int breaches_ask(struct app *app, const char **reterr)
     if (!j->tried)
         return 0;
     j->breach = j->idle ? NULL : first_breach(&t, app);
-    j->outage = outage_ask(&t.search);
+    j->outage = baseline ? outage_ask(&t.search, baseline) : NULL;
     if (t.search.error == NULL)
         return 0;
     *reterr = t.search.error;

@@ -9,8 +9,9 @@
 
 /*
  * Ask Prometheus whether the running version breaks a chosen bound, and whether an outage has
- * loosened one. Sets judging.breach and .outage. Returns 0, or -EIO with *reterr.
+ * loosened one. Sets judging.breach and .outage. `baseline` is that of baseline_choose(), or NULL
+ * for a first Canary. Returns 0, or -EIO with *reterr.
  */
-int breaches_ask(struct app *app, const char **reterr);
+int breaches_ask(struct app *app, const struct app *baseline, const char **reterr);
 
 #endif

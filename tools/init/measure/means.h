@@ -10,6 +10,8 @@ struct init_search;
 struct means {
     double low_ms, high_ms; /* the lower and the higher of today's mean and the usual one */
     /* Of each ordinary slot: `high_ms`, or its own mean less what chance may have added. */
+    double single_slots_ms[WEEK_SLOTS];
+    /* The same, or the mean of the slot and its neighbours, to which chance adds less. */
     double slots_ms[WEEK_SLOTS];
     size_t count; /* 0 = the mean is not judged */
 };
