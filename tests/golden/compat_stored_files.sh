@@ -42,6 +42,8 @@
 #   flight-0.17.3.db         coalmine operator --record, on coalmine cluster: a release is promoted, and one with 5 % errors is rolled back
 # Of 0.17.3, without the table audit_sections:
 #   audit-0.17.3.db  coalmine audit tests/golden/stored/audit-1.yaml --generate --since 1d --runs 100 --db
+# Of 0.18.1, whose histories lack the first errors of new series; the service is `routes` of tests/sources/audit_first_errors.sh:
+#   history-0.18.1.db  coalmine audit tests/golden/stored/history-0.18.1.yaml --prometheus URL --since 1h; and --incident
 # And an audit with the tables of 0.5.1:
 #   audit-1.db   coalmine audit tests/golden/stored/audit-1.yaml --prometheus URL --since 2d --runs 100 --db
 set -u
@@ -51,7 +53,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 failures=0
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
-for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
+for name in audit-1 audit-0.17.3 history-0.11.1 history-0.14.0 history-0.15.1 history-0.16.1 history-0.18.1 run-1 sweep-1 run-and-sweep-0.17.0 run-and-sweep-0.17.3 \
     flight-1 flight-unjudged flight-broken-spec flight-0.4.1 flight-0.5.1 flight-0.7.2 flight-0.10.1 flight-0.15.1 flight-0.16.1 flight-0.17.3; do
     gzip -dc "tests/golden/stored/$name.db.gz" >"$work/$name.db" || exit 1
 done
@@ -128,6 +130,13 @@ grep -q 'shop/nginx would have promoted this release' "$work/audit" || fail "an 
     fail "histories of 0.16.1: $(cat "$work/err" "$work/audit")"
 [ "$(jq -r '.canaries[] | select(any(.notModelled[]?; .why // "" | contains("older version"))) | .canary' "$work/audit")" = shop/kuma ] ||
     fail "only Kuma's history of 0.16.1 has counted other requests: $(cat "$work/audit")"
+# 0.18.1 rolled back 83.9% of the replays. The history has lost first errors, so the replay must not lose them again.
+older=(audit tests/golden/stored/history-0.18.1.yaml --history "$work/history-0.18.1.db" --runs 1000 -o json)
+"$coalmine" "${older[@]}" --incident 2027-01-04T18:34:00Z..15m >"$work/audit" 2>"$work/err"
+jq -e '.canaries[0] | (.rollback.p - 0.839 | fabs) < 0.04 and any(.notModelled[]; .why | contains("rate() alone"))' "$work/audit" >/dev/null ||
+    fail "an incident of 0.18.1: $(cat "$work/err" "$work/audit")"
+"$coalmine" "${older[@]}" >"$work/audit" 2>"$work/err"
+jq -e '.canaries[0].history.secondsWithData == 3600' "$work/audit" >/dev/null || fail "a history of 0.18.1: $(cat "$work/err" "$work/audit")"
 
 # The same ticks are decided as they were; but an abort, which waited for its turn in the analysis, now comes first.
 "$coalmine" replay "$work/flight-1.db" --output json >"$work/replay" 2>"$work/err"

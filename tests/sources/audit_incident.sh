@@ -47,7 +47,7 @@ old=5d4f8b7c9 new=7f9c5b6d4 fix=86c4d5f7b last=9b7d6c5f4
     service app 6000 "$during ? 0.3 : 0.001" 0 $old-aaaaa
     service mild 6000 "$during ? 0.005 : 0.001" 0
     service borderline 600 "$during ? 0.012 : 0" 0
-    hours=21 service uncertain 600 "$during ? 0.014 : 0.003" 0
+    hours=21 service uncertain 600 "$during ? 0.015 : 0.003" 0
     service brief 6000 'm > 0 && m < 2 ? 0.3 : 0.001' 0
     service slow 6000 0.001 "$during ? 0.5 : 0"
     service flaky 6000 "$during ? 0.3 : 0.03" 0

@@ -64,8 +64,8 @@ test_a_service_without_a_daily_peak_keeps_tight_bounds() {
 test_a_daily_peak_rolls_back_few_healthy_releases() {
     for name in thrice sixfold; do
         init $name
-        "$coalmine" audit app.yaml canary.yaml "${fetch[@]}" --since 3d --until "$(date -u -d "@$now" +%FT%TZ)" --runs 1000 -o json >json || true
-        jq -e '.canaries[0].falseRollbacks.p | debug | . <= 0.007' json
+        "$coalmine" audit app.yaml canary.yaml "${fetch[@]}" --since 3d --until "$(date -u -d "@$now" +%FT%TZ)" --runs 1000 -o json >result || true
+        jq -e '.canaries[0].falseRollbacks.p | debug | . <= 0.007' result
     done
 }
 test_two_spellings_of_a_bound_are_one_bucket() {

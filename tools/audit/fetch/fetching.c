@@ -207,6 +207,16 @@ int fetching_ask(struct fetching *f, const char *query, enum fetch_query kind)
     return fetching_ask_part(f, query, kind, 0, f->count);
 }
 
+int fetching_survive_refusal(struct fetching *f, int rc)
+{
+    if (rc != -EIO)
+        return rc;
+    /* If the server is down, the next query fails too, and ends the fetch. */
+    f->counted.refusal = f->error;
+    f->error = NULL;
+    return 0;
+}
+
 /* ---- probes ---- */
 
 void fetching_use_probes(struct fetching *f)

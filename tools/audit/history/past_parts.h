@@ -50,6 +50,17 @@ bool past_has_a_mean(const struct history *h);
 const char *past_metric_names(struct whatif_setup *s, const struct primary_series *series,
                               const struct history *h);
 
+/* ---- what a loaded history has counted (past_first_errors.c, past_probes.c) ---- */
+
+/* Set how many first errors the setup's model loses, so that each is lost once. */
+void past_use_first_errors(struct whatif_setup *s, const struct history_counting *counted,
+                           bool is_incident);
+/* Add a note if the history lacks first errors that it needs, or the store refused a query. */
+void past_note_first_errors(struct whatif_setup *s, const struct primary_series *series,
+                            const struct history_counting *counted, bool is_incident);
+/* Add a note if the Canary's counter has no filter for probes, and a tenth of it may be probes. */
+void past_note_probes(struct whatif_setup *s, const struct primary_series *series);
+
 /* ---- the typical service (past_typical.c) ---- */
 
 /* Generate p->typical. Returns 0, or an exit code after printing the error. */

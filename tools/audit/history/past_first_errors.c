@@ -1,0 +1,42 @@
+/* Fit the model to the way in which a history has counted first errors, so that it loses them once.
+ */
+#include "tools/audit/history/past_parts.h"
+
+#define FIRST_ERRORS "the first error of each new series"
+
+void past_use_first_errors(struct whatif_setup *s, const struct history_counting *counted,
+                           bool is_incident)
+{
+    uint32_t *series_per_pod = &s->plan.model.series_per_pod;
+
+    /* An incident's errors all come from the history, and a rate has lost the first ones already.
+     */
+    if (is_incident && counted->samples != FIRST_SAMPLES_ADDED)
+        *series_per_pod = 0;
+    else if (counted->knows_series)
+        *series_per_pod = counted->series_per_pod;
+    else
+        *series_per_pod = whatif_model_default().series_per_pod;
+}
+
+void past_note_first_errors(struct whatif_setup *s, const struct primary_series *series,
+                            const struct history_counting *counted, bool is_incident)
+{
+    const bool needs_samples =
+        !series->counts_natively && s->history.scrape_ms > 0 &&
+        (series->counts_first_samples || (is_incident && whatif_has_new_series(&s->plan)));
+    struct whatif_note *note;
+
+    if (counted->refusal) {
+        note =
+            whatif_note(&s->plan.notes, s->arena,
+                        needs_samples ? FIRST_ERRORS : "whether the series of errors begin at 0",
+                        arena_printf(s->arena, "the store refused a query: %s", counted->refusal));
+        if (note)
+            note->is_simplified = true;
+    } else if (needs_samples && counted->samples == FIRST_SAMPLES_NOT_ASKED) {
+        whatif_note(&s->plan.notes, s->arena, FIRST_ERRORS,
+                    "the history was fetched with rate() alone; --prometheus with --refresh "
+                    "fetches it again");
+    }
+}

@@ -1,0 +1,55 @@
+/* Find out whether a replay misses its incident because rate() loses first errors, and say so. */
+#include <math.h>
+
+#include "adapters/base/json_build.h"
+#include "tools/audit/incident/incident.h"
+#include "tools/whatif/first_errors.h"
+
+#define GAP_MIN 0.1
+
+void incident_replay_without_loss(const struct budget *budget, const struct whatif_setup *s,
+                                  const struct primary_series *series, struct incident *x)
+{
+    struct whatif_setup lossless = *s;
+    struct incident other;
+
+    if (!x->is_replayed || x->is_caught || !x->history || s->plan.model.series_per_pod == 0 ||
+        !whatif_has_new_series(&s->plan))
+        return;
+    lossless.plan.model.series_per_pod = 0;
+    lossless.plan.notes = NULL;
+    if (incident_replay(x->time, budget, &lossless, series, &other).text)
+        return;
+    x->caught_without_loss = other.rollback.share;
+    x->loses_first_errors = other.rollback.share - x->rollback.share >= GAP_MIN ||
+                            (other.is_caught && other.rollback.low > x->rollback.high);
+}
+
+void incident_add_first_errors(struct strbuf *out, const struct whatif_setup *s,
+                               const struct incident *x)
+{
+    char percent[16];
+
+    strbuf_addf(out,
+                "rate() misses the first error of each pod, route, caller and status. Without that "
+                "loss, %s of the replays would be rolled back. ",
+                whatif_percent(percent, sizeof percent, x->caught_without_loss));
+    first_errors_say_remedy(out, &s->source);
+}
+
+void incident_add_first_errors_json(struct strbuf *out, const struct whatif_setup *s,
+                                    const struct incident *x)
+{
+    const double share = round(x->caught_without_loss * 1e4) / 1e4;
+    struct strbuf text = STRBUF_INIT;
+    cJSON *object;
+
+    incident_add_first_errors(&text, s, x);
+    object = build_object("seriesPerPod", build_int(s->plan.model.series_per_pod),
+                          "caughtWithoutLoss", build_own(cJSON_CreateNumber(share)), "text",
+                          build_str(strbuf_str(&text)), NULL);
+    strbuf_adds(out, ",\"firstErrors\":");
+    json_add_to(out, object);
+    json_free(object);
+    strbuf_release(&text);
+}
