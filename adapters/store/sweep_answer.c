@@ -53,23 +53,35 @@ static void add_conditions(struct strbuf *b, const struct sweep_point *p, bool h
     strbuf_adds(b, " errors)");
 }
 
+/* Append "8.5% of". A sample cannot show "none" or "all", so those become "0 of 4000". */
+static void add_part(struct strbuf *b, const struct sweep_point *p, double share)
+{
+    char text[16];
+
+    if (share > 0 && share < 1)
+        strbuf_addf(b, "%s of", sweep_share_text(text, sizeof text, share));
+    else
+        strbuf_addf(b, "%.0f of %.0f", share * p->runs, p->runs);
+}
+
 void sweep_add_worst_case(struct strbuf *b, const struct sweep_point *points, size_t count)
 {
     const struct sweep_point *healthy = worst_of(points, count, false);
     const struct sweep_point *bad = worst_of(points, count, true);
     const bool has_rates = count > 0 && points[0].rps != points[count - 1].rps;
-    char share[16];
 
     if (healthy) {
-        strbuf_addf(b, "%s false rollbacks",
-                    sweep_share_text(share, sizeof share, wrong_of(healthy)));
-        if (wrong_of(healthy) > healthy->rollback + ROUNDING)
-            strbuf_adds(b, " or healthy releases that never end");
+        const bool some_never_end = wrong_of(healthy) > healthy->rollback + ROUNDING;
+
+        strbuf_adds(b, some_never_end ? "it rolls back or never finishes " : "it rolls back ");
+        add_part(b, healthy, wrong_of(healthy));
+        strbuf_adds(b, " healthy releases");
         add_conditions(b, healthy, has_rates);
     }
     if (bad) {
-        strbuf_addf(b, "%sit misses %s of bad releases", healthy ? ", and " : "",
-                    sweep_share_text(share, sizeof share, wrong_of(bad)));
+        strbuf_adds(b, healthy ? ", and stops " : "it stops ");
+        add_part(b, bad, bad->rollback);
+        strbuf_adds(b, " bad releases");
         add_conditions(b, bad, has_rates);
     }
     strbuf_addc(b, '.');

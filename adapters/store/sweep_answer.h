@@ -8,7 +8,7 @@
 
 /* Format a share as a percentage, such as "8.5%", "<0.1%" or "100%". Returns `out`. */
 const char *sweep_share_text(char *out, size_t cap, double share);
-/* Append the highest rates of false rollbacks and of misses among the points of one setting. */
+/* Append the most healthy releases that one setting rolls back, and the fewest bad ones. */
 void sweep_add_worst_case(struct strbuf *b, const struct sweep_point *points, size_t count);
 /*
  * Append that `ties` settings share the first rank, unless it is only one. `points` are those of

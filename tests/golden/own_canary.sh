@@ -208,7 +208,7 @@ test_sweep_says_when_scrapes_change_its_figures() {
     behind_a_gateway
     sweep --rps 20 --errors 0.5% --scrape-interval 15s
     does_not_say 'With --scrape-interval'
-    scraped=$(grep -o '[0-9.]*% false rollbacks' "$out")
+    scraped="$(grep -o 'rolls back [0-9.]*%' "$out" | cut -d' ' -f3) false rollbacks"
     sweep --rps 20 --errors 0.5%
     says "With --scrape-interval 15s, it has $scraped"
     sweep --rps 500 --errors 0.1%

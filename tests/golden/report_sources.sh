@@ -49,11 +49,15 @@ test_a_recorded_release_is_not_called_simulated() {
 
 test_the_page_of_a_sweep_opens_with_the_worst_case() {
     sweep --set analysis.threshold=3,5 --rps 1,5,20 --errors 0.5%,2%
-    local missed
-    missed=$(sqlite3 r.db "SELECT printf('%.1f', 100 - 100 * min(p_rollback)) FROM sweep_points JOIN sweep_ranking USING (settings) WHERE rank = 1 AND release = 'bad'")
-    [[ $answer == *"misses $missed% of bad releases (at 1 req/s and 2% errors)"* ]]
+    local stopped
+    stopped=$(sqlite3 r.db "SELECT printf('%.1f', 100 * min(p_rollback)) FROM sweep_points JOIN sweep_ranking USING (settings) WHERE rank = 1 AND release = 'bad'")
+    [[ $answer == *"stops $stopped% of bad releases (at 1 req/s and 2% errors)"* ]]
     page
     [[ $(paste -sd ' ' "$out") == *"Worst case: ${answer#*worst case: }"* ]]
+}
+test_a_sample_without_a_wrong_verdict_gives_its_size() {
+    sweep --rps 500
+    [[ $answer == *'rolls back 0 of 200 healthy releases (at 0.1% errors), and stops 200 of 200 bad releases (at 5% errors).'* ]]
 }
 test_the_page_has_the_caveat_on_scrapes() {
     sweep --rps 20 --errors 0.5% --runs 1000 --set analysis.threshold=3 --set provider=contour # exact windows
