@@ -266,6 +266,19 @@ test("tune a policy, and hand it on in a link", async () => {
   assert.deepEqual([...page.faults, ...(await barriers(page)), ...other.faults, ...(await barriers(other))], []);
 });
 
+test("a past release has no known ending if the spec needs more checks", async () => {
+  const page = await tab(browser);
+  await page.goto(world.page);
+  await page.getByRole("link", { name: "cart", exact: true }).click();
+  await page.getByRole("link", { name: /What if/ }).click();
+  const editor = page.getByRole("textbox", { name: /Canary as YAML/ });
+  await editor.getByText("threshold: 1").click();
+  await page.keyboard.press("End");
+  await page.keyboard.type("0");
+  await page.getByText("this spec needs results of metric request-success-rate that were not recorded").waitFor();
+  assert.deepEqual([...page.faults, ...(await barriers(page))], []);
+});
+
 test("a link that is broken is told of", async () => {
   const page = await tab(browser);
   await page.goto(world.page);
