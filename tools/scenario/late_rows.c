@@ -211,7 +211,7 @@ static void say_advice(struct strbuf *out, const struct late_rows *late)
 
     if (late->follows_rollback) {
         strbuf_adds(out, "An earlier dip caused the rollback, so this run does not show that the "
-                         "Canary stops the fault. Only a release that lasts until then can");
+                         "Canary stops the fault. To stop it, the checks must last until then");
         return;
     }
     strbuf_addf(out, "To reach that, make the analysis %s longer, for example with ",
